@@ -25,7 +25,7 @@ import {
 } from '../test/kit/coordinator/backup-order.ts'
 import { enrolHost, makeScriptedHost } from '../test/kit/coordinator/scripted-host.ts'
 import { toBase64Url } from '@drover/protocol/node'
-import { deriveBackupKey } from '../packages/coordinator/src/backups/backup-keys.ts'
+import { deriveBackupKey } from '../packages/coordinator/src/hosts/orders/secrets/backup-keys.ts'
 import type { UploadResult, UploadJob } from './copy/child.ts'
 import { readProcessMemory, pidOf } from './process-stats.ts'
 import { formatMegabytes, type BenchRow } from './row.ts'

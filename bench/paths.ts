@@ -1,6 +1,6 @@
 import type { ProbeEndpoint } from '../packages/coordinator/src/core/paths/choose-paths.ts'
 import { findNetworkPathProblems } from '../packages/coordinator/src/core/paths/evaluate-paths.ts'
-import { probeNetworkPaths } from '../packages/coordinator/src/sessions/probe-paths.ts'
+import { probeNetworkPaths } from '../packages/coordinator/src/hosts/queries/probe-paths.ts'
 import { buildSpec } from '../test/kit/builders/spec.ts'
 import { startTestCoordinator } from '../test/kit/coordinator/coordinator.ts'
 import { enablePathProbes } from '../test/kit/coordinator/probing-host.ts'

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
-import { streamFile, writeArchive } from '../../packages/coordinator/src/archives/archive-files.ts'
-import { openOwnBackups } from '../../packages/coordinator/src/targets/own-backups.ts'
-import { createS3Store, type S3Options } from '../../packages/coordinator/src/targets/s3/s3-store.ts'
+import { streamFile, writeArchive } from '../../packages/coordinator/src/backups/archives/archive-files.ts'
+import { openOwnBackups } from '../../packages/coordinator/src/backups/targets/own-backups.ts'
+import { createS3Store, type S3Options } from '../../packages/coordinator/src/backups/targets/s3/s3-store.ts'
 import { newManifestKeys, writeTestArchive } from '../../test/kit/coordinator/archives.ts'
 import { readProcessMemory } from '../process-stats.ts'
 

@@ -8,10 +8,10 @@ import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { formatPublicKey, generateToken, tokenSigningKey, formatToken } from '@drover/protocol/node'
 import { API_LIMITS } from '../../packages/coordinator/src/api/middleware/limits.ts'
 import { tokenDigest } from '../../packages/coordinator/src/api/middleware/authenticate.ts'
-import type { Context } from '../../packages/coordinator/src/context/context.ts'
+import type { Context } from '../../packages/coordinator/src/fleet/context.ts'
 import { dataDirAt, initDataDir } from '../../packages/coordinator/src/system/data-dir.ts'
 import { createLog } from '../../packages/coordinator/src/system/log.ts'
-import { start } from '../../packages/coordinator/src/start.ts'
+import { start } from '../../packages/coordinator/src/app/start.ts'
 import { insertApiToken } from '../../packages/coordinator/src/store/api-tokens.ts'
 import { insertJoinToken } from '../../packages/coordinator/src/store/join-tokens.ts'
 import type {
@@ -21,10 +21,10 @@ import type {
   CoordinatorStatus,
 } from './messages.ts'
 import { freePort } from '../../test/kit/free-port.ts'
-import { patchState } from '../../packages/coordinator/src/state/patch-state.ts'
-import { snapshotsOnHost } from '../../packages/coordinator/src/state/reported-snapshots.ts'
-import { overviewFeedOf } from '../../packages/coordinator/src/overview/feed.ts'
-import { CONVERT_BACKUPS_TASK } from '../../packages/coordinator/src/backups/convert-backups.ts'
+import { patchState } from '../../packages/coordinator/src/fleet/state/patch-state.ts'
+import { snapshotsOnHost } from '../../packages/coordinator/src/fleet/state/reported-snapshots.ts'
+import { overviewFeedOf } from '../../packages/coordinator/src/health/overview/feed.ts'
+import { CONVERT_BACKUPS_TASK } from '../../packages/coordinator/src/backups/snapshots/convert-backups.ts'
 
 const DAY_MS = 86_400_000
 

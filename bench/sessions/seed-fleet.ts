@@ -1,7 +1,7 @@
 // Creates a large fleet in seconds: the real planner brings up one cluster, and the others are renamed copies.
 import { type HostId } from '@drover/protocol'
-import { commit } from '../../packages/coordinator/src/context/commit.ts'
-import type { Context } from '../../packages/coordinator/src/context/context.ts'
+import { commit } from '../../packages/coordinator/src/fleet/commit.ts'
+import type { Context } from '../../packages/coordinator/src/fleet/context.ts'
 import type { ClusterRow } from '../../packages/coordinator/src/store/clusters.ts'
 import type { HostRow } from '../../packages/coordinator/src/store/hosts.ts'
 import { encryptSecret, readSecret, readSecretIds } from '../../packages/coordinator/src/store/secrets.ts'

@@ -59,7 +59,7 @@ const ESM_BANNER =
 
 /** The coordinator's worker threads, by the constant that holds each one's code. */
 const WORKERS = {
-  BUNDLED_SPEC_WORKER: 'specs/spec-worker.ts',
+  BUNDLED_SPEC_WORKER: 'fleet/spec-worker.ts',
   BUNDLED_HEARTBEAT_WORKER: 'store/postgres/heartbeat-worker.ts',
 }
 

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { describe, expect, it } from 'vitest'
 import { buildProgram, subcommandsOf } from '../../packages/cli/src/program.ts'
-import { ARGUMENT_PARSERS } from '../../packages/coordinator/src/commands/arguments.ts'
+import { ARGUMENT_PARSERS } from '../../packages/coordinator/src/app/commands/arguments.ts'
 import { findCommands, textsInScript, textsInSource } from './find-commands.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))

@@ -13,7 +13,7 @@ export const SLOWEST_TEST_FILES = [
   'test/contracts/step/crash.test.ts',
   'test/contracts/step/lifecycle.test.ts',
   'test/kit/sim/sim.test.ts',
-  'packages/coordinator/src/targets/s3/s3-store.test.ts',
+  'packages/coordinator/src/backups/targets/s3/s3-store.test.ts',
 ] as const
 
 const rankOf = ({ moduleId }: TestSpecification): number => {

@@ -66,8 +66,8 @@ export const RELEASE_GATE: readonly TestStage[] = [
   stage(2, [
     'test/kit/sim/every-crash-point',
     'test/contracts/step/crash',
-    'packages/coordinator/src/reconciler/crash',
-    'packages/coordinator/src/commands/recovery/crash',
+    'packages/coordinator/src/clusters/reconciler/crash',
+    'packages/coordinator/src/app/commands/recovery/crash',
     'test/kit/sim/rollout',
     'scripts/release/release',
     'test/contracts/failover',

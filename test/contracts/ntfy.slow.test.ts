@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { sendDueAlerts } from '../../packages/coordinator/src/notify/send-alerts.ts'
+import { sendDueAlerts } from '../../packages/coordinator/src/health/notify/send-alerts.ts'
 import { callApi } from '../kit/coordinator/call-api.ts'
 import { advanceOneSecond } from '../kit/coordinator/drive.ts'
 import { disconnectHost } from '../kit/coordinator/scripted-host.ts'

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { deleteExpiredRows } from '../../../packages/coordinator/src/tasks/prune-history.ts'
+import { deleteExpiredRows } from '../../../packages/coordinator/src/clusters/prune-history.ts'
 import { runCliAgainst } from '../../kit/cli/connected-io.ts'
 import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { connectAllHosts, SMALL_SPEC } from '../../kit/coordinator/drive.ts'

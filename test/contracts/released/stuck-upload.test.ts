@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { expireOrders } from '../../../packages/coordinator/src/orders/expire-orders.ts'
+import { expireOrders } from '../../../packages/coordinator/src/hosts/orders/expire-orders.ts'
 import { createTestClock } from '../../kit/coordinator/clock.ts'
 import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import answers from '../../fixtures/released/3312bca9/answers.json' with { type: 'json' }

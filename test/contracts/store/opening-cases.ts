@@ -83,7 +83,7 @@ export const testOpening = (postgres: { readonly server: TestPostgres }): void =
   })
 
   it("pg isn't loaded until a connection is opened", () => {
-    const module = new URL('../../../packages/coordinator/src/startup/open-database.ts', import.meta.url)
+    const module = new URL('../../../packages/coordinator/src/app/startup/open-database.ts', import.meta.url)
     expect(packagesLoadedBy(module).filter((name) => /^(?:pg|kysely)$/.test(name))).toEqual(['kysely'])
   })
 

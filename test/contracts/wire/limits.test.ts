@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { DEFAULT_HUB_LIMITS } from '../../../packages/coordinator/src/hub/index.ts'
+import { DEFAULT_HUB_LIMITS } from '../../../packages/coordinator/src/fleet/hub/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { startRawHandshake, noteFrame, openRawSession } from '../../kit/wire/raw-session.ts'
 import { openRawSocket, rawFrame } from '../../kit/wire/raw-socket.ts'

@@ -16,7 +16,7 @@ import {
   transcriptHash,
   type SigningKey,
 } from '@drover/protocol/node'
-import { makeCertificate } from '../../../packages/coordinator/src/hub/index.ts'
+import { makeCertificate } from '../../../packages/coordinator/src/fleet/hub/index.ts'
 import type { LinkState } from '../../../packages/agent/src/link/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { createTestHost, verifyKeyOf } from '../../kit/wire/identity.ts'

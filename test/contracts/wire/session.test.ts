@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { DEFAULT_HUB_LIMITS } from '../../../packages/coordinator/src/hub/index.ts'
+import { DEFAULT_HUB_LIMITS } from '../../../packages/coordinator/src/fleet/hub/index.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { createTestHost } from '../../kit/wire/identity.ts'
 import { openRawSession, noteFrame } from '../../kit/wire/raw-session.ts'

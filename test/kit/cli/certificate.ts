@@ -1,4 +1,4 @@
-import { type Certificate, makeCertificate } from '../../../packages/coordinator/src/hub/index.ts'
+import { type Certificate, makeCertificate } from '../../../packages/coordinator/src/fleet/hub/index.ts'
 
 /** Creates a coordinator certificate for 127.0.0.1. */
 export const makeTestCertificate = (): Promise<Certificate> => makeCertificate({ names: ['127.0.0.1'] })

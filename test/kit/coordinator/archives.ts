@@ -1,10 +1,10 @@
 import { createHash, randomBytes } from 'node:crypto'
 import type { Snapshot } from '@drover/protocol'
 import { generateSigningPair, signingKeyFromSeed } from '@drover/protocol/node'
-import { writeArchive } from '../../../packages/coordinator/src/archives/archive-files.ts'
-import type { ManifestKeys } from '../../../packages/coordinator/src/archives/signed-manifest.ts'
-import type { LocalArchive } from '../../../packages/coordinator/src/state/archives.ts'
-import { smallArchiveFile } from '../../../packages/coordinator/src/archives/tar-stream.ts'
+import { writeArchive } from '../../../packages/coordinator/src/backups/archives/archive-files.ts'
+import type { ManifestKeys } from '../../../packages/coordinator/src/backups/archives/signed-manifest.ts'
+import type { LocalArchive } from '../../../packages/coordinator/src/fleet/state/archives.ts'
+import { smallArchiveFile } from '../../../packages/coordinator/src/backups/archives/tar-stream.ts'
 
 export const newManifestKeys = (): ManifestKeys => ({
   signing: signingKeyFromSeed(generateSigningPair().secret),

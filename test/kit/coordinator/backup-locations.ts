@@ -1,9 +1,9 @@
 import type { HostId, Snapshot } from '@drover/protocol'
 import type { DrillResult } from '@drover/protocol/backups'
 import type { SeriesPlacement } from '../../../packages/coordinator/src/core/host-copies/place-copies.ts'
-import { recordDrillResult } from '../../../packages/coordinator/src/drills/record-result.ts'
-import type { BackupLocation, LocalArchive } from '../../../packages/coordinator/src/state/archives.ts'
-import { putBackup } from '../../../packages/coordinator/src/state/patch-state.ts'
+import { recordDrillResult } from '../../../packages/coordinator/src/backups/drills/record-result.ts'
+import type { BackupLocation, LocalArchive } from '../../../packages/coordinator/src/fleet/state/archives.ts'
+import { putBackup } from '../../../packages/coordinator/src/fleet/state/patch-state.ts'
 import type { SiteFixture } from './use-site.ts'
 
 export const TEST_RECIPIENT = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p'

@@ -11,10 +11,10 @@ import {
   STEPS,
 } from '@drover/protocol'
 import { type BackupEncryptor, createBackupEncryptor } from '@drover/protocol/node'
-import { deriveBackupKey } from '../../../packages/coordinator/src/backups/backup-keys.ts'
-import { createTransferTicket } from '../../../packages/coordinator/src/backups/transfer-ticket.ts'
+import { deriveBackupKey } from '../../../packages/coordinator/src/hosts/orders/secrets/backup-keys.ts'
+import { createTransferTicket } from '../../../packages/coordinator/src/hosts/orders/secrets/transfer-ticket.ts'
 import { makeAction } from '../../../packages/coordinator/src/core/planner/actions/action.ts'
-import { dispatchOrders } from '../../../packages/coordinator/src/orders/dispatch.ts'
+import { dispatchOrders } from '../../../packages/coordinator/src/hosts/orders/dispatch.ts'
 import type { TestCoordinator } from './coordinator.ts'
 import type { ScriptedHost } from './scripted-host.ts'
 

@@ -1,7 +1,7 @@
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { sql } from 'kysely'
-import { restoreDatabase } from '../../../packages/coordinator/src/commands/restore.ts'
+import { restoreDatabase } from '../../../packages/coordinator/src/app/commands/restore.ts'
 import { isPostgres } from '../../../packages/coordinator/src/store/catalog.ts'
 import { copyDatabase } from '../../../packages/coordinator/src/store/copy-database.ts'
 import { readDatabaseUrl } from '../../../packages/coordinator/src/store/database-url.ts'

@@ -17,7 +17,7 @@ import {
 } from '@drover/protocol'
 import type { HelloFacts } from '@drover/protocol/wire'
 import { fromBase64Url, fromUtf8, hostIdOf } from '@drover/protocol/node'
-import type { MessageArrival } from '../../../packages/coordinator/src/hub/index.ts'
+import type { MessageArrival } from '../../../packages/coordinator/src/fleet/hub/index.ts'
 import { DEFAULT_HOST_MEASUREMENTS } from '../builders/host.ts'
 import { buildAuthenticatedHello } from '../wire/greeting.ts'
 import { createTestHost, type TestHost } from '../wire/identity.ts'

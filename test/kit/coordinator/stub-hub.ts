@@ -1,6 +1,6 @@
 import type { HostAdmissionState } from '@drover/protocol/wire'
 import { generateEncryptionKeyPair } from '@drover/protocol/node'
-import type { Hub, HubSession } from '../../../packages/coordinator/src/hub/index.ts'
+import type { Hub, HubSession } from '../../../packages/coordinator/src/fleet/hub/index.ts'
 import { DEFAULT_HELLO_FACTS } from '../wire/identity.ts'
 
 /** One message that the coordinator sent to a host. */

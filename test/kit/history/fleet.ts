@@ -1,4 +1,4 @@
-import { reconcileCluster } from '../../../packages/coordinator/src/reconciler/reconcile-cluster.ts'
+import { reconcileCluster } from '../../../packages/coordinator/src/clusters/reconciler/reconcile-cluster.ts'
 import { callApi } from '../coordinator/call-api.ts'
 import type { TestCoordinator } from '../coordinator/coordinator.ts'
 import {

@@ -1,5 +1,5 @@
 import { sql } from 'kysely'
-import { deleteExpiredRows } from '../../../packages/coordinator/src/tasks/prune-history.ts'
+import { deleteExpiredRows } from '../../../packages/coordinator/src/clusters/prune-history.ts'
 import { transact } from '../../../packages/coordinator/src/store/transact.ts'
 import type { TestCoordinator } from '../coordinator/coordinator.ts'
 

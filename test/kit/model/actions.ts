@@ -1,4 +1,4 @@
-import { flushHostReportsTask } from '../../../packages/coordinator/src/context/host-reports.ts'
+import { flushHostReportsTask } from '../../../packages/coordinator/src/fleet/host-reports.ts'
 import { appliesSpec } from '../../../packages/coordinator/src/core/run/purpose.ts'
 import { readRecipients } from '../../../packages/coordinator/src/store/recovery-keys.ts'
 import {

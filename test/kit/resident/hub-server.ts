@@ -20,7 +20,7 @@ import {
   type Certificate,
   type Hub,
   type HubSession,
-} from '../../../packages/coordinator/src/hub/index.ts'
+} from '../../../packages/coordinator/src/fleet/hub/index.ts'
 import { createTestRegistry, type TestRegistry } from '../wire/registry.ts'
 
 /** One message that an agent sent. */

@@ -7,7 +7,7 @@ import {
   type Wait,
 } from '@drover/protocol'
 import type * as z from 'zod'
-import type { Context } from '../../../packages/coordinator/src/context/context.ts'
+import type { Context } from '../../../packages/coordinator/src/fleet/context.ts'
 import { quorumOf, votersOf } from '../etcd-model/member.ts'
 import { readDiskText } from './disk.ts'
 import { isMemberRunning, etcdLeaderOf, reachesLeader } from './etcd.ts'

@@ -1,15 +1,15 @@
 import { Readable } from 'node:stream'
 import { DroverError } from '@drover/protocol'
 import type { NetWriter, UploadTarget } from '../../../packages/agent/src/host/net.ts'
-import type { Context } from '../../../packages/coordinator/src/context/context.ts'
+import type { Context } from '../../../packages/coordinator/src/fleet/context.ts'
 import {
   receiveBackupUpload,
   uploadProgressOf,
-} from '../../../packages/coordinator/src/backups/receive-upload.ts'
+} from '../../../packages/coordinator/src/backups/snapshots/receive-upload.ts'
 import {
   verifyTransferTicket,
   type TransferTicket,
-} from '../../../packages/coordinator/src/backups/transfer-ticket.ts'
+} from '../../../packages/coordinator/src/hosts/orders/secrets/transfer-ticket.ts'
 import { encryptBackupFile } from '../coordinator/backup-order.ts'
 import { readDiskText } from './disk.ts'
 import type { SimHost } from './host.ts'

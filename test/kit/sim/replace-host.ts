@@ -1,10 +1,10 @@
 import {
   throwIfHostAlive,
   planHostReplacement,
-} from '../../../packages/coordinator/src/operations/replace-host.ts'
+} from '../../../packages/coordinator/src/clusters/replace-host.ts'
 import type { ClusterRow } from '../../../packages/coordinator/src/store/clusters.ts'
 import type { HostRow } from '../../../packages/coordinator/src/store/hosts.ts'
-import type { FleetState } from '../../../packages/coordinator/src/state/fleet-state.ts'
+import type { FleetState } from '../../../packages/coordinator/src/fleet/state/fleet-state.ts'
 import { powerOffHost } from './agent.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'

@@ -1,9 +1,9 @@
 import {
   planSnapshotRestore,
   requestSnapshot,
-} from '../../../packages/coordinator/src/operations/snapshots/snapshot-requests.ts'
+} from '../../../packages/coordinator/src/clusters/snapshots/snapshot-requests.ts'
 import type { ClusterRow } from '../../../packages/coordinator/src/store/clusters.ts'
-import { openRequests, type FleetState } from '../../../packages/coordinator/src/state/fleet-state.ts'
+import { openRequests, type FleetState } from '../../../packages/coordinator/src/fleet/state/fleet-state.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'
 import type { SimOperator } from './operator.ts'

@@ -1,5 +1,5 @@
 import type { HostId } from '@drover/protocol'
-import type { Context } from '../../../packages/coordinator/src/context/context.ts'
+import type { Context } from '../../../packages/coordinator/src/fleet/context.ts'
 import type { EtcdMember } from '../etcd-model/member.ts'
 import type { K3sUnit } from '../host-model/k3s.ts'
 import type { FakeSystemdUnit } from '../host-model/systemd.ts'

@@ -1,6 +1,6 @@
 import { DroverError, type Plan } from '@drover/protocol'
-import { approvePlan } from '../../../packages/coordinator/src/operations/plans/approve-plan.ts'
-import type { StoredPlan } from '../../../packages/coordinator/src/operations/plans/create-plan.ts'
+import { approvePlan } from '../../../packages/coordinator/src/clusters/plans/approve-plan.ts'
+import type { StoredPlan } from '../../../packages/coordinator/src/clusters/plans/create-plan.ts'
 import type { SimCoordinator } from './coordinator.ts'
 
 /**

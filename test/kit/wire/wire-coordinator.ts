@@ -12,7 +12,7 @@ import {
   type HubLimits,
   type HubSession,
   type RejectedConnection,
-} from '../../../packages/coordinator/src/hub/index.ts'
+} from '../../../packages/coordinator/src/fleet/hub/index.ts'
 import { createTestRegistry, type TestRegistry } from './registry.ts'
 
 /** The message schemas that the wire test coordinator accepts: a heartbeat, a free-form note, and logs. */

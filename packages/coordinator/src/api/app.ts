@@ -17,8 +17,8 @@ import { useApiLevel } from './middleware/api-level.ts'
 import { useAuthorization } from './middleware/authorize.ts'
 import { useStrictJson } from './middleware/strict-body.ts'
 import type { Api } from './types.ts'
-import type { Context } from '../context/context.ts'
-import { HTTP_SERVER_LIMITS } from '../hub/policy.ts'
+import type { Context } from '../fleet/context.ts'
+import { HTTP_SERVER_LIMITS } from '../fleet/hub/policy.ts'
 
 /**
  * Builds the HTTPS app with all routes. Tests pass their own context and limits, and call it through

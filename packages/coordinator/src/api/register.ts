@@ -9,7 +9,7 @@ import {
   type RouteName,
   ROUTES,
 } from '@drover/protocol'
-import type { Context } from '../context/context.ts'
+import type { Context } from '../fleet/context.ts'
 import { createResponseSender } from './responses/response-sender.ts'
 import { HANDLERS } from './index.ts'
 import { createQueryParamValidator, applyListLimit } from './middleware/query.ts'

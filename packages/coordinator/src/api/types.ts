@@ -14,7 +14,7 @@ import type {
   RouteName,
   ROUTES,
 } from '@drover/protocol'
-import type { Context } from '../context/context.ts'
+import type { Context } from '../fleet/context.ts'
 import type { Principal } from '../store/api-tokens.ts'
 
 declare module 'fastify' {

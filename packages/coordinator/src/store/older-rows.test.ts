@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import { NO_FIREWALL } from '@drover/protocol'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolServerAndWorker } from '@drover/test/kit/coordinator/drive.ts'
-import { flushHostReports } from '../context/host-reports.ts'
+import { flushHostReports } from '../fleet/host-reports.ts'
 import type { Db } from './db.ts'
 
 const fixture = {} as { coordinator: TestCoordinator }

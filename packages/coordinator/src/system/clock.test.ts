@@ -8,7 +8,7 @@ import {
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { createMonotonicClock } from './clock.ts'
-import { runWithClockChangeRestart } from '../startup/restart-on-clock-change.ts'
+import { runWithClockChangeRestart } from '../app/startup/restart-on-clock-change.ts'
 
 const HOUR_MS = 3_600_000
 const fixture = {} as { coordinator: TestCoordinator; token: string }

@@ -7,9 +7,9 @@ import {
   cidrContains,
   parseCidr,
 } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
-import { verifyOrderTicket } from '../../backups/transfer-ticket.ts'
-import { rateLimitKeyOfIp } from '../../hub/address-key.ts'
+import type { Context } from '../../fleet/context.ts'
+import { verifyOrderTicket } from '../../hosts/orders/secrets/transfer-ticket.ts'
+import { rateLimitKeyOfIp } from '../../fleet/hub/address-key.ts'
 import type { Principal } from '../../store/api-tokens.ts'
 import { authenticateBearer } from './authenticate.ts'
 import { createTokenLifetimeGuard } from './close-on-token-end.ts'

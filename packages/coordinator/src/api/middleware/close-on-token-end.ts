@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http'
-import type { Context } from '../../context/context.ts'
+import type { Context } from '../../fleet/context.ts'
 import type { ApiTokenRow } from '../../store/api-tokens.ts'
 
 /** The longest delay that setTimeout supports. */

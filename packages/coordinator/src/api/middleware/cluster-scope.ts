@@ -1,11 +1,11 @@
 import type { FastifyRequest } from 'fastify'
 import { DroverError, type Event, type RouteSubject } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { Context } from '../../fleet/context.ts'
 import { readOwningCluster } from '../../store/cluster-identities.ts'
 import { readFirstEventSeq } from '../../store/events.ts'
 import { readRollout } from '../../store/rollouts.ts'
-import { findEarlierClusterBackup } from '../../state/find-backup.ts'
-import { clusterOfHost, hostByName } from '../../state/fleet-state.ts'
+import { findEarlierClusterBackup } from '../../fleet/state/find-backup.ts'
+import { clusterOfHost, hostByName } from '../../fleet/state/fleet-state.ts'
 
 type Deps = Pick<Context, 'db' | 'state'>
 

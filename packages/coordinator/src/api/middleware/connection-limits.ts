@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 import type { Server } from 'node:tls'
-import { rateLimitKeyOfIp } from '../../hub/address-key.ts'
+import { rateLimitKeyOfIp } from '../../fleet/hub/address-key.ts'
 
 /**
  * The maximum number of open connections, per address and in total. The WebSockets of Drover agents don't

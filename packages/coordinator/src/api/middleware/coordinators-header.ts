@@ -1,5 +1,5 @@
 import { COORDINATORS_HEADER } from '@drover/protocol/wire'
-import type { Context } from '../../context/context.ts'
+import type { Context } from '../../fleet/context.ts'
 import type { Api } from '../types.ts'
 
 /** On PostgreSQL, lists the addresses that clients try after a failover. */

@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { DroverError, type ErrorCode, ERRORS, type FieldError, type Problem } from '@drover/protocol'
-import { errorFormatForLevel } from '../../api-levels/index.ts'
+import { errorFormatForLevel } from '../levels/index.ts'
 import type { Log } from '../../system/log.ts'
 import { isDiskFault } from '../../store/is-disk-fault.ts'
 import { RateLimitError } from './rate-error.ts'

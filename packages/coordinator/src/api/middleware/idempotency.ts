@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { canonicalJson, DroverError, type Json } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { Context } from '../../fleet/context.ts'
 import { readIdempotentResponse, writeIdempotentResponse } from '../../store/idempotency.ts'
 
 const KEY_PATTERN = /^[\x21-\x7e]{8,128}$/

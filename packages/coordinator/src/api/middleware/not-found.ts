@@ -1,5 +1,5 @@
 import { DroverError, ROUTES } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { Context } from '../../fleet/context.ts'
 import { isPageNavigation, sendPageFile } from '../responses/web-page.ts'
 import type { Api } from '../types.ts'
 

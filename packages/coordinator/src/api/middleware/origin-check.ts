@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { DroverError, type RouteName } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { Context } from '../../fleet/context.ts'
 import { isPageNavigation } from '../responses/web-page.ts'
 import { isWebPageRequest } from './web-session.ts'
 import type { Api } from '../types.ts'

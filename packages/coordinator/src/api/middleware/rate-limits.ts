@@ -1,6 +1,6 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { RateLimitClass, Route } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
+import type { Context } from '../../fleet/context.ts'
 import { type RateLimiter, createRateLimiter } from './rate-limiter.ts'
 import type { ApiLimits } from './limits.ts'
 import { RateLimitError } from './rate-error.ts'

@@ -8,7 +8,7 @@ import {
   enrolHost,
   makeScriptedHost,
 } from '../../../../../test/kit/coordinator/scripted-host.ts'
-import { responseFormatsOf } from '../../api-levels/index.ts'
+import { responseFormatsOf } from '../levels/index.ts'
 import { createListItemSerializer } from './list-item-serializer.ts'
 
 const writerOf = (name: RouteName): ReturnType<typeof createListItemSerializer> =>

@@ -1,7 +1,7 @@
 import { serializerCompiler } from 'fastify-type-provider-zod'
 import * as z from 'zod'
 import { type Route, type RouteName, ROUTES } from '@drover/protocol'
-import type { ResponseFormat } from '../../api-levels/index.ts'
+import type { ResponseFormat } from '../levels/index.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 
 type Serialize = (value: unknown) => string

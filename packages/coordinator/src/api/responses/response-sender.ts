@@ -1,6 +1,6 @@
 import type { FastifyReply } from 'fastify'
 import { type Route, type RouteName, ROUTES } from '@drover/protocol'
-import { type ResponseFormat, responseFormatsOf } from '../../api-levels/index.ts'
+import { type ResponseFormat, responseFormatsOf } from '../levels/index.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { createListItemSerializer } from './list-item-serializer.ts'

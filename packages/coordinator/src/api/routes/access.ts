@@ -9,8 +9,8 @@ import {
   type Time,
 } from '@drover/protocol'
 import { generateToken, type TokenParts, formatToken } from '@drover/protocol/node'
-import { commit } from '../../context/commit.ts'
-import type { CommitDeps, Context } from '../../context/context.ts'
+import { commit } from '../../fleet/commit.ts'
+import type { CommitDeps, Context } from '../../fleet/context.ts'
 import { loginDetailsOf } from '../../system/login-details.ts'
 import { type ApiTokenRow, type Principal, readApiToken, readApiTokens } from '../../store/api-tokens.ts'
 import { tokenDigest } from '../middleware/authenticate.ts'

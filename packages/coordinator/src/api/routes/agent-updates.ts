@@ -1,12 +1,12 @@
 import { compareNames, createMessage } from '@drover/protocol'
 import { type AgentUpdateSettings, releaseIdOf, toAgentRelease } from '@drover/protocol/agent-update'
-import { activeHostIds, hostUpdateView, readStandings } from '../../agent-updates/host-states.ts'
-import { manifestOf, ownAgentsOf } from '../../agent-updates/releases.ts'
-import { changeAgentUpdates, setReleaseKey } from '../../agent-updates/settings.ts'
-import type { Context } from '../../context/context.ts'
-import { policyHoldOf, startAgentUpdate } from '../../rollouts/start-agent-update.ts'
+import { activeHostIds, hostUpdateView, readStandings } from '../../hosts/agent-updates/host-states.ts'
+import { manifestOf, ownAgentsOf } from '../../hosts/agent-updates/releases.ts'
+import { changeAgentUpdates, setReleaseKey } from '../../hosts/agent-updates/settings.ts'
+import type { Context } from '../../fleet/context.ts'
+import { policyHoldOf, startAgentUpdate } from '../../automation/rollouts/start-agent-update.ts'
 import { readAgentUpdates, type StoredAgentUpdates } from '../../store/agent-updates.ts'
-import { rolloutView } from '../../views/rollout.ts'
+import { rolloutView } from '../../automation/rollouts/rollout-view.ts'
 import type { Handlers } from '../types.ts'
 
 const signatureView = ({ signed }: StoredAgentUpdates): AgentUpdateSettings['signed'] => {

@@ -1,6 +1,6 @@
 import { API_LEVEL, type ApiLevels, DroverError, createMessage } from '@drover/protocol'
-import { commit } from '../../context/commit.ts'
-import type { CommitDeps, Context } from '../../context/context.ts'
+import { commit } from '../../fleet/commit.ts'
+import type { CommitDeps, Context } from '../../fleet/context.ts'
 import { defaultApiLevelSetting, readDefaultApiLevel } from '../../store/api-level.ts'
 import { isValidToken, readApiToken, readApiTokens } from '../../store/api-tokens.ts'
 import type { Handlers } from '../types.ts'

@@ -12,15 +12,15 @@ import {
   ROUTES,
   textDigest,
 } from '@drover/protocol'
-import { openAgentFile } from '../../agent-updates/releases.ts'
-import { PARTIAL_UPLOAD_SUFFIX } from '../../releases/partial-uploads.ts'
-import { isInCache } from '../../releases/missing-artifacts.ts'
+import { openAgentFile } from '../../hosts/agent-updates/releases.ts'
+import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/partial-uploads.ts'
+import { isInCache } from '../../hosts/releases/missing-artifacts.ts'
 import { desiredManifests } from '../../core/planner/addons/index.ts'
 import { findSpecFile } from '../../core/planner/desired-state/spec-files.ts'
 import { RESERVED_DISK_BYTES, describeSpaceShortage } from '../../system/free-space.ts'
 import { deleteArtifact, readArtifacts, writeArtifact } from '../../store/artifacts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import type { FleetState } from '../../state/fleet-state.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { Handlers } from '../types.ts'
 import { renderInstaller } from '../../system/assets.ts'
 

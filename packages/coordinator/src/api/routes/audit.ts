@@ -1,11 +1,11 @@
 import { type AuditEntry, type Event, type ActivityLogEntry, formatMessage } from '@drover/protocol'
 import { formatAuditAction } from '@drover/protocol/summary'
-import type { Context } from '../../context/context.ts'
-import { queryAuditHashesOnHosts } from '../../sessions/audit-witnesses.ts'
+import type { Context } from '../../fleet/context.ts'
+import { queryAuditHashesOnHosts } from '../../hosts/queries/audit-witnesses.ts'
 import { type AuditFilter, readAudit, readAuditedActions } from '../../store/audit.ts'
 import { readEventsBefore } from '../../store/events.ts'
-import { memberHostsOf } from '../../state/fleet-state.ts'
-import { approvedPlanText } from '../../views/approved-plan-text.ts'
+import { memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { approvedPlanText } from '../views/approved-plan-text.ts'
 import type { Handlers } from '../types.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'questions' | 'now' | 'hub'>

@@ -1,6 +1,6 @@
-import { readIsDeleted } from '../../backups/deleted-backups.ts'
+import { readIsDeleted } from '../../backups/snapshots/deleted-backups.ts'
 import { readRecipients } from '../../store/recovery-keys.ts'
-import { backupStatusView } from '../../views/backups/backup-status.ts'
+import { backupStatusView } from '../../health/backup-status/backup-status.ts'
 import type { Handlers } from '../types.ts'
 
 export const backupStatusHandlers: Handlers<'backup-status'> = {

@@ -5,7 +5,7 @@ import {
   targetResponseOf,
   testStoredTarget,
   updateTarget,
-} from '../../targets/manage-targets.ts'
+} from '../../backups/targets/manage-targets.ts'
 import type { Handlers } from '../types.ts'
 
 export const backupTargetHandlers: Handlers<'target'> = {

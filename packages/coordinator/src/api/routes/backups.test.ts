@@ -19,7 +19,7 @@ import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit
 import { readStoredBackup } from '@drover/test/kit/coordinator/stored-backups.ts'
 import { readEvents } from '../../store/events.ts'
 import type { OrderRow } from '../../store/orders.ts'
-import { patchState } from '../../state/patch-state.ts'
+import { patchState } from '../../fleet/state/patch-state.ts'
 
 const PLAIN = randomBytes(1_048_576 + 500)
 const SNAPSHOT = snapshotMetadataFor(PLAIN)

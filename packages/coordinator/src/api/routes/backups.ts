@@ -1,23 +1,23 @@
 import { Readable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
 import { DroverError } from '@drover/protocol'
-import type { ChangeDeps, Context } from '../../context/context.ts'
-import { removeEarlierClusterBackup } from '../../backups/remove-earlier-cluster-backup.ts'
-import { readBackup } from '../../backups/read-backup.ts'
-import { receiveBackupUpload, uploadProgressOf } from '../../backups/receive-upload.ts'
+import type { ChangeDeps, Context } from '../../fleet/context.ts'
+import { removeEarlierClusterBackup } from '../../backups/snapshots/remove-earlier-cluster-backup.ts'
+import { readBackup } from '../../backups/snapshots/read-backup.ts'
+import { receiveBackupUpload, uploadProgressOf } from '../../backups/snapshots/receive-upload.ts'
 import {
   verifyTransferTicket,
   type TransferTicket,
   type TransferStepKind,
-} from '../../backups/transfer-ticket.ts'
-import { findRemoteBackup } from '../../backups/remote-backups.ts'
-import { deleteBackup, deleteRemoteBackup } from '../../operations/snapshots/delete-backup.ts'
+} from '../../hosts/orders/secrets/transfer-ticket.ts'
+import { findRemoteBackup } from '../../backups/snapshots/remote-backups.ts'
+import { deleteBackup, deleteRemoteBackup } from '../../clusters/snapshots/delete-backup.ts'
 import {
   findBackupByName,
   requireBackupOfSnapshot,
   type FoundBackup,
   requireBackupByName,
-} from '../../state/find-backup.ts'
+} from '../../fleet/state/find-backup.ts'
 import type { RouteRequest, Handlers } from '../types.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups' | 'uploads' | 'log'>

@@ -4,10 +4,10 @@ import { isPageNavigation, sendPageFile } from '../responses/web-page.ts'
 import type { Handlers } from '../types.ts'
 import { EPOCH_SEEN_SETTING, readSetting } from '../../store/settings.ts'
 import { signKeyRotationRecord, toBase64Url } from '@drover/protocol/node'
-import type { Context } from '../../context/context.ts'
+import type { Context } from '../../fleet/context.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
-import { isSuperseded } from '../../state/recovery.ts'
-import { tasksView } from '../../views/tasks.ts'
+import { isSuperseded } from '../../fleet/state/recovery.ts'
+import { tasksView } from '../views/tasks.ts'
 
 /**
  * Handlers for the coordinator itself: the API index and web page, health, the history of its keys, and

@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream'
 import { DroverError } from '@drover/protocol'
-import { verifyTransferTicket } from '../../backups/transfer-ticket.ts'
-import { requestDrill } from '../../drills/drill-task.ts'
-import { streamSnapshot } from '../../drills/open-backup.ts'
-import { createDrillReader, runningDrillView } from '../../drills/status.ts'
+import { verifyTransferTicket } from '../../hosts/orders/secrets/transfer-ticket.ts'
+import { requestDrill } from '../../backups/drills/drill-task.ts'
+import { streamSnapshot } from '../../backups/drills/open-backup.ts'
+import { createDrillReader, runningDrillView } from '../../backups/drills/status.ts'
 import type { Handlers } from '../types.ts'
 import { requireCluster } from './helpers/lookups.ts'
 

@@ -1,8 +1,8 @@
 import { DroverError } from '@drover/protocol'
-import { readEtcdCluster, usesEtcd } from '../../etcd/read-cluster.ts'
-import { refusalOf, startDefrag } from '../../etcd/run-defrag.ts'
-import { defragView, readEtcdStatus, refreshEtcdReports } from '../../etcd/status.ts'
-import { defragOf } from '../../state/etcd-defrags.ts'
+import { readEtcdCluster, usesEtcd } from '../../clusters/etcd/read-cluster.ts'
+import { refusalOf, startDefrag } from '../../clusters/etcd/run-defrag.ts'
+import { defragView, readEtcdStatus, refreshEtcdReports } from '../../clusters/etcd/status.ts'
+import { defragOf } from '../../fleet/state/etcd-defrags.ts'
 import type { Handlers } from '../types.ts'
 import { requireCluster } from './helpers/lookups.ts'
 

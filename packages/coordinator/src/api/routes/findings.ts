@@ -1,7 +1,7 @@
 import { FINDING_REMEDIES } from '@drover/protocol'
-import { findCoordinatorFindings } from '../../health/coordinator-findings.ts'
-import { findStoppedRollouts } from '../../health/stopped-rollouts.ts'
-import { findingView } from '../../views/waits-and-findings.ts'
+import { findCoordinatorFindings } from '../../health/findings/coordinator-findings.ts'
+import { findStoppedRollouts } from '../../health/findings/stopped-rollouts.ts'
+import { findingView } from '../../clusters/plans/waits-and-findings.ts'
 import type { Handlers } from '../types.ts'
 
 /**

@@ -1,5 +1,5 @@
-import { requireHost } from '../../context/require-host.ts'
-import { labelHost } from '../../operations/label-host.ts'
+import { requireHost } from '../../fleet/require-host.ts'
+import { labelHost } from '../../clusters/label-host.ts'
 import type { Handlers } from '../types.ts'
 
 export const hostLabelHandlers: Handlers<'host-label'> = {

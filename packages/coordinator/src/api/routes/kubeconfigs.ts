@@ -1,6 +1,6 @@
-import { issueKubeconfig } from '../../kubeconfigs/issue.ts'
-import { kubeconfigView, recordsOf } from '../../kubeconfigs/records.ts'
-import { revokeKubeconfigs } from '../../kubeconfigs/revoke.ts'
+import { issueKubeconfig } from '../../clusters/kubeconfigs/issue.ts'
+import { kubeconfigView, recordsOf } from '../../clusters/kubeconfigs/records.ts'
+import { revokeKubeconfigs } from '../../clusters/kubeconfigs/revoke.ts'
 import type { Handlers } from '../types.ts'
 import { requireCluster } from './helpers/lookups.ts'
 

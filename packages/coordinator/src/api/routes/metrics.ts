@@ -1,4 +1,4 @@
-import { renderMetrics } from '../../metrics/metrics-text.ts'
+import { renderMetrics } from '../../health/metrics/metrics-text.ts'
 import type { Handlers } from '../types.ts'
 
 /** Serves Prometheus metrics. */

@@ -1,7 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto'
 import { DroverError } from '@drover/protocol'
-import type { Context } from '../../context/context.ts'
-import { deliverAlert } from '../../notify/deliver.ts'
+import type { Context } from '../../fleet/context.ts'
+import { deliverAlert } from '../../health/notify/deliver.ts'
 import {
   encryptChannelAddress,
   deleteNotificationChannel,
@@ -12,7 +12,7 @@ import {
 } from '../../store/notification-channels.ts'
 import { requireCluster } from './helpers/lookups.ts'
 import type { Handlers } from '../types.ts'
-import { RECORD_NAMES } from '../../context/revocations.ts'
+import { RECORD_NAMES } from '../../fleet/revocations.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'settings' | 'proxies' | 'version' | 'wallTime'>
 

@@ -1,4 +1,4 @@
-import { planOsUpdate } from '../../operations/os-updates/plan-os-update.ts'
+import { planOsUpdate } from '../../clusters/maintenance/plan-os-update.ts'
 import type { Handlers } from '../types.ts'
 import { newPlanResponse, requireCluster } from './helpers/lookups.ts'
 

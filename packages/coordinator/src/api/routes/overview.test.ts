@@ -12,7 +12,7 @@ import {
 import { disconnectHost, enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it, onTestFinished } from 'vitest'
-import { patchState } from '../../state/patch-state.ts'
+import { patchState } from '../../fleet/state/patch-state.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
 const read = async (token = fixture.admin): Promise<Overview> =>

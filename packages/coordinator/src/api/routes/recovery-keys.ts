@@ -1,13 +1,13 @@
 import { DroverError } from '@drover/protocol'
 import { MAX_RECOVERY_KEYS, type RecoveryKeyResponse } from '@drover/protocol/backups'
-import { checkRecipient, generateRecoveryKey } from '../../archives/recovery-key.ts'
-import { CONVERT_BACKUPS_TASK } from '../../backups/convert-backups.ts'
-import { commit } from '../../context/commit.ts'
-import type { ChangeDeps, Context } from '../../context/context.ts'
-import { wakeTask } from '../../state/tasks.ts'
+import { checkRecipient, generateRecoveryKey } from '../../backups/archives/recovery-key.ts'
+import { CONVERT_BACKUPS_TASK } from '../../backups/snapshots/convert-backups.ts'
+import { commit } from '../../fleet/commit.ts'
+import type { ChangeDeps, Context } from '../../fleet/context.ts'
+import { wakeTask } from '../../fleet/state/tasks.ts'
 import { readRecoveryKeys, recoveryKeysSetting } from '../../store/recovery-keys.ts'
 import type { Handlers } from '../types.ts'
-import { RECORD_NAMES } from '../../context/revocations.ts'
+import { RECORD_NAMES } from '../../fleet/revocations.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'wallTime'>
 

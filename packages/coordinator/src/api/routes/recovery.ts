@@ -1,9 +1,9 @@
 import { DroverError, createMessage } from '@drover/protocol'
-import { saveDatabaseRestoreRecord } from '../../operations/database-restore-hold.ts'
-import { epochStatementOf } from '../../takeover/addresses.ts'
-import { declareServersLost } from '../../takeover/await-servers.ts'
-import { receiveEpochStatement } from '../../takeover/supersede.ts'
-import { recoveryView } from '../../views/recovery.ts'
+import { saveDatabaseRestoreRecord } from '../../fleet/database-restore-hold.ts'
+import { epochStatementOf } from '../../hosts/sessions/coordinator-addresses.ts'
+import { declareServersLost } from '../../failover/takeover/await-servers.ts'
+import { receiveEpochStatement } from '../../fleet/leadership/supersede.ts'
+import { recoveryView } from '../views/recovery.ts'
 import type { Handlers } from '../types.ts'
 
 /**

@@ -14,11 +14,11 @@ import { advanceSecondsUntil, advanceOneSecond } from '@drover/test/kit/coordina
 import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { planFindingsOf } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
-import { deriveBackupKey } from '../../backups/backup-keys.ts'
-import { finalizeBackupUpload } from '../../backups/finalize-upload.ts'
+import { deriveBackupKey } from '../../hosts/orders/secrets/backup-keys.ts'
+import { finalizeBackupUpload } from '../../backups/snapshots/finalize-upload.ts'
 import { readJoinTokens } from '../../store/join-tokens.ts'
-import { BACKUP_TASKS } from '../../tasks/snapshot-backups.ts'
-import { runTask } from '../../tasks/runner.ts'
+import { BACKUP_TASKS } from '../../backups/snapshots/tasks.ts'
+import { runTask } from '../../fleet/task-runner.ts'
 
 const fixture = useSite()
 

@@ -6,7 +6,7 @@ import { advanceSecondsUntil, runStateOf, SMALL_SPEC } from '@drover/test/kit/co
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { sql } from 'kysely'
 import { expect, it } from 'vitest'
-import { commit } from '../../context/commit.ts'
+import { commit } from '../../fleet/commit.ts'
 import { readTableNames } from '../../store/catalog.ts'
 import { readClusterSecrets } from '../../store/cluster-secrets.ts'
 

@@ -1,17 +1,17 @@
-import { toRequestResponse } from '../../operations/requests/requests.ts'
+import { toRequestResponse } from '../../clusters/requests/requests.ts'
 import {
   planSnapshotRestore,
   requestSnapshot,
   planSnapshotDeletion,
-} from '../../operations/snapshots/snapshot-requests.ts'
-import { withoutQueuedBackups } from '../../backups/deletion-queue.ts'
-import { restorePointsView } from '../../views/restore-points.ts'
-import { snapshotsView } from '../../views/snapshots.ts'
-import { findEarlierClusterBackup } from '../../state/find-backup.ts'
+} from '../../clusters/snapshots/snapshot-requests.ts'
+import { withoutQueuedBackups } from '../../backups/snapshots/deletion-queue.ts'
+import { restorePointsView } from '../views/restore-points.ts'
+import { snapshotsView } from '../views/snapshots.ts'
+import { findEarlierClusterBackup } from '../../fleet/state/find-backup.ts'
 import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
 import type { Handlers } from '../types.ts'
 import { rejectScopedRestoreOnto } from '../middleware/cluster-scope.ts'
-import { scheduledJobsView } from '../../views/scheduled-jobs.ts'
+import { scheduledJobsView } from '../../health/status/scheduled-jobs.ts'
 
 /** Handlers for snapshots, and for the scheduled jobs that take them. */
 export const snapshotHandlers: Handlers<'snapshot' | 'firing'> = {

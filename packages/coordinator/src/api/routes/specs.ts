@@ -1,4 +1,4 @@
-import { findUpgradeChoices } from '../../releases/upgrade-choices.ts'
+import { findUpgradeChoices } from '../../hosts/releases/upgrade-choices.ts'
 import type { Handlers } from '../types.ts'
 import { requireCluster } from './helpers/lookups.ts'
 

@@ -1,4 +1,4 @@
-import { coordinatorView, forgetCoordinator } from '../../standby/known-coordinators.ts'
+import { coordinatorView, forgetCoordinator } from '../../failover/standby/known-coordinators.ts'
 import type { Handlers } from '../types.ts'
 
 export const standbyHandlers: Handlers<'coordinator'> = {

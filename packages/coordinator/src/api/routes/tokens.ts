@@ -1,8 +1,8 @@
 import { DroverError, type JoinTokenBody, type TokenResponse } from '@drover/protocol'
 import { generateToken, tokenSigningKey, formatToken } from '@drover/protocol/node'
-import type { CommitDeps, Context } from '../../context/context.ts'
+import type { CommitDeps, Context } from '../../fleet/context.ts'
 import { type ApiTokenRow, readApiTokens } from '../../store/api-tokens.ts'
-import { findJoinTokenProblems, joinTokenUsableUntil } from '../../health/join-tokens.ts'
+import { findJoinTokenProblems, joinTokenUsableUntil } from '../../health/findings/join-tokens.ts'
 import {
   insertJoinToken,
   isLongLived,
@@ -10,12 +10,12 @@ import {
   readJoinTokens,
   writeJoinTokenPin,
 } from '../../store/join-tokens.ts'
-import { clusterOfHost } from '../../state/fleet-state.ts'
+import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
 import { readAgentUpdates } from '../../store/agent-updates.ts'
 import { buildJoinCommand } from './helpers/join-command.ts'
 import { revokeToken } from './helpers/revoke-token.ts'
 import type { Handlers } from '../types.ts'
-import { requireHost } from '../../context/require-host.ts'
+import { requireHost } from '../../fleet/require-host.ts'
 
 type Deps = CommitDeps & Pick<Context, 'keys' | 'settings' | 'wallTime' | 'withLock'>
 

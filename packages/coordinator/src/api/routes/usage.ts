@@ -1,5 +1,5 @@
-import { readUsage } from '../../sessions/read-usage.ts'
-import { clusterOfHost } from '../../state/fleet-state.ts'
+import { readUsage } from '../../hosts/queries/read-usage.ts'
+import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
 import type { Handlers } from '../types.ts'
 
 export const usageHandlers: Handlers<'usage'> = {

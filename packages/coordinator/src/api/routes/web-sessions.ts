@@ -16,8 +16,8 @@ import {
   principalOfSession,
 } from '../middleware/web-session.ts'
 import type { Handlers } from '../types.ts'
-import type { FleetState } from '../../state/fleet-state.ts'
-import { trustedWebUrl } from '../../state/web-tls.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { trustedWebUrl } from '../../fleet/state/web-tls.ts'
 
 const LINK_LIFETIME_MS = 5 * 60_000
 const MAX_SESSION_MS = 12 * 3_600_000

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { createMessage } from '@drover/protocol'
 import type { StrategyRequest } from '@drover/protocol/rollouts'
-import { emptyRollout } from '../../rollouts/create-rollout.ts'
+import { emptyRollout } from '../../automation/rollouts/create-rollout.ts'
 import { cancelled, paused, resumed, withoutItems } from './control.ts'
 import { decideRollout, itemsToObserve, withObstacles, withProgress } from './decide.ts'
 import { type Fault, UNKNOWN_LIMIT_MS } from './health-gate.ts'

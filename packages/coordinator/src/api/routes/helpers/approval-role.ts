@@ -1,5 +1,5 @@
 import { type ApiRole, DroverError, type Plan, hasPermission } from '@drover/protocol'
-import type { Context } from '../../../context/context.ts'
+import type { Context } from '../../../fleet/context.ts'
 import { adminOnlyActionOf } from '../../../core/planner/admin-only-action.ts'
 import { readRequest } from '../../../store/requests.ts'
 

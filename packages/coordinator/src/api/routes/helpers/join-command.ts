@@ -1,6 +1,6 @@
 import { shellQuote } from '@drover/protocol'
 import { formatPublicKey } from '@drover/protocol/node'
-import type { Context } from '../../../context/context.ts'
+import type { Context } from '../../../fleet/context.ts'
 
 // These patterns match curl's exit code, a comma and its message. `is_temporary` in deploy/install.sh has the
 // same ones.

@@ -1,7 +1,7 @@
 import { DroverError, type PlanResponse } from '@drover/protocol'
-import type { Context } from '../../../context/context.ts'
-import type { StoredPlan } from '../../../operations/plans/create-plan.ts'
-import { planView } from '../../../views/plan.ts'
+import type { Context } from '../../../fleet/context.ts'
+import type { StoredPlan } from '../../../clusters/plans/create-plan.ts'
+import { planView } from '../../../clusters/plans/plan-view.ts'
 import type { ClusterRow } from '../../../store/clusters.ts'
 
 type Deps = Pick<Context, 'state'>

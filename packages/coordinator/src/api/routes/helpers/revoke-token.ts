@@ -1,7 +1,7 @@
 import { type ApiRole, DroverError, canGrantRole, type TokenRevoked } from '@drover/protocol'
-import { commit } from '../../../context/commit.ts'
-import type { CommitDeps, Context } from '../../../context/context.ts'
-import { revokeApiTokens } from '../../../context/revoke-api-tokens.ts'
+import { commit } from '../../../fleet/commit.ts'
+import type { CommitDeps, Context } from '../../../fleet/context.ts'
+import { revokeApiTokens } from '../../../fleet/revoke-api-tokens.ts'
 import { type ApiTokenRow, isValidToken, type Principal, readApiTokens } from '../../../store/api-tokens.ts'
 import { readJoinToken, revokeJoinToken } from '../../../store/join-tokens.ts'
 

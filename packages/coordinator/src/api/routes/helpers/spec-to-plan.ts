@@ -1,8 +1,8 @@
 import { type ClusterSpec, DroverError, type Finding, type SpecText } from '@drover/protocol'
-import type { Context } from '../../../context/context.ts'
-import { parseAndPinSpec } from '../../../specs/read-spec.ts'
+import type { Context } from '../../../fleet/context.ts'
+import { parseAndPinSpec } from '../../../clusters/plans/read-spec.ts'
 import type { SubmittedSpec } from '../../../store/plan-notes.ts'
-import { approvedSpecView } from '../../../views/spec-text.ts'
+import { approvedSpecView } from '../../views/spec-text.ts'
 import { SpecValidationError } from '../../middleware/error-handler.ts'
 import { requireCluster } from './lookups.ts'
 

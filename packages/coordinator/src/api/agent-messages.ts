@@ -1,0 +1,208 @@
+import {
+  type ToCoordinatorBody,
+  type HostId,
+  type NodeListReport,
+  STALE_AFTER_MS,
+  type Time,
+  type TO_COORDINATOR_SCHEMAS,
+  type ToCoordinatorName,
+} from '@drover/protocol'
+import type { ChangeDeps, Context, PlanningDeps } from '../fleet/context.ts'
+import type { MessageArrival, HubHandlers, HubSession } from '../fleet/hub/index.ts'
+import { hostBootIdOf } from '../hosts/orders/dispatch.ts'
+import { handleAddressProbeResult } from '../hosts/sessions/address-probe-result.ts'
+import { handleRoundTripResult } from '../clusters/reconciler/record-round-trips.ts'
+import { handleFirewallProbeResult } from '../clusters/reconciler/firewall/handle-probe-result.ts'
+import type { HostRow, StoredFacts } from '../store/hosts.ts'
+import { bufferHostReport } from '../fleet/host-reports.ts'
+import { evictOrders, patchState } from '../fleet/state/patch-state.ts'
+import { clusterOfHost, isHostOnline } from '../fleet/state/fleet-state.ts'
+import { handleQueryResponse } from '../hosts/queries/query-host.ts'
+import { createNodeListAssembler, type NodeListAssembler } from '../hosts/sessions/node-list-assembler.ts'
+import { handleOrderReport } from '../hosts/orders/handle-order-report.ts'
+import { isSameFacts } from '../hosts/sessions/same-facts.ts'
+
+type Deps = ChangeDeps &
+  PlanningDeps &
+  Pick<Context, 'questions' | 'log' | 'hostWaitTimeoutMs' | 'wallTime' | 'hub' | 'emitEvent'>
+
+/** The node list that each session has reported. An entry is dropped with its session. */
+type NodeListsBySession = WeakMap<HubSession, NodeListAssembler>
+
+/**
+ * Creates one handler per agent message. The host's identity always comes from the session, never from the
+ * message body.
+ */
+export const createMessageHandlers = (context: Deps): HubHandlers<typeof TO_COORDINATOR_SCHEMAS> => {
+  const nodeLists: NodeListsBySession = new WeakMap()
+  return {
+    heartbeat: async (session, body, arrival) => handleHeartbeat(context, session, { body, arrival }),
+    nodes: async (session, body) => handleNodes(context, nodeLists, { session, body }),
+    facts: (session, body, arrival) =>
+      context.withLock(() =>
+        handleFacts(context, session, { body, arrival, nodes: nodesOf(nodeLists, session, body) }),
+      ),
+    inventory: (session, body, arrival) =>
+      context.withLock(() => handleInventory(context, session, { body, arrival })),
+    report: (session, body) => handleOrderReport(context, session.nodeId as HostId, body),
+    probed: (session, body) =>
+      context.withLock(async () => {
+        await handleFirewallProbeResult(context, session.nodeId as HostId, body)
+        await handleRoundTripResult(context, session.nodeId as HostId, body)
+        handleAddressProbeResult(context, session.nodeId as HostId, body)
+      }),
+    'logs.chunk': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'logs.chunk', part }),
+    'paths.listening': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'paths.listening', part }),
+    'paths.probed': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'paths.probed', part }),
+    'audit.heads': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'audit.heads', part }),
+    'usage.report': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'usage.report', part }),
+    'logs.found': async (session, part) =>
+      handleQueryResponse(context, session.nodeId, { t: 'logs.found', part }),
+  }
+}
+
+/** Only a cluster's servers report its nodes, so the message is ignored from any other host. */
+const handleNodes = (
+  context: Deps,
+  nodeLists: NodeListsBySession,
+  options: { readonly session: HubSession; readonly body: NodeListReport },
+): void => {
+  const id = options.session.nodeId as HostId
+  if (clusterOfHost(context.state, id)?.settled.roles[id] !== 'server') return
+  const nodes = nodeLists.get(options.session) ?? createNodeListAssembler()
+  nodeLists.set(options.session, nodes)
+  nodes.take(options.body)
+}
+
+const nodesOf = (
+  nodeLists: NodeListsBySession,
+  session: HubSession,
+  { cluster }: ToCoordinatorBody<'facts'>,
+): ReturnType<NodeListAssembler['whole']> => {
+  const reading = cluster?.nodes ?? null
+  return reading === null ? null : (nodeLists.get(session)?.whole(reading) ?? null)
+}
+
+/** A message and how long it was queued. Times in the body refer to the moment it was sent. */
+type Received<T extends ToCoordinatorName> = {
+  readonly body: ToCoordinatorBody<T>
+  readonly arrival: MessageArrival
+}
+
+const handleHeartbeat = (
+  context: Deps,
+  session: HubSession,
+  { body, arrival }: Received<'heartbeat'>,
+): void => {
+  const id = session.nodeId as HostId
+  const live = context.state.live.get(id)
+  context.state.live.set(id, {
+    ...live,
+    online: true,
+    onlineAt: live?.onlineAt ?? context.now(),
+    clockOffsetMs: body.wallTime - context.wallTime() + Math.round(arrival.waitedMs),
+  })
+}
+
+const arrivedAt = (context: Deps, { waitedMs }: MessageArrival): Time => context.now() - Math.round(waitedMs)
+
+type ReceivedFacts = Received<'facts'> & { readonly nodes: ReturnType<NodeListAssembler['whole']> }
+
+const handleFacts = async (
+  context: Deps,
+  session: HubSession,
+  { body, arrival, nodes }: ReceivedFacts,
+): Promise<void> => {
+  const host = context.state.hosts.get(session.nodeId as HostId)
+  if (host === undefined) return
+  const cluster = body.cluster === null ? null : { ready: body.cluster.ready, nodes }
+  const value = reuseIfUnchanged(host, { facts: body.facts, cluster })
+  const changed = value !== host.facts?.value
+  const facts: StoredFacts = {
+    value,
+    seenAt: arrivedAt(context, arrival) - body.ageMs,
+    readMs: body.ageMs,
+    boot: hostBootIdOf(session),
+  }
+  const wasStale = isStale(context, host)
+  const row: HostRow = { ...host, facts, lastSeen: context.now() }
+  if (changed) bufferHostReport(context, row)
+  else patchState(context.state, { hosts: [row] })
+  if (body.checkedNow === true) context.state.awaitedChecks.delete(row.id)
+  const member = clusterOfHost(context.state, row.id)
+  if (member !== null && (changed || wasStale || hasEndedOrder(context, row.id))) context.wake(member.name)
+  evictEndedOrders(context, row)
+}
+
+/**
+ * Whether a host's facts are missing, from before its last boot, or too old. Its next report then counts as a
+ * change, whatever it contains.
+ */
+const isStale = ({ state, now }: Deps, host: HostRow): boolean =>
+  host.facts === null || !isHostOnline(state, host) || now() - host.facts.seenAt > STALE_AFTER_MS.host
+
+/** Reuses the stored object if the report is unchanged, so that results cached for it stay valid. */
+const reuseIfUnchanged = ({ facts }: HostRow, reported: StoredFacts['value']): StoredFacts['value'] =>
+  facts !== null && isSame(facts.value, reported) ? facts.value : reported
+
+/**
+ * Compares two host reports. An unchanged Node list is the same object, so an identity check avoids comparing
+ * a thousand Nodes every second.
+ */
+const isSame = (a: StoredFacts['value'], b: StoredFacts['value']): boolean => {
+  const [nodes, others] = [a.cluster?.nodes ?? null, b.cluster?.nodes ?? null]
+  return (
+    isSameFacts(a.facts, b.facts) &&
+    a.cluster?.ready === b.cluster?.ready &&
+    (nodes === others || JSON.stringify(nodes) === JSON.stringify(others))
+  )
+}
+
+const hasEndedOrder = (context: Deps, host: HostId): boolean =>
+  context.state.orders.where('host', host).some(({ endedAt }) => endedAt !== null)
+
+/** Drops a host's finished step orders from memory once it has reported newer facts and their run is over. */
+const evictEndedOrders = (context: Deps, host: HostRow): void => {
+  const { state } = context
+  const seenAt = host.facts?.seenAt ?? 0
+  const ended = state.orders.where('host', host.id).filter((order) => {
+    if (order.endedAt === null || order.endedAt >= seenAt) return false
+    const run = state.runs.get(order.cluster)
+    return run === undefined || run.id !== order.run || run.endedAt !== null
+  })
+  evictOrders(state, ended)
+}
+
+const handleInventory = async (
+  context: Deps,
+  session: HubSession,
+  { body, arrival }: Received<'inventory'>,
+): Promise<void> => {
+  const host = context.state.hosts.get(session.nodeId as HostId)
+  if (host === undefined) return
+  const now = context.now()
+  const ages = Object.entries(body.ageMs).map(([name, age]): [string, Time] => [
+    name,
+    arrivedAt(context, arrival) - Number(age),
+  ])
+  const row: HostRow = {
+    ...host,
+    lastSeen: now,
+    inventory: {
+      ...host.inventory,
+      sections: { ...host.inventory.sections, ...context.state.cache.shareParts(body.sections) },
+      seenAt: { ...host.inventory.seenAt, ...Object.fromEntries(ages) },
+    },
+  }
+  const first = host.inventory.sections.state === undefined
+  const changed = first || JSON.stringify(host.inventory.sections) !== JSON.stringify(row.inventory.sections)
+  if (changed) bufferHostReport(context, row)
+  else patchState(context.state, { hosts: [row] })
+  const cluster = clusterOfHost(context.state, row.id)
+  if (cluster !== null) context.wake(cluster.name)
+}

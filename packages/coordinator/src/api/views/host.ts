@@ -1,0 +1,115 @@
+import type { HostResponse } from '@drover/protocol'
+import { keyFingerprint } from '@drover/protocol/node'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+import type { HostRow, StoredFacts } from '../../store/hosts.ts'
+import { confirmedNodeLookup, type NodeLookup } from '../../fleet/state/confirmed-node.ts'
+import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
+import { observedClusterOf, staleSectionsOf } from '../../fleet/state/planner-view.ts'
+import { firewallView } from '../../health/status/firewall.ts'
+import { osUpdatesView } from './os-updates.ts'
+import { clusterOfHost, type HostConnection, type FleetState } from '../../fleet/state/fleet-state.ts'
+
+const NEVER_CONNECTED: HostConnection = { online: false, onlineAt: 0, clockOffsetMs: null }
+
+/** A connected host's last-seen time advances in steps of this size from the start of its session. */
+const LAST_SEEN_STEP_MS = 5_000
+
+/**
+ * Returns when a host was last seen (ms). For a connected host, the value advances every 5 s, counted from
+ * when it connected. This staggers the hosts' updates, because a thousand changing at once would slow down
+ * the host list.
+ */
+export const lastSeenOf = (state: FleetState, host: HostRow, now: number): number | null => {
+  const live = state.live.get(host.id) ?? NEVER_CONNECTED
+  return live.online ? now - (Math.max(0, now - live.onlineAt) % LAST_SEEN_STEP_MS) : host.lastSeen
+}
+
+/** Builds a host's API response as of `now` (ms). */
+export const hostView = (state: FleetState, host: HostRow, now: number): HostResponse =>
+  createHostViewBuilder(state, now)(host)
+
+/**
+ * Returns a function that builds host responses as of `now` (ms), reading each cluster's Node reports only
+ * once.
+ */
+export const createHostViewBuilder = (state: FleetState, now: number): ((host: HostRow) => HostResponse) => {
+  const seen = new Map<string, NodeLookup>()
+  const nodeOf = (cluster: ClusterRow, host: HostRow): HostResponse['node'] => {
+    const lookup =
+      seen.get(cluster.name) ?? confirmedNodeLookup(state, cluster, observedClusterOf(state, cluster))
+    seen.set(cluster.name, lookup)
+    return lookup(host) ?? null
+  }
+  return (host) => {
+    const cluster = clusterOfHost(state, host.id)
+    return {
+      ...baseView(state, host, now),
+      cluster: cluster?.name ?? null,
+      role: cluster?.settled.roles[host.id] ?? null,
+      node: cluster === null ? null : nodeOf(cluster, host),
+    }
+  }
+}
+
+const baseView = (
+  state: FleetState,
+  host: HostRow,
+  now: number,
+): Omit<HostResponse, 'cluster' | 'role' | 'node'> => {
+  const live = state.live.get(host.id) ?? NEVER_CONNECTED
+  return {
+    id: host.id,
+    name: host.name,
+    state: host.state,
+    online: live.online,
+    ...(isRebootExpected(state, host.id, now) ? { rebooting: true } : {}),
+    lastSeen: lastSeenOf(state, host, now),
+    address: host.address,
+    agentVersion: host.agentVersion,
+    labels: { ...host.labels },
+    enrolledAt: host.enrolledAt,
+    fingerprint: fingerprintOf(host.publicKey),
+    inventory: host.inventory.sections,
+    clockOffsetMs: live.clockOffsetMs,
+    seenAt: seenAtOf(host),
+    stale: staleSectionsOf(host, now),
+    findings: [...host.findings],
+    ...osUpdatesView(host),
+    ...(host.facts === null
+      ? NO_REPORTED_FIELDS
+      : (live.online ? reportedFieldsOf : lastingFieldsOf)(host.facts.value)),
+  }
+}
+
+const seenAtOf = memoizeByIdentity(({ inventory, facts }: HostRow): HostResponse['seenAt'] => ({
+  ...inventory.seenAt,
+  ...(facts === null ? {} : { facts: facts.seenAt }),
+}))
+
+const fingerprintOf = memoizeByIdentity(keyFingerprint)
+
+type ReportedFields = Pick<HostResponse, 'firewall' | 'etcd' | 'k3s'>
+
+const NO_REPORTED_FIELDS: ReportedFields = { firewall: null, etcd: null, k3s: null }
+
+/** Extracts a host's reported fields. The result is the same object while its report is unchanged. */
+const reportedFieldsOf = memoizeByIdentity(
+  ({ facts: { firewall, etcd, k3s, binary } }: StoredFacts['value']): ReportedFields => ({
+    firewall: firewallView(firewall),
+    etcd:
+      etcd === null
+        ? null
+        : { id: etcd.id, member: etcd.member, healthy: etcd.healthy, leads: etcd.id === etcd.leader },
+    k3s:
+      k3s === null
+        ? null
+        : { state: k3s.state, version: binary === null ? null : binary.version, lastFatal: k3s.lastFatal },
+  }),
+)
+
+/** What a disconnected host last reported about running services proves nothing, so it is left out. */
+const lastingFieldsOf = memoizeByIdentity((value: StoredFacts['value']): ReportedFields => {
+  const { firewall, k3s } = reportedFieldsOf(value)
+  return { firewall, etcd: null, k3s: k3s && { ...k3s, state: 'unknown', lastFatal: null } }
+})

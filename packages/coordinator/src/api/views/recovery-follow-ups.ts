@@ -1,0 +1,90 @@
+import { Capability, compareNames, type CoordinatorRecovery, quorumOf, remedyFor } from '@drover/protocol'
+import type { Context } from '../../fleet/context.ts'
+import { suggestRestoreHost } from '../../backups/snapshots/suggest-restore-host.ts'
+import { isInCache, missingArtifactMessage } from '../../hosts/releases/missing-artifacts.ts'
+import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
+import { readArtifacts } from '../../store/artifacts.ts'
+import type { HostRow } from '../../store/hosts.ts'
+
+export type FollowUpDeps = Pick<Context, 'state' | 'db' | 'dataDir' | 'settings'>
+
+type FollowUps = Pick<
+  CoordinatorRecovery,
+  'superseded' | 'waitingClusters' | 'lostClusters' | 'missingHosts' | 'missingArtifacts'
+>
+
+const CONNECT_COMMAND = 'sudo /opt/drover/current/node /opt/drover/current/agent.cjs connect'
+
+const isOnline = ({ live }: FleetState, { id }: HostRow): boolean => live.get(id)?.online === true
+
+/** Whether a host hasn't connected since the last restore of the database. */
+const isMissing = (state: FleetState, host: HostRow): boolean =>
+  !isOnline(state, host) && (host.lastSeen ?? 0) < (state.recovery.restore?.since ?? 0)
+
+const sortedHosts = ({ hosts }: FleetState): readonly HostRow[] =>
+  [...hosts.values()]
+    .filter(({ state }) => state === 'active')
+    .toSorted((a, b) => compareNames(a.name, b.name))
+
+const lostClustersOf = (state: FleetState): FollowUps['lostClusters'] => {
+  const taken = new Set<string>()
+  return [...state.clusters.values()].flatMap((row): NonNullable<FollowUps['lostClusters']> => {
+    const {
+      name: cluster,
+      settled: { roles },
+    } = row
+    const all = memberHostsOf(state, roles).filter(({ id }) => roles[id] === 'server')
+    const servers = all
+      .filter((host) => isMissing(state, host))
+      .map(({ name }) => name)
+      .toSorted(compareNames)
+    if (servers.length === 0 || all.length - servers.length >= quorumOf(all.length)) return []
+    const restore = `drover restore ${cluster} --latest`
+    if (servers.length < all.length)
+      return [{ cluster, servers, command: `${restore} --without ${servers.join(' ')}` }]
+    const onto = suggestRestoreHost(state, row, taken)
+    if (onto !== null) taken.add(onto)
+    return [{ cluster, servers, command: onto === null ? null : `${restore} --onto ${onto}` }]
+  })
+}
+
+const missingHostsOf = ({ state, settings }: FollowUpDeps): FollowUps['missingHosts'] =>
+  (state.recovery.takeover === null ? [] : sortedHosts(state))
+    .filter((host) => isMissing(state, host))
+    .map(({ name, capability }) => ({
+      host: name,
+      command:
+        capability >= Capability.coordinatorMove ? `${CONNECT_COMMAND} ${settings.advertise[0] ?? ''}` : null,
+    }))
+
+const missingArtifactsOf = async ({
+  state,
+  db,
+  dataDir,
+}: FollowUpDeps): Promise<FollowUps['missingArtifacts']> =>
+  (isDbRestoreUnconfirmed(state) ? await readArtifacts(db) : [])
+    .filter((artifact) => !isInCache(dataDir, artifact))
+    .map((artifact) => ({
+      name: artifact.name,
+      sha256: artifact.sha256,
+      command: remedyFor(missingArtifactMessage(artifact)) ?? '',
+    }))
+
+/** Lists what is left to do after a recovery, with the commands. */
+export const recoveryFollowUps = async (context: FollowUpDeps): Promise<FollowUps> => {
+  const { state } = context
+  const { superseded, takeover } = state.recovery
+  if (superseded !== null) return { superseded: { at: superseded.at, addresses: superseded.endpoints } }
+  return {
+    waitingClusters: Object.entries(takeover?.awaited ?? {}).map(([cluster, { servers, needed }]) => ({
+      cluster,
+      servers: servers.map((id) => hostNameOf(state, id)).toSorted(compareNames),
+      needed,
+    })),
+    lostClusters: lostClustersOf(state),
+    missingHosts: missingHostsOf(context),
+    missingArtifacts: await missingArtifactsOf(context),
+  }
+}

@@ -1,0 +1,76 @@
+import { compareNames, canonicalJson, type CoordinatorRecovery, textDigest } from '@drover/protocol'
+import type { Context } from '../../fleet/context.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { summarizeHost } from '../../fleet/state/host-summary.ts'
+import type { DatabaseRestoreRecord } from '../../fleet/state/recovery.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { type FollowUpDeps, recoveryFollowUps } from './recovery-follow-ups.ts'
+import { type RestoredRecordsDeps, restoredRecordsOf } from './restored-records.ts'
+
+/** A restore of the cluster that this coordinator knows of, or ran itself, is no cause for concern. */
+const isIncarnationKnown = ({ clusters }: FleetState, { facts }: HostRow): boolean => {
+  const claim = facts?.value.facts.claim ?? null
+  return claim !== null && claim.incarnation <= (clusters.get(claim.cluster)?.settled.incarnation ?? 0)
+}
+
+const differencesOf = (
+  state: FleetState,
+  host: HostRow,
+  { hosts }: DatabaseRestoreRecord,
+): CoordinatorRecovery['differences'] => {
+  const [backup, now] = [hosts[host.id], summarizeHost(host)]
+  const changed = [...new Set([...Object.keys(backup ?? {}), ...Object.keys(now)])]
+    .map((what) => ({ host: host.name, what, backup: backup?.[what] ?? 'none', now: now[what] ?? 'none' }))
+    .filter((one) => one.backup !== one.now)
+    .filter(({ what }) => what !== 'snapshot restores' || !isIncarnationKnown(state, host))
+  return backup === undefined
+    ? [{ host: host.name, what: 'enrolled', backup: 'no', now: 'yes' }, ...changed]
+    : changed
+}
+
+type Comparison = Pick<CoordinatorRecovery, 'differences' | 'unreported' | 'unknownClusters'>
+
+const compare = (state: FleetState, restore: DatabaseRestoreRecord | null): Comparison => {
+  if (restore === null || restore.confirmed !== null)
+    return { differences: [], unreported: [], unknownClusters: [] }
+  const hosts = [...state.hosts.values()].toSorted((a, b) => compareNames(a.name, b.name))
+  const hasReported = ({ facts }: HostRow): boolean => facts !== null && facts.seenAt >= restore.since
+  const reported = hosts.filter(hasReported)
+  const claimed = new Set(reported.flatMap(({ facts }) => facts?.value.facts.claim?.cluster ?? []))
+  return {
+    differences: reported.flatMap((host) => differencesOf(state, host, restore)),
+    unreported: hosts.filter((host) => !hasReported(host)).map(({ name }) => name),
+    unknownClusters: [...claimed].filter((name) => !state.clusters.has(name)),
+  }
+}
+
+/**
+ * Builds the recovery report after a database restore: whether automatic actions are paused, and how the
+ * hosts differ from the backup.
+ */
+export const recoveryView = async (
+  context: FollowUpDeps & RestoredRecordsDeps & Pick<Context, 'epoch'>,
+): Promise<CoordinatorRecovery> => {
+  const { state, epoch } = context
+  const { restore } = state.recovery
+  const { since = null, detectedBy = null, confirmed = null, epochSeen = 0 } = restore ?? {}
+  const comparison = compare(state, restore)
+  const held = since !== null && confirmed === null
+  return {
+    held,
+    since,
+    detectedBy,
+    confirmed,
+    pausedRuns: [...state.runs.values()]
+      .filter(({ state }) => state.kind === 'paused' && state.cause === 'database-restore')
+      .map(({ id, cluster }) => ({ id, cluster })),
+    pausedRollouts: [...state.rollouts.values()]
+      .filter(({ state, message }) => state === 'paused' && message?.code === 'rollout.paused.restore')
+      .map(({ id, title }) => ({ id, title })),
+    records: held ? await restoredRecordsOf(context) : [],
+    ...comparison,
+    needsPromotion: epochSeen >= epoch,
+    ...(await recoveryFollowUps(context)),
+    digest: textDigest(canonicalJson({ since, ...comparison })),
+  }
+}

@@ -1,0 +1,38 @@
+import type { RestorePoint } from '@drover/protocol'
+import type { Context } from '../../fleet/context.ts'
+import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { readRequest } from '../../store/requests.ts'
+import { snapshotsView } from './snapshots.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'now'>
+
+const requesterOf = async ({ db }: Deps, name: string): Promise<string | null> =>
+  name.startsWith('manual-')
+    ? ((await readRequest(db, name.replace('manual', 'req')))?.askedBy ?? null)
+    : null
+
+/** Lists a cluster's restore points, newest first, with one entry per snapshot wherever it is stored. */
+export const restorePointsView = async (context: Deps, cluster: ClusterRow): Promise<RestorePoint[]> => {
+  const own = snapshotsView(context.state).filter((one) => one.cluster === cluster.name)
+  const locations = Map.groupBy(own, ({ name }) => name)
+  return Promise.all(
+    listRestoreCandidates(context, cluster).map(
+      async ({ snapshot: { name, at, objects, bytes, version, grade }, flaw }) => {
+        const all = locations.get(name) ?? []
+        return {
+          name,
+          at,
+          askedBy: await requesterOf(context, name),
+          hosts: all.flatMap(({ host }) => host ?? []),
+          copied: all.some(({ copied }) => copied !== null),
+          objects,
+          bytes,
+          version,
+          degraded: grade === 'degraded',
+          refused: flaw?.kind === 'refused' || flaw?.kind === 'unavailable' ? flaw.reason : null,
+        }
+      },
+    ),
+  )
+}

@@ -1,0 +1,87 @@
+import type { PortProbeRequest, RunResponse } from '@drover/protocol'
+import type { Context } from '../../fleet/context.ts'
+import { mapYielding } from '../../system/map-yielding.ts'
+import { parsePlanRow, readPlanRow, countPlanSteps } from '../../store/plans.ts'
+import { agentsSkippedBy } from '../../core/run/run.ts'
+import type { RunRow } from '../../store/runs.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { runStepsView } from './steps.ts'
+import { waitView } from '../../clusters/plans/waits-and-findings.ts'
+import { upgradeRollbackHint } from './upgrade-rollback.ts'
+
+type Deps = Pick<Context, 'db' | 'state'>
+
+/**
+ * Builds a run's API response: the steps sent to hosts with their latest progress, and what the run is
+ * waiting for.
+ */
+export const runView = async (context: Deps, run: RunRow): Promise<RunResponse> => {
+  const steps = await runStepsView(context, [run])
+  return cachedView(context.state, await withStepCount(context, run), steps.get(run.id) ?? [])
+}
+
+/** Like {@link runView} for many runs, yielding to the event loop in between. */
+export const runsView = async (context: Deps, runs: readonly RunRow[]): Promise<RunResponse[]> => {
+  const steps = await runStepsView(context, runs)
+  const all: RunWithStepCount[] = []
+  for (const run of runs) all.push(await withStepCount(context, run))
+  return mapYielding(all, (run) => cachedView(context.state, run, steps.get(run.id) ?? []))
+}
+
+type RunWithStepCount = RunRow & { readonly planned: number }
+
+/** Adds the plan's step count to a run, because older versions didn't store it. */
+const withStepCount = async ({ db }: Deps, run: RunRow): Promise<RunWithStepCount> => {
+  if (run.planned !== undefined) return { ...run, planned: run.planned }
+  const row = await readPlanRow(db, run.forecast)
+  return { ...run, planned: row === null ? 0 : countPlanSteps(parsePlanRow(row)) }
+}
+
+/**
+ * Caches run responses, keyed by the identity of their array of steps. A finished run always has the same
+ * array, so it hits the cache. A run that may still change gets a new array each time.
+ */
+const VIEW_CACHE = new WeakMap<RunResponse['orders'], RunResponse>()
+
+const cachedView = (state: FleetState, run: RunWithStepCount, orders: RunResponse['orders']): RunResponse => {
+  const view = VIEW_CACHE.get(orders) ?? buildView(state, run, orders)
+  VIEW_CACHE.set(orders, view)
+  return view
+}
+
+const buildView = (state: FleetState, run: RunWithStepCount, orders: RunResponse['orders']): RunResponse => {
+  const since = state.waiting.get(run.cluster)
+  const isOpen = state.runs.get(run.cluster)?.id === run.id && run.endedAt === null
+  const rollback = upgradeRollbackHint(state, run)
+  const skipped = agentsSkippedBy(run)
+  const waits = isOpen ? (state.plans.get(run.cluster)?.waits ?? []) : []
+  return {
+    id: run.id as RunResponse['id'],
+    cluster: run.cluster,
+    forecast: run.forecast as RunResponse['forecast'],
+    state: run.state.kind,
+    said: 'said' in run.state ? { code: run.state.said.code, args: { ...run.state.said.args } } : null,
+    ...(rollback === null ? {} : { back: { code: rollback.code, args: { ...rollback.args } } }),
+    ...(skipped.length === 0 ? {} : { left: skipped.map((id) => hostNameOf(state, id)) }),
+    approvedBy: run.approvedBy,
+    startedAt: run.startedAt,
+    endedAt: run.endedAt,
+    planned: run.planned,
+    orders,
+    waits: waits.map((wait) => waitView(state, wait, since?.get(wait.key) ?? null)),
+    dials: isOpen ? pendingProbesOf(state, run.cluster) : [],
+  }
+}
+
+/**
+ * Returns the firewall port probes that the coordinator has asked the CLI to perform and that have no result
+ * yet. A repeated request has a new ID.
+ */
+const pendingProbesOf = ({ trials }: FleetState, cluster: string): PortProbeRequest[] =>
+  [...trials].flatMap(([host, trial]) => {
+    const probe = trial.cluster === cluster ? trial.asked.get('operator') : undefined
+    return probe === undefined || probe.id === null || probe.reached !== null
+      ? []
+      : [{ id: probe.id, host, ip: probe.ip, ports: [...probe.ports] }]
+  })

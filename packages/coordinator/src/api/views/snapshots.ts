@@ -1,0 +1,63 @@
+import type { SnapshotFact, SnapshotResponse } from '@drover/protocol'
+import { backupKey } from '../../store/backups.ts'
+import { listedBackupName } from '../../fleet/state/find-backup.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+
+/** Lists the snapshots that hosts have reported and the backups on the coordinator, newest first. */
+export const snapshotsView = (state: FleetState): SnapshotResponse[] => {
+  const onHosts = snapshotsOnHosts(state)
+  const seen = new Set(onHosts.map(snapshotKey))
+  const backupOnly = [...state.backups.values()]
+    .filter(({ snapshot }) => !seen.has(snapshotKey(snapshot)))
+    .map(({ snapshot, since, damage }): SnapshotResponse => ({
+      ...snapshot,
+      opens: null,
+      host: null,
+      copied: damage === undefined ? since : null,
+      ...(damage === undefined ? {} : { damage }),
+    }))
+  return [...onHosts, ...backupOnly, ...earlierBackups(state)].toSorted((a, b) => b.at - a.at)
+}
+
+const earlierBackups = (state: FleetState): readonly SnapshotResponse[] =>
+  [...state.earlierBackups.values()].map((backup) => ({
+    ...backup.snapshot,
+    name: listedBackupName(state, backup),
+    opens: null,
+    host: null,
+    copied: backup.since,
+    earlierCluster: true,
+  }))
+
+/**
+ * Returns true for a snapshot left on a host by a deleted cluster: it is older than the current cluster of
+ * that name, and that cluster's token can't decrypt it.
+ */
+const isLeftOver = ({ clusters }: FleetState, { cluster, opens, at }: SnapshotFact): boolean =>
+  !opens && at < (clusters.get(cluster)?.createdAt ?? 0)
+
+const snapshotKey = ({
+  cluster,
+  name,
+  sha256,
+}: Pick<SnapshotResponse, 'cluster' | 'name' | 'sha256'>): string => `${cluster} ${name} ${sha256}`
+
+const snapshotsOnHosts = (state: FleetState): readonly SnapshotResponse[] =>
+  [...state.hosts.values()]
+    .filter(({ state }) => state !== 'revoked')
+    .flatMap(({ name, facts }) =>
+      (facts?.value.facts.snapshots ?? []).map((snapshot) => ({
+        ...snapshot,
+        host: name,
+        copied: backedUpAt(state, snapshot),
+        ...(isLeftOver(state, snapshot) ? { earlierCluster: true as const } : {}),
+      })),
+    )
+
+const backedUpAt = (
+  { backups }: FleetState,
+  { cluster, name, sha256 }: Pick<SnapshotResponse, 'cluster' | 'name' | 'sha256'>,
+): number | null => {
+  const backup = backups.get(backupKey(cluster, name))
+  return backup?.snapshot.sha256 === sha256 && backup.damage === undefined ? backup.since : null
+}

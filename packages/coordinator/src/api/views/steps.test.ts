@@ -1,0 +1,54 @@
+import { useTestDatabase } from '@drover/test/kit/coordinator/use-store.ts'
+import type { HostId, Run } from '@drover/protocol'
+import { expect, it } from 'vitest'
+import { writeOrder } from '../../store/orders.ts'
+import { type RunRow, writeRun } from '../../store/runs.ts'
+import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
+import { runStepsView } from './steps.ts'
+
+const store = useTestDatabase()
+
+it("runStepsView rereads a run's steps from the database only while they may still change", async () => {
+  const { db } = store.opened
+  const state = emptyFleetState()
+  const add = async (id: string, state: Run['state'], orderEndedAt: number | null): Promise<RunRow> => {
+    const plan = { id: `fc-${id}`, cluster: id, hash: 'f', bytes: Buffer.from('{}'), created_at: 1 }
+    await db
+      .insertInto('forecast')
+      .values({ ...plan, created_by: 'me', approved_at: 1, approved_by: 'me', json_version: 1 })
+      .execute()
+    const run = { id, cluster: id, forecast: plan.id, attempts: {}, approvedBy: 'me', startedAt: 1 }
+    const row: RunRow = { ...run, state, endedAt: state.kind === 'done' ? 2 : null, planned: 1 }
+    await writeRun(db, row)
+    await writeOrder(db, {
+      id: `ord-${id}`,
+      run: id,
+      request: null,
+      cluster: id,
+      host: 'h-aaaaaaaaaaaaaaaa' as HostId,
+      kind: 'k3s.start',
+      actionKey: 'k3s.start@h-aaaaaaaaaaaaaaaa#{}',
+      class: 'prepare',
+      change: null,
+      attempt: 1,
+      state: { kind: 'queued' },
+      bytes: new Uint8Array([1]),
+      signature: new Uint8Array([1]),
+      createdAt: 1,
+      endedAt: orderEndedAt,
+    })
+    return row
+  }
+  const runs = [
+    await add('over', { kind: 'done' }, 2),
+    await add('late', { kind: 'done' }, null),
+    await add('open', { kind: 'running' }, 2),
+  ]
+  const detailsOf = async (): Promise<readonly unknown[]> => {
+    const shown = await runStepsView({ db, state }, runs)
+    return runs.map(({ id }) => shown.get(id)?.map(({ attempt }) => attempt))
+  }
+  expect(await detailsOf()).toEqual([[1], [1], [1]])
+  await db.updateTable('orders').set({ attempt: 2 }).execute()
+  expect(await detailsOf()).toEqual([[1], [2], [2]])
+})

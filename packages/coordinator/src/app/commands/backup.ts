@@ -1,0 +1,30 @@
+import { dirname, resolve } from 'node:path'
+import { DroverError } from '@drover/protocol'
+import { openDatabase } from '../startup/open-database.ts'
+import { isDiskFault } from '../../store/is-disk-fault.ts'
+import type { DatabaseCommandContext } from './init.ts'
+
+/** `backup FILE`: writes a verified database backup and returns the text to print. */
+export const runBackupCommand = async (
+  file: string,
+  target: DatabaseCommandContext,
+  open = openDatabase,
+): Promise<string> => {
+  const { backup, close } = await open(target.dataDir, target)
+  try {
+    await backup(file)
+  } catch (error) {
+    const isDenied = (error as NodeJS.ErrnoException).code === 'EACCES'
+    if (!isDenied && !isDiskFault(error)) throw error
+    const folder = dirname(resolve(file))
+    throw new DroverError(
+      'request.invalid',
+      isDenied
+        ? `this user can't write ${file}. Run it as root, or choose another folder.`
+        : `can't write ${file}: its disk is full or read-only.\nChoose a file on another disk, or free some space: df -h ${folder}`,
+    )
+  } finally {
+    await close()
+  }
+  return `wrote ${file}`
+}

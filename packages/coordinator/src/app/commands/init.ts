@@ -1,0 +1,165 @@
+import {
+  existsSync,
+  lchownSync,
+  lstatSync,
+  readdirSync,
+  realpathSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { type ApiRole, completeHttpsUrl } from '@drover/protocol'
+import { formatNewRecoveryKey } from '@drover/protocol/backups'
+import { generateToken, formatToken } from '@drover/protocol/node'
+import { tokenDigest } from '../../api/middleware/authenticate.ts'
+import { generateRecoveryKey } from '../../backups/archives/recovery-key.ts'
+import { type DataDir, readKeys, readSettings, type Settings, SettingsSchema } from '../../system/data-dir.ts'
+import { openDatabase } from '../startup/open-database.ts'
+import { loginDetailsOf } from '../../system/login-details.ts'
+import { insertApiToken } from '../../store/api-tokens.ts'
+import { readRecoveryKeys, recoveryKeysSetting } from '../../store/recovery-keys.ts'
+import { writeSetting } from '../../store/settings.ts'
+import { ADVERTISE_HINT, ARGUMENT_PARSERS, parseListenAddress, refuseCommand } from './arguments.ts'
+import { initOnDatabase } from './postgres/init-on-postgres.ts'
+import { fileErrorText } from '../../system/file-error-text.ts'
+
+const DAY_MS = 86_400_000
+const TOKEN_LIFETIME_MS = 365 * DAY_MS
+
+/** The JSON line that `init` prints, with everything a CLI profile needs. The token is shown only once. */
+export type InitOutput = {
+  readonly url: string
+  readonly pin: string
+  readonly key: string
+  readonly fingerprint: string
+  readonly token: string
+}
+
+/** The data directory, SQLite binding and current time, for commands that open the database. */
+export type DatabaseCommandContext = {
+  readonly dataDir: DataDir
+  readonly nativeBinding?: string
+  readonly now: number
+}
+
+/**
+ * Creates any missing folders, keys, certificate and settings, and a new admin API token. Safe to repeat. A
+ * new recovery key goes to `show`, not into the output, which is often piped into `drover login`.
+ */
+export const runInitCommand = async (
+  argv: readonly string[],
+  target: DatabaseCommandContext & { readonly databaseUrl?: string | undefined },
+  show: (text: string) => void = () => undefined,
+): Promise<InitOutput> => {
+  const { advertise, listen, owner, recoveryKey } = ARGUMENT_PARSERS.init(argv)
+  const settings = settingsFrom(advertise, listen)
+  await initOnDatabase(target, settings, target.databaseUrl)
+  try {
+    if (recoveryKey !== null) await ensureRecoveryKey(target, { ...recoveryKey, owner, show })
+    return await newApiToken(target, { owner, role: 'admin' })
+  } finally {
+    chownToDataDirOwner(target.dataDir.root)
+  }
+}
+
+type NewKeyOptions = {
+  readonly file: string | undefined
+  readonly owner: string
+  readonly show: (text: string) => void
+}
+
+const writeKeyFile = (file: string, text: string): void => {
+  try {
+    writeFileSync(file, text, { flag: 'wx', mode: 0o600, flush: true })
+  } catch (error) {
+    refuseCommand(
+      `no recovery key was created: can't write ${file} (${fileErrorText(error)}). Run this again with a new file, in a folder that the coordinator's user can write to.`,
+    )
+  }
+}
+
+/** Creates a recovery key if there is none. Its file is written first, so that no key is in use but lost. */
+const ensureRecoveryKey = async (
+  target: DatabaseCommandContext,
+  { file, owner, show }: NewKeyOptions,
+): Promise<void> => {
+  const { signing } = await readKeys(target.dataDir)
+  const { db, close } = await openDatabase(target.dataDir, target)
+  try {
+    if ((await readRecoveryKeys(db)).length > 0) return
+    const { recipient, text } = await generateRecoveryKey(signing.publicKey)
+    if (file !== undefined) writeKeyFile(file, text)
+    await writeSetting(db, recoveryKeysSetting([{ recipient, addedAt: target.now, by: owner }]))
+    show(formatNewRecoveryKey(file === undefined ? { text } : { file }))
+  } finally {
+    await close()
+  }
+}
+
+/** Listens on both IP families if any advertised address is IPv6. */
+const defaultListenAddress = (advertise: readonly string[]): string =>
+  advertise.some((url) => completeHttpsUrl(url).startsWith('https://[')) ? '[::]:8443' : '0.0.0.0:8443'
+
+export const settingsFrom = (
+  advertise: readonly string[],
+  listen = defaultListenAddress(advertise),
+): Settings => {
+  const parsed = SettingsSchema.safeParse({
+    version: 1,
+    listen: parseListenAddress(listen),
+    advertise: advertise.map((url) => completeHttpsUrl(url, parseListenAddress(listen).port)),
+  })
+  if (parsed.success) return parsed.data
+  return refuseCommand(`${ADVERTISE_HINT} (${parsed.error.issues[0]?.message ?? ''})`)
+}
+
+/**
+ * `recover`: creates a new API token for a user with root access to the coordinator. The role defaults to
+ * admin.
+ */
+export const runRecoverCommand = async (
+  argv: readonly string[],
+  target: DatabaseCommandContext,
+): Promise<InitOutput> => {
+  const output = await newApiToken(target, ARGUMENT_PARSERS.recover(argv))
+  chownToDataDirOwner(target.dataDir.root)
+  return output
+}
+
+/** Stores a new API token and returns the login details for the CLI. */
+export const newApiToken = async (
+  target: DatabaseCommandContext,
+  options: { readonly owner: string; readonly role: ApiRole },
+): Promise<InitOutput> => {
+  const settings = readSettings(target.dataDir)
+  const keys = await readKeys(target.dataDir)
+  const { db, close } = await openDatabase(target.dataDir, target)
+  const token = generateToken('api')
+  await insertApiToken(db, {
+    id: token.id,
+    digest: tokenDigest(token.secret),
+    role: options.role,
+    owner: options.owner,
+    created_at: target.now,
+    expires_at: target.now + TOKEN_LIFETIME_MS,
+    revoked_at: null,
+  })
+  await close()
+  return { ...loginDetailsOf(settings, keys), token: formatToken(token) }
+}
+
+/** When running as root, recursively gives the data directory's files to its owner, the service user. */
+export const chownToDataDirOwner = (root: string): void => {
+  if (process.getuid?.() !== 0 || !existsSync(root)) return
+  chownRecursively(realpathSync(root), statSync(root))
+}
+
+/** Doesn't follow links. A folder comes last, so that its new owner can't change it meanwhile. */
+export const chownRecursively = (
+  path: string,
+  owner: { readonly uid: number; readonly gid: number },
+): void => {
+  if (lstatSync(path).isDirectory())
+    for (const name of readdirSync(path)) chownRecursively(join(path, name), owner)
+  lchownSync(path, owner.uid, owner.gid)
+}

@@ -1,0 +1,129 @@
+import { randomUUID } from 'node:crypto'
+import type { AddressInfo } from 'node:net'
+import {
+  INVENTORY_REQUEST_MESSAGES,
+  MESSAGE_LIMIT_CATEGORIES,
+  TO_COORDINATOR_SCHEMAS,
+} from '@drover/protocol'
+import { limitConnections } from '../api/middleware/connection-limits.ts'
+import { API_LIMITS, type ApiLimits } from '../api/middleware/limits.ts'
+import type { Api } from '../api/types.ts'
+import { buildApp } from '../api/app.ts'
+import { removePartialUploads } from '../hosts/releases/partial-uploads.ts'
+import type { Context } from '../fleet/context.ts'
+import { createContext, type StartOptions } from './startup/create-context.ts'
+import { createHostAdmission } from '../hosts/enrolment/admit-host.ts'
+import { createHub, type Hub, type HubLimits } from '../fleet/hub/index.ts'
+import { createMessageHandlers } from '../api/agent-messages.ts'
+import { createConnectionHandlers } from '../hosts/sessions/session-events.ts'
+import { flushHostReports } from '../fleet/host-reports.ts'
+import { createSharingTasks, syncKeys } from '../failover/standby/tasks.ts'
+import { endpointsFor } from '../hosts/sessions/coordinator-addresses.ts'
+import { createBackgroundTasks } from './tasks.ts'
+import { createWebTlsTask } from '../api/web-tls/reload-task.ts'
+import { startTasks } from '../fleet/task-runner.ts'
+import { createWebListener } from '../api/web-tls/listener.ts'
+import { createFactsDecoder } from '../hosts/sessions/facts-decoder.ts'
+import { createNodesDecoder } from '../hosts/sessions/nodes-decoder.ts'
+
+/** A running coordinator. `port` is the port that it actually listens on. */
+export type RunningCoordinator = {
+  readonly context: Context
+  readonly app: Api
+  readonly url: string
+  readonly port: number
+  readonly stop: () => Promise<void>
+}
+
+/**
+ * Overrides for the rate and connection limits of the WebSocket hub and the API, for benchmarks in which all
+ * hosts share one IP address.
+ */
+type Limits = { readonly policy?: Partial<HubLimits>; readonly limits?: ApiLimits }
+
+/** `beforeListen` frees the port on which a standby has been answering. */
+type Hooks = { readonly beforeListen?: () => void }
+
+/** Builds the coordinator and starts listening. Configuration errors are thrown before any port is opened. */
+export const start = async ({
+  policy = {},
+  limits = API_LIMITS,
+  beforeListen,
+  ...options
+}: StartOptions & Limits & Hooks): Promise<RunningCoordinator> => {
+  const { context, loop, opened, sharing, setHub } = await createContext(options)
+  const { settings, log } = context
+  if (removePartialUploads(context.dataDir.artifacts) > 0)
+    log.warn({}, 'removed incomplete imports: the coordinator was stopped while they were running')
+  if ((await context.backups.removeStaleUploads(context.now())) > 0)
+    log.warn({}, 'removed incomplete backup uploads: nothing had arrived for them in a week')
+  const hub = buildHub(context, policy)
+  setHub(hub)
+  const app = await buildApp(context, limits)
+  hub.attach(app.server)
+  beforeListen?.()
+  await app.listen({ host: settings.listen.host, port: settings.listen.port })
+  const web = createWebListener(context, {
+    api: app.server,
+    limit: (server) => limitConnections(server, limits.connections),
+  })
+  const stopTasks = startTasks(context, [
+    ...createBackgroundTasks(context, opened.backup),
+    ...(sharing === null ? [] : createSharingTasks(context, sharing)),
+    createWebTlsTask(web),
+  ])
+  loop.wake(null)
+  log.info(
+    { address: settings.advertise.join(' ') },
+    `coordinator ${context.version} is up, epoch ${String(context.epoch)}`,
+  )
+  const stop = async (): Promise<void> => {
+    await stopTasks()
+    web.close()
+    hub.stop()
+    await loop.stop()
+    await flushHostReports(context).catch((error: unknown) =>
+      log.error({ error }, "host reports can't be stored"),
+    )
+    await app.close()
+    if (sharing !== null)
+      await syncKeys(context).catch((error: unknown) => log.error({ error }, "the keys can't be shared"))
+    await opened.close()
+  }
+  return {
+    context,
+    app,
+    url: settings.advertise[0] ?? '',
+    port: (app.server.address() as AddressInfo).port,
+    stop,
+  }
+}
+
+const buildHub = (context: Context, policy: Partial<HubLimits>): Hub =>
+  createHub({
+    identity: {
+      key: context.keys.signing,
+      tlsPins: [context.keys.pin],
+      behindProxy: false,
+      bootId: randomUUID(),
+    },
+    monotonic: () => performance.now(),
+    handshake: {
+      decide: createHostAdmission(context),
+      offer: (hello) => ({
+        endpoints: hello === undefined ? [] : endpointsFor(context, hello),
+        epoch: context.epoch,
+        serverTime: context.now(),
+      }),
+    },
+    messages: TO_COORDINATOR_SCHEMAS,
+    handlers: createMessageHandlers(context),
+    decoders: { facts: createFactsDecoder(context.state), nodes: createNodesDecoder() },
+    events: createConnectionHandlers(context),
+    policy: {
+      ...policy,
+      classes: MESSAGE_LIMIT_CATEGORIES,
+      inventoryRequestTypes: INVENTORY_REQUEST_MESSAGES,
+      lazyAckTypes: new Set(['facts', 'nodes', 'inventory']),
+    },
+  })

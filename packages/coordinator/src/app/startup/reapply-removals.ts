@@ -1,0 +1,43 @@
+import { agentUpdatesRow, readAgentUpdates } from '../../store/agent-updates.ts'
+import { deleteBackupTarget, readBackupTargets } from '../../store/backup-targets.ts'
+import { deleteClusterSecrets, readClusterSecrets } from '../../store/cluster-secrets.ts'
+import { readClusters } from '../../store/clusters.ts'
+import type { Db } from '../../store/db.ts'
+import { deleteNotificationChannel, readNotificationChannels } from '../../store/notification-channels.ts'
+import { readRecoveryKeys, recoveryKeysSetting } from '../../store/recovery-keys.ts'
+import { writeSetting } from '../../store/settings.ts'
+import { RECORD_NAMES, type Revocations } from '../../fleet/revocations.ts'
+
+const removeKeys = async (db: Db, removals: Revocations): Promise<void> => {
+  const all = await readRecoveryKeys(db)
+  const kept = all.filter(
+    (key) => key.addedAt > removals.removedUpTo(RECORD_NAMES.recoveryKey(key.recipient)),
+  )
+  if (kept.length < all.length) await writeSetting(db, recoveryKeysSetting(kept))
+  const updates = await readAgentUpdates(db)
+  if (updates.key !== null && removals.removedUpTo(RECORD_NAMES.releaseKey(updates.key)) > 0)
+    await writeSetting(db, agentUpdatesRow({ ...updates, key: null, signed: null }))
+}
+
+/** A secret that the restored spec uses stays, because its hosts can't be repaired without it. */
+const removeSecrets = async (db: Db, removals: Revocations): Promise<void> => {
+  const removed = (await readClusterSecrets(db)).filter(
+    (secret) => secret.revision <= removals.removedUpTo(RECORD_NAMES.secret(secret)),
+  )
+  if (removed.length === 0) return
+  const approved = new Map((await readClusters(db)).map(({ name, settled }) => [name, settled.secrets]))
+  await deleteClusterSecrets(
+    db,
+    removed.filter(({ cluster, name }) => approved.get(cluster)?.[name] === undefined),
+  )
+}
+
+/** Removes again the keys, backup targets, notification channels and secrets that an older database still has. */
+export const reapplyRemovals = async (db: Db, removals: Revocations): Promise<void> => {
+  await removeKeys(db, removals)
+  await removeSecrets(db, removals)
+  for (const { name, updatedAt } of await readBackupTargets(db))
+    if (updatedAt <= removals.removedUpTo(RECORD_NAMES.target(name))) await deleteBackupTarget(db, name)
+  for (const { shown, boxed } of await readNotificationChannels(db))
+    if (removals.removedUpTo(RECORD_NAMES.channel(boxed)) > 0) await deleteNotificationChannel(db, shown.name)
+}

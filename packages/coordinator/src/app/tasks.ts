@@ -1,0 +1,100 @@
+import type { ChangeDeps, Context } from '../fleet/context.ts'
+import { createEarlyWarningTask } from '../health/emit-early-warnings.ts'
+import { createAuditHashSender } from '../hosts/queries/audit-witnesses.ts'
+import { createCoordinatorBackupTask } from '../backups/archives/coordinator-backup-task.ts'
+import type { WriteDatabaseBackup } from '../backups/database-backups.ts'
+import { pruneHistory } from '../clusters/prune-history.ts'
+import { checkNetworkUntilAborted, isNetworkCheckDue } from '../hosts/queries/network-check-task.ts'
+import { overviewFeedOf } from '../health/overview/feed.ts'
+import { DRILL_TASK } from '../backups/drills/drill-task.ts'
+import { AUTOMATIC_DEFRAG_TASK, DEFRAG_TASK } from '../clusters/etcd/tasks.ts'
+import { KUBECONFIG_TASK } from '../clusters/kubeconfigs/remove-bindings.ts'
+import { expireOrders } from '../hosts/orders/expire-orders.ts'
+import { sendDueAlerts } from '../health/notify/send-alerts.ts'
+import { flushHostReportsTask } from '../fleet/host-reports.ts'
+import { createHostCopyTasks } from '../backups/host-copies/tasks.ts'
+import { createAgentUpdateTasks } from '../automation/rollouts/agent-update-tasks.ts'
+import { createUploadTask } from '../backups/targets/upload-backups.ts'
+import { createFetchTask } from '../backups/snapshots/fetch-backups.ts'
+import { BACKUP_TASKS } from '../backups/snapshots/tasks.ts'
+import { AUTO_APPROVING_TASKS } from '../automation/policies/tasks.ts'
+import { TAKEOVER_TASKS } from '../failover/takeover/tasks.ts'
+import { ROLLOUT_TASK } from '../automation/rollouts/advance-rollouts.ts'
+import type { Task } from '../fleet/task.ts'
+
+type Deps = ChangeDeps &
+  Pick<
+    Context,
+    'keys' | 'dataDir' | 'questions' | 'backups' | 'uploads' | 'freeBytes' | 'log' | 'wallTime' | 'hub'
+  >
+
+const [SECOND_MS, MINUTE_MS, HOUR_MS] = [1_000, 60_000, 3_600_000]
+
+export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
+  ...AUTO_APPROVING_TASKS,
+  ...BACKUP_TASKS,
+  createFetchTask(),
+  ...TAKEOVER_TASKS,
+  ...createHostCopyTasks(),
+  ...createAgentUpdateTasks(),
+  createUploadTask(),
+  DRILL_TASK,
+  AUTOMATIC_DEFRAG_TASK,
+  DEFRAG_TASK,
+  KUBECONFIG_TASK,
+  ROLLOUT_TASK,
+  {
+    name: 'end-orders',
+    summary: 'Abandons steps whose host was removed or lost, or whose deadline has passed',
+    everyMs: 5 * SECOND_MS,
+    atStart: true,
+    run: expireOrders,
+  },
+  {
+    name: 'flush-host-reports',
+    summary: 'Writes the latest reports of hosts to the database',
+    everyMs: 5 * SECOND_MS,
+    run: flushHostReportsTask,
+  },
+  {
+    name: 'evaluate-conditions',
+    summary: 'Evaluates the health conditions, to record when they change',
+    everyMs: 5 * SECOND_MS,
+    // Refreshing the overview evaluates them, and leaves little to do for whoever reads it next.
+    run: (deps) => overviewFeedOf(deps).current(),
+  },
+  {
+    name: 'send-alerts',
+    summary: 'Sends the alerts that are due',
+    everyMs: 5 * SECOND_MS,
+    run: sendDueAlerts,
+  },
+  {
+    name: 'check-network',
+    summary: 'Probes the paths between hosts: after a run, and hourly',
+    everyMs: 10 * SECOND_MS,
+    isDue: isNetworkCheckDue,
+    perCluster: checkNetworkUntilAborted,
+  },
+  {
+    name: 'share-audit-head',
+    summary: 'Sends the head of the audit log to the hosts',
+    everyMs: 10 * SECOND_MS,
+    run: createAuditHashSender(context),
+  },
+  createCoordinatorBackupTask(backup),
+  {
+    name: 'warn-ahead',
+    summary: 'Records an event for what will soon expire or fill up',
+    everyMs: 5 * MINUTE_MS,
+    run: createEarlyWarningTask(context),
+  },
+  {
+    name: 'prune-history',
+    summary: 'Removes old plans, runs and events from the database',
+    everyMs: HOUR_MS,
+    atStart: true,
+    heldAfterRestore: true,
+    run: pruneHistory,
+  },
+]

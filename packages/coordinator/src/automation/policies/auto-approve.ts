@@ -1,0 +1,83 @@
+import { type Plan, formatMessage, type Message } from '@drover/protocol'
+import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import { appliesSpec, type PolicyTask, type RunKind, specHoldOf } from '../../core/run/purpose.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
+import { policyFailure } from '../../fleet/state/tasks.ts'
+import { approvePlan } from '../../clusters/plans/approve-plan.ts'
+import type { StoredPlan } from '../../clusters/plans/create-plan.ts'
+import { findUndoneManualChange } from './manual-changes.ts'
+
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'emitEvent'>
+
+/** A change that a policy plans and approves without the operator. */
+export type AutomaticChange = {
+  readonly task: PolicyTask
+  /** The kind of run that its plan starts. */
+  readonly kind: RunKind
+  /** Recorded as the approver. */
+  readonly by: string
+  /** The host that the events are about, if there is one. */
+  readonly host?: string
+  /** The event for an approved change. */
+  readonly startedMessage: Message
+  /** The event for a change that needs attention. It is recorded once for each reason. */
+  readonly blockedMessage?: (why: string) => Message
+  /** Creates the plan, or returns the reason why none can be created. */
+  readonly plan: () => Promise<StoredPlan | string>
+  /** Returns the reason why the operator must review this plan first, or null. */
+  readonly precondition?: (plan: Plan) => string | null
+}
+
+/** Whether a run is open, or has failed and waits for a person to retry or cancel it. */
+export const hasUnfinishedRun = ({ runs, specRuns }: FleetState, cluster: string): boolean =>
+  [runs.get(cluster), specRuns.get(cluster)].some(
+    (run) => run !== undefined && (run.endedAt === null || run.state.kind === 'failed'),
+  )
+
+const approvablePlan = async ({ plan, precondition }: AutomaticChange): Promise<StoredPlan | string> => {
+  const result = await plan()
+  if (typeof result === 'string') return result
+  const { adminOnly, cluster } = result.forecast
+  if (adminOnly !== undefined)
+    return `only an admin may change ${adminOnly}: review it with drover apply ${cluster}`
+  const fatal = result.forecast.findings.find(({ level }) => level === 'fatal')
+  return fatal === undefined ? (precondition?.(result.forecast) ?? result) : formatMessage(fatal.said)
+}
+
+/**
+ * Plans a change and approves it automatically. Throws the reason if it can't, so that the task runner backs
+ * off.
+ */
+export const planAndAutoApprove = async (
+  context: Deps,
+  { name }: ClusterRow,
+  change: AutomaticChange,
+): Promise<void> => {
+  const subject = { cluster: name, ...(change.host === undefined ? {} : { host: change.host }) }
+  const findHold = (): string | null =>
+    appliesSpec(change.kind) ? specHoldOf(context.state.specRuns.get(name)) : null
+  const planned = findHold() ?? (await approvablePlan(change))
+  const result =
+    typeof planned === 'string'
+      ? planned
+      : (findUndoneManualChange(context.state, planned.forecast) ?? planned)
+  if (typeof result === 'string') {
+    if (change.blockedMessage !== undefined && result !== policyFailure(context.state, change.task, name))
+      await context.emitEvent({ ...subject, at: context.now(), said: change.blockedMessage(result) })
+    throw new Error(result)
+  }
+  const check = (): void => {
+    // Check again, because the run may have been stopped or a database restore detected during the planning.
+    const hold = findHold()
+    if (hold !== null) throw new Error(hold)
+    if (isDbRestoreUnconfirmed(context.state))
+      throw new Error(
+        "the coordinator's database is from a backup: check it, then run drover recovery confirm",
+      )
+  }
+  const [{ row }, { by, task: origin }] = [result, change]
+  const run = await approvePlan(context, { row, hash: row.hash, by, origin, check })
+  await context.emitEvent({ ...subject, at: context.now(), run: run.id, said: change.startedMessage })
+}

@@ -1,0 +1,102 @@
+import { type HostId, createMessage } from '@drover/protocol'
+import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { readRuns } from '../../store/runs.ts'
+import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
+import { flappingDisconnectTimes } from '../../fleet/state/flapping.ts'
+import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
+import { livenessSeenByCluster } from '../../fleet/state/peer-liveness.ts'
+import { planAndAutoApprove } from './auto-approve.ts'
+import { planHostReplacement } from '../../clusters/replace-host.ts'
+
+type Deps = ChangeDeps &
+  PlanningDeps &
+  Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs' | 'hub' | 'emitEvent'>
+
+/** The approver recorded for repairs, which the spec's `repair` policy authorizes. */
+const APPROVER = 'repair in the spec'
+/**
+ * Repair at most once a day. A cluster that loses one server after another has a different problem than a
+ * dead server.
+ */
+const MIN_REPAIR_INTERVAL_MS = 86_400_000
+
+const UNIT_MS = { m: 60_000, h: 3_600_000 } as const
+
+const parseDurationMs = (after: string): number =>
+  Number.parseInt(after, 10) * (after.endsWith('h') ? UNIT_MS.h : UNIT_MS.m)
+
+/** A server and how many minutes it has been unreachable. */
+type DeadServer = { readonly host: HostRow; readonly minutes: number }
+
+/** Returns the cluster's servers, except those that are leaving. */
+const activeServersOf = ({ settled: { roles, leaving = [] } }: ClusterRow): readonly HostId[] =>
+  (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server' && !leaving.includes(id))
+
+/**
+ * Returns the offline server only if all others are connected. Otherwise the fault could be in the network
+ * path to them. A server that Drover is rebooting is expected to be offline.
+ */
+const onlyOfflineServer = ({ state, now }: Deps, cluster: ClusterRow): HostRow | null => {
+  const servers = activeServersOf(cluster)
+  const [offline, ...more] = servers.filter((id) => state.live.get(id)?.online !== true)
+  return offline === undefined ||
+    more.length > 0 ||
+    servers.length < 3 ||
+    isRebootExpected(state, offline, now())
+    ? null
+    : (state.hosts.get(offline) ?? null)
+}
+
+const hasBusyRun = ({ state }: Deps, { name }: ClusterRow): boolean =>
+  state.runs.get(name)?.endedAt === null && !isWaitingForUpgradeWindow(state, name)
+
+/**
+ * Returns the server that neither the coordinator nor its cluster has heard from for the spec's
+ * `repair.after`.
+ */
+const findDeadServer = (context: Deps, cluster: ClusterRow): DeadServer | null => {
+  const { state, now } = context
+  const { repair: policy } = cluster.spec
+  if (policy === undefined || hasBusyRun(context, cluster)) return null
+  const host = onlyOfflineServer(context, cluster)
+  // A flapping server may be back in a minute, so it is shown in the status but not replaced.
+  if (
+    host === null ||
+    flappingDisconnectTimes(state, host.id, now()).length > 0 ||
+    livenessSeenByCluster(state, { cluster, host }, now()) !== null
+  )
+    return null
+  const { onlineAt = now(), lastMessageAt = onlineAt } = state.live.get(host.id) ?? {}
+  const dead = now() - lastMessageAt
+  return dead < parseDurationMs(policy.after) ? null : { host, minutes: Math.floor(dead / UNIT_MS.m) }
+}
+
+const hasRepairedRecently = async ({ db, now }: Deps, { name }: ClusterRow): Promise<boolean> => {
+  const [last] = await readRuns(db, { cluster: name, origin: 'repair', limit: 1 })
+  return last !== undefined && now() - last.startedAt < MIN_REPAIR_INTERVAL_MS
+}
+
+/** Whether a server of the cluster has been unreachable for the time set in the spec's `repair`. */
+export const isRepairDue = (context: Deps, cluster: ClusterRow): boolean =>
+  findDeadServer(context, cluster) !== null
+
+/** Replaces a cluster's dead server. Throws the reason if the operator has to do it. */
+export const repairCluster = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+  const dead = findDeadServer(context, cluster)
+  if (dead === null) return
+  const args = { host: dead.host.name, minutes: dead.minutes }
+  await planAndAutoApprove(context, cluster, {
+    task: 'repair',
+    kind: 'spec',
+    by: APPROVER,
+    host: args.host,
+    startedMessage: createMessage('repair.begun', { ...args, cluster: cluster.name }),
+    blockedMessage: (why) => createMessage('repair.blocked', { ...args, why }),
+    plan: async () =>
+      (await hasRepairedRecently(context, cluster))
+        ? 'it already replaced one within the last day'
+        : planHostReplacement(context, dead.host, { by: APPROVER, unasked: true }),
+  })
+}

@@ -1,0 +1,86 @@
+import { type Plan, type HostId, createMessage } from '@drover/protocol'
+import { commit } from '../../fleet/commit.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import { agentsSkippedBy } from '../../core/run/run.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { RunRow } from '../../store/runs.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { isHostOnline } from '../../fleet/state/fleet-state.ts'
+import { waitForLeftoverOrders } from '../../hosts/orders/wait-for-orders.ts'
+import { hasUnfinishedRun, planAndAutoApprove } from './auto-approve.ts'
+import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
+
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'hostWaitTimeoutMs' | 'emitEvent'>
+
+/**
+ * The approver recorded when hosts that were offline during a run are updated later. No person has to approve
+ * that, because it is the remainder of an approved plan.
+ */
+const APPROVER = 'catch-up'
+
+/** Returns the hosts that a run skipped and that have since come back online or been removed. */
+const returnedHosts = ({ state }: Deps, run: RunRow): readonly HostId[] =>
+  agentsSkippedBy(run).filter((id) => {
+    const host = state.hosts.get(id)
+    return host === undefined || isHostOnline(state, host)
+  })
+
+const hasNoActions = ({ phases }: Plan): boolean => phases.every(({ lines }) => lines.length === 0)
+
+/**
+ * Only the changes that the skipped hosts missed were approved. Changes to any other host need the operator's
+ * review.
+ */
+const checkOnlySkippedHosts =
+  (left: readonly HostId[]) =>
+  ({ phases }: Plan): string | null => {
+    const others = phases
+      .flatMap(({ lines }) => lines)
+      .some(({ action: { change, host } }) => !left.includes(change ?? host))
+    return others ? 'other hosts need changes too: apply the spec again' : null
+  }
+
+/** Removes hosts that need no changes from the run's list of skipped hosts. */
+const markCaughtUp = (context: Deps, run: RunRow, back: readonly HostId[]): Promise<void> =>
+  context.withLock(async () => {
+    const left = agentsSkippedBy(run).filter((id) => !back.includes(id))
+    if (context.state.specRuns.get(run.cluster) !== run) return
+    await commit(context, {
+      runs: [{ ...run, state: left.length === 0 ? { kind: 'done' } : { kind: 'done', left } }],
+    })
+    context.state.cache.steps.delete(run.id)
+  })
+
+const planCatchUp = async (context: Deps, cluster: ClusterRow): Promise<StoredPlan> => {
+  await waitForLeftoverOrders(context, cluster.name)
+  return createRequestPlan(context, { cluster, requests: [], by: APPROVER })
+}
+
+/** Whether a host that the cluster's spec run skipped is back online or was removed. */
+export const isCatchUpDue = (context: Deps, { name }: ClusterRow): boolean => {
+  const run = context.state.specRuns.get(name)
+  return run !== undefined && !hasUnfinishedRun(context.state, name) && returnedHosts(context, run).length > 0
+}
+
+/**
+ * Applies the changes that hosts missed while they were offline. It starts a separate run, which waits for
+ * the upgrade window like any other.
+ */
+export const catchUpSkippedHosts = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+  const run = context.state.specRuns.get(cluster.name)
+  if (run === undefined) return
+  const back = returnedHosts(context, run)
+  const stored = await planCatchUp(context, cluster)
+  // A returning host may have reported in the meantime that it rolled the change back.
+  if (context.state.specRuns.get(cluster.name)?.state.kind !== 'done') return
+  if (hasNoActions(stored.forecast)) return markCaughtUp(context, run, back)
+  const hosts = back.map((id) => hostNameOf(context.state, id)).join(', ')
+  await planAndAutoApprove(context, cluster, {
+    task: 'catch-up',
+    kind: 'spec',
+    by: APPROVER,
+    startedMessage: createMessage('run.catches-up', { hosts, run: run.id }),
+    plan: async () => Promise.resolve(stored),
+    precondition: checkOnlySkippedHosts(agentsSkippedBy(run)),
+  })
+}

@@ -1,0 +1,202 @@
+import * as z from 'zod'
+import { createMessage, formatNameList, type HostId, type Json } from '@drover/protocol'
+import { isUpdatable, keyRotationsSchema, signedReleaseSchema } from '@drover/protocol/agent-update'
+import { commit } from '../../../fleet/commit.ts'
+import type { Context } from '../../../fleet/context.ts'
+import { makeAction } from '../../../core/planner/actions/action.ts'
+import type { ItemProgress, Obstacle, Rollout, RolloutItem } from '../../../core/rollouts/rollout.ts'
+import { isRunActive } from '../../../core/run/run.ts'
+import { createOrders, sendNewOrders } from '../../../hosts/orders/dispatch.ts'
+import { clusterOfHost, type FleetState } from '../../../fleet/state/fleet-state.ts'
+import { isWaitingForUpgradeWindow } from '../../../fleet/state/upgrade-window.ts'
+import { updateAttemptRow } from '../../../store/agent-updates.ts'
+import type { HostRow } from '../../../store/hosts.ts'
+import { memoizeByIdentity } from '../../../system/memoize.ts'
+import {
+  canTakeOrders,
+  type HostStanding,
+  plainStateOf,
+  readStandings,
+  targetAgentOf,
+  type UpdateTarget,
+} from '../../../hosts/agent-updates/host-states.ts'
+import { manifestOf, ownAgentsOf, signatureFault } from '../../../hosts/agent-updates/releases.ts'
+import type { RolloutKind } from './kind.ts'
+
+const ParamsSchema = z.object({ signed: signedReleaseSchema(), rotations: keyRotationsSchema() })
+/** What a rollout of the kind `agent-update` stores. */
+export type UpdateParams = z.infer<typeof ParamsSchema>
+
+const paramsOf = memoizeByIdentity((params: object): UpdateParams => ParamsSchema.parse(params))
+const updateOf = ({ params }: Rollout): UpdateParams => paramsOf(params as Json & object)
+
+/** An item's first host goes alone. */
+const HOSTS_AT_ONCE = 20
+
+/** Only the architectures that are signed count. */
+export const targetOf = (
+  { assets }: Pick<Context, 'assets'>,
+  { signed, rotations }: UpdateParams,
+): UpdateTarget => ({
+  agents: new Map(
+    [...ownAgentsOf(assets)].filter(([arch]) =>
+      manifestOf(signed)?.releases.some((one) => one.arch === arch),
+    ),
+  ),
+  key: signed.key,
+  rotations,
+})
+
+/** Returns the hosts of an item that lack the release and could get it, whether or not they are connected. */
+export const outdatedHostsOf = (
+  state: FleetState,
+  { hosts }: RolloutItem,
+  target: UpdateTarget,
+): readonly HostId[] =>
+  hosts.filter((id) => {
+    const host = state.hosts.get(id)
+    return host !== undefined && isUpdatable({ state: plainStateOf(state, host, target) })
+  })
+
+const turnOf = ({ id }: Rollout, { attempt }: RolloutItem): string => `${id}/${String(attempt)}`
+
+const namesOf = (hosts: readonly { readonly host: HostRow }[]): string =>
+  formatNameList(hosts.map(({ host }) => host.name))
+
+/** Returns a test for the hosts that have a step, or whose cluster's run may send one at any moment. */
+const busyTestOf = (state: FleetState): ((host: HostId) => boolean) => {
+  const working = new Set(
+    [...state.orders.values()].flatMap(({ host, endedAt }) => (endedAt === null ? [host] : [])),
+  )
+  return (host) => {
+    const cluster = clusterOfHost(state, host)?.name ?? ''
+    const run = state.runs.get(cluster)
+    const isChanging = run !== undefined && isRunActive(run) && !isWaitingForUpgradeWindow(state, cluster)
+    return isChanging || working.has(host)
+  }
+}
+
+/** Each attempt is committed with its order, so that a restart neither loses nor repeats one. */
+const sendUpdates = (
+  context: Context,
+  rollout: Rollout,
+  { hosts, room, turn }: { readonly hosts: readonly HostRow[]; readonly room: number; readonly turn: string },
+): Promise<number> =>
+  context.withLock(async () => {
+    const { state } = context
+    const [update, isBusy] = [updateOf(rollout), busyTestOf(state)]
+    const target = targetOf(context, update)
+    const chosen = hosts.filter((host) => canTakeOrders(state, host) && !isBusy(host.id)).slice(0, room)
+    const actions = chosen.map((host) => {
+      const files = targetAgentOf(host, target)?.files ?? []
+      const downloads = files.map(({ name, gzip: { bytes, sha256 } }) => ({ name, bytes, sha256 }))
+      return makeAction(
+        ['agent.update', host.id],
+        { ...update, downloads },
+        createMessage('why.agent.update'),
+      )
+    })
+    const created = await createOrders(context, { cluster: null, run: null, actions, by: rollout.createdBy })
+    const settings = chosen.map((host, at) =>
+      updateAttemptRow(host.id, {
+        release: targetAgentOf(host, target)?.id ?? '',
+        order: created.orders[at]?.id ?? '',
+        turn,
+      }),
+    )
+    await commit(context, { ...created, settings })
+    await sendNewOrders(context, created)
+    return chosen.length
+  })
+
+const outcomeOf = (all: readonly HostStanding[]): ItemProgress => {
+  const left = all.filter(({ state }) => state !== 'current')
+  const args = { done: all.length - left.length, total: all.length, hosts: namesOf(left) }
+  if (left.length === 0) return { state: 'done' }
+  if (args.done > 0) return { state: 'done', message: createMessage('agent-update.left', args) }
+  return left.some(({ state }) => state === 'offline' || state === 'failed')
+    ? { state: 'postponed', message: createMessage('agent-update.offline', args) }
+    : { state: 'skipped', message: createMessage('agent-update.left', args) }
+}
+
+const roomOf = (all: readonly HostStanding[], turn: string): number => {
+  const isProven = all.some((one) => one.state === 'current' && one.turn === turn)
+  return Math.max(0, (isProven ? HOSTS_AT_ONCE : 1) - all.filter(({ state }) => state === 'updating').length)
+}
+
+/** Sends the item's next updates, and reports how far it is. A host gets one try in each attempt of the item. */
+const advanceItem = async (context: Context, rollout: Rollout, item: RolloutItem): Promise<ItemProgress> => {
+  const [update, turn] = [updateOf(rollout), turnOf(rollout, item)]
+  const all = await readStandings(context, item.hosts, targetOf(context, update))
+  const failed = all.find((one) => one.state === 'failed' && one.turn === turn)
+  if (failed !== undefined) {
+    const args = { host: failed.host.name, reason: failed.detail ?? '' }
+    return { state: 'failed', message: createMessage('agent-update.failed', args) }
+  }
+  const due = all.filter(
+    ({ state, host }) => state === 'ready' || (state === 'failed' && canTakeOrders(context.state, host)),
+  )
+  const isUpdating = all.some(({ state }) => state === 'updating')
+  if (due.length === 0 && !isUpdating) return outcomeOf(all)
+  const end = endOf(context, rollout)
+  if (end !== null) return isUpdating ? runningOf(all, []) : end
+  if (rollout.state !== 'running') return runningOf(all, [])
+  const sent = await sendUpdates(context, rollout, {
+    hosts: due.map(({ host }) => host),
+    room: roomOf(all, turn),
+    turn,
+  })
+  return runningOf(all, isUpdating || sent > 0 ? [] : due)
+}
+
+/** Returns how an item ends whose rollout can never send another update, or null. */
+const endOf = (context: Context, rollout: Rollout): ItemProgress | null => {
+  if (rollout.state === 'cancelled')
+    return { state: 'skipped', message: createMessage('rollout.item.cancelled') }
+  const fault = signatureFault(context, updateOf(rollout).signed)
+  return fault === null
+    ? null
+    : { state: 'failed', message: createMessage('agent-update.unusable', { reason: fault.message }) }
+}
+
+const runningOf = (all: readonly HostStanding[], busy: readonly HostStanding[]): ItemProgress => {
+  const args = { done: all.filter(({ state }) => state === 'current').length, total: all.length }
+  return busy.length === 0
+    ? { state: 'running', message: createMessage('agent-update.progress', args) }
+    : { state: 'running', message: createMessage('agent-update.busy', { ...args, hosts: namesOf(busy) }) }
+}
+
+/**
+ * An item waits while the only hosts that it can update are disconnected. A postponed one may outlast the
+ * signature, which is no reason to stop the rollout.
+ */
+const obstacleOf = (context: Context, rollout: Rollout, item: RolloutItem): Obstacle | null => {
+  const { state: fleet } = context
+  const target = targetOf(context, updateOf(rollout))
+  const hosts = item.hosts.flatMap((id) => fleet.hosts.get(id) ?? [])
+  const all = hosts.map((host) => ({ host, state: plainStateOf(fleet, host, target) }))
+  const offline = all.filter(({ state }) => state === 'offline')
+  const isWaiting = offline.length > 0 && !all.some(({ state }) => state === 'ready')
+  if (!isWaiting && item.state !== 'postponed') return null
+  const fault = signatureFault(context, updateOf(rollout).signed)
+  if (fault !== null)
+    return { state: 'skipped', message: createMessage('agent-update.unusable', { reason: fault.message }) }
+  return isWaiting
+    ? { state: 'postponed', message: createMessage('agent-update.offline', { hosts: namesOf(offline) }) }
+    : null
+}
+
+const isUnfinished = async (context: Context, rollout: Rollout, item: RolloutItem): Promise<boolean> => {
+  const target = targetOf(context, updateOf(rollout))
+  const outdated = outdatedHostsOf(context.state, item, target)
+  if (outdated.length === 0) return false
+  const standings = await readStandings(context, outdated, target)
+  return standings.some((one) => isUpdatable(one) && one.turn !== turnOf(rollout, item))
+}
+
+export const AGENT_UPDATE_KIND: RolloutKind = {
+  start: advanceItem,
+  progress: advanceItem,
+  obstacle: obstacleOf,
+  isUnfinished,
+}

@@ -1,0 +1,126 @@
+import {
+  createMessage,
+  DroverError,
+  type HostId,
+  nextWindowOpening,
+  type Plan,
+  wallClockOf,
+} from '@drover/protocol'
+import type { Context } from '../../../fleet/context.ts'
+import {
+  addedActionsOf,
+  findUnapprovedChange,
+  findUnseenWarning,
+  type PlanComparison,
+} from '../../../core/rollouts/compare-plans.ts'
+import type { ItemProgress, Obstacle, RolloutItem } from '../../../core/rollouts/rollout.ts'
+import type { StoredPlan } from '../../../clusters/plans/create-plan.ts'
+import { planSpec } from '../../../clusters/plans/plan-spec.ts'
+import { findUndoneManualChange } from '../../policies/manual-changes.ts'
+import { hostNameOf } from '../../../fleet/state/host-name.ts'
+import { isNoOpPlan } from '../../../fleet/state/no-op-plan.ts'
+import { readPlanMetadata } from '../../../store/plan-notes.ts'
+import { parsePlanRow, readPlanRow } from '../../../store/plans.ts'
+import {
+  approveItemPlan,
+  type ItemInRollout,
+  itemRunProgress,
+  progressOfRun,
+  startItemRun,
+} from '../item-run.ts'
+import { currentSpecDigestOf, hasNewerSpec, specParamsOf } from '../specs/params.ts'
+import { planOptionsOf } from '../specs/plan-specs.ts'
+import type { RolloutKind } from './kind.ts'
+
+const NEWER_SPEC = { state: 'skipped', message: createMessage('rollout.item.newer-spec') } as const
+
+/**
+ * An upgrade starts only inside its window. Its run would wait for the window too, but it would hold up its
+ * wave, and go ahead even if the rollout has stopped by then.
+ */
+const windowObstacleOf = ({ now }: Context, item: RolloutItem): Obstacle | null => {
+  const { window } = specParamsOf(item)
+  const clock = window === null ? null : wallClockOf(window.timeZone)
+  return window === null || clock === null || nextWindowOpening(window.window, clock, now()) === null
+    ? null
+    : { state: 'pending', message: createMessage('rollout.item.window', window) }
+}
+
+const readApprovedPlan = async ({ db }: Context, { plan }: RolloutItem): Promise<StoredPlan> => {
+  const row = await readPlanRow(db, plan ?? '')
+  if (row === null)
+    throw new DroverError('resource.unknown', 'its plan no longer exists: apply its spec again')
+  return { row, forecast: parsePlanRow(row) }
+}
+
+const notApproved = (item: RolloutItem, why: string): ItemProgress => ({
+  state: 'failed',
+  message: createMessage('rollout.item.not-approved', { why, file: specParamsOf(item).file }),
+})
+
+/**
+ * Planning again also chooses again, and may pick up a host that was enrolled since. The approved plan can
+ * still run as it is, if its own choices lead to the same steps as before.
+ */
+const runApprovedPlan = (
+  context: Context,
+  turn: ItemInRollout,
+  approved: StoredPlan,
+): Promise<ItemProgress | null> =>
+  approveItemPlan(context, turn, approved).catch((error: unknown) => {
+    if (error instanceof DroverError && ['forecast.stale', 'resource.conflict'].includes(error.code))
+      return null
+    throw error
+  })
+
+const findExcess = ({ state }: Context, comparison: PlanComparison): string | null =>
+  findUnapprovedChange(comparison) ??
+  (addedActionsOf(comparison).length > 0 ? findUndoneManualChange(state, comparison.fresh) : null)
+
+const hasErrors = ({ findings }: Plan): boolean => findings.some(({ level }) => level === 'fatal')
+
+/** Plans the approved spec again, and returns that plan only if it does no more than the user has seen. */
+const planAgain = async (context: Context, turn: ItemInRollout): Promise<StoredPlan | ItemProgress> => {
+  const [{ state, db }, { rollout, item }] = [context, turn]
+  const approved = await readApprovedPlan(context, item)
+  const {
+    spec,
+    settled: { versionWord, artifacts },
+  } = approved.forecast
+  const { written } = await readPlanMetadata(db, approved.row.id)
+  const fresh = await planSpec(context, { ...planOptionsOf(rollout), spec, versionWord, artifacts }, written)
+  // Checked after planning, because the approval refuses the plan if the cluster changes from here on.
+  if (hasNewerSpec(state, item)) return NEWER_SPEC
+  if (hasErrors(fresh.forecast)) return fresh
+  if (isNoOpPlan(state, fresh.forecast))
+    return { state: 'skipped', message: createMessage('rollout.item.up-to-date') }
+  const comparison = {
+    approved: approved.forecast,
+    fresh: fresh.forecast,
+    estimated: specParamsOf(item).estimated,
+    nameOf: (id: HostId) => hostNameOf(state, id),
+  }
+  const [warning, excess] = [findUnseenWarning(comparison), findExcess(context, comparison)]
+  if (warning !== null) return notApproved(item, warning)
+  if (excess === null) return fresh
+  return (await runApprovedPlan(context, turn, approved)) ?? notApproved(item, excess)
+}
+
+/** Applies a spec to each cluster. */
+export const APPLY_KIND: RolloutKind = {
+  obstacle: (context, _rollout, item) =>
+    hasNewerSpec(context.state, item) ? NEWER_SPEC : windowObstacleOf(context, item),
+
+  start: async (context, rollout, item) =>
+    hasNewerSpec(context.state, item)
+      ? NEWER_SPEC
+      : startItemRun(context, { rollout, item }, () => planAgain(context, { rollout, item })),
+
+  progress: async (context, rollout, item) => {
+    const { state } = context
+    const [digest, last] = [currentSpecDigestOf(state, item.name), state.specRuns.get(item.name)]
+    if (digest === null || last === undefined) return itemRunProgress(context, rollout, item)
+    // A later run that applies the same spec, such as a repair, also completes the change. A drain doesn't.
+    return digest === specParamsOf(item).target ? progressOfRun(context, last) : NEWER_SPEC
+  },
+}

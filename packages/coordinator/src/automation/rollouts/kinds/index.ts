@@ -1,0 +1,30 @@
+import { DroverError } from '@drover/protocol'
+import type { RolloutKindName } from '@drover/protocol/rollouts'
+import type { Context } from '../../../fleet/context.ts'
+import type { Obstacle, Rollout, RolloutItem } from '../../../core/rollouts/rollout.ts'
+import { commonObstacleOf } from '../obstacles.ts'
+import { AGENT_UPDATE_KIND } from './agent-update.ts'
+import { APPLY_KIND } from './apply.ts'
+import type { RolloutKind } from './kind.ts'
+import { REBOOT_KIND } from './reboot.ts'
+
+const KINDS: Readonly<Partial<Record<RolloutKindName, RolloutKind>>> = {
+  apply: APPLY_KIND,
+  reboot: REBOOT_KIND,
+  'agent-update': AGENT_UPDATE_KIND,
+}
+
+export const kindOf = ({ kind }: Rollout): RolloutKind => {
+  const found = KINDS[kind]
+  if (found === undefined) throw new DroverError('internal', `this version of Drover has no ${kind} rollouts`)
+  return found
+}
+
+/** Returns why an item can't start now. One that will never start is skipped even while it is offline. */
+export const obstacleOf = (context: Context, rollout: Rollout, item: RolloutItem): Obstacle | null => {
+  const [own, common] = [
+    kindOf(rollout).obstacle?.(context, rollout, item) ?? null,
+    commonObstacleOf(context, item),
+  ]
+  return own?.state === 'skipped' && common?.state !== 'skipped' ? own : (common ?? own)
+}

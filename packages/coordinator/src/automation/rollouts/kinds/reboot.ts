@@ -1,0 +1,118 @@
+import * as z from 'zod'
+import { createMessage, formatNameList, type HostId, type Plan } from '@drover/protocol'
+import { DEFAULT_REBOOT_TIMEOUT_MINUTES, RebootOptionsSchema } from '@drover/protocol/maintenance'
+import type { Context } from '../../../fleet/context.ts'
+import type { ItemProgress, Obstacle, Rollout, RolloutItem } from '../../../core/rollouts/rollout.ts'
+import { isRunOver } from '../../../core/run/run.ts'
+import { planReboot } from '../../../clusters/maintenance/plan-maintenance.ts'
+import { openRebootOf, rebootFreeHost, rebootOf } from '../../../clusters/maintenance/reboot-free-host.ts'
+import { clusterOfHost, memberHostsOf } from '../../../fleet/state/fleet-state.ts'
+import { readLastHostReboot } from '../../../store/host-reboots.ts'
+import type { HostRow } from '../../../store/hosts.ts'
+import { approverOf, itemRunProgress, originOf, startItemRun } from '../item-run.ts'
+import { isOffline } from '../obstacles.ts'
+import type { RolloutKind } from './kind.ts'
+
+const NOT_NEEDED: ItemProgress = { state: 'skipped', message: createMessage('rollout.item.no-reboot') }
+const NOT_FREE: ItemProgress = { state: 'skipped', message: createMessage('rollout.item.not-free') }
+
+/** The params of a cluster's item: the boot ID of each host when the rollout was created. */
+const BootsSchema = z.record(z.string(), z.string().nullable()).catch({})
+
+/** Returns the hosts of a cluster's item that haven't rebooted since, and need it or may need it. */
+const remainingHostsOf = ({ state }: Context, rollout: Rollout, item: RolloutItem): readonly HostRow[] => {
+  const [boots, { ifNeeded }] = [BootsSchema.parse(item.params), RebootOptionsSchema.parse(rollout.params)]
+  return memberHostsOf(state, state.clusters.get(item.cluster ?? '')?.settled.roles ?? {}).filter(
+    ({ id, facts }) =>
+      boots[id] === (facts?.boot ?? null) &&
+      (ifNeeded !== true || isOffline(state, id) || facts?.value.facts.rebootPending !== undefined),
+  )
+}
+
+/** Postpones an item while all hosts that it has left are offline. */
+const offlineHostsObstacleOf = (context: Context, rollout: Rollout, item: RolloutItem): Obstacle | null => {
+  const left = remainingHostsOf(context, rollout, item)
+  if (left.length === 0 || left.some(({ id }) => !isOffline(context.state, id))) return null
+  const hosts = formatNameList(left.map(({ name }) => name))
+  return { state: 'postponed', message: createMessage('rollout.item.not-rebooted', { hosts }) }
+}
+
+/** A later attempt reboots only the hosts that the earlier ones have left. */
+const chooseHosts = (
+  context: Context,
+  rollout: Rollout,
+  item: RolloutItem,
+): readonly HostId[] | undefined => {
+  if (item.attempt <= 1 || item.params === null) return item.hosts.length === 0 ? undefined : item.hosts
+  return remainingHostsOf(context, rollout, item).flatMap(({ id }) =>
+    isOffline(context.state, id) ? [] : [id],
+  )
+}
+
+const hasWork = ({ phases, findings }: Plan): boolean =>
+  phases.some(({ lines }) => lines.length > 0) || findings.some(({ level }) => level === 'fatal')
+
+const startCluster = (context: Context, rollout: Rollout, item: RolloutItem): Promise<ItemProgress> => {
+  const hosts = chooseHosts(context, rollout, item)
+  const hasMoreWork = item.attempt > 1 && item.params !== null && hosts?.length !== 0
+  return startItemRun(context, { rollout, item, hasMoreWork }, async () => {
+    const cluster = context.state.clusters.get(item.name)
+    if (cluster === undefined) return { state: 'skipped', message: createMessage('rollout.item.deleted') }
+    const options = { ...RebootOptionsSchema.parse(rollout.params), hosts, by: approverOf(rollout) }
+    const stored =
+      hosts?.length === 0 ? null : await planReboot(context, cluster, { ...options, dryRun: true })
+    if (stored !== null && hasWork(stored.forecast)) return stored
+    const obstacle = offlineHostsObstacleOf(context, rollout, item)
+    return obstacle === null ? NOT_NEEDED : { ...obstacle, state: 'postponed' }
+  })
+}
+
+const freeHostOf = ({ state }: Context, { hosts: [id] }: RolloutItem): HostRow | undefined =>
+  id === undefined || clusterOfHost(state, id) !== null ? undefined : state.hosts.get(id)
+
+/** The item's params are the host's boot when the rollout was created, so a second start changes nothing. */
+const startHost = async (context: Context, rollout: Rollout, item: RolloutItem): Promise<ItemProgress> => {
+  const host = freeHostOf(context, item)
+  if (host === undefined) return NOT_FREE
+  const begun = await readLastHostReboot(context.db, host.id, rollout.createdAt)
+  if (begun !== null && rebootOf(host, begun).state !== 'failed') return { state: 'running' }
+  const { state } = await rebootFreeHost(context, host.name, {
+    ifNeeded: RebootOptionsSchema.parse(rollout.params).ifNeeded,
+    by: approverOf(rollout),
+    ...(typeof item.params === 'string' ? { boot: item.params } : {}),
+  })
+  return state === 'not-needed' ? NOT_NEEDED : { state: 'running' }
+}
+
+const hostProgress = async (context: Context, rollout: Rollout, item: RolloutItem): Promise<ItemProgress> => {
+  const host = freeHostOf(context, item)
+  if (host === undefined) return NOT_FREE
+  const order = openRebootOf(context.state, host) ?? (await readLastHostReboot(context.db, host.id, 0))
+  if (order === null) return NOT_NEEDED
+  const { state, message } = rebootOf(host, order)
+  if (state === 'done') return { state }
+  if (message !== null)
+    return { state: 'failed', message: createMessage('rollout.item.error', { why: message }) }
+  const { timeoutMinutes = DEFAULT_REBOOT_TIMEOUT_MINUTES } = RebootOptionsSchema.parse(rollout.params)
+  const seconds = timeoutMinutes * 60
+  return context.now() - Math.max(order.createdAt, context.startedAt) > seconds * 1000
+    ? { state: 'failed', message: createMessage('rollout.item.reboot-overdue', { seconds }) }
+    : { state: 'running' }
+}
+
+/** Reboots each cluster in a run of its own, and each host that is in no cluster with a single order. */
+export const REBOOT_KIND: RolloutKind = {
+  start: (context, rollout, item) =>
+    (item.cluster === null ? startHost : startCluster)(context, rollout, item),
+  progress: (context, rollout, item) =>
+    (item.cluster === null ? hostProgress : itemRunProgress)(context, rollout, item),
+  isUnfinished: async (context, rollout, item) => remainingHostsOf(context, rollout, item).length > 0,
+  obstacle: (context, rollout, item) => {
+    const run = context.state.runs.get(item.cluster ?? '')
+    const isFinished = run === undefined || isRunOver(run) || run.state.kind === 'cancelled'
+    // These plans aren't reviewed, so they must not replace a run that someone still means to finish.
+    return isFinished || run.origin === originOf(rollout)
+      ? offlineHostsObstacleOf(context, rollout, item)
+      : { state: 'postponed', message: createMessage('rollout.item.unfinished-run', { run: run.id }) }
+  },
+}

@@ -1,0 +1,99 @@
+import type { Condition } from '@drover/protocol'
+import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
+import { type CurrentConditions, currentConditions } from '../../health/conditions/current.ts'
+import { conditionsView } from '../../health/conditions/responses.ts'
+import type { Context } from '../../fleet/context.ts'
+import type { ItemHealth } from '../../core/rollouts/decide.ts'
+import type { Fault } from '../../core/rollouts/health-gate.ts'
+import type { RolloutItem } from '../../core/rollouts/rollout.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { mapYielding } from '../../system/map-yielding.ts'
+import { isOffline, isReconnectingAfterStart, requiredHostsOf } from './obstacles.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime' | 'startedAt'>
+
+/** A host that has just connected may still be starting k3s. */
+const JUST_CONNECTED_MS = 60_000
+const CHECK_TIMEOUT_MS = 120_000
+
+/** These follow schedules of their own, so they say nothing about a change that is minutes old. */
+const BACKUP_CONDITIONS: ReadonlySet<string> = new Set<Condition['type']>([
+  'SnapshotRecent',
+  'BackupRecent',
+  'BackupRedundant',
+  'BackupRestorable',
+])
+
+const faultsIn = (conditions: readonly Condition[], host: string | null): readonly Fault[] =>
+  conditions.flatMap(({ type, status, reason, message, muted, causedBy }) =>
+    status === 'True' || muted !== null || BACKUP_CONDITIONS.has(type)
+      ? []
+      : [{ type, host, status, reason, causedBy, text: message.replace(/\.$/, '') }],
+  )
+
+/** Hosts repeat their health checks after a run. Until they answer, their results are from before the change. */
+const awaitedChecksOf = ({ state, now }: Deps, { row, hosts }: CurrentConditions): readonly Fault[] =>
+  now() - (state.runs.get(row.name)?.endedAt ?? 0) >= CHECK_TIMEOUT_MS
+    ? []
+    : hosts
+        .filter(({ member }) => state.awaitedChecks.has(member.id))
+        .map(({ member: { name: host } }) => ({
+          type: 'health checks',
+          host,
+          status: 'Unknown',
+          reason: 'RunInProgress',
+          text: `${host} hasn't repeated its health checks`,
+        }))
+
+const clusterFaultsOf = (context: Deps, current: CurrentConditions): readonly Fault[] => {
+  if (current.isHealthy) return awaitedChecksOf(context, current)
+  const { hosts, conditions } = conditionsView(context, current)
+  return [
+    ...hosts.flatMap((host) => faultsIn(host.conditions, host.name)),
+    ...faultsIn(conditions, null),
+    ...awaitedChecksOf(context, current),
+  ]
+}
+
+const hostFaultsOf = ({ state, now }: Deps, { hosts }: RolloutItem): readonly Fault[] =>
+  hosts
+    .filter((id) => isOffline(state, id))
+    .map((id) => {
+      const host = hostNameOf(state, id)
+      const isUnreachable = now() - (state.live.get(id)?.onlineAt ?? 0) >= UNREACHABLE_AFTER_MS
+      const [status, reason] = isUnreachable
+        ? (['False', 'HostUnreachable'] as const)
+        : (['Unknown', 'Reconnecting'] as const)
+      return { type: 'Reachable', host, status, reason, text: `${host} is unreachable` }
+    })
+
+/** While hosts are still reconnecting to a new coordinator, nothing is known about their cluster. */
+const excuseReconnects = (context: Deps, faults: readonly Fault[]): readonly Fault[] =>
+  isReconnectingAfterStart(context) && faults.some(({ type }) => type === 'Reachable')
+    ? faults.map((fault) => (fault.type === 'Reachable' ? { ...fault, status: 'Unknown' } : fault))
+    : faults
+
+/** Returns the current health of items, by name. */
+export const observeHealth = async (
+  context: Deps,
+  items: readonly RolloutItem[],
+): Promise<ReadonlyMap<string, ItemHealth>> => {
+  if (items.length === 0) return new Map()
+  const { state, now } = context
+  const evaluated = await currentConditions(
+    context,
+    items.flatMap(({ cluster }) => cluster ?? []),
+  )
+  const clusters = new Map(evaluated.map((current) => [current.row.name, current]))
+  const entries = await mapYielding(items, (item) => {
+    const current = clusters.get(item.cluster ?? '')
+    const faults = current === undefined ? hostFaultsOf(context, item) : clusterFaultsOf(context, current)
+    const required = requiredHostsOf(state, item)
+    const hasJustConnected = required.some(
+      (id) => now() - (state.live.get(id)?.onlineAt ?? 0) < JUST_CONNECTED_MS,
+    )
+    const health = { faults: excuseReconnects(context, faults), hasJustConnected }
+    return [item.name, { ...health, isOffline: required.every((id) => isOffline(state, id)) }] as const
+  })
+  return new Map(entries)
+}

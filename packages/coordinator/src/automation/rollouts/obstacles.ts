@@ -1,0 +1,75 @@
+import { createMessage, type HostId } from '@drover/protocol'
+import { formatNameList, UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
+import type { Context } from '../../fleet/context.ts'
+import type { Obstacle, RolloutItem } from '../../core/rollouts/rollout.ts'
+import { isRunActive } from '../../core/run/run.ts'
+import { type FleetState, isHostOnline } from '../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
+
+type Deps = Pick<Context, 'state' | 'now' | 'startedAt'>
+
+/** After the coordinator has started, the hosts of a large fleet need this long to reconnect. */
+const RECONNECT_MS = 180_000
+
+export const isReconnectingAfterStart = ({ now, startedAt }: Deps): boolean =>
+  now() - startedAt < RECONNECT_MS
+
+export const isOffline = (state: FleetState, id: HostId): boolean => {
+  const host = state.hosts.get(id)
+  return host !== undefined && !isHostOnline(state, host)
+}
+
+/** The hosts without which an item can't start: its cluster's servers, or else its own hosts. */
+export const requiredHostsOf = (
+  { clusters }: FleetState,
+  { cluster, hosts }: RolloutItem,
+): readonly HostId[] => {
+  const resolved = clusters.get(cluster ?? '')?.settled
+  if (resolved === undefined) return hosts
+  const { roles, lost = {} } = resolved
+  return (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server' && !Object.hasOwn(lost, id))
+}
+
+/**
+ * A cluster is postponed while any of its servers is offline, and a list of hosts while all of them are. A
+ * host that has only just disconnected gets time to return.
+ */
+export const offlineObstacleOf = (context: Deps, item: RolloutItem): Obstacle | null => {
+  const { state, now } = context
+  const required = requiredHostsOf(state, item)
+  const offline = required.filter((id) => isOffline(state, id))
+  if (offline.length === 0 || (item.cluster === null && offline.length < required.length)) return null
+  const hosts = formatNameList(offline.map((id) => hostNameOf(state, id)))
+  const isUnreachable = (id: HostId): boolean =>
+    now() - (state.live.get(id)?.onlineAt ?? 0) >= UNREACHABLE_AFTER_MS
+  return item.state === 'postponed' || (!isReconnectingAfterStart(context) && offline.some(isUnreachable))
+    ? { state: 'postponed', message: createMessage('rollout.item.offline', { hosts }) }
+    : { state: 'pending', message: createMessage('rollout.item.reconnecting', { hosts }) }
+}
+
+/** A rollout never replaces a run that is at work, or that a user has paused. */
+const runObstacleOf = (state: FleetState, cluster: string): Obstacle | null => {
+  const run = state.runs.get(cluster)
+  if (run === undefined) return null
+  if (run.state.kind === 'paused')
+    return { state: 'postponed', message: createMessage('rollout.item.run-paused', { run: run.id }) }
+  return isRunActive(run) && !isWaitingForUpgradeWindow(state, cluster)
+    ? { state: 'pending', message: createMessage('rollout.item.busy', { run: run.id }) }
+    : null
+}
+
+/** Returns why an item can't start now, whatever the rollout's kind. */
+export const commonObstacleOf = (context: Deps, item: RolloutItem): Obstacle | null => {
+  const { cluster, uid } = item
+  if (cluster === null) return offlineObstacleOf(context, item)
+  if (uid !== null && context.state.clusters.get(cluster)?.uid !== uid)
+    return { state: 'skipped', message: createMessage('rollout.item.deleted') }
+  return offlineObstacleOf(context, item) ?? runObstacleOf(context.state, cluster)
+}
+
+/** Marks an item that is offline when its rollout is planned as postponed, without time to return. */
+export const postponedIfOffline = (context: Deps, item: RolloutItem): RolloutItem => ({
+  ...item,
+  ...offlineObstacleOf(context, { ...item, state: 'postponed' }),
+})

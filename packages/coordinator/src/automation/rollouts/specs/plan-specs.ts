@@ -1,0 +1,169 @@
+import { setImmediate } from 'node:timers/promises'
+import {
+  compareK3sVersions,
+  DroverError,
+  type FieldError,
+  formatMessage,
+  type HostId,
+  type Json,
+  type Plan,
+  remedyFor,
+} from '@drover/protocol'
+import type { RolloutSpec } from '@drover/protocol/rollouts'
+import { buildPlanStepGroups, planRiskWarnings } from '@drover/protocol/summary'
+import type { Context } from '../../../fleet/context.ts'
+import { adminOnlyActionOf } from '../../../core/planner/admin-only-action.ts'
+import { outlinePlan } from '../../../core/planner/outline.ts'
+import { actionsOf, describeAction, isDestructive } from '../../../core/rollouts/compare-plans.ts'
+import { findRootFault } from '../../../core/rollouts/health-gate.ts'
+import { newItem, type Rollout, type RolloutItem } from '../../../core/rollouts/rollout.ts'
+import { hostsInPlan, type PlanRequest, type StoredPlan } from '../../../clusters/plans/create-plan.ts'
+import { planSpec } from '../../../clusters/plans/plan-spec.ts'
+import { parseAndPinSpec } from '../../../clusters/plans/read-spec.ts'
+import { hostNameOf } from '../../../fleet/state/host-name.ts'
+import { isNoOpPlan } from '../../../fleet/state/no-op-plan.ts'
+import type { ClusterRow } from '../../../store/clusters.ts'
+import { planView } from '../../../clusters/plans/plan-view.ts'
+import { observeHealth } from '../observe-health.ts'
+import { isOffline, postponedIfOffline } from '../obstacles.ts'
+import { applyParamsOf, digestOf, specDigestOf, type SpecOutline, type SpecParams } from './params.ts'
+
+type Errors = SpecParams['errors']
+
+/** A rollout's plans are dry runs, so that none of them waits for an approval of its own. */
+export const planOptionsOf = (rollout: Rollout): Omit<PlanRequest, 'spec'> => ({
+  by: rollout.createdBy,
+  from: applyParamsOf(rollout).from,
+  among: rollout.scope === null ? 'all' : 'members',
+  isDryRun: true,
+})
+
+const specErrorOf = ({ line, path, reason }: FieldError): Errors[number] => ({
+  line,
+  text: path === '' ? reason : `${path}: ${reason}`,
+})
+
+const planErrorsOf = (plan: Plan): Errors => {
+  const fatal = plan.findings.filter(({ level }) => level === 'fatal')
+  const needsOperator =
+    plan.settled.firewall?.witnesses.includes('operator') === true &&
+    actionsOf(plan).some(({ kind }) => kind === 'firewall.stage')
+  return [
+    ...fatal.map(({ said }) => [formatMessage(said), remedyFor(said) ?? []].flat().join('. Next: ')),
+    ...(needsOperator
+      ? ['only the drover command can test its new firewall rules from outside: apply this file by itself']
+      : []),
+  ].map((text) => ({ line: null, text }))
+}
+
+const windowOf = ({ spec }: Plan, before: ClusterRow | undefined): SpecParams['window'] => {
+  const { window, timeZone = 'UTC' } = spec.upgrade ?? {}
+  const isUpgrade = before !== undefined && compareK3sVersions(spec.k3s.version, before.spec.k3s.version) > 0
+  return isUpgrade && window !== undefined ? { window, timeZone } : null
+}
+
+const outlineOf = (
+  { state }: Context,
+  { row, forecast: plan }: StoredPlan,
+  before: ClusterRow | undefined,
+): Omit<SpecOutline, 'unhealthy'> => {
+  const nameOf = (id: string): string => hostNameOf(state, id as HostId)
+  const { does, steps } = outlinePlan({ plan, found: before ?? null, requests: [], nameOf })
+  const actions = actionsOf(plan)
+  const isRunning = (id: HostId): boolean => state.hosts.get(id)?.facts?.value.facts.k3s?.state === 'active'
+  const stopping = actions.filter(({ kind }) => ['k3s.start', 'k3s.to-etcd', 'k3s.uninstall'].includes(kind))
+  const risks = planRiskWarnings(
+    buildPlanStepGroups(planView(state, row, { content: plan, run: null }), null),
+  )
+  const anonymous = does.map(({ code, args: { cluster: _cluster, ...args } }) => ({ code, args }))
+  return {
+    hash: row.hash,
+    group: digestOf([anonymous, plan.diffs?.spec ?? null]),
+    does: [...does],
+    steps,
+    disruptedHosts: new Set(stopping.map(({ host }) => host).filter((id) => isRunning(id))).size,
+    destructive: actions.filter(isDestructive).map((action) => describeAction(action, nameOf(action.host))),
+    warnings: [...plan.findings.filter(({ level }) => level === 'asks').map(({ said }) => said), ...risks],
+    adminOnly: adminOnlyActionOf(plan, []),
+  }
+}
+
+const NO_PLAN = { base: null, target: null, estimated: [], window: null, outline: null }
+
+const withParams = (item: RolloutItem, params: SpecParams): RolloutItem => ({
+  ...item,
+  params: params as unknown as Json,
+})
+
+const findFaultText = async (context: Context, item: RolloutItem): Promise<string | null> => {
+  const health = await observeHealth(context, item.state === 'pending' ? [item] : [])
+  return findRootFault(health.get(item.name)?.faults ?? [])?.text ?? null
+}
+
+const plannedItem = async (
+  context: Context,
+  stored: StoredPlan,
+  { file, before }: { readonly file: string; readonly before: ClusterRow | undefined },
+): Promise<RolloutItem> => {
+  const [{ state }, { row, forecast: plan }] = [context, stored]
+  const [name, hosts, errors] = [plan.cluster, hostsInPlan(plan), planErrorsOf(plan)]
+  const planned = newItem({ name, cluster: name, uid: before?.uid ?? null, hosts, plan: row.id })
+  const item: RolloutItem =
+    errors.length === 0 && isNoOpPlan(state, plan)
+      ? { ...planned, state: 'unchanged' }
+      : postponedIfOffline(context, planned)
+  return withParams(item, {
+    file,
+    errors,
+    base: before === undefined ? null : specDigestOf(before.spec),
+    target: specDigestOf(plan.spec),
+    estimated: item.state === 'postponed' ? hosts : hosts.filter((id) => isOffline(state, id)),
+    window: windowOf(plan, before),
+    outline: {
+      ...outlineOf(context, stored, before),
+      unhealthy: await findFaultText(context, item),
+    },
+  })
+}
+
+const planOne = async (context: Context, rollout: Rollout, request: RolloutSpec): Promise<RolloutItem> => {
+  const { cluster, file, spec: text, files = {} } = request
+  const before = context.state.clusters.get(cluster)
+  const invalid = (errors: Errors): RolloutItem =>
+    withParams(newItem({ name: cluster, cluster, uid: before?.uid ?? null }), { ...NO_PLAN, file, errors })
+  try {
+    const parsed = await parseAndPinSpec(context, text, { upgrade: applyParamsOf(rollout).upgrade, files })
+    if (parsed.spec === null) return invalid(parsed.faults.map((fault) => specErrorOf(fault)))
+    const { spec, notes, versionWord } = parsed
+    if (spec.cluster !== cluster)
+      return invalid([{ line: null, text: `the spec is for cluster ${spec.cluster}, not for ${cluster}` }])
+    const stored = await planSpec(
+      context,
+      { ...planOptionsOf(rollout), spec, notes, versionWord },
+      { text, files },
+    )
+    return await plannedItem(context, stored, { file, before })
+  } catch (error) {
+    if (!(error instanceof DroverError) || error.code === 'storage.full') throw error
+    return invalid([{ line: null, text: error.message }])
+  }
+}
+
+/**
+ * Plans specs as items of a rollout. They wait for their hosts' reports together, and other requests are
+ * served between any two.
+ */
+export const planSpecs = async (
+  context: Context,
+  rollout: Rollout,
+  specs: readonly RolloutSpec[],
+): Promise<readonly RolloutItem[]> => {
+  let turn: Promise<void> = Promise.resolve()
+  return Promise.all(
+    specs.map(async (spec) => {
+      turn = turn.then(() => setImmediate())
+      await turn
+      return planOne(context, rollout, spec)
+    }),
+  )
+}

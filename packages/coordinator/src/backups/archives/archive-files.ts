@@ -1,0 +1,127 @@
+import { createHash, randomUUID } from 'node:crypto'
+import { createReadStream, createWriteStream } from 'node:fs'
+import { mkdir, rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { identityToRecipient } from 'age-encryption'
+import { DroverError } from '@drover/protocol'
+import {
+  ARCHIVE_SUFFIX,
+  type BackupManifest,
+  backupTimeOf,
+  MANIFEST_SUFFIX,
+  type SignedManifest,
+} from '@drover/protocol/backups'
+import { writeFileDurably } from '@drover/protocol/node'
+import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/partial-uploads.ts'
+import type { LocalArchive } from '../../fleet/state/archives.ts'
+import { decryptAge, encryptAge } from './age.ts'
+import { coordinatorAgeIdentity, installationIdOf } from './archive-keys.ts'
+import { type ManifestKeys, signManifest } from './signed-manifest.ts'
+import { type ArchiveFile, readTar, writeTar } from './tar-stream.ts'
+
+const MIB = 1_048_576
+
+/** Streams a file, which is opened on the first read. */
+export async function* streamFile(path: string): AsyncGenerator<Uint8Array> {
+  yield* createReadStream(path, { highWaterMark: MIB }) as AsyncIterable<Uint8Array>
+}
+
+/** Passes an encrypted archive through, and throws `copy.damaged` unless it is the one in the manifest. */
+export async function* checkArchiveBytes(
+  source: AsyncIterable<Uint8Array>,
+  { bytes, sha256 }: Pick<BackupManifest, 'bytes' | 'sha256'>,
+): AsyncGenerator<Uint8Array> {
+  const hash = createHash('sha256')
+  let seen = 0
+  for await (const chunk of source) {
+    seen += chunk.length
+    if (seen > bytes) throw new DroverError('copy.damaged', 'the backup is longer than its manifest says')
+    hash.update(chunk)
+    yield chunk
+  }
+  if (seen < bytes)
+    throw new DroverError('copy.damaged', `the backup has ${String(seen)} bytes instead of ${String(bytes)}`)
+  if (hash.digest('hex') !== sha256)
+    throw new DroverError('copy.damaged', "the backup doesn't have the checksum in its manifest")
+}
+
+/** Writes an archive under a temporary name, then gives it its name, and writes its manifest last. */
+const storeIn = async (
+  folder: string,
+  source: AsyncIterable<Uint8Array>,
+  manifestOfWritten: () => SignedManifest,
+): Promise<LocalArchive> => {
+  await mkdir(folder, { recursive: true, mode: 0o700 })
+  const partial = join(folder, `${randomUUID()}${PARTIAL_UPLOAD_SUFFIX}`)
+  try {
+    await pipeline(source, createWriteStream(partial, { mode: 0o600, flush: true, highWaterMark: MIB }))
+    const signed = manifestOfWritten()
+    const base = join(folder, signed.manifest.id)
+    await rename(partial, base + ARCHIVE_SUFFIX)
+    writeFileDurably(base + MANIFEST_SUFFIX, signed.text)
+    return { ...signed, path: base + ARCHIVE_SUFFIX }
+  } finally {
+    await rm(partial, { force: true })
+  }
+}
+
+/** Stores a copy from another location in a folder. Nothing is kept unless it matches its manifest. */
+export const saveArchive = (
+  folder: string,
+  signed: SignedManifest,
+  source: AsyncIterable<Uint8Array>,
+): Promise<LocalArchive> => storeIn(folder, checkArchiveBytes(source, signed.manifest), () => signed)
+
+export type NewArchive = Pick<BackupManifest, 'epoch' | 'drover' | 'createdAt' | 'recipients' | 'cluster'> & {
+  readonly files: readonly ArchiveFile[]
+}
+
+/** Creates a backup in a folder, encrypted to its recipients and to the coordinator itself. */
+export const writeArchive = async (
+  folder: string,
+  { files, ...about }: NewArchive,
+  keys: ManifestKeys,
+): Promise<LocalArchive> => {
+  const own = await identityToRecipient(coordinatorAgeIdentity(keys.kek))
+  const at = backupTimeOf(about)
+  const hash = createHash('sha256')
+  let bytes = 0
+  const measured = async function* (): AsyncGenerator<Uint8Array> {
+    for await (const chunk of encryptAge(writeTar(files, Math.floor(at / 1000)), [
+      ...about.recipients,
+      own,
+    ])) {
+      bytes += chunk.length
+      hash.update(chunk)
+      yield chunk
+    }
+  }
+  return storeIn(folder, measured(), () => {
+    const sha256 = hash.digest('hex')
+    const id = `${new Date(at).toISOString().replaceAll(/[-:]|\.\d+/g, '')}-${sha256.slice(0, 12)}`
+    return signManifest(
+      { format: 1, id, installation: installationIdOf(keys.kek), ...about, bytes, sha256 },
+      keys,
+    )
+  })
+}
+
+export const manifestPathOf = (archive: string): string =>
+  archive.slice(0, -ARCHIVE_SUFFIX.length) + MANIFEST_SUFFIX
+
+/** Deletes a backup's files, the manifest first. */
+export const removeArchive = async ({ path }: Pick<LocalArchive, 'path'>): Promise<void> => {
+  await rm(manifestPathOf(path), { force: true })
+  await rm(path, { force: true })
+}
+
+/**
+ * Yields the files of an encrypted archive. Anyone who knows a recipient can encrypt to it, so the files are
+ * known to be the signed ones only once the iteration has ended without an error.
+ */
+export const readArchive = (
+  source: AsyncIterable<Uint8Array>,
+  manifest: BackupManifest,
+  identities: readonly string[],
+): AsyncGenerator<ArchiveFile> => readTar(decryptAge(checkArchiveBytes(source, manifest), identities))

@@ -1,0 +1,111 @@
+import { statSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { DroverError, type Time } from '@drover/protocol'
+import { COORDINATOR_SMALL_FILES, writeCoordinatorArchive } from './coordinator-archive.ts'
+import { makeRoomForCoordinatorBackup, pruneCoordinatorBackups } from './coordinator-backups.ts'
+import type { Context } from '../../fleet/context.ts'
+import { locationsOfBackup } from '../../fleet/state/archives.ts'
+import { COORDINATOR_BACKUP_TASK } from '../../fleet/state/tasks.ts'
+import { readDatabaseBytes } from '../../store/catalog.ts'
+import { readRecoveryMarks } from '../../store/recovery-marks.ts'
+import { readStagedSigningKey, releaseStagedSigningKey } from '../../system/next-signing-key.ts'
+import { backUpDatabase, isDatabaseBackupDue, type WriteDatabaseBackup } from '../database-backups.ts'
+import type { Task } from '../../fleet/task.ts'
+
+/** A backup waits until changes pause for one poll, but no longer than this. */
+const MAX_DEBOUNCE_MS = 60_000
+/** The time between two backups is at least this, plus a second for each MB of the database. */
+const MIN_GAP_MS = 10_000
+
+/**
+ * Returns a text that changes when something has changed that a recovery needs. Polling it also notices what
+ * `drover-coordinator` commands do in other processes.
+ */
+const readRevision = async ({ db, state, dataDir }: Context): Promise<string> =>
+  JSON.stringify([
+    await readRecoveryMarks(db),
+    [
+      state.hosts.size,
+      [...state.hosts.values()].reduce((max, { enrolledAt }) => Math.max(max, enrolledAt), 0),
+    ],
+    [...state.clusters.values()].map(({ uid, generation }) => [uid, generation]),
+    [...state.runs.values()].map(({ endedAt }) => endedAt),
+    [dataDir.stagedSigning, ...COORDINATOR_SMALL_FILES.map((path) => join(dataDir.root, path))].map(
+      (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs,
+    ),
+  ])
+
+type Progress = {
+  /** The last backup. Null if one is needed at once. */
+  saved: { readonly revision: string; readonly at: Time } | null
+  /** The last poll's revision, and since when it has differed from the saved one. */
+  unsaved: { readonly revision: string; readonly since: Time } | null
+  /** The staged signing key in each backup that a recovery key opens, by the backup's id. */
+  readonly stagedKeys: Map<string, string>
+}
+
+const isDue = async (context: Context, progress: Progress, revision: string): Promise<boolean> => {
+  const [{ saved, unsaved }, now] = [progress, context.now()]
+  if (saved === null) return true
+  if (saved.revision === revision) return false
+  const since = unsaved?.since ?? now
+  progress.unsaved = { revision, since }
+  const hasSettled = unsaved?.revision === revision || now - since >= MAX_DEBOUNCE_MS
+  return hasSettled && now - saved.at >= MIN_GAP_MS + (await readDatabaseBytes(context)) / 1000
+}
+
+/** Lets the next start use the staged signing key, once a backup that holds it is in another location. */
+const releaseBackedUpKey = ({ state, dataDir, log }: Context, { stagedKeys }: Progress): void => {
+  const staged = readStagedSigningKey(dataDir)
+  for (const [id, key] of stagedKeys) {
+    const [location] = locationsOfBackup(state, id)
+    if (key !== staged || !state.coordinatorBackups.has(id)) stagedKeys.delete(id)
+    if (key !== staged || location === undefined) continue
+    releaseStagedSigningKey(dataDir, key)
+    log.info({}, `the new signing key is backed up on ${location.name}, and takes effect at the next start`)
+    return
+  }
+}
+
+/**
+ * Creates the task that archives the coordinator's own state: at start, with each hourly database backup, and
+ * soon after a change.
+ */
+export const createCoordinatorBackupTask = (backup: WriteDatabaseBackup): Task => {
+  const progress: Progress = { saved: null, unsaved: null, stagedKeys: new Map() }
+  const run = async (context: Context): Promise<void> => {
+    releaseBackedUpKey(context, progress)
+    const revision = await readRevision(context)
+    const isHourly = await isDatabaseBackupDue(context)
+    if (isHourly) progress.saved = null
+    if (!(await isDue(context, progress, revision))) return
+    const temporary = join(context.dataDir.coordinatorBackups, 'drover.db')
+    const stagedKey = readStagedSigningKey(context.dataDir)
+    // Room for the copy, for the archive, and for the database to grow.
+    const shortage = await makeRoomForCoordinatorBackup(context, 3 * (await readDatabaseBytes(context)))
+    // The hourly backup makes room for itself, by deleting its older files.
+    if (shortage !== null && !isHourly) throw new DroverError('storage.full', shortage)
+    try {
+      const database = isHourly
+        ? await backUpDatabase(context, backup)
+        : await backup(temporary).then(() => temporary)
+      const archive = await writeCoordinatorArchive(context, { database, stagedKey })
+      const { id, recipients } = archive.manifest
+      context.state.coordinatorBackups.set(id, archive)
+      if (stagedKey !== null && recipients.length > 0) progress.stagedKeys.set(id, stagedKey)
+    } finally {
+      await rm(temporary, { force: true })
+    }
+    Object.assign(progress, { saved: { revision, at: context.now() }, unsaved: null })
+    await pruneCoordinatorBackups(context)
+  }
+  return {
+    name: COORDINATOR_BACKUP_TASK,
+    summary: "Backs up the coordinator's database and keys: at start, hourly, and soon after a change",
+    everyMs: 3_000,
+    atStart: true,
+    heldWhenSuperseded: true,
+    run,
+  }
+}

@@ -1,0 +1,74 @@
+import { mkdir, stat } from 'node:fs/promises'
+import type { Context } from '../../fleet/context.ts'
+import { type CopyVerdict, judgeCopies } from '../../core/backups/copy-retention.ts'
+import type { LocalArchive } from '../../fleet/state/archives.ts'
+import { describeSpaceShortage } from '../../system/free-space.ts'
+import { removeArchive } from './archive-files.ts'
+import { lastWrittenFirst, listArchives, removeUnfinishedArchives } from './list-archives.ts'
+
+type Deps = Pick<Context, 'state' | 'dataDir'>
+
+/** Only the coordinator dates these backups, so the hours are a time span that no host can fill. */
+const RETENTION = { policy: { last: 5, hourly: 24 }, recentDays: 0 } as const
+
+/** Applies retention to the coordinator's own backups on its disk. */
+export const judgeCoordinatorBackups = ({
+  state,
+  now,
+}: Pick<Context, 'state' | 'now'>): readonly CopyVerdict[] =>
+  judgeCopies(
+    [...state.coordinatorBackups.values()].map(({ manifest }) => manifest),
+    { ...RETENTION, now: now() },
+  )
+
+const newestFirst = ({ state }: Deps): readonly LocalArchive[] =>
+  lastWrittenFirst([...state.coordinatorBackups.values()])
+
+const remove = async ({ state }: Deps, archive: LocalArchive): Promise<void> => {
+  await removeArchive(archive)
+  state.coordinatorBackups.delete(archive.manifest.id)
+}
+
+const isComplete = ({ path, manifest }: LocalArchive): Promise<boolean> =>
+  stat(path).then(
+    ({ size }) => size === manifest.bytes,
+    () => false,
+  )
+
+/** Finds the coordinator's own backups at startup. */
+export const loadCoordinatorBackups = async (
+  context: Deps & Pick<Context, 'keys' | 'log'>,
+): Promise<void> => {
+  const folder = context.dataDir.coordinatorBackups
+  await mkdir(folder, { recursive: true, mode: 0o700 })
+  await removeUnfinishedArchives(folder)
+  for (const archive of await listArchives(folder, context))
+    if (archive.manifest.cluster === null && (await isComplete(archive)))
+      context.state.coordinatorBackups.set(archive.manifest.id, archive)
+}
+
+export const pruneCoordinatorBackups = async (context: Deps & Pick<Context, 'now'>): Promise<void> => {
+  for (const archive of newestFirst(context))
+    if (!(await isComplete(archive))) context.state.coordinatorBackups.delete(archive.manifest.id)
+  for (const { manifest, isKept } of judgeCoordinatorBackups(context)) {
+    const archive = context.state.coordinatorBackups.get(manifest.id)
+    if (!isKept && archive !== undefined) await remove(context, archive)
+  }
+}
+
+/**
+ * Deletes the oldest backups, but never the newest, until this many bytes are free. Describes the shortage if
+ * that isn't enough, and otherwise returns null.
+ */
+export const makeRoomForCoordinatorBackup = async (
+  context: Deps & Pick<Context, 'freeBytes'>,
+  bytes: number,
+): Promise<string | null> => {
+  const shortage = async (): Promise<string | null> =>
+    describeSpaceShortage(await context.freeBytes(context.dataDir.root), bytes, 'a backup of its own state')
+  for (const archive of newestFirst(context).slice(1).toReversed()) {
+    if ((await shortage()) === null) break
+    await remove(context, archive)
+  }
+  return shortage()
+}

@@ -1,0 +1,128 @@
+import { rm } from 'node:fs/promises'
+import { DroverError } from '@drover/protocol'
+import type { DrillRequest } from '@drover/protocol/backups'
+import type { Context } from '../../fleet/context.ts'
+import type { ActiveDrill, DrillSource } from '../../fleet/state/drills.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { wakeTask } from '../../fleet/state/tasks.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { newId } from '../../system/ids.ts'
+import type { Task } from '../../fleet/task.ts'
+import { recordDrillResult } from './record-result.ts'
+import { drillFolderOf, type DrillVerdict, runDrill } from './run-drill.ts'
+import { drillDueAt } from './schedule.ts'
+import { isClusterChanging, isEtcdFull, onlineServersOf } from './servers.ts'
+import { backupsByCluster, findDrillSource, locationNameOf, requireDrillSource } from './sources.ts'
+import { drillSubjectOf } from './status.ts'
+
+const TASK_NAME = 'restore-drills'
+/** Each drill downloads and decrypts a backup on the coordinator. */
+const MAX_RUNNING = 3
+
+const enqueue = (
+  { drills }: FleetState,
+  { uid, name }: ClusterRow,
+  about: { readonly source: DrillSource; readonly requestedBy: string },
+): ActiveDrill => {
+  const drill = { ...about, id: newId('req'), cluster: name, startedAt: null, opened: null, order: null }
+  drills.active.set(uid, drill)
+  return drill
+}
+
+/** Queues a drill that a user asked for. If the same copy is being tested already, returns that drill. */
+export const requestDrill = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { by, ...request }: DrillRequest & { readonly by: string },
+): ActiveDrill => {
+  const conflict = (reason: string, command: string): DroverError =>
+    new DroverError('resource.conflict', `${reason}: try again once that has ended (drover ${command})`)
+  const source = requireDrillSource(state, cluster, request)
+  const active = state.drills.active.get(cluster.uid)
+  if (active !== undefined) {
+    const { backup, location } = drillSubjectOf(active)
+    if (backup === source.backup.manifest.id && location === locationNameOf(source)) return active
+    const same = `backup verify ${cluster.name} --backup ${backup} --from ${location}`
+    throw conflict(`another restore drill of ${cluster.name} is running`, same)
+  }
+  if (isClusterChanging(state, cluster.name))
+    throw conflict(`a run is changing ${cluster.name}`, `status ${cluster.name}`)
+  if (state.tasks.get(TASK_NAME)?.state === 'held')
+    throw conflict('the coordinator is holding back its work on backups', 'status')
+  wakeTask(state, TASK_NAME)
+  return enqueue(state, cluster, { source, requestedBy: by })
+}
+
+/** Queues as many of the due drills as can run, the longest overdue first. */
+const enqueueDueDrills = ({ state, now }: Context): void => {
+  const byCluster = backupsByCluster(state)
+  const due = [...state.clusters.values()]
+    .filter((cluster) => !state.drills.active.has(cluster.uid) && !isClusterChanging(state, cluster.name))
+    .map((cluster) => {
+      const backups = byCluster.get(cluster.uid) ?? []
+      return { cluster, backups, at: drillDueAt(state, cluster, { backups, now: now() }) ?? Infinity }
+    })
+    .filter(({ cluster, at }) => at <= now() && onlineServersOf(state, cluster).length > 0)
+    .filter(({ cluster }) => !isEtcdFull(state, cluster))
+    .toSorted((a, b) => a.at - b.at)
+  for (const { cluster, backups } of due) {
+    if (state.drills.active.size >= MAX_RUNNING) return
+    const source = findDrillSource(state, backups, {})
+    if (source !== undefined) enqueue(state, cluster, { source, requestedBy: 'drills' })
+  }
+}
+
+const verdictOfError = (error: unknown): DrillVerdict => {
+  const reason = error instanceof Error ? error.message : String(error)
+  return { outcome: 'skipped', reason, host: null, objects: null }
+}
+
+/** Runs a drill and records its result, unless the coordinator stops or the cluster is deleted first. */
+const complete = async (
+  context: Context,
+  [uid, drill]: readonly [string, ActiveDrill],
+  signal: AbortSignal,
+): Promise<void> => {
+  const { state, now, log } = context
+  const startedAt = now()
+  drill.startedAt = startedAt
+  try {
+    const cluster = state.clusters.get(drill.cluster)
+    if (cluster?.uid !== uid) return
+    const verdict = await runDrill(context, { cluster, drill, signal }).catch(verdictOfError)
+    if (signal.aborted) return
+    await recordDrillResult(context, cluster, {
+      ...drillSubjectOf(drill),
+      ...verdict,
+      at: now(),
+      durationMs: Math.round(now() - startedAt),
+      recordedObjects: drill.source.snapshot.objects,
+    })
+    wakeTask(state, TASK_NAME)
+  } catch (error) {
+    log.warn({ cluster: drill.cluster, error }, "the result of a restore drill couldn't be stored")
+  } finally {
+    state.drills.active.delete(uid)
+  }
+}
+
+/** The drills run on after the task has returned, so that a slow one doesn't delay those of other clusters. */
+const startDrills = async (context: Context, signal: AbortSignal): Promise<void> => {
+  const { active } = context.state.drills
+  const countRunning = (): number => [...active.values()].filter(({ startedAt }) => startedAt !== null).length
+  // Removes what a killed coordinator has left.
+  if (countRunning() === 0) await rm(drillFolderOf(context), { recursive: true, force: true })
+  enqueueDueDrills(context)
+  const waiting = [...active].filter(([, { startedAt }]) => startedAt === null)
+  for (const entry of waiting.slice(0, MAX_RUNNING - countRunning())) void complete(context, entry, signal)
+}
+
+export const DRILL_TASK: Task = {
+  name: TASK_NAME,
+  summary: 'Starts the restore drills that are due or were asked for',
+  everyMs: 60_000,
+  atStart: true,
+  heldAfterRestore: true,
+  heldWhenSuperseded: true,
+  run: startDrills,
+}

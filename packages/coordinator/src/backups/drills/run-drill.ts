@@ -1,0 +1,127 @@
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { createMessage, type ErrorCode, STEPS } from '@drover/protocol'
+import type { DrillResult } from '@drover/protocol/backups'
+import type { Context } from '../../fleet/context.ts'
+import { makeAction } from '../../core/planner/actions/action.ts'
+import { ABANDON_REASONS, isOrderEnded, type OrderState } from '../../core/run/order.ts'
+import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
+import type { ActiveDrill } from '../../fleet/state/drills.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { readOrder } from '../../store/orders.ts'
+import { openBackup } from './open-backup.ts'
+import { canRunDrills, findDrillBinary, isClusterChanging, isEtcdFull, onlineServersOf } from './servers.ts'
+
+export type DrillVerdict = Pick<DrillResult, 'outcome' | 'reason' | 'host' | 'objects'>
+
+type Job = { readonly cluster: ClusterRow; readonly drill: ActiveDrill; readonly signal: AbortSignal }
+
+const POLL_INTERVAL_MS = 250
+/** What a downloaded archive must leave free on the coordinator's disk. */
+const RESERVE_BYTES = 268_435_456
+
+/** The failures that are the backup's. After any other, the next server gets its chance. */
+const BACKUP_FAULTS: ReadonlySet<ErrorCode> = new Set(['drill.failed', 'snapshot.damaged', 'copy.damaged'])
+
+const skipped = (reason: string): DrillVerdict => ({ outcome: 'skipped', reason, host: null, objects: null })
+
+/** Holds the encrypted archives of running drills. */
+export const drillFolderOf = ({ dataDir }: Pick<Context, 'dataDir'>): string => join(dataDir.root, 'drills')
+
+const waitForOrder = async ({ state, db }: Context, id: string, signal: AbortSignal): Promise<OrderState> => {
+  for (;;) {
+    const order = state.orders.get(id) ?? (await readOrder(db, id))
+    if (order === null) return { kind: 'abandoned', at: 0, reason: 'removed' }
+    if (isOrderEnded(order.state)) return order.state
+    await pause(POLL_INTERVAL_MS, undefined, { signal })
+  }
+}
+
+const verdictOf = (state: OrderState, host: string): DrillVerdict => {
+  if (state.kind === 'done') {
+    const result = STEPS['backup.drill'].result.safeParse(state.result)
+    return result.success
+      ? { outcome: 'passed', reason: null, host, objects: result.data.objects }
+      : skipped("its result can't be read")
+  }
+  if (state.kind === 'failed' && BACKUP_FAULTS.has(state.code))
+    return { outcome: 'failed', reason: state.message, host, objects: null }
+  if (state.kind === 'failed' || state.kind === 'refused') return skipped(state.message)
+  return skipped(state.kind === 'abandoned' ? ABANDON_REASONS[state.reason] : 'the step was withdrawn')
+}
+
+const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<DrillVerdict> => {
+  const { cluster, drill, signal } = job
+  const { snapshot } = drill.source
+  const k3s = await findDrillBinary(context, cluster, { host, snapshot })
+  if (k3s === null)
+    return skipped(
+      `k3s ${snapshot.version} isn't available: add it with drover artifacts import FILE --version ${snapshot.version}`,
+    )
+  if (isEtcdFull(context.state, cluster)) return skipped('etcd is full')
+  const action = makeAction(['backup.drill', host.id], { snapshot, k3s }, createMessage('why.backup.drill'))
+  const order = await context.withLock(async () => {
+    const current = context.state.clusters.get(cluster.name)
+    if (signal.aborted || current?.uid !== cluster.uid || isClusterChanging(context.state, cluster.name))
+      return null
+    const batch = { cluster: current, run: null, actions: [action], by: drill.requestedBy }
+    drill.order = (await dispatchOrders(context, batch)).orders[0]?.id ?? null
+    return drill.order
+  })
+  if (order === null) return skipped('a run is changing the cluster')
+  return verdictOf(await waitForOrder(context, order, signal), host.name)
+}
+
+const runOnAnyServer = async (
+  context: Context,
+  job: Job,
+  servers: readonly HostRow[],
+): Promise<DrillVerdict> => {
+  const reasons: string[] = []
+  for (const host of servers) {
+    const verdict = await runOnServer(context, job, host)
+    if (verdict.outcome !== 'skipped') return verdict
+    reasons.push(`${host.name}: ${verdict.reason ?? ''}`)
+  }
+  return skipped(`no server could run it (${reasons.join('; ')})`)
+}
+
+const isDiskFull = (error: unknown): boolean =>
+  error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT')
+
+const NO_SPACE = "the coordinator's disk has no room to download the backup"
+
+/** Opens the drill's backup. Returns null if that worked, and otherwise the drill's verdict. */
+const open = async (
+  context: Context,
+  { drill, signal }: Job,
+  folder: string,
+): Promise<DrillVerdict | null> => {
+  const { location, backup } = drill.source
+  const free = await context.freeBytes(context.dataDir.root)
+  if (location !== null && free < backup.manifest.bytes + RESERVE_BYTES) return skipped(NO_SPACE)
+  try {
+    drill.opened = await openBackup(context, drill.source, { folder, signal })
+    return null
+  } catch (error) {
+    if (isDiskFull(error)) return skipped(NO_SPACE)
+    const reason = error instanceof Error ? error.message : String(error)
+    return { outcome: 'failed', reason, host: null, objects: null }
+  }
+}
+
+/** Reads and checks a drill's backup, and has one of the cluster's servers restore it. */
+export const runDrill = async (context: Context, job: Job): Promise<DrillVerdict> => {
+  const online = onlineServersOf(context.state, job.cluster)
+  if (online.length === 0) return skipped('none of its servers is online')
+  const servers = online.filter(canRunDrills)
+  if (servers.length === 0) return skipped('its servers need version 0.5.0 or later of the Drover agent')
+  const folder = join(drillFolderOf(context), job.drill.id)
+  try {
+    return (await open(context, job, folder)) ?? (await runOnAnyServer(context, job, servers))
+  } finally {
+    await rm(folder, { recursive: true, force: true })
+  }
+}

@@ -1,0 +1,37 @@
+import type { ClusterSpec, Ms, Time } from '@drover/protocol'
+import type { DrillResult, SignedManifest } from '@drover/protocol/backups'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+
+const HOUR_MS = 3_600_000
+const RETRY_MS = { failed: 6 * HOUR_MS, skipped: 24 * HOUR_MS, passed: Infinity } as const
+
+/** Returns the time between a cluster's drills, or null if they are turned off. */
+export const drillPeriodOf = ({ drills = { every: '7d' } }: Pick<ClusterSpec, 'drills'>): Ms | null =>
+  drills === false
+    ? null
+    : Number.parseInt(drills.every, 10) * (drills.every.endsWith('d') ? 24 : 1) * HOUR_MS
+
+/** A newer backup ends the wait after a failure, but not before an hour, because backups may be frequent. */
+const delayAfter = (last: DrillResult, newest: SignedManifest): Ms =>
+  last.outcome === 'failed' && newest.manifest.id !== last.backup ? HOUR_MS : RETRY_MS[last.outcome]
+
+/**
+ * Returns when a cluster's next drill is due, or null if none will be. `backups` are the cluster's, newest
+ * first.
+ */
+export const drillDueAt = (
+  { drills }: Pick<FleetState, 'drills'>,
+  { uid, spec }: Pick<ClusterRow, 'uid' | 'spec'>,
+  { backups, now }: { readonly backups: readonly SignedManifest[]; readonly now: Time },
+): Time | null => {
+  const [period, [newest]] = [drillPeriodOf(spec), backups]
+  if (period === null || newest === undefined) return null
+  const last = drills.records.get(uid)?.last
+  // A result from the future was dated by a wrong clock.
+  if (last !== undefined) return last.at > now ? now : last.at + Math.min(period, delayAfter(last, newest))
+  const made = backups.map(({ manifest }) => manifest.createdAt)
+  const first = Math.min(drills.firstBackupAt.get(uid) ?? now, ...made)
+  drills.firstBackupAt.set(uid, first)
+  return first + HOUR_MS
+}

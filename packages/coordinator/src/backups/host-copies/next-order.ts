@@ -1,0 +1,193 @@
+import { type Action, createMessage, type HostId, type Time } from '@drover/protocol'
+import {
+  type BackupManifest,
+  backupPathOf,
+  backupSeriesOf,
+  backupTimeOf,
+  COORDINATOR_SERIES,
+} from '@drover/protocol/backups'
+import { replacesCopy } from '../../core/backups/copy-retention.ts'
+import { type CopyChange, planCopyChange } from '../../core/host-copies/plan-copy-change.ts'
+import { makeAction } from '../../core/planner/actions/action.ts'
+import type { LocalArchive } from '../../fleet/state/archives.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import {
+  type CopyHolder,
+  type HeldCopy,
+  isBackingOff,
+  type ProblemScope,
+  standingOf,
+} from '../../fleet/state/host-copies.ts'
+import { dueChallenges } from './challenges.ts'
+import type { OwnRelease } from './own-release.ts'
+
+/** What one pass over the hosts decides from. */
+export type CopyPass = {
+  readonly state: FleetState
+  readonly now: Time
+  readonly installation: string
+  readonly budgetBytes: number | null
+  /** The backups on the coordinator's disk, by path. */
+  readonly local: ReadonlyMap<string, LocalArchive>
+  /** Those of them that are worth copying, by series. */
+  readonly copyable: ReadonlyMap<string, readonly LocalArchive[]>
+  /** The series that each host is chosen for. */
+  readonly duties: ReadonlyMap<HostId, readonly string[]>
+  /** The series of the clusters that were deleted long ago. */
+  readonly expired: ReadonlySet<string>
+  readonly release: OwnRelease | null
+  readonly mayDelete: boolean
+  readonly isDeleted: (copy: BackupManifest) => boolean
+}
+
+type Target = { readonly host: HostId; readonly holder: CopyHolder }
+
+/** An order to send, and what its failure is recorded under. */
+export type CopyWork = { readonly action: Action; readonly scope: ProblemScope }
+
+const WHY = createMessage('why.copies')
+
+/** A server with a wrong clock can date a snapshot later than the coordinator received it. */
+export const credibleTimeOf = (manifest: BackupManifest): Time =>
+  Math.min(backupTimeOf(manifest), manifest.createdAt)
+
+const heldBySeries = ({ copies }: CopyHolder): ReadonlyMap<string, readonly HeldCopy[]> =>
+  Map.groupBy(copies.values(), ({ manifest }) => backupSeriesOf(manifest))
+
+const isListOutdated = ({ state }: CopyPass, { host, holder }: Target): boolean => {
+  const facts = state.hosts.get(host)?.facts ?? null
+  const isNewer = facts !== null && facts.seenAt > (holder.listedAt ?? 0)
+  return holder.unread.length > 0 || (isNewer && facts.value.facts.backupCopies !== holder.fingerprint)
+}
+
+const nextRead = (pass: CopyPass, target: Target): CopyWork | null => {
+  const { host, holder } = target
+  if (isBackingOff(holder, ['read'], pass.now) || holder.answers.length > 0) return null
+  if (holder.listedAt !== null && pass.now < holder.nextListAt) return null
+  const challenges = dueChallenges(holder, pass)
+  if (holder.listedAt !== null && challenges.length === 0 && !isListOutdated(pass, target)) return null
+  const params = { installation: pass.installation, manifests: holder.unread, challenges }
+  return { action: makeAction(['copies.read', host], params, WHY), scope: 'read' }
+}
+
+const storeAction = (pass: CopyPass, host: HostId, change: CopyChange): Action => {
+  const { installation, budgetBytes, mayDelete } = pass
+  const own = pass.local.get(change.add ?? '')
+  const add =
+    own === undefined
+      ? null
+      : {
+          path: backupPathOf(own.manifest),
+          bytes: own.manifest.bytes,
+          sha256: own.manifest.sha256,
+          manifest: own.text,
+        }
+  const [drop, spare] = mayDelete ? [change.drop, change.spare] : [[], []]
+  return makeAction(['copies.store', host], { installation, budgetBytes, add, drop, spare }, WHY)
+}
+
+const changeOf = (pass: CopyPass, holder: CopyHolder, series: string): CopyChange => {
+  const dated = ({ manifest }: { readonly manifest: BackupManifest }) => ({
+    path: backupPathOf(manifest),
+    at: credibleTimeOf(manifest),
+  })
+  const available = pass.copyable.get(series) ?? []
+  // Like a damaged copy, an obsolete one takes no place from another backup.
+  const isObsolete = ({ manifest }: HeldCopy): boolean =>
+    pass.isDeleted(manifest) || available.some((own) => replacesCopy(own.manifest, manifest))
+  return planCopyChange({
+    now: pass.now,
+    available: available.map(dated),
+    held: (heldBySeries(holder).get(series) ?? []).map((copy) => ({
+      ...dated(copy),
+      standing: isObsolete(copy) ? 'damaged' : standingOf(holder, copy, pass.now),
+    })),
+  })
+}
+
+/** The series with the fewest copies goes first, so that frequent backups of one can't starve another. */
+const nextAddition = (pass: CopyPass, { host, holder }: Target): CopyWork | null => {
+  const held = heldBySeries(holder)
+  const [next] = (pass.duties.get(host) ?? [])
+    .filter((series) => !isBackingOff(holder, ['policy', 'proof', `series/${series}`], pass.now))
+    .map((series) => ({ series, change: changeOf(pass, holder, series) }))
+    .filter(({ change }) => change.add !== null)
+    .toSorted((a, b) => (held.get(a.series)?.length ?? 0) - (held.get(b.series)?.length ?? 0))
+  return next === undefined
+    ? null
+    : { action: storeAction(pass, host, next.change), scope: `series/${next.series}` }
+}
+
+/**
+ * Whether every holder of a series, or without any an off-site target, has a backup as new as these copies. A
+ * cluster that this coordinator doesn't know has no such place, so its copies stay.
+ */
+const isSafeElsewhere = ({ state }: CopyPass, series: string, copies: readonly HeldCopy[]): boolean => {
+  const holders = state.hostCopies.placements?.get(series)?.holders
+  if (holders === undefined) return false
+  const intact = copies.filter(({ isDamaged }) => !isDamaged)
+  const newest = Math.max(0, ...intact.map(({ manifest }) => credibleTimeOf(manifest)))
+  const isAsNew = (key: string): boolean =>
+    [...(state.backupLocations.get(key)?.copies.values() ?? [])].some(
+      ({ manifest }) => backupSeriesOf(manifest) === series && credibleTimeOf(manifest) >= newest,
+    )
+  return holders.length > 0
+    ? holders.every((host) => isAsNew(`host/${host}`))
+    : [...state.backupLocations].some(([key, { kind }]) => kind !== 'host' && isAsNew(key))
+}
+
+/** Returns the copies of deleted snapshots and those that were re-encrypted, once the host has a substitute. */
+const obsoleteCopies = (pass: CopyPass, holder: CopyHolder, series: string): readonly string[] => {
+  const copies = heldBySeries(holder).get(series) ?? []
+  const good = copies.filter(
+    (copy) => standingOf(holder, copy, pass.now) === 'good' && !pass.isDeleted(copy.manifest),
+  )
+  const isCovered = good.length > 0 || pass.state.hostCopies.placements?.has(series) === false
+  return copies
+    .map(({ manifest }) => manifest)
+    .filter((copy) =>
+      pass.isDeleted(copy) ? isCovered : good.some(({ manifest }) => replacesCopy(manifest, copy)),
+    )
+    .map(backupPathOf)
+}
+
+const nextDeletion = (pass: CopyPass, { host, holder }: Target): CopyWork | null => {
+  if (!pass.mayDelete || isBackingOff(holder, ['policy', 'drop'], pass.now)) return null
+  const drop = [...heldBySeries(holder)].flatMap(([series, copies]) => {
+    if (pass.duties.get(host)?.includes(series) === true) {
+      const change = changeOf(pass, holder, series)
+      return change.add === null
+        ? [...new Set([...change.drop, ...obsoleteCopies(pass, holder, series)])]
+        : []
+    }
+    const isOver = pass.expired.has(series) || isSafeElsewhere(pass, series, copies)
+    return isOver
+      ? copies.map(({ manifest }) => backupPathOf(manifest))
+      : obsoleteCopies(pass, holder, series)
+  })
+  return drop.length === 0
+    ? null
+    : { action: storeAction(pass, host, { add: null, drop, spare: [] }), scope: 'drop' }
+}
+
+/** Returns the files of the release that a host should get, none to remove its release, or null to leave it. */
+const wantedRelease = (pass: CopyPass, { host, holder }: Target): OwnRelease['files'] | null => {
+  const isChosen = pass.duties.get(host)?.includes(COORDINATOR_SERIES) === true
+  if (heldBySeries(holder).has(COORDINATOR_SERIES))
+    return isChosen && pass.release !== null && pass.release.id !== holder.release ? pass.release.files : null
+  return !isChosen && pass.mayDelete && holder.release !== null ? [] : null
+}
+
+const nextRelease = (pass: CopyPass, target: Target): CopyWork | null => {
+  const files = wantedRelease(pass, target)
+  if (files === null || isBackingOff(target.holder, ['policy', 'release'], pass.now)) return null
+  const params = { installation: pass.installation, budgetBytes: pass.budgetBytes, files }
+  return { action: makeAction(['release.store', target.host], params, WHY), scope: 'release' }
+}
+
+/** Returns the most urgent order for a host. Nothing is changed on it until it has listed its copies. */
+export const nextCopyWork = (pass: CopyPass, target: Target): CopyWork | null => {
+  const read = nextRead(pass, target)
+  if (read !== null || target.holder.listedAt === null) return read
+  return nextAddition(pass, target) ?? nextDeletion(pass, target) ?? nextRelease(pass, target)
+}

@@ -1,0 +1,187 @@
+import { join } from 'node:path'
+import { Capability, type HostId, type Time } from '@drover/protocol'
+import { backupPathOf, backupSeriesOf } from '@drover/protocol/backups'
+import { installationIdOf } from '../archives/archive-keys.ts'
+import { readIsDeleted } from '../snapshots/deleted-backups.ts'
+import type { Context } from '../../fleet/context.ts'
+import type { SeriesPlacement } from '../../core/host-copies/place-copies.ts'
+import { isRunActive } from '../../core/run/run.ts'
+import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
+import { localArchives } from '../../fleet/state/archives.ts'
+import { isBackgroundOrder, isClusterOrder } from '../../fleet/state/background-orders.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import type { CopyHolder } from '../../fleet/state/host-copies.ts'
+import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
+import { readBackupHostSettings } from '../../store/backup-hosts.ts'
+import { readClusterIdentities } from '../../store/cluster-identities.ts'
+import { readMachineIdHash } from '../../system/machine-id.ts'
+import { isCopyable } from './copy-status.ts'
+import { publishLocations } from './locations.ts'
+import { type CopyPass, nextCopyWork } from './next-order.ts'
+import { type OwnRelease, readOwnRelease } from './own-release.ts'
+import type { CopyOrderDeps } from './read-copy.ts'
+import { recordOrderResult } from './record-results.ts'
+import { findLocalHosts, isReachable, seriesOfCluster, updatePlacement } from './update-placement.ts'
+import { recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
+import { type CacheEntry, validCacheEntry } from '../../fleet/state/cache-entry.ts'
+
+type Deps = CopyOrderDeps & Pick<Context, 'assets'>
+
+const [MINUTE_MS, DAY_MS] = [60_000, 86_400_000]
+/** Limits the load on the coordinator. An order stops counting after a while, so slow hosts hold up no others. */
+const TRANSFERS = { max: 16, countForMs: MINUTE_MS / 2 } as const
+/** Most runs end within this time. After it, copies go to the hosts that have no step of the run. */
+const YIELD_TO_RUN_MS = 2 * MINUTE_MS
+const FIRST_CHALLENGE_AFTER_MS = 10 * MINUTE_MS
+/** While no order is open. */
+const PASSES_PER_PLACEMENT = 4
+const DELETED_CLUSTER_RETENTION_MS = 30 * DAY_MS
+
+/** What is read once, or once a day. */
+type Surroundings = {
+  readonly at: Time
+  readonly machineId: string | null
+  readonly release: OwnRelease | null
+  readonly expired: ReadonlySet<string>
+}
+
+const readSurroundings = async (context: Deps, before: Surroundings | null): Promise<Surroundings> => {
+  const at = context.now()
+  if (before !== null && at - before.at < DAY_MS) return before
+  const release = before === null ? await readOwnRelease(context.assets) : before.release
+  if (release !== null)
+    for (const { name, sha256 } of release.files)
+      context.state.hostCopies.releaseFiles.set(sha256, join(release.folder, name))
+  const expired = (await readClusterIdentities(context.db)).filter(
+    ({ deletedAt }) => deletedAt !== null && at - deletedAt > DELETED_CLUSTER_RETENTION_MS,
+  )
+  return { at, release, machineId: await readMachineIdHash(), expired: new Set(expired.map(seriesOfCluster)) }
+}
+
+const dutiesOf = (placements: ReadonlyMap<string, SeriesPlacement>): CopyPass['duties'] => {
+  const duties = new Map<HostId, string[]>()
+  for (const [series, { holders }] of placements)
+    for (const host of holders) duties.set(host, [...(duties.get(host) ?? []), series])
+  return duties
+}
+
+/** A host that reports no copies needn't be asked for their list. */
+const newHolder = (hasCopies: boolean, now: Time): CopyHolder => ({
+  copies: new Map(),
+  unread: [],
+  rejected: new Set(),
+  fingerprint: null,
+  release: null,
+  usedBytes: 0,
+  listedAt: hasCopies ? null : now,
+  nextListAt: now,
+  nextChallengeAt: now + FIRST_CHALLENGE_AFTER_MS,
+  answers: [],
+  caughtAt: null,
+  openOrder: null,
+  problems: new Map(),
+})
+
+/** Tracks the hosts that have copies or should have some, and forgets the removed ones. */
+const trackHolders = ({ state, duties, now }: CopyPass): void => {
+  const { holders } = state.hostCopies
+  for (const id of holders.keys()) if (!state.hosts.has(id)) holders.delete(id)
+  for (const { id, facts, capability } of state.hosts.values()) {
+    if (holders.has(id) || capability < Capability.backupCopies) continue
+    const hasCopies = facts !== null && facts.value.facts.backupCopies !== null
+    if (hasCopies || duties.has(id)) holders.set(id, newHolder(hasCopies, now))
+  }
+}
+
+/** Returns the hosts that a run is changing, and those that still have an order for copies. */
+const busyHosts = ({ orders, runs, clusters }: FleetState, now: Time): ReadonlySet<string> => {
+  const working = [...orders.values()].filter(
+    (order) => order.endedAt === null && (!isClusterOrder(order) || !isBackgroundOrder(order)),
+  )
+  const changing = [...runs.values()].filter(
+    (run) => isRunActive(run) && now - run.startedAt < YIELD_TO_RUN_MS,
+  )
+  return new Set([
+    ...working.map(({ host }) => host),
+    ...changing.flatMap(({ cluster }) => Object.keys(clusters.get(cluster)?.settled.roles ?? {})),
+  ])
+}
+
+const sendOrders = async (context: Deps, pass: CopyPass): Promise<void> => {
+  const { state, now } = pass
+  const busy = busyHosts(state, now)
+  const recent = [...state.orders.values()].filter(
+    (order) =>
+      !isClusterOrder(order) && order.endedAt === null && now - order.createdAt < TRANSFERS.countForMs,
+  )
+  let free = TRANSFERS.max - recent.length
+  const line = [...state.hostCopies.holders]
+  for (const [host, holder] of line) {
+    if (free <= 0) return
+    const isIdle = holder.openOrder === null && !busy.has(host) && isReachable(state, host)
+    const work = isIdle ? nextCopyWork(pass, { host, holder }) : null
+    if (work === null) continue
+    free -= 1
+    await context.withLock(async () => {
+      if (!isReachable(state, host)) return
+      const batch = { cluster: null, run: null, actions: [work.action], by: 'backups' }
+      for (const { id } of (await dispatchOrders(context, batch)).orders)
+        holder.openOrder = { id, scope: work.scope }
+    })
+    // The host goes to the end of the line.
+    state.hostCopies.holders.delete(host)
+    state.hostCopies.holders.set(host, holder)
+  }
+}
+
+const hasOpenOrders = ({ hostCopies }: FleetState): boolean =>
+  [...hostCopies.holders.values()].some(({ openOrder }) => openOrder !== null)
+
+/**
+ * Returns the function that makes one pass: it applies the hosts' results, chooses the holders, publishes
+ * their copies, and sends each its next order.
+ */
+export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
+  let surroundings: Surroundings | null = null
+  let placed: CacheEntry<ReadonlyMap<string, SeriesPlacement>> | undefined
+  let restUntil = 0
+  return async (context) => {
+    const [{ state }, from] = [context, context.now()]
+    const settings = await readBackupHostSettings(context.db)
+    // Both the placement and the pass visit the whole fleet, so a large one repeats them less often.
+    const sources = [state.hosts.size, state.clusters.size, JSON.stringify(settings)]
+    placed = validCacheEntry(placed, sources, from) ?? undefined
+    if (placed !== undefined && from < restUntil && !hasOpenOrders(state)) return
+    surroundings = await readSurroundings(context, surroundings)
+    const archives = localArchives(state)
+    const local = new Map(archives.map((own) => [backupPathOf(own.manifest), own]))
+    for (const holder of state.hostCopies.holders.values()) await recordOrderResult(context, holder, local)
+    placed ??= {
+      sources,
+      from,
+      to: from + recheckIntervalOf(state),
+      made: await updatePlacement(context, {
+        settings,
+        local: findLocalHosts(context, surroundings.machineId),
+      }),
+    }
+    restUntil = from + recheckIntervalOf(state) / PASSES_PER_PLACEMENT
+    const pass: CopyPass = {
+      state,
+      local,
+      now: context.now(),
+      installation: installationIdOf(context.keys.kek),
+      budgetBytes: settings.budgetBytes,
+      copyable: Map.groupBy(archives.filter(isCopyable), ({ manifest }) => backupSeriesOf(manifest)),
+      duties: dutiesOf(placed.made),
+      expired: surroundings.expired,
+      release: surroundings.release,
+      isDeleted: await readIsDeleted(context),
+      mayDelete: !isDbRestoreUnconfirmed(state),
+    }
+    state.hostCopies.isDeleted = pass.isDeleted
+    trackHolders(pass)
+    publishLocations(context, pass, state.hostCopies.localHosts)
+    await sendOrders(context, pass)
+  }
+}

@@ -1,0 +1,106 @@
+import { Capability, type HostId } from '@drover/protocol'
+import { commit } from '../../fleet/commit.ts'
+import type { ChangeDeps, Context } from '../../fleet/context.ts'
+import {
+  type Obstacle,
+  placeCopies,
+  type PlacementHost,
+  type SeriesPlacement,
+} from '../../core/host-copies/place-copies.ts'
+import { isSameMachine } from '../../core/host-copies/same-machine.ts'
+import { type FleetState, isCloned } from '../../fleet/state/fleet-state.ts'
+import { isHolderFailing } from '../../fleet/state/host-copies.ts'
+import { backupHoldersRow, type BackupHostSettings, readBackupHolders } from '../../store/backup-hosts.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
+
+type Deps = ChangeDeps & Pick<Context, 'hub' | 'location'>
+
+/** Long enough for a reboot. */
+const REPLACE_AFTER_MS = 900_000
+
+export const seriesOfCluster = ({ uid }: Pick<ClusterRow, 'uid'>): string => `clusters/${uid}`
+
+/** Whether an order would reach the host now. */
+export const isReachable = ({ live, hosts }: FleetState, id: HostId): boolean => {
+  const host = hosts.get(id)
+  return host?.state === 'active' && live.get(id)?.online === true && !isCloned(host)
+}
+
+/** Returns the ids of the hosts on the coordinator's machine. */
+export const findLocalHosts = (
+  { state, hub, location }: Pick<Deps, 'state' | 'hub' | 'location'>,
+  machineId: string | null,
+): ReadonlySet<HostId> => {
+  const coordinator = { machineId, addresses: location.addresses }
+  const isLocal = ({ id, machine, address, inventory }: HostRow): boolean =>
+    isSameMachine(coordinator, {
+      machineId: machine.machineId,
+      from: unmapIpv4(hub().session(id)?.address ?? address ?? ''),
+      network: inventory.sections.network,
+    })
+  return new Set([...state.hosts.values()].filter(isLocal).map(({ id }) => id))
+}
+
+const placementHostsOf = (
+  { state, now }: Deps,
+  hosts: readonly HostRow[],
+  settings: BackupHostSettings,
+): readonly PlacementHost[] => {
+  const [only, exclude, at] = [new Set(settings.only), new Set(settings.exclude), now()]
+  const isExcluded = (id: HostId): boolean => exclude.has(id) || (only.size > 0 && !only.has(id))
+  const obstacleOf = ({ id, capability }: HostRow, isOnline: boolean): Obstacle | null => {
+    if (isExcluded(id)) return 'excluded'
+    if (capability < Capability.backupCopies) return 'old-agent'
+    return isOnline || at - (state.live.get(id)?.onlineAt ?? 0) < REPLACE_AFTER_MS ? null : 'unreachable'
+  }
+  return hosts.map((host) => {
+    const isOnline = isReachable(state, host.id)
+    return { id: host.id, labels: host.labels, isOnline, obstacle: obstacleOf(host, isOnline) }
+  })
+}
+
+const previousHolders = async ({ db, state }: Deps): Promise<ReadonlyMap<string, readonly HostId[]>> => {
+  const { placements } = state.hostCopies
+  return placements === null
+    ? new Map(Object.entries(await readBackupHolders(db)))
+    : new Map([...placements].map(([series, { holders }]) => [series, holders]))
+}
+
+/** Chooses the holders of every series, and stores the choice if it has changed. */
+export const updatePlacement = async (
+  context: Deps,
+  { settings, local }: { readonly settings: BackupHostSettings; readonly local: ReadonlySet<HostId> },
+): Promise<ReadonlyMap<string, SeriesPlacement>> => {
+  const { state } = context
+  const previous = await previousHolders(context)
+  const holding = new Set([...previous.values()].flat())
+  // Until a new host has sent its addresses, it may be the coordinator's machine.
+  const known = [...state.hosts.values()].filter(
+    ({ id, state, inventory }) =>
+      state === 'active' && (inventory.sections.network !== undefined || holding.has(id)),
+  )
+  const others = known.filter(({ id }) => !local.has(id))
+  const now = context.now()
+  const placements = placeCopies({
+    hosts: placementHostsOf(context, others, settings),
+    localHosts: known.filter(({ id }) => local.has(id)),
+    clusters: [...state.clusters.values()].map((cluster) => ({
+      series: seriesOfCluster(cluster),
+      roles: cluster.settled.roles,
+      spread: cluster.spec.servers.spread,
+    })),
+    isChosenByAdmin: settings.only.length > 0,
+    previous: (series) => previous.get(series) ?? [],
+    isFailing: (host, series) => isHolderFailing(state.hostCopies.holders.get(host), series, now),
+  })
+  const chosen = [...placements].map(([series, { holders }]) => [series, holders] as const)
+  if (chosen.some(([series, holders]) => holders.join() !== (previous.get(series) ?? []).join()))
+    await context.withLock(() =>
+      commit(context, { settings: [backupHoldersRow(Object.fromEntries(chosen))] }),
+    )
+  state.hostCopies.placements = placements
+  state.hostCopies.localHosts = local
+  return placements
+}

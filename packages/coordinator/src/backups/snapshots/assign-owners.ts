@@ -1,0 +1,110 @@
+import type { Snapshot, Time } from '@drover/protocol'
+import { serverTokenFingerprint } from '@drover/protocol/node'
+import type { Context } from '../../fleet/context.ts'
+import { type ClusterIdentity, readClusterIdentities } from '../../store/cluster-identities.ts'
+import { type ClusterRow, readClusters } from '../../store/clusters.ts'
+import type { BackupFile } from '../../store/backups.ts'
+import { readSecret, readSecretIds, secretId } from '../../store/secrets.ts'
+
+type AssignContext = Pick<Context, 'db' | 'keys' | 'log' | 'backups'>
+
+/** The clusters that have used one name: the existing one, if any, and the deleted ones, oldest first. */
+type SameNameClusters = {
+  readonly name: string
+  readonly present: ClusterRow | undefined
+  readonly deleted: readonly ClusterIdentity[]
+}
+
+/** Returns the fingerprints of all server tokens that a cluster has had. */
+const readTokenFingerprints = async (
+  { db, keys }: AssignContext,
+  cluster: string,
+): Promise<ReadonlySet<string>> => {
+  const ids = (await readSecretIds(db)).filter((id) => id.startsWith(secretId(cluster, 'server-token')))
+  return new Set(
+    await Promise.all(ids.map(async (id) => serverTokenFingerprint(await readSecret(db, id, keys.kek)))),
+  )
+}
+
+/**
+ * Returns the UID of the deleted cluster that existed at a given time, or a placeholder if the database knows
+ * none.
+ */
+const deletedOwner = ({ name, deleted }: SameNameClusters, at: Time): string =>
+  (deleted.find(({ deletedAt }) => at <= (deletedAt ?? 0)) ?? deleted.at(-1))?.uid ?? `${name}.deleted`
+
+/**
+ * Returns a function that finds the owner of a backup that has no cluster UID. The current cluster owns all
+ * backups made with one of its server tokens; this is checked first, because snapshot dates depend on a
+ * host's clock. Other backups belong to the cluster that existed when their token was first used in a
+ * snapshot.
+ */
+const ownerAmong = (
+  all: SameNameClusters,
+  fingerprints: ReadonlySet<string>,
+  files: readonly BackupFile[],
+) => {
+  const { present } = all
+  const byToken = Map.groupBy(files, ({ snapshot }) => snapshot.token)
+  return ({ token }: Snapshot): string => {
+    const firstUse = Math.min(...(byToken.get(token) ?? []).map(({ snapshot }) => snapshot.at))
+    const isPresent = present !== undefined && (fingerprints.has(token) || firstUse >= present.createdAt)
+    return isPresent ? present.uid : deletedOwner(all, firstUse)
+  }
+}
+
+const assignUnowned = async (
+  context: AssignContext,
+  all: SameNameClusters,
+  files: readonly BackupFile[],
+): Promise<void> => {
+  const { name, present } = all
+  const ownerOf = ownerAmong(all, await readTokenFingerprints(context, name), files)
+  const unowned = files.filter(({ uid }) => uid === undefined)
+  const copies = unowned.map(({ snapshot }) => ({ ...snapshot, uid: ownerOf(snapshot) }))
+  const uid = present?.uid ?? deletedOwner(all, Infinity)
+  await context.backups.assign({ cluster: name, uid }, copies)
+  for (const other of new Set(copies.map((copy) => copy.uid).filter((one) => one !== uid)))
+    context.log.warn(
+      { cluster: name },
+      `moved the backups of an earlier cluster called ${name} to ${context.backups.locationOf(name, other)}; to use them with release 0.1.0, move them back`,
+    )
+}
+
+/**
+ * Moves backups to the right cluster after Drover was rolled back to an older release. That release picks the
+ * folder by cluster name, so if it recreated a cluster, it stored the new backups with the previous
+ * cluster's. They are recognised by their server token.
+ */
+const assignAfterRollback = async (
+  context: AssignContext,
+  cluster: ClusterRow,
+  files: readonly BackupFile[],
+): Promise<void> => {
+  const { name, uid, createdAt } = cluster
+  const isMigrated = uid === `${name}.${String(createdAt)}`
+  const others = files.filter((file) => file.uid !== uid && file.snapshot.at >= createdAt)
+  if (!isMigrated || others.length === 0) return
+  const fingerprints = await readTokenFingerprints(context, name)
+  const own = others.filter(({ snapshot }) => fingerprints.has(snapshot.token))
+  if (own.length === 0) return
+  await context.backups.assign(
+    { cluster: name, uid },
+    own.map(({ snapshot }) => ({ ...snapshot, uid })),
+  )
+}
+
+/**
+ * Assigns backups that older releases stored by cluster name to the UID of their cluster. It runs at every
+ * startup and uses only stored data, so an interrupted run finishes with the same result.
+ */
+export const assignBackupOwners = async (context: AssignContext): Promise<void> => {
+  const [clusters, identities] = [await readClusters(context.db), await readClusterIdentities(context.db)]
+  for (const [name, files] of Map.groupBy(await context.backups.list(), ({ snapshot }) => snapshot.cluster)) {
+    const present = clusters.find((cluster) => cluster.name === name)
+    const deleted = identities.filter((one) => one.name === name && one.uid !== present?.uid)
+    if (files.some(({ uid }) => uid === undefined))
+      await assignUnowned(context, { name, present, deleted }, files)
+    else if (present !== undefined) await assignAfterRollback(context, present, files)
+  }
+}

@@ -1,0 +1,134 @@
+import { DroverError, type HostId } from '@drover/protocol'
+import type { Context } from '../../fleet/context.ts'
+import { listUnreadableBackups, requireFetched } from './newer-elsewhere.ts'
+import { snapshotProvenanceOf } from './provenance.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { EarlierClusterBackup } from '../../store/backups.ts'
+import {
+  type RestoreCandidate,
+  type SnapshotFlaw,
+  restoreCandidatesForBackup,
+  listRestoreCandidates,
+  restoreHostsOf,
+  serverIdsOf,
+} from './restore-candidates.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'now'>
+
+/** A snapshot that is dated later than the chosen one, and why it wasn't chosen. */
+export type SkippedSnapshot = RestoreCandidate & { readonly flaw: SnapshotFlaw }
+
+/** The snapshot to restore. `passedOver` is empty if it was chosen by name. */
+export type ChosenSnapshot = RestoreCandidate & { readonly passedOver: readonly SkippedSnapshot[] }
+
+const UNCONFIRMED: SnapshotFlaw = { kind: 'unconfirmed', reason: 'was reported by only one server' }
+
+/**
+ * Whether more than one server has the highest restore counter (incarnation). Servers that missed a restore
+ * take no snapshots, so they can't confirm another server's.
+ */
+const hasSeveralServers = ({ state }: Deps, cluster: ClusterRow): boolean => {
+  const incarnations = serverIdsOf(cluster).map(
+    (id) => state.hosts.get(id)?.facts?.value.facts.claim?.incarnation ?? 0,
+  )
+  return incarnations.filter((one) => one === Math.max(...incarnations)).length > 1
+}
+
+const newestGood = async (
+  context: Deps,
+  cluster: ClusterRow,
+  all: readonly RestoreCandidate[],
+): Promise<RestoreCandidate | undefined> => {
+  const good = all.filter(({ flaw }) => flaw === null)
+  if (hasSeveralServers(context, cluster))
+    for (const one of good) if ((await snapshotProvenanceOf(context, one.snapshot)) !== 'alone') return one
+  return good[0] ?? all.find(({ flaw }) => flaw?.kind === 'misdated')
+}
+
+/**
+ * Returns the restore point: the snapshot that `--latest` restores and that the status, web page and metrics
+ * show. It is the newest usable one, or a future-dated one as a last resort.
+ *
+ * With several servers, a snapshot that an operator requested or two servers reported is preferred, so that
+ * one compromised server can't plant a fake. While no server is reachable, it is the backup that `--latest
+ * --onto` would use.
+ */
+export const restorePointOf = async (
+  context: Deps,
+  cluster: ClusterRow,
+  restoreHosts?: readonly HostId[],
+): Promise<ChosenSnapshot | null> => {
+  const all = listRestoreCandidates(context, cluster, restoreHosts)
+  const chosen = await newestGood(context, cluster, all)
+  if (chosen === undefined) return null
+  const passedOver = all
+    .filter(({ snapshot }) => snapshot.cluster === cluster.name && snapshot.at > chosen.snapshot.at)
+    .map((one) => ({ ...one, flaw: one.flaw ?? UNCONFIRMED }))
+  return { ...chosen, passedOver }
+}
+
+/**
+ * Selects the snapshot to restore. `earlier` is set if `name` refers to a backup of an earlier cluster with
+ * the same name.
+ */
+export type SnapshotSelector = {
+  readonly name: string | null
+  readonly onto?: HostId
+  readonly earlier?: EarlierClusterBackup | undefined
+}
+
+const chooseEarlier = (
+  context: Deps,
+  cluster: ClusterRow,
+  {
+    earlier,
+    seeds: restoreHosts,
+  }: { readonly earlier: EarlierClusterBackup; readonly seeds: readonly HostId[] },
+): ChosenSnapshot => {
+  const [found] = restoreCandidatesForBackup(context, { cluster, seeds: restoreHosts }, earlier)
+  if (found === undefined)
+    throw new DroverError(
+      'resource.conflict',
+      `the servers of ${cluster.name} have another snapshot called ${earlier.snapshot.name}: delete that one first`,
+    )
+  requireRestorable(found)
+  return { ...found, passedOver: [] }
+}
+
+/**
+ * Returns the named snapshot, or the restore point if `name` is null. Throws a `snapshot.*` error if there is
+ * none or the host would refuse it, and `copy.fetching` if only a target or host has it. With `onto`, a new
+ * host restores it, so it must come from a backup.
+ */
+export const chooseSnapshot = async (
+  context: Deps,
+  cluster: ClusterRow,
+  { name, onto, earlier }: SnapshotSelector,
+): Promise<ChosenSnapshot> => {
+  const restoreHosts = onto === undefined ? restoreHostsOf(context, cluster) : [onto]
+  if (earlier !== undefined) return chooseEarlier(context, cluster, { earlier, seeds: restoreHosts })
+  const point = name === null ? await restorePointOf(context, cluster, restoreHosts) : null
+  const all = listRestoreCandidates(context, cluster, restoreHosts)
+  const choice = { cluster, candidates: all, name, chosen: point }
+  await requireFetched(context, choice)
+  const unreadable = await listUnreadableBackups(context, choice)
+  if (point !== null) return { ...point, passedOver: [...unreadable, ...point.passedOver] }
+  const what = onto === undefined ? 'snapshot' : 'backup of a snapshot'
+  if (name === null) {
+    const why = [...unreadable, ...all]
+      .slice(0, 1)
+      .map(({ snapshot, flaw }) => `: the newest, ${snapshot.name}, ${flaw?.reason ?? ''}`)
+    throw new DroverError('snapshot.unknown', `cluster ${cluster.name} has no good ${what}${why.join('')}`)
+  }
+  const found = all.find(({ snapshot }) => snapshot.name === name)
+  if (found === undefined)
+    throw new DroverError('snapshot.unknown', `cluster ${cluster.name} has no ${what} ${name}`)
+  requireRestorable(found)
+  return { ...found, passedOver: [] }
+}
+
+const requireRestorable = ({ snapshot, flaw }: RestoreCandidate): void => {
+  if (flaw?.kind === 'refused') throw new DroverError(flaw.code, `snapshot ${snapshot.name} ${flaw.reason}`)
+  if (flaw?.kind === 'unavailable')
+    throw new DroverError('snapshot.unknown', `snapshot ${snapshot.name} ${flaw.reason}`)
+}

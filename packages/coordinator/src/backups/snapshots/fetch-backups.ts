@@ -1,0 +1,142 @@
+import { DroverError } from '@drover/protocol'
+import type { SignedManifest } from '@drover/protocol/backups'
+import type { Context } from '../../fleet/context.ts'
+import { isBackupRetryDue } from '../../core/backups/choose-backups.ts'
+import type { BackupLocation } from '../../fleet/state/archives.ts'
+import { type BackupFetch, FETCH_BACKUPS_TASK, fetchKeyOf, isFetchOpen } from '../../fleet/state/backup-fetches.ts'
+import { backupsOfCluster, newestBackupAt } from '../../fleet/state/backups.ts'
+import { wakeTask } from '../../fleet/state/tasks.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { readIsDeleted } from './deleted-backups.ts'
+import { importArchive } from './import-archive.ts'
+import type { InstallDeps } from './install-backup.ts'
+import { hasLocalBackup, listRemoteBackups, queueFetch, type RemoteBackup } from './remote-backups.ts'
+
+type Deps = InstallDeps & Pick<Context, 'keys' | 'dataDir' | 'log'>
+type Source = { readonly location: BackupLocation; readonly copy: SignedManifest }
+
+/** Limits only the fetches that nobody is waiting for. */
+const MAX_RUNNING = 4
+const ENTRY_TTL_MS = 86_400_000
+const NEAREST_FIRST = ['folder', 'host', 's3'] as const
+
+/** Returns the copies of a snapshot: those in working locations first, then the nearest, then the latest. */
+const sourcesOf = ({ state }: Deps, { uid, snapshot }: BackupFetch): readonly Source[] =>
+  [...state.backupLocations.values()]
+    .flatMap((location) => [...location.copies.values()].map((copy) => ({ location, copy })))
+    .filter(
+      ({ copy: { manifest } }) =>
+        manifest.cluster !== null &&
+        fetchKeyOf(manifest.cluster.uid, manifest.cluster.snapshot) === fetchKeyOf(uid, snapshot),
+    )
+    .toSorted(
+      (a, b) =>
+        Number(a.location.error !== null) - Number(b.location.error !== null) ||
+        NEAREST_FIRST.indexOf(a.location.kind) - NEAREST_FIRST.indexOf(b.location.kind) ||
+        b.copy.manifest.createdAt - a.copy.manifest.createdAt,
+    )
+
+async function* download(
+  context: Deps,
+  { fetch, location, copy: { manifest } }: Source & { readonly fetch: BackupFetch },
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  fetch.progress = { ...fetch.progress, from: location.name, bytes: manifest.bytes, receivedBytes: 0 }
+  for await (const chunk of location.read(manifest, signal)) {
+    fetch.progress.receivedBytes += chunk.length
+    yield chunk
+  }
+  if ((await readIsDeleted(context))(manifest))
+    throw new DroverError('copy.unknown', 'the snapshot has been deleted')
+}
+
+/** Tries one copy after another. Returns why none could be stored, or null. */
+const fetchFromAny = async (
+  context: Deps,
+  fetch: BackupFetch,
+  signal: AbortSignal,
+): Promise<string | null> => {
+  const errors: string[] = []
+  const isStored = (): boolean => hasLocalBackup(context.state, fetch.uid, fetch.snapshot)
+  for (const source of sourcesOf(context, fetch)) {
+    if (signal.aborted || isStored()) break
+    try {
+      await importArchive(context, source.copy, download(context, { ...source, fetch }, signal))
+    } catch (error) {
+      if (error instanceof DroverError && error.code === 'copy.space') return error.message
+      errors.push(`${source.location.name}: ${error instanceof Error ? error.message : String(error)}`)
+    }
+  }
+  return isStored() ? null : errors.join('; ') || 'no target or reachable host has it any more'
+}
+
+const runFetch = async (context: Deps, fetch: BackupFetch, signal: AbortSignal): Promise<void> => {
+  const { cluster, name } = fetch.snapshot
+  fetch.progress.state = 'running'
+  const error = await fetchFromAny(context, fetch, signal)
+  fetch.progress = { ...fetch.progress, state: error === null ? 'done' : 'failed', error }
+  fetch.attempts = { failed: fetch.attempts.failed + 1, at: context.now() }
+  if (error === null) context.log.info({ cluster }, `fetched the backup of snapshot ${name}`)
+  else context.log.warn({ cluster }, `the backup of snapshot ${name} couldn't be fetched: ${error}`)
+  wakeTask(context.state, FETCH_BACKUPS_TASK)
+}
+
+/**
+ * Returns the newest backup that would become the cluster's newest on this disk, where retention keeps it. An
+ * older one takes its turn while it waits for a retry. A misdated one is only better than none.
+ */
+const nextToFetch = (
+  { state, now }: Deps,
+  cluster: ClusterRow,
+  remote: readonly RemoteBackup[],
+): RemoteBackup | undefined => {
+  const newestAt = newestBackupAt(state, cluster, now()) ?? -1
+  const hasNone = backupsOfCluster(state, cluster).every(({ damage }) => damage !== undefined)
+  return [
+    ...remote.filter(({ snapshot, isMisdated }) => !isMisdated && snapshot.at > newestAt),
+    ...remote.filter(({ isMisdated }) => isMisdated && hasNone),
+  ].find(({ uid, snapshot }) =>
+    isBackupRetryDue(state.backupFetches.get(fetchKeyOf(uid, snapshot))?.attempts, now()),
+  )
+}
+
+const queueNewerBackups = async (context: Deps): Promise<void> => {
+  const { state } = context
+  const remote = Map.groupBy(await listRemoteBackups(context), ({ uid }) => uid)
+  const busy = new Set([...state.backupFetches.values()].filter(isFetchOpen).map(({ uid }) => uid))
+  for (const cluster of state.clusters.values()) {
+    const own = remote.get(cluster.uid)
+    const next = own === undefined || busy.has(cluster.uid) ? undefined : nextToFetch(context, cluster, own)
+    if (next !== undefined) queueFetch(context, next)
+  }
+}
+
+/**
+ * The task that brings backups back to the coordinator's disk. A run only starts the transfers, so that a
+ * slow one holds up no other cluster. It isn't held after a restore of the database, which is when it is
+ * needed.
+ */
+export const createFetchTask = () => {
+  const running = new Set<Promise<void>>()
+  const run = async (context: Deps, signal: AbortSignal): Promise<void> => {
+    const { backupFetches } = context.state
+    for (const [key, fetch] of backupFetches)
+      if (!isFetchOpen(fetch) && context.now() - fetch.attempts.at >= ENTRY_TTL_MS) backupFetches.delete(key)
+    await queueNewerBackups(context)
+    for (const fetch of backupFetches.values()) {
+      if (fetch.progress.state !== 'queued' || (!fetch.isRequested && running.size >= MAX_RUNNING)) continue
+      const job: Promise<void> = runFetch(context, fetch, signal).finally(() => running.delete(job))
+      running.add(job)
+    }
+  }
+  return {
+    name: FETCH_BACKUPS_TASK,
+    summary:
+      "Fetches a backup from a target or host if it is newer than the coordinator's, or a user needs it",
+    everyMs: 10_000,
+    heldWhenSuperseded: true,
+    run,
+    /** Resolves once the running transfers have ended. */
+    idle: () => Promise.all(running),
+  } as const
+}

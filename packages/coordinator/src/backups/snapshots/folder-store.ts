@@ -1,0 +1,140 @@
+import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { DroverError, type Snapshot, SnapshotNameSchema } from '@drover/protocol'
+import { manifestPathOf, removeArchive, streamFile } from '../archives/archive-files.ts'
+import { type ArchiveListDeps, removeUnfinishedArchives } from '../archives/list-archives.ts'
+import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/partial-uploads.ts'
+import { RESERVED_DISK_BYTES, describeSpaceShortage } from '../../system/free-space.ts'
+import {
+  type BackupFolder,
+  backupFolderOf,
+  listBackupFolders,
+  makeBackupFolder,
+  makePrivateFolder,
+  orIfMissing,
+} from './backup-folders.ts'
+import type { BackupRef, BackupStore } from '../../fleet/backup-store.ts'
+import { assignLegacyFiles } from './legacy-files.ts'
+import { scanBackupFolders } from './scan-folders.ts'
+import { isDiskFullError, withStorageErrorHints } from './storage-errors.ts'
+
+/** How long a partial upload is kept after it last grew. */
+const PARTIAL_UPLOAD_TTL_MS = 7 * 86_400_000
+
+/** Throws for an invalid name, which could escape the folder. */
+const uploadFileIn = (folder: string, { name, sha256 }: Snapshot): string =>
+  join(folder, `${SnapshotNameSchema.parse(name)}.${sha256.slice(0, 12)}${PARTIAL_UPLOAD_SUFFIX}`)
+
+const filesOf = ({ path }: { readonly path: string }): readonly string[] => [path, manifestPathOf(path)]
+
+const remove: BackupStore['remove'] = async ({ archive, legacyPath }) => {
+  if (legacyPath !== undefined) await rm(legacyPath, { force: true })
+  if (archive !== undefined) await removeArchive(archive)
+}
+
+/** `freeBytes` returns the free disk space at a path. */
+type Deps = ArchiveListDeps & {
+  readonly freeBytes: (path: string) => Promise<number>
+  readonly shareFiles?: (paths: readonly string[]) => Promise<void>
+}
+
+/** Creates the store, with one folder per cluster under `root`. */
+export const createFolderBackupStore = (root: string, deps: Deps): BackupStore => {
+  /** The last known folder of each cluster UID, for use in messages. */
+  const folderByOwner = new Map<string | undefined, string>()
+  const uploadPathOf = async (backup: BackupRef): Promise<string> => {
+    const folder = await backupFolderOf(root, backup.cluster, backup.uid)
+    if (backup.uid !== undefined) folderByOwner.set(backup.uid, folder)
+    return uploadFileIn(folder, backup)
+  }
+  const listFolders = async (): Promise<readonly BackupFolder[]> => {
+    const folders = await listBackupFolders(root)
+    for (const { uid, path } of folders) if (uid !== undefined) folderByOwner.set(uid, path)
+    return folders
+  }
+  return {
+    list: () =>
+      withStorageErrorHints(root, async () => (await scanBackupFolders(await listFolders(), deps)).backups),
+    uploadedBytes: async (backup) => (await orIfMissing(stat(await uploadPathOf(backup)), null))?.size ?? 0,
+    requireSpace: async (bytes) => {
+      await makePrivateFolder(root)
+      const shortage = describeSpaceShortage(
+        await deps.freeBytes(root),
+        bytes + RESERVED_DISK_BYTES,
+        'copies',
+      )
+      if (shortage !== null) throw new DroverError('copy.space', shortage)
+    },
+    append: async (backup, from, body) => {
+      await makeBackupFolder(root, backup.cluster, backup.uid)
+      return append(await uploadPathOf(backup), from, body)
+    },
+    readUpload: async (backup) => {
+      const path = await uploadPathOf(backup)
+      return { bytes: (await stat(path)).size, data: streamFile(path) }
+    },
+    removeUpload: async (backup) => rm(await uploadPathOf(backup), { force: true }),
+    share: async (archive) => deps.shareFiles?.([`${dirname(archive.path)}.owner`, ...filesOf(archive)]),
+    remove: async (files) => {
+      await remove(files)
+      const { archive, legacyPath } = files
+      await deps.shareFiles?.([
+        ...(archive === undefined ? [] : filesOf(archive).toReversed()),
+        ...(legacyPath === undefined ? [] : [legacyPath]),
+      ])
+    },
+    removeStaleUploads: (now) =>
+      withStorageErrorHints(root, async () => {
+        const folders = await listFolders()
+        for (const files of (await scanBackupFolders(folders, deps)).replaced) await remove(files)
+        for (const { path } of folders) await removeUnfinishedArchives(path)
+        return removeIdleUploads(folders, now)
+      }),
+    assign: (owner, copies) =>
+      withStorageErrorHints(root, async () => {
+        await assignLegacyFiles(root, owner, copies)
+        await listFolders()
+      }),
+    locationOf: (cluster, uid) => folderByOwner.get(uid) ?? join(root, cluster),
+  }
+}
+
+const uploadsIn = async ({ path }: BackupFolder): Promise<readonly string[]> =>
+  (await readdir(path)).filter((name) => name.endsWith(PARTIAL_UPLOAD_SUFFIX)).map((name) => join(path, name))
+
+const removeIdleUploads = async (folders: readonly BackupFolder[], now: number): Promise<number> => {
+  const partials = (await Promise.all(folders.map(uploadsIn))).flat()
+  const ages = await Promise.all(partials.map(async (path) => now - (await stat(path)).mtimeMs))
+  const old = partials.filter((_partial, at) => (ages[at] ?? 0) > PARTIAL_UPLOAD_TTL_MS)
+  for (const path of old) await rm(path, { force: true })
+  return old.length
+}
+
+const append = async (path: string, from: number, body: AsyncIterable<Uint8Array>): Promise<number> => {
+  const file = await open(path, from === 0 ? 'w' : 'r+', 0o600)
+  try {
+    const at = await writeAll(file, from, body)
+    await file.sync()
+    return at
+  } catch (error) {
+    if (isDiskFullError(error)) {
+      // Free the space, because the database needs it more. The next attempt starts from the beginning.
+      await rm(path, { force: true })
+      throw new DroverError('copy.space', "the coordinator's disk is full", { cause: error })
+    }
+    await file.sync()
+    throw error
+  } finally {
+    await file.close()
+  }
+}
+
+const writeAll = async (file: FileHandle, from: number, body: AsyncIterable<Uint8Array>): Promise<number> => {
+  let at = from
+  for await (const chunk of body) {
+    for (let written = 0; written < chunk.length;)
+      written += (await file.write(chunk, written, chunk.length - written, at + written)).bytesWritten
+    at += chunk.length
+  }
+  return at
+}

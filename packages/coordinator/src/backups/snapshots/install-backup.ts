@@ -1,0 +1,68 @@
+import type { Message, Snapshot } from '@drover/protocol'
+import { commitHostReport } from '../../fleet/commit.ts'
+import type { ChangeDeps, Context } from '../../fleet/context.ts'
+import type { CachedBackup } from '../../core/backups/choose-backups.ts'
+import type { LocalArchive } from '../../fleet/state/archives.ts'
+import { backupOfClusterUid } from '../../fleet/state/backups.ts'
+import { putBackup } from '../../fleet/state/patch-state.ts'
+
+export type InstallDeps = ChangeDeps & Pick<Context, 'backups' | 'uploads'>
+
+type Installation = {
+  /** A cluster's archive, already in its folder. */
+  readonly archive: LocalArchive
+  /**
+   * Returns the new entry, given the one with that name. Null discards the archive. Runs under the global
+   * lock.
+   */
+  readonly entryOf: (current: CachedBackup | undefined) => Promise<CachedBackup | null> | CachedBackup | null
+  readonly event?: Message
+}
+
+/** If only a converted backup's archive is replaced, the older release's file is still needed for a rollback. */
+export const keptLegacyFile = (
+  current: CachedBackup | undefined,
+  { sha256 }: Snapshot,
+): Pick<CachedBackup, 'legacyPath'> =>
+  current?.snapshot.sha256 === sha256 && current.archive !== undefined && current.legacyPath !== undefined
+    ? { legacyPath: current.legacyPath }
+    : {}
+
+/** Returns the files of `before` that `after` doesn't use. */
+const unusedFiles = (
+  { archive, legacyPath }: Partial<CachedBackup> = {},
+  after: Partial<CachedBackup> = {},
+): Partial<CachedBackup> => ({
+  ...(archive === undefined || archive.path === after.archive?.path ? {} : { archive }),
+  ...(legacyPath === undefined || legacyPath === after.legacyPath ? {} : { legacyPath }),
+})
+
+/**
+ * Makes an archive the backup of its snapshot, and only then deletes the files that it replaces. Call it
+ * without holding the global lock.
+ */
+export const installBackup = async (
+  context: InstallDeps,
+  { archive, entryOf, event }: Installation,
+): Promise<void> => {
+  if (archive.manifest.cluster === null) throw new Error(`${archive.path} isn't a cluster's backup`)
+  const { uid, snapshot } = archive.manifest.cluster
+  const { cluster } = snapshot
+  await context.backups.share(archive)
+  await context.uploads.withBackupLock(snapshot, async () => {
+    const unused = await context.withLock(async () => {
+      const current = backupOfClusterUid(context.state, uid, snapshot)
+      const entry = await entryOf(current)
+      if (entry === null) return unusedFiles({ archive }, current)
+      putBackup(context.state, uid, entry)
+      if (context.state.backupOwners.get(cluster) === uid) {
+        // The files are the source of truth, so the backup counts even if the disk is too full for its row.
+        const events = event === undefined ? [] : [{ at: context.now(), cluster, said: event }]
+        await commitHostReport(context, { backups: [entry], events })
+        context.wake(cluster)
+      }
+      return unusedFiles(current, entry)
+    })
+    await context.backups.remove(unused)
+  })
+}

@@ -1,0 +1,90 @@
+import type { RetentionPolicy, RetentionReason } from '@drover/protocol/backups'
+import type { CommitDeps, Context } from '../../fleet/context.ts'
+import {
+  DEFAULT_BACKUPS_KEPT,
+  type CachedBackup,
+  type BackupRetention,
+  retainedBackups,
+} from '../../core/backups/choose-backups.ts'
+import { RECENT_DAYS } from '../../core/backups/retention.ts'
+import { fetchKeyOf } from '../../fleet/state/backup-fetches.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { backupsOfCluster } from '../../fleet/state/backups.ts'
+import { openRequests } from '../../fleet/state/fleet-state.ts'
+import { removeBackup } from './remove-backup.ts'
+
+type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
+
+/** The name of the task that runs {@link pruneBackups}. */
+export const PRUNE_BACKUPS_TASK = 'prune-backups'
+
+const policyOf = ({ spec: { snapshots } }: ClusterRow): RetentionPolicy =>
+  snapshots === false
+    ? { last: DEFAULT_BACKUPS_KEPT }
+    : {
+        last: snapshots.keep,
+        hourly: snapshots.keepHourly,
+        daily: snapshots.keepDaily,
+        weekly: snapshots.keepWeekly,
+        monthly: snapshots.keepMonthly,
+      }
+
+/**
+ * Returns a cluster's backups and the rules of its spec. With `keep` alone, no time span is added, because
+ * that count is a released limit on disk use.
+ */
+export const backupRetentionOf = (
+  { state, now }: Pick<Deps, 'state' | 'now'>,
+  cluster: ClusterRow,
+  preview: RetentionPolicy = {},
+): BackupRetention => {
+  const { last, ...periods } = { ...policyOf(cluster), ...preview }
+  return {
+    now: now(),
+    policy: { last, ...periods },
+    recentDays: Object.values(periods).some(Boolean) ? RECENT_DAYS : 0,
+    backups: backupsOfCluster(state, cluster),
+  }
+}
+
+/**
+ * Returns each of a cluster's backups with the reasons to keep it, if any. Backups that haven't been verified
+ * since startup aren't counted, so that a damaged one can't cause an intact one to be pruned.
+ */
+export const judgeBackups = (
+  context: Pick<Deps, 'state' | 'now'>,
+  cluster: ClusterRow,
+  preview?: RetentionPolicy,
+): readonly { readonly backup: CachedBackup; readonly reasons: readonly RetentionReason[] }[] => {
+  const { state } = context
+  const needed = openRequests(state, cluster.name).flatMap((request) =>
+    request.kind === 'restore' ? [request.params.snapshot] : [],
+  )
+  const retention = backupRetentionOf(context, cluster, preview)
+  const checked = retention.backups.filter(({ checkedAt }) => checkedAt !== undefined)
+  const retained = retainedBackups(checked, retention)
+  const holdOn = ({ snapshot, checkedAt }: CachedBackup): readonly RetentionReason[] => {
+    if (needed.includes(snapshot.name)) return ['restore']
+    if (state.backupFetches.get(fetchKeyOf(cluster.uid, snapshot))?.isRequested === true) return ['fetched']
+    return checkedAt === undefined ? ['unchecked'] : []
+  }
+  return retention.backups.map((backup) => ({ backup, reasons: retained.get(backup) ?? holdOn(backup) }))
+}
+
+export const prunableBackups = (context: Deps, cluster: ClusterRow): readonly CachedBackup[] =>
+  judgeBackups(context, cluster).flatMap(({ backup, reasons }) => (reasons.length === 0 ? [backup] : []))
+
+/** Removes a cluster's prunable backups. Each is checked again under the lock, against the current spec. */
+export const pruneBackups = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+  const isPrunable = (backup: CachedBackup): boolean => {
+    const row = context.state.clusters.get(cluster.name)
+    return (
+      row !== undefined && prunableBackups(context, row).some(({ snapshot }) => snapshot === backup.snapshot)
+    )
+  }
+  for (const backup of prunableBackups(context, cluster))
+    await removeBackup(context, backup, {
+      why: 'newer backups replace it',
+      mayDrop: () => isPrunable(backup),
+    })
+}

@@ -1,0 +1,176 @@
+import {
+  compareK3sVersions,
+  type Datastore,
+  type ErrorCode,
+  type HostId,
+  type Snapshot,
+  type SnapshotFact,
+} from '@drover/protocol'
+import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
+import type { Context } from '../../fleet/context.ts'
+import type { CachedBackup } from '../../core/backups/choose-backups.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { backupsOfCluster, hasWrongDate } from '../../fleet/state/backups.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { snapshotsOnHost } from '../../fleet/state/reported-snapshots.ts'
+
+type Deps = Pick<Context, 'state' | 'now'>
+
+/**
+ * Why `--latest` skips a snapshot. A `refused` snapshot can never be restored, and an `unavailable` one not
+ * until its server is back. The other kinds can be restored by name. `reason` is displayed after the
+ * snapshot's name.
+ */
+export type SnapshotFlaw =
+  | { readonly kind: 'refused'; readonly code: ErrorCode; readonly reason: string }
+  | { readonly kind: 'unavailable'; readonly host: HostId; readonly reason: string }
+  | { readonly kind: 'degraded' | 'misdated' | 'unconfirmed'; readonly reason: string }
+
+/** A snapshot and the server that would restore it. `fetch` is set if it comes from the coordinator's backup. */
+export type RestoreCandidate = {
+  readonly snapshot: SnapshotFact
+  readonly fetch: Snapshot | null
+  readonly seed: HostId
+  readonly flaw: SnapshotFlaw | null
+}
+
+type Source = Omit<RestoreCandidate, 'flaw'>
+
+/**
+ * Returns the datastore that the cluster uses right now. A cluster that is migrating to etcd is on SQLite
+ * until the migration is done.
+ */
+export const currentDatastoreOf = ({ state }: Deps, { settled: resolved }: ClusterRow): Datastore =>
+  state.hosts.get(resolved.seed)?.facts?.value.facts.k3s?.datastore ??
+  (resolved.etcd === undefined ? 'sqlite' : 'etcd')
+
+/** Returns the ids of a cluster's servers, starting with the first server. */
+export const serverIdsOf = ({ settled: { roles, seed } }: ClusterRow): readonly HostId[] => [
+  seed,
+  ...(Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server' && id !== seed),
+]
+
+/**
+ * Returns the servers that may restore a snapshot: the only server on SQLite, or the connected former members
+ * on etcd.
+ */
+export const restoreHostsOf = (context: Deps, cluster: ClusterRow): readonly HostId[] => {
+  const { state } = context
+  const canRestore = (id: HostId): boolean =>
+    state.live.get(id)?.online === true && state.hosts.get(id)?.facts?.value.facts.k3s?.wasActive === true
+  const capable =
+    currentDatastoreOf(context, cluster) === 'sqlite' ? [] : serverIdsOf(cluster).filter(canRestore)
+  return capable.length === 0 ? [cluster.settled.seed] : capable
+}
+
+const refused = (code: ErrorCode, reason: string): SnapshotFlaw => ({ kind: 'refused', code, reason })
+
+/**
+ * Returns why the host would refuse to restore a snapshot, or null. This lets the coordinator reject it in
+ * advance.
+ */
+const refusalOf = (context: Deps, cluster: ClusterRow, { snapshot, seed }: Source): SnapshotFlaw | null => {
+  const { cluster: of, opens, token, version, datastore } = snapshot
+  if (of !== cluster.name) return refused('snapshot.cluster', `belongs to cluster ${of}`)
+  const current = currentDatastoreOf(context, cluster)
+  if (datastore !== current)
+    return refused('snapshot.datastore', `has ${datastore} data, but the cluster is on ${current}`)
+  if (!opens) return refused('snapshot.token', `needs token ${token}, but the cluster now has another one`)
+  const installed = context.state.hosts.get(seed)?.facts?.value.facts.binary?.version
+  if (installed === undefined || version === '' || compareK3sVersions(version, installed) <= 0) return null
+  return refused('snapshot.version', `was taken by k3s ${version}, but the server has ${installed}`)
+}
+
+const softFlawOf = ({ state, now }: Deps, { snapshot }: Source): SnapshotFlaw | null => {
+  if (snapshot.grade === 'degraded')
+    return { kind: 'degraded', reason: "was taken while its server wasn't healthy" }
+  return hasWrongDate(state, snapshot, now())
+    ? { kind: 'misdated', reason: 'was dated in the future by a wrong clock, so its age is unknown' }
+    : null
+}
+
+/**
+ * Whether a host has been disconnected for longer than the grace period, which gives it time to reconnect
+ * after a coordinator restart.
+ */
+const isUnreachable = ({ state, now }: Deps, host: HostId): boolean => {
+  const live = state.live.get(host)
+  return live === undefined || (!live.online && now() - live.onlineAt >= UNREACHABLE_AFTER_MS)
+}
+
+/**
+ * Returns the servers that could restore a snapshot right now. If there are none, the cluster can only be
+ * restored from a backup onto a new host.
+ */
+const reachableRestoreHosts = (context: Deps, cluster: ClusterRow): readonly HostId[] =>
+  restoreHostsOf(context, cluster).filter((host) => !isUnreachable(context, host))
+
+type Scope = { readonly cluster: ClusterRow; readonly seeds: readonly HostId[] }
+
+const candidatesOnHost = (
+  context: Deps,
+  { cluster, seeds }: Scope,
+  host: HostId,
+): readonly RestoreCandidate[] => {
+  const reason = `is only on ${hostNameOf(context.state, host)}, which is unreachable or has no running etcd member`
+  const unavailable: SnapshotFlaw | null = seeds.includes(host) ? null : { kind: 'unavailable', host, reason }
+  return snapshotsOnHost(context.state, host).map((snapshot) => {
+    const source = { snapshot, fetch: null, seed: host }
+    return {
+      ...source,
+      flaw: refusalOf(context, cluster, source) ?? unavailable ?? softFlawOf(context, source),
+    }
+  })
+}
+
+/**
+ * Picks a server to restore a backup: preferably one that has the same snapshot, otherwise one that has no
+ * snapshot with that name. The server's token is assumed to decrypt the snapshot, unless the server has
+ * checked that itself.
+ */
+export const restoreCandidatesForBackup = (
+  context: Deps,
+  { cluster, seeds }: Scope,
+  { snapshot, damage }: CachedBackup,
+): readonly RestoreCandidate[] => {
+  const sameNameOn = (host: HostId): SnapshotFact | undefined =>
+    snapshotsOnHost(context.state, host).find(({ name }) => name === snapshot.name)
+  const holder = seeds.find((host) => sameNameOn(host)?.sha256 === snapshot.sha256)
+  const seed = holder ?? seeds.find((host) => sameNameOn(host) === undefined)
+  if (seed === undefined && seeds.length > 0) return []
+  const opens = holder === undefined || sameNameOn(holder)?.opens === true
+  const source = { snapshot: { ...snapshot, opens }, fetch: snapshot, seed: seed ?? cluster.settled.seed }
+  const damaged = damage === undefined ? null : refused('copy.damaged', `has no intact backup: ${damage}`)
+  return [{ ...source, flaw: damaged ?? refusalOf(context, cluster, source) ?? softFlawOf(context, source) }]
+}
+
+const FLAW_RANK: readonly (SnapshotFlaw['kind'] | undefined)[] = [
+  undefined,
+  'misdated',
+  'degraded',
+  'unavailable',
+  'refused',
+]
+
+/**
+ * Lists each snapshot of a cluster once, newest first. The file on a server is preferred to the coordinator's
+ * backup, unless it has a worse flaw. `seeds` are the servers that may run the restore.
+ */
+export const listRestoreCandidates = (
+  context: Deps,
+  cluster: ClusterRow,
+  seeds: readonly HostId[] = reachableRestoreHosts(context, cluster),
+): readonly RestoreCandidate[] => {
+  const scope = { cluster, seeds }
+  const all = [
+    ...[...new Set([...seeds, ...serverIdsOf(cluster)])].flatMap((host) =>
+      candidatesOnHost(context, scope, host),
+    ),
+    ...backupsOfCluster(context.state, cluster).flatMap((copy) =>
+      restoreCandidatesForBackup(context, scope, copy),
+    ),
+  ].toSorted((a, b) => FLAW_RANK.indexOf(a.flaw?.kind) - FLAW_RANK.indexOf(b.flaw?.kind))
+  return [...Map.groupBy(all, ({ snapshot }) => snapshot.name).values()]
+    .flatMap((sources) => sources.slice(0, 1))
+    .toSorted((a, b) => b.snapshot.at - a.snapshot.at)
+}

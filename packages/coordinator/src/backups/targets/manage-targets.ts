@@ -1,0 +1,226 @@
+import { setTimeout as wait } from 'node:timers/promises'
+import { stat } from 'node:fs/promises'
+import { DroverError } from '@drover/protocol'
+import {
+  type BackupTarget,
+  backupTimeOf,
+  DEFAULT_TARGET_RETENTION,
+  type TargetChange,
+  targetKindOf,
+  type TargetResponse,
+} from '@drover/protocol/backups'
+import type { Context } from '../../fleet/context.ts'
+import { deleteBackupTarget, readBackupTargets, writeBackupTarget } from '../../store/backup-targets.ts'
+import { markFolder } from './folder-store.ts'
+import { accessTo, locationKeyOf, openTarget } from './open-target.ts'
+import { locateBucket } from './s3/client.ts'
+import { selectUploads } from './select-uploads.ts'
+import { testTarget } from './test-target.ts'
+import { RECORD_NAMES } from '../../fleet/revocations.ts'
+
+type Deps = Pick<
+  Context,
+  'db' | 'state' | 'keys' | 'proxies' | 'dataDir' | 'withLock' | 'wallTime' | 'now' | 'removals'
+>
+type Tested = { target: TargetResponse; notes: string[] }
+
+/** Less than the 30 s that clients wait for a response. */
+const TEST_LIMIT_MS = 25_000
+/** A target that is down mustn't keep another from being added. */
+const OTHER_TARGET_LIMIT_MS = 5_000
+const S3_FIELDS = ['endpoint', 'region', 'addressing', 'ca', 'lock', 'credentials'] as const
+
+export const targetResponseOf = (
+  { state, now }: Pick<Deps, 'state' | 'now'>,
+  target: BackupTarget,
+): TargetResponse => {
+  const location = state.backupLocations.get(locationKeyOf(target.name))
+  const { copies = new Map<string, never>(), checkedAt = null, error = null } = location ?? {}
+  const manifests = [...copies.values()].map(({ manifest }) => manifest)
+  return {
+    ...target,
+    backups: manifests.length,
+    bytes: manifests.reduce((sum, { bytes }) => sum + bytes, 0),
+    pending: selectUploads({ state, now }, target, copies).length,
+    newestAt: manifests.length === 0 ? null : Math.max(...manifests.map(backupTimeOf)),
+    checkedAt,
+    error,
+    ...(location?.unreadable?.length ? { unreadable: location.unreadable.slice(0, 20) } : {}),
+  }
+}
+
+const requireTarget = async ({ db }: Deps, name: string): Promise<BackupTarget> => {
+  const target = (await readBackupTargets(db)).find((one) => one.name === name)
+  if (target !== undefined) return target
+  throw new DroverError(
+    'resource.unknown',
+    `there is no backup target ${name}: see drover backup target list`,
+  )
+}
+
+const invalid = (message: string): DroverError => new DroverError('request.invalid', message)
+
+const applyChange = ({ state, wallTime }: Deps, before: BackupTarget, change: TargetChange): BackupTarget => {
+  const { credentials: _credentials, ...settings } = change
+  const misplaced = S3_FIELDS.find((field) => (change[field] ?? null) !== null)
+  if (targetKindOf(before.url) === 'folder' && misplaced !== undefined)
+    throw invalid(`a folder has no ${misplaced}: that is for s3:// targets`)
+  const unknown = change.clusters?.find((name) => !state.clusters.has(name))
+  if (unknown !== undefined)
+    throw new DroverError('resource.unknown', `there is no cluster called ${unknown}`)
+  const retention = { ...before.retention, ...change.retention }
+  if (!Object.values(retention).some(Boolean)) throw invalid('this retention would keep no backup at all')
+  const updatedAt = Math.max(wallTime(), before.updatedAt + 1)
+  return { ...before, ...settings, retention, updatedAt } as BackupTarget
+}
+
+const placeOf = (target: BackupTarget): string => {
+  if (targetKindOf(target.url) === 'folder') return `${target.url}/`
+  const { host, bucket, prefix } = locateBucket(target)
+  return `${host}/${bucket}/${prefix}`
+}
+
+const samePlace = ({ url }: BackupTarget, { name }: BackupTarget): DroverError =>
+  new DroverError('resource.conflict', `${url} is already the target ${name}`)
+
+/** Two targets in one place would count as two copies, and prune each other's backups. */
+const rejectSamePlace = (others: readonly BackupTarget[], target: BackupTarget): void => {
+  const same = others.find((other) => other.name !== target.name && placeOf(other) === placeOf(target))
+  if (same !== undefined) throw samePlace(target, same)
+}
+
+const rejectDuplicate = async ({ db }: Deps, target: BackupTarget): Promise<void> => {
+  const others = await readBackupTargets(db)
+  if (others.some(({ name }) => name === target.name))
+    throw new DroverError(
+      'resource.conflict',
+      `there is already a backup target ${target.name}: to change it, use drover backup target update ${target.name} --help`,
+    )
+  rejectSamePlace(others, target)
+}
+
+/** The signal ends requests to S3. A call on a dead mount can't be ended, so it is left behind. */
+const withTimeLimit = async <T>(
+  { url }: BackupTarget,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> => {
+  const late = Promise.withResolvers<never>()
+  const error = new DroverError('target.unreachable', `${url} doesn't respond`)
+  const timer = setTimeout(() => late.reject(error), TEST_LIMIT_MS + 2000)
+  return Promise.race([work(AbortSignal.timeout(TEST_LIMIT_MS)), late.promise]).finally(() =>
+    clearTimeout(timer),
+  )
+}
+
+const prepareFolder = async (
+  { dataDir: { root } }: Deps,
+  { url }: BackupTarget,
+): Promise<readonly string[]> => {
+  if (targetKindOf(url) !== 'folder') return []
+  if (`${url}/`.startsWith(`${root}/`))
+    throw invalid(`${url} is in the coordinator's data directory: choose another disk`)
+  return (await markFolder(url)) === (await stat(root)).dev
+    ? [
+        `${url} is on the same file system as the coordinator's data, and would be lost with it. Is its disk mounted?`,
+      ]
+    : []
+}
+
+/**
+ * Tests a target, and throws if another target shows the test's file, as through a link or a second host
+ * name.
+ */
+const testPlace = async (
+  context: Deps,
+  target: BackupTarget,
+  {
+    credentials,
+    signal,
+  }: { readonly credentials: TargetChange['credentials']; readonly signal: AbortSignal },
+): Promise<readonly string[]> => {
+  const others = (await readBackupTargets(context.db)).filter(({ name }) => name !== target.name)
+  const shows = async (other: BackupTarget, path: string): Promise<boolean> => {
+    const listing = openTarget(await accessTo(context, other)).list(path, signal)
+    return Promise.race([
+      listing.then(({ length }) => length > 0),
+      wait(OTHER_TARGET_LIMIT_MS, false, { ref: false }),
+    ])
+  }
+  return testTarget(await accessTo(context, target, credentials), signal, async (path) => {
+    const shown = await Promise.all(others.map((other) => shows(other, path).catch(() => false)))
+    const same = others[shown.indexOf(true)]
+    if (same !== undefined) throw samePlace(target, same)
+  })
+}
+
+export const addTarget = async (
+  context: Deps,
+  { name, url, ...change }: TargetChange & Pick<BackupTarget, 'name' | 'url'>,
+): Promise<Tested> => {
+  const unset = {
+    endpoint: null,
+    region: null,
+    addressing: null,
+    ca: null,
+    bandwidth: null,
+    lock: null,
+    clusters: null,
+  }
+  const defaults = {
+    ...unset,
+    name,
+    url: url.replace(/\/$/, ''),
+    retention: DEFAULT_TARGET_RETENTION,
+    updatedAt: context.removals.removedUpTo(RECORD_NAMES.target(name)),
+  }
+  const target = applyChange(context, defaults, change)
+  const { credentials } = change
+  if (targetKindOf(url) === 's3' && credentials === undefined)
+    throw invalid('an s3:// target needs credentials')
+  await rejectDuplicate(context, target)
+  const notes = await withTimeLimit(target, async (signal) => [
+    ...(await prepareFolder(context, target)),
+    ...(await testPlace(context, target, { credentials, signal })),
+  ])
+  await context.withLock(async () => {
+    await rejectDuplicate(context, target)
+    await writeBackupTarget(context.db, target, { credentials, kek: context.keys.kek })
+  })
+  return { target: targetResponseOf(context, target), notes }
+}
+
+/** A change of the connection is stored only if it passes the test. Others also work while the target is down. */
+export const updateTarget = async (context: Deps, name: string, change: TargetChange): Promise<Tested> => {
+  const before = await requireTarget(context, name)
+  const target = applyChange(context, before, change)
+  const { credentials } = change
+  const isConnectionChanged = S3_FIELDS.some((field) => change[field] !== undefined)
+  const notes = isConnectionChanged
+    ? await withTimeLimit(target, (signal) => testPlace(context, target, { credentials, signal }))
+    : []
+  await context.withLock(async () => {
+    if ((await requireTarget(context, name)).updatedAt !== before.updatedAt)
+      throw new DroverError('resource.conflict', `the backup target ${name} was changed meanwhile: try again`)
+    rejectSamePlace(await readBackupTargets(context.db), target)
+    await writeBackupTarget(context.db, target, { credentials, kek: context.keys.kek })
+  })
+  return { target: targetResponseOf(context, target), notes: [...notes] }
+}
+
+export const testStoredTarget = async (context: Deps, name: string): Promise<Tested> => {
+  const target = await requireTarget(context, name)
+  const notes = await withTimeLimit(target, (signal) =>
+    testPlace(context, target, { credentials: undefined, signal }),
+  )
+  return { target: targetResponseOf(context, target), notes: [...notes] }
+}
+
+export const removeTarget = (context: Deps, name: string): Promise<TargetResponse> =>
+  context.withLock(async () => {
+    const target = await requireTarget(context, name)
+    const response = targetResponseOf(context, target)
+    await deleteBackupTarget(context.db, name)
+    context.removals.addRecord(RECORD_NAMES.target(name), target.updatedAt)
+    context.state.backupLocations.delete(locationKeyOf(name))
+    return response
+  })

@@ -1,0 +1,97 @@
+import { type BackupTarget, type SignedManifest, targetKindOf } from '@drover/protocol/backups'
+import type { Context } from '../../fleet/context.ts'
+import type { BackupLocation } from '../../fleet/state/archives.ts'
+import { locationKeyOf } from './open-target.ts'
+import type { OwnBackups } from './own-backups.ts'
+import { isDamage } from './target-store.ts'
+
+/** Keeps one target's entry in `state.backupLocations` current. */
+export type TargetLocation = {
+  readonly current: () => BackupLocation
+  /** Whether the entry is still this one's. It isn't once the target was removed or changed. */
+  readonly isPublished: () => boolean
+  readonly refresh: (signal: AbortSignal) => Promise<void>
+  readonly add: (copy: SignedManifest) => void
+  readonly setError: (error: string | null) => void
+}
+
+/** Each attempt costs several requests, and a lock lasts for days. */
+const LOCK_RETRY_MS = 86_400_000
+
+export const publishTargetLocation = (
+  { state: { backupLocations }, now }: Pick<Context, 'state' | 'now'>,
+  { name, url, retention, clusters, bandwidth }: BackupTarget,
+  backups: OwnBackups,
+): TargetLocation => {
+  const key = locationKeyOf(name)
+  /** The changes since a listing began, which it may have missed. Null stands for a copy that is gone. */
+  const recent = new Map<string, SignedManifest | null>()
+  const isPublished = (): boolean => backupLocations.get(key) === location
+  const update = (
+    change: Partial<Pick<BackupLocation, 'copies' | 'checkedAt' | 'error' | 'unreadable'>>,
+  ): void => {
+    if (!isPublished()) return
+    location = { ...location, ...change }
+    backupLocations.set(key, location)
+  }
+  const withRecent = (listed: Iterable<SignedManifest>): BackupLocation['copies'] => {
+    const copies = new Map([...listed].map(({ manifest, text }) => [manifest.id, { manifest, text }]))
+    for (const [id, copy] of recent)
+      if (copy === null) copies.delete(id)
+      else copies.set(id, copy)
+    return copies
+  }
+  const record = (id: string, copy: SignedManifest | null): void => {
+    recent.set(id, copy)
+    update({ copies: withRecent(location.copies.values()) })
+  }
+  const lockedAt = new Map<string, number>()
+  // One listing at a time, because each clears the recent changes.
+  let listing: Promise<unknown> = Promise.resolve()
+  const refresh = (signal: AbortSignal): Promise<void> => {
+    const next = listing.then(async () => {
+      recent.clear()
+      const copies = withRecent(await backups.list(signal))
+      const unreadable = backups.unreadable().map(({ path, reason }) => `${path}: ${reason}`)
+      update({ copies, unreadable, checkedAt: now() })
+      for (const id of lockedAt.keys()) if (!location.copies.has(id)) lockedAt.delete(id)
+    })
+    listing = next.catch(() => undefined)
+    return next
+  }
+  const { copies = new Map<string, SignedManifest>(), checkedAt = null } = backupLocations.get(key) ?? {}
+  let location: BackupLocation = {
+    kind: targetKindOf(url),
+    name,
+    retention,
+    clusters,
+    bandwidth,
+    copies,
+    checkedAt,
+    error: null,
+    read: async function* (backup, signal) {
+      try {
+        yield* backups.read(backup, signal)
+      } catch (error) {
+        if (isDamage(error)) record(backup.id, null)
+        throw error
+      }
+    },
+    remove: async (backup, signal) => {
+      const isRemoved = await backups.remove(backup, signal)
+      if (isRemoved) record(backup.id, null)
+      else lockedAt.set(backup.id, now())
+      return isRemoved
+    },
+    isLocked: ({ id }) => now() - (lockedAt.get(id) ?? -Infinity) < LOCK_RETRY_MS,
+    refresh,
+  }
+  backupLocations.set(key, location)
+  return {
+    isPublished,
+    current: () => location,
+    refresh,
+    add: ({ manifest, text }) => record(manifest.id, { manifest, text }),
+    setError: (error) => (error === location.error ? undefined : update({ error })),
+  }
+}

@@ -1,0 +1,185 @@
+import { type Action, createMessage, ERRORS, STEPS, type Time } from '@drover/protocol'
+import type { EtcdProblem } from '@drover/protocol/etcd'
+import { commit } from '../../fleet/commit.ts'
+import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import {
+  type Defrag,
+  type DefragStep,
+  describeDefragOutcome,
+  newDefrag,
+  nextDefragStep,
+  withMemberResult,
+} from '../../core/etcd/defrag.ts'
+import { type EtcdCluster, etcdProblem, findDefragRefusal, findServerNotUp } from '../../core/etcd/servers.ts'
+import { makeAction } from '../../core/planner/actions/action.ts'
+import { ABANDON_REASONS, isOrderEnded, type OrderState } from '../../core/run/order.ts'
+import { createOrders, sendNewOrders } from '../../hosts/orders/dispatch.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { isSuperseded } from '../../fleet/state/recovery.ts'
+import { wakeTask } from '../../fleet/state/tasks.ts'
+import type { Changes } from '../../store/changes.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { defragSetting } from '../../store/etcd-defrags.ts'
+import { readOrder } from '../../store/orders.ts'
+import { newId } from '../../system/ids.ts'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+import { readEtcdCluster } from './read-cluster.ts'
+
+const START_MESSAGES = {
+  request: 'etcd.defrag.requested',
+  fragmented: 'etcd.defrag.fragmented',
+  'near-quota': 'etcd.defrag.near-quota',
+  full: 'etcd.defrag.full',
+} as const
+
+type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
+
+export const DEFRAG_TASK_NAME = 'defragment-etcd'
+
+/** A member may look unhealthy just after its turn, and hosts need time to reconnect to a coordinator. */
+const MAX_WAIT_MS = 180_000
+
+/** Since when each defragmentation has been held up. Any progress replaces the key, and ends the wait. */
+const heldSince = memoizeByIdentity((_defrag: Defrag): { at: Time | null } => ({ at: null }))
+
+export const refusalOf = (state: FleetState, etcd: EtcdCluster): EtcdProblem | null =>
+  isSuperseded(state) ? etcdProblem('superseded', { cluster: etcd.name }) : findDefragRefusal(etcd)
+
+const save = async (
+  context: CommitDeps,
+  { name }: ClusterRow,
+  { defrag, ...changes }: Changes & { readonly defrag: Defrag },
+): Promise<void> => {
+  await commit(context, { ...changes, settings: [defragSetting(name, defrag)] })
+  context.state.etcdDefrags.set(name, defrag)
+}
+
+/** Stores a new defragmentation, which the background task then carries out. Call it while holding the lock. */
+export const startDefrag = async (
+  context: Deps,
+  cluster: ClusterRow,
+  about: Pick<Defrag, 'trigger' | 'requestedBy'>,
+): Promise<Defrag> => {
+  const [{ name, uid, settled }, at] = [cluster, context.now()]
+  const start = { ...about, id: newId('req'), uid, incarnation: settled.incarnation, startedAt: at }
+  const defrag = newDefrag(readEtcdCluster(context.state, cluster, at), start)
+  const said = createMessage(START_MESSAGES[about.trigger], { cluster: name, who: about.requestedBy })
+  await save(context, cluster, { defrag, events: [{ at, cluster: name, said }] })
+  wakeTask(context.state, DEFRAG_TASK_NAME)
+  return defrag
+}
+
+const end = (context: Deps, cluster: ClusterRow, before: Defrag): Promise<void> => {
+  const at = context.now()
+  const defrag: Defrag = {
+    ...before,
+    state: before.failure === null ? 'done' : 'failed',
+    endedAt: at,
+    step: null,
+  }
+  const said = describeDefragOutcome(cluster.name, defrag)
+  return save(context, cluster, { defrag, events: [{ at, cluster: cluster.name, said }] })
+}
+
+const actionFor = ({ spec }: ClusterRow, defrag: Defrag, { kind, host }: DefragStep): Action => {
+  const { incarnation, wasFull: full, compacted, requestedBy: who } = defrag
+  const [params, why] = [
+    { cluster: spec.cluster, incarnation, full },
+    createMessage('why.etcd.upkeep', { who }),
+  ]
+  if (kind === 'etcd.compact') return makeAction([kind, host], params, why)
+  return kind === 'etcd.defrag'
+    ? makeAction([kind, host], { ...params, ...(compacted === null ? {} : { compacted }) }, why)
+    : makeAction([kind, host], { ...params, revision: compacted?.revision ?? 0 }, why)
+}
+
+/** The order and the record of it are committed together, so that a restart doesn't send a step twice. */
+const send = async (
+  context: Deps,
+  cluster: ClusterRow,
+  of: { defrag: Defrag; step: DefragStep },
+): Promise<void> => {
+  const actions = [actionFor(cluster, of.defrag, of.step)]
+  const created = await createOrders(context, { cluster, run: null, actions, by: of.defrag.requestedBy })
+  const step = { ...of.step, order: created.orders[0]?.id ?? '' }
+  await save(context, cluster, { ...created, defrag: { ...of.defrag, step } })
+  await sendNewOrders(context, created)
+}
+
+const withResult = (defrag: Defrag, { kind, host }: DefragStep, result: unknown): Defrag | undefined => {
+  if (kind === 'etcd.disarm') return { ...defrag, isDisarmed: true }
+  if (kind === 'etcd.compact') {
+    const { data } = STEPS[kind].result.safeParse(result)
+    return data && { ...defrag, compacted: data }
+  }
+  const { data } = STEPS[kind].result.safeParse(result)
+  return data && withMemberResult(defrag, host, data)
+}
+
+const failureOf = (state: OrderState, { cluster, host }: { cluster: string; host: string }): EtcdProblem => {
+  const { code, message } =
+    state.kind === 'failed' || state.kind === 'refused'
+      ? state
+      : {
+          code: 'etcd.member-down' as const,
+          message:
+            state.kind === 'abandoned' ? ABANDON_REASONS[state.reason] : 'the step has no usable result',
+        }
+  const remedy = ERRORS[code].remedy
+    .replaceAll('drover retry RUN', 'drover etcd defrag CLUSTER')
+    .replaceAll('CLUSTER', cluster)
+    .replaceAll('HOST', host)
+  return { message: `${host}: ${message}`, remedy }
+}
+
+/** Applies the result of the step in flight. Returns null while there is none yet. */
+const collectResult = async (
+  { state, db }: Deps,
+  cluster: ClusterRow,
+  defrag: Defrag,
+): Promise<Defrag | null> => {
+  const { step } = defrag
+  if (step === null) return defrag
+  const order = state.orders.get(step.order) ?? (await readOrder(db, step.order))
+  const outcome: OrderState = order?.state ?? { kind: 'abandoned', at: 0, reason: 'removed' }
+  if (!isOrderEnded(outcome)) return null
+  const next = outcome.kind === 'done' ? withResult(defrag, step, outcome.result) : undefined
+  const names = { cluster: cluster.name, host: hostNameOf(state, step.host) }
+  return { ...(next ?? { ...defrag, failure: failureOf(outcome, names) }), step: null }
+}
+
+/** Keeps the progress so far, and ends the defragmentation with `failure` once it has waited too long. */
+const wait = async (
+  context: Deps,
+  cluster: ClusterRow,
+  { defrag, failure }: { readonly defrag: Defrag; readonly failure: EtcdProblem | null },
+): Promise<void> => {
+  if (defrag !== context.state.etcdDefrags.get(cluster.name)) await save(context, cluster, { defrag })
+  const held = heldSince(defrag)
+  held.at ??= context.now()
+  if (context.now() - held.at >= MAX_WAIT_MS) await end(context, cluster, { ...defrag, failure })
+}
+
+/** Returns what a running defragmentation has to wait for between two steps, or null. */
+export const holdOf = (
+  state: FleetState,
+  etcd: EtcdCluster,
+  { wasFull, isDisarmed }: Defrag,
+): EtcdProblem | null =>
+  // k3s goes on restarting for a while after the members have shrunk.
+  isDisarmed ? findServerNotUp(etcd) : refusalOf(state, { ...etcd, isFull: etcd.isFull || wasFull })
+
+/** Takes a running defragmentation one step further, if it can. Call it while holding the lock. */
+export const advanceDefrag = async (context: Deps, cluster: ClusterRow, before: Defrag): Promise<void> => {
+  const collected = await collectResult(context, cluster, before)
+  if (collected === null) return
+  if (collected.failure !== null) return end(context, cluster, collected)
+  const etcd = readEtcdCluster(context.state, cluster, context.now())
+  const defrag = etcd.isFull && !collected.wasFull ? { ...collected, wasFull: true } : collected
+  const [step, hold] = [nextDefragStep(defrag, etcd, cluster.spec), holdOf(context.state, etcd, defrag)]
+  if ('failure' in step && (hold === null || !defrag.isDisarmed))
+    return end(context, cluster, { ...defrag, ...step })
+  if ('kind' in step && hold === null) return send(context, cluster, { defrag, step })
+  return wait(context, cluster, { defrag, failure: hold })
+}

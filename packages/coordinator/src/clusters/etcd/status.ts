@@ -1,0 +1,103 @@
+import { createMessage, formatMessage, type Time } from '@drover/protocol'
+import type { EtcdDefrag, EtcdStatusResponse } from '@drover/protocol/etcd'
+import type { Context } from '../../fleet/context.ts'
+import { waitUntil } from '../../fleet/wait-until.ts'
+import type { Defrag } from '../../core/etcd/defrag.ts'
+import type { EtcdCluster } from '../../core/etcd/servers.ts'
+import { isRunActive } from '../../core/run/run.ts'
+import { readUsage } from '../../hosts/queries/read-usage.ts'
+import { defragOf } from '../../fleet/state/etcd-defrags.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { readEtcdCluster, usesEtcd } from './read-cluster.ts'
+import { holdOf, refusalOf } from './run-defrag.ts'
+
+type Deps = Pick<Context, 'state' | 'now' | 'hub' | 'questions' | 'hostWaitTimeoutMs'>
+
+const PROGRESS = {
+  'etcd.compact': 'etcd.progress.compact',
+  'etcd.defrag': 'etcd.progress.defrag',
+  'etcd.disarm': 'etcd.progress.disarm',
+} as const
+
+const progressOf = (
+  { state, now }: Pick<Deps, 'state' | 'now'>,
+  cluster: ClusterRow,
+  defrag: Defrag,
+): string => {
+  const { step } = defrag
+  if (step === null) {
+    const hold = holdOf(state, readEtcdCluster(state, cluster, now()), defrag)
+    return hold === null ? 'working' : `waiting: ${hold.message}`
+  }
+  const host = hostNameOf(state, step.host)
+  const action = formatMessage(createMessage(PROGRESS[step.kind], { host }))
+  if (state.live.get(step.host)?.online !== true) return `${action}: waiting for ${host} to reconnect`
+  const order = state.orders.get(step.order)?.state
+  const detail = order !== undefined && 'detail' in order ? order.detail : ''
+  return detail.startsWith('waiting') ? `${action}: ${detail}` : action
+}
+
+export const defragView = (
+  context: Pick<Deps, 'state' | 'now'>,
+  cluster: ClusterRow,
+  defrag: Defrag,
+): EtcdDefrag => {
+  const { id, trigger, requestedBy, state, startedAt, endedAt, wasFull, failure } = defrag
+  const members = defrag.members.map(({ hostId: _id, ...member }) => member)
+  const progress = state === 'running' ? progressOf(context, cluster, defrag) : null
+  return { id, trigger, requestedBy, state, startedAt, endedAt, progress, members, wasFull, failure }
+}
+
+const hasReportedSince = (
+  { hosts }: FleetState,
+  id: Defrag['members'][number]['hostId'],
+  at: Time,
+): boolean => (hosts.get(id)?.facts?.seenAt ?? 0) >= at
+
+/** Asks the servers for a new report, and waits briefly for it. During a run they report often anyway. */
+export const refreshEtcdReports = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+  const [{ state }, askedAt] = [context, context.now()]
+  const run = state.runs.get(cluster.name)
+  if (run !== undefined && isRunActive(run)) return
+  const asked = readEtcdCluster(state, cluster, askedAt).servers.flatMap(({ hostId }) => {
+    const session = context.hub().session(hostId)
+    if (session?.state !== 'active') return []
+    session.send('observe', { everyMs: 1000, forMs: 10_000 }).catch(() => undefined)
+    return [hostId]
+  })
+  // A k3s that a full etcd makes exit looks stopped for a moment before systemd restarts it.
+  const mayBeExiting = ({ isFull, servers }: EtcdCluster): boolean =>
+    isFull && servers.some((one) => one.state === 'down')
+  await waitUntil(
+    context,
+    () =>
+      asked.every((id) => hasReportedSince(state, id, askedAt)) &&
+      !mayBeExiting(readEtcdCluster(state, cluster, context.now())),
+  )
+}
+
+/** Builds the status of a cluster's etcd from new reports of its servers. */
+export const readEtcdStatus = async (context: Deps, cluster: ClusterRow): Promise<EtcdStatusResponse> => {
+  const { state, now } = context
+  const none = { cluster: cluster.spec.cluster, members: [], alarms: [], refusal: null, defrag: null }
+  if (!usesEtcd(state, cluster)) return { ...none, datastore: 'sqlite', automaticDefrag: false }
+  const hosts = readEtcdCluster(state, cluster, now()).servers.flatMap(
+    ({ hostId }) => state.hosts.get(hostId) ?? [],
+  )
+  const [usages] = await Promise.all([readUsage(context, hosts), refreshEtcdReports(context, cluster)])
+  const [etcd, defrag] = [readEtcdCluster(state, cluster, now()), defragOf(state, cluster)]
+  return {
+    ...none,
+    datastore: 'etcd',
+    members: etcd.servers.map(({ hostId, capability: _capability, isK3sUp: _isUp, ...member }) => {
+      const usage = usages[hosts.findIndex(({ id }) => id === hostId)] ?? null
+      return { ...member, diskFreeMb: usage === null ? null : Math.max(0, usage.diskMb - usage.diskUsedMb) }
+    }),
+    alarms: [...(etcd.isFull ? ['NOSPACE' as const] : []), ...(etcd.isCorrupt ? ['CORRUPT' as const] : [])],
+    automaticDefrag: cluster.spec.etcd?.defrag !== false,
+    refusal: refusalOf(state, etcd),
+    defrag: defrag === undefined ? null : defragView(context, cluster, defrag),
+  }
+}

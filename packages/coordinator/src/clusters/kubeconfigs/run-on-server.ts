@@ -1,0 +1,102 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { type Action, Capability, DroverError, type Json } from '@drover/protocol'
+import type { Context } from '../../fleet/context.ts'
+import { isOrderEnded, type OrderState } from '../../core/run/order.ts'
+import { onlineServersOf } from '../../backups/drills/servers.ts'
+import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { reportedIncarnationOf } from '../../fleet/state/host-incarnation.ts'
+import { isSuperseded } from '../../fleet/state/recovery.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { readOrder } from '../../store/orders.ts'
+import { servedIncarnationOf } from './records.ts'
+
+const POLL_INTERVAL_MS = 25
+/** Three times the usual wait for hosts still ends before a client's timeout of 30 s. */
+const WAIT_FACTOR = 3
+
+/** Returns the servers that can issue and revoke kubeconfigs now, or the reason why there is none. */
+export const findServers = (
+  state: FleetState,
+  cluster: ClusterRow,
+  only?: string,
+): readonly HostRow[] | DroverError => {
+  if (isSuperseded(state))
+    return new DroverError('kubeconfig.unavailable', 'another coordinator has taken over')
+  const incarnation = servedIncarnationOf(state, cluster)
+  const running = onlineServersOf(state, cluster).filter(
+    ({ id, name, facts }) =>
+      (only ?? name) === name &&
+      facts?.value.facts.k3s?.state === 'active' &&
+      reportedIncarnationOf(state, cluster.name, id) === incarnation,
+  )
+  if (running.length === 0)
+    return new DroverError(
+      'kubeconfig.unavailable',
+      only === undefined
+        ? `no server of ${cluster.name} is online with k3s running`
+        : `${only} is unreachable, or k3s isn't running there`,
+    )
+  const servers = running.filter(({ capability }) => capability >= Capability.personalKubeconfigs)
+  const names = running.map(({ name }) => name).join(', ')
+  return servers.length > 0
+    ? servers
+    : new DroverError(
+        'kubeconfig.old-agent',
+        `the Drover agent on ${names} is too old for personal kubeconfigs`,
+      )
+}
+
+/** `mayHaveRun` is false if every server refused the step before starting it. */
+export type StepOutcome =
+  | { readonly result: Json }
+  | { readonly error: DroverError; readonly mayHaveRun: boolean }
+
+type Job = {
+  readonly cluster: ClusterRow
+  readonly servers: readonly HostRow[]
+  readonly by: string
+  readonly action: (server: HostRow) => Action
+  readonly signal?: AbortSignal | undefined
+}
+
+/** The time that is left for all servers together. */
+type Budget = { leftMs: number; readonly signal: AbortSignal | undefined }
+
+const waitForOrder = async (context: Context, id: string, budget: Budget): Promise<OrderState | null> => {
+  for (; budget.leftMs > 0; budget.leftMs -= POLL_INTERVAL_MS) {
+    await pause(POLL_INTERVAL_MS, undefined, { signal: budget.signal })
+    const order = context.state.orders.get(id) ?? (await readOrder(context.db, id))
+    if (order !== null && isOrderEnded(order.state)) return order.state
+  }
+  return null
+}
+
+const isDenied = (state: OrderState | null): boolean =>
+  state !== null && 'code' in state && (state.code === 'order.policy' || state.code === 'order.veto')
+
+/** Runs a step on one server after another until it succeeds. Don't call it while holding the lock. */
+export const runOnAnyServer = async (context: Context, job: Job): Promise<StepOutcome> => {
+  const { cluster, by } = job
+  const budget = { leftMs: WAIT_FACTOR * context.hostWaitTimeoutMs, signal: job.signal }
+  const states: (OrderState | null)[] = []
+  const reasons: string[] = []
+  for (const server of job.servers) {
+    const { orders } = await context.withLock(() =>
+      dispatchOrders(context, { cluster, run: null, actions: [job.action(server)], by }),
+    )
+    const state = await waitForOrder(context, orders[0]?.id ?? '', budget)
+    if (state?.kind === 'done') return { result: state.result }
+    states.push(state)
+    reasons.push(
+      `${server.name}: ${state !== null && 'message' in state ? state.message : 'no answer in time'}`,
+    )
+    if (budget.leftMs <= 0) break
+  }
+  const code = states.every(isDenied) ? 'kubeconfig.denied' : 'kubeconfig.unavailable'
+  return {
+    error: new DroverError(code, reasons.join('; ')),
+    mayHaveRun: states.some((state) => state?.kind !== 'refused'),
+  }
+}

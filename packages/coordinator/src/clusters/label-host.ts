@@ -1,0 +1,88 @@
+import { isDeepStrictEqual } from 'node:util'
+import {
+  type AffectedCluster,
+  compareNames,
+  conflictingLabels,
+  createMessage,
+  DroverError,
+  type HostId,
+  type HostLabelsBody,
+  type HostLabelsResponse,
+  type ResolvedConfig,
+  type Role,
+} from '@drover/protocol'
+import { commit } from '../fleet/commit.ts'
+import type { CommitDeps, PlanningDeps } from '../fleet/context.ts'
+import { clusterOfHost } from '../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../fleet/state/host-name.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { type HostScope, previewResolvedConfig } from './plans/create-plan.ts'
+
+type Deps = CommitDeps & PlanningDeps
+type LabelChange = HostLabelsBody & { readonly by: string; readonly among: HostScope }
+
+/** Returns the clusters that could use the host, and whose spec reads one of these labels. */
+const clustersReading = ({ state }: Deps, host: HostRow, keys: readonly string[]): readonly ClusterRow[] => {
+  const own = clusterOfHost(state, host.id)
+  return (own === null ? [...state.clusters.values()] : [own]).filter(({ spec: { servers, agents } }) =>
+    keys.some(
+      (key) => key === servers.spread || Object.hasOwn({ ...servers.select, ...agents?.select }, key),
+    ),
+  )
+}
+
+/** The role that a host has once a config is carried out. */
+const finalRoleOf = ({ roles, leaving = [], roleChanges }: ResolvedConfig, id: HostId): Role | null =>
+  roleChanges?.[id]?.role ?? (leaving.includes(id) ? null : (roles[id] ?? null))
+
+const previewRoleChanges = (
+  context: Deps,
+  { name, spec, settled }: ClusterRow,
+  among: HostScope,
+): AffectedCluster => {
+  const next = previewResolvedConfig(context, spec, among)
+  const changes = (Object.keys({ ...settled.roles, ...next.roles }) as HostId[])
+    .map((id) => ({
+      host: hostNameOf(context.state, id),
+      from: finalRoleOf(settled, id),
+      to: finalRoleOf(next, id),
+    }))
+    .filter(({ from, to }) => from !== to)
+  return { name, changes: changes.toSorted((a, b) => compareNames(a.host, b.host)) }
+}
+
+/**
+ * Changes a host's labels. No cluster changes, because runs follow their resolved config, and only a new plan
+ * evaluates selectors. Call it while holding the lock.
+ */
+export const labelHost = async (
+  context: Deps,
+  host: HostRow,
+  { set, remove, overwrite, by, among }: LabelChange,
+): Promise<HostLabelsResponse> => {
+  const conflicts = overwrite ? [] : conflictingLabels(host.labels, set)
+  if (conflicts.length > 0)
+    throw new DroverError(
+      'resource.conflict',
+      `${host.name} already has ${conflicts.join(', ')}, and overwrite isn't set`,
+    )
+  const added = Object.entries(set).filter(([key, value]) => host.labels[key] !== value)
+  const removed = Object.keys(host.labels).filter((key) => remove.includes(key))
+  const changed = [...added.map(([key, value]) => `${key}=${value}`), ...removed.map((key) => `${key}-`)]
+  const labels = Object.fromEntries(
+    Object.entries({ ...host.labels, ...set }).filter(([key]) => !removed.includes(key)),
+  )
+  if (changed.length === 0) return { host: host.name, labels, changed, clusters: [] }
+  const clusters = clustersReading(context, host, [...added.map(([key]) => key), ...removed])
+  const preview = (): AffectedCluster[] =>
+    clusters.map((cluster) => previewRoleChanges(context, cluster, among))
+  const before = preview()
+  const message = createMessage('host.labelled', { host: host.name, who: by, changes: changed.join(' ') })
+  await commit(context, {
+    hosts: [{ ...host, labels }],
+    events: [{ at: context.now(), host: host.name, said: message }],
+  })
+  const affected = preview().filter((one, at) => !isDeepStrictEqual(one, before[at]))
+  return { host: host.name, labels, changed, clusters: affected }
+}

@@ -1,0 +1,126 @@
+import {
+  createMessage,
+  DroverError,
+  type Finding,
+  type HostId,
+  type PlannerInput,
+  type RequestParams,
+} from '@drover/protocol'
+import type { RebootOptions } from '@drover/protocol/maintenance'
+import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import { buildPlannerInput } from '../planner-input.ts'
+import { membersOf } from '../../core/planner/cluster-state/members.ts'
+import { finding } from '../../core/planner/finding.ts'
+import { isCoordinatorHost } from '../../core/planner/firewall/resolve-firewall.ts'
+import type { Choice } from '../../core/planner/maintenance/choice.ts'
+import { chooseDrains, chooseUncordons } from '../../core/planner/maintenance/choose-drains.ts'
+import { chooseReboots } from '../../core/planner/maintenance/choose-reboots.ts'
+import type { MaintenanceRequest } from '../../core/planner/maintenance/request.ts'
+import { isRunActive, isRunOver } from '../../core/run/run.ts'
+import { requireNoRunningOrders } from '../../hosts/orders/wait-for-orders.ts'
+import { openRequests } from '../../fleet/state/fleet-state.ts'
+import { withMaintenanceFacts } from '../../fleet/state/maintenance-facts.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { StoredPlan } from '../plans/create-plan.ts'
+import { storeAndPlanRequest } from '../requests/plan-request.ts'
+import { assertNoActiveRun } from '../requests/requests.ts'
+
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
+
+/** Who asks, and for which members; without `hosts`, for all. The plan of a dry run awaits no approval. */
+export type MaintenanceOptions = {
+  readonly hosts?: readonly HostId[] | undefined
+  readonly by: string
+  readonly dryRun?: boolean | undefined
+}
+
+/**
+ * Warns that the approval would replace an unfinished run. Throws if that is a restore or a deletion, because
+ * the cluster would be left halfway.
+ */
+const checkUnfinishedRun = ({ state }: Deps, { name: cluster }: ClusterRow): readonly Finding[] => {
+  const run = state.runs.get(cluster)
+  if (run === undefined || isRunOver(run) || run.state.kind === 'cancelled') return []
+  const isFinal = openRequests(state, cluster).some(
+    ({ kind, askedAt }) => (kind === 'restore' || kind === 'delete-cluster') && askedAt <= run.startedAt,
+  )
+  if (isFinal)
+    throw new DroverError(
+      'resource.conflict',
+      `run ${run.id} hasn't finished restoring or deleting ${cluster}: continue it with drover retry ${run.id}, or stop it with drover cancel ${run.id}`,
+    )
+  const code = isRunActive(run) ? 'finding.maintenance.replaces-waiting' : 'finding.maintenance.replaces-run'
+  return [finding('asks', createMessage(code, { cluster, run: run.id }))]
+}
+
+type Maintenance<K extends MaintenanceRequest['kind']> = MaintenanceOptions & {
+  readonly kind: K
+  readonly choose: (input: PlannerInput) => Choice<RequestParams<K>>
+}
+
+const planMaintenance = async <K extends MaintenanceRequest['kind']>(
+  context: Deps,
+  found: ClusterRow,
+  { kind, choose, by, dryRun = false }: Maintenance<K>,
+): Promise<StoredPlan> => {
+  await requireNoRunningOrders(context, found.name)
+  return context.withLock(async () => {
+    const cluster = context.state.clusters.get(found.name)
+    if (cluster === undefined)
+      throw new DroverError('resource.unknown', `there is no cluster called ${found.name}`)
+    assertNoActiveRun(context, cluster)
+    // A drain that was forced in an earlier, unfinished run isn't forced in this one.
+    const { forced: _forced, ...settled } = cluster.settled
+    const { name, spec } = cluster
+    const input = buildPlannerInput(context, name, { spec, settled, hosts: 'members', requests: [] })
+    const { params, findings } = choose(withMaintenanceFacts(context.state, input, context.now()))
+    const all = [...findings, ...(params.hosts.length === 0 ? [] : checkUnfinishedRun(context, cluster))]
+    return storeAndPlanRequest(
+      context,
+      { ...cluster, settled },
+      { kind, params, by, findings: all, isDryRun: dryRun },
+    )
+  })
+}
+
+/** Stores a request to reboot a cluster's hosts, and creates its plan. */
+export const planReboot = (
+  context: Deps,
+  cluster: ClusterRow,
+  options: MaintenanceOptions & RebootOptions,
+): Promise<StoredPlan> =>
+  planMaintenance(context, cluster, {
+    ...options,
+    kind: 'reboot',
+    choose: (input) =>
+      chooseReboots(input, {
+        ...options,
+        coordinatorHosts: membersOf(input).flatMap((member) =>
+          isCoordinatorHost(context.location, member) ? [member.id] : [],
+        ),
+      }),
+  })
+
+/** Stores a request to drain hosts until they are uncordoned, and creates its plan. */
+export const planDrain = (
+  context: Deps,
+  cluster: ClusterRow,
+  options: MaintenanceOptions,
+): Promise<StoredPlan> =>
+  planMaintenance(context, cluster, {
+    ...options,
+    kind: 'drain',
+    choose: (input) => chooseDrains(input, options.hosts),
+  })
+
+/** Stores a request to uncordon hosts, and creates its plan. */
+export const planUncordon = (
+  context: Deps,
+  cluster: ClusterRow,
+  options: MaintenanceOptions,
+): Promise<StoredPlan> =>
+  planMaintenance(context, cluster, {
+    ...options,
+    kind: 'uncordon',
+    choose: (input) => chooseUncordons(input, options.hosts),
+  })

@@ -1,0 +1,62 @@
+import { DroverError, type HostId, type Time } from '@drover/protocol'
+import type { OsUpdateScope } from '@drover/protocol/maintenance'
+import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import { buildPlannerInput } from '../planner-input.ts'
+import { chooseHostsToUpdate } from '../../core/planner/os-updates/check-os-updates.ts'
+import { requireNoRunningOrders } from '../../hosts/orders/wait-for-orders.ts'
+import { type FleetState, hostByName } from '../../fleet/state/fleet-state.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { StoredPlan } from '../plans/create-plan.ts'
+import { storeAndPlanRequest } from '../requests/plan-request.ts'
+import { assertNoActiveRun } from '../requests/requests.ts'
+
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
+
+/** Which updates to install on which hosts, by name. With `closesAt`, no host starts after that time. */
+export type OsUpdateOptions = {
+  readonly install?: OsUpdateScope | undefined
+  readonly hosts?: readonly string[] | undefined
+  readonly closesAt?: Time
+  readonly by: string
+}
+
+const requireMemberId = (state: FleetState, cluster: ClusterRow, name: string): HostId => {
+  const host = hostByName(state, name)
+  if (host !== null && cluster.settled.roles[host.id] !== undefined) return host.id
+  throw new DroverError(
+    'resource.unknown',
+    `${name} isn't a host in cluster ${cluster.name}: list them with drover get hosts ${cluster.name}`,
+  )
+}
+
+/**
+ * The longest without updates go first, so that a window that is too short doesn't always miss the same
+ * hosts.
+ */
+const byLastUpdate = ({ hosts }: FleetState, ids: readonly HostId[]): HostId[] => {
+  const updatedAt = (id: HostId): number => hosts.get(id)?.facts?.value.facts.osUpdates.last?.at ?? 0
+  return ids.toSorted((a, b) => updatedAt(a) - updatedAt(b))
+}
+
+/** Stores a request for OS updates, and creates its plan. */
+export const planOsUpdate = async (
+  context: Deps,
+  cluster: ClusterRow,
+  { install, hosts: names, closesAt, by }: OsUpdateOptions,
+): Promise<StoredPlan> => {
+  const { state } = context
+  const { spec, settled } = cluster
+  const named = names?.map((name) => requireMemberId(state, cluster, name))
+  await requireNoRunningOrders(context, cluster.name)
+  return context.withLock(async () => {
+    assertNoActiveRun(context, cluster)
+    const input = buildPlannerInput(context, cluster.name, { spec, settled, hosts: 'members', requests: [] })
+    const { hosts, findings } = chooseHostsToUpdate(input, named)
+    const params = {
+      install: install ?? (spec.osUpdates?.install === 'security' ? 'security' : 'all'),
+      hosts: byLastUpdate(state, hosts),
+      ...(closesAt === undefined ? {} : { closesAt }),
+    }
+    return storeAndPlanRequest(context, cluster, { kind: 'os-update', params, by, findings })
+  })
+}

@@ -1,0 +1,124 @@
+import { Capability, createMessage, DroverError, ERRORS, formatMessage, remedyFor } from '@drover/protocol'
+import type { HostReboot } from '@drover/protocol/maintenance'
+import { commit } from '../../fleet/commit.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import { requireHost } from '../../fleet/require-host.ts'
+import { makeAction } from '../../core/planner/actions/action.ts'
+import { agentTooOldFinding } from '../../core/planner/agent-too-old.ts'
+import { createOrders, sendNewOrders } from '../../hosts/orders/dispatch.ts'
+import { clusterOfHost, type FleetState, isCloned, isHostOnline } from '../../fleet/state/fleet-state.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { type OrderRow, readOrder } from '../../store/orders.ts'
+
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
+
+const withoutOrder = ({ name }: HostRow, state: 'not-needed' | 'planned'): HostReboot => ({
+  id: null,
+  host: name,
+  state,
+  message: null,
+  remedy: null,
+  startedAt: null,
+  endedAt: null,
+})
+
+const outcomeOf = ({ state, endedAt }: OrderRow): Pick<HostReboot, 'state' | 'message' | 'remedy'> => {
+  if (state.kind === 'failed' || state.kind === 'refused')
+    return { state: 'failed', message: state.message, remedy: ERRORS[state.code].remedy }
+  if (state.kind === 'done') return { state: 'done', message: null, remedy: null }
+  return endedAt === null
+    ? { state: 'rebooting', message: null, remedy: null }
+    : { state: 'failed', message: 'the reboot was withdrawn', remedy: null }
+}
+
+export const rebootOf = ({ name }: HostRow, order: OrderRow): HostReboot => ({
+  id: order.id as HostReboot['id'],
+  host: name,
+  ...outcomeOf(order),
+  startedAt: order.createdAt,
+  endedAt: order.endedAt,
+})
+
+export const assertInNoCluster = (state: FleetState, { id, name }: HostRow): void => {
+  const cluster = clusterOfHost(state, id)
+  if (cluster !== null)
+    throw new DroverError('reboot.in-cluster', `${name} belongs to cluster ${cluster.name}`)
+}
+
+/** Returns the boot that a reboot would end. Throws if the host can't be rebooted without a plan. */
+const requireRebootable = (state: FleetState, host: HostRow): string => {
+  const { id, name } = host
+  assertInNoCluster(state, host)
+  if (host.state !== 'active' || isCloned(host))
+    throw new DroverError(
+      'resource.conflict',
+      `${name} gets no steps until you run drover approve host ${name}`,
+    )
+  const boot = state.live.get(id)?.boot
+  if (boot === undefined || !isHostOnline(state, host))
+    throw new DroverError('host.offline', `${name} isn't connected, so it can't be rebooted`)
+  if (host.capability >= Capability.reboot) return boot
+  const { said } = agentTooOldFinding(host, createMessage('agent-too-old.reboot'))
+  throw new DroverError('resource.conflict', `${formatMessage(said)}: ${String(remedyFor(said))}`)
+}
+
+/** Who asks. With `boot`, the host isn't rebooted if that boot has already ended. */
+export type FreeHostRebootOptions = {
+  readonly by: string
+  readonly ifNeeded?: boolean | undefined
+  readonly dryRun?: boolean | undefined
+  readonly boot?: string
+}
+
+const isNeeded = ({ facts }: HostRow, boot: string, options: FreeHostRebootOptions): boolean =>
+  (options.boot ?? boot) === boot &&
+  (options.ifNeeded !== true || facts?.value.facts.rebootPending !== undefined)
+
+export const openRebootOf = ({ orders }: FleetState, { id }: HostRow): OrderRow | undefined =>
+  [...orders.values()].find(
+    ({ host, kind, endedAt }) => host === id && kind === 'host.reboot' && endedAt === null,
+  )
+
+/** Reboots a host that is in no cluster. If it is rebooting already, returns that reboot. */
+export const rebootFreeHost = (
+  context: Deps,
+  name: string,
+  options: FreeHostRebootOptions,
+): Promise<HostReboot> =>
+  context.withLock(async () => {
+    const { state } = context
+    const host = requireHost(state, name)
+    const begun = openRebootOf(state, host)
+    if (begun?.run === null && begun.state.kind !== 'abandoned') return rebootOf(host, begun)
+    const boot = requireRebootable(state, host)
+    if (begun !== undefined) return rebootOf(host, begun)
+    if (!isNeeded(host, boot, options)) return withoutOrder(host, 'not-needed')
+    if (options.dryRun === true) return withoutOrder(host, 'planned')
+    const action = makeAction(
+      ['host.reboot', host.id],
+      { boot },
+      createMessage('why.reboot', { host: host.name }),
+    )
+    const created = await createOrders(context, {
+      cluster: null,
+      run: null,
+      actions: [action],
+      by: options.by,
+    })
+    const said = createMessage('host.rebooting', { host: host.name, who: options.by })
+    await commit(context, { ...created, events: [{ at: context.now(), host: host.name, said }] })
+    await sendNewOrders(context, created)
+    return readHostReboot(context, host, created.orders[0]?.id ?? '')
+  })
+
+/** Reads a reboot by the ID of its order. */
+export const readHostReboot = async (
+  { db, state }: Pick<Context, 'db' | 'state'>,
+  host: HostRow,
+  id: string,
+): Promise<HostReboot> => {
+  const order = state.orders.get(id) ?? (await readOrder(db, id))
+  if (order?.host !== host.id || order.kind !== 'host.reboot')
+    throw new DroverError('resource.unknown', `${host.name} has no reboot ${id}`)
+  return rebootOf(host, order)
+}

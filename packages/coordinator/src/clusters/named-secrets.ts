@@ -1,0 +1,77 @@
+import { type ApiRole, DroverError, formatNameList, hasPermission } from '@drover/protocol'
+import { fromUtf8, utf8 } from '@drover/protocol/node'
+import type { SecretResponse, SetSecretResponse } from '@drover/protocol/secrets'
+import { trackDiskFull } from '../fleet/commit.ts'
+import type { Context } from '../fleet/context.ts'
+import { highestReportedRevision } from '../fleet/state/secret-revisions.ts'
+import {
+  clusterSecretId,
+  deleteClusterSecrets,
+  readClusterSecrets,
+  replaceClusterSecrets,
+  type StoredSecret,
+} from '../store/cluster-secrets.ts'
+import { encryptSecret, readSecret } from '../store/secrets.ts'
+import { approvedUsesOf, secretView } from './secret-view.ts'
+import { RECORD_NAMES } from '../fleet/revocations.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'now' | 'withLock' | 'removals'>
+type SecretKey = { readonly cluster: string; readonly name: string }
+
+/** Newest first. */
+const revisionsOf = async ({ db }: Deps, { cluster, name }: SecretKey): Promise<readonly StoredSecret[]> =>
+  (await readClusterSecrets(db, cluster)).filter((one) => one.name === name)
+
+/** The value becomes part of a file on the hosts, and only an admin may change those. */
+const assertMaySet = ({ state }: Deps, key: SecretKey, role: ApiRole): void => {
+  const use = approvedUsesOf(state, key).find(({ isHostFile }) => isHostFile)
+  if (use !== undefined && !hasPermission(role, 'admin'))
+    throw new DroverError(
+      'auth.forbidden',
+      `the secret ${key.name} is used by ${use.by}, so only an admin may change it, and your token has the role ${role}`,
+    )
+}
+
+/**
+ * Stores a value as a secret's next revision, unless the secret has it already. The approved revision is
+ * retained beside it, because hosts get that one until a plan with the new one is approved.
+ */
+export const setNamedSecret = (
+  context: Deps,
+  { value, role, ...key }: SecretKey & { readonly value: string; readonly role: ApiRole },
+): Promise<SetSecretResponse> =>
+  context.withLock(async () => {
+    const { db, state, keys } = context
+    assertMaySet(context, key, role)
+    const stored = await revisionsOf(context, key)
+    const [newest] = stored
+    if (newest !== undefined && fromUtf8(await readSecret(db, clusterSecretId(newest), keys.kek)) === value)
+      return { ...secretView(state, newest), changed: false }
+    // A revision is never used twice, because plans and approvals name a value by it.
+    const deleted = context.removals.removedUpTo(RECORD_NAMES.secret(key))
+    const revision = Math.max(newest?.revision ?? 0, deleted, highestReportedRevision(state, key)) + 1
+    const next = { ...key, revision, setAt: context.now() }
+    const view = secretView(state, next)
+    const id = clusterSecretId(next)
+    const row = await encryptSecret({ id, value: utf8(value), kek: keys.kek, now: next.setAt })
+    const unused = stored.filter((one) => one.revision !== view.approvedRevision)
+    await trackDiskFull(state, () => replaceClusterSecrets(db, unused, row))
+    return { ...view, changed: true }
+  })
+
+export const deleteNamedSecret = (context: Deps, key: SecretKey): Promise<SecretResponse> =>
+  context.withLock(async () => {
+    const stored = await revisionsOf(context, key)
+    const [newest] = stored
+    if (newest === undefined)
+      throw new DroverError('resource.unknown', `cluster ${key.cluster} has no secret called ${key.name}`)
+    const view = secretView(context.state, newest)
+    if (view.approvedRevision !== null)
+      throw new DroverError(
+        'resource.conflict',
+        `the secret ${key.name} is used by ${formatNameList(view.usedBy)}: remove the reference from the spec of ${key.cluster} and apply it first`,
+      )
+    context.removals.addRecord(RECORD_NAMES.secret(key), newest.revision)
+    await deleteClusterSecrets(context.db, stored)
+    return view
+  })

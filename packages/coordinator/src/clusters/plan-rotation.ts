@@ -1,0 +1,69 @@
+import type { RotatableCredential, ResolvedConfig } from '@drover/protocol'
+import type { ChangeDeps, Context, PlanningDeps } from '../fleet/context.ts'
+import { checkRotation } from '../core/planner/rotation/check-rotation.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { requireNoRunningOrders } from '../hosts/orders/wait-for-orders.ts'
+import { serverNodesWithoutHost } from '../fleet/state/hostless-nodes.ts'
+import { memberHostsOf, type FleetState } from '../fleet/state/fleet-state.ts'
+import { nextRotationRevision } from '../hosts/orders/secrets/cluster-tokens.ts'
+import type { StoredPlan } from './plans/create-plan.ts'
+import { buildPlannerInput } from './planner-input.ts'
+import { storeAndPlanRequest } from './requests/plan-request.ts'
+import { assertNoActiveRun } from './requests/requests.ts'
+
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
+
+/** What to rotate and who requests it. `inWindow` restricts the rotation to the upgrade window. */
+export type RotationOptions = {
+  readonly what: RotatableCredential
+  readonly by: string
+  readonly inWindow?: boolean
+}
+
+/**
+ * Raises the config's certificate rotation count to the one that hosts report, which is higher after a
+ * database restore. CA rotations are subtracted first, because hosts include them in their count (see
+ * `desiredCertificateGeneration`).
+ */
+const withHostCertificates = (state: FleetState, resolved: ResolvedConfig): ResolvedConfig => {
+  const { certificates = 0, ca = 0 } = resolved.rotated ?? {}
+  const counts = memberHostsOf(state, resolved.roles).map(
+    ({ facts }) => facts?.value.facts.k3s?.certificates ?? 0,
+  )
+  const onHosts = Math.max(0, ...counts) - ca
+  return onHosts > certificates
+    ? { ...resolved, rotated: { ...resolved.rotated, certificates: onHosts } }
+    : resolved
+}
+
+/** Stores a rotation request and creates the plan that brings every host to the new revision. */
+export const planRotation = async (
+  context: Deps,
+  cluster: ClusterRow,
+  { what, by, inWindow = false }: RotationOptions,
+): Promise<StoredPlan> => {
+  await requireNoRunningOrders(context, cluster.name)
+  return context.withLock(async () => {
+    assertNoActiveRun(context, cluster)
+    const { spec } = cluster
+    const isRenewing = what === 'certificates' || what === 'ca'
+    const resolved = isRenewing ? withHostCertificates(context.state, cluster.settled) : cluster.settled
+    const revision = await nextRotationRevision(context, cluster.name, { what, settled: resolved })
+    const input = buildPlannerInput(context, cluster.name, {
+      spec,
+      settled: resolved,
+      hosts: 'members',
+      requests: [],
+    })
+    return storeAndPlanRequest(
+      context,
+      { ...cluster, settled: { ...resolved, rotated: { ...resolved.rotated, [what]: revision } } },
+      {
+        kind: 'rotate',
+        params: { what, revision, ...(inWindow ? { inWindow } : {}) },
+        by,
+        findings: checkRotation(input, what, serverNodesWithoutHost(context.state, cluster)),
+      },
+    )
+  })
+}

@@ -1,0 +1,31 @@
+import type { ClusterSpec, PlannerInput, Request, ResolvedConfig } from '@drover/protocol'
+import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
+import { awaitedOrders } from '../core/planner/requests.ts'
+import { openOrders } from '../fleet/state/fleet-state.ts'
+import { withMaintenanceFacts } from '../fleet/state/maintenance-facts.ts'
+import { buildPlannerView } from '../fleet/state/planner-view.ts'
+import type { Context } from '../fleet/context.ts'
+
+/** Builds the planner's input from a cluster's spec, its resolved config and the current state. */
+export const buildPlannerInput = (
+  { state, now }: Pick<Context, 'state' | 'now'>,
+  cluster: string,
+  options: {
+    readonly spec: ClusterSpec
+    readonly settled: ResolvedConfig
+    readonly hosts: 'all' | 'members'
+    readonly requests: readonly Request[]
+  },
+): PlannerInput => {
+  const input = {
+    now: now(),
+    spec: options.spec,
+    settled: options.settled,
+    view: buildPlannerView(state, { cluster, hosts: options.hosts, now: now() }),
+    requests: options.requests,
+    open: awaitedOrders(openOrders(state, cluster), options.requests),
+    waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
+  }
+  const maintenance = maintenanceRequestOf(input)
+  return maintenance === undefined ? input : withMaintenanceFacts(state, input, maintenance.askedAt)
+}

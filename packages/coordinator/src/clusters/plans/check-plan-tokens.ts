@@ -1,0 +1,140 @@
+import {
+  DroverError,
+  type Finding,
+  type Plan,
+  formatMessage,
+  type RotatableCredential,
+  createMessage,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import type { Context } from '../../fleet/context.ts'
+import { reportedIncarnationOf, withHostIncarnation } from '../../fleet/state/host-incarnation.ts'
+import {
+  type NamedClusterConfig,
+  serverNeedingAgentUpdate,
+  type TokenHolder,
+  hostsWithClusterTokens,
+  withReportedRotations,
+} from '../../fleet/state/token-holders.ts'
+import { memberHostsOf, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { requiredTokenNames } from '../../hosts/orders/secrets/cluster-tokens.ts'
+import { explainUnknownToken, findHostWithUnknownToken } from '../../hosts/orders/secrets/missing-tokens.ts'
+import { findUnfinishedRestore } from './check-unfinished-restore.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'keys'>
+
+/**
+ * Returns the hosts that already run a cluster that is missing from the database, because it was created
+ * after the database backup.
+ */
+const membersOfUnknownCluster = ({ state }: Deps, plan: NamedClusterConfig): readonly TokenHolder[] =>
+  state.clusters.has(plan.name) ? [] : hostsWithClusterTokens(state, plan)
+
+/**
+ * If the database doesn't know the cluster, raises the config's restore and rotation counters to those that
+ * its hosts report.
+ */
+export const withHostReportedCounters = (
+  context: Deps,
+  name: string,
+  chosen: ResolvedConfig,
+): ResolvedConfig => {
+  if (context.state.clusters.has(name)) return chosen
+  const resolved = withHostIncarnation(context.state, { name, settled: chosen })
+  return withReportedRotations(
+    resolved,
+    membersOfUnknownCluster(context, { name, settled: resolved }).map(({ held }) => held),
+  )
+}
+
+const isDeletion = (state: FleetState, { requests }: Plan): boolean =>
+  requests.some((id) => state.requests.get(id)?.kind === 'delete-cluster')
+
+const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> => {
+  const { cluster: name, settled: resolved } = plan
+  const { state } = context
+  const error = (named: NamedClusterConfig, host: string): Finding => ({
+    level: 'fatal',
+    said: explainUnknownToken(context, named, host),
+    on: [],
+  })
+  const members = membersOfUnknownCluster(context, { name, settled: resolved })
+  const member = members[0]?.host.name
+  if (member !== undefined)
+    return serverNeedingAgentUpdate(members) === undefined
+      ? { level: 'note', said: createMessage('finding.tokens-kept', { cluster: name, host: member }), on: [] }
+      : error({ name, settled: resolved }, member)
+  const cluster = state.clusters.get(name)
+  if (cluster === undefined || isDeletion(state, plan)) return null
+  const host = await findHostWithUnknownToken(context, cluster)
+  return host === null ? null : error(cluster, host)
+}
+
+/**
+ * Returns a fatal finding if a server's restore counter (incarnation) is higher than the plan's, because the
+ * server would refuse every step. For a restore plan, the counter from before the restore is used: a server
+ * that already has the new value would wrongly count as restored.
+ */
+const findRestoredLater = ({ state }: Deps, plan: Plan): readonly Finding[] => {
+  const { cluster, settled: resolved, requests } = plan
+  if (isDeletion(state, plan)) return []
+  const { incarnation } = (requests.length > 0 ? state.clusters.get(cluster)?.settled : null) ?? resolved
+  const host = memberHostsOf(state, resolved.roles).find(
+    ({ id }) =>
+      resolved.roles[id] === 'server' &&
+      state.live.get(id)?.online === true &&
+      reportedIncarnationOf(state, cluster, id) > incarnation,
+  )
+  return host === undefined
+    ? []
+    : [
+        {
+          level: 'fatal',
+          said: createMessage('finding.restored-later', { cluster, host: host.name }),
+          on: [],
+        },
+      ]
+}
+
+/**
+ * Adds a fatal finding to a plan if the hosts use tokens that the coordinator lacks, or have been through a
+ * snapshot restore that it doesn't know of or that is unfinished. Plans that delete the cluster are exempt.
+ */
+export const withTokenFindings = async (context: Deps, plan: Plan): Promise<Plan> => {
+  const found = await tokenFinding(context, plan)
+  const added = [
+    ...(found === null ? [] : [found]),
+    ...findRestoredLater(context, plan),
+    ...findUnfinishedRestore(context.state, plan),
+  ]
+  return added.length === 0 ? plan : { ...plan, findings: [...plan.findings, ...added] }
+}
+
+/**
+ * Whether a plan would undo a token or key rotation. Snapshot restores may do so, and are recognised by their
+ * changed restore counter (incarnation).
+ */
+const undoesRotation = ({ state }: Deps, { cluster, settled: resolved }: Plan): boolean => {
+  const stored = state.clusters.get(cluster)?.settled
+  if (stored?.incarnation !== resolved.incarnation) return false
+  return Object.entries(stored.rotated ?? {}).some(
+    ([kind, count]) =>
+      kind !== 'encryption' && count > (resolved.rotated?.[kind as RotatableCredential] ?? 0),
+  )
+}
+
+/**
+ * Returns the names of the tokens to generate when a plan is approved, or none if the cluster already runs
+ * with its own. Throws forecast.stale if the plan would replace a host's token with an older or a newly
+ * generated one.
+ */
+export const tokensToGenerate = async (context: Deps, plan: Plan): Promise<readonly string[]> => {
+  const found = await tokenFinding(context, plan)
+  if (found?.level === 'fatal') throw new DroverError('forecast.stale', formatMessage(found.said))
+  if (undoesRotation(context, plan))
+    throw new DroverError(
+      'forecast.stale',
+      `tokens or keys of ${plan.cluster} were rotated after this plan was made`,
+    )
+  return found === null ? requiredTokenNames(plan.settled) : []
+}

@@ -1,0 +1,127 @@
+import { randomUUID } from 'node:crypto'
+import {
+  type ClusterSpec,
+  type Finding,
+  type ToCoordinatorBody,
+  type HostId,
+  formatIpAddress,
+  createMessage,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import {
+  type AnnouncedAddresses,
+  announcedAddressesOf,
+  isInPool,
+  type AddressPool,
+  parseAddressPool,
+} from '@drover/protocol/spec'
+import type { Context, PlanningDeps } from '../../fleet/context.ts'
+import { finding } from '../../core/planner/finding.ts'
+import { type HostScope, previewResolvedConfig } from './create-plan.ts'
+import { waitUntil } from '../../fleet/wait-until.ts'
+
+type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
+
+type Results = ToCoordinatorBody<'probed'>['results']
+/** A connected server, its address, and the subnet in which it can resolve other addresses by ARP. */
+type ProbingServer = { readonly host: HostId; readonly from: string; readonly network: AddressPool }
+
+const API_PORT = 6_443
+/**
+ * Two attempts are needed: the kernel takes 3 s to report an unused address as unreachable, so only the
+ * second one sees that.
+ */
+const TRIES = 2
+/** How many targets of one probe request a host tries at a time. */
+const TARGETS_PER_PROBE = 32
+/** In larger pools, only the first addresses are probed, because they are allocated first. */
+const MAX_ADDRESSES = 256
+
+const chooseProbingServer = (
+  { hub, state }: Deps,
+  { roles, node }: ResolvedConfig,
+): ProbingServer | undefined =>
+  (Object.keys(roles) as HostId[])
+    .filter((host) => roles[host] === 'server' && hub().session(host)?.state === 'active')
+    .flatMap((host) => {
+      const nics = state.hosts.get(host)?.inventory.sections.network?.nics ?? []
+      const own = nics.flatMap(({ addresses }) => addresses).find(({ ip }) => ip === node[host]?.ip)
+      const network = own === undefined ? null : parseAddressPool(`${own.ip}/${String(own.prefix)}`)
+      return own !== undefined && network?.family === 4 ? [{ host, from: own.ip, network }] : []
+    })[0]
+
+const firstAddressesOf = ({ family, first, last }: AddressPool): readonly string[] =>
+  Array.from({ length: family === 4 ? Math.min(MAX_ADDRESSES, Number(last - first) + 1) : 0 }, (_, at) =>
+    formatIpAddress(4, first + BigInt(at)),
+  )
+
+/** Has a server probe the addresses. Returns no results if it doesn't respond in time. */
+const probeAddresses = async (
+  context: Deps,
+  { host, from }: ProbingServer,
+  ips: readonly string[],
+): Promise<Results> => {
+  const { addressProbes } = context.state
+  const id = randomUUID()
+  const targets = ips.map((ip) => ({ host, ip, port: API_PORT }))
+  addressProbes.set(id, { host, results: null })
+  try {
+    await context.hub().session(host)?.send('probe', { id, from, targets, tries: TRIES })
+    await waitUntil(context, () => addressProbes.get(id)?.results !== null)
+    return addressProbes.get(id)?.results ?? []
+  } catch {
+    return []
+  } finally {
+    addressProbes.delete(id)
+  }
+}
+
+const findingOf = (
+  { what, text, pool }: AnnouncedAddresses,
+  results: Results,
+  host: string,
+): readonly Finding[] => {
+  const used = results.filter(({ ip, outcome }) => outcome !== 'unreachable' && isInPool(pool, ip))
+  if (used.length === 0) return []
+  const ips = used
+    .map(({ ip }) => ip)
+    .slice(0, 8)
+    .join(', ')
+  const message =
+    what === 'vip'
+      ? createMessage('finding.vip-used', { vip: text, host })
+      : createMessage('finding.pool-used', { pool: text, ips, host })
+  return [finding(used.every(({ outcome }) => outcome === 'timeout') ? 'asks' : 'fatal', message)]
+}
+
+/**
+ * Finds new virtual IPs and pool addresses that are already in use, by having a server probe those in its own
+ * subnet. An unused address gets no ARP reply and fails as unreachable, so a timeout means a device behind a
+ * firewall. Waits a few seconds at most.
+ */
+export const findAddressConflicts = async (
+  context: Deps,
+  spec: ClusterSpec,
+  among?: HostScope,
+): Promise<readonly Finding[]> => {
+  const { clusters, hosts } = context.state
+  const [wanted, before] = [
+    announcedAddressesOf(spec),
+    announcedAddressesOf(clusters.get(spec.cluster)?.spec ?? {}),
+  ]
+  const fresh = wanted
+    .flatMap(({ pool }) => firstAddressesOf(pool))
+    .filter((ip) => !before.some(({ pool }) => isInPool(pool, ip)))
+  const server =
+    fresh.length === 0 ? undefined : chooseProbingServer(context, previewResolvedConfig(context, spec, among))
+  if (server === undefined) return []
+  const ips = fresh.filter((ip) => isInPool(server.network, ip)).slice(0, MAX_ADDRESSES)
+  const batches = ips.flatMap((_, at) =>
+    at % TARGETS_PER_PROBE === 0 ? [ips.slice(at, at + TARGETS_PER_PROBE)] : [],
+  )
+  const results = (await Promise.all(batches.map((batch) => probeAddresses(context, server, batch)))).flat()
+  const name = hosts.get(server.host)?.name ?? server.host
+  return wanted
+    .flatMap((one) => findingOf(one, results, name))
+    .map((found) => ({ ...found, on: [server.host] }))
+}

@@ -1,0 +1,61 @@
+import {
+  type ParsedSpec,
+  needsUpstreamLookup,
+  chooseRelease,
+  type ReleaseChoice,
+  type UpstreamLookup,
+  type VersionAliasQuery,
+  type SpecFiles,
+} from '@drover/protocol/spec'
+import type { Context } from '../../fleet/context.ts'
+import { readArtifacts } from '../../store/artifacts.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'releases' | 'channels' | 'specThread'>
+
+/**
+ * Parses a user's spec. If it names its k3s release by an alias (`stable`, `1.36`), the alias is resolved
+ * here once, so that later code only sees the exact tag.
+ */
+export const parseAndPinSpec = async (
+  context: Deps,
+  text: string,
+  { upgrade, files }: { readonly upgrade: boolean; readonly files?: SpecFiles | undefined },
+): Promise<ParsedSpec> => {
+  const parsed = await context.specThread.parse(text, null, files)
+  if (parsed.spec !== null || parsed.asked === undefined) return parsed
+  return context.specThread.parse(text, await findRelease(context, parsed.asked, upgrade), files)
+}
+
+const findRelease = async (
+  context: Deps,
+  wanted: VersionAliasQuery,
+  upgrade: boolean,
+): Promise<ReleaseChoice> => {
+  const cluster = context.state.clusters.get(wanted.cluster)
+  const approved = cluster?.settled.versionWord === wanted.word ? cluster.spec.k3s.version : null
+  const artifacts = await readArtifacts(context.db)
+  const cached = artifacts.filter(({ kind }) => kind === 'k3s').map(({ version }) => version)
+  const upstream = needsUpstreamLookup(wanted, { approved, upgrade })
+    ? await queryUpstream(context, wanted.word)
+    : null
+  return chooseRelease(wanted, { approved, upgrade, cached, upstream })
+}
+
+/** Build suffixes to try, newest first. k3s has re-released the same Kubernetes version up to four times. */
+const BUILD_NUMBERS = [5, 4, 3, 2, 1]
+
+/**
+ * Resolves a channel. A patch version such as `v1.36.2` has no channel, so it resolves to its latest build
+ * with a checksum list.
+ */
+const queryUpstream = async ({ channels, releases }: Deps, alias: string): Promise<UpstreamLookup> => {
+  if (!/^v\d+\.\d+\.\d+$/.test(alias)) return channels.read(alias)
+  const tags = BUILD_NUMBERS.map((build) => `${alias}+k3s${String(build)}`)
+  const lists = await Promise.all(
+    tags.map(async (version) => ({ version, ...(await releases.read(version, 'amd64')) })),
+  )
+  const found = lists.find(({ text }) => text !== null)
+  if (found !== undefined) return { url: found.url, version: found.version }
+  const last = lists.at(-1)
+  return { url: last?.url ?? '', version: null, failure: last?.failure ?? '' }
+}

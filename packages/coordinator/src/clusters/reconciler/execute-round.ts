@@ -1,0 +1,115 @@
+import { type Message, createMessage, type Time } from '@drover/protocol'
+import { commit } from '../../fleet/commit.ts'
+import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { RoundDecision } from '../../core/reconciler/decide-round.ts'
+import { compactRun, agentsSkippedBy } from '../../core/run/run.ts'
+import type { Changes } from '../../store/changes.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { RunRow } from '../../store/runs.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { createOrders, sendNewOrders } from '../../hosts/orders/dispatch.ts'
+import { revokeClusterApiTokens } from '../../fleet/revoke-api-tokens.ts'
+import type { ClosedRequest } from '../../store/requests.ts'
+import {
+  queueBackupsOfDeletedSnapshots,
+  followUpOnRequest,
+  requestOutcomeMessages,
+  requestsClosedByRun,
+} from './finish-requests.ts'
+import { WAIT_RENEWAL_MS } from '../../core/planner/waits/wait.ts'
+
+type Deps = CommitDeps &
+  PlanningDeps &
+  Pick<
+    Context,
+    'epoch' | 'backups' | 'uploads' | 'log' | 'hostWaitTimeoutMs' | 'hub' | 'withLock' | 'emitEvent'
+  >
+
+/** The decisions of one planner pass (round) for a cluster, and the cluster's run as it was before that pass. */
+export type DecidedPlanningRound = {
+  readonly cluster: ClusterRow
+  readonly run: RunRow | null
+  readonly round: RoundDecision
+}
+
+/**
+ * Commits the decisions of one planner pass in a single transaction, then sends the steps to the hosts and
+ * emits events if the run's state changed. If nothing changed, nothing is committed.
+ */
+export const executePlanningRound = async (context: Deps, decided: DecidedPlanningRound): Promise<void> => {
+  const { cluster, run: before, round } = decided
+  const run = before === null ? null : updatedRun(before, round, context.now())
+  const served = round.end === null ? [] : requestsClosedByRun(context, cluster.name, round.end)
+  const created = await createOrders(context, {
+    cluster,
+    run,
+    actions: round.send,
+    by: before?.approvedBy ?? 'request',
+  })
+  await commit(context, {
+    ...created,
+    runs: run === null ? [] : [compactRun(run)],
+    requests: served,
+    waits: changedWaits(context, cluster.name, round),
+    ...(await queueBackupsOfDeletedSnapshots(context, cluster.name, served)),
+    ...(await clusterAfter(context, cluster, round)),
+  })
+  await sendNewOrders(context, created)
+  if (run !== null && run.state.kind !== before?.state.kind) await emitRunEvents(context, run, served)
+}
+
+/**
+ * Returns the update to the stored list of what a cluster is waiting for, or nothing if the list is unchanged
+ * and no wait was renewed.
+ */
+const changedWaits = (
+  { state }: Deps,
+  cluster: string,
+  { waiting }: RoundDecision,
+): NonNullable<Changes['waits']> => {
+  const before = state.waiting.get(cluster) ?? new Map<string, Time>()
+  const since = new Map(Object.entries(waiting))
+  const isSame =
+    since.size === before.size &&
+    [...since].every(([key, at]) => at - (before.get(key) ?? -Infinity) < WAIT_RENEWAL_MS)
+  return isSame ? [] : [{ cluster, since }]
+}
+
+const updatedRun = (run: RunRow, { run: next, send }: RoundDecision, now: Time): RunRow | null => {
+  if (next === null || (send.length === 0 && JSON.stringify(next.state) === JSON.stringify(run.state)))
+    return null
+  const isOver = next.state.kind === 'done' || next.state.kind === 'failed'
+  return { ...run, ...next, endedAt: isOver ? now : null }
+}
+
+/**
+ * Returns the changes to the cluster when its run ends: departed hosts are dropped, or the cluster is deleted
+ * and its API tokens are revoked.
+ */
+const clusterAfter = async (context: Deps, cluster: ClusterRow, { end }: RoundDecision): Promise<Changes> => {
+  if (end === null || end.settled === cluster.settled) return {}
+  return end.settled === null
+    ? { deletedClusters: [cluster.name], ...(await revokeClusterApiTokens(context, cluster.name)) }
+    : { clusters: [{ ...cluster, settled: end.settled }] }
+}
+
+const emitRunEvents = async (context: Deps, run: RunRow, served: readonly ClosedRequest[]): Promise<void> => {
+  for (const request of served) await followUpOnRequest(context, request)
+  const { cluster, id } = run
+  const message = runStateMessage(context, run)
+  if (message !== null) await context.emitEvent({ at: context.now(), cluster, run: id, said: message })
+  for (const details of served.flatMap((request) => requestOutcomeMessages(context, request)))
+    await context.emitEvent({ at: context.now(), cluster, said: details })
+}
+
+const runStateMessage = ({ state: fleet, now }: Deps, run: RunRow): Message | null => {
+  const { state, attempts, startedAt } = run
+  if (state.kind === 'asking' || state.kind === 'failed') return state.said
+  if (state.kind !== 'done') return null
+  const actions = Object.values(attempts).reduce((sum, { done }) => sum + done, 0)
+  const details = { actions, seconds: Math.round((now() - startedAt) / 1000) }
+  const hosts = agentsSkippedBy(run).map((id) => hostNameOf(fleet, id))
+  return hosts.length === 0
+    ? createMessage('run.done', details)
+    : createMessage('run.done.without', { ...details, hosts: hosts.join(', ') })
+}

@@ -1,0 +1,142 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { Plan, PlannerInput } from '@drover/protocol'
+import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import { decideRound, type RoundDecision } from '../../core/reconciler/decide-round.ts'
+import { planRound } from '../../core/planner/plan-round.ts'
+import { isWindowWait } from '../../core/planner/upgrade/maintenance-window.ts'
+import { membersOf } from '../../core/planner/cluster-state/members.ts'
+import { waitForFreshFacts } from '../../core/planner/waits/wait.ts'
+import { approvedRequests } from '../../core/planner/requests.ts'
+import { isRunActive } from '../../core/run/run.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
+import { readPlanRow, parsePlanRow } from '../../store/plans.ts'
+import type { RunRow } from '../../store/runs.ts'
+import { isRunStalled } from '../run-stalled.ts'
+import { recentAttemptsOf } from './recent-attempts.ts'
+import { openRequests } from '../../fleet/state/fleet-state.ts'
+import { requestHealthChecks } from '../../hosts/queries/request-checks.ts'
+import { requestFirewallProbes } from './firewall/request-probes.ts'
+import { executePlanningRound } from './execute-round.ts'
+import { reconcileBackups } from './reconcile-backups.ts'
+import { buildPlannerInput } from '../planner-input.ts'
+import { changesEtcdMembers, requestFastReporting } from '../../hosts/orders/fast-reporting.ts'
+import { withdrawUnansweredRequests } from './withdraw-requests.ts'
+import { storeRoleChanges } from './store-role-changes.ts'
+import { withStaleNodes } from './stale-nodes.ts'
+import { restrictStepsAfterDbRestore } from './restrict-round.ts'
+import { findSuperseded, isSuperseded } from '../../fleet/state/recovery.ts'
+import { awaitedServersOf } from '../../failover/takeover/await-servers.ts'
+
+type Deps = ChangeDeps &
+  PlanningDeps &
+  Pick<Context, 'epoch' | 'backups' | 'uploads' | 'log' | 'dial' | 'hostWaitTimeoutMs' | 'hub' | 'emitEvent'>
+
+/**
+ * Reconciles a cluster once: reads the state, runs the planner, commits its decisions and sends the steps to
+ * the hosts.
+ */
+export const reconcileCluster = async (context: Deps, name: string): Promise<void> => {
+  if (!isSuperseded(context.state)) return planAndExecute(context, name)
+  context.state.plans.set(name, { actions: [], waits: [], findings: findSuperseded(context.state) })
+}
+
+const planAndExecute = async (context: Deps, name: string): Promise<void> => {
+  const cluster = await storeRoleChanges(context, name)
+  if (cluster === undefined) return
+  await withdrawUnansweredRequests(context, name)
+  const run = openRun(context, name)
+  if (run === null) context.state.cache.approved.delete(name)
+  const plan = run === null ? null : await approvedPlanOf(context, run)
+  const isPaced = plan !== null && needsFastReporting(context, cluster, plan)
+  // Don't plan on stale etcd status. The servers' next reports wake the loop again.
+  if (isPaced && awaitsServers(context, cluster, plan)) return
+  const input = await withStaleNodes(context, inputOf(context, cluster, { forecast: plan, isPaced }))
+  const round = await restrictStepsAfterDbRestore(context, cluster, decideRound(input, run, plan))
+  recordRound(context, name, round)
+  await executePlanningRound(context, { cluster, run, round })
+  checkHealthAfterRun(context, name, round)
+  // Start backup uploads only while no run is making progress, because an upload keeps its host busy.
+  if (run === null || isStandingStill(context, name)) await reconcileBackups(context, cluster)
+  if (run !== null) await requestFirewallProbes(context, input)
+}
+
+/** An idle cluster's equal result keeps its identity, so that its cached views stay valid. */
+const recordRound = ({ state: { plans } }: Deps, name: string, { run, plan }: RoundDecision): void => {
+  if (run !== null || !isDeepStrictEqual(plans.get(name), plan)) plans.set(name, plan)
+}
+
+const isStandingStill = ({ state, now }: Deps, name: string): boolean =>
+  isRunStalled(state, name, now()) || awaitedServersOf(state, name) !== undefined
+
+/** Asks for fresh health checks when a run ends, so that the status doesn't wait for their next turn. */
+const checkHealthAfterRun = (context: Deps, name: string, { end, run }: RoundDecision): void => {
+  const cluster = context.state.clusters.get(name)
+  if (cluster !== undefined && end !== null && run?.state.kind === 'done')
+    requestHealthChecks(context, cluster)
+}
+
+/**
+ * Whether the servers should report at the faster rate, which they do while a plan changes etcd members. It
+ * is false while the run has nothing to do but wait for its upgrade window, which can take days.
+ */
+const needsFastReporting = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
+  if (!changesEtcdMembers(plan)) return false
+  if (!isWaitingForUpgradeWindow(context.state, cluster.name)) return true
+  const { actions, waits } = planRound(inputOf(context, cluster, { forecast: plan, isPaced: false }))
+  return actions.length > 0 || !waits.some(isWindowWait)
+}
+
+/**
+ * Asks the servers to report faster, and returns whether a report is still awaited. If the planner hasn't run
+ * for this cluster since startup, it also records the wait so that the status shows it.
+ */
+const awaitsServers = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
+  const awaited = requestFastReporting(context, cluster.settled.roles)
+  const { plans } = context.state
+  if (awaited.length > 0 && !plans.has(cluster.name)) {
+    const input = inputOf(context, cluster, { forecast: plan, isPaced: true })
+    const waits = membersOf(input).flatMap((one) =>
+      awaited.includes(one.id) ? [waitForFreshFacts(one, input.now)] : [],
+    )
+    plans.set(cluster.name, { actions: [], waits, findings: [] })
+  }
+  return awaited.length > 0
+}
+
+/** Returns the cluster's run if it may still send steps, otherwise null. */
+const openRun = (context: Deps, cluster: string): RunRow | null => {
+  const run = context.state.runs.get(cluster)
+  return run !== undefined && isRunActive(run) ? run : null
+}
+
+/** Returns a run's approved plan. It is cached for the whole run, because it may be large and never changes. */
+const approvedPlanOf = async ({ db, state: { cache } }: Deps, run: RunRow): Promise<Plan> => {
+  const cached = cache.approved.get(run.cluster)
+  if (cached?.id === run.forecast) return cached.content
+  const row = await readPlanRow(db, run.forecast)
+  if (row === null) throw new Error(`plan ${run.forecast} is gone`)
+  const content = parsePlanRow(row)
+  cache.approved.set(run.cluster, { id: run.forecast, content })
+  return content
+}
+
+/**
+ * Builds the planner's input. `isPaced` means that the servers report every second for an etcd membership
+ * change.
+ */
+const inputOf = (
+  context: Deps,
+  cluster: ClusterRow,
+  { forecast: plan, isPaced }: { readonly forecast: Plan | null; readonly isPaced: boolean },
+): PlannerInput => {
+  const { name, spec, settled: resolved } = cluster
+  const requests = approvedRequests(openRequests(context.state, name), plan)
+  const input = buildPlannerInput(context, name, { spec, settled: resolved, hosts: 'members', requests })
+  return {
+    ...input,
+    tried: recentAttemptsOf(context.state, name),
+    ...(isPaced ? { isPaced } : {}),
+    ...(plan === null ? { isIdle: true } : {}),
+  }
+}

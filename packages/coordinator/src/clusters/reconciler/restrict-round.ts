@@ -1,0 +1,106 @@
+import { type Action, type Finding, createMessage } from '@drover/protocol'
+import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { RoundDecision } from '../../core/reconciler/decide-round.ts'
+import { makeAction } from '../../core/planner/actions/action.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
+import { canReportTokens, type TokenHolder, hostsWithClusterTokens } from '../../fleet/state/token-holders.ts'
+import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
+import { awaitServers } from '../../failover/takeover/await-servers.ts'
+import { explainUnknownToken, findHostWithUnknownToken } from '../../hosts/orders/secrets/missing-tokens.ts'
+
+type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
+
+const RETRY_MS = { first: 15_000, max: 3_600_000 } as const
+const WRITES_TOKENS: readonly Action['kind'][] = ['k3s.config', 'k3s.adopt', 'k3s.rotate']
+
+const revisions = ({ held }: TokenHolder): number =>
+  Object.values(held).reduce((sum, count) => sum + count, 0)
+
+/**
+ * Requests the tokens from a running server, starting with the one that has the newest tokens. After a
+ * failure, the next server is tried.
+ */
+const requestTokens = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+  const { state, now } = context
+  const servers = hostsWithClusterTokens(state, cluster)
+    .filter((holder) => canReportTokens(holder) && holder.isRunning)
+    .toSorted((a, b) => revisions(b) - revisions(a))
+  const { at = -Infinity, count = 0 } = state.recovery.tokenReads.get(cluster.name) ?? {}
+  // Retry immediately on a server that has reconnected since the last attempt, because it may have been
+  // fixed.
+  const reconnected = servers.find(({ host }) => (state.live.get(host.id)?.onlineAt ?? 0) > at)
+  const isDue = now() >= at + Math.min(RETRY_MS.max, RETRY_MS.first * 2 ** (count - 1))
+  const host = (reconnected ?? (isDue ? servers[count % servers.length] : undefined))?.host
+  if (host === undefined) return
+  const params = { cluster: cluster.spec.cluster, incarnation: cluster.settled.incarnation }
+  const action = makeAction(
+    ['tokens.read', host.id],
+    params,
+    createMessage('why.tokens.read', { host: host.name }),
+  )
+  const { orders } = await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'recovery' })
+  for (const { id } of orders)
+    state.recovery.tokenReads.set(cluster.name, {
+      order: id,
+      host: host.id,
+      at: now(),
+      count: count + 1,
+      result: null,
+    })
+}
+
+const withFinding = (round: RoundDecision, message: Finding['said']): RoundDecision => ({
+  ...round,
+  plan: { ...round.plan, findings: [...round.plan.findings, { level: 'asks', said: message, on: [] }] },
+})
+
+/**
+ * While a database restore is unconfirmed and no run is open, sends only the steps that an operator
+ * requested. Otherwise the reconciler could wipe a host that the old database lists as lost but that is a
+ * member again.
+ */
+const restrictDuringHold = (round: RoundDecision): RoundDecision =>
+  withFinding(
+    round.run === null
+      ? { ...round, send: round.send.filter(({ authority }) => authority?.kind === 'request') }
+      : round,
+    createMessage('finding.restore-unconfirmed'),
+  )
+
+const CHANGES_NOTHING: readonly Action['kind'][] = ['kubeconfig.read', 'snapshot.take']
+
+/**
+ * Until most of a cluster's servers have accepted a recovered coordinator, sends only requested reads and
+ * snapshots. An open run neither advances nor times out.
+ */
+const restrictDuringTakeover = (round: RoundDecision, message: Finding['said']): RoundDecision => {
+  const send = round.send.filter(
+    ({ kind, authority }) => authority?.kind === 'request' && CHANGES_NOTHING.includes(kind),
+  )
+  const waiting = round.run === null ? round.waiting : {}
+  return withFinding({ ...round, send, waiting, run: null, end: null }, message)
+}
+
+/**
+ * Removes from the planner's decisions whatever is unsafe with an outdated database. If the hosts use k3s
+ * tokens that the coordinator lacks, it requests them from a server, and makes a run that would write tokens
+ * wait until they arrive.
+ */
+export const restrictStepsAfterDbRestore = async (
+  context: Deps,
+  cluster: ClusterRow,
+  decided: RoundDecision,
+): Promise<RoundDecision> => {
+  const held = isDbRestoreUnconfirmed(context.state) ? restrictDuringHold(decided) : decided
+  const awaited = await awaitServers(context, cluster)
+  const round = awaited === null ? held : restrictDuringTakeover(held, awaited)
+  const host = await findHostWithUnknownToken(context, cluster)
+  if (host === null) return round
+  await requestTokens(context, cluster)
+  const isSkipped = round.plan.actions.some(({ kind }) => WRITES_TOKENS.includes(kind)) && round.run !== null
+  return withFinding(
+    isSkipped ? { ...round, send: [], run: null, end: null } : round,
+    explainUnknownToken(context, cluster, host),
+  )
+}

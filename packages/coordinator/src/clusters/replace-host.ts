@@ -1,0 +1,97 @@
+import { isDeepStrictEqual } from 'node:util'
+import { DroverError, type HostId, type LostHost, createMessage } from '@drover/protocol'
+import { moveHostSettings, replaceHostInSpec } from '@drover/protocol/spec'
+import type { ChangeDeps, Context, PlanningDeps } from '../fleet/context.ts'
+import { finding } from '../core/planner/finding.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { clusterOfHost } from '../fleet/state/fleet-state.ts'
+import { waitForLeftoverOrders } from '../hosts/orders/wait-for-orders.ts'
+import { refreshHostsForSpec } from './plans/refresh-inventory.ts'
+import { type PlanRequest, createPlan, type StoredPlan } from './plans/create-plan.ts'
+import { measureRoundTrips } from './plans/measure-round-trips.ts'
+import { assertNoActiveRun } from './requests/requests.ts'
+import { confirmedNodeLookup, newestServerReportAt } from '../fleet/state/confirmed-node.ts'
+import { observedClusterOf } from '../fleet/state/planner-view.ts'
+import { livenessSeenByCluster } from '../fleet/state/peer-liveness.ts'
+
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs' | 'hub'>
+
+/** Options for replacing a lost host. `other` names the replacement, for specs that list their hosts by name. */
+export type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & {
+  readonly other?: string | undefined
+}
+
+/**
+ * Plans the replacement of a permanently lost host: its cluster removes it, and the next host that the spec
+ * selects takes its place. The host counts as lost once the plan is approved. The caller must check that it
+ * is really unreachable.
+ */
+export const planHostReplacement = async (
+  context: Deps,
+  host: HostRow,
+  { other, unasked, ...options }: ReplaceHostOptions,
+): Promise<StoredPlan> => {
+  const cluster = clusterOfHost(context.state, host.id)
+  if (cluster === null)
+    throw new DroverError(
+      'resource.conflict',
+      `${host.name} isn't in a cluster; if it's permanently lost, run drover remove host ${host.name}`,
+    )
+  assertNoActiveRun(context, cluster)
+  const spec = moveHostSettings(replaceHostInSpec(cluster.spec, host.name, other), host.name, other)
+  await Promise.all([
+    refreshHostsForSpec(context, spec, options.among),
+    measureRoundTrips(context, spec, options.among),
+    waitForLeftoverOrders(context, cluster.name),
+  ])
+  const isSpecChanged = !isDeepStrictEqual(spec, cluster.spec)
+  const notes = isSpecChanged
+    ? [finding('note', createMessage('finding.spec-names', { host: host.name }), [host.id])]
+    : []
+  return createPlan(
+    context,
+    { ...options, spec, notes, base: cluster, unasked },
+    withLost(cluster, host.id, {
+      role: cluster.settled.roles[host.id] ?? 'agent',
+      at: context.now(),
+      ...(unasked === undefined ? {} : { unasked }),
+    }),
+  )
+}
+
+const withLost = ({ settled: resolved }: ClusterRow, id: HostId, lost: LostHost): ClusterRow['settled'] => ({
+  ...resolved,
+  lost: { ...resolved.lost, [id]: lost },
+})
+
+/**
+ * Throws resource.conflict if a cluster's host is still alive: its agent is connected, its Node is Ready, or
+ * etcd members reach it.
+ */
+export const throwIfHostAlive = ({ state, now }: Pick<Context, 'state' | 'now'>, host: HostRow): void => {
+  const { name } = host
+  const cluster = clusterOfHost(state, host.id)
+  if (cluster === null) return
+  if (state.live.get(host.id)?.online === true)
+    throw new DroverError(
+      'resource.conflict',
+      `${name} is connected, so it isn't lost: to take it out of ${cluster.name}, remove it from the spec and apply that`,
+    )
+  // Without an online server, the Node's last state proves nothing.
+  if (newestServerReportAt(state, cluster) === null) return
+  const evidence = livenessSeenByCluster(state, { cluster, host }, now())
+  if (
+    evidence === 'node' &&
+    confirmedNodeLookup(state, cluster, observedClusterOf(state, cluster))(host) === undefined
+  )
+    throw new DroverError(
+      'resource.conflict',
+      `${name} has only just become unreachable, and its Node is still Ready. Wait until Kubernetes notices, which takes up to 90 s, then run drover replace host ${name} again`,
+    )
+  if (evidence !== null)
+    throw new DroverError(
+      'resource.conflict',
+      `only the Drover agent on ${name} is unreachable: k3s still runs there, as ${evidence === 'node' ? 'its Node is Ready' : 'the other etcd members reach it'}. Shut it down first if you want to replace it`,
+    )
+}

@@ -1,0 +1,51 @@
+import {
+  type ClusterSpec,
+  DroverError,
+  type Finding,
+  K3sVersionSchema,
+  createMessage,
+  type ResolvedConfig,
+  type Snapshot,
+} from '@drover/protocol'
+import type { PlanningDeps } from '../../fleet/context.ts'
+import { finding } from '../../core/planner/finding.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { resolveSpec } from '../plans/create-plan.ts'
+
+type Deps = PlanningDeps
+
+/** A cluster's spec and resolved config for another k3s version. */
+export type K3sVersionChange = {
+  readonly spec: ClusterSpec
+  readonly settled: ResolvedConfig
+  readonly findings: readonly Finding[]
+}
+
+/**
+ * Returns the cluster's spec and config with the k3s version that took a snapshot. Pinned hashes, images and
+ * an alias such as `stable` are dropped, because they describe the current version.
+ */
+export const withSnapshotK3sVersion = async (
+  context: Deps,
+  cluster: ClusterRow,
+  { snapshot, by }: { readonly snapshot: Pick<Snapshot, 'name' | 'version'>; readonly by: string },
+): Promise<K3sVersionChange> => {
+  const { name, version } = snapshot
+  if (!K3sVersionSchema.safeParse(version).success)
+    throw new DroverError('snapshot.version', `snapshot ${name} doesn't record which k3s version took it`)
+  if (version === cluster.spec.k3s.version) return { ...cluster, findings: [] }
+  const { origin } = cluster.spec.k3s
+  const spec: ClusterSpec = { ...cluster.spec, k3s: { version, origin } }
+  const { settled: resolved, findings } = await resolveSpec(context, { spec, by, among: 'members' })
+  return {
+    spec,
+    settled: resolved,
+    findings: [
+      ...findings,
+      finding(
+        'note',
+        createMessage('finding.restore-k3s', { have: cluster.spec.k3s.version, want: version }),
+      ),
+    ],
+  }
+}

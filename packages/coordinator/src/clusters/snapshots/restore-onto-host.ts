@@ -1,0 +1,149 @@
+import {
+  type ClusterSpec,
+  DroverError,
+  type Finding,
+  type HostId,
+  type RequestParams,
+  type ResolvedConfig,
+  type SnapshotFact,
+} from '@drover/protocol'
+import type { PlanningDeps } from '../../fleet/context.ts'
+import {
+  finishRestoreOnto,
+  hostsLostByRestore,
+  type OntoInput,
+  startRestoreOnto,
+} from '../../core/planner/restore/resolve-onto.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { intactBackupOf } from '../../fleet/state/backups.ts'
+import { clusterOfHost, hostByName } from '../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { buildPlannerView } from '../../fleet/state/planner-view.ts'
+import { chooseSnapshot, type ChosenSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
+import { withSnapshotToken } from '../../hosts/orders/secrets/cluster-tokens.ts'
+import { hasServerToken } from '../../hosts/orders/secrets/missing-tokens.ts'
+import { currentDatastoreOf, serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
+import { type PlanRequest, resolveSpec } from '../plans/create-plan.ts'
+import { requireHost } from '../../fleet/require-host.ts'
+import type { RestoreOptions } from './restore-findings.ts'
+
+type Deps = PlanningDeps
+
+/** The spec, config and request for restoring a cluster from a backup onto a host that wasn't a server. */
+export type PreparedRestoreOntoHost = {
+  readonly chosen: ChosenSnapshot
+  readonly params: RequestParams<'restore'>
+  readonly spec: ClusterSpec
+  readonly settled: ResolvedConfig
+  readonly findings: readonly Finding[]
+}
+
+const isOnline = ({ state }: Deps, id: HostId): boolean => state.live.get(id)?.online === true
+
+/** Returns the target host. Throws unless it is connected, and free or in this cluster. */
+const requireTarget = (context: Deps, cluster: ClusterRow, name: string): HostRow => {
+  const host = requireHost(context.state, name)
+  const owner = clusterOfHost(context.state, host.id)
+  if (owner !== null && owner.name !== cluster.name)
+    throw new DroverError(
+      'host.in-cluster',
+      `${name} belongs to cluster ${owner.name}: restore onto an agent of ${cluster.name}, or a host in no cluster`,
+    )
+  if (!isOnline(context, host.id)) throw new DroverError('host.offline', `${name} isn't connected`)
+  return host
+}
+
+/**
+ * Throws if a server is connected, because the restore then has to happen there. The target of an unfinished
+ * restore is listed as a server, but doesn't count until it has the data.
+ */
+const requireServersLost = (context: Deps, cluster: ClusterRow, target: HostRow): void => {
+  const k3s = target.facts?.value.facts.k3s
+  const hasData = k3s?.role === 'server' && k3s.wasActive
+  const online = serverIdsOf(cluster).find((id) => isOnline(context, id) && (id !== target.id || hasData))
+  if (online !== undefined)
+    throw new DroverError(
+      'resource.conflict',
+      `${hostNameOf(context.state, online)}, a server of cluster ${cluster.name}, is connected: restore there, without --onto`,
+    )
+}
+
+const requireLostMember = (context: Deps, cluster: ClusterRow, name: string): HostId => {
+  const host = hostByName(context.state, name)
+  if (host === null || cluster.settled.roles[host.id] === undefined)
+    throw new DroverError('resource.unknown', `${name} isn't a host in cluster ${cluster.name}`)
+  if (isOnline(context, host.id))
+    throw new DroverError(
+      'resource.conflict',
+      `${name} is connected, so it isn't lost: leave it out of --without`,
+    )
+  return host.id
+}
+
+/** A k3s agent has no server token, so it would find the wrong one only after it has been taken down. */
+const requireTokenOf = async (context: Deps, { name }: ClusterRow, snapshot: SnapshotFact): Promise<void> => {
+  if (!(await hasServerToken(context, name, snapshot.token)))
+    throw new DroverError(
+      'snapshot.token',
+      `snapshot ${snapshot.name} needs server token ${snapshot.token}, which the coordinator doesn't have: choose another one from drover get snapshots ${name}`,
+    )
+}
+
+/**
+ * A restore onto a member adds no hosts, and keeps the approved k3s files. The member has them, and a
+ * recovered coordinator may have neither its cache nor the internet.
+ */
+const scopeOf = ({ settled }: ClusterRow, { id }: HostRow): Pick<PlanRequest, 'among' | 'artifacts'> =>
+  settled.roles[id] === undefined ? {} : { among: 'members', artifacts: settled.artifacts }
+
+/** Prepares the restore of a cluster that has lost all its servers onto a host that becomes its only server. */
+export const prepareRestoreOntoHost = async (
+  context: Deps,
+  cluster: ClusterRow,
+  options: RestoreOptions & Pick<PlanRequest, 'by' | 'from'> & { readonly onto: string },
+): Promise<PreparedRestoreOntoHost> => {
+  const { by, from, earlier, without = [] } = options
+  const target = requireTarget(context, cluster, options.onto)
+  requireServersLost(context, cluster, target)
+  const [onto, now] = [target.id, context.now()]
+  const input: OntoInput = {
+    spec: cluster.spec,
+    settled: cluster.settled,
+    view: buildPlannerView(context.state, { cluster: cluster.name, hosts: 'all', now }),
+    now,
+    onto,
+    without: without.map((name) => requireLostMember(context, cluster, name)),
+    datastore: currentDatastoreOf(context, cluster),
+  }
+  const chosen = await chooseSnapshot(context, cluster, { name: options.snapshot, onto, earlier })
+  const { snapshot } = chosen
+  if (input.view.hosts[onto]?.own.k3s?.role === 'agent') await requireTokenOf(context, cluster, snapshot)
+  const fetch = chosen.fetch ?? intactBackupOf(context.state, snapshot)
+  const { spec, previous } = startRestoreOnto(input)
+  const resolved = await resolveSpec(
+    context,
+    {
+      spec,
+      by,
+      ...(from === undefined ? {} : { from }),
+      versionWord: previous.versionWord,
+      ...scopeOf(cluster, target),
+    },
+    previous,
+  )
+  const { settled, findings } = finishRestoreOnto(input, resolved.settled)
+  return {
+    chosen,
+    spec,
+    settled: await withSnapshotToken(context, cluster.name, { settled, print: snapshot.token }),
+    findings: [...resolved.findings, ...findings],
+    params: {
+      snapshot: snapshot.name,
+      sha256: snapshot.sha256,
+      ...(fetch === null ? {} : { fetch }),
+      without: [...hostsLostByRestore(input)],
+      onto,
+    },
+  }
+}

@@ -1,0 +1,190 @@
+import { DroverError, type Finding, type HostId, createMessage, type Snapshot } from '@drover/protocol'
+import { commit } from '../../fleet/commit.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
+import { withEncryptionOfSnapshot } from '../../core/planner/encryption/restore-encryption.ts'
+import { finding } from '../../core/planner/finding.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { RequestRow } from '../../store/requests.ts'
+import { intactBackupOf } from '../../fleet/state/backups.ts'
+import { snapshotsOnHost } from '../../fleet/state/reported-snapshots.ts'
+import { hostByName } from '../../fleet/state/fleet-state.ts'
+import { requireNoRunningOrders } from '../../hosts/orders/wait-for-orders.ts'
+import { chooseSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
+import { withSnapshotToken } from '../../hosts/orders/secrets/cluster-tokens.ts'
+import type { PlanRequest, StoredPlan } from '../plans/create-plan.ts'
+import { prepareRestoreOntoHost } from './restore-onto-host.ts'
+import { type RequestToPlan, storeAndPlanRequest } from '../requests/plan-request.ts'
+import { findLostServers, restoreFindings, type RestoreOptions } from './restore-findings.ts'
+import { wasEncryptedAt } from './restore-encryption.ts'
+import { withSnapshotK3sVersion } from './restore-k3s-version.ts'
+import { newRequest, assertNoActiveRun } from '../requests/requests.ts'
+
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
+
+/** Stores a request for a snapshot and wakes the reconcile loop, which takes it without needing approval. */
+export const requestSnapshot = (context: Deps, cluster: ClusterRow, by: string): Promise<RequestRow> =>
+  context.withLock(async () => {
+    const row = newRequest('snapshot', cluster, { params: { failed: [] }, by, now: context.now() })
+    await commit(context, { requests: [row] })
+    context.log.info({ cluster: cluster.name, reason: by }, 'snapshot requested')
+    context.wake(cluster.name)
+    return row
+  })
+
+/** Stores a request to delete a snapshot and creates the plan that must be approved to execute it. */
+export const planSnapshotDeletion = async (
+  context: Deps,
+  cluster: ClusterRow,
+  options: { readonly snapshot: string; readonly by: string },
+): Promise<StoredPlan> => {
+  await requireNoRunningOrders(context, cluster.name)
+  return context.withLock(() => {
+    assertNoActiveRun(context, cluster)
+    // On etcd, every server takes each scheduled snapshot, so several may have this name.
+    const [found, ...others] = snapshotsOnHosts(context, cluster).filter(
+      ({ snapshot }) => snapshot.name === options.snapshot,
+    )
+    if (found === undefined)
+      throw new DroverError('snapshot.unknown', `cluster ${cluster.name} has no snapshot ${options.snapshot}`)
+    const params = { snapshot: options.snapshot, ...(others.length === 0 ? { host: found.host } : {}) }
+    return storeAndPlanRequest(context, cluster, { kind: 'delete-snapshot', params, by: options.by })
+  })
+}
+
+/**
+ * The options of a restore and who requests it. `snapshot` is null for the newest good one, and `without`
+ * names permanently lost hosts.
+ */
+export type RestoreRequestOptions = RestoreOptions & Pick<PlanRequest, 'by' | 'from'>
+
+/**
+ * Stores a request to restore a snapshot and creates the plan for the operator to approve. The restore raises
+ * the cluster's restore counter (incarnation).
+ */
+export const planSnapshotRestore = async (
+  context: Deps,
+  cluster: ClusterRow,
+  options: RestoreRequestOptions,
+): Promise<StoredPlan> => {
+  await requireNoRunningOrders(context, cluster.name)
+  assertNoActiveRun(context, cluster)
+  // Prepare outside the global lock, because `--onto` and `--with-k3s` may download the checksums of a k3s
+  // release.
+  const { target, asked, snapshot } = await (options.onto === undefined
+    ? restoreInPlace(context, cluster, options)
+    : restoreOnto(context, cluster, { ...options, onto: options.onto }))
+  const { findings, ...config } = withEncryptionOfSnapshot(
+    target,
+    await wasEncryptedAt(context, cluster, snapshot),
+  )
+  return context.withLock(() => {
+    assertNoActiveRun(context, cluster)
+    requireBackup(context, asked.params.fetch)
+    const all = [...(asked.findings ?? []), ...findings]
+    return storeAndPlanRequest(context, { ...target, ...config }, { ...asked, findings: all })
+  })
+}
+
+/**
+ * Throws snapshot.unknown if the backup was removed during planning. Once the restore request is stored, the
+ * backup is safe from pruning.
+ */
+const requireBackup = ({ state }: Deps, backup: Snapshot | undefined): void => {
+  const all = [...state.backups.values(), ...state.earlierBackups.values()]
+  if (backup !== undefined && !all.some(({ snapshot }) => snapshot.sha256 === backup.sha256))
+    throw new DroverError('snapshot.unknown', `the backup of snapshot ${backup.name} has just been removed`)
+}
+
+/** A restore request, and the cluster's spec and config while it is executed. */
+type PreparedRestore = {
+  readonly target: ClusterRow
+  readonly asked: RequestToPlan<'restore'>
+  readonly snapshot: Snapshot
+}
+
+const restoreInPlace = async (
+  context: Deps,
+  cluster: ClusterRow,
+  options: RestoreRequestOptions,
+): Promise<PreparedRestore> => {
+  const chosen = await chooseSnapshot(context, cluster, { name: options.snapshot, earlier: options.earlier })
+  const { snapshot, seed } = chosen
+  const fetch = chosen.fetch ?? intactBackupOf(context.state, snapshot)
+  const without = (options.without ?? [])
+    .map((name) => requireOfflineServerId(context, cluster, name))
+    .toSorted()
+  const params = {
+    snapshot: snapshot.name,
+    sha256: snapshot.sha256,
+    ...(fetch === null ? {} : { fetch }),
+    ...(without.length === 0 ? {} : { without }),
+  }
+  const base =
+    options.withK3s === true
+      ? await withSnapshotK3sVersion(context, cluster, { snapshot, by: options.by })
+      : cluster
+  const resolved = await withSnapshotToken(context, cluster.name, {
+    settled: { ...base.settled, incarnation: cluster.settled.incarnation + 1, seed },
+    print: snapshot.token,
+  })
+  const findings = [
+    ...restoreFindings(context, chosen, options),
+    ...findLostServers(context, cluster, options),
+    ...findChangedFirstServer(context, cluster, seed),
+    ...('findings' in base ? base.findings : []),
+  ]
+  return {
+    target: { ...cluster, spec: base.spec, settled: resolved },
+    asked: { kind: 'restore', params, by: options.by, findings },
+    snapshot,
+  }
+}
+
+/** Returns a note if the restore runs on a server other than the cluster's first server. */
+const findChangedFirstServer = (
+  { state }: Deps,
+  { settled: resolved }: ClusterRow,
+  seed: HostId,
+): readonly Finding[] => {
+  const nameOf = (id: HostId): string => state.hosts.get(id)?.name ?? id
+  return seed === resolved.seed
+    ? []
+    : [
+        finding(
+          'note',
+          createMessage('finding.restore-seed', { host: nameOf(seed), seed: nameOf(resolved.seed) }),
+          [seed],
+        ),
+      ]
+}
+
+/** Returns the id of an offline server. A connected one can't be declared lost. */
+const requireOfflineServerId = ({ state }: Deps, cluster: ClusterRow, name: string): HostId => {
+  const host = hostByName(state, name)
+  if (host === null || cluster.settled.roles[host.id] !== 'server')
+    throw new DroverError('resource.unknown', `${name} isn't a server in cluster ${cluster.name}`)
+  if (state.live.get(host.id)?.online === true)
+    throw new DroverError(
+      'resource.conflict',
+      `${name} is connected, so it is stopped and joins again like the others`,
+    )
+  return host.id
+}
+
+const snapshotsOnHosts = (context: Deps, cluster: ClusterRow): readonly HostSnapshot[] =>
+  (Object.keys(cluster.settled.roles) as HostId[])
+    .flatMap((host) => snapshotsOnHost(context.state, host).map((snapshot) => ({ host, snapshot })))
+    .filter(({ snapshot }) => snapshot.cluster === cluster.name)
+
+const restoreOnto = async (
+  context: Deps,
+  cluster: ClusterRow,
+  options: RestoreRequestOptions & { readonly onto: string },
+): Promise<PreparedRestore> => {
+  const prepared = await prepareRestoreOntoHost(context, cluster, options)
+  const { params, spec, settled: resolved } = prepared
+  const findings = [...restoreFindings(context, prepared.chosen, options), ...prepared.findings]
+  const asked = { kind: 'restore', params, by: options.by, findings, hosts: 'all' } as const
+  return { target: { ...cluster, spec, settled: resolved }, asked, snapshot: prepared.chosen.snapshot }
+}

@@ -1,0 +1,131 @@
+import { createHash } from 'node:crypto'
+import { createWriteStream } from 'node:fs'
+import { rename, rm, stat, utimes } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { fsyncPath } from '@drover/protocol/node'
+import { makePrivateFolder, orIfMissing } from '../../backups/snapshots/backup-folders.ts'
+import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/partial-uploads.ts'
+import type { Db } from '../../store/db.ts'
+import {
+  readSharedChunk,
+  readSharedFileChanges,
+  type SharedFileRow,
+} from '../../store/postgres/shared-file-rows.ts'
+import { describeSpaceShortage, freeDiskBytes, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
+import { archiveOf, isSameFile, isSharedPath, manifestsLast, SHARED_FOLDERS } from './large-files.ts'
+
+const PAGE_SIZE = 2_000
+const RETRY_MS = 30_000
+
+/** Makes this machine's artifacts and backups follow the database. */
+export type Follower = {
+  /** Applies the changes since the last call. A file that can't be copied is left for later. */
+  readonly catchUp: (signal: AbortSignal, onCopy?: (file: SharedFileRow) => void) => Promise<void>
+  readonly status: () => { readonly pendingFiles: number; readonly problem: string | null }
+  /** The database's files that this machine has. */
+  readonly held: () => Iterable<SharedFileRow>
+}
+
+/** Yields a shared file's chunks, and throws at the end unless they have its hash. */
+export async function* readSharedFile(
+  db: Db,
+  { content, size, sha256 }: SharedFileRow,
+): AsyncGenerator<Buffer> {
+  const hash = createHash('sha256')
+  for (let [seq, read] = [0, 0]; read < size; seq += 1) {
+    const chunk = await readSharedChunk(db, content ?? '', seq)
+    if (chunk === null) break
+    hash.update(chunk)
+    read += chunk.length
+    yield chunk
+  }
+  if (hash.digest('hex') !== sha256) throw new Error('its copy in the database has the wrong checksum')
+}
+
+const copyFile = async (db: Db, row: SharedFileRow, { to, signal }: { to: string; signal: AbortSignal }) => {
+  await makePrivateFolder(dirname(to))
+  const free = await freeDiskBytes(dirname(to))
+  const shortage = describeSpaceShortage(free, row.size + RESERVED_DISK_BYTES, 'shared files')
+  if (shortage !== null) throw new Error(shortage)
+  const partial = `${to}.shared${PARTIAL_UPLOAD_SUFFIX}`
+  try {
+    await pipeline(readSharedFile(db, row), createWriteStream(partial, { mode: 0o600, flush: true }), {
+      signal,
+    })
+    // The time of a backup's file says when it arrived.
+    await utimes(partial, new Date(), new Date(row.modified_at))
+    await rename(partial, to)
+    await fsyncPath(dirname(to))
+  } finally {
+    await rm(partial, { force: true })
+  }
+}
+
+/** Yields the rows that have changed after a revision, oldest first. */
+export async function* sharedFileChanges(db: Db, revision: number): AsyncGenerator<SharedFileRow> {
+  for (let after = revision; ;) {
+    const rows = await readSharedFileChanges(db, { folders: SHARED_FOLDERS, after, limit: PAGE_SIZE })
+    yield* rows
+    if (rows.length < PAGE_SIZE) return
+    after = rows.at(-1)?.revision ?? after
+  }
+}
+
+type Pending = { readonly row: SharedFileRow; failure?: { readonly text: string; readonly at: number } }
+
+const awaitsArchive = ({ path, content }: SharedFileRow, held: ReadonlyMap<string, unknown>): boolean => {
+  const archive = archiveOf(path)
+  return content !== null && archive !== null && !held.has(archive)
+}
+
+/**
+ * It deletes a file only if the database records its deletion. An empty or older database therefore costs no
+ * backup: the next active coordinator publishes what is missing.
+ */
+export const createFollower = (db: Db, root: string): Follower => {
+  const [pending, held] = [new Map<string, Pending>(), new Map<string, SharedFileRow>()]
+  let revision = 0
+  const readChanges = async (): Promise<void> => {
+    for await (const row of sharedFileChanges(db, revision)) {
+      revision = row.revision
+      pending.delete(row.path)
+      held.delete(row.path)
+      if (isSharedPath(row.path)) pending.set(row.path, { row })
+    }
+  }
+  const apply = async (row: SharedFileRow, ...[signal, onCopy]: Parameters<Follower['catchUp']>) => {
+    const to = join(root, row.path)
+    if (row.content === null) return rm(to, { force: true })
+    const found = await orIfMissing(stat(to), null)
+    if (found === null || !isSameFile(found, row)) {
+      onCopy?.(row)
+      await copyFile(db, row, { to, signal })
+    }
+    held.set(row.path, row)
+  }
+  return {
+    catchUp: async (signal, onCopy) => {
+      await readChanges()
+      for (const path of manifestsLast([...pending.keys()])) {
+        signal.throwIfAborted()
+        const entry = pending.get(path)
+        if (entry === undefined || awaitsArchive(entry.row, held)) continue
+        if (performance.now() - (entry.failure?.at ?? -Infinity) < RETRY_MS) continue
+        try {
+          await apply(entry.row, signal, onCopy)
+          pending.delete(path)
+        } catch (error) {
+          entry.failure = { text: `${path}: ${(error as Error).message}`, at: performance.now() }
+        }
+      }
+      // A file that was deleted or replaced during its copy is no failure.
+      if (pending.size > 0) await readChanges()
+    },
+    status: () => ({
+      pendingFiles: pending.size,
+      problem: [...pending.values()].find(({ failure }) => failure !== undefined)?.failure?.text ?? null,
+    }),
+    held: () => held.values(),
+  }
+}

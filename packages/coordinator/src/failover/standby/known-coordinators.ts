@@ -1,0 +1,81 @@
+import { createMessage, DroverError, type RouteResponse } from '@drover/protocol'
+import { commit } from '../../fleet/commit.ts'
+import type { CommitDeps, Context } from '../../fleet/context.ts'
+import { type KnownCoordinator, lastActiveOf, urlsOf, withStates } from '../../fleet/state/coordinators.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { deleteCoordinator, readCoordinators, writeCoordinator } from '../../store/postgres/coordinators.ts'
+import type { Settings } from '../../system/data-dir.ts'
+import { coordinatorIdOf, detailsOf, type Machine } from './own-record.ts'
+
+type Deps = Pick<Context, 'db' | 'state'>
+
+/** Reports this coordinator as the active one, and reads the others into the state. */
+export const refreshCoordinators = async ({ db, state }: Deps, machine: Machine): Promise<void> => {
+  const id = coordinatorIdOf(machine.settings)
+  await writeCoordinator(db, id, detailsOf(machine, true))
+  const all = withStates(await readCoordinators(db), id)
+  state.coordinators.clear()
+  for (const one of all) state.coordinators.set(one.id, one)
+}
+
+/** For startup. It records an event if another coordinator was the active one. */
+export const loadCoordinators = async (context: CommitDeps, machine: Machine): Promise<void> => {
+  const before = lastActiveOf(await readCoordinators(context.db))
+  await refreshCoordinators(context, machine)
+  if (before === undefined || before.id === coordinatorIdOf(machine.settings)) return
+  const args = { url: machine.settings.advertise[0] ?? '', previous: before.urls[0] ?? '' }
+  await commit(context, {
+    events: [{ at: context.now(), said: createMessage('coordinator.took-over', args) }],
+  })
+}
+
+/** Returns settings and a location that include the other coordinators, also those that are added later. */
+export const withStandbys = (
+  { settings, addresses }: Machine,
+  { coordinators }: FleetState,
+): { readonly settings: Settings; readonly location: Context['location'] } => ({
+  settings: {
+    ...settings,
+    get advertise() {
+      return coordinators.size === 0 ? settings.advertise : urlsOf(coordinators.values())
+    },
+  },
+  location: {
+    addresses,
+    port: settings.listen.port,
+    get standbys() {
+      return [...coordinators.values()].filter(({ state }) => state !== 'active')
+    },
+  },
+})
+
+export const coordinatorView = (
+  { id, name, state, urls, version, ageMs, pendingFiles, problem }: KnownCoordinator,
+  now: number,
+): RouteResponse<'coordinator.delete'> => ({
+  id,
+  name,
+  state,
+  urls,
+  version,
+  lastSeenAt: now - ageMs,
+  pendingFiles,
+  problem,
+})
+
+export const forgetCoordinator = async ({ db, state }: Deps, id: string): Promise<KnownCoordinator> => {
+  const found = state.coordinators.get(id)
+  if (found === undefined)
+    throw new DroverError(
+      'resource.unknown',
+      `there is no coordinator ${id}; to list them, run drover get coordinators`,
+    )
+  if (found.state !== 'offline')
+    throw new DroverError(
+      'resource.conflict',
+      `the coordinator at ${found.urls.join(', ')} is running; stop it there first: sudo systemctl disable --now drover-coordinator`,
+    )
+  await deleteCoordinator(db, id)
+  state.coordinators.delete(id)
+  return found
+}

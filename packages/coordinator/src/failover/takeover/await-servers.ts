@@ -1,0 +1,122 @@
+// A recovered coordinator changes a cluster only once the old one can no longer reach a majority of its servers.
+import { Capability, createMessage, DroverError, type HostId, type Message } from '@drover/protocol'
+import { commit } from '../../fleet/commit.ts'
+import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import { makeAction } from '../../core/planner/actions/action.ts'
+import { isOrderStarted } from '../../core/run/order.ts'
+import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
+import { isDeclaredLost } from '../../hosts/orders/expire-orders.ts'
+import { type FleetState, hostByName } from '../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { type AwaitedServers, TAKEOVER_SETTING_KEYS, type TakeoverRecord } from '../../fleet/state/recovery.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { NewEvent } from '../../store/events.ts'
+import { readOrder } from '../../store/orders.ts'
+
+type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
+
+export const serversOf = ({ settled: { roles } }: ClusterRow): readonly HostId[] =>
+  (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
+
+export const awaitedServersOf = ({ recovery }: FleetState, cluster: string): AwaitedServers | undefined => {
+  const awaited = recovery.takeover?.awaited ?? {}
+  return Object.hasOwn(awaited, cluster) ? awaited[cluster] : undefined
+}
+
+export const saveTakeoverRecord = async (
+  context: CommitDeps,
+  record: TakeoverRecord,
+  events: readonly NewEvent[] = [],
+): Promise<void> => {
+  await commit(context, { settings: [{ key: TAKEOVER_SETTING_KEYS.takeover, value: record }], events })
+  context.state.recovery.takeover = record
+}
+
+/** Counts these servers toward their clusters' majorities, and forgets the clusters that now have one. */
+const stopAwaiting = async (
+  context: CommitDeps,
+  hosts: readonly HostId[],
+  events: readonly NewEvent[] = [],
+): Promise<void> => {
+  const { takeover } = context.state.recovery
+  if (takeover === null) return
+  const awaited = Object.entries(takeover.awaited ?? {}).flatMap(([cluster, before]) => {
+    const servers = before.servers.filter((id) => !hosts.includes(id))
+    const needed = before.needed - (before.servers.length - servers.length)
+    return needed > 0 ? [[cluster, { servers, needed }] as const] : []
+  })
+  await saveTakeoverRecord(context, { ...takeover, awaited: Object.fromEntries(awaited) }, events)
+}
+
+/**
+ * Older agents refuse an earlier epoch only after they have accepted an order of a later one. This sends one
+ * that only reads, once per connection, and returns whether it was accepted.
+ */
+const hasAcceptedOrder = async (context: Deps, cluster: ClusterRow, host: HostId): Promise<boolean> => {
+  const { state } = context
+  const sent = await readOrder(context.db, state.recovery.epochOrders.get(host) ?? '')
+  if (sent !== null) {
+    if (isOrderStarted(sent.state) || ['done', 'failed'].includes(sent.state.kind)) return true
+    if (sent.endedAt === null || sent.endedAt >= (state.live.get(host)?.onlineAt ?? 0)) return false
+  }
+  const action = makeAction(
+    ['tokens.read', host],
+    { cluster: cluster.spec.cluster, incarnation: cluster.settled.incarnation },
+    createMessage('why.takeover', { host: hostNameOf(state, host) }),
+  )
+  const { orders } = await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'recovery' })
+  for (const { id } of orders) state.recovery.epochOrders.set(host, id)
+  return false
+}
+
+/**
+ * An agent stores the epoch before it opens its session. For the oldest agents that has to be enough, because
+ * they have no step that only reads.
+ */
+const hasAcceptedEpoch = async (context: Deps, cluster: ClusterRow, id: HostId): Promise<boolean> => {
+  const session = context.hub().session(id)
+  if (session?.state !== 'active' || session.hello.maxEpochSeen > context.epoch) return false
+  const capability = context.state.hosts.get(id)?.capability ?? 0
+  const needsOrder = capability >= Capability.tokenRecovery && capability < Capability.coordinatorMove
+  return !needsOrder || hasAcceptedOrder(context, cluster, id)
+}
+
+/** An automatic repair doesn't count, because no admin has declared that host lost. */
+const isGivenUp = (state: FleetState, { name, settled: resolved }: ClusterRow, id: HostId): boolean =>
+  !state.hosts.has(id) || (isDeclaredLost(state, name, id) && resolved.lost?.[id]?.unasked !== true)
+
+/**
+ * Records the servers of a cluster that have accepted this coordinator or are lost. Returns what the cluster
+ * still waits for, or null if it may be changed. Call it while holding the lock.
+ */
+export const awaitServers = async (context: Deps, cluster: ClusterRow): Promise<Message | null> => {
+  const { state } = context
+  const counted: HostId[] = []
+  for (const id of awaitedServersOf(state, cluster.name)?.servers ?? [])
+    if (isGivenUp(state, cluster, id) || (await hasAcceptedEpoch(context, cluster, id))) counted.push(id)
+  if (counted.length > 0) await stopAwaiting(context, counted)
+  const awaited = awaitedServersOf(state, cluster.name)
+  if (awaited === undefined) return null
+  const hosts = awaited.servers.map((id) => hostNameOf(state, id)).join(', ')
+  return createMessage('finding.takeover-waits', { cluster: cluster.name, needed: awaited.needed, hosts })
+}
+
+/** Stops waiting for servers. They stay members of their clusters. Call it while holding the lock. */
+export const declareServersLost = async (
+  context: CommitDeps,
+  names: readonly string[],
+  by: string,
+): Promise<void> => {
+  const { state } = context
+  const awaited = Object.values(state.recovery.takeover?.awaited ?? {}).flatMap(({ servers }) => servers)
+  const hosts = names.map((name) => {
+    const id = hostByName(state, name)?.id
+    if (id !== undefined && awaited.includes(id)) return id
+    throw new DroverError(
+      'resource.conflict',
+      `the coordinator isn't waiting for a server named ${name}; to see what it waits for, run drover recovery`,
+    )
+  })
+  const message = createMessage('recovery.servers-lost', { who: by, hosts: names.join(', ') })
+  await stopAwaiting(context, hosts, [{ at: context.now(), said: message }])
+}

@@ -1,0 +1,45 @@
+import type { Condition, HostId, Time } from '@drover/protocol'
+import type { OrderRow } from '../../store/orders.ts'
+
+/** A condition as it was last evaluated, and since when it has been so. */
+export type ConditionRecord = Pick<Condition, 'status' | 'reason'> & {
+  readonly isEffect: boolean
+  readonly since: Time
+  /** When it was last the effect of another fault. Null if it has been True since. */
+  readonly effectAt: Time | null
+}
+
+/** The records of one host or cluster, by condition type. */
+export type ConditionHistory = Readonly<Record<string, ConditionRecord>>
+
+export type ConditionHistories = {
+  readonly cluster: ConditionHistory
+  readonly hosts: ReadonlyMap<HostId, ConditionHistory>
+}
+
+export const EMPTY_HISTORIES: ConditionHistories = { cluster: {}, hosts: new Map() }
+
+/** What one evaluation of a cluster's conditions leaves for the next. */
+export type ConditionMemory = {
+  readonly history: ConditionHistories
+  /** The last run after which the cluster was found healthy. */
+  readonly verifiedRun: string | null
+}
+
+/** The last step of a run that started, stopped or restarted k3s on a host, or its last reboot. */
+export type K3sChange = Pick<OrderRow, 'kind' | 'run' | 'createdAt' | 'endedAt'>
+
+const interruptsK3s = (kind: string): boolean =>
+  kind === 'etcd.leave' ||
+  kind === 'etcd.discard' ||
+  (kind.startsWith('k3s.') && !['k3s.config', 'k3s.merge-settings', 'k3s.repair-settings'].includes(kind))
+
+/** Remembers an order that interrupts k3s, because it matters for longer than the order stays in memory. */
+export const recordK3sChange = (
+  changes: Map<HostId, K3sChange>,
+  { host, kind, run, state, createdAt, endedAt }: OrderRow,
+): void => {
+  if (kind === 'host.reboot' && endedAt !== null && state.kind !== 'done') changes.delete(host)
+  else if (kind === 'host.reboot' || (run !== null && interruptsK3s(kind)))
+    changes.set(host, { kind, run, createdAt, endedAt })
+}

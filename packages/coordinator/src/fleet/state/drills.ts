@@ -1,0 +1,64 @@
+import type { Snapshot, Time } from '@drover/protocol'
+import type { DrillResult, SignedManifest } from '@drover/protocol/backups'
+import type { Db } from '../../store/db.ts'
+import { readSetting, type Setting } from '../../store/settings.ts'
+import type { BackupLocation, LocalArchive } from './archives.ts'
+
+/** One copy of a cluster's backup: on the coordinator's disk, or in another location. */
+export type DrillSource = { readonly snapshot: Snapshot } & (
+  | { readonly backup: LocalArchive; readonly location: null }
+  | { readonly backup: SignedManifest; readonly location: BackupLocation }
+)
+
+/** A checked, still encrypted archive on the coordinator's disk, and the token that it contains. */
+export type OpenedBackup = { readonly archive: LocalArchive; readonly token: string }
+
+/** A drill that is waiting or running. It isn't stored: after a restart, the drill is due again. */
+export type ActiveDrill = {
+  readonly id: string
+  readonly cluster: string
+  readonly source: DrillSource
+  readonly requestedBy: string
+  /** Null while it waits for other drills to end. */
+  startedAt: Time | null
+  opened: OpenedBackup | null
+  order: string | null
+}
+
+export type DrillRecord = {
+  readonly last: DrillResult
+  readonly lastProved: DrillResult | null
+  /** The last drill that failed, until one passes. A skipped drill says nothing about it. */
+  readonly unresolved?: DrillResult
+}
+
+/** Each map is by cluster UID. Only `records` is stored, and it is changed only after a commit. */
+export type DrillState = {
+  readonly records: Map<string, DrillRecord>
+  readonly active: Map<string, ActiveDrill>
+  /** When the oldest backup seen since the start was made. Retention may have deleted it since. */
+  readonly firstBackupAt: Map<string, Time>
+}
+
+export const emptyDrillState = (): DrillState => ({
+  records: new Map(),
+  active: new Map(),
+  firstBackupAt: new Map(),
+})
+
+const KEY = 'drills'
+
+export const loadDrillRecords = async (db: Db, { records }: DrillState): Promise<void> => {
+  const stored = await readSetting<Record<string, DrillRecord>>(db, KEY)
+  for (const [uid, record] of Object.entries(stored ?? {})) records.set(uid, record)
+}
+
+/** Builds the one setting that holds all records. */
+export const drillRecordsSetting = (records: ReadonlyMap<string, DrillRecord>): Setting => ({
+  key: KEY,
+  value: Object.fromEntries(records),
+})
+
+/** Returns the server token from the backup that a cluster's running drill has opened. */
+export const drillTokenOf = ({ active }: DrillState, cluster: string): string =>
+  [...active.values()].findLast((drill) => drill.cluster === cluster)?.opened?.token ?? ''

@@ -1,0 +1,98 @@
+import type { HostId, Time } from '@drover/protocol'
+import { readClusters } from '../../store/clusters.ts'
+import type { Db } from '../../store/db.ts'
+import { readScheduledJobs } from '../../store/scheduled-jobs.ts'
+import { type HostRow, readHosts } from '../../store/hosts.ts'
+import { type OrderRow, readRecentOrders } from '../../store/orders.ts'
+import { readOpenRequests } from '../../store/requests.ts'
+import { readOpenRollouts } from '../../store/rollouts.ts'
+import { readLastRuns, readSpecRuns } from '../../store/runs.ts'
+import { readWaits } from '../../store/waits.ts'
+import { recordK3sChange } from './condition-memory.ts'
+import { loadDrillRecords } from './drills.ts'
+import { loadEtcdDefrags } from './etcd-defrags.ts'
+import { readKubeconfigRecords } from './kubeconfigs.ts'
+import { readMutes } from './mutes.ts'
+import { readFreeSpaceSamples } from './free-space.ts'
+import { type BackupLister, loadBackups } from './load-backups.ts'
+import { emptyFleetState, type MutableFleetState, type FleetState } from './fleet-state.ts'
+
+const RECENT_ORDERS_MS = 600_000
+
+/**
+ * Clamps a host's report times to now. If the clock was set back between two starts, newer reports would
+ * otherwise not count until it caught up.
+ */
+const clampReportTimes = (host: HostRow, now: Time): HostRow => {
+  const { facts, inventory } = host
+  const seenAt = Object.entries(inventory.seenAt).map(([name, at]): [string, Time] => [
+    name,
+    Math.min(at, now),
+  ])
+  return {
+    ...host,
+    facts: facts === null ? null : { ...facts, seenAt: Math.min(facts.seenAt, now) },
+    inventory: { ...inventory, seenAt: Object.fromEntries(seenAt) },
+  }
+}
+
+/**
+ * Clamps a step's end time to now, in case the clock was set back. If its host reported after the step ended,
+ * the end time stays before that report, so the step doesn't count as open again.
+ */
+const clampEndTime = (
+  { endedAt, host }: OrderRow,
+  reportedAt: ReadonlyMap<HostId, Time>,
+  now: Time,
+): Time | null => {
+  if (endedAt === null || endedAt < now) return endedAt
+  return (reportedAt.get(host) ?? 0) > endedAt ? now - 1 : now
+}
+
+/**
+ * Loads all hosts as offline since now, because none has reconnected yet and their earlier state is unknown.
+ * Returns each host's last report time, unclamped.
+ */
+const loadHosts = async (db: Db, state: MutableFleetState, now: Time): Promise<ReadonlyMap<HostId, Time>> => {
+  const hosts = (await readHosts(db)).filter(({ state }) => state !== 'revoked')
+  const { shareParts } = state.cache
+  for (const { facts, inventory, ...host } of hosts)
+    state.hosts.set(
+      host.id,
+      clampReportTimes({ ...host, inventory: shareParts(inventory), facts: shareParts(facts) }, now),
+    )
+  for (const id of state.hosts.keys())
+    state.live.set(id, { online: false, onlineAt: now, clockOffsetMs: null })
+  for (const [id, jobs] of await readScheduledJobs(db, [...state.hosts.keys()]))
+    state.scheduledJobs.set(id, jobs)
+  for (const [id, samples] of await readFreeSpaceSamples(db))
+    if (state.hosts.has(id)) state.freeSpace.set(id, samples)
+  return new Map(hosts.map(({ id, facts }) => [id, facts?.seenAt ?? 0]))
+}
+
+const loadWaits = async (db: Db, state: MutableFleetState, now: Time): Promise<void> => {
+  for (const { cluster, key, since } of await readWaits(db))
+    state.waiting.set(cluster, new Map([...(state.waiting.get(cluster) ?? []), [key, Math.min(since, now)]]))
+}
+
+/** Loads the fleet state once at startup. After that, it is patched after each commit. */
+export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): Promise<FleetState> => {
+  const state = emptyFleetState()
+  const reportedAt = await loadHosts(db, state, now)
+  for (const cluster of await readClusters(db)) state.clusters.set(cluster.name, cluster)
+  for (const run of await readLastRuns(db)) state.runs.set(run.cluster, run)
+  for (const run of await readSpecRuns(db)) state.specRuns.set(run.cluster, run)
+  for (const order of await readRecentOrders(db, now - RECENT_ORDERS_MS))
+    state.orders.set(order.id, { ...order, endedAt: clampEndTime(order, reportedAt, now) })
+  for (const order of [...state.orders.values()].toSorted((a, b) => a.createdAt - b.createdAt))
+    recordK3sChange(state.k3sChanges, order)
+  for (const [uid, mutes] of await readMutes(db)) state.mutes.set(uid, mutes)
+  for (const [uid, records] of await readKubeconfigRecords(db)) state.kubeconfigs.set(uid, records)
+  for (const rollout of await readOpenRollouts(db)) state.rollouts.set(rollout.id, rollout)
+  await loadDrillRecords(db, state.drills)
+  await loadEtcdDefrags(db, state)
+  for (const request of await readOpenRequests(db)) state.requests.set(request.id, request)
+  await loadWaits(db, state, now)
+  await loadBackups(db, state, copies)
+  return state
+}

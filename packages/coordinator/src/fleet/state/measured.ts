@@ -1,0 +1,60 @@
+import type { Fact, HostMeasurements, NetworkSection, ObservedNode, Time } from '@drover/protocol'
+import type { StoredInventory } from '../../store/hosts.ts'
+
+const outboundInterfacesOf = ({
+  nics,
+  defaultRoute,
+}: NetworkSection): Pick<HostMeasurements, 'defaultInterface' | 'defaultEvidence' | 'vpns'> => {
+  const vpns = nics.flatMap(({ name, vpn }) => (vpn === undefined ? [] : [{ iface: name, ...vpn }]))
+  return {
+    defaultInterface: defaultRoute?.iface ?? null,
+    ...(defaultRoute === null ? {} : { defaultEvidence: defaultRoute.evidence }),
+    ...(vpns.length === 0 ? {} : { vpns }),
+  }
+}
+
+/** A route has no family of its own here, so a default route without a gateway may be IPv6. */
+const lacksIpv6DefaultRoute = ({ nics, routes }: NetworkSection): boolean =>
+  nics.some(({ addresses }) => addresses.some(({ ip }) => ip.includes(':'))) &&
+  !routes.some(({ dst, via }) => dst === 'default' && (via === null || via.includes(':')))
+
+/**
+ * Condenses a host's inventory into the measurements that the planner reads, dated by its oldest section.
+ * Returns null until every section has been reported.
+ */
+export const hostMeasurementsOf = (
+  inventory: StoredInventory,
+  clockOffsetMs: number,
+): Fact<HostMeasurements> | null => {
+  const { hardware, network, state } = inventory.sections
+  if (hardware === undefined || network === undefined || state === undefined) return null
+  const seen: Time[] = Object.values(inventory.seenAt)
+  const value: HostMeasurements = {
+    cpus: hardware.cpu.cores,
+    memoryMb: hardware.memoryMb,
+    fsyncP99Us: state.data.fsyncP99Us,
+    diskFreeMb: state.data.freeMb,
+    addresses: network.nics.flatMap((nic) => nic.addresses),
+    ...outboundInterfacesOf(network),
+    ...(lacksIpv6DefaultRoute(network) ? { lacksIpv6DefaultRoute: true } : {}),
+    cgroup: state.cgroup,
+    clockOffsetMs,
+    usedPorts: state.usedPorts,
+    foreignK3s: state.foreignK3s,
+    kernel: state.kernel,
+    modules: state.modules,
+    filesystem: state.data.filesystem,
+    routes: network.routes.flatMap(({ dst, table }) => (table === 'main' && dst !== 'default' ? [dst] : [])),
+    ...(inventory.rttUs === undefined ? {} : { rttUs: inventory.rttUs }),
+    ...(state.traits === undefined ? {} : { traits: state.traits }),
+    ...(state.existing === undefined ? {} : { existing: state.existing }),
+  }
+  return { value, seenAt: Math.min(...seen) }
+}
+
+/** Maps a Kubernetes Node to the state that the planner uses. */
+export const nodeStateOf = (node: ObservedNode | undefined): 'absent' | 'notReady' | 'ready' | 'cordoned' => {
+  if (node === undefined) return 'absent'
+  if (node.cordoned) return 'cordoned'
+  return node.ready ? 'ready' : 'notReady'
+}

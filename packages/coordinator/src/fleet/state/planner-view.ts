@@ -1,0 +1,325 @@
+import {
+  DEFAULT_OWN_FACTS,
+  Capability,
+  type Fact,
+  type HostId,
+  type HostView,
+  type HostMeasurements,
+  nodeIpFromConfig,
+  type ObservedNode,
+  toPlannerFacts,
+  type ResolvedConfig,
+  STALE_AFTER_MS,
+  type Time,
+  type View,
+} from '@drover/protocol'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+import type { HostRow, StoredFacts } from '../../store/hosts.ts'
+import { type ClusterCa, clusterCaOf, hostCaPinStatus } from './cluster-ca.ts'
+import { etcdMembershipAt, etcdMemberListOf } from './etcd-member-list.ts'
+import { nodeNameOfHost } from './node-name.ts'
+import { hostMeasurementsOf, nodeStateOf } from './measured.ts'
+import {
+  clusterOfHost,
+  type HostConnection,
+  isCloned,
+  isHostOnline,
+  memberHostsOf,
+  type FleetState,
+} from './fleet-state.ts'
+
+type Nodes = Readonly<Record<string, ObservedNode>>
+
+type ClusterObservation = {
+  readonly resolved: ResolvedConfig['node']
+  readonly ready: Fact<boolean>
+  readonly nodes: Nodes | null
+  /** The Nodes as reported by the server that manages labels. Other servers refresh labels less often. */
+  readonly labelled: Nodes | null
+} | null
+
+/**
+ * Builds the planner's compact view of a cluster. It covers either the members only or, for a new plan, all
+ * hosts whose join token allows this cluster.
+ */
+export const buildPlannerView = (
+  state: FleetState,
+  options: { readonly cluster: string; readonly hosts: 'all' | 'members'; readonly now: Time },
+): View => {
+  const { roles, node, incarnation, seed } = state.clusters.get(options.cluster)?.settled ?? {
+    seed: '' as HostId,
+    roles: {},
+    node: {} as ResolvedConfig['node'],
+    incarnation: 0,
+  }
+  const memberList = etcdMemberListOf(state, { roles, node })
+  const observation = observeCluster(state, { roles, seed, node })
+  const ca = clusterCaOf(state, { roles, incarnation })
+  const hosts: Record<string, HostView> = {}
+  const members = new Set([...memberHostsOf(state, roles), ...lostHostsOf(state, options.cluster)])
+  const others = options.hosts === 'all' ? [...state.hosts.values()].filter((host) => !members.has(host)) : []
+  for (const host of [...members, ...others.filter((other) => mayJoin(other, options.cluster))]) {
+    const member = members.has(host)
+    hosts[host.id] = hostView({
+      state,
+      host,
+      observation: member ? observation : null,
+      others: member
+        ? { ...etcdMembershipAt(memberList, memberAddress(host, node)), ...hostCaPinStatus(ca, host) }
+        : {},
+      now: options.now,
+      doubts: options.hosts === 'members',
+    })
+  }
+  return {
+    cluster: options.cluster,
+    hosts: hosts as View['hosts'],
+    facts: {
+      ...apiIn(observation),
+      ...leaderIn(state, roles),
+      ...caFactsOf(ca, options.now),
+      answered: { value: {}, seenAt: options.now },
+    },
+  }
+}
+
+/**
+ * Returns the address by which etcd knows a host: the one in its k3s config. A new address is only written
+ * there once the old member is removed.
+ */
+const memberAddress = ({ id, facts }: HostRow, node: ResolvedConfig['node']): string | undefined =>
+  nodeIpFromConfig(facts?.value.facts.config?.text ?? '') ?? node[id]?.ip
+
+/** Returns the hosts that were removed as permanently lost. One that comes back has to be cleaned up. */
+const lostHostsOf = (state: FleetState, cluster: string): readonly HostRow[] => {
+  const { lost = {}, roles = {} } = state.clusters.get(cluster)?.settled ?? {}
+  return Object.keys(lost).flatMap((id) =>
+    Object.hasOwn(roles, id) ? [] : (state.hosts.get(id as HostId) ?? []),
+  )
+}
+
+/** Returns the etcd leader, according to the newest server report that names one. */
+const leaderIn = (
+  state: FleetState,
+  roles: Readonly<Record<string, 'server' | 'agent'>>,
+): Pick<View['facts'], 'leader'> => {
+  const servers = Object.keys(roles).filter((key) => roles[key] === 'server')
+  const reports = servers.flatMap((key) => {
+    const facts = state.hosts.get(key as HostId)?.facts ?? null
+    const etcd = facts?.value.facts.etcd ?? null
+    return facts === null || etcd === null ? [] : [{ id: key as HostId, etcd, seenAt: facts.seenAt }]
+  })
+  const newest = reports.filter(({ etcd }) => etcd.leader !== null).toSorted((a, b) => b.seenAt - a.seenAt)[0]
+  if (newest === undefined) return {}
+  return {
+    leader: {
+      value: reports.find(({ etcd }) => etcd.id === newest.etcd.leader)?.id ?? null,
+      seenAt: newest.seenAt,
+    },
+  }
+}
+
+/**
+ * Returns the planner's facts about the cluster CA. They are set only when a server reports a conflicting CA
+ * or has yet to report one.
+ */
+const caFactsOf = (
+  { other, awaited }: ClusterCa,
+  now: Time,
+): Pick<View['facts'], 'otherCa' | 'awaitedCa'> => ({
+  ...(other === null ? {} : { otherCa: { value: other, seenAt: now } }),
+  ...(awaited === null ? {} : { awaitedCa: { value: awaited, seenAt: now } }),
+})
+
+const apiIn = (observation: ClusterObservation): Pick<View['facts'], 'api'> =>
+  observation === null
+    ? {}
+    : { api: { value: observation.ready.value ? 'up' : 'down', seenAt: observation.ready.seenAt } }
+
+const mayJoin = (host: HostRow, cluster: string): boolean =>
+  host.clusterLimit === null || host.clusterLimit === cluster
+
+/**
+ * Combines the servers' reports, ignoring those much older than the newest. The API is ready if any connected
+ * server says so, and the Nodes come from the newest report that has them. A server that is still starting
+ * reports neither.
+ */
+const observeCluster = (
+  state: FleetState,
+  { roles, seed, node }: Pick<ResolvedConfig, 'roles' | 'seed' | 'node'>,
+): ClusterObservation => {
+  const servers = Object.entries(roles).filter(([, role]) => role === 'server')
+  const seen = servers.flatMap(([id]) => {
+    const host = state.hosts.get(id as HostId)
+    return host === undefined || host.facts === null
+      ? []
+      : [{ ...host.facts, id, capability: host.capability, online: isHostOnline(state, host) }]
+  })
+  const byAge = seen.toSorted((a, b) => b.seenAt - a.seenAt)
+  const [newest] = byAge
+  if (newest === undefined) return null
+  const fresh = byAge.filter(({ seenAt }) => newest.seenAt - seenAt <= STALE_AFTER_MS.host)
+  const { seenAt, value } =
+    fresh.find((facts) => facts.online && facts.value.cluster?.ready === true) ?? newest
+  const reports = fresh.filter((facts) => (facts.value.cluster?.nodes ?? null) !== null)
+  return {
+    resolved: node,
+    ready: { value: value.cluster?.ready === true, seenAt },
+    nodes: reports[0]?.value.cluster?.nodes ?? null,
+    labelled: nodesFromLabelServer(reports, seed),
+  }
+}
+
+type ServerReport = { readonly id: string; readonly capability: number; readonly value: StoredFacts['value'] }
+
+/**
+ * Returns the Nodes as reported by the server that manages labels: the first server, or else another whose
+ * Drover agent supports labels. The planner picks that server the same way.
+ */
+const nodesFromLabelServer = (reports: readonly ServerReport[], seed: HostId): Nodes | null => {
+  const capable = reports.filter(({ capability }) => capability >= Capability.nodeLabels)
+  return (capable.find(({ id }) => id === seed) ?? capable[0])?.value.cluster?.nodes ?? null
+}
+
+/** Returns the reported Node with this name, or undefined if there is none or no report. */
+const nodeIn = (nodes: Nodes | null | undefined, name: string): ObservedNode | undefined =>
+  nodes && Object.hasOwn(nodes, name) ? nodes[name] : undefined
+
+const NEVER_CONNECTED: HostConnection = { online: false, onlineAt: 0, clockOffsetMs: null }
+
+type HostViewInput = {
+  readonly state: FleetState
+  readonly host: HostRow
+  readonly observation: ClusterObservation
+  readonly others: Pick<HostView['external'], 'listed' | 'pinned'>
+  readonly now: Time
+  readonly doubts: boolean
+}
+
+const hostView = (options: HostViewInput): HostView => {
+  const { state, host, observation } = options
+  const live = state.live.get(host.id) ?? NEVER_CONNECTED
+  const isOnline = isHostOnline(state, host)
+  const measured = cachedMeasurements(state, host, live.clockOffsetMs ?? 0)
+  return {
+    name: host.name,
+    online: { value: isOnline, seenAt: isOnline ? options.now : live.onlineAt },
+    labels: host.labels,
+    arch: host.inventory.sections.hardware?.os.arch ?? 'amd64',
+    capability: host.capability,
+    mayBe: host.role,
+    cluster: clusterOfHost(state, host.id)?.name ?? null,
+    ...blockersOf(host),
+    ...(measured === null ? {} : { measured }),
+    ...(options.doubts ? doubtOf(state, host) : {}),
+    ...plannerFactsOf(host),
+    external: { ...nodeOf(host, observation), ...options.others, ...confirmedRulesOf(state, host) },
+  }
+}
+
+/**
+ * Returns why a host's new firewall rules failed their connection test, if they did. Only open runs use this,
+ * not new plans.
+ */
+const doubtOf = ({ trials }: FleetState, { id }: HostRow): Pick<HostView, 'doubt'> => {
+  const doubt = trials.get(id)?.doubt ?? null
+  return doubt === null ? {} : { doubt }
+}
+
+/**
+ * Returns the id of the firewall rules being tested on a host, if other machines have confirmed that they can
+ * connect through them.
+ */
+const confirmedRulesOf = (
+  { trials }: FleetState,
+  { id, facts }: HostRow,
+): Pick<HostView['external'], 'witnessed'> => {
+  if (facts === null) return {}
+  const trial = trials.get(id)
+  const isWitnessed = trial?.witnessed === true && facts.value.facts.firewall.staged?.rules === trial.rules
+  return { witnessed: isWitnessed ? trial.rules : null }
+}
+
+/** Returns the conditions that exclude a host from planning regardless of its facts. */
+const blockersOf = (host: HostRow): Pick<HostView, 'state' | 'clone'> => ({
+  ...(host.state === 'active' ? {} : { state: host.state }),
+  ...(isCloned(host) ? { clone: true } : {}),
+})
+
+const cachedPlannerFacts = memoizeByIdentity((value: StoredFacts['value']) => toPlannerFacts(value.facts))
+
+/**
+ * Returns a host's own reported state in the form that the planner reads. It is cached, because most hosts
+ * report the same for days.
+ */
+export const plannerFactsOf = ({
+  facts,
+}: Pick<HostRow, 'facts'>): Pick<HostView, 'own' | 'seenAt' | 'readMs'> =>
+  facts === null
+    ? { own: DEFAULT_OWN_FACTS, seenAt: null }
+    : { own: cachedPlannerFacts(facts.value), seenAt: facts.seenAt, readMs: facts.readMs }
+
+const cachedMeasurements = (
+  { cache }: FleetState,
+  { inventory }: HostRow,
+  clockOffsetMs: number,
+): Fact<HostMeasurements> | null => {
+  const before = cache.measured.get(inventory)
+  const measured = before === undefined ? hostMeasurementsOf(inventory, clockOffsetMs) : before
+  cache.measured.set(inventory, measured)
+  return measured === null || measured.value.clockOffsetMs === clockOffsetMs
+    ? measured
+    : { ...measured, value: { ...measured.value, clockOffsetMs } }
+}
+
+/**
+ * A cluster as its servers currently observe it: the API's state, all Nodes by name, and each host's Node
+ * state.
+ */
+export type ObservedCluster = Pick<View['facts'], 'api'> & {
+  readonly nodes: Readonly<Record<string, ObservedNode>>
+  readonly nodeOf: (host: HostRow) => HostView['external']['node']
+}
+
+/**
+ * Returns a cluster's API and Node state for list views, which is much cheaper than building the planner's
+ * full view.
+ */
+export const observedClusterOf = (state: FleetState, { settled: resolved }: ClusterRow): ObservedCluster => {
+  const observation = observeCluster(state, resolved)
+  return {
+    ...apiIn(observation),
+    nodes: observation?.nodes ?? {},
+    nodeOf: (host) => nodeOf(host, observation).node,
+  }
+}
+
+/** Returns the state of the host's Node, as the servers report it. */
+const nodeOf = (
+  host: HostRow,
+  observation: ClusterObservation,
+): Pick<HostView['external'], 'node' | 'kubelet' | 'drained' | 'given'> => {
+  if (observation === null || observation.nodes === null) return {}
+  const name = nodeNameOfHost({ node: observation.resolved }, host)
+  const node = nodeIn(observation.nodes, name)
+  const given = nodeIn(observation.labelled, name)?.given
+  return {
+    ...(given === undefined ? {} : { given }),
+    node: nodeStateOf(node),
+    kubelet: node === undefined || node.version === '' ? null : node.version,
+    drained: node?.drained === true,
+  }
+}
+
+/**
+ * Returns the names of a host's inventory sections that are too old to plan on, plus `facts` if its facts are
+ * too old.
+ */
+export const staleSectionsOf = (host: HostRow, now: Time): string[] => {
+  const sections = Object.entries(host.inventory.seenAt).filter(
+    ([, at]) => now - at > STALE_AFTER_MS.inventory,
+  )
+  const facts = host.facts !== null && now - host.facts.seenAt > STALE_AFTER_MS.host ? ['facts'] : []
+  return [...sections.map(([name]) => name), ...facts]
+}

@@ -1,0 +1,157 @@
+import { setImmediate } from 'node:timers/promises'
+import type { Context } from './context.ts'
+import { isDbRestoreUnconfirmed, isSuperseded } from './state/recovery.ts'
+import type { TaskFailure, TaskStatus } from './state/tasks.ts'
+import { supersedeOnNewerBackup } from './leadership/supersede.ts'
+import type { Task } from './task.ts'
+
+const TICK_MS = 1_000
+/**
+ * Bounds for the retry delay. Each delay equals the time that the task has been failing, so it doubles with
+ * each retry.
+ */
+const BACKOFF = { minMs: 15_000, maxMs: 600_000 } as const
+
+/** A task's work for one cluster, or for the coordinator (cluster: null). */
+type Job = {
+  readonly cluster: string | null
+  readonly isDue: () => boolean
+  readonly run: (signal: AbortSignal) => Promise<unknown>
+}
+
+const statusOf = ({ state, now }: Context, { name, summary, everyMs, atStart }: Task): TaskStatus => {
+  const status = state.tasks.get(name) ?? {
+    summary,
+    everyMs,
+    state: 'idle',
+    nextRunAt: now() + (atStart === true ? 0 : everyMs),
+    lastRun: null,
+    lastError: null,
+    failures: new Map(),
+  }
+  state.tasks.set(name, status)
+  return status
+}
+
+/**
+ * Yields a task's jobs: one per cluster, or a single one for the coordinator. Each cluster is read only when
+ * its turn comes, because earlier jobs may have taken long.
+ */
+const jobsOf = function* (context: Context, task: Task): Generator<Job> {
+  if ('run' in task) yield { cluster: null, isDue: () => true, run: (signal) => task.run(context, signal) }
+  else
+    for (const cluster of context.state.clusters.values())
+      yield {
+        cluster: cluster.name,
+        isDue: () => task.isDue?.(context, cluster) ?? true,
+        run: (signal) => task.perCluster(context, cluster, signal),
+      }
+}
+
+const nextFailure = (before: TaskFailure | undefined, message: string, now: number): TaskFailure => {
+  const since = before?.since ?? now
+  const delay = Math.min(BACKOFF.maxMs, Math.max(BACKOFF.minMs, now - since))
+  return { message, since, count: (before?.count ?? 0) + 1, retryAt: now + delay }
+}
+
+/** A task that mustn't act on an outdated database also stops once another coordinator has taken over. */
+const stopsWhenSuperseded = (task: Task): boolean =>
+  task.heldWhenSuperseded === true || task.heldAfterRestore === true
+
+/**
+ * Whether a task is paused by an unconfirmed database restore or a takeover. It is checked before each job,
+ * because a connecting host can reveal either at any time.
+ */
+const isHeld = ({ state }: Context, task: Task): boolean =>
+  (task.heldAfterRestore === true && isDbRestoreUnconfirmed(state)) ||
+  (stopsWhenSuperseded(task) && isSuperseded(state))
+
+/** Drops the recorded failures of deleted clusters. A job can still fail after its cluster was deleted. */
+const forgetDeletedClusters = ({ state }: Context, { failures }: TaskStatus): void => {
+  for (const name of failures.keys()) if (name !== null && !state.clusters.has(name)) failures.delete(name)
+}
+
+type RunOptions = { readonly signal?: AbortSignal; readonly retriesOnly?: boolean }
+type TaskRun = { readonly task: Task; readonly signal: AbortSignal }
+
+const runJob = async (context: Context, { task, signal }: TaskRun, job: Job): Promise<void> => {
+  const status = statusOf(context, task)
+  const { cluster } = job
+  const before = status.failures.get(cluster)
+  try {
+    if (job.isDue()) {
+      if (before !== undefined && context.now() < before.retryAt) return
+      await job.run(signal)
+      await setImmediate() // Yield, so that requests are served between clusters.
+    }
+    status.failures.delete(cluster)
+  } catch (error) {
+    if (signal.aborted) return
+    const message = error instanceof Error ? error.message : String(error)
+    status.failures.set(cluster, nextFailure(before, message, context.now()))
+    status.lastError = { at: context.now(), cluster, message }
+    if (message !== before?.message)
+      context.log.warn(
+        { error, ...(cluster === null ? {} : { cluster }) },
+        `background task ${task.name} failed and will be retried: ${message}`,
+      )
+  }
+}
+
+/**
+ * Runs a task once for every cluster that isn't in backoff, and records the result. It never throws, so one
+ * cluster's failure doesn't stop the others. `retriesOnly` runs only the jobs that have failed.
+ */
+export const runTask = async (
+  context: Context,
+  task: Task,
+  { signal = new AbortController().signal, retriesOnly = false }: RunOptions = {},
+): Promise<void> => {
+  const status = statusOf(context, task)
+  if (task.heldWhenSuperseded === true) await supersedeOnNewerBackup(context)
+  if (isHeld(context, task)) {
+    status.state = 'held'
+    return
+  }
+  const at = context.now()
+  if (!retriesOnly) status.nextRunAt = at + task.everyMs
+  forgetDeletedClusters(context, status)
+  status.state = 'running'
+  const mayRun = ({ cluster }: Job): boolean =>
+    !signal.aborted && !isHeld(context, task) && (!retriesOnly || status.failures.has(cluster))
+  for (const job of jobsOf(context, task)) if (mayRun(job)) await runJob(context, { task, signal }, job)
+  status.state = 'idle'
+  status.lastRun = { at, durationMs: context.now() - at }
+}
+
+/**
+ * Runs each task at its interval, and earlier if a retry is due; a task never overlaps itself. Returns a stop
+ * function, which resolves once no task is running.
+ */
+export const startTasks = (context: Context, tasks: readonly Task[]): (() => Promise<void>) => {
+  const [abort, abortIfSuperseded] = [new AbortController(), new AbortController()]
+  const running = new Map<Task, Promise<unknown>>()
+  const tick = (): void => {
+    const now = context.now()
+    if (isSuperseded(context.state)) abortIfSuperseded.abort()
+    for (const task of tasks.filter((one) => !running.has(one))) {
+      const { nextRunAt, failures } = statusOf(context, task)
+      const retriesOnly = now < nextRunAt
+      if (retriesOnly && [...failures.values()].every(({ retryAt }) => now < retryAt)) continue
+      const { signal } = stopsWhenSuperseded(task) ? abortIfSuperseded : abort
+      const run = runTask(context, task, { signal, retriesOnly })
+      running.set(
+        task,
+        run.finally(() => running.delete(task)),
+      )
+    }
+  }
+  const timer = setInterval(tick, TICK_MS).unref()
+  tick()
+  return async () => {
+    clearInterval(timer)
+    abort.abort()
+    abortIfSuperseded.abort()
+    await Promise.all(running.values())
+  }
+}

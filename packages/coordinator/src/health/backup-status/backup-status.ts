@@ -1,0 +1,143 @@
+import type { HostId, Time } from '@drover/protocol'
+import {
+  type BackupStatus,
+  COORDINATOR_LOCATION,
+  COORDINATOR_SERIES,
+  type DrillResult,
+  type ListedBackup,
+  type LocationStatus,
+} from '@drover/protocol/backups'
+import { compareNames } from '@drover/protocol/summary'
+import { seriesOfCluster } from '../../backups/host-copies/update-placement.ts'
+import type { BackupLocation } from '../../fleet/state/archives.ts'
+import { indexBackups, isTargetFor, type KnownBackup, newestBackupOf } from '../../fleet/state/backup-index.ts'
+import { backupOwnerOf } from '../../fleet/state/backups.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { FOREIGN_HOST, withoutForeignHost } from '../foreign-hosts.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { createExposureReader, type ExposureSource } from './exposure.ts'
+import { summarizeBackupStatus } from './summary.ts'
+
+export type BackupStatusOptions = {
+  readonly now: Time
+  readonly recipients: readonly string[]
+  /** Replaces the test for deleted snapshots, which may be a few seconds old. */
+  readonly isDeleted?: FleetState['hostCopies']['isDeleted']
+  /** Only this cluster's entries, or for null only the coordinator's. */
+  readonly only?: string | null | undefined
+  /** The reader's token is for this cluster, so other hosts and the errors of locations are hidden. */
+  readonly scope?: string | null
+}
+
+/** `row` is missing for the coordinator and for a deleted cluster. */
+type Subject = { readonly series: string; readonly cluster: string | null; readonly row?: ClusterRow }
+
+type Source = ExposureSource & {
+  readonly isScoped: boolean
+  readonly nameOf: (host: HostId) => string | null
+  readonly exposureOf: ReturnType<typeof createExposureReader>
+}
+
+const HIDDEN_ERROR = 'a token for all clusters shows why'
+
+const placeOf = ({ nameOf }: Source, location: BackupLocation | null): ListedBackup['locations'][number] => {
+  if (location === null) return { kind: 'coordinator', name: COORDINATOR_LOCATION }
+  const name = location.kind === 'host' ? (nameOf(location.host) ?? FOREIGN_HOST) : location.name
+  return { kind: location.kind, name }
+}
+
+const locationsOf = ({ copies }: KnownBackup): readonly (BackupLocation | null)[] => [
+  ...new Set(copies.map(({ location }) => location)),
+]
+
+const listedBackup = (source: Source, backup: KnownBackup): ListedBackup => {
+  const { name, at, bytes, snapshot, copies } = backup
+  const locations = locationsOf(backup).map((location) => placeOf(source, location))
+  return { name, id: copies[0]?.signed?.manifest.id ?? null, at, bytes, snapshot, locations }
+}
+
+const expectedLocations = (
+  { state, index }: Source,
+  { series, cluster }: Subject,
+): readonly BackupLocation[] => [
+  ...(state.hostCopies.placements?.get(series)?.holders ?? []).flatMap(
+    (host) => state.backupLocations.get(`host/${host}`) ?? [],
+  ),
+  ...index.targets.filter((target) => isTargetFor(target, cluster)),
+]
+
+const locationStatus = (
+  source: Source,
+  backups: readonly KnownBackup[],
+  location: BackupLocation | null,
+): LocationStatus => {
+  const held = backups.filter(({ copies }) => copies.some((copy) => copy.location === location))
+  const [newest, error] = [newestBackupOf(held), location?.error ?? null]
+  const state = newest === newestBackupOf(backups) ? 'current' : 'behind'
+  return {
+    ...placeOf(source, location),
+    state: error === null ? state : 'failing',
+    backups: held.length,
+    newestAt: newest?.at ?? null,
+    error: error !== null && source.isScoped ? HIDDEN_ERROR : error,
+  }
+}
+
+const drillsOf = (
+  { state, isScoped }: Source,
+  { row }: Subject,
+): Pick<BackupStatus, 'lastDrill' | 'lastProved'> => {
+  const record = row && state.drills.records.get(row.uid)
+  const shown = (drill: DrillResult | null = null): DrillResult | null =>
+    drill !== null && row !== undefined && isScoped ? withoutForeignHost(state, row, drill) : drill
+  return { lastDrill: shown(record?.last), lastProved: shown(record?.lastProved) }
+}
+
+const isEarlierCluster = (state: FleetState, { series, cluster, row }: Subject): boolean =>
+  cluster !== null && row === undefined && series !== seriesOfCluster({ uid: backupOwnerOf(state, cluster) })
+
+const statusOf = (source: Source, subject: Subject): BackupStatus => {
+  const { series, cluster, row = null } = subject
+  const [backups, isDeleted] = [source.index.backupsOf(series), cluster !== null && row === null]
+  const expected = isDeleted ? [] : expectedLocations(source, subject)
+  const locations = new Set([null, ...expected, ...backups.flatMap(locationsOf)])
+  const status = {
+    cluster,
+    ...(isEarlierCluster(source.state, subject) ? { earlierCluster: true as const } : {}),
+    backups: backups.map((backup) => listedBackup(source, backup)),
+    newest: newestBackupOf(backups)?.name ?? null,
+    locations: [...locations].map((location) => locationStatus(source, backups, location)),
+    exposure: isDeleted ? null : source.exposureOf(row),
+    ...drillsOf(source, subject),
+  }
+  return { ...status, summary: summarizeBackupStatus(status, source.now) }
+}
+
+const subjectsOf = ({ state, index }: ExposureSource): readonly Subject[] => {
+  const existing = [...state.clusters.values()]
+    .map((row) => ({ series: seriesOfCluster(row), cluster: row.name, row }))
+    .toSorted((a, b) => compareNames(a.cluster, b.cluster))
+  const known = new Set([COORDINATOR_SERIES, ...existing.map(({ series }) => series)])
+  const deleted = index.series
+    .filter((series) => !known.has(series))
+    .flatMap((series) => {
+      const cluster = index.backupsOf(series)[0]?.snapshot?.cluster
+      return cluster === undefined ? [] : [{ series, cluster }]
+    })
+  return [...existing, ...deleted, { series: COORDINATOR_SERIES, cluster: null }]
+}
+
+/** Lists where the backups of each cluster and of the coordinator are, and what would be lost now. */
+export const backupStatusView = (state: FleetState, options: BackupStatusOptions): BackupStatus[] => {
+  const { now, recipients, scope = null } = options
+  const only = options.only === undefined ? (scope ?? undefined) : options.only
+  const members = state.clusters.get(scope ?? '')?.settled.roles ?? {}
+  const nameOf = (host: HostId): string | null =>
+    scope === null || Object.hasOwn(members, host) ? hostNameOf(state, host) : null
+  const base = { state, recipients, now, index: indexBackups(state, now, options.isDeleted) }
+  const source = { ...base, nameOf, isScoped: scope !== null, exposureOf: createExposureReader(base, nameOf) }
+  return subjectsOf(base)
+    .filter(({ cluster }) => only === undefined || cluster === only)
+    .map((subject) => statusOf(source, subject))
+}

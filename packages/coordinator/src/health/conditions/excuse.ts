@@ -1,0 +1,114 @@
+import type { Condition, HostConditionType } from '@drover/protocol'
+import type { ConditionHistory, ConditionRecord } from '../../fleet/state/condition-memory.ts'
+import type { ConditionInput, MemberInput } from './input.ts'
+import {
+  type HostVerdicts,
+  isFalse,
+  isRootFault,
+  isTrue,
+  mapVerdicts,
+  RUN_IN_PROGRESS,
+  unknown,
+  type Verdict,
+} from './verdict.ts'
+
+/** A run excuses a fault outside the hosts that it is working on for at most this long. */
+const MAX_EXCUSE_MS = 5 * 60_000
+/** After a fault is fixed, its effects get this long to end before they count as faults of their own. */
+const RECOVERY_MS = 60_000
+
+/** What looks the same whether a run or a fault has stopped k3s. A crash always has another reason. */
+const DELIBERATE: ReadonlySet<string> = new Set([
+  'K3sStopped',
+  'K3sNotInstalled',
+  'K3sUninstalled',
+  'K3sDisabled',
+  'K3sStarting',
+  'K3sFrozen',
+  'MemberRemoved',
+])
+
+/** The conditions that no restart of k3s affects. */
+const OF_THE_MACHINE: ReadonlySet<HostConditionType> = new Set([
+  'Reachable',
+  'DiskAvailable',
+  'InodesAvailable',
+  'MemoryAvailable',
+  'ClockSynchronized',
+  'CertificatesValid',
+])
+
+/** The conditions that depend on other hosts, and so follow any change with a delay. */
+const SHARED: ReadonlySet<string> = new Set<Condition['type']>([
+  'APIServerAvailable',
+  'EtcdMemberHealthy',
+  'EndpointReachable',
+  'NodeReady',
+  'PodNetworkReachable',
+  'DNSReachable',
+  'APIAcceptsWrites',
+  'PodsAdmitted',
+  'PodNetworkAvailable',
+  'ComponentsAvailable',
+  'AddonsAvailable',
+])
+
+/**
+ * A fault that was known before the run stays one, and so does one that outlasts the excuse. A reboot has its
+ * own time limit.
+ */
+const isStanding = (record: ConditionRecord | undefined, { now, isRebooting }: ConditionInput): boolean => {
+  if (record === undefined) return false
+  if (record.reason === RUN_IN_PROGRESS.reason)
+    return isRebooting !== true && now - record.since >= MAX_EXCUSE_MS
+  return record.status === 'False' && !record.isEffect
+}
+
+/** Makes the faults Unknown that a run may be causing from elsewhere. */
+export const excuseSideEffects = <T extends string>(
+  verdicts: Readonly<Record<T, Verdict>>,
+  history: ConditionHistory | undefined,
+  input: ConditionInput,
+): Readonly<Record<T, Verdict>> =>
+  input.isChanging
+    ? mapVerdicts(verdicts, (verdict, type) =>
+        isFalse(verdict) && SHARED.has(type) && !isStanding(history?.[type], input)
+          ? RUN_IN_PROGRESS
+          : verdict,
+      )
+    : verdicts
+
+const isK3sExcused = ({ reason }: Verdict, member: MemberInput, input: ConditionInput): boolean => {
+  // An old Drover agent can't tell a crash from a server that exits while its peer restarts.
+  const mayBeWaiting =
+    reason === 'WaitingForPeers' ||
+    reason === 'ServerUnreachable' ||
+    (reason === 'K3sExited' && !member.canCheck)
+  return input.isChangingAllHosts || mayBeWaiting || (member.isChanging && DELIBERATE.has(reason))
+}
+
+/** Makes the faults Unknown that a run causes on purpose on this host. A k3s that crashes isn't one of them. */
+export const excuseOwnChange = (
+  host: HostVerdicts,
+  member: MemberInput,
+  input: ConditionInput,
+): HostVerdicts => {
+  if (!isTrue(host.Reachable) || !(member.isChanging || input.isChanging)) return host
+  return mapVerdicts(host, (verdict, type) => {
+    if (isTrue(verdict) || OF_THE_MACHINE.has(type) || verdict.reason === 'AgentTooOld') return verdict
+    const isExcused = type === 'K3sRunning' ? isK3sExcused(verdict, member, input) : member.isChanging
+    return isExcused ? RUN_IN_PROGRESS : verdict
+  })
+}
+
+/** Makes the faults Unknown that were the effect of another one a moment ago. */
+export const excuseRecovery = <T extends string>(
+  verdicts: Readonly<Record<T, Verdict>>,
+  history: ConditionHistory | undefined,
+  now: number,
+): Readonly<Record<T, Verdict>> =>
+  mapVerdicts(verdicts, (verdict, type) =>
+    isRootFault(verdict) && SHARED.has(type) && now - (history?.[type]?.effectAt ?? -Infinity) < RECOVERY_MS
+      ? unknown('Recovering', { subject: type, evidence: verdict.evidence })
+      : verdict,
+  )

@@ -1,0 +1,173 @@
+import {
+  type Action,
+  type ClusterResponse,
+  formatMessage,
+  type HealthCheck,
+  HOST_CONDITIONS,
+  isVotingByOwnReport,
+  type ObservedNode,
+} from '@drover/protocol'
+import { pluralize, formatDuration } from '@drover/protocol/summary'
+import { describeStep } from '../../clusters/plans/plan-view.ts'
+import { verdictOfFindings } from './finding-sources.ts'
+import type { ConditionInput, MemberInput } from './input.ts'
+import {
+  AGENT_TOO_OLD,
+  CHECKING,
+  failed,
+  type HostVerdicts,
+  isFalse,
+  isTrue,
+  NOT_APPLICABLE,
+  PASSED,
+  RUN_IN_PROGRESS,
+  unknown,
+  type Verdict,
+  verdictOfResult,
+  worstOf,
+} from './verdict.ts'
+
+const DAY_MS = 86_400_000
+/** Kubernetes's Leases last 40 s, and a slow link must not look like a wrong clock. */
+const MAX_CLOCK_OFFSET_MS = 30_000
+
+/** Returns the verdict of one of a member's own checks. */
+export const verdictOfCheck = ({ canCheck, facts }: MemberInput, check: HealthCheck): Verdict => {
+  if (!canCheck) return AGENT_TOO_OLD
+  const result = facts.health?.[check]
+  return result === undefined ? CHECKING : verdictOfResult(result)
+}
+
+const clockVerdict = ({ clockOffsetMs }: MemberInput): Verdict => {
+  if (clockOffsetMs === null) return CHECKING
+  const offset = Math.abs(clockOffsetMs)
+  if (offset < MAX_CLOCK_OFFSET_MS) return PASSED
+  const size = offset < 2 * DAY_MS ? formatDuration(offset) : pluralize(Math.round(offset / DAY_MS), 'day')
+  return failed('ClockSkew', { subject: `${size} ${clockOffsetMs < 0 ? 'behind' : 'ahead of'}` })
+}
+
+/** Without a finding, the certificates count as valid only if the host has reported some. */
+const certificatesReported = (member: MemberInput, { isChanging }: ConditionInput): Verdict => {
+  if (member.hasCertificates) return PASSED
+  if (!member.canCheck) return AGENT_TOO_OLD
+  return isChanging || member.isChanging ? RUN_IN_PROGRESS : unknown('CertificatesNotReported')
+}
+
+/** The unit's state is known sooner than the diagnosis, and is all that an old Drover agent reports. */
+const unitVerdict = ({ facts: { k3s }, canCheck }: MemberInput): Verdict => {
+  if (k3s === null) return failed('K3sNotInstalled')
+  if (k3s.state === 'active') return PASSED
+  if (k3s.state === 'stopped') return failed('K3sStopped')
+  if (k3s.state === 'starting' && (canCheck || k3s.lastFatal === null)) return PASSED
+  return failed('K3sExited', { evidence: k3s.lastFatal ?? undefined })
+}
+
+const k3sVerdict = (member: MemberInput): Verdict => {
+  const diagnosis = verdictOfCheck(member, 'k3s')
+  if (isFalse(diagnosis) || diagnosis.reason === 'WaitingForPeers') return diagnosis
+  const isStarting = !member.canCheck && member.facts.k3s?.state === 'starting'
+  return worstOf(unitVerdict(member), isStarting ? unknown('K3sStarting') : diagnosis)
+}
+
+const apiVerdict = (member: MemberInput): Verdict => {
+  if (member.role === 'agent') return NOT_APPLICABLE
+  if (member.canCheck) return verdictOfCheck(member, 'api')
+  return member.observation?.ready === true ? PASSED : failed('APIServerNotAnswering')
+}
+
+const etcdVerdict = ({ role, facts: { etcd } }: MemberInput, view: ClusterResponse): Verdict => {
+  if (role === 'agent' || view.etcd === null) return NOT_APPLICABLE
+  if (etcd === null) return failed('EtcdMemberNotResponding')
+  if (etcd.member === 'learner') return unknown('EtcdLearner')
+  if (isVotingByOwnReport(etcd)) return PASSED
+  return failed(etcd.leader === null ? 'EtcdNoLeader' : 'EtcdMemberUnhealthy')
+}
+
+type NodeLists = readonly Readonly<Record<string, ObservedNode>>[]
+
+/** A Node counts as Ready or missing only if most servers say so, so that one can't overrule the others. */
+const nodeVerdict = ({ name: host, nodeName: name = host }: MemberInput, lists: NodeLists): Verdict => {
+  if (lists.length === 0) return CHECKING
+  const nodes = lists.filter((list) => Object.hasOwn(list, name))
+  if (nodes.filter((list) => list[name]?.ready).length * 2 > lists.length) return PASSED
+  return failed(nodes.length * 2 < lists.length ? 'NodeMissing' : 'NodeNotReady')
+}
+
+const fileDriftReason = (files: string): string => {
+  if (/drover-\w+-token/.test(files)) return 'TokenChanged'
+  return files.includes('.service') ? 'UnitChanged' : 'ConfigChanged'
+}
+
+const driftReasonOf = ({ kind, why }: Action): string => {
+  const code: string = why.code
+  if (kind === 'binary.install') return 'BinaryReplaced'
+  if (kind === 'k3s.config') return fileDriftReason(String(why.args['files'] ?? ''))
+  if (code === 'why.drift.password') return 'NodePasswordMissing'
+  return kind === 'k3s.start' ? 'RestartPending' : 'SpecNotApplied'
+}
+
+const stepsVerdict = ({ steps }: MemberInput): Verdict => {
+  if (steps === null) return CHECKING
+  const [step] = steps
+  if (step === undefined) return PASSED
+  const subject = formatMessage(describeStep(step.kind, step.params))
+  return failed(driftReasonOf(step), { subject, evidence: formatMessage(step.why) })
+}
+
+const podNetworkVerdict = (member: MemberInput, { members }: ConditionInput): Verdict => {
+  const verdict = verdictOfCheck(member, 'podNetwork')
+  return members.length === 1 && !isFalse(verdict) ? NOT_APPLICABLE : verdict
+}
+
+const unreachableVerdicts = (reachable: Verdict): HostVerdicts => {
+  const effect = unknown(reachable.reason, { causedBy: reachable.reason })
+  return {
+    ...(Object.fromEntries(HOST_CONDITIONS.map((type) => [type, effect])) as HostVerdicts),
+    Reachable: reachable,
+  }
+}
+
+/**
+ * Returns a function that judges each member from its own reports. Only the state of its Node comes from
+ * other hosts.
+ */
+export const createHostJudge = (input: ConditionInput): ((member: MemberInput) => HostVerdicts) => {
+  const { view, members, isRunOpen } = input
+  const nodeLists = members.flatMap(({ reachable, observation }) =>
+    isTrue(reachable) && observation?.nodes ? [observation.nodes] : [],
+  )
+  const findingsByHost = Map.groupBy(
+    view.findings.flatMap((finding) => finding.on.map((host) => ({ host, finding }))),
+    ({ host }) => host,
+  )
+  // A finding that names no host, such as an expiring CA, concerns the servers.
+  const ofServers = view.findings.filter(({ on }) => on.length === 0)
+  return (member) => {
+    if (!isTrue(member.reachable)) return unreachableVerdicts(member.reachable)
+    const own = findingsByHost.get(member.name)?.map(({ finding }) => finding) ?? []
+    const findings = member.role === 'server' ? [...own, ...ofServers] : own
+    const check = (name: HealthCheck): Verdict => verdictOfCheck(member, name)
+    return {
+      Reachable: PASSED,
+      DiskAvailable: worstOf(check('disk'), verdictOfFindings(findings, 'DiskAvailable')),
+      InodesAvailable: check('inodes'),
+      MemoryAvailable: check('memory'),
+      ClockSynchronized: clockVerdict(member),
+      CertificatesValid: worstOf(
+        verdictOfFindings(findings, 'CertificatesValid'),
+        certificatesReported(member, input),
+      ),
+      K3sRunning: k3sVerdict(member),
+      APIServerAvailable: apiVerdict(member),
+      EtcdMemberHealthy: etcdVerdict(member, view),
+      EndpointReachable: check('endpoint'),
+      NodeReady: worstOf(check('node'), nodeVerdict(member, nodeLists)),
+      PodNetworkReachable: podNetworkVerdict(member, input),
+      DNSReachable: check('dns'),
+      MatchesSpec: isRunOpen
+        ? RUN_IN_PROGRESS
+        : worstOf(verdictOfFindings(findings, 'MatchesSpec'), check('installation'), stepsVerdict(member)),
+      StartsAtBoot: check('boot'),
+    }
+  }
+}

@@ -1,0 +1,180 @@
+import {
+  type Action,
+  Capability,
+  type ClusterResponse,
+  DEFAULT_REPORTED_FACTS,
+  STALE_AFTER_MS,
+  TIME_LIMITS_MS,
+} from '@drover/protocol'
+import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
+import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
+import type { Context } from '../../fleet/context.ts'
+import { isRunActive } from '../../core/run/run.ts'
+import type { K3sChange } from '../../fleet/state/condition-memory.ts'
+import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
+import { type FleetState, type HostConnection, isHostOnline, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
+import { nodeNameOfHost } from '../../fleet/state/node-name.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import type { RunRow } from '../../store/runs.ts'
+import { blockingUploadRefusal } from '../findings/backups.ts'
+import { newestBackupAt } from '../../fleet/state/backups.ts'
+import { firstSnapshotDueAt } from '../findings/overdue-snapshot.ts'
+import type { ConditionInput, MemberInput } from './input.ts'
+import { CHECKING, failed, PASSED, unknown, type Verdict } from './verdict.ts'
+
+/** How long after a restart of k3s its pods may take to return, and the checks to notice. */
+const SETTLE_MS = 120_000
+/** A snapshot may start up to an hour after its planned time. */
+const SNAPSHOT_GRACE_MS = 3_600_000
+/** While one host runs these steps, k3s may exit on the others. */
+const CLUSTER_WIDE_STEPS: ReadonlySet<string> = new Set(['k3s.restore', 'k3s.rotate', 'k3s.to-etcd'])
+/** After these steps, k3s stays down until the run starts it again. */
+const STOPPING_STEPS: ReadonlySet<string> = new Set([
+  'k3s.set-aside',
+  'k3s.uninstall',
+  'k3s.release',
+  'etcd.leave',
+  'etcd.discard',
+])
+
+const [UNREACHABLE, RECONNECTING] = [failed('HostUnreachable'), unknown('Reconnecting')]
+
+const NEVER_CONNECTED: HostConnection = { online: false, onlineAt: 0, clockOffsetMs: null }
+
+const offlineVerdict = ({ onlineAt, lastMessageAt = onlineAt }: HostConnection, now: number): Verdict =>
+  now - lastMessageAt >= UNREACHABLE_AFTER_MS ? UNREACHABLE : RECONNECTING
+
+const reachabilityOf = (state: FleetState, host: HostRow, now: number): Verdict => {
+  const live = state.live.get(host.id) ?? NEVER_CONNECTED
+  if (!live.online)
+    return isRebootExpected(state, host.id, now) ? unknown('Rebooting') : offlineVerdict(live, now)
+  const seenAt = host.facts?.seenAt ?? 0
+  if (isHostOnline(state, host) && now - seenAt <= STALE_AFTER_MS.host) return PASSED
+  // A slow host that is starting k3s can take minutes for one report.
+  return now - Math.max(live.onlineAt, seenAt) > TIME_LIMITS_MS.step ? failed('ReportsStale') : CHECKING
+}
+
+/** Steps that serve a request, take snapshots or need no approval aren't drift. */
+const isDrift = ({ kind, params, authority, class: stepClass }: Action): boolean =>
+  authority === undefined &&
+  stepClass !== 'observe' &&
+  !('request' in params) &&
+  !kind.startsWith('snapshot.')
+
+/** What a cluster's last run means for its conditions. */
+type RunPhase = {
+  readonly isOpen: boolean
+  readonly isChanging: boolean
+  /** Returns a host's last change of k3s while that still excuses anything. */
+  readonly recentChangeOf: (host: HostRow) => K3sChange | undefined
+}
+
+const runPhaseOf = (state: FleetState, run: RunRow | undefined, now: number): RunPhase => {
+  if (run === undefined || state.conditions.get(run.cluster)?.verifiedRun === run.id)
+    return { isOpen: false, isChanging: false, recentChangeOf: () => undefined }
+  const isOpen = run.endedAt === null || run.state.kind === 'failed'
+  const isWorking = isRunActive(run) && !isWaitingForUpgradeWindow(state, run.cluster)
+  return {
+    isOpen,
+    isChanging: isWorking || (run.state.kind === 'done' && now - (run.endedAt ?? 0) < SETTLE_MS),
+    recentChangeOf: ({ id }) => {
+      const change = state.k3sChanges.get(id)
+      if (change?.run !== run.id) return undefined
+      return now - (change.endedAt ?? now) < SETTLE_MS || (isOpen && STOPPING_STEPS.has(change.kind))
+        ? change
+        : undefined
+    },
+  }
+}
+
+/** True while a host is expected back from a reboot, and shortly after its return. */
+const isRebootRecent = (
+  state: FleetState,
+  host: HostRow,
+  { run, now }: { readonly run: RunPhase; readonly now: number },
+): boolean => {
+  const change = run.recentChangeOf(host)
+  return isRebootExpected(state, host.id, now) || (change?.kind === 'host.reboot' && change.endedAt !== null)
+}
+
+type ClusterInRun = Pick<ClusterRow['settled'], 'roles'> & {
+  readonly hosts: readonly HostRow[]
+  readonly run: RunPhase
+  readonly now: number
+}
+
+const changesOf = (
+  state: FleetState,
+  { hosts, roles, run, now }: ClusterInRun,
+): Pick<ConditionInput, 'isChanging' | 'isChangingAllHosts' | 'isRebooting'> => {
+  const rebooted = hosts.filter((host) => isRebootRecent(state, host, { run, now }))
+  const servers = hosts.filter(({ id }) => roles[id] === 'server')
+  // With one or two servers, the reboot of one interrupts k3s on all hosts.
+  const isApiRebooting = servers.length < 3 && rebooted.some((host) => servers.includes(host))
+  return {
+    isChanging: run.isChanging || rebooted.length > 0,
+    isChangingAllHosts:
+      isApiRebooting ||
+      (run.isChanging && hosts.some((host) => CLUSTER_WIDE_STEPS.has(run.recentChangeOf(host)?.kind ?? ''))),
+    ...(rebooted.length > 0 ? { isRebooting: true } : {}),
+  }
+}
+
+const hasRestorePoint = (context: Pick<Context, 'db' | 'state' | 'now'>, cluster: ClusterRow): boolean =>
+  listRestoreCandidates(context, cluster).some(({ flaw }) => flaw === null || flaw.kind === 'misdated')
+
+const hasCertificates = ({ inventory }: HostRow): boolean =>
+  Object.keys(inventory.sections.state?.certificates?.leaves ?? {}).length > 0
+
+const reportOf = (
+  { facts }: HostRow,
+  role: MemberInput['role'],
+): Pick<MemberInput, 'facts' | 'observation'> =>
+  facts === null
+    ? { facts: DEFAULT_REPORTED_FACTS, observation: null }
+    : { facts: facts.value.facts, observation: role === 'server' ? facts.value.cluster : null }
+
+/** Collects what a cluster's conditions are computed from. */
+export const readConditionInput = (
+  context: Pick<Context, 'db' | 'state' | 'now'>,
+  cluster: ClusterRow,
+  view: ClusterResponse,
+): ConditionInput => {
+  const [{ state }, now, { roles, leaving = [] }] = [context, context.now(), cluster.settled]
+  const [round, run] = [state.plans.get(cluster.name), runPhaseOf(state, state.runs.get(cluster.name), now)]
+  const steps = round && Map.groupBy(round.actions.filter(isDrift), ({ host }) => host)
+  const hosts = memberHostsOf(state, roles)
+  const memberOf = (host: HostRow): MemberInput => {
+    const { id, name } = host
+    const role = roles[id] ?? 'agent'
+    const report = reportOf(host, role)
+    const isJoiningOrLeaving = report.facts.k3s?.wasActive !== true || leaving.includes(id)
+    return {
+      id,
+      name,
+      nodeName: nodeNameOfHost(cluster.settled, host),
+      role,
+      ...report,
+      reachable: reachabilityOf(state, host, now),
+      canCheck: host.capability >= Capability.healthChecks,
+      clockOffsetMs: state.live.get(id)?.clockOffsetMs ?? null,
+      hasCertificates: hasCertificates(host),
+      steps: steps === undefined ? null : (steps.get(id) ?? []),
+      isChanging: (run.isOpen && isJoiningOrLeaving) || run.recentChangeOf(host) !== undefined,
+    }
+  }
+  return {
+    view,
+    members: hosts.map(memberOf),
+    hasRestorePoint: hasRestorePoint(context, cluster),
+    isFirstSnapshotOverdue: now >= (firstSnapshotDueAt(cluster) ?? Infinity) + SNAPSHOT_GRACE_MS,
+    hasBackup: newestBackupAt(state, cluster, now) !== null,
+    hasProvedRestore: (state.drills.records.get(cluster.uid)?.lastProved ?? null) !== null,
+    uploadRefusal: blockingUploadRefusal(state, cluster, now),
+    isRunOpen: run.isOpen,
+    ...changesOf(state, { hosts, roles, run, now }),
+    now,
+  }
+}

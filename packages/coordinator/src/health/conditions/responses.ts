@@ -1,0 +1,161 @@
+import {
+  CLUSTER_CONDITIONS,
+  type ClusterConditions,
+  compareNames,
+  type Condition,
+  formatMessage,
+  HOST_CONDITIONS,
+  remedyFor,
+} from '@drover/protocol'
+import { type CauseText, describeCause, describePassedCondition } from '@drover/protocol/health'
+import { ensureFullStop, formatNameList } from '@drover/protocol/summary'
+import type { Context } from '../../fleet/context.ts'
+import { SUMMED_UP } from './cluster-verdicts.ts'
+import type { CurrentConditions } from './current.ts'
+import { findingCodesOf } from './finding-sources.ts'
+import type { MemberInput } from './input.ts'
+import { isFalse, isTrue, PASSED, type Verdict } from './verdict.ts'
+import { isMuteInForce, type Mute } from '../../fleet/state/mutes.ts'
+
+type Deps = Pick<Context, 'state' | 'wallTime'>
+
+/** One condition of the cluster, or of one member. */
+export type ConditionEntry = {
+  readonly type: Condition['type']
+  readonly verdict: Verdict
+  readonly member: MemberInput | null
+  readonly mute: Mute | undefined
+}
+
+const covers = (mute: Mute, type: Condition['type'], member: MemberInput | null): boolean => {
+  if (member === null) return mute.type === type
+  if (mute.type === type) return mute.host === null || mute.host === member.id
+  return mute.type === 'HostsHealthy' || SUMMED_UP[mute.type]?.some((one) => one === type) === true
+}
+
+/** Lists a cluster's conditions, those of its hosts first. `include` selects them by their verdict. */
+export const conditionEntriesOf = (
+  { state, wallTime }: Deps,
+  { row, cluster, hosts }: CurrentConditions,
+  include: (verdict: Verdict) => boolean,
+): readonly ConditionEntry[] => {
+  const mutes = (state.mutes.get(row.uid) ?? []).filter((mute) => isMuteInForce(mute, wallTime()))
+  const entries: ConditionEntry[] = []
+  const add = (type: Condition['type'], verdict: Verdict, member: MemberInput | null): void => {
+    if (include(verdict))
+      entries.push({ type, verdict, member, mute: mutes.find((mute) => covers(mute, type, member)) })
+  }
+  for (const type of HOST_CONDITIONS)
+    for (const { member, verdicts } of hosts) add(type, verdicts[type], member)
+  for (const type of CLUSTER_CONDITIONS) add(type, cluster[type], null)
+  return entries
+}
+
+/** Messages are written to fit inside a sentence too. Names of hosts and programs keep their case. */
+const capitalize = (message: string): string =>
+  message.replace(
+    /^(?:the|this|an?|no|pods|cluster|certificates|only|someone)(?= )/,
+    (word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`,
+  )
+
+const textOf = ({ type, verdict, member }: ConditionEntry, cluster: string): CauseText => {
+  const { reason, subject, fix, finding, hosts = [] } = verdict
+  if (reason === PASSED.reason) return { message: describePassedCondition(type), remedy: null, command: null }
+  const text = describeCause(reason, {
+    cluster,
+    host: member?.name ?? hosts[0],
+    node: member?.nodeName,
+    role: member?.role,
+    subject,
+    fix,
+  })
+  if (finding === undefined) return text
+  const [message, next] = [ensureFullStop(formatMessage(finding)), remedyFor(finding)]
+  if (fix !== undefined) return { ...text, message }
+  return { message, remedy: next === null ? null : `Next: ${ensureFullStop(next)}`, command: null }
+}
+
+/** The fields that link a condition to its root cause and to the cluster's findings. */
+const linksOf = ({ type, verdict }: ConditionEntry, { view }: CurrentConditions): Partial<Condition> => {
+  const findings = isTrue(verdict) ? [] : findingCodesOf(view.findings, type)
+  return {
+    ...(verdict.causedBy === undefined ? {} : { causedBy: verdict.causedBy }),
+    ...(findings.length === 0 ? {} : { findings }),
+    ...(verdict.finding === undefined ? {} : { fromFinding: true }),
+  }
+}
+
+const sinceOf = ({ type, member }: ConditionEntry, { history, at }: CurrentConditions): number =>
+  (member === null ? history.cluster : history.hosts.get(member.id))?.[type]?.since ?? at
+
+const conditionView = (entry: ConditionEntry, current: CurrentConditions): Condition => {
+  const { type, verdict, member, mute } = entry
+  const { message, ...remedy } = textOf(entry, current.row.name)
+  return {
+    type,
+    status: verdict.status,
+    reason: verdict.reason,
+    message: capitalize(message),
+    ...remedy,
+    evidence: verdict.evidence ?? null,
+    hosts: member === null ? [...(verdict.hosts ?? [])] : [member.name],
+    ...linksOf(entry, current),
+    lastTransitionTime: sinceOf(entry, current),
+    muted: mute === undefined ? null : { reason: mute.reason, by: mute.by, until: mute.until },
+  }
+}
+
+/** Builds the API response with all conditions of a cluster and its members. */
+export const conditionsView = (context: Deps, current: CurrentConditions): ClusterConditions => {
+  const byMember = Map.groupBy(
+    conditionEntriesOf(context, current, () => true),
+    ({ member }) => member?.name ?? null,
+  )
+  const viewsOf = (name: string | null): Condition[] =>
+    (byMember.get(name) ?? []).map((entry) => conditionView(entry, current))
+  return {
+    cluster: current.row.name,
+    healthy: current.isHealthy,
+    conditions: viewsOf(null),
+    hosts: current.view.members
+      .filter(({ host }) => byMember.has(host))
+      .map(({ host: name }) => ({ name, conditions: viewsOf(name) })),
+  }
+}
+
+/** Describes the first host, so that the command stays complete, and names the others. */
+const mergedView = (entries: readonly ConditionEntry[], current: CurrentConditions): readonly Condition[] => {
+  const [first, ...others] = entries.toSorted((a, b) =>
+    compareNames(a.member?.name ?? '', b.member?.name ?? ''),
+  )
+  if (first === undefined) return []
+  const view = conditionView(first, current)
+  const names = others.flatMap(({ member }) => member?.name ?? [])
+  if (names.length === 0) return [view]
+  const also = view.fromFinding === true ? '' : ` Also affected: ${formatNameList(names)}.`
+  return [{ ...view, message: `${view.message}${also}`, hosts: [...view.hosts, ...names] }]
+}
+
+const mergeKeyOf = ({ type, verdict: { status, reason, causedBy }, mute }: ConditionEntry): string =>
+  [type, status, reason, causedBy, mute?.reason].join('\n')
+
+/** Faults come before what is unknown, root causes before effects, and a k3s that is down before the rest. */
+const rankOf = ({ type, status, causedBy }: Condition): number =>
+  (causedBy === undefined ? 0 : 4) +
+  (status === 'False' ? 0 : 2) +
+  (type === 'Reachable' || type === 'K3sRunning' ? 0 : 1)
+
+/** Builds the short list for the overview: what isn't True, merged over hosts, root cause first. */
+export const overviewConditionsOf = (context: Deps, current: CurrentConditions): Condition[] => {
+  if (current.isHealthy) return []
+  const hasFindings = new Set(
+    CLUSTER_CONDITIONS.filter((type) => findingCodesOf(current.view.findings, type).length > 0),
+  )
+  const entries = conditionEntriesOf(context, current, (verdict) => !isTrue(verdict)).filter(
+    ({ type, verdict }) =>
+      isFalse(verdict) || verdict.causedBy === undefined || hasFindings.has(type as never),
+  )
+  return [...Map.groupBy(entries, mergeKeyOf).values()]
+    .flatMap((group) => mergedView(group, current))
+    .toSorted((a, b) => rankOf(a) - rankOf(b))
+}

@@ -1,0 +1,87 @@
+import type { Finding } from '@drover/protocol'
+import { findCoordinatorFindings } from './findings/coordinator-findings.ts'
+import { commit } from '../fleet/commit.ts'
+import type { CommitDeps, Context } from '../fleet/context.ts'
+import { mapYielding } from '../system/map-yielding.ts'
+import { recordHostFreeSpace } from './record-free-space.ts'
+import { etcdView } from './status/etcd.ts'
+import { schedulesView } from './status/schedules.ts'
+import { findClusterProblems } from './findings/cluster-health.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { NewEvent } from '../store/events.ts'
+import { readSetting } from '../store/settings.ts'
+import { addonsView } from './status/addons.ts'
+
+type Deps = CommitDeps & Pick<Context, 'keys' | 'dataDir' | 'wallTime' | 'withLock'>
+
+/** Key of the setting that lists the warnings that were already emitted and still apply. */
+const EMITTED_SETTING_KEY = 'foretold'
+
+/** Warnings about upcoming problems, keyed by cluster and message code. */
+export type EarlyWarnings = ReadonlyMap<string, NewEvent>
+
+/** Findings that are skipped here because other code emits events for them. */
+const CODES_WITH_OWN_EVENTS: readonly string[] = ['finding.no-snapshot', 'finding.repair-blocked']
+const needsEvent = ({ said: message }: Finding): boolean => !CODES_WITH_OWN_EVENTS.includes(message.code)
+
+const clusterWarnings = (
+  { state, now }: Deps,
+  cluster: ClusterRow,
+): readonly (readonly [string, NewEvent])[] => {
+  const at = now()
+  const views = {
+    addons: addonsView(state, cluster),
+    schedules: schedulesView(state, cluster, at),
+    etcd: etcdView(state, cluster, at),
+    now: at,
+  }
+  return findClusterProblems(state, cluster, views)
+    .filter(needsEvent)
+    .map(({ said: message }) => [
+      `${cluster.name} ${message.code}`,
+      { at, cluster: cluster.name, said: message },
+    ])
+}
+
+/**
+ * Returns the warnings about the coordinator itself. Each key includes the message's `id` argument, because
+ * several API tokens may be expiring at once.
+ */
+const coordinatorWarnings = async (context: Deps): Promise<readonly (readonly [string, NewEvent])[]> =>
+  (await findCoordinatorFindings(context)).map(({ said: message }) => [
+    ` ${message.code} ${String(message.args['id'] ?? '')}`,
+    { at: context.now(), said: message },
+  ])
+
+/**
+ * Emits one event for each upcoming problem of a cluster or the coordinator, once two consecutive polls have
+ * found it. Returns the current warnings for the next poll.
+ */
+export const emitEarlyWarnings = async (context: Deps, before: EarlyWarnings): Promise<EarlyWarnings> => {
+  const clusters = [...context.state.clusters.values()]
+  const warnings = new Map([
+    ...(await mapYielding(clusters, (cluster) => clusterWarnings(context, cluster))).flat(),
+    ...(await coordinatorWarnings(context)),
+  ])
+  await context.withLock(async () => {
+    await recordHostFreeSpace(context)
+    const emitted = (await readSetting<readonly string[]>(context.db, EMITTED_SETTING_KEY)) ?? []
+    const kept = emitted.filter((key) => warnings.has(key))
+    const fresh = [...warnings].filter(([key]) => before.has(key) && !emitted.includes(key))
+    if (fresh.length === 0 && kept.length === emitted.length) return
+    const value = [...kept, ...fresh.map(([key]) => key)]
+    await commit(context, {
+      settings: [{ key: EMITTED_SETTING_KEY, value }],
+      events: fresh.map(([, event]) => event),
+    })
+  })
+  return warnings
+}
+
+/** Wraps {@link emitEarlyWarnings} as a background task that remembers the previous poll's warnings. */
+export const createEarlyWarningTask = (context: Deps): (() => Promise<void>) => {
+  let warnings: EarlyWarnings = new Map()
+  return async () => {
+    warnings = await emitEarlyWarnings(context, warnings)
+  }
+}

@@ -1,0 +1,43 @@
+import { type Finding, createMessage, type ClusterResponse } from '@drover/protocol'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+
+/**
+ * Finds add-ons that aren't ready, and those changed by hand, which Drover doesn't revert automatically.
+ * Reports nothing while a plan is being executed.
+ */
+export const findAddonProblems = (
+  state: FleetState,
+  cluster: ClusterRow,
+  addons: NonNullable<ClusterResponse['addons']>,
+): readonly Finding[] => {
+  if (state.runs.get(cluster.name)?.endedAt === null) return []
+  return addons.flatMap(
+    ({ name, ready, said: message, changedOn, rolledBack, hasUpdate }): readonly Finding[] => {
+      const args = { cluster: cluster.name, name }
+      if (changedOn.length > 0)
+        return [
+          {
+            level: 'asks',
+            said: createMessage('finding.addon-changed', { ...args, hosts: changedOn.join(', ') }),
+            on: [],
+          },
+        ]
+      if (rolledBack)
+        return [
+          {
+            level: 'asks',
+            said: createMessage('finding.addon-rolled-back', { ...args, why: message ?? '' }),
+            on: [],
+          },
+        ]
+      if (ready)
+        return hasUpdate ? [{ level: 'note', said: createMessage('finding.addon-update', args), on: [] }] : []
+      const why =
+        message === null
+          ? createMessage('finding.addon-late', args)
+          : createMessage('finding.addon-late.why', { ...args, why: message })
+      return [{ level: 'asks', said: why, on: [] }]
+    },
+  )
+}

@@ -1,0 +1,52 @@
+import { createMessage, type Finding, formatMessage, type Time } from '@drover/protocol'
+import { seriesOfCluster } from '../../backups/host-copies/update-placement.ts'
+import { timeDelays } from '../../fleet/state/backup-delays.ts'
+import { recentBackupIndex, type TargetLocation } from '../../fleet/state/backup-index.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { FOREIGN_HOST } from '../foreign-hosts.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { findMissingCopies, type MissingCopies, type SingleLocation } from './missing-copies.ts'
+import { findDrillProblems } from './restore-drills.ts'
+
+// A cluster's own tokens read these findings, so they name no foreign host and quote no target's error.
+
+const singleLocationFinding = (state: FleetState, row: ClusterRow, single: SingleLocation): Finding => {
+  const cluster = row.name
+  if (single.kind === 'no-other-host')
+    return { level: 'note', said: createMessage('finding.backup-no-other-host', { cluster }), on: [] }
+  const on = single.host !== undefined && Object.hasOwn(row.settled.roles, single.host) ? [single.host] : []
+  const [member] = on
+  if (single.kind === 'old-agent') {
+    const host = member === undefined ? FOREIGN_HOST : hostNameOf(state, member)
+    return { level: 'note', said: createMessage('finding.backup-old-agent', { cluster, host }), on }
+  }
+  const reason =
+    member === undefined
+      ? `${FOREIGN_HOST} should store it and doesn't. To see why: drover backup hosts`
+      : formatMessage(single.reason)
+  return { level: 'asks', said: createMessage('finding.backup-one-location', { cluster, reason }), on }
+}
+
+const targetFinding = (cluster: string, { name: target, error }: TargetLocation): Finding => {
+  const reason = error === null ? "its upload hasn't finished" : 'the target fails'
+  const said = createMessage('finding.backup-target-behind', { cluster, target, reason })
+  return { level: 'asks', said, on: [] }
+}
+
+type Protection = Pick<MissingCopies, 'behind'> & { readonly findings: readonly Finding[] }
+
+/** Checks that a cluster's newest backup is in its other locations, and that its backups restore. */
+export const checkBackupProtection = (state: FleetState, cluster: ClusterRow, now: Time): Protection => {
+  const [index, series] = [recentBackupIndex(state, now), seriesOfCluster(cluster)]
+  return timeDelays(state.backupDelays, { series, now }, (delayOf) => {
+    const { single, behind } = findMissingCopies(state, { index, series, cluster: cluster.name, delayOf })
+    const backups = index.backupsOf(series).flatMap(({ copies }) => copies[0]?.signed ?? [])
+    const findings = [
+      ...(single === null ? [] : [singleLocationFinding(state, cluster, single)]),
+      ...behind.map((target) => targetFinding(cluster.name, target)),
+      ...findDrillProblems(state, cluster, { backups, delayOf, now }),
+    ]
+    return { behind, findings }
+  })
+}

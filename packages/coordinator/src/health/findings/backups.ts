@@ -1,0 +1,118 @@
+import { type Finding, isRestorableSnapshot, createMessage, type Time } from '@drover/protocol'
+import { pluralize, formatDuration } from '@drover/protocol/summary'
+import { serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
+import { isSnapshotFutureDated } from '../../core/backups/misdated.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { backupsOfCluster, hasWrongDate, newestBackupAt } from '../../fleet/state/backups.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
+import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { nextSnapshotAfter } from './overdue-snapshot.ts'
+
+/**
+ * How long a backup may be overdue before it is reported. This allows for an upload's first retries, and for
+ * a plan execution that delays uploads.
+ */
+const UPLOAD_GRACE_MS = 3_600_000
+
+/**
+ * Returns when a backup became due, or null if none is due. That is the time of the first good snapshot after
+ * the newest backup. Since that snapshot may have been pruned, the first scheduled snapshot time after the
+ * backup is used if it is earlier.
+ */
+const backupDueSince = (state: FleetState, cluster: ClusterRow, now: Time): Time | null => {
+  const newest = newestBackupAt(state, cluster, now) ?? cluster.createdAt
+  const intact = backupsOfCluster(state, cluster).filter(({ damage }) => damage === undefined)
+  const copied = new Set(intact.map(({ snapshot }) => snapshot.name))
+  const pending = reportedSnapshotsOf(state, cluster)
+    .filter(
+      ({ host, snapshot }) => !state.backupRefusals.has(host) && isRestorableSnapshot(snapshot, cluster.name),
+    )
+    .filter(({ snapshot }) => !copied.has(snapshot.name) && !hasWrongDate(state, snapshot, now))
+    .map(({ snapshot }) => snapshot.at)
+    .filter((at) => at > newest)
+  if (pending.length === 0) return null
+  return Math.min(...pending, nextSnapshotAfter(cluster.spec, newest) ?? Infinity)
+}
+
+const findLateBackup = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
+  const due = backupDueSince(state, cluster, now)
+  if (due === null || now - due < UPLOAD_GRACE_MS) return []
+  const newest = newestBackupAt(state, cluster, now)
+  const reason = state.backupErrors.get(cluster.name) ?? 'no upload has finished'
+  const args = { cluster: cluster.name, reason }
+  const message =
+    newest === null
+      ? createMessage('finding.backup-missing', args)
+      : createMessage('finding.backup-late', { ...args, age: formatDuration(now - newest) })
+  return [{ level: 'asks', said: message, on: [] }]
+}
+
+/** A damaged backup needs attention unless a newer one is intact. */
+const findDamagedBackups = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] =>
+  backupsOfCluster(state, cluster).flatMap(({ snapshot, damage }) => {
+    if (damage === undefined) return []
+    const message = createMessage('finding.backup-damaged', {
+      cluster: cluster.name,
+      snapshot: snapshot.name,
+      reason: damage,
+    })
+    return [
+      {
+        level: snapshot.at < (newestBackupAt(state, cluster, now) ?? 0) ? 'note' : 'asks',
+        said: message,
+        on: [],
+      },
+    ]
+  })
+
+const findFutureSnapshots = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
+  const future = reportedSnapshotsOf(state, cluster).filter(
+    ({ snapshot }) => snapshot.cluster === cluster.name && isSnapshotFutureDated(snapshot, now),
+  )
+  return [...Map.groupBy(future, ({ host }) => host)].map(([host, snapshots]) => ({
+    level: 'asks',
+    said: createMessage('finding.snapshot-future', {
+      cluster: cluster.name,
+      server: hostNameOf(state, host),
+      snapshots: pluralize(snapshots.length, 'snapshot'),
+      ahead: formatDuration(Math.max(...snapshots.map(({ snapshot }) => snapshot.at)) - now),
+    }),
+    on: [host],
+  }))
+}
+
+/** Finds problems with a cluster's backups: overdue, damaged, or dated in the future. */
+export const findBackupProblems = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => [
+  ...findLateBackup(state, cluster, now),
+  ...findDamagedBackups(state, cluster, now),
+  ...findFutureSnapshots(state, cluster, now),
+]
+
+/** Reports each server of a cluster that refuses to upload its snapshots to the coordinator. */
+export const findRefusedBackupUploads = (state: FleetState, { settled: { roles } }: ClusterRow): Finding[] =>
+  memberHostsOf(state, roles).flatMap(({ id, name }) => {
+    const refusal = state.backupRefusals.get(id)
+    if (refusal === undefined || roles[id] !== 'server') return []
+    const message = createMessage('finding.copies-refused', { host: name, message: refusal.message })
+    return [{ level: 'note', said: message, on: [id] }]
+  })
+
+/** The servers that refuse to upload snapshots, and the reason that the first one gave. */
+export type UploadRefusal = { readonly hosts: readonly string[]; readonly message: string }
+
+/** Returns the refusal if every server refuses uploads and the newest backup is missing or overdue. */
+export const blockingUploadRefusal = (
+  state: FleetState,
+  cluster: ClusterRow,
+  now: Time,
+): UploadRefusal | null => {
+  const servers = serverIdsOf(cluster)
+  const refusals = servers.flatMap((id) => state.backupRefusals.get(id) ?? [])
+  const [first] = refusals
+  if (first === undefined || refusals.length < servers.length) return null
+  const newest = newestBackupAt(state, cluster, now)
+  if (newest !== null && now - (nextSnapshotAfter(cluster.spec, newest) ?? Infinity) < UPLOAD_GRACE_MS)
+    return null
+  return { hosts: servers.map((id) => hostNameOf(state, id)), message: first.message }
+}

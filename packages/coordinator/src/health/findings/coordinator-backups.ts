@@ -1,0 +1,90 @@
+import { createMessage, type Finding, formatMessage, type Message, type Time } from '@drover/protocol'
+import { COORDINATOR_SERIES } from '@drover/protocol/backups'
+import { formatNameList } from '@drover/protocol/summary'
+import { isCopyable } from '../../backups/host-copies/copy-status.ts'
+import { type DelayTimer, timeDelays } from '../../fleet/state/backup-delays.ts'
+import { type BackupIndex, newestBackupOf, recentBackupIndex } from '../../fleet/state/backup-index.ts'
+import { clusterOfHost, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { COORDINATOR_BACKUP_TASK, MIN_REPORTED_FAILURE_MS } from '../../fleet/state/tasks.ts'
+import { checkBackupProtection } from './backup-protection.ts'
+import {
+  COPY_GRACE_MS,
+  findMissingCopies,
+  type MissingCopies,
+  type SingleLocation,
+} from './missing-copies.ts'
+
+/** The coordinator backs itself up every hour. */
+const MAX_BACKUP_AGE_MS = 2 * 3_600_000
+
+type Input = { readonly index: BackupIndex; readonly delayOf: DelayTimer; readonly now: Time }
+
+const warning = (said: Message): Finding => ({ level: 'asks', said, on: [] })
+const note = (said: Message): Finding => ({ level: 'note', said, on: [] })
+
+const findLateBackup = (state: FleetState, { index, delayOf, now }: Input): Finding[] => {
+  const task = state.tasks.get(COORDINATOR_BACKUP_TASK)
+  if (task === undefined || task.state === 'held') return []
+  const late = (reason: string): Finding[] => [
+    warning(createMessage('finding.coordinator-backup-late', { reason })),
+  ]
+  const failure = task.failures.get(null)
+  if (failure !== undefined && now - failure.since >= MIN_REPORTED_FAILURE_MS) return late(failure.message)
+  const { at = -Infinity } = newestBackupOf(index.backupsOf(COORDINATOR_SERIES)) ?? {}
+  return now - at >= MAX_BACKUP_AGE_MS && delayOf('backup') >= COPY_GRACE_MS
+    ? late('no backup has finished for more than two hours')
+    : []
+}
+
+const singleLocationFinding = (state: FleetState, single: SingleLocation): Finding => {
+  if (single.kind === 'no-other-host') return note(createMessage('finding.coordinator-no-other-host'))
+  const { kind, host, reason } = single
+  if (kind === 'old-agent' && host !== undefined)
+    return note(createMessage('finding.coordinator-old-agent', { host: hostNameOf(state, host) }))
+  if (reason.code === 'copies.no-recovery-key')
+    return warning(createMessage('finding.coordinator-backup-locked'))
+  // A member that is unreachable has its cluster's alert.
+  const hasAlert =
+    reason.code === 'copies.unreachable' && host !== undefined && clusterOfHost(state, host) !== null
+  const said = createMessage('finding.coordinator-one-location', { reason: formatMessage(reason) })
+  return hasAlert ? note(said) : warning(said)
+}
+
+/** A target takes the coordinator's backups even if no recovery key opens them. */
+const findLockedBackup = ({ index, delayOf }: Input): Finding[] => {
+  const copies = newestBackupOf(index.backupsOf(COORDINATOR_SERIES))?.copies ?? []
+  const isLocked = copies.some(({ location, signed }) => location !== null && signed && !isCopyable(signed))
+  return isLocked && delayOf('key') >= COPY_GRACE_MS
+    ? [warning(createMessage('finding.coordinator-backup-locked'))]
+    : []
+}
+
+/** Reports each target once, however many clusters it lets down. */
+const findTargetProblems = (state: FleetState, input: Input, own: MissingCopies): Finding[] => {
+  const { index, delayOf, now } = input
+  const owners = [...(index.targets.length === 0 ? [] : state.clusters.values())]
+    .map((cluster) => ({ name: cluster.name, behind: checkBackupProtection(state, cluster, now).behind }))
+    .concat({ name: 'the coordinator', behind: own.behind })
+  return index.targets.flatMap((target): Finding[] => {
+    const { name: id, error: reason } = target
+    const lacking = owners.filter(({ behind }) => behind.includes(target)).map(({ name }) => name)
+    const isFailing = reason !== null && (delayOf(`error/${id}`) >= COPY_GRACE_MS || lacking.length > 0)
+    if (isFailing) return [warning(createMessage('finding.target-failing', { id, reason }))]
+    return lacking.length === 0
+      ? []
+      : [warning(createMessage('finding.target-behind', { id, owners: formatNameList(lacking) }))]
+  })
+}
+
+/** Finds the problems with the coordinator's own backups and with the targets. Its warnings alert. */
+export const findCoordinatorBackupProblems = (state: FleetState, now: Time): Finding[] =>
+  timeDelays(state.backupDelays, { series: COORDINATOR_SERIES, now }, (delayOf) => {
+    const input = { index: recentBackupIndex(state, now), delayOf, now }
+    const missing = findMissingCopies(state, { ...input, series: COORDINATOR_SERIES, cluster: null })
+    return [
+      ...findLateBackup(state, input),
+      ...(missing.single === null ? findLockedBackup(input) : [singleLocationFinding(state, missing.single)]),
+      ...findTargetProblems(state, input, missing),
+    ]
+  })

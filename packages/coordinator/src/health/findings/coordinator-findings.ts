@@ -1,0 +1,116 @@
+import { X509Certificate } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { type Finding, type Message, createMessage, type Time } from '@drover/protocol'
+import type { Context } from '../../fleet/context.ts'
+import { type ApiTokenRow, readApiTokens } from '../../store/api-tokens.ts'
+import { findSuperseded, findUnconfirmedDbRestore } from '../../fleet/state/recovery.ts'
+import { readRecipients } from '../../store/recovery-keys.ts'
+import { formatUtcDate } from '../../system/format-date.ts'
+import { POLICY_TASKS } from '../../core/run/purpose.ts'
+import { COORDINATOR_BACKUP_TASK, MIN_REPORTED_FAILURE_MS } from '../../fleet/state/tasks.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { findWebCertificateProblems } from './web-certificate.ts'
+import { findCoordinatorBackupProblems } from './coordinator-backups.ts'
+import { findStandbyProblems } from './standbys.ts'
+import { findJoinTokenProblems } from './join-tokens.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'dataDir' | 'now' | 'wallTime'>
+
+const DAY_MS = 86_400_000
+const TOKEN_WARNING_MS = 14 * DAY_MS
+const TOKEN_URGENT_MS = 3 * DAY_MS
+/** Warn a year ahead, although expiry only breaks clients that check the certificate's dates. */
+const CERTIFICATE_WARNING_MS = 365 * DAY_MS
+
+/**
+ * Builds the expiry warning for an API token. The command to create its replacement depends on the token's
+ * role and cluster.
+ */
+const tokenExpiryMessage = ({ id, owner: name, role, cluster, expires_at }: ApiTokenRow): Message => {
+  const args = { id, name, role, date: formatUtcDate(expires_at) }
+  if (cluster !== null) return createMessage('finding.cluster-token-ends', { ...args, cluster })
+  return createMessage(role === 'admin' ? 'finding.admin-token-ends' : 'finding.token-ends', args)
+}
+
+/**
+ * Returns the API tokens that expire soon, unless the owner has a longer-lived token with the same role and
+ * cluster.
+ */
+const expiringTokens = (rows: readonly ApiTokenRow[], now: Time): readonly ApiTokenRow[] => {
+  const live = rows.filter(({ revoked_at, expires_at }) => revoked_at === null && expires_at > now)
+  const isSame = (a: ApiTokenRow, b: ApiTokenRow): boolean =>
+    a.owner === b.owner && a.role === b.role && a.cluster === b.cluster
+  return live.filter(
+    (row) =>
+      row.expires_at < now + TOKEN_WARNING_MS &&
+      !live.some((other) => isSame(row, other) && other.expires_at > row.expires_at),
+  )
+}
+
+const findExpiringTokens = async ({ db, wallTime }: Deps): Promise<Finding[]> => {
+  const now = wallTime()
+  return expiringTokens(await readApiTokens(db), now).map((row) => ({
+    level: row.expires_at < now + TOKEN_URGENT_MS ? 'asks' : 'note',
+    said: tokenExpiryMessage(row),
+    on: [],
+  }))
+}
+
+const findExpiringCertificate = ({ keys, wallTime }: Deps): Finding[] => {
+  const at = new X509Certificate(keys.tlsCertificate).validToDate.getTime()
+  if (at > wallTime() + CERTIFICATE_WARNING_MS) return []
+  return [
+    {
+      level: 'asks',
+      said: createMessage('finding.own-certificate-ends', { date: formatUtcDate(at) }),
+      on: [],
+    },
+  ]
+}
+
+const findMissingRecoveryKey = async ({ db }: Deps): Promise<Finding[]> =>
+  (await readRecipients(db)).length > 0
+    ? []
+    : [{ level: 'asks', said: createMessage('finding.no-recovery-key'), on: [] }]
+
+const findUnusedSigningKey = ({ dataDir }: Deps): Finding[] => {
+  if (existsSync(dataDir.stagedSigning))
+    return [{ level: 'note', said: createMessage('finding.signing-key-staged'), on: [] }]
+  return existsSync(dataDir.nextSigning)
+    ? [{ level: 'asks', said: createMessage('finding.signing-key-ready'), on: [] }]
+    : []
+}
+
+/**
+ * Returns the problems of the coordinator itself: a database restore that awaits confirmation, an expiring
+ * certificate, API token or join token, a missing recovery key, an unused new signing key, late or missing
+ * backups, and failing background tasks.
+ */
+export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]> => [
+  ...findSuperseded(context.state),
+  ...findUnconfirmedDbRestore(context.state),
+  ...findStandbyProblems(context.state),
+  ...findExpiringCertificate(context),
+  ...(await findExpiringTokens(context)),
+  ...(await findJoinTokenProblems(context)),
+  ...(await findMissingRecoveryKey(context)),
+  ...findUnusedSigningKey(context),
+  ...findCoordinatorBackupProblems(context.state, context.now()),
+  ...findFailingTasks(context.state, context.now()),
+  ...findWebCertificateProblems(context.state.webTls, context.wallTime()),
+]
+
+/** The failures of these tasks have findings of their own. */
+const REPORTED_ELSEWHERE: ReadonlySet<string> = new Set([...POLICY_TASKS, COORDINATOR_BACKUP_TASK])
+
+/** Reports each background task that keeps failing. */
+const findFailingTasks = (state: FleetState, now: Time): Finding[] =>
+  [...state.tasks]
+    .filter(([name]) => !REPORTED_ELSEWHERE.has(name))
+    .flatMap(([name, { failures }]): Finding[] => {
+      const [cluster = null, failure] =
+        [...failures].find(([, { since }]) => now - since >= MIN_REPORTED_FAILURE_MS) ?? []
+      if (failure === undefined) return []
+      const message = cluster === null ? failure.message : `${cluster}: ${failure.message}`
+      return [{ level: 'asks', said: createMessage('finding.task-failing', { id: name, message }), on: [] }]
+    })

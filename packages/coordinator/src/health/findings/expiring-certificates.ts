@@ -1,0 +1,67 @@
+import { type Finding, type Message, createMessage } from '@drover/protocol'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { type CertificateExpiry, certificatesNearExpiry } from '../../fleet/state/expiring-certificates.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { policyFailure } from '../../fleet/state/tasks.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { formatUtcDate } from '../../system/format-date.ts'
+
+const DAY_MS = 86_400_000
+const URGENT_LEAF_MS = 30 * DAY_MS
+const URGENT_CA_MS = 180 * DAY_MS
+
+type Leaves = {
+  readonly level: Finding['level']
+  readonly hasExpired: boolean
+  readonly named: Message['args']
+}
+
+/**
+ * Builds the finding for expiring leaf certificates. Drover renews them if the spec has an upgrade window,
+ * otherwise the operator must.
+ */
+const leafFinding = (
+  state: FleetState,
+  { name, spec: { upgrade } }: ClusterRow,
+  { level, hasExpired, named }: Leaves,
+): Omit<Finding, 'on'> => {
+  const why = policyFailure(state, 'renew-certificates', name)
+  if (why !== undefined)
+    return { level: 'asks', said: createMessage('finding.renewal-blocked', { ...named, why }) }
+  if (hasExpired) return { level, said: createMessage('finding.certificates-expired', named) }
+  if (upgrade?.window === undefined || level === 'asks')
+    return { level, said: createMessage('finding.certificates-end', named) }
+  const { window, timeZone } = upgrade
+  return { level, said: createMessage('finding.certificates-renewed', { ...named, window, timeZone }) }
+}
+
+/**
+ * Reports k3s certificates that expire within 90 days of `now` (ms), and cluster CAs that expire within two
+ * years.
+ */
+export const findExpiringCertificates = (state: FleetState, cluster: ClusterRow, now: number): Finding[] => {
+  const { own, authority } = certificatesNearExpiry(state, cluster, now)
+  const argsOf = ({ at }: CertificateExpiry): { cluster: string; date: string } => ({
+    cluster: cluster.name,
+    date: formatUtcDate(at),
+  })
+  const levelOf = ({ at }: CertificateExpiry, urgent: number): Finding['level'] =>
+    at < now + urgent ? 'asks' : 'note'
+  const [leaf, ca] = [own[0], authority[0]]
+  const found: Finding[] = []
+  if (leaf !== undefined) {
+    const named = { ...argsOf(leaf), host: hostNameOf(state, leaf.id), count: own.length }
+    const level = levelOf(leaf, URGENT_LEAF_MS)
+    found.push({
+      ...leafFinding(state, cluster, { level, hasExpired: leaf.at <= now, named }),
+      on: own.map(({ id }) => id),
+    })
+  }
+  if (ca !== undefined)
+    found.push({
+      level: levelOf(ca, URGENT_CA_MS),
+      said: createMessage('finding.ca-ends', argsOf(ca)),
+      on: [],
+    })
+  return found
+}

@@ -1,0 +1,65 @@
+import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
+import { pluralize } from '@drover/protocol/summary'
+import type { Context } from '../../fleet/context.ts'
+import { readJoinRightExpiry } from '../../store/api-tokens.ts'
+import { isLongLived, type JoinTokenRow, readJoinTokenPin, readOpenJoinTokens } from '../../store/join-tokens.ts'
+import { formatUtcDate } from '../../system/format-date.ts'
+
+type Deps = Pick<Context, 'db' | 'keys' | 'wallTime'>
+
+const DAY_MS = 86_400_000
+const NOTICE_MS = 14 * DAY_MS
+/** Replacing a stored join command may mean rebuilding an image, so the alert comes a week ahead. */
+const ALERT_MS = 7 * DAY_MS
+
+/** Returns the command that creates a token with the same options. */
+const replacementCommand = (row: JoinTokenRow): string =>
+  [
+    'drover join-command',
+    `--for ${String(Math.ceil((row.expiresAt - row.createdAt) / DAY_MS))}d`,
+    `--count ${String(row.usesLeft)}`,
+    ...row.cidrs.map((cidr) => `--cidr ${cidr}`),
+    ...(row.approve === 'manual' ? ['--approve manual'] : []),
+    ...(row.role === 'any' ? [] : [`--role ${row.role}`]),
+    ...(row.cluster === null ? [] : [`--cluster ${row.cluster}`]),
+    ...(row.replaces === null ? [] : [`--replace ${row.replaces}`]),
+    ...Object.entries(row.labels).map(([key, value]) => `--label ${key}=${value}`),
+  ].join(' ')
+
+/** Returns when a join token stops working: at its own expiry, or with its creator's last API token. */
+export const joinTokenUsableUntil = async ({ db }: Pick<Deps, 'db'>, row: JoinTokenRow): Promise<Time> =>
+  Math.min(row.expiresAt, (await readJoinRightExpiry(db, row.createdBy)) ?? row.createdAt)
+
+const finding = (isUrgent: boolean, said: Message): Finding => ({
+  level: isUrgent ? 'asks' : 'note',
+  said,
+  on: [],
+})
+
+const findProblem = async (context: Deps, row: JoinTokenRow): Promise<Finding | null> => {
+  const { id, createdBy: name, creatorRole: role = 'operator' } = row
+  const command = replacementCommand(row)
+  const pin = await readJoinTokenPin(context.db, id)
+  if (pin !== null && pin !== context.keys.pin)
+    return finding(true, createMessage('finding.join-token-old-pin', { id, command }))
+  const until = await joinTokenUsableUntil(context, row)
+  const leftMs = until - context.wallTime()
+  if (leftMs > NOTICE_MS) return null
+  if (leftMs <= 0) return finding(true, createMessage('finding.join-token-no-creator', { id, name, role }))
+  const date = formatUtcDate(until)
+  // A token for a few days would otherwise cause an alert as soon as it is created.
+  const isUrgent = leftMs <= Math.min(ALERT_MS, (row.expiresAt - row.createdAt) / 2)
+  // A new API token that gains less than a day isn't worth suggesting.
+  return row.expiresAt - until > DAY_MS
+    ? finding(isUrgent, createMessage('finding.join-token-creator-ends', { id, name, role, date }))
+    : finding(
+        isUrgent,
+        createMessage('finding.join-token-ends', { id, date, uses: pluralize(row.usesLeft, 'use'), command }),
+      )
+}
+
+/** Reports the long-lived join tokens that have uses left, and have stopped working or soon will. */
+export const findJoinTokenProblems = async (context: Deps): Promise<Finding[]> => {
+  const rows = (await readOpenJoinTokens(context.db, context.wallTime())).filter(isLongLived)
+  return (await Promise.all(rows.map((row) => findProblem(context, row)))).filter((one) => one !== null)
+}

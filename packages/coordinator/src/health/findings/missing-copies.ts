@@ -1,0 +1,80 @@
+import type { HostId, Message, Ms } from '@drover/protocol'
+import { hostCopyStatusOf } from '../../backups/host-copies/copy-status.ts'
+import type { DelayTimer } from '../../fleet/state/backup-delays.ts'
+import {
+  type BackupIndex,
+  isTargetFor,
+  type KnownBackup,
+  newestBackupOf,
+  type TargetLocation,
+} from '../../fleet/state/backup-index.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+
+/** How long a copy may be missing. It is longer than Drover takes to replace an unreachable host. */
+export const COPY_GRACE_MS = 20 * 60_000
+/** A transfer that reports no error gets the time that it needs at this speed, in bytes per second. */
+const MIN_BANDWIDTH = 1_000_000
+
+/** Why the newest backup has only one location. Only `lacking` is a fault. */
+export type SingleLocation =
+  | { readonly kind: 'no-other-host' }
+  | { readonly kind: 'old-agent' | 'lacking'; readonly host: HostId | undefined; readonly reason: Message }
+
+export type MissingCopies = {
+  readonly single: SingleLocation | null
+  /** The targets that have lacked the newest backup for too long. */
+  readonly behind: readonly TargetLocation[]
+}
+
+type Subject = {
+  readonly index: BackupIndex
+  readonly series: string
+  readonly cluster: string | null
+  readonly delayOf: DelayTimer
+}
+
+const graceFor = ({ bytes }: KnownBackup, bandwidth: number | null = null): Ms =>
+  COPY_GRACE_MS + (1000 * bytes) / Math.min(MIN_BANDWIDTH, bandwidth ?? Infinity)
+
+const hasTwoLocations = ({ copies, isMisdated }: KnownBackup): boolean =>
+  !isMisdated && copies.some(({ location }) => location !== copies[0]?.location)
+
+/** Says why the newest backup isn't on another host, without regard to how long that has been so. */
+const explainNoHostCopy = (state: FleetState, series: string, newest: KnownBackup): SingleLocation | null => {
+  const status = hostCopyStatusOf(state, series, newest.copies[0]?.signed)
+  const placement = state.hostCopies.placements?.get(series)
+  if (placement === undefined || status === null || status.missing === null) return null
+  if (!status.isPossible) return { kind: 'no-other-host' }
+  const { holders, missing: reason } = status
+  const [host = placement.blocked?.host] = placement.holders.filter((one) => !holders.includes(one))
+  return { kind: reason.code === 'copies.old-agent' ? 'old-agent' : 'lacking', host, reason }
+}
+
+const findSingleLocation = (
+  state: FleetState,
+  { index, series, cluster, delayOf }: Subject,
+  newest: KnownBackup,
+): SingleLocation | null => {
+  const single = hasTwoLocations(newest) ? null : explainNoHostCopy(state, series, newest)
+  if (single?.kind !== 'lacking')
+    return index.targets.some((target) => isTargetFor(target, cluster)) ? null : single
+  const delay = delayOf('hosts', index.backupsOf(series).find(hasTwoLocations)?.at)
+  return delay < (single.reason.code === 'copies.pending' ? graceFor(newest) : COPY_GRACE_MS) ? null : single
+}
+
+/** Finds the locations that should have the newest backup of a series and don't. */
+export const findMissingCopies = (state: FleetState, subject: Subject): MissingCopies => {
+  const { index, series, cluster, delayOf } = subject
+  const backups = index.backupsOf(series)
+  const newest = newestBackupOf(backups)
+  if (newest === undefined) return { single: null, behind: [] }
+  const isBehind = (target: TargetLocation): boolean => {
+    const held = newestBackupOf(backups, ({ location }) => location === target)
+    const grace = target.error === null ? graceFor(newest, target.bandwidth) : COPY_GRACE_MS
+    return held !== newest && delayOf(`target/${target.name}`, held?.at) >= grace
+  }
+  return {
+    single: findSingleLocation(state, subject, newest),
+    behind: index.targets.filter((target) => isTargetFor(target, cluster) && isBehind(target)),
+  }
+}

@@ -1,0 +1,68 @@
+import {
+  type EtcdResponse,
+  type Finding,
+  createMessage,
+  desiredServerCount,
+  type Message,
+} from '@drover/protocol'
+import { isRunActive } from '../../core/run/run.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
+import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { policyFailure } from '../../fleet/state/tasks.ts'
+
+type State = Pick<FleetState, 'runs' | 'plans' | 'hosts' | 'live'>
+
+/** Names the servers whose member is down, if they are known. A stopped k3s has a simpler fix than the rest. */
+const missingServerMessages = (
+  { hosts, live }: State,
+  { members }: EtcdResponse,
+  counts: Message['args'],
+): readonly Message[] => {
+  const names = members.flatMap(({ host, healthy }) => (healthy === true ? [] : (host ?? [])))
+  const messages = [...hosts.values()]
+    .filter(({ name }) => names.includes(name))
+    .map(({ id, name: host, facts }) => {
+      const isStopped = live.get(id)?.online === true && facts?.value.facts.k3s?.state === 'stopped'
+      return createMessage(isStopped ? 'finding.server-stopped' : 'finding.server-down', { ...counts, host })
+    })
+  return messages.length > 0 ? messages : [createMessage('finding.fewer-servers', counts)]
+}
+
+/**
+ * Reports a cluster with fewer healthy etcd voters than its spec requires, unless a plan is being executed.
+ * At least one etcd member must have reported which peers it reaches, because a server that the coordinator
+ * can't reach may still be running.
+ */
+export const findMissingServers = (
+  state: State,
+  { name, spec }: ClusterRow,
+  etcd: EtcdResponse | null,
+): Finding[] => {
+  const run = state.runs.get(name)
+  const want = desiredServerCount(spec)
+  if (etcd === null || etcd.healthy === 0 || etcd.healthy >= want) return []
+  const isRunInProgress = run !== undefined && isRunActive(run) && !isWaitingForUpgradeWindow(state, name)
+  if (isRunInProgress || etcd.members.every(({ apart }) => apart === null)) return []
+  const messages = missingServerMessages(state, etcd, {
+    cluster: name,
+    have: etcd.healthy,
+    want,
+    tolerates: etcd.tolerates,
+  })
+  return messages.map((said) => ({ level: 'asks', said, on: [] }))
+}
+
+/** Reports each offline server that automatic repair failed to replace, so that the operator can do it. */
+export const findBlockedRepairs = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
+  const why = policyFailure(state, 'repair', cluster.name)
+  if (why === undefined) return []
+  const { roles } = cluster.settled
+  return memberHostsOf(state, roles)
+    .filter(({ id }) => roles[id] === 'server' && state.live.get(id)?.online !== true)
+    .map(({ id, name }) => ({
+      level: 'asks',
+      said: createMessage('finding.repair-blocked', { host: name, why }),
+      on: [id],
+    }))
+}

@@ -1,0 +1,73 @@
+import {
+  type Finding,
+  isRestorableSnapshot,
+  parseCron,
+  nextCronTime,
+  createMessage,
+  wallClockOf,
+} from '@drover/protocol'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { hasWrongDate } from '../../fleet/state/backups.ts'
+import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+
+/**
+ * How late a snapshot may be before it is reported. It may start up to an hour after its scheduled time, and
+ * then takes a while.
+ */
+const GRACE_MS = 2 * 3_600_000
+
+/** Returns when the newest good snapshot on the servers was taken, ignoring those with an implausible date. */
+const newestSnapshotAt = (state: FleetState, cluster: ClusterRow, now: number): number | null => {
+  const all = reportedSnapshotsOf(state, cluster)
+    .filter(
+      ({ snapshot }) => isRestorableSnapshot(snapshot, cluster.name) && !hasWrongDate(state, snapshot, now),
+    )
+    .map(({ snapshot }) => snapshot.at)
+  return all.length === 0 ? null : Math.max(...all)
+}
+
+/** Caches a spec's next scheduled snapshot time, because the time zone conversion is slow to set up. */
+const nextTimeCacheOf = memoizeByIdentity((_spec: ClusterRow['spec']) => new Map<number, number | null>())
+
+/** Returns the first time after `at` for which a spec schedules a snapshot, or null if it has no schedule. */
+export const nextSnapshotAfter = (spec: ClusterRow['spec'], at: number): number | null => {
+  if (spec.snapshots === false) return null
+  const cache = nextTimeCacheOf(spec)
+  const cached = cache.get(at)
+  if (cached !== undefined) return cached
+  const [cron, clock] = [parseCron(spec.snapshots.schedule), wallClockOf(spec.snapshots.timeZone)]
+  const next = cron === null || clock === null ? null : nextCronTime(cron, clock, at)
+  cache.clear()
+  cache.set(at, next)
+  return next
+}
+
+/** Returns when a cluster's first scheduled snapshot was due, or null if it has no schedule. */
+export const firstSnapshotDueAt = memoizeByIdentity(({ spec, createdAt }: ClusterRow) =>
+  nextSnapshotAfter(spec, createdAt),
+)
+
+const minuteOf = (at: number): string => `${new Date(at).toISOString().slice(0, 16)}Z`
+
+/**
+ * Reports a scheduled snapshot that is overdue at `now` (ms). Scheduled times before the last plan execution
+ * are ignored, because it may have changed the schedule.
+ */
+export const findOverdueSnapshot = (state: FleetState, cluster: ClusterRow, now: number): Finding[] => {
+  const newest = newestSnapshotAt(state, cluster, now)
+  const run = state.runs.get(cluster.name)
+  const planned = nextSnapshotAfter(
+    cluster.spec,
+    Math.max(newest ?? 0, cluster.createdAt, run?.endedAt ?? run?.startedAt ?? 0),
+  )
+  if (planned === null || planned + GRACE_MS > now) return []
+  const since = minuteOf(newest ?? cluster.createdAt)
+  const message = createMessage('finding.snapshot-late', {
+    cluster: cluster.name,
+    since,
+    planned: minuteOf(planned),
+  })
+  return [{ level: 'asks', said: message, on: [] }]
+}

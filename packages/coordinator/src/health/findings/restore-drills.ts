@@ -1,0 +1,52 @@
+import { createMessage, type Finding, type Time } from '@drover/protocol'
+import type { SignedManifest } from '@drover/protocol/backups'
+import { drillDueAt, drillPeriodOf } from '../../backups/drills/schedule.ts'
+import type { DelayTimer } from '../../fleet/state/backup-delays.ts'
+import type { DrillRecord } from '../../fleet/state/drills.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { withoutForeignHost } from '../foreign-hosts.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { COPY_GRACE_MS } from './missing-copies.ts'
+
+const DAY_MS = 86_400_000
+const MAX_SKIPPED_MS = 7 * DAY_MS
+
+type Input = {
+  readonly backups: readonly SignedManifest[]
+  readonly delayOf: DelayTimer
+  readonly now: Time
+}
+
+/** A cluster that has never been able to run a drill only gets a note, because that may be its size. */
+const findSkippedDrill = (cluster: ClusterRow, record: DrillRecord | undefined, now: Time): Finding[] => {
+  const period = drillPeriodOf(cluster.spec)
+  if (period === null || record?.last.outcome !== 'skipped') return []
+  const args = { cluster: cluster.name, reason: record.last.reason ?? '' }
+  return now - (record.lastProved?.at ?? now) > period + MAX_SKIPPED_MS
+    ? [{ level: 'asks', said: createMessage('finding.drill-overdue', args), on: [] }]
+    : [{ level: 'note', said: createMessage('finding.drill-skipped', args), on: [] }]
+}
+
+/** A coordinator that was off gets some time to start the drill. */
+const hasNotStarted = (state: FleetState, cluster: ClusterRow, input: Input): boolean => {
+  const dueAt = drillDueAt(state, cluster, input) ?? Infinity
+  return (
+    input.now - dueAt >= DAY_MS &&
+    !state.drills.active.has(cluster.uid) &&
+    input.delayOf('drill') >= COPY_GRACE_MS
+  )
+}
+
+/** Reports a restore drill that failed, is long overdue, or was skipped. A failure lasts until one passes. */
+export const findDrillProblems = (state: FleetState, cluster: ClusterRow, input: Input): Finding[] => {
+  const record = state.drills.records.get(cluster.uid)
+  if (record?.unresolved !== undefined) {
+    const { backup, location, reason } = withoutForeignHost(state, cluster, record.unresolved)
+    const args = { cluster: cluster.name, backup, location, reason: reason ?? '' }
+    return [{ level: 'asks', said: createMessage('finding.drill-failed', args), on: [] }]
+  }
+  if (!hasNotStarted(state, cluster, input)) return findSkippedDrill(cluster, record, input.now)
+  const reason = 'it has waited for more than a day for a server to be online, or for other work to end'
+  const said = createMessage('finding.drill-overdue', { cluster: cluster.name, reason })
+  return [{ level: 'asks', said, on: [] }]
+}

@@ -1,0 +1,148 @@
+import { randomUUID } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
+import {
+  type Finding,
+  type Overview,
+  remedyFor,
+  nextWindowOpening,
+  type NotificationChannelResponse,
+  wallClockOf,
+} from '@drover/protocol'
+import {
+  buildSummaries,
+  type Summary,
+  UNREACHABLE_AFTER_MS,
+  utcTimeFormatter,
+} from '@drover/protocol/summary'
+import type { Context } from '../../fleet/context.ts'
+import type { AlertPayload } from '../../core/notify/alert-formats.ts'
+import {
+  afterDeliveryAttempt,
+  needsAlert,
+  isAlertDue,
+  postponeAlerts,
+  type TrackedAlert,
+  updateAlerts,
+} from '../../core/notify/alerts.ts'
+import { findCoordinatorBackupProblems } from '../findings/coordinator-backups.ts'
+import { findJoinTokenProblems } from '../findings/join-tokens.ts'
+import { overviewFeedOf } from '../overview/feed.ts'
+import {
+  readNotificationChannels,
+  type NotificationChannelRow,
+  updateNotificationChannel,
+} from '../../store/notification-channels.ts'
+import { findStandbyProblems } from '../findings/standbys.ts'
+import { withoutUpdateAlerts } from '../../fleet/state/agent-updates.ts'
+import { supersededAlertCauses } from '../../fleet/leadership/supersede.ts'
+import { alertsAwaitingGrace, withCoordinatorBackupAlerts } from './backup-alerts.ts'
+import { coordinatorAlertsOf } from './coordinator-alerts.ts'
+import { deliverAlert } from './deliver.ts'
+import { rolloutAlertsOf } from './rollout-alerts.ts'
+
+/**
+ * The maximum number of alerts sent to a channel in one go, because chat services accept about one message
+ * per second.
+ */
+const BATCH_SIZE = 5
+/** After a restart, 10,000 hosts have three minutes to reconnect. */
+const RECONNECT_MS_PER_HOST = 18
+
+const isInQuietHours = ({ quiet, timeZone }: NotificationChannelResponse, now: number): boolean => {
+  const clock = quiet === null ? null : wallClockOf(timeZone)
+  return quiet !== null && clock !== null && nextWindowOpening(quiet, clock, now) === null
+}
+
+const alertOf = ({ settings, wallTime }: Context, { id, isTold, cause }: TrackedAlert): AlertPayload => {
+  const { kind, mark, cluster, sentence, lines, to } = cause
+  const url = `${settings.advertise[0] ?? ''}${to?.path ?? '/'}`
+  return {
+    type: isTold ? 'over' : 'begun',
+    cause: id,
+    at: wallTime(),
+    kind,
+    mark,
+    cluster,
+    sentence,
+    lines,
+    url,
+  }
+}
+
+type Problems = {
+  readonly overview: Overview
+  readonly backups: readonly Finding[]
+  readonly others: readonly Summary[]
+}
+
+/** A channel for one cluster hears nothing about the coordinator. */
+const causesFor = (
+  { now: clock, startedAt, state }: Context,
+  { shown: { cluster }, notices }: NotificationChannelRow,
+  { overview, backups, others }: Problems,
+): readonly Summary[] => {
+  const now = clock()
+  const options = { cluster: cluster ?? undefined, clock: utcTimeFormatter(now), remedy: remedyFor }
+  const summaries = withoutUpdateAlerts(state, buildSummaries(overview, options, now), now)
+  return [
+    ...(cluster === null ? [...withCoordinatorBackupAlerts(summaries, backups), ...others] : summaries),
+    ...rolloutAlertsOf(state, cluster),
+    ...alertsAwaitingGrace(notices, { startedAt, now }),
+  ]
+}
+
+/**
+ * Sends a channel's due alerts. An alert is marked as sent only after delivery, so a crash can duplicate it
+ * (with the same ID) but never lose it.
+ */
+const sendDueAlertsTo = async (
+  context: Context,
+  stored: NotificationChannelRow,
+  problems: Problems,
+): Promise<void> => {
+  const now = context.now()
+  const all = supersededAlertCauses(context.state, stored.notices) ?? causesFor(context, stored, problems)
+  let row = {
+    ...stored,
+    notices: updateAlerts(stored.notices, all.filter(needsAlert), { now, newId: randomUUID }),
+  }
+  if (!isDeepStrictEqual(row.notices, stored.notices))
+    await updateNotificationChannel(context.db, row, row.notices)
+  if (row.notices.length === 0) return
+  const quiet = isInQuietHours(row.shown, context.wallTime())
+  for (const notice of row.notices.filter((one) => isAlertDue(one, now, quiet)).slice(0, BATCH_SIZE)) {
+    const { shown, failure } = await deliverAlert(context, row, alertOf(context, notice))
+    const { waitMs = 0, isPermanent = false } = failure ?? {}
+    const updated = row.notices.flatMap((one) =>
+      one === notice ? afterDeliveryAttempt(one, failure === null || isPermanent, now) : [one],
+    )
+    const notices = waitMs > 0 ? postponeAlerts(updated, { now, waitMs }) : updated
+    row = { ...row, shown, notices }
+    await updateNotificationChannel(context.db, row, notices)
+    if (shown.failure !== null)
+      return context.log.warn({}, `an alert to ${shown.name} didn't arrive: ${shown.failure}`)
+  }
+}
+
+/**
+ * Sends the due alerts to every notification channel. Does nothing while hosts reconnect after startup, when
+ * open alerts would wrongly be resolved and a large fleet's last hosts reported as unreachable.
+ */
+export const sendDueAlerts = async (context: Context): Promise<void> => {
+  const reconnectMs = Math.max(UNREACHABLE_AFTER_MS, context.state.hosts.size * RECONNECT_MS_PER_HOST)
+  const channels =
+    context.now() - context.startedAt < reconnectMs ? [] : await readNotificationChannels(context.db)
+  if (channels.length === 0) return
+  const overview = await overviewFeedOf(context).current()
+  const backups = findCoordinatorBackupProblems(context.state, context.now())
+  const joinTokens = coordinatorAlertsOf(
+    await findJoinTokenProblems(context),
+    ({ args }) => `join token ${String(args['id'])}`,
+  )
+  const standbys = coordinatorAlertsOf(
+    findStandbyProblems(context.state),
+    ({ args }) => `standby ${String(args['url'])}`,
+  )
+  const others = [...joinTokens, ...standbys]
+  await Promise.all(channels.map((row) => sendDueAlertsTo(context, row, { overview, backups, others })))
+}

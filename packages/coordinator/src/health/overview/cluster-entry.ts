@@ -1,0 +1,76 @@
+import type { ClusterOverview } from '@drover/protocol'
+import type { Context } from '../../fleet/context.ts'
+import { restorePointOf } from '../../backups/snapshots/choose-snapshot.ts'
+import { currentDatastoreOf } from '../../backups/snapshots/restore-candidates.ts'
+import { firstSnapshotDueAt } from '../findings/overdue-snapshot.ts'
+import { summarizePlanChanges } from '../../clusters/plans/plan-outline.ts'
+import { readPlanRow } from '../../store/plans.ts'
+import type { RunRow } from '../../store/runs.ts'
+import { newestBackupAt } from '../../fleet/state/backups.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { type ObservedCluster, votingStatusOf } from './membership.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'now'>
+
+const runEntryOf = (run: RunRow | undefined): ClusterOverview['run'] => {
+  if (run === undefined || (run.endedAt !== null && run.state.kind !== 'failed')) return null
+  const { id, forecast: plan, state, startedAt, planned = 0 } = run
+  const done = Object.values(run.attempts).reduce((sum, attempts) => sum + attempts.done, 0)
+  return {
+    id,
+    forecast: plan,
+    state: state.kind,
+    said: 'said' in state ? state.said : null,
+    done,
+    planned,
+    startedAt,
+  }
+}
+
+/**
+ * Returns the hosts that differ from the spec, i.e. those with planned steps. Steps for one-off requests,
+ * such as snapshots, don't count. Returns null if the planner hasn't run yet or stopped on an error.
+ */
+const driftedHostsOf = ({ plans, hosts }: FleetState, cluster: string): ClusterOverview['differs'] => {
+  const round = plans.get(cluster)
+  if (round === undefined || round.findings.some(({ level }) => level === 'fatal')) return null
+  const steps = round.actions.filter(({ params }) => !('request' in params))
+  return [...new Set(steps.flatMap(({ host }) => hosts.get(host)?.name ?? []))]
+}
+
+/** Builds the overview entry of a plan that awaits approval. Returns null if the plan can't be approved. */
+export const pendingPlanEntry = async (context: Deps, plan: string): Promise<ClusterOverview['pending']> => {
+  const row = await readPlanRow(context.db, plan)
+  if (row === null) return null
+  const { does, isFatal } = await summarizePlanChanges(context, row)
+  return isFatal ? null : { forecast: plan, does, since: row.created_at }
+}
+
+/** Builds a cluster's entry in the live overview, without its conditions. */
+export const buildClusterEntry = async (
+  context: Deps,
+  observed: ObservedCluster,
+  pending: ClusterOverview['pending'],
+): Promise<ClusterOverview> => {
+  const { row, view } = observed
+  return {
+    name: row.name,
+    datastore: currentDatastoreOf(context, row),
+    createdAt: row.createdAt,
+    version: row.spec.k3s.version,
+    apiEndpoint: view.apiEndpoint,
+    votes: votingStatusOf(observed),
+    restorePoint: (await restorePointOf(context, row))?.snapshot.at ?? null,
+    backupAt: newestBackupAt(context.state, row, observed.now),
+    provedAt: context.state.drills.records.get(row.uid)?.lastProved?.at ?? null,
+    snapshotDueAt: firstSnapshotDueAt(row),
+    nextSnapshots: view.schedules.flatMap(({ host, name, nextAt, offsetS }) =>
+      name === 'snapshot' && nextAt !== null ? [{ host, at: nextAt + offsetS * 1000 }] : [],
+    ),
+    run: runEntryOf(context.state.runs.get(row.name)),
+    pending,
+    differs: driftedHostsOf(context.state, row.name),
+    waits: view.waits,
+    findings: view.findings,
+  }
+}

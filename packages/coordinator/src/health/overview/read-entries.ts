@@ -1,0 +1,108 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { ClusterResponse, HostId, ClusterOverview, HostOverview } from '@drover/protocol'
+import type { Context } from '../../fleet/context.ts'
+import { conditionsOfView } from '../conditions/current.ts'
+import { overviewConditionsOf } from '../conditions/responses.ts'
+import { cachedClusterView } from '../status/cached-clusters.ts'
+import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
+import { pendingPlansOf } from '../../fleet/state/pending-plans.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { createYielder } from '../../system/map-yielding.ts'
+import { createHostEntryCache } from './host-entries.ts'
+import { buildClusterEntry, pendingPlanEntry } from './cluster-entry.ts'
+import type { HostMembership } from './host-entry.ts'
+import { hostMembershipsOf } from './membership.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime'>
+
+/** The current cluster and host entries. An entry that wasn't rebuilt is the same object as last time. */
+export type OverviewEntries = {
+  readonly clusters: readonly ClusterOverview[]
+  readonly hosts: readonly HostOverview[]
+}
+
+type CachedCluster = {
+  readonly view: ClusterResponse
+  readonly entry: ClusterOverview
+  readonly memberships: ReadonlyMap<HostId, HostMembership>
+}
+
+/** Keeps the objects that are unchanged, so that comparing and serialising the overview can skip them. */
+const reuse = <T>(before: T | undefined, after: T): T =>
+  before !== undefined && isDeepStrictEqual(before, after) ? before : after
+
+const refreshCluster = async (
+  context: Deps,
+  row: ClusterRow,
+  { cached, pending }: { readonly cached: CachedCluster | undefined; readonly pending: string | null },
+): Promise<CachedCluster> => {
+  const [{ state }, now] = [context, context.now()]
+  const view = cachedClusterView(state, row, { now, pending })
+  const conditions = overviewConditionsOf(context, conditionsOfView(context, row, view))
+  if (cached?.view === view)
+    return isDeepStrictEqual(cached.entry.conditions, conditions)
+      ? cached
+      : { ...cached, entry: { ...cached.entry, conditions } }
+  const observed = { state, row, view, now }
+  const memberships = new Map(
+    [...hostMembershipsOf(observed)].map(([id, one]) => [id, reuse(cached?.memberships.get(id), one)]),
+  )
+  const entry = await buildClusterEntry(context, observed, await pendingEntryOf(context, pending, cached))
+  return { view, memberships, entry: reuse(cached?.entry, { ...entry, conditions }) }
+}
+
+const pendingEntryOf = async (
+  context: Deps,
+  plan: string | null,
+  cached: CachedCluster | undefined,
+): Promise<ClusterOverview['pending']> => {
+  if (plan === null) return null
+  return cached?.view.pending === plan ? cached.entry.pending : pendingPlanEntry(context, plan)
+}
+
+const refreshClusters = async (
+  context: Deps,
+  before: ReadonlyMap<string, CachedCluster>,
+): Promise<ReadonlyMap<string, CachedCluster>> => {
+  const [plans, yieldIfDue] = [await pendingPlansOf(context), createYielder()]
+  const after = new Map<string, CachedCluster>()
+  for (const [name, row] of context.state.clusters) {
+    after.set(
+      name,
+      await refreshCluster(context, row, { cached: before.get(name), pending: plans.get(name) ?? null }),
+    )
+    await yieldIfDue()
+  }
+  return after
+}
+
+const hasSameK3sStates = (before: readonly HostOverview[], after: readonly HostOverview[]): boolean =>
+  before.length === after.length &&
+  after.every(({ k3s, fatal }, at) => k3s === before[at]?.k3s && fatal === before[at].fatal)
+
+/**
+ * Returns a function that refreshes the overview's entries. Refreshing `only` some hosts reuses the cluster
+ * entries and is cheap, unless a k3s has changed its state, which changes its cluster's conditions.
+ */
+export const createOverviewEntryReader = (
+  context: Deps,
+): ((only?: ReadonlySet<HostId>) => Promise<OverviewEntries>) => {
+  const hostsWith = createHostEntryCache(context.state)
+  let clusters: ReadonlyMap<string, CachedCluster> = new Map()
+  const memberships = {
+    get: (id: HostId) => clusters.get(clusterOfHost(context.state, id)?.name ?? '')?.memberships.get(id),
+  }
+  let entries: readonly ClusterOverview[] = []
+  let hosts: readonly HostOverview[] = []
+  return async (only) => {
+    if (only !== undefined) {
+      const before = hosts
+      hosts = hostsWith(memberships, only)
+      if (hosts === before || hasSameK3sStates(before, hosts)) return { clusters: entries, hosts }
+    }
+    clusters = await refreshClusters(context, clusters)
+    entries = [...clusters.values()].map(({ entry }) => entry)
+    hosts = hostsWith(memberships)
+    return { clusters: entries, hosts }
+  }
+}

@@ -1,0 +1,38 @@
+import type { HostId } from '@drover/protocol'
+import { expect, it, onTestFinished } from 'vitest'
+import type { Context } from '../../fleet/context.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { patchState } from '../../fleet/state/patch-state.ts'
+import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
+import { startRefreshLoop } from './refresh-loop.ts'
+
+const begin = (onRefresh: () => void = () => undefined) => {
+  const [state, listeners] = [emptyFleetState(), new Set<() => void>()]
+  const [refreshes, errors] = [[] as (HostId[] | 'all')[], [] as unknown[]]
+  const listen = (listener: () => void) => (listeners.add(listener), () => listeners.delete(listener))
+  const log = { error: (options: unknown) => errors.push(options) }
+  const stop = startRefreshLoop({ state, listen, log } as unknown as Context, (only) => {
+    refreshes.push(only === undefined ? 'all' : [...only])
+    onRefresh()
+    return Promise.resolve({ seq: 0 })
+  })
+  onTestFinished(stop)
+  const touch = (...ids: string[]): void => patchState(state, { hosts: ids.map((id) => ({ id }) as HostRow) })
+  return { state, listeners, looks: refreshes, errors, touch, stop }
+}
+
+it('the overview loop refreshes everything first, then only changed hosts, and unsubscribes on stop', async () => {
+  const { state, listeners, looks: refreshes, touch, stop } = begin()
+  await expect.poll(() => refreshes[0]).toBe('all')
+  touch('one', 'two', 'one')
+  await expect.poll(() => refreshes).toContainEqual(['one', 'two'])
+  stop()
+  expect([state.hostWatchers.size, listeners.size]).toEqual([0, 0])
+})
+
+it('the overview loop retries with a full refresh after a refresh fails', async () => {
+  const { errors } = begin(() => {
+    throw new Error('no database')
+  })
+  await expect.poll(() => errors.length, { timeout: 30_000 }).toBeGreaterThan(1)
+})

@@ -1,0 +1,77 @@
+import { setTimeout as wait } from 'node:timers/promises'
+import type { HostId } from '@drover/protocol'
+import type { Context } from '../../fleet/context.ts'
+
+/** Refreshes everything, or `only` the given hosts. Returns the overview's sequence number. */
+type Refresh = (only?: ReadonlySet<HostId>) => Promise<{ readonly seq: number }>
+
+/** The pause after a full refresh (`whole`), and after a refresh that found a change (`change`). */
+const COOLDOWN_MS = { whole: 25, change: 250 } as const
+/**
+ * The interval between periodic full refreshes is chosen so that they take 1% (`share`) of the time, within
+ * the bounds `least` and `most` (ms).
+ */
+const FULL_REFRESH = { share: 0.01, least: 1_000, most: 5_000 } as const
+
+/** A pause also lasts this many times as long as the refresh took, so that a flood of events costs little. */
+const COOLDOWN_FACTOR = 10
+
+const pauseAfter = (tookMs: number): number =>
+  Math.min(FULL_REFRESH.most, Math.max(FULL_REFRESH.least, tookMs / FULL_REFRESH.share))
+
+/**
+ * Refreshes a host's overview entry when its record changes, and everything after an event or periodically.
+ * Returns a function that stops the loop.
+ */
+export const startRefreshLoop = (
+  { state: fleet, listen, log }: Pick<Context, 'state' | 'listen' | 'log'>,
+  refresh: Refresh,
+): (() => void) => {
+  const due = { isWhole: true, hosts: new Set<HostId>() }
+  const state = { isOn: true, isBusy: false, seq: 0, timer: undefined as NodeJS.Timeout | undefined }
+  const refreshOnce = async (): Promise<number> => {
+    const [{ isWhole: isFull, hosts }, began, before] = [due, performance.now(), state.seq]
+    Object.assign(due, { isWhole: false, hosts: new Set() })
+    try {
+      state.seq = (await refresh(isFull ? undefined : hosts)).seq
+    } catch (error) {
+      log.error({ error }, "the overview can't be built")
+    }
+    if (isFull) {
+      clearTimeout(state.timer)
+      state.timer = setTimeout(requestFullRefresh, pauseAfter(performance.now() - began)).unref()
+    }
+    const minMs = Math.min(FULL_REFRESH.most, Math.floor(performance.now() - began) * COOLDOWN_FACTOR)
+    if (state.seq !== before) return Math.max(minMs, COOLDOWN_MS.change)
+    return Math.max(minMs, isFull ? COOLDOWN_MS.whole : 0)
+  }
+  const work = async (): Promise<void> => {
+    if (state.isBusy) return
+    state.isBusy = true
+    while (state.isOn && (due.isWhole || due.hosts.size > 0)) {
+      const cooldownMs = await refreshOnce()
+      if (cooldownMs > 0) await wait(cooldownMs, null, { ref: false })
+    }
+    state.isBusy = false
+  }
+  // Defer the refresh, so that the database commit that triggered it can first publish its events and return
+  // to its callers.
+  const wake = (): void => void setImmediate(() => void work())
+  const requestFullRefresh = (): void => {
+    due.isWhole = true
+    wake()
+  }
+  const onHost = (id: HostId): void => {
+    if (due.hosts.size === 0) wake()
+    due.hosts.add(id)
+  }
+  const stopListening = listen(requestFullRefresh)
+  fleet.hostWatchers.add(onHost)
+  wake()
+  return () => {
+    state.isOn = false
+    clearTimeout(state.timer)
+    stopListening()
+    fleet.hostWatchers.delete(onHost)
+  }
+}

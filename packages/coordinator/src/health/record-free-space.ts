@@ -1,0 +1,36 @@
+import type { HostId, Time } from '@drover/protocol'
+import { commit } from '../fleet/commit.ts'
+import type { Context } from '../fleet/context.ts'
+import { type FreeSpaceSample, freeSpaceSetting } from '../fleet/state/free-space.ts'
+import type { FleetState } from '../fleet/state/fleet-state.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'publishEvent'>
+
+const DAY_MS = 86_400_000
+/** Eight daily samples are enough to see the trend. */
+const MAX_SAMPLES = 8
+
+/** Returns a new free-space sample for an online host, or null if the last one is less than a day old. */
+const nextSample = (
+  { hosts, live, freeSpace }: FleetState,
+  id: HostId,
+  now: Time,
+): FreeSpaceSample | null => {
+  const free = hosts.get(id)?.inventory.sections.state?.data.freeMb
+  const last = freeSpace.get(id)?.at(-1)?.[0]
+  const isDue = last === undefined || now - last >= DAY_MS
+  return free === undefined || !isDue || live.get(id)?.online !== true ? null : [now, free]
+}
+
+/** Stores one free disk space sample per day for each connected host. Call it while holding the lock. */
+export const recordHostFreeSpace = async (context: Deps): Promise<void> => {
+  const { hosts, freeSpace } = context.state
+  const now = context.now()
+  const updates = [...hosts.keys()].flatMap((id) => {
+    const next = nextSample(context.state, id, now)
+    return next === null ? [] : [[id, [...(freeSpace.get(id) ?? []), next].slice(-MAX_SAMPLES)] as const]
+  })
+  if (updates.length === 0) return
+  await commit(context, { settings: [freeSpaceSetting(new Map([...freeSpace, ...updates]))] })
+  for (const [id, samples] of updates) freeSpace.set(id, samples)
+}

@@ -1,0 +1,81 @@
+import { type AddonSpec, type ClusterResponse, type HostId, type ReportedFacts } from '@drover/protocol'
+import { type AddonManifest, desiredManifests } from '../../core/planner/addons/index.ts'
+import { addonsWithPendingUpdate } from '../../core/planner/addons/pending-updates.ts'
+import { resolvedChartOf } from '../../core/planner/addons/resolve-charts.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+
+type ManifestReport = ReportedFacts['manifests'][string]
+type AddonView = NonNullable<ClusterResponse['addons']>[number]
+type Server = { readonly host: string; readonly manifests: ReportedFacts['manifests'] }
+
+const serversOf = (state: FleetState, { settled: { roles } }: ClusterRow): readonly Server[] =>
+  (Object.keys(roles) as HostId[])
+    .filter((id) => roles[id] === 'server')
+    .map((id) => ({
+      host: hostNameOf(state, id),
+      manifests: state.hosts.get(id)?.facts?.value.facts.manifests ?? {},
+    }))
+
+const reportsOn = (servers: readonly Server[], { name }: AddonManifest): readonly ManifestReport[] =>
+  servers.flatMap(({ manifests }) => manifests[name] ?? [])
+
+/** All servers see the same objects, so one positive report is enough. */
+const bestOf = (reports: readonly ManifestReport[]): ManifestReport | undefined =>
+  reports.find(({ ready }) => ready) ?? reports.find(({ applied }) => applied) ?? reports[0]
+
+const statusOf = (
+  reports: readonly (ManifestReport | undefined)[],
+): Pick<AddonView, 'applied' | 'ready' | 'said'> => ({
+  applied: reports.every((one) => one?.applied === true),
+  ready: reports.every((one) => one?.ready === true),
+  said: reports.find((one) => one?.ready !== true)?.said ?? null,
+})
+
+const rollbackOf = (servers: readonly Server[], files: readonly AddonManifest[]): Partial<AddonView> => {
+  const [chart] = files.flatMap((file) =>
+    reportsOn(servers, file).flatMap((report) =>
+      report.chart?.rolledBack?.sha256 === file.sha256 ? [report.chart] : [],
+    ),
+  )
+  return chart?.rolledBack === undefined
+    ? {}
+    : {
+        version: chart.version ?? null,
+        applied: false,
+        ready: false,
+        said: chart.rolledBack.said,
+        rolledBack: true,
+      }
+}
+
+const addonView = (cluster: ClusterRow, servers: readonly Server[], addon: AddonSpec): AddonView => {
+  const files = desiredManifests(cluster).filter((manifest) => manifest.addon === addon.name)
+  const hasUpdate = addonsWithPendingUpdate(
+    cluster,
+    servers.map(({ manifests }) => manifests),
+  ).includes(addon.name)
+  // Until an update is approved, the files that the servers have are the right ones.
+  const reports = hasUpdate
+    ? files.flatMap((file) => bestOf(reportsOn(servers, file)) ?? [])
+    : files.map((file) => bestOf(reportsOn(servers, file).filter(({ sha256 }) => sha256 === file.sha256)))
+  const changed = servers.filter(({ manifests }) =>
+    files.some(({ name }) => manifests[name]?.changed === true),
+  )
+  return {
+    name: addon.name,
+    version: resolvedChartOf(cluster.settled, addon).version ?? null,
+    ...statusOf(reports),
+    changedOn: changed.map(({ host }) => host),
+    ...(hasUpdate ? { hasUpdate } : {}),
+    ...rollbackOf(servers, files),
+  }
+}
+
+/**
+ * Builds the view of a cluster's add-ons: those in the spec, with their status from the servers' last
+ * reports.
+ */
+export const addonsView = (state: FleetState, cluster: ClusterRow): NonNullable<ClusterResponse['addons']> =>
+  (cluster.spec.addons ?? []).map((addon) => addonView(cluster, serversOf(state, cluster), addon))

@@ -1,0 +1,109 @@
+import { type ClusterResponse, type HostId, STALE_AFTER_MS } from '@drover/protocol'
+import { checkBackupProtection } from '../findings/backup-protection.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { POLICY_TASKS } from '../../core/run/purpose.ts'
+import { policyFailure } from '../../fleet/state/tasks.ts'
+import { backupsOfCluster } from '../../fleet/state/backups.ts'
+import { validCacheEntry } from '../../fleet/state/cache-entry.ts'
+import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { MAX_RECHECK_INTERVAL_MS, recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
+import { clusterView } from './cluster.ts'
+import { steadySourcesOf } from './steady-clusters.ts'
+
+type ViewOptions = Parameters<typeof clusterView>[2]
+
+const rowsOf = ({ hosts, live }: FleetState, ids: readonly string[]): readonly unknown[] =>
+  ids.flatMap((id) => [hosts.get(id as HostId), live.get(id as HostId)])
+
+/**
+ * Lists every input of a cluster's view. They are never mutated in place, so they can be compared by
+ * identity. `steady` stands in for those that change with every report or with time alone.
+ */
+const sourcesOf = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { pending, now, steady }: ViewOptions & { readonly steady: readonly unknown[] | null },
+): readonly unknown[] => {
+  const { roles, lost } = cluster.settled
+  const members = Object.keys(roles) as HostId[]
+  const sources: unknown[] = [
+    cluster,
+    pending,
+    state.plans.get(cluster.name),
+    state.waiting.get(cluster.name),
+    state.runs.get(cluster.name),
+    state.networkChecks.get(cluster.name),
+    state.backupErrors.get(cluster.name),
+    backupsOfCluster(state, cluster),
+    state.drills.records.get(cluster.uid),
+    state.etcdDefrags.get(cluster.name),
+    ...POLICY_TASKS.map((task) => policyFailure(state, task, cluster.name)),
+    ...rowsOf(state, Object.keys(lost ?? {})),
+  ]
+  for (const id of members)
+    sources.push(
+      state.scheduledJobs.get(id),
+      state.backupRefusals.get(id),
+      state.disconnectTimes.get(id),
+      state.freeSpace.get(id),
+      state.k3sChanges.get(id),
+    )
+  if (steady !== null) return sources.concat(steady)
+  // These depend on the whole fleet's copies and on time, so the result itself is compared.
+  const protection = JSON.stringify(checkBackupProtection(state, cluster, now).findings)
+  return sources.concat(protection, rowsOf(state, members))
+}
+
+/** Returns when (ms) the members' reports go stale. */
+const staleTimesOf = ({ hosts }: FleetState, { settled: { roles } }: ClusterRow): readonly number[] =>
+  Object.keys(roles).map((id) => (hosts.get(id as HostId)?.facts?.seenAt ?? 0) + STALE_AFTER_MS.host + 1)
+
+/**
+ * A cached {@link clusterView}. It returns the same object while the cluster is unchanged, so polling a list
+ * of thousands is cheap. The members' `seenAt` may be out of date; {@link withReportTimes} corrects them.
+ */
+export const cachedClusterView = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { now, pending }: ViewOptions,
+): ClusterResponse => {
+  const { view: known } = state.cache
+  const steady = steadySourcesOf(state, cluster, now)
+  const sources = sourcesOf(state, cluster, { now, pending, steady })
+  const cached = validCacheEntry(known.get(cluster.name), sources, now)
+  if (cached !== null) return cached.made
+  const view = clusterView(state, cluster, { now, pending })
+  const deadlines = [
+    ...(steady === null ? staleTimesOf(state, cluster) : [now + recheckIntervalOf(state)]),
+    ...view.schedules.map(({ nextAt }) => nextAt ?? Infinity),
+  ]
+  const to = Math.min(now + MAX_RECHECK_INTERVAL_MS, ...deadlines.filter((at) => at > now))
+  known.set(cluster.name, { sources, from: now, to, made: view, isSteady: steady !== null })
+  return view
+}
+
+/** Whether a cached view is that of a steady cluster, and so lasts across reports that change nothing. */
+export const isSteadyView = ({ cache }: FleetState, view: ClusterResponse): boolean => {
+  const entry = cache.view.get(view.name)
+  return entry?.made === view && entry.isSteady
+}
+
+/** Returns a cached view with the times of the members' latest reports. */
+export const withReportTimes = (
+  state: FleetState,
+  cluster: ClusterRow,
+  view: ClusterResponse,
+): ClusterResponse => {
+  if (!isSteadyView(state, view)) return view
+  const times = new Map<string | null, number | undefined>(
+    memberHostsOf(state, cluster.settled.roles).map(({ name, facts }) => [name, facts?.seenAt]),
+  )
+  const update = <T extends { readonly host: string | null; readonly seenAt: number | null }>(member: T): T =>
+    member.seenAt === null ? member : { ...member, seenAt: times.get(member.host) ?? member.seenAt }
+  const { members, etcd } = view
+  return {
+    ...view,
+    members: members.map(update),
+    etcd: etcd && { ...etcd, members: etcd.members.map(update) },
+  }
+}

@@ -1,0 +1,154 @@
+import { Capability, type HostId } from '@drover/protocol'
+import {
+  compareVersions,
+  type HostUpdate,
+  type HostUpdateState,
+  type KeyRotation,
+} from '@drover/protocol/agent-update'
+import type { Context } from '../../fleet/context.ts'
+import { ABANDON_REASONS } from '../../core/run/order.ts'
+import { isUpdatingAgent, MAX_UPDATE_ABSENCE_MS } from '../../fleet/state/agent-updates.ts'
+import { clusterOfHost, type FleetState, isCloned, isHostOnline } from '../../fleet/state/fleet-state.ts'
+import { readUpdateAttempts, type UpdateAttempt } from '../../store/agent-updates.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { type OrderRow, readOrder } from '../../store/orders.ts'
+import type { OwnAgent } from './releases.ts'
+
+/** What hosts are compared with: a release for each architecture, and the key that signs them. */
+export type UpdateTarget = {
+  readonly agents: ReadonlyMap<string, OwnAgent>
+  readonly key: string | null
+  /** Verified when they were stored. */
+  readonly rotations: readonly KeyRotation[]
+}
+
+export const newestKeyOf = (pinned: string, rotations: readonly KeyRotation[]): string =>
+  rotations.reduce((key, { from, to }) => (from === key ? to : key), pinned)
+
+export const agentFactOf = (host: HostRow) => host.facts?.value.facts.agent ?? null
+
+const archOf = (host: HostRow): string | null => host.inventory.sections.hardware?.os.arch ?? null
+
+export const targetAgentOf = (host: HostRow, { agents }: UpdateTarget): OwnAgent | undefined =>
+  agents.get(archOf(host) ?? '')
+
+export const canTakeOrders = (state: FleetState, host: HostRow): boolean =>
+  host.state === 'active' && isHostOnline(state, host) && !isCloned(host)
+
+const keyFault = (pinned: string | null, { key, rotations }: UpdateTarget): HostUpdateState | null => {
+  if (pinned === null) return 'no-key'
+  return key === null || newestKeyOf(pinned, rotations) === key ? null : 'other-key'
+}
+
+/** Returns why a host needs no update or can't have one, whether or not it is connected. */
+const lastingStateOf = (host: HostRow, target: UpdateTarget): HostUpdateState | null => {
+  if (host.capability < Capability.selfUpdate) return 'too-old'
+  const [fact, agent] = [agentFactOf(host), targetAgentOf(host, target)]
+  if (fact === null || archOf(host) === null) return 'offline'
+  if (agent === undefined) return 'other-arch'
+  if (fact.release === agent.id) return 'current'
+  if (compareVersions(host.agentVersion, agent.version) > 0) return 'newer'
+  return keyFault(fact.key, target) ?? (fact.denied === null ? null : 'denied')
+}
+
+/** A host's state from what is in memory, so without its updates. */
+export const plainStateOf = (state: FleetState, host: HostRow, target: UpdateTarget): HostUpdateState =>
+  lastingStateOf(host, target) ?? (canTakeOrders(state, host) ? 'ready' : 'offline')
+
+const lastLineOf = (evidence: string): string =>
+  evidence
+    .split('\n')
+    .findLast((line) => /Error\b/.test(line))
+    ?.trim()
+    .slice(0, 200) ?? ''
+
+/** Returns why an update hasn't left the host on the new release. */
+const failureOf = (order: OrderRow | null): string => {
+  if (order === null) return 'the details are no longer stored'
+  const { state } = order
+  if (state.kind === 'abandoned') return ABANDON_REASONS[state.reason]
+  if (state.kind === 'refused') return state.message
+  if (state.kind !== 'failed') return 'it has returned to another release since'
+  const [cause, isUndone] = [lastLineOf(state.evidence), state.undone === 'undone']
+  return `${state.message}${cause === '' ? '' : ` (${cause})`}${isUndone ? '; it runs its previous release' : ''}`
+}
+
+/** The turn is that of the host's last update to the target, or null if it was sent none. */
+export type HostStanding = Pick<HostUpdate, 'state' | 'detail'> & {
+  readonly host: HostRow
+  readonly turn: string | null
+}
+
+const afterAttempt = async (
+  { db, state }: Pick<Context, 'db' | 'state'>,
+  host: HostRow,
+  { order: id }: UpdateAttempt,
+): Promise<Pick<HostStanding, 'state' | 'detail'>> => {
+  const order = state.orders.get(id) ?? (await readOrder(db, id))
+  const isUnreported = order?.state.kind === 'done' && (order.endedAt ?? 0) >= (host.facts?.seenAt ?? 0)
+  return isUnreported ? { state: 'current', detail: null } : { state: 'failed', detail: failureOf(order) }
+}
+
+/**
+ * Whether a host's last update says more than its facts. An ended order stays in memory until the host has
+ * reported again, and until then the facts may be those of a release that was rolled back.
+ */
+const isDecidedBy = ({ orders }: FleetState, { order }: UpdateAttempt, state: HostUpdateState): boolean =>
+  state === 'current' ? orders.get(order)?.state.kind === 'failed' : state === 'ready' || state === 'offline'
+
+const atRest = async (
+  context: Pick<Context, 'db' | 'state'>,
+  host: HostRow,
+  { state, tried }: { readonly state: HostUpdateState; readonly tried: UpdateAttempt | undefined },
+): Promise<Pick<HostStanding, 'state' | 'detail'>> => {
+  if (tried !== undefined && isDecidedBy(context.state, tried, state))
+    return afterAttempt(context, host, tried)
+  return { state, detail: state === 'denied' ? (agentFactOf(host)?.denied ?? null) : null }
+}
+
+/** Its order stays open, because the host may yet finish it. */
+const whileUpdating = (
+  { state, now, startedAt }: Pick<Context, 'state' | 'now' | 'startedAt'>,
+  { id }: HostRow,
+): Pick<HostStanding, 'state' | 'detail'> => {
+  const { online = false, onlineAt = startedAt } = state.live.get(id) ?? {}
+  return online || now() - onlineAt < MAX_UPDATE_ABSENCE_MS
+    ? { state: 'updating', detail: null }
+    : { state: 'failed', detail: 'it has been unreachable for over 5 min. Check its power and network' }
+}
+
+export const readStandings = async (
+  context: Pick<Context, 'db' | 'state' | 'now' | 'startedAt'>,
+  ids: readonly HostId[],
+  target: UpdateTarget,
+): Promise<readonly HostStanding[]> => {
+  const { state: fleet } = context
+  const attempts = await readUpdateAttempts(context.db, ids)
+  const standings: HostStanding[] = []
+  for (const host of ids.flatMap((id) => fleet.hosts.get(id) ?? [])) {
+    const attempt = attempts.get(host.id)
+    const tried = attempt?.release === targetAgentOf(host, target)?.id ? attempt : undefined
+    const standing = isUpdatingAgent(fleet, host.id)
+      ? whileUpdating(context, host)
+      : await atRest(context, host, { state: plainStateOf(fleet, host, target), tried })
+    standings.push({ host, turn: tried?.turn ?? null, ...standing })
+  }
+  return standings
+}
+
+export const hostUpdateView = (fleet: FleetState, { host, state, detail }: HostStanding): HostUpdate => ({
+  id: host.id,
+  name: host.name,
+  cluster: clusterOfHost(fleet, host.id)?.name ?? null,
+  address: host.address,
+  arch: archOf(host),
+  version: host.agentVersion,
+  release: agentFactOf(host)?.release ?? null,
+  key: agentFactOf(host)?.key ?? null,
+  state,
+  detail,
+})
+
+/** Hosts that wait for approval get no orders. */
+export const activeHostIds = ({ hosts }: FleetState): readonly HostId[] =>
+  [...hosts.values()].filter(({ state }) => state === 'active').map(({ id }) => id)

@@ -1,0 +1,267 @@
+import { isDeepStrictEqual } from 'node:util'
+import {
+  readCapabilityLevel,
+  DroverError,
+  type HostId,
+  type Message,
+  createMessage,
+  type Time,
+} from '@drover/protocol'
+import type { HelloBody } from '@drover/protocol/wire'
+import type {
+  AdmissionPolicy,
+  AdmissionDecision,
+  EnrolHello,
+  AuthenticatedHello,
+  ResumeHello,
+} from '@drover/protocol/node'
+import { commit, commitHostReport } from '../../fleet/commit.ts'
+import type { ChangeDeps, Context } from '../../fleet/context.ts'
+import { bufferHostReport } from '../../fleet/host-reports.ts'
+import { hostIdOf } from '../../system/ids.ts'
+import { readJoinRightExpiry } from '../../store/api-tokens.ts'
+import type { Changes } from '../../store/changes.ts'
+import { type HostRow, readHostByKey } from '../../store/hosts.ts'
+import { type JoinTokenRow, readJoinToken } from '../../store/join-tokens.ts'
+import { clusterOfHost, hostByName } from '../../fleet/state/fleet-state.ts'
+import { detectOlderDatabase, initialStepCounter } from './detect-older-database.ts'
+import { recordNewerEpoch } from './record-newer-epoch.ts'
+import { hasSeenLaterTerm } from '../../fleet/leadership/epochs.ts'
+import { isRedirectedRecently } from '../sessions/coordinator-addresses.ts'
+import { asRemovedHost, disconnectRemovedHost } from './remove-host.ts'
+import { uniqueHostName, duplicateMachineFindings } from './same-machine.ts'
+import { BlockList, isIPv6 } from 'node:net'
+import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
+import { hasCondition } from '../../fleet/state/host-conditions.ts'
+
+type Deps = ChangeDeps & Pick<Context, 'epoch' | 'startedAt' | 'log' | 'wallTime' | 'hub'>
+
+const refused = (
+  code: 'token-refused' | 'unknown-node' | 'revoked' | 'suspended' | 'busy',
+  retryAfterMs = 60_000,
+): AdmissionDecision => ({ ok: false, code, retryAfterMs })
+
+/**
+ * Decides which hosts may connect. Consumes join tokens, recognises known hosts, and readmits hosts that are
+ * missing from a restored database backup.
+ */
+export const createHostAdmission = (context: Deps): AdmissionPolicy => ({
+  tokenKey: async (id) => (await readJoinToken(context.db, id))?.publicKey ?? null,
+  enrol: (greeting) =>
+    context.withLock(async () => refuseIfRemoved(context, greeting) ?? enrol(context, greeting)),
+  resume: (greeting) =>
+    context.withLock(async () => refuseIfRemoved(context, greeting) ?? resume(context, greeting)),
+})
+
+/** Refuses a removed host, even if an older database backup has no record of its removal. */
+const refuseIfRemoved = ({ removals }: Deps, { nodePub }: AuthenticatedHello): AdmissionDecision | null =>
+  removals.has(hostIdOf(nodePub)) ? refused('revoked', 3_600_000) : null
+
+/**
+ * Enrols a host. A host whose key is already known needs and consumes no token, because it only lost the
+ * response or its enrolment record.
+ */
+const enrol = async (context: Deps, greeting: EnrolHello): Promise<AdmissionDecision> => {
+  const now = context.now()
+  const known = await readHostByKey(context.db, greeting.nodePub)
+  if (known !== null) return resume(context, { ...greeting, claimed: null })
+  const token = await readJoinToken(context.db, greeting.tokenId)
+  if (token === null || ((await readJoinRightExpiry(context.db, token.createdBy)) ?? 0) <= context.wallTime())
+    return refused('token-refused')
+  const replaced = hostToReplace(context, token)
+  const host = newHost(context, { greeting, token, replaced, now })
+  const message = createMessage('host.enrolled', { host: host.name, address: greeting.remoteAddress })
+  const isEnrolled = await commitEnrolment(context, {
+    tokenUses: [{ id: token.id, host: host.id, now: context.wallTime() }],
+    hosts: [...(replaced === null ? [] : [asRemovedHost(replaced)]), host],
+    fences: initialStepCounter(host),
+    events: [{ at: now, host: host.name, said: message }],
+  })
+  if (!isEnrolled) return refused('token-refused')
+  if (replaced !== null) disconnectRemovedHost(context, replaced.id)
+  context.log.info({ host: host.name, address: greeting.remoteAddress }, 'host enrolled')
+  return admitted(host)
+}
+
+/** Commits an enrolment. Returns false, without changing anything, if the join token has no uses left. */
+const commitEnrolment = async (context: Deps, changes: Changes): Promise<boolean> => {
+  try {
+    await commit(context, changes)
+    return true
+  } catch (error) {
+    if (error instanceof DroverError && error.code === 'enrol.token') return false
+    throw error
+  }
+}
+
+/**
+ * Returns the old host that a `--replace` join token replaces. Returns null if there is none, or if it is
+ * connected or in a cluster.
+ */
+const hostToReplace = ({ state }: Deps, token: JoinTokenRow): HostRow | null => {
+  const host = token.replaces === null ? null : hostByName(state, token.replaces)
+  return host === null || state.live.get(host.id)?.online === true || clusterOfHost(state, host.id) !== null
+    ? null
+    : host
+}
+
+const newHost = (
+  context: Deps,
+  options: { greeting: EnrolHello; token: JoinTokenRow; replaced: HostRow | null; now: Time },
+): HostRow => {
+  const { greeting, token, replaced, now } = options
+  const { hostname } = greeting.body
+  const isOutside =
+    token.cidrs.length > 0 && !token.cidrs.some((cidr) => isAddressInCidr(greeting.remoteAddress, cidr))
+  const others = [...context.state.hosts.values()].filter((host) => host !== replaced)
+  return {
+    ...identity(greeting, hostIdOf(greeting.nodePub)),
+    name: replaced?.name ?? uniqueHostName(others, token.replaces ?? hostname),
+    state: token.approve === 'manual' || isOutside ? 'pending' : 'active',
+    labels: { ...replaced?.labels, ...token.labels },
+    role: token.role,
+    clusterLimit: token.cluster,
+    tokenId: token.id,
+    enrolledAt: now,
+    lastSeen: now,
+    findings: duplicateMachineFindings(others, greeting.body),
+    inventory: { sections: {}, seenAt: {} },
+    facts: null,
+  }
+}
+
+type Identity = Pick<
+  HostRow,
+  | 'id'
+  | 'publicKey'
+  | 'sealKey'
+  | 'sealSerial'
+  | 'address'
+  | 'hostname'
+  | 'agentVersion'
+  | 'capability'
+  | 'machine'
+  | 'bootCount'
+  | 'journalCount'
+>
+
+const identity = (greeting: AuthenticatedHello, id: HostId): Identity => ({
+  id,
+  publicKey: greeting.nodePub,
+  sealKey: greeting.sealPub,
+  sealSerial: greeting.body.sealSerial,
+  address: greeting.remoteAddress,
+  hostname: greeting.body.hostname,
+  agentVersion: greeting.body.agentVersion,
+  capability: readCapabilityLevel(greeting.body),
+  machine: greeting.body.machine,
+  bootCount: greeting.body.bootCount,
+  journalCount: greeting.body.journalHead.count,
+})
+
+/** Only a removed host is missing from memory. Parsing a stored row costs more than the rest of a handshake. */
+const findKnownHost = async ({ db, state }: Deps, key: Uint8Array): Promise<HostRow | null> => {
+  const host = state.hosts.get(hostIdOf(key))
+  return host !== undefined && Buffer.compare(host.publicKey, key) === 0 ? host : readHostByKey(db, key)
+}
+
+const resume = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDecision> => {
+  const known = await findKnownHost(context, greeting.nodePub)
+  if (known === null)
+    return greeting.claimed === null ? refused('unknown-node') : readmitFromRecord(context, greeting)
+  if (isRedirectedRecently(context, known.id, greeting.body)) return refused('busy', 0)
+  await detectOlderDatabase(context, known, greeting.body)
+  // Such a host may leave before its session opens.
+  if (hasSeenLaterTerm(context, greeting.body))
+    await recordNewerEpoch(context, known, greeting.body.maxEpochSeen)
+  const findings = detectRollback(known, greeting.body)
+  const row: HostRow = {
+    ...known,
+    ...identity(greeting, known.id),
+    lastSeen: context.now(),
+    findings: [...known.findings, ...findings],
+  }
+  const events = findings.map((message) => ({ at: context.now(), host: row.name, said: message }))
+  // After a restart of the coordinator, a whole fleet reconnects with nothing new to store.
+  if (isDeepStrictEqual({ ...row, lastSeen: known.lastSeen }, known)) bufferHostReport(context, row)
+  else await commitHostReport(context, { hosts: [row], events })
+  return admitted(row)
+}
+
+/**
+ * Returns a warning if the host's count of boots or of accepted steps has decreased, which means that it was
+ * rolled back to an earlier state. The warning is stored until the operator acknowledges it, because the next
+ * connection would report the same counts and look normal.
+ */
+const detectRollback = (known: HostRow, hello: HelloBody): Message[] => {
+  const isOlder = hello.bootCount < known.bootCount || hello.journalHead.count < known.journalCount
+  return isOlder && !hasCondition(known, 'rolled-back')
+    ? [createMessage('host.rolled-back', { host: known.name })]
+    : []
+}
+
+/**
+ * Readmits a host that is missing from a restored database but presents an enrolment record signed by this
+ * coordinator. The host needs approval again, unless the record shows that it was active and not restricted
+ * to a role or cluster.
+ */
+const readmitFromRecord = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDecision> => {
+  const others = [...context.state.hosts.values()]
+  const row: HostRow = {
+    ...identity(greeting, hostIdOf(greeting.nodePub)),
+    name: uniqueHostName(others, greeting.body.hostname),
+    state: stateFromRecordSerial(greeting.claimed?.serial),
+    labels: {},
+    role: 'any',
+    clusterLimit: null,
+    tokenId: null,
+    enrolledAt: greeting.claimed?.at ?? context.now(),
+    lastSeen: context.now(),
+    findings: duplicateMachineFindings(others, greeting.body),
+    inventory: { sections: {}, seenAt: {} },
+    facts: null,
+  }
+  const message = createMessage('host.enrolled', { host: row.name, address: greeting.remoteAddress })
+  await commit(context, {
+    hosts: [row],
+    fences: initialStepCounter(row),
+    events: [{ at: row.lastSeen ?? row.enrolledAt, host: row.name, said: message }],
+  })
+  return admitted(row)
+}
+
+const admitted = (host: HostRow): AdmissionDecision => ({
+  ok: true,
+  nodeId: host.id,
+  state: host.state === 'pending' ? 'pending' : host.state === 'suspended' ? 'suspended' : 'active',
+  serial: recordSerialOf(host),
+  enrolledAt: host.enrolledAt,
+})
+
+/**
+ * The values of an enrolment record's `serial` field, which says whether the host may be readmitted without
+ * approval. An existing field is used so that all Drover versions can read the record. Older records always
+ * have 1.
+ */
+const SERIAL = { needsApproval: 1, unrestricted: 2 } as const
+
+/**
+ * Returns the `serial` for a host's enrolment record: `unrestricted` if the host is active and not restricted
+ * to a role or cluster, otherwise `needsApproval`.
+ */
+const recordSerialOf = ({ state, role, clusterLimit }: HostRow): number =>
+  state === 'active' && role === 'any' && clusterLimit === null ? SERIAL.unrestricted : SERIAL.needsApproval
+
+/** Returns the initial state of a host that is known only from its enrolment record. */
+const stateFromRecordSerial = (serial: number | undefined): 'active' | 'pending' =>
+  serial === SERIAL.unrestricted ? 'active' : 'pending'
+
+/** Returns true if an address is in a CIDR. IPv4-mapped addresses (::ffff:…) count as IPv4. */
+const isAddressInCidr = (address: string, cidr: string): boolean => {
+  const plain = unmapIpv4(address)
+  const [network = '', prefix = ''] = cidr.split('/')
+  const family = isIPv6(network) ? 'ipv6' : 'ipv4'
+  const list = new BlockList()
+  list.addSubnet(network, Number(prefix), family)
+  return isIPv6(plain) === (family === 'ipv6') && list.check(plain, family)
+}

@@ -1,0 +1,159 @@
+import {
+  type Action,
+  canonicalJson,
+  type Json,
+  type Order,
+  type OrderId,
+  orderSecretSealContext,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { sealSecret, signOrder, toBase64Url, fromBase64Url, utf8 } from '@drover/protocol/node'
+import type { Context, PlanningDeps } from '../../fleet/context.ts'
+import { stepDefinitionOf } from '../../core/planner/step-of.ts'
+import { withLostHosts } from '../../core/planner/membership/replace-host-lost-hosts.ts'
+import { resolvedWithoutRemovedHosts } from '../../core/planner/cluster-state/without-removed-hosts.ts'
+import { orderLifetime } from '../../core/run/order-deadline.ts'
+import { newId } from '../../system/ids.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import type { OrderRow } from '../../store/orders.ts'
+import type { Fence } from '../../store/settings.ts'
+import { caHashForHost, clusterCaOf } from '../../fleet/state/cluster-ca.ts'
+import { tokenSealingPublicKey } from './secrets/adopted-tokens.ts'
+import { buildOrderParams } from './order-params.ts'
+import { resolveOrderSecret } from './secrets/order-secret.ts'
+import { stringFieldOf } from '../../system/string-field.ts'
+import { buildPlannerView } from '../../fleet/state/planner-view.ts'
+
+type Deps = PlanningDeps & Pick<Context, 'epoch'>
+
+/** Agents of version 0.1.0 require `ttlMs` in every order, although no agent uses it. */
+const LEGACY_TTL_MS = 7_200_000
+
+const READS_TOKENS: ReadonlySet<Action['kind']> = new Set(['k3s.adopt', 'tokens.read'])
+
+export type OrderInput = {
+  readonly action: Action
+  readonly cluster: string
+  readonly incarnation: number
+  readonly run: string | null
+  readonly forecast: string | null
+  readonly attempt: number
+  readonly requestedBy: string
+  /**
+   * The host's order sequence number (fence), already incremented for this order. The host refuses a lower
+   * one.
+   */
+  readonly fence: Fence
+}
+
+/**
+ * Builds and signs the order that tells one host to run a step, with its secrets encrypted to that host's
+ * key. The caller must store the sequence number (`source.fence`) in the same commit.
+ */
+export const createOrder = async (context: Deps, source: OrderInput): Promise<OrderRow> => {
+  const { action, cluster } = source
+  const host = context.state.hosts.get(action.host)
+  if (host === undefined) throw new Error(`there is no host ${action.host}`)
+  const now = context.now()
+  const id = newId('ord') as OrderId
+  const notAfter = now + orderLifetime(action.class)
+  const request = stringFieldOf(action.params, 'request')
+  const order: Order = {
+    id,
+    run: source.run as Order['run'],
+    request: request as Order['request'],
+    cluster: cluster as Order['cluster'],
+    audience: action.host,
+    kind: action.kind,
+    params: buildOrderParams(action, {
+      settled: currentConfig(context, cluster),
+      ca: currentCa(context, cluster, host),
+      capability: host.capability,
+    }),
+    incarnation: source.incarnation,
+    epoch: context.epoch,
+    fence: source.fence,
+    attempt: source.attempt,
+    createdAt: now,
+    notAfter,
+    ttlMs: LEGACY_TTL_MS,
+    forecast: source.forecast,
+    requestedBy: source.requestedBy,
+    sealed: await sealSecrets(context, {
+      action,
+      host,
+      cluster,
+      order: { id, cluster: cluster as Order['cluster'], audience: action.host, notAfter },
+    }),
+    answerTo: READS_TOKENS.has(action.kind)
+      ? tokenSealingPublicKey(context.keys.kek, id)
+      : answerTo(context, request),
+  }
+  const signed = signOrder(utf8(canonicalJson(order as unknown as Json)), context.keys.signing)
+  return {
+    id,
+    run: source.run,
+    request,
+    cluster,
+    host: action.host,
+    kind: action.kind,
+    actionKey: action.key,
+    class: action.class,
+    change: action.change,
+    attempt: source.attempt,
+    state: { kind: 'queued' },
+    bytes: fromBase64Url(signed.order) ?? new Uint8Array(),
+    signature: fromBase64Url(signed.signature) ?? new Uint8Array(),
+    createdAt: now,
+    endedAt: null,
+  }
+}
+
+/** Returns a cluster's resolved config as the planner sees it, without the hosts that have left. */
+const currentConfig = (context: Deps, name: string): ResolvedConfig | null => {
+  const cluster = context.state.clusters.get(name)
+  if (cluster === undefined) return null
+  const { spec, settled: resolved } = cluster
+  if (resolved.leaving === undefined && resolved.lost === undefined) return resolved
+  const now = context.now()
+  const view = buildPlannerView(context.state, { cluster: name, hosts: 'members', now })
+  const input = { now, spec, settled: resolved, view, requests: [], open: [], waiting: {} }
+  return resolvedWithoutRemovedHosts(withLostHosts(input))
+}
+
+const currentCa = ({ state }: Deps, name: string, host: HostRow): string | null => {
+  const cluster = state.clusters.get(name)
+  return cluster === undefined ? null : caHashForHost(clusterCaOf(state, cluster.settled), host)
+}
+
+/** Encodes an order and its signature for the wire. */
+export const encodeOrder = (order: OrderRow): { order: string; signature: string } => ({
+  order: toBase64Url(order.bytes),
+  signature: toBase64Url(order.signature),
+})
+
+const answerTo = (context: Deps, request: string | null): string | null =>
+  request === null ? null : stringFieldOf(context.state.requests.get(request)?.params, 'sealTo')
+
+type SealOptions = {
+  readonly action: Action
+  readonly host: HostRow
+  readonly cluster: string
+  readonly order: Pick<Order, 'id' | 'cluster' | 'audience' | 'notAfter'>
+}
+
+const sealSecrets = async (context: Deps, options: SealOptions): Promise<Record<string, string>> => {
+  const sealed: Record<string, string> = {}
+  for (const name of stepDefinitionOf(options.action.kind).secrets(options.action.params)) {
+    const secret = await resolveOrderSecret(context, {
+      cluster: options.cluster,
+      order: options.order.id,
+      action: options.action,
+      name,
+    })
+    sealed[name] = toBase64Url(
+      await sealSecret(secret, orderSecretSealContext(options.order, name), options.host.sealKey),
+    )
+  }
+  return sealed
+}

@@ -1,0 +1,90 @@
+import { type HostId, createMessage } from '@drover/protocol'
+import { commit } from '../../fleet/commit.ts'
+import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import { isDisruptive } from '../../core/planner/actions/action.ts'
+import { deletionRequestOf, hostsSkippedByDeletion, restoreRequestOf } from '../../core/planner/requests.ts'
+import { hostsSkippedByRestore } from '../../core/planner/cluster-state/old-members.ts'
+import { orderDeadline } from '../../core/run/order-deadline.ts'
+import { ABANDON_REASONS, type AbandonReason, transitionOrder } from '../../core/run/order.ts'
+import type { OrderRow } from '../../store/orders.ts'
+import { isClusterOrder } from '../../fleet/state/background-orders.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { openRequests, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { sendOrder } from './dispatch.ts'
+
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
+
+/**
+ * How long a backup upload or a non-disruptive step outside a run waits for an unreachable host. After that,
+ * another server may take it over.
+ */
+const UNREACHABLE_MS = 60_000
+
+/** Whether an approved plan has given up on the host: it was replaced, or a deletion or restore excludes it. */
+export const isDeclaredLost = (state: FleetState, name: string, host: HostId): boolean => {
+  const resolved = state.clusters.get(name)?.settled
+  if (resolved?.roles[host] === undefined || resolved.lost?.[host] !== undefined) return true
+  const approved = state.cache.approved.get(name)?.content.requests ?? []
+  const requests = openRequests(state, name).filter(({ id }) => approved.includes(id))
+  return [
+    ...hostsSkippedByDeletion(deletionRequestOf({ requests })),
+    ...hostsSkippedByRestore(restoreRequestOf({ requests })),
+  ].includes(host)
+}
+
+const canMove = (order: OrderRow): boolean => order.run === null && !isDisruptive(order.class)
+
+/** Returns why to stop waiting for the host of a step order, or null to keep waiting. */
+const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason | null => {
+  if (!state.hosts.has(order.host)) return 'removed'
+  const live = state.live.get(order.host)
+  if (live === undefined || live.online) return null
+  if (isClusterOrder(order) && isDeclaredLost(state, order.cluster, order.host)) return 'lost'
+  return canMove(order) && now() - (live.lastMessageAt ?? live.onlineAt) > UNREACHABLE_MS
+    ? 'unreachable'
+    : null
+}
+
+const isRunning = ({ state }: Deps, { host, state: { kind } }: OrderRow): boolean =>
+  !['queued', 'sent', 'received'].includes(kind) && state.live.get(host)?.online === true
+
+/**
+ * Returns the order marked as abandoned, or an empty list to keep waiting for it. A disruptive step that only
+ * missed its deadline may still be running, so its `endedAt` stays null. That blocks other changes in the
+ * cluster until the host reports the result, is removed or is declared lost.
+ */
+const abandonIfDue = (context: Deps, order: OrderRow): OrderRow[] => {
+  const at = context.now()
+  const isLate = order.state.kind !== 'abandoned' && at > orderDeadline(order, isRunning(context, order))
+  const reason = hostAbandonReason(context, order) ?? (isLate ? 'deadline' : null)
+  if (reason === null) return []
+  const mayBeRunning = reason === 'deadline' && isDisruptive(order.class) && order.state.kind !== 'queued'
+  const state = transitionOrder(order.state, { kind: 'abandoned', at, reason })
+  return [{ ...order, state, endedAt: mayBeRunning ? null : at }]
+}
+
+const unfinishedOrders = ({ orders }: FleetState): OrderRow[] =>
+  [...orders.values()].filter(({ endedAt }) => endedAt === null)
+
+/** Abandons the step orders whose host is gone or whose deadline has passed, so that none is awaited forever. */
+export const expireOrders = async (context: Deps): Promise<void> => {
+  const { state: fleet } = context
+  if (unfinishedOrders(fleet).length === 0) return
+  await context.withLock(async () => {
+    const orders = unfinishedOrders(fleet).flatMap((order) => abandonIfDue(context, order))
+    const ofClusters = orders.filter(isClusterOrder)
+    const events = ofClusters.flatMap(({ kind, cluster, run, state, host: id }) => {
+      if (state.kind !== 'abandoned') return []
+      const host = hostNameOf(fleet, id)
+      const message = createMessage('order.abandoned', { kind, host, why: ABANDON_REASONS[state.reason] })
+      return [{ at: state.at, cluster, host, run, said: message }]
+    })
+    await commit(context, { orders, events })
+    for (const { cluster } of ofClusters) context.wake(cluster)
+    // Resend expired orders that are still open: a connected host replies with the result or a refusal, which
+    // closes them. Also send orders that are still queued, which happens if the disk was full when they
+    // should have been sent.
+    for (const order of unfinishedOrders(fleet))
+      if (orders.includes(order) || order.state.kind === 'queued') await sendOrder(context, order)
+  })
+}

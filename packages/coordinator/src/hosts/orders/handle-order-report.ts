@@ -1,0 +1,164 @@
+import {
+  type HostId,
+  type OrderReport,
+  parseScheduledJobId,
+  formatMessage,
+  createMessage,
+  type Message,
+} from '@drover/protocol'
+import { commit } from '../../fleet/commit.ts'
+import type { ChangeDeps, Context } from '../../fleet/context.ts'
+import { needsApproval } from '../../core/planner/requests.ts'
+import { isOrderEnded, transitionOrder } from '../../core/run/order.ts'
+import { transitionRun } from '../../core/run/run.ts'
+import { adoptedNamedSecrets } from './secrets/adopted-secrets.ts'
+import { adoptedTokenSecrets } from './secrets/adopted-tokens.ts'
+import { type ClosedRequest, closeRequest } from '../../store/requests.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { storeReportedTokens } from './secrets/store-reported-tokens.ts'
+import { stringFieldOf } from '../../system/string-field.ts'
+import { readOwningCluster } from '../../store/cluster-identities.ts'
+import { type OrderRow, readOrder } from '../../store/orders.ts'
+import { readRun, type RunRow } from '../../store/runs.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { patchState } from '../../fleet/state/patch-state.ts'
+import { isClusterOrder } from '../../fleet/state/background-orders.ts'
+import { HOST_COPIES_TASK } from '../../fleet/state/host-copies.ts'
+import { wakeTask } from '../../fleet/state/tasks.ts'
+import { retrySnapshotOnOtherServer } from '../sessions/retry-snapshot.ts'
+import { recordScheduledJob } from '../sessions/record-scheduled-job.ts'
+
+type Deps = ChangeDeps & Pick<Context, 'keys' | 'log'>
+
+/**
+ * Applies an agent's report on an order. It returns only after a final result is committed, because the agent
+ * forgets the report once it is acknowledged. Duplicates are harmless, and reports on unknown orders (after a
+ * database restore) are acknowledged and dropped.
+ */
+export const handleOrderReport = (context: Deps, host: HostId, report: OrderReport): Promise<void> =>
+  context.withLock(async () => {
+    if (parseScheduledJobId(report.order) !== null) return recordScheduledJob(context, host, report)
+    const order = context.state.orders.get(report.order) ?? (await readOrder(context.db, report.order))
+    if (order === null || order.host !== host) {
+      context.log.warn({ host, order: report.order }, 'report for an unknown order')
+      return
+    }
+    const state = transitionOrder(order.state, { kind: 'reported', at: context.now(), report })
+    if (state === order.state) return
+    if (isOrderEnded(state)) await commitOrderResult(context, { ...order, state, endedAt: context.now() })
+    else patchState(context.state, { orders: [{ ...order, state }] })
+  })
+
+/**
+ * Commits a step's result in one transaction with the resulting update to its run, or to the operator's
+ * request that it served.
+ */
+const commitOrderResult = async (context: Deps, order: OrderRow): Promise<void> => {
+  if (!isClusterOrder(order)) {
+    await commit(context, { orders: [order] })
+    return wakeTask(context.state, HOST_COPIES_TASK)
+  }
+  const message = orderResultMessage(context, order)
+  const run = await currentRun(context, order)
+  const updatedRun = run === null ? null : advanceRun(run, { order, said: message, now: context.now() })
+  const retry = retrySnapshotOnOtherServer(context.state, order)
+  const answered = retry === null ? closeRequestOf(context, order) : null
+  const host = hostNameOf(context.state, order.host)
+  const isCurrent = await belongsToCurrentCluster(context, order)
+  const named = isCurrent ? await adoptedNamedSecrets(context, order) : { rows: [], messages: [] }
+  await commit(context, {
+    secrets: isCurrent ? [...(await adoptedTokenSecrets(context, order)), ...named.rows] : [],
+    orders: [order],
+    runs: updatedRun === null ? [] : [updatedRun],
+    requests: [retry, answered].filter((request) => request !== null),
+    events: [message, ...named.messages].map((said) => ({
+      at: context.now(),
+      cluster: order.cluster,
+      host,
+      run: order.run,
+      said,
+    })),
+  })
+  if (order.run !== null) context.state.cache.steps.delete(order.run) // Even a finished run can get a late result.
+  await storeReportedTokens(context, order)
+  if (isCurrent && order.kind === 'snapshot.copy') recordUploadResult(context.state, order)
+  context.wake(order.cluster)
+}
+
+/**
+ * Whether a step order belongs to the cluster that has this name now. A late result from a deleted cluster
+ * must not change data of a new cluster with the same name.
+ */
+const belongsToCurrentCluster = async ({ db, state }: Deps, { id, cluster }: OrderRow): Promise<boolean> =>
+  state.clusters.has(cluster) && (await readOwningCluster(db, 'orders', id)) !== null
+
+const currentRun = async (context: Deps, order: OrderRow): Promise<RunRow | null> => {
+  if (order.run === null) return null
+  const latest = context.state.runs.get(order.cluster)
+  return latest?.id === order.run ? latest : readRun(context.db, order.run)
+}
+
+const advanceRun = (
+  run: RunRow,
+  options: { readonly order: OrderRow; readonly said: Message; readonly now: number },
+): RunRow => {
+  const { order, said: message, now } = options
+  const { state } = order
+  if (state.kind === 'superseded') return run
+  const event =
+    state.kind === 'failed' || state.kind === 'refused'
+      ? ({ kind: 'order-failed', key: order.actionKey, code: state.code, said: message } as const)
+      : ({ kind: 'order-done', key: order.actionKey } as const)
+  const next = transitionRun(run, event)
+  return { ...run, ...next, endedAt: run.endedAt ?? (next.state.kind === 'failed' ? now : null) }
+}
+
+/**
+ * Closes the operator's request that a step served: as done, with the encrypted result in the case of a
+ * kubeconfig, or as refused with the host's error message.
+ */
+const closeRequestOf = (context: Deps, order: OrderRow): ClosedRequest | null => {
+  const request = order.request === null ? undefined : context.state.requests.get(order.request)
+  if (request === undefined || needsApproval(request) || request.state !== 'open') return null
+  const { state } = order
+  if (state.kind === 'done')
+    return closeRequest(request, {
+      state: 'done',
+      message: null,
+      answer: stringFieldOf(state.result, 'sealed'),
+    })
+  if (state.kind === 'failed' || state.kind === 'refused')
+    return closeRequest(request, { state: 'refused', message: state.message, answer: null })
+  return null
+}
+
+const orderResultMessage = (context: Deps, order: OrderRow): Message => {
+  const host = hostNameOf(context.state, order.host)
+  const { state, kind, change, run } = order
+  if (state.kind === 'failed' && state.code === 'node.drain' && run !== null)
+    return createMessage('finding.drain-held', {
+      host: hostNameOf(context.state, change ?? order.host),
+      run,
+      message: state.message,
+    })
+  if (state.kind === 'done')
+    return createMessage('order.done', { kind, host, seconds: Math.round(state.elapsedMs / 1000) })
+  if (state.kind === 'failed') return createMessage('order.failed', { kind, host, message: state.message })
+  if (state.kind === 'refused') return createMessage('order.refused', { kind, host, message: state.message })
+  context.log.warn({ order: order.id }, formatMessage(createMessage('run.superseded')))
+  return createMessage('run.superseded')
+}
+
+const FORBIDDEN_CODES: readonly string[] = ['order.policy', 'order.veto']
+
+/** Records why a cluster's last backup upload failed, and whether its host forbids uploads. */
+const recordUploadResult = ({ backupRefusals, backupErrors }: FleetState, order: OrderRow): void => {
+  const { cluster, host, state, endedAt } = order
+  if (state.kind === 'refused' || state.kind === 'failed') backupErrors.set(cluster, state.message)
+  else backupErrors.delete(cluster)
+  const isForbidden =
+    (state.kind === 'refused' || state.kind === 'failed') && FORBIDDEN_CODES.includes(state.code)
+  if (!isForbidden) return void backupRefusals.delete(host)
+  const failed = (backupRefusals.get(host)?.failed ?? 0) + 1
+  backupRefusals.set(host, { failed, at: endedAt ?? state.at, message: state.message })
+}

@@ -1,0 +1,88 @@
+import { ClusterNameSchema, createMessage } from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { unstartedServerFacts, convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { expect, it } from 'vitest'
+import { makeAction } from '../../core/planner/actions/action.ts'
+import { startK3sAction } from '../../core/planner/actions/start-action.ts'
+import { firstServerOf } from '../../core/planner/cluster-state/members.ts'
+import { planRound } from '../../core/planner/plan-round.ts'
+import { buildOrderParams } from './order-params.ts'
+
+const CA = 'a'.repeat(64)
+const NAMES = ['one', 'two']
+const hosts = NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
+const spec = buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] } })
+const bare = buildPlannerInput({ hosts, spec }).input
+const resolved = convergedPlannerInput(bare)
+
+/** Lists the CA hash that each of the planner's next steps would be sent with. */
+const caPerOrder = (input: typeof bare, ca: string | null): readonly string[] =>
+  planRound(input).actions.map((action) => {
+    const params = buildOrderParams(action, { settled: null, ca, capability: 2 }) as { readonly ca?: string }
+    return `${action.kind} ${input.view.hosts[action.host]?.name ?? ''}: ${params.ca ?? '-'}`
+  })
+
+it('sends the CA to a joining host when it starts, but not to the first server', () => {
+  const joins = withFacts(resolved, { [hostIdOf('two')]: unstartedServerFacts(resolved, hostIdOf('two')) })
+  const agent = { role: 'agent', state: 'stopped', wasActive: false, current: false, incarnation: 1 } as const
+  const input = withFacts(joins, { [hostIdOf('two')]: { k3s: agent } })
+  expect(caPerOrder(input, CA)).toEqual([`k3s.start two: ${CA}`])
+  expect(caPerOrder(input, null)).toEqual(['k3s.start two: -'])
+  const first = withFacts(resolved, { [hostIdOf('one')]: { config: null, k3s: null } }, 'down')
+  expect(caPerOrder(first, CA)).toContain('k3s.config one: -')
+})
+
+it('sends the CA with the config of a host that joins through another host', () => {
+  const lost = withFacts(resolved, { [hostIdOf('two')]: { config: null } })
+  expect(caPerOrder(lost, CA)).toEqual([`k3s.config two: ${CA}`])
+})
+
+it('sends the CA to adopted hosts, except the server that reports the tokens', () => {
+  const [one, two] = [hostIdOf('one'), hostIdOf('two')]
+  const claim = { cluster: ClusterNameSchema.parse('home'), incarnation: 1, seed: one }
+  const runs = { version: 'v1.36.2+k3s1', sha256: 'b'.repeat(64), datastore: 'sqlite' } as const
+  const adopted = (tells: boolean): unknown => {
+    const params = { role: tells ? 'server' : 'agent', claim, config: {}, kept: {}, ...runs, tells } as const
+    const action = makeAction(['k3s.adopt', tells ? one : two], params, createMessage('why.adopt'))
+    return buildOrderParams(action, { settled: null, ca: CA, capability: 2 })
+  }
+  expect(adopted(false)).toMatchObject({ ca: CA })
+  expect(adopted(true)).not.toHaveProperty('ca')
+})
+
+it('k3s.start tells an agent node the revision of the server settings, if its Drover agent supports it', () => {
+  const changed = { ...resolved, settled: { ...resolved.settled, shared: 2 } }
+  const { k3s } = resolved.view.hosts[hostIdOf('two')]?.own ?? {}
+  const input = k3s ? withFacts(changed, { [hostIdOf('two')]: { k3s: { ...k3s, shared: 1 } } }) : changed
+  const [restart] = planRound(input).actions
+  expect(restart?.kind).toBe('k3s.start')
+  const params = [2, 1].map((capability) =>
+    restart === undefined ? null : buildOrderParams(restart, { settled: null, ca: null, capability }),
+  )
+  expect(params).toMatchObject([{ shared: 2 }, {}])
+  expect(params[1]).not.toHaveProperty('shared')
+  expect(planRound(changed).actions).toEqual([])
+})
+
+it("k3s.start asks for new certificates only if the host's Drover agent can renew them", () => {
+  const rotated = { ...resolved, settled: { ...resolved.settled, rotated: { certificates: 1 } } }
+  const seed = firstServerOf(rotated)
+  if (seed === undefined) throw new Error('there is no server')
+  const restart = startK3sAction(rotated, seed, true)
+  const context = { settled: null, ca: null, capability: 1 }
+  expect(buildOrderParams(restart, { ...context, capability: 2 })).toMatchObject({ certificates: 1 })
+  expect(buildOrderParams(restart, context)).not.toHaveProperty('certificates')
+})
+
+it("k3s.config includes token revision numbers only if the host's Drover agent supports them", () => {
+  const rotated = { ...resolved, settled: { ...resolved.settled, rotated: { 'agent-token': 2 } } }
+  const bareHost = withFacts(rotated, { [hostIdOf('two')]: { config: null } })
+  const [config] = planRound(bareHost).actions
+  if (config?.kind !== 'k3s.config') throw new Error('no settings are written')
+  const params = [2, 1].map((capability) => buildOrderParams(config, { settled: null, ca: null, capability }))
+  expect(params[0]).toMatchObject({ held: { 'agent-token': 2 } })
+  expect(params[1]).not.toHaveProperty('held')
+})

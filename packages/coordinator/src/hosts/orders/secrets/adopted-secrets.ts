@@ -1,0 +1,70 @@
+// The passwords and keys in an adopted k3s's files. They become named secrets, and travel like its tokens.
+import { createMessage, type Message, type ResolvedConfig } from '@drover/protocol'
+import { SECRET_OF_OPTION } from '@drover/protocol/files'
+import { fromUtf8, utf8 } from '@drover/protocol/node'
+import { secretValueError } from '@drover/protocol/secrets'
+import * as z from 'zod'
+import type { Context } from '../../../fleet/context.ts'
+import type { FleetState } from '../../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../../fleet/state/host-name.ts'
+import { clusterSecretId, readClusterSecrets } from '../../../store/cluster-secrets.ts'
+import type { OrderRow } from '../../../store/orders.ts'
+import { encryptSecret, readSecret, type SecretRow } from '../../../store/secrets.ts'
+import { unsealReported } from './adopted-tokens.ts'
+
+/** The names of the secrets that hosts will report when they are adopted, so that nobody has to set them. */
+export const secretsToAdopt = (
+  { hosts }: FleetState,
+  { adopts = [] }: Pick<ResolvedConfig, 'adopts'>,
+): ReadonlySet<string> => {
+  const all = adopts.flatMap((id) => {
+    const host = hosts.get(id)
+    return (host?.facts?.value.facts.claim ?? null) === null
+      ? (host?.inventory.sections.state?.existing ?? [])
+      : []
+  })
+  // A host that can't read one of its options needs the stored value, perhaps before another host has sent it.
+  const unreadable = Object.entries(SECRET_OF_OPTION).flatMap(([flag, name]) =>
+    all.some(({ flags, secrets = [] }) => flags[flag] !== undefined && !secrets.includes(name)) ? [name] : [],
+  )
+  return new Set(all.flatMap(({ secrets = [] }) => secrets).filter((name) => !unreadable.includes(name)))
+}
+
+const ValuesSchema = z.record(
+  z.string(),
+  z.string().refine((value) => secretValueError(value) === null),
+)
+
+const OrderSchema = z.object({ params: z.object({ reports: z.record(z.string(), z.int()).default({}) }) })
+
+/** The revision that the plan gave each secret that the order asks for. */
+const reportsOf = ({ bytes }: OrderRow): Readonly<Record<string, number>> =>
+  OrderSchema.parse(JSON.parse(fromUtf8(bytes) ?? '')).params.reports
+
+type Adopted = { readonly rows: readonly SecretRow[]; readonly messages: readonly Message[] }
+
+/**
+ * Returns the named secrets in the result of a `k3s.adopt` order that aren't stored yet. A stored value is
+ * never replaced; a message names each that differs from the host's.
+ */
+export const adoptedNamedSecrets = async (
+  context: Pick<Context, 'db' | 'keys' | 'log' | 'now' | 'state'>,
+  order: OrderRow,
+): Promise<Adopted> => {
+  const { db, keys, now, state } = context
+  const values =
+    order.kind === 'k3s.adopt' ? await unsealReported(context, order, ['sealedSecrets', ValuesSchema]) : null
+  if (values === null) return { rows: [], messages: [] }
+  const { cluster } = order
+  const stored = (await readClusterSecrets(db, cluster)).map(clusterSecretId)
+  const [rows, messages]: [SecretRow[], Message[]] = [[], []]
+  for (const [name, revision] of Object.entries(reportsOf(order))) {
+    const [id, value] = [clusterSecretId({ cluster, name, revision }), values[name]]
+    if (value === undefined) continue
+    if (!stored.includes(id))
+      rows.push(await encryptSecret({ id, value: utf8(value), kek: keys.kek, now: now() }))
+    else if (fromUtf8(await readSecret(db, id, keys.kek)) !== value)
+      messages.push(createMessage('adopt.secret-differs', { host: hostNameOf(state, order.host), name }))
+  }
+  return { rows, messages }
+}

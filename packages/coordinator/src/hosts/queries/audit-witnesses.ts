@@ -1,0 +1,67 @@
+import { type AuditCheckpoint, type HostAuditCheckpoints, DroverError } from '@drover/protocol'
+import type { Context } from '../../fleet/context.ts'
+import type { HubSession } from '../../fleet/hub/index.ts'
+import { readAuditHead } from '../../store/audit.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { queryHost } from './query-host.ts'
+import { mapYielding } from '../../system/map-yielding.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'questions' | 'now' | 'hub'>
+
+/** Minimum time between two audit log hashes sent to one host, because each is a write to its disk. */
+const HEAD_INTERVAL_MS = 300_000
+/**
+ * How many hosts are asked for the audit log hashes that they have stored. The longest-enrolled ones are
+ * chosen.
+ */
+const MAX_QUERIED_HOSTS = 5
+
+const auditCapableHosts = ({
+  state,
+  hub,
+}: Deps): { readonly host: HostRow; readonly session: HubSession }[] =>
+  [...state.hosts.values()].flatMap((host) => {
+    const session = host.state === 'active' ? hub().session(host.id) : undefined
+    return session?.hello.takes?.includes('audit.keep') === true ? [{ host, session }] : []
+  })
+
+/**
+ * Returns a function that sends the hash of the newest audit log entry (the head) to each connected host that
+ * doesn't have it yet.
+ */
+export const createAuditHashSender = (context: Deps): (() => Promise<void>) => {
+  const lastSent = new WeakMap<HubSession, AuditCheckpoint>()
+  return async () => {
+    const head = { ...(await readAuditHead(context.db)), at: context.now() }
+    if (head.seq === 0) return
+    await mapYielding(auditCapableHosts(context), ({ session }) => {
+      const { seq = 0, at = -Infinity } = lastSent.get(session) ?? {}
+      if (head.seq === seq || head.at - at < HEAD_INTERVAL_MS) return
+      lastSent.set(session, head)
+      session.send('audit.keep', head).catch(() => undefined) // On failure, the hash is resent when the host reconnects.
+    })
+  }
+}
+
+/**
+ * Asks a host for its stored audit log hashes, or returns null if it doesn't answer. Hashes from before it
+ * enrolled are dropped, because they belong to another coordinator's log.
+ */
+const headsOf = (context: Deps, host: HostRow): Promise<AuditCheckpoint[] | null> =>
+  queryHost(context, host, {
+    t: 'audit.read',
+    body: {},
+    take: ({ heads }) => heads.filter(({ at }) => at >= host.enrolledAt),
+  }).catch((error: unknown) => {
+    if (error instanceof DroverError) return null
+    throw error
+  })
+
+/** Asks a few hosts for the audit log hashes that they have stored. */
+export const queryAuditHashesOnHosts = (context: Deps): Promise<HostAuditCheckpoints[]> =>
+  Promise.all(
+    auditCapableHosts(context)
+      .toSorted((a, b) => a.host.enrolledAt - b.host.enrolledAt)
+      .slice(0, MAX_QUERIED_HOSTS)
+      .map(async ({ host }) => ({ host: host.name, heads: await headsOf(context, host) })),
+  )

@@ -1,0 +1,162 @@
+import {
+  compareNames,
+  type ClusterSpec,
+  type Finding,
+  type HostId,
+  type Message,
+  createMessage,
+  type ResolvedConfig,
+  k3sUnitOf,
+  NO_FIREWALL,
+} from '@drover/protocol'
+import { frontEndOf } from '../../core/planner/firewall/front-end-of.ts'
+import { familyOf, podNetworkOf, splitCommaList } from '@drover/protocol/spec'
+import type { Context } from '../../fleet/context.ts'
+import { type ProbeEndpoint, isProbeSampled } from '../../core/paths/choose-paths.ts'
+import { findNetworkPathProblems } from '../../core/paths/evaluate-paths.ts'
+import { finding } from '../../core/planner/finding.ts'
+import { externalAddressOf } from '../../core/planner/cluster-state/peer-address.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { memberHostsOf, type NetworkCheckResult } from '../../fleet/state/fleet-state.ts'
+import { probeNetworkPaths, type PathProbeOptions, type PathProbeResults } from './probe-paths.ts'
+
+type Deps = Pick<Context, 'state' | 'questions' | 'now' | 'hub'>
+
+/**
+ * How long hosts may keep starting new probes. A check must finish within the client's 30 s timeout, and a
+ * plan should be quick.
+ */
+const PROBE_WINDOW_MS = { check: 10_000, plan: 3_000 } as const
+
+const externalOf = ({ inventory }: HostRow, ip: string | undefined): Pick<ProbeEndpoint, 'external'> => {
+  if (ip === undefined) return {}
+  const own = (inventory.sections.network?.nics ?? []).flatMap(({ addresses }) => addresses)
+  return { external: { ip, isLocal: own.some((address) => address.ip === ip) } }
+}
+
+/**
+ * Returns the hosts to probe at their first or second node address, servers first. Hosts that are leaving the
+ * cluster are excluded.
+ */
+const endpointsOf = (
+  { state }: Deps,
+  resolved: ResolvedConfig,
+  which: 'ip' | 'secondIp' = 'ip',
+): readonly ProbeEndpoint[] => {
+  const { roles, node, leaving = [] } = resolved
+  const hasRemote = Object.values(node).some(({ remote }) => remote === true)
+  return memberHostsOf(state, roles)
+    .flatMap((host): ProbeEndpoint[] => {
+      const { id, name } = host
+      const [role, { [which]: ip, iface = '', remote } = {}] = [roles[id], node[id]]
+      if (role === undefined || ip === undefined || leaving.includes(id)) return []
+      const family = which === 'ip' ? {} : { secondFamily: `IPv${familyOf(ip)}` as const }
+      const external = hasRemote ? externalOf(host, externalAddressOf(resolved, id, ip)) : {}
+      return [{ id, name, role, ip, iface, ...family, ...external, ...(remote && { remote }) }]
+    })
+    .toSorted((a, b) => compareNames(b.role, a.role) || compareNames(a.name, b.name))
+}
+
+const canProbe = ({ hub }: Deps, id: HostId): boolean => {
+  const session = hub().session(id)
+  return session?.state === 'active' && session.hello.takes?.includes('paths.probe') === true
+}
+
+const factsOf = ({ state }: Deps, id: HostId) => state.hosts.get(id)?.facts?.value.facts
+
+const unprobedReason = (context: Deps, { id, name: host }: ProbeEndpoint): Message =>
+  context.hub().session(id)?.state === 'active' && !canProbe(context, id)
+    ? createMessage('finding.unprobed.old', { host })
+    : createMessage('finding.unprobed.silent', { host })
+
+const findingsOfHost = (
+  context: Deps,
+  spec: ClusterSpec,
+  endpoint: ProbeEndpoint & Pick<PathProbeResults, 'listening'>,
+): readonly Finding[] => {
+  const { id, name: host, role, iface, listening } = endpoint
+  const report = listening.get(id)
+  if (report === undefined) return [finding('note', unprobedReason(context, endpoint), [id])]
+  const isGone =
+    !report.hasTunnel && podNetworkOf(spec).ports.length > 0 && factsOf(context, id)?.k3s?.state === 'active'
+  return isGone
+    ? [finding('fatal', createMessage('finding.tunnel-gone', { host, iface, unit: k3sUnitOf(role) }), [id])]
+    : []
+}
+
+/** Probes both IP families of a dual-stack cluster at once. `listening` is that of the first. */
+const probeAllFamilies = async (
+  context: Deps,
+  resolved: ResolvedConfig,
+  options: PathProbeOptions,
+): Promise<PathProbeResults> => {
+  const isDual = splitCommaList(options.spec.network.pods).length > 1
+  const ends = isDual
+    ? endpointsOf(context, resolved, 'secondIp').filter(({ id }) => canProbe(context, id))
+    : []
+  const [first, second] = await Promise.all([
+    probeNetworkPaths(context, options),
+    probeNetworkPaths(context, { ...options, ends }),
+  ])
+  return { ...first, probed: [...first.probed, ...second.probed] }
+}
+
+/** Has the hosts of a cluster probe each other, and caches the result in the state. */
+export const checkNetwork = async (
+  context: Deps,
+  { name, spec, settled: resolved }: ClusterRow,
+): Promise<NetworkCheckResult> => {
+  const all = endpointsOf(context, resolved)
+  const endpoints = all.filter(({ id }) => canProbe(context, id))
+  const { probed, listening } = await probeAllFamilies(context, resolved, {
+    spec,
+    ends: endpoints,
+    isWanted: () => true,
+    withinMs: PROBE_WINDOW_MS.check,
+  })
+  const checked = {
+    at: context.now(),
+    hosts: endpoints.filter(({ id }) => listening.has(id)).map((endpoint) => endpoint.name),
+    sampled: isProbeSampled(endpoints),
+    paths: probed.map(({ path }) => path),
+    findings: [
+      ...findNetworkPathProblems(spec, probed),
+      ...all.flatMap((endpoint) => findingsOfHost(context, spec, { ...endpoint, listening })),
+    ],
+  }
+  if (context.state.clusters.has(name)) context.state.networkChecks.set(name, checked)
+  return checked
+}
+
+/**
+ * Finds blocked network paths that would keep a spec's new hosts from joining. It skips paths to hosts whose
+ * firewall the run will configure, because those are tested when the new rules are applied.
+ */
+export const findBlockedJoins = async (
+  context: Deps,
+  spec: ClusterSpec,
+  resolved: ResolvedConfig,
+): Promise<readonly Finding[]> => {
+  const endpoints = endpointsOf(context, resolved).filter(({ id }) => canProbe(context, id))
+  const isNew = ({ id }: ProbeEndpoint): boolean => factsOf(context, id)?.k3s?.wasActive !== true
+  const isOpenedLater = ({ id }: ProbeEndpoint): boolean => {
+    const firewall = factsOf(context, id)?.firewall ?? NO_FIREWALL
+    const isMerged = frontEndOf(firewall) !== undefined && spec.firewall !== undefined
+    return firewall.active !== null || firewall.staged !== null || isMerged
+  }
+  if (endpoints.length < 2 || !endpoints.some(isNew)) return []
+  const isWanted = (from: ProbeEndpoint, to: ProbeEndpoint): boolean =>
+    (isNew(from) || isNew(to)) && !isOpenedLater(to)
+  return findNetworkPathProblems(
+    spec,
+    (
+      await probeAllFamilies(context, resolved, {
+        spec,
+        ends: endpoints,
+        isWanted,
+        withinMs: PROBE_WINDOW_MS.plan,
+      })
+    ).probed,
+  )
+}

@@ -1,0 +1,15 @@
+import { encodeJsonBytes } from '@drover/protocol/node'
+import { expect, it } from 'vitest'
+import type { HubSession } from '../../fleet/hub/index.ts'
+import { createNodesDecoder } from './nodes-decoder.ts'
+
+it('a repeated Node list is the same object, and a changed or invalid one is parsed', () => {
+  const [decode, session] = [createNodesDecoder(), {} as HubSession]
+  const read = (reading: unknown): unknown => {
+    const result = decode(session, encodeJsonBytes({ reading, part: 0, parts: 1, nodes: [] }))
+    return result.ok ? result.value : null
+  }
+  const first = read(1)
+  expect(read(1)).toBe(first)
+  expect([first, read(2), read('x')]).toMatchObject([{ reading: 1 }, { reading: 2 }, null])
+})
