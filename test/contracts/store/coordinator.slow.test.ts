@@ -22,7 +22,7 @@ describe.skipIf(!hasPostgres)(`the coordinator on PostgreSQL${NEEDS_POSTGRES}`, 
     'automation/rollouts/apply-folder',
     'health/notify/send-alerts',
     'clusters/reconciler/runs',
-    'state/load',
-    'takeover/takeover',
+    'fleet/state/load',
+    'failover/takeover/takeover',
   ])
 })

@@ -3,7 +3,7 @@ import { type ParsedSpec, parseSpec, needsUpstreamLookup, chooseRelease } from '
 import { buildPlan } from '../../../packages/coordinator/src/core/reconciler/build-plan.ts'
 import { resolveConfig } from '../../../packages/coordinator/src/core/planner/resolve/resolve-config.ts'
 import { withKeptDatastore } from '../../../packages/coordinator/src/core/planner/resolve/kept-datastore.ts'
-import type { ResolveInput } from '../../../packages/coordinator/src/core/planner/resolve/resolve-input.ts'
+import type { ResolveInput } from '../../../packages/coordinator/src/core/planner/cluster-state/resolve-input.ts'
 import {
   finishRestoreOnto,
   type OntoInput,

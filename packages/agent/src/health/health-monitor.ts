@@ -8,7 +8,7 @@ import { KUBELET_CERTIFICATE } from '../host/kube.ts'
 import { HOST_PATHS } from '../host/read/k3s-markers.ts'
 import { fileSourceOf } from '../host/read/k3s-settings.ts'
 import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
-import { withTimeout } from '../resident/shared/with-timeout.ts'
+import { withTimeout } from '../host/with-timeout.ts'
 import { type CheckRunner, createCheckRunner } from './check-runner.ts'
 import {
   type CheckResult,

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { manifestSummaryCache, type ParsedSpec, parseSpec } from '@drover/protocol/spec'
 import { helmChartYamlCache } from '../core/planner/addons/chart.ts'
-import type { ApprovedConfig } from '../core/planner/addons/addon-file.ts'
+import type { ApprovedConfig } from '../core/planner/desired-state/addon-file.ts'
 import { createLock } from '../system/lock.ts'
 import type { SpecWorkerJobs } from './spec-worker.ts'
 

@@ -3,7 +3,7 @@ import { parentPort } from 'node:worker_threads'
 import { validateManifest, type ManifestSummary, type ParsedSpec, parseSpec } from '@drover/protocol/spec'
 import { helmChartYamlCache } from '../core/planner/addons/chart.ts'
 import { desiredManifests } from '../core/planner/addons/index.ts'
-import type { ApprovedConfig } from '../core/planner/addons/addon-file.ts'
+import type { ApprovedConfig } from '../core/planner/desired-state/addon-file.ts'
 
 /** The worker's jobs, with their inputs and results. Results include entries for the planner's caches. */
 export type SpecWorkerJobs = {

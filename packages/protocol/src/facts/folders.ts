@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { k3sFoldersShape } from '../systems/folders.ts'
+import { k3sFoldersShape } from '../k3s/folders.ts'
 import { defineFact } from './define-fact.ts'
 
 /** The folders that `folders.link` has prepared on the host. */

@@ -13,4 +13,4 @@ export {
   KUBERNETES_ROLES,
   type KubernetesRole,
   kubernetesRolesOf,
-} from './roles.ts'
+} from '../resources/kubeconfig-roles.ts'

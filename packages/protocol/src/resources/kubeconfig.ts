@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { NameSchema, TimeSchema } from '../ids.ts'
-import { KUBECONFIG_MINUTES, KUBERNETES_ROLES } from '../kubeconfig/roles.ts'
+import { KUBECONFIG_MINUTES, KUBERNETES_ROLES } from './kubeconfig-roles.ts'
 import { UserNameSchema } from './access.ts'
 
 export const KubeconfigIdSchema = z.string().regex(/^kc-[0-9a-f]{16}$/)

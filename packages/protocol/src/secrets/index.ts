@@ -20,4 +20,4 @@ export {
   type SecretResponse,
   secretValueError,
   type SetSecretResponse,
-} from '../resources/secret.ts'
+} from './secret-resource.ts'

@@ -7,7 +7,7 @@ import { FALLBACK_ROUTE } from '../k3s/route.ts'
 import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
-import type { K3sFolders } from '../systems/folders.ts'
+import type { K3sFolders } from '../k3s/folders.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
 
 const removedDataOf = ({ role, rejoins }: { role: string; rejoins?: true | undefined }): readonly string[] =>

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, TimeSchema } from '../ids.ts'
-import { KUBECONFIG_MINUTES, KUBERNETES_ROLES } from '../kubeconfig/roles.ts'
+import { KUBECONFIG_MINUTES, KUBERNETES_ROLES } from '../resources/kubeconfig-roles.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { UserNameSchema } from '../resources/access.ts'
 import { defineStep } from '../step.ts'

@@ -15,7 +15,7 @@ export {
   type StatusIconKind,
   clusterFaultTolerance,
 } from './concern.ts'
-export { auditActionOf, formatAuditAction } from '../messages/audit-actions.ts'
+export { auditActionOf, formatAuditAction } from './audit-actions.ts'
 export {
   hasK3sFailed,
   describeUnreachableHost,

@@ -1,6 +1,6 @@
 // What differs between hosts and between k3s releases: folders, and features.
 export { type K3sFeature, firstReleaseWith, OLDEST_ADOPTABLE_K3S, OLDEST_NEW_K3S } from './features.ts'
-export { CGROUP_V1_ARG, kubeletArgOf, mentionsCgroupV1Consent } from './kubelet-args.ts'
+export { CGROUP_V1_ARG, kubeletArgOf, mentionsCgroupV1Consent } from '../k3s/kubelet-args.ts'
 export {
   BIN_FOLDERS,
   type BinFolder,
@@ -12,7 +12,7 @@ export {
   MOUNT_DROP_INS,
   SYSTEM_FOLDERS,
   unusableFolderReason,
-} from './folders.ts'
+} from '../k3s/folders.ts'
 export {
   CONTAINERD_SUBFOLDER,
   mentionsUserNamespaceGate,

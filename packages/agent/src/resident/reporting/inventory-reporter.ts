@@ -6,7 +6,7 @@ import {
 } from '@drover/protocol'
 import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
 import type { InventoryOutput } from '../../inventory/inventory-output.ts'
-import { withTimeout } from '../shared/with-timeout.ts'
+import { withTimeout } from '../../host/with-timeout.ts'
 
 export type InventoryReporterOptions = {
   /**

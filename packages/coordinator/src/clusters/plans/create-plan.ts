@@ -22,7 +22,7 @@ import { withCoordinatorLocation } from '../../core/planner/firewall/resolve-fir
 import { formatSelector } from '../../core/planner/cluster-state/role-candidate.ts'
 import { resolveConfig, type ResolveResult } from '../../core/planner/resolve/resolve-config.ts'
 import { withKeptDatastore } from '../../core/planner/resolve/kept-datastore.ts'
-import type { HostConnection } from '../../core/planner/resolve/resolve-input.ts'
+import type { HostConnection } from '../../core/planner/cluster-state/resolve-input.ts'
 import { newId } from '../../system/ids.ts'
 import { isNoOpPlan } from '../../fleet/state/no-op-plan.ts'
 import { withHostIncarnation } from '../../fleet/state/host-incarnation.ts'

@@ -1,6 +1,6 @@
 import type { AddonSpec, Diff } from '@drover/protocol'
 import type { FileSpec } from '@drover/protocol/files'
-import type { ApprovedConfig } from '../planner/addons/addon-file.ts'
+import type { ApprovedConfig } from '../planner/desired-state/addon-file.ts'
 import { diffLines, limitDiffs, type Line } from './diff-lines.ts'
 import { dataLines, fileLines, manifestLines } from './yaml-lines.ts'
 

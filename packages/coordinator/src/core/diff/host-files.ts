@@ -17,7 +17,7 @@ import {
   VIP_SETTINGS,
 } from '@drover/protocol'
 import { BIN_FOLDERS } from '@drover/protocol/systems'
-import type { ApprovedConfig } from '../planner/addons/addon-file.ts'
+import type { ApprovedConfig } from '../planner/desired-state/addon-file.ts'
 import { desiredManifests } from '../planner/addons/index.ts'
 import { configAfterEtcdMigration, hostConfig } from '../planner/desired-state/host-config.ts'
 import { findSpecFile } from '../planner/desired-state/spec-files.ts'

@@ -1,6 +1,6 @@
 import type { Diff, HostView, Plan, PlannedAction, PlannerInput, View } from '@drover/protocol'
 import { applyPredictedEffects } from '../planner/actions/apply-patch.ts'
-import type { ApprovedConfig } from '../planner/addons/addon-file.ts'
+import type { ApprovedConfig } from '../planner/desired-state/addon-file.ts'
 import { diffLines, limitDiffs } from './diff-lines.ts'
 import { diffSpec } from './diff-spec.ts'
 import { contentOf, type FileContent, type FileSources, hasPath } from './host-files.ts'

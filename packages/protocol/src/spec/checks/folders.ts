@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
-import { k3sFoldersOf, unusableFolderReason } from '../../systems/folders.ts'
+import { k3sFoldersOf, unusableFolderReason } from '../../k3s/folders.ts'
 import type { SpecIssue } from '../errors/spec-error.ts'
 import { type OptionSection, optionSectionsOf } from '../options/options.ts'
 

@@ -1,6 +1,6 @@
 import { ADDON_CHARTS } from '@drover/protocol'
 import { helmChartFile, dependentObjectsFile } from './chart.ts'
-import type { AddonRenderer } from './addon-file.ts'
+import type { AddonRenderer } from '../desired-state/addon-file.ts'
 
 const issuer = (name: string, server: string, email: string): object => ({
   apiVersion: 'cert-manager.io/v1',

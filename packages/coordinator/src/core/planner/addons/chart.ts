@@ -17,7 +17,7 @@ import {
   toHelmYaml,
 } from '@drover/protocol/spec'
 import { stringify } from 'yaml'
-import type { AddonFile, AddonRenderer, ChartAddon } from './addon-file.ts'
+import type { AddonFile, AddonRenderer, ChartAddon } from '../desired-state/addon-file.ts'
 import { repositoryAccessOf } from './repository-access.ts'
 import { splitSecretValues } from './secret-values.ts'
 

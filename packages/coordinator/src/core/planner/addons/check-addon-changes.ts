@@ -1,6 +1,6 @@
 import { type Finding, formatMessage } from '@drover/protocol'
 import { addonFindingsIn } from '@drover/protocol/spec'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 /** More findings than this would only clutter a plan. */
 const MAX_FINDINGS = 20

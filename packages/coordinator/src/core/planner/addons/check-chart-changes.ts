@@ -7,7 +7,7 @@ import {
   knownAddon,
 } from '@drover/protocol/spec'
 import { finding } from '../finding.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { approvedChartAddon, resolveCharts, resolvedChartOf } from './resolve-charts.ts'
 
 type Status = HostFacts['manifests'][string]

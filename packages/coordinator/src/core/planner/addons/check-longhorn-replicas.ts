@@ -9,7 +9,7 @@ import { finding } from '../finding.ts'
 import { nodeNameOf } from '../cluster-state/name-of.ts'
 import { formatVolumes } from '../cluster-state/local-volumes.ts'
 import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 type Groups = NonNullable<HostTraits['longhornVolumes']>
 

@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol/spec'
 import { installedChartOf } from './check-chart-changes.ts'
 import { finding } from '../finding.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 /** Maps each add-on object that holds data to its add-on's name. */
 const dataObjectsIn = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): ReadonlyMap<string, string> =>

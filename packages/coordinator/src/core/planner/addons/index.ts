@@ -15,7 +15,7 @@ import { renderKubeVip } from '../vip/kube-vip.ts'
 import { withSecrets } from './manifest-secrets.ts'
 import { renderMetallb } from './metallb.ts'
 import { renderMonitoring } from './monitoring.ts'
-import type { ApprovedConfig, AddonFile, AddonRenderer } from './addon-file.ts'
+import type { ApprovedConfig, AddonFile, AddonRenderer } from '../desired-state/addon-file.ts'
 import { renderTraefik } from './traefik.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { ADDON_CHARTS, type Role } from '@drover/protocol'
 import { disabledComponentsOf } from '@drover/protocol/spec'
 import { helmChartFile } from './chart.ts'
-import type { AddonRenderer, ApprovedConfig } from './addon-file.ts'
+import type { AddonRenderer, ApprovedConfig } from '../desired-state/addon-file.ts'
 import { blockingTaintsOf } from './taints.ts'
 
 /**

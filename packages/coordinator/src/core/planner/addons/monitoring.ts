@@ -2,7 +2,7 @@ import { k3sAddonName, ADDON_CHARTS, type ChartValues, type ClusterSpec } from '
 import { isLonghornBefore } from '@drover/protocol/spec'
 import { helmChartFile, dependentObjectsFile } from './chart.ts'
 import { grafanaDashboardOf, prometheusRulesOf } from './grafana-dashboard.ts'
-import type { AddonRenderer, ChartAddon } from './addon-file.ts'
+import type { AddonRenderer, ChartAddon } from '../desired-state/addon-file.ts'
 
 const VOLUME = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } }
 

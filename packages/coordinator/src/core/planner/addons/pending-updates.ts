@@ -1,5 +1,5 @@
 import { builtInAddonChart, type HostFacts } from '@drover/protocol'
-import type { ApprovedConfig } from './addon-file.ts'
+import type { ApprovedConfig } from '../desired-state/addon-file.ts'
 import { desiredManifests } from './index.ts'
 import { ADDON_REVISION, resolvedChartOf } from './resolve-charts.ts'
 

@@ -1,6 +1,6 @@
 import { type AddonSpec, type ChartValues, k3sAddonName } from '@drover/protocol'
 import { type ChartSource, chartSourceOf, toHelmYaml } from '@drover/protocol/spec'
-import type { AddonFile } from './addon-file.ts'
+import type { AddonFile } from '../desired-state/addon-file.ts'
 
 const loginNameOf = ({ name }: AddonSpec): string => `${name}-login`
 

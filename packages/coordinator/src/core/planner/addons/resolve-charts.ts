@@ -5,7 +5,7 @@ import {
   type Json,
   type ResolvedConfig,
 } from '@drover/protocol'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 export type ResolvedChart = NonNullable<ResolvedConfig['charts']>[string]
 

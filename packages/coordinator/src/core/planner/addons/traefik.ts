@@ -2,7 +2,7 @@ import { ADDON_CHARTS, type ChartValues, type ClusterSpec, type Role, subtractPo
 import { disabledComponentsOf } from '@drover/protocol/spec'
 import { portOpeningsOf } from '../firewall/openings.ts'
 import { helmChartFile } from './chart.ts'
-import type { AddonRenderer } from './addon-file.ts'
+import type { AddonRenderer } from '../desired-state/addon-file.ts'
 import { blockingTaintsOf } from './taints.ts'
 
 /** True if k3s's ServiceLB or MetalLB assigns addresses to Services. */

@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { finding } from '../finding.ts'
 import { existingK3sOn } from '../cluster-state/adoption-state.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 type Members = { readonly roles: ReadonlyMap<HostId, unknown>; readonly leaving: ReadonlySet<HostId> }
 

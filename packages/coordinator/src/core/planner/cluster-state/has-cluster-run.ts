@@ -1,5 +1,5 @@
 import type { HostId, ResolvedConfig } from '@drover/protocol'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from './resolve-input.ts'
 
 /**
  * True once any server of a previously approved plan may have written to its datastore. From then on, choices

@@ -1,6 +1,6 @@
 import type { HostId, ResolvedConfig } from '@drover/protocol'
 import { membershipOf } from './membership.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from './resolve-input.ts'
 
 /** The existing servers that stay, and those of them that vote now. */
 export type RemainingServers = { readonly stay: readonly HostId[]; readonly voting: readonly HostId[] }

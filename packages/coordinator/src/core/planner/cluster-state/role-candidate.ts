@@ -7,7 +7,7 @@ import {
   type ResolvedConfig,
   type View,
 } from '@drover/protocol'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from './resolve-input.ts'
 import { hasFreshInventory } from './freshness.ts'
 
 /** A host that could be given a role in the cluster. */

@@ -10,7 +10,7 @@ import { hasReadyNode } from '../cluster-state/cni-state.ts'
 import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
 import { membersOf, remainingMembersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 /** False while the servers can't tell, so that an outage isn't mistaken for a missing CNI. */
 const isWithoutCni = (input: PlannerInput): boolean =>

@@ -1,6 +1,6 @@
 import type { PlannerInput } from '@drover/protocol'
 import { currentCredentialGeneration } from './rotated-credentials.ts'
-import type { RotationKind } from '../rotation/rotation-kind.ts'
+import type { RotationKind } from './rotation-kind.ts'
 
 /**
  * Returns the certificate generation (a rotation counter) that k3s should use. It rises with each certificate

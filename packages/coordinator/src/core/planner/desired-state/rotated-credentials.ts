@@ -10,7 +10,7 @@ import {
   createMessage,
 } from '@drover/protocol'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import type { RotationKind } from '../rotation/rotation-kind.ts'
+import type { RotationKind } from './rotation-kind.ts'
 
 /** The roles that store a credential on disk, and its display name. */
 type CredentialInfo = { readonly roles: readonly Role[]; readonly name: MessageCode }

@@ -13,7 +13,7 @@ import {
   registriesTextOf,
   specFilesFor,
 } from '@drover/protocol/spec'
-import type { ApprovedConfig } from '../addons/addon-file.ts'
+import type { ApprovedConfig } from './addon-file.ts'
 import { isAdopted } from '../cluster-state/adoption-state.ts'
 
 /** Every planning round needs the digests for every host. */

@@ -1,7 +1,7 @@
 import type { ResolvedConfig } from '@drover/protocol'
 import { isDropInChanged } from '../cluster-state/drift.ts'
 import { hasEncryptionFlag, wantsEncryption } from '../desired-state/secrets-encryption.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 const runsUnencrypted = ({ previous, view }: ResolveInput): boolean => {
   const server = previous === null ? undefined : view.hosts[previous.seed]

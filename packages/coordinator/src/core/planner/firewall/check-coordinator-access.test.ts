@@ -5,7 +5,7 @@ import { TEST_ARTIFACTS, buildClusterView } from '@drover/test/kit/builders/plan
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { resolveConfig } from '../resolve/resolve-config.ts'
-import type { HostConnection } from '../resolve/resolve-input.ts'
+import type { HostConnection } from '../cluster-state/resolve-input.ts'
 
 const address = (iface: string, ip: string): HostMeasurements['addresses'][number] => ({
   iface,

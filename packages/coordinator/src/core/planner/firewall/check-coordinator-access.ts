@@ -11,7 +11,7 @@ import {
 } from '@drover/protocol'
 import { finding } from '../finding.ts'
 import { desiredFirewall } from './ruleset.ts'
-import type { HostConnection, ResolveInput } from '../resolve/resolve-input.ts'
+import type { HostConnection, ResolveInput } from '../cluster-state/resolve-input.ts'
 
 /** How many hosts a finding lists by name. */
 const MAX_LISTED = 8

@@ -10,7 +10,7 @@ import {
 } from '@drover/protocol'
 import { finding } from '../finding.ts'
 import { portOpeningsOf } from './openings.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 type PortChange = { readonly ports: string; readonly to: FirewallSource; readonly why: string }
 

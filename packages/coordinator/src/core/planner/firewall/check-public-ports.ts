@@ -11,7 +11,7 @@ import {
 } from '@drover/protocol'
 import { isPublicAddress } from '@drover/protocol/summary'
 import { finding } from '../finding.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { clusterPorts } from './cluster-ports.ts'
 import { filteredInterfaces } from './filtered-interfaces.ts'
 import { portOpeningsOf } from './openings.ts'

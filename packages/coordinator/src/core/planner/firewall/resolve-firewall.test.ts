@@ -6,7 +6,7 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { filteredInterfaces } from './filtered-interfaces.ts'
 import { resolveConfig, type ResolveResult } from '../resolve/resolve-config.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 const [ONE, TWO, DESK] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('desk')]
 const address = (iface: string, ip: string): HostMeasurements['addresses'][number] => ({

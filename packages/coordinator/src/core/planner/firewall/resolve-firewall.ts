@@ -16,7 +16,7 @@ import { ipFamiliesOf, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec
 import { portOpeningsOf } from './openings.ts'
 import { filteredInterfaces } from './filtered-interfaces.ts'
 import { isSshOpenToAll } from './probers.ts'
-import type { CoordinatorAddress, ResolveInput } from '../resolve/resolve-input.ts'
+import type { CoordinatorAddress, ResolveInput } from '../cluster-state/resolve-input.ts'
 
 /** Addresses that many machines share, which can't identify a host. */
 const NON_UNIQUE_ADDRESSES = /^(?:127\.|169\.254\.|172\.17\.|fe80:|::1$)/i

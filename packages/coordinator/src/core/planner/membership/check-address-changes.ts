@@ -7,7 +7,7 @@ import {
   formatNameList,
 } from '@drover/protocol'
 import { finding } from '../finding.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 /** Returns the servers that have run at one address and are getting another. */
 export const serversWithNewAddress = (

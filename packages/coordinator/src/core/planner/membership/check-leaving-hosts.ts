@@ -2,7 +2,7 @@ import { type Finding, type HostId, quorumOf, createMessage, type ResolvedConfig
 import { finding } from '../finding.ts'
 import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
 import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { quorumMembersOf } from '../cluster-state/tolerance.ts'
 import { checkVolumeLoss } from './check-volume-loss.ts'
 import { remainingServersOf } from '../cluster-state/remaining-servers.ts'

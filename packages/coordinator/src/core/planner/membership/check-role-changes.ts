@@ -12,7 +12,7 @@ import { type Member, membersOf } from '../cluster-state/members.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
 import { finding } from '../finding.ts'
 import { checkHostRequirements } from '../preflight/check-host.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { afterHandover } from './advance-role-changes.ts'
 
 /** True if a host keeps its local volumes although k3s is uninstalled there. */

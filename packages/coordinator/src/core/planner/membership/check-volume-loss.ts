@@ -15,7 +15,7 @@ import {
 } from '../cluster-state/local-volumes.ts'
 import { checkLastLonghornReplicas } from '../addons/check-longhorn-replicas.ts'
 import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { keepsVolumes } from './check-role-changes.ts'
 
 type Code = 'finding.volumes-go' | 'finding.volumes-lost'

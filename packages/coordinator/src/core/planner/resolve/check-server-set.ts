@@ -6,7 +6,7 @@ import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
 import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
 import { type ServerPair, serverPairsOf, rttUsOf } from './server-latency.ts'
 import { measuredEtcdTiming } from './etcd-timing.ts'
-import type { ResolveInput } from './resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 /**
  * Limits for the round trip between servers, by finding level. Every etcd write waits for a majority to

@@ -13,7 +13,7 @@ import {
 import { adoptedEtcdTimingOf } from '../adoption/resolve-adoption.ts'
 import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
 import { serverPairsOf, slowestFsyncUs, slowestRttUs } from './server-latency.ts'
-import type { ResolveInput } from './resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 /** The fastest timing that etcd recommends. */
 const FASTEST: EtcdTiming = { heartbeatMs: 100, electionMs: 1_000 }

@@ -1,6 +1,6 @@
 import { type HostId, type Message, createMessage, type ResolvedConfig } from '@drover/protocol'
 import { hasAutoGpuLabel } from '../desired-state/node-labels.ts'
-import type { ResolveInput } from './resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 /**
  * Resolves the GPU vendor of each host with `gpu: auto`. A host that doesn't report its GPUs keeps the

@@ -1,6 +1,6 @@
 import { k3sOptionsFor } from '@drover/protocol/spec'
 import { credentialRotation } from '../desired-state/rotated-credentials.ts'
-import type { RotationKind } from './rotation-kind.ts'
+import type { RotationKind } from '../desired-state/rotation-kind.ts'
 
 /** Rotation of the keys that encrypt Secrets, for clusters created with secrets encryption. */
 export const encryptionKeyRotation: RotationKind = {

@@ -14,7 +14,7 @@ import {
   poolsOverlap,
 } from '@drover/protocol/spec'
 import { finding } from '../finding.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 const checkCloud = (hosts: readonly HostView[], { what, text }: AnnouncedAddresses): readonly Finding[] =>
   hosts.flatMap(({ name: host, measured }) => {

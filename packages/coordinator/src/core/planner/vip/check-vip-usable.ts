@@ -11,7 +11,7 @@ import {
 } from '@drover/protocol'
 import { usesKubeVip, serverInterfaces } from './kube-vip.ts'
 import { finding } from '../finding.ts'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 type VipHost = { readonly id: HostId; readonly host: HostView; readonly vip: string }
 

@@ -1,5 +1,5 @@
 import { type ClusterSpec, type HostId, type ResolvedConfig, VIP_SETTINGS } from '@drover/protocol'
-import type { ApprovedConfig, AddonFile } from '../addons/addon-file.ts'
+import type { ApprovedConfig, AddonFile } from '../desired-state/addon-file.ts'
 
 /** Returns the distinct interface names that carry the servers' node addresses. */
 export const serverInterfaces = ({

@@ -1,5 +1,5 @@
 import type { HostId, HostView, View } from '@drover/protocol'
-import type { ResolveInput } from '../resolve/resolve-input.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 const hostWithout = (host: HostView, vip: string): HostView =>
   host.measured?.value.addresses.some(({ ip }) => ip === vip) === true

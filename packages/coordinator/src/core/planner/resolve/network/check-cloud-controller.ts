@@ -3,7 +3,7 @@ import { bootstrapAddonsOf, ipFamiliesOf } from '@drover/protocol/spec'
 import { awaitsCloudController, kubeletArgOf } from '../../cluster-state/cloud-controller.ts'
 import { hostNameOf } from '../../cluster-state/name-of.ts'
 import { finding } from '../../finding.ts'
-import type { ResolveInput } from '../resolve-input.ts'
+import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 
 /** Says, when hosts are about to join, that their Nodes need a cloud controller that k3s doesn't bring. */
 export const checkCloudController = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {

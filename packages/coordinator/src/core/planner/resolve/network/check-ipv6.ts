@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol'
 import { cidrsIn, ipFamiliesOf, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
 import { finding } from '../../finding.ts'
-import type { ResolveInput } from '../resolve-input.ts'
+import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import { isInAny } from './reachability.ts'
 
 /** Nothing outside the cluster has a route to a unique local range, and flannel only masquerades IPv4. */

@@ -12,7 +12,7 @@ import {
 import { podNetworkOf } from '@drover/protocol/spec'
 import { finding } from '../../finding.ts'
 import { desiredFirewall } from '../../firewall/ruleset.ts'
-import type { ResolveInput } from '../resolve-input.ts'
+import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 
 /** Tailscale drops packets from this range on every other interface. */
 const CGNAT = parseCidr('100.64.0.0/10')

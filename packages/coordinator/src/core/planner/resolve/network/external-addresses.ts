@@ -9,7 +9,7 @@ import {
 import { ipFamiliesOf } from '@drover/protocol/spec'
 import { finding } from '../../finding.ts'
 import { chooseNodeAddress } from './choose-address.ts'
-import type { ResolveInput } from '../resolve-input.ts'
+import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 
 type ResolvedNodes = Pick<ResolvedConfig, 'roles' | 'node'>
 type ExternalAddresses = NonNullable<ResolvedConfig['external']>

@@ -1,7 +1,7 @@
 import { createMessage, type HostView, type Message } from '@drover/protocol'
 import { cidrsIn, familyOf, ipFamiliesOf } from '@drover/protocol/spec'
 import { hasFreshInventory } from '../../cluster-state/freshness.ts'
-import type { ResolveInput } from '../resolve-input.ts'
+import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import {
   chooseNode,
   hasOwnAddressSettings,

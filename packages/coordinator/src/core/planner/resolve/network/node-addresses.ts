@@ -11,7 +11,7 @@ import { finding } from '../../finding.ts'
 import { hasFreshInventory } from '../../cluster-state/freshness.ts'
 import { adoptedNodeAddressOf, k3sToAdoptOn } from '../../adoption/resolve-adoption.ts'
 import { keepsRoleAndAddress } from '../../cluster-state/role-candidate.ts'
-import type { ResolveInput } from '../resolve-input.ts'
+import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import {
   chooseNode,
   hasOwnAddressSettings,

@@ -8,7 +8,7 @@ import {
 import { hostSettingsOf } from '@drover/protocol/spec'
 import { hostNameOf, nodeNameOf } from '../../cluster-state/name-of.ts'
 import { finding } from '../../finding.ts'
-import type { ResolveInput } from '../resolve-input.ts'
+import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 
 type Nodes = ResolvedConfig['node']
 

@@ -5,7 +5,7 @@ import { addressesIn, cidrsIn, hostSettingsOf, k3sOptionsFor } from '@drover/pro
 import { isPublicAddress } from '@drover/protocol/summary'
 import { k3sToAdoptOn } from '../../adoption/resolve-adoption.ts'
 import { apiUrl } from '../../cluster-state/api-url.ts'
-import type { ResolveInput } from '../resolve-input.ts'
+import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import type { ResolvedNode } from './choose-node.ts'
 import { hasRouteTo, isInAny } from './reachability.ts'
 

@@ -8,7 +8,7 @@ import {
   isVotingMember,
 } from '@drover/protocol'
 import { finding } from '../../finding.ts'
-import type { ResolveInput } from '../resolve-input.ts'
+import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import {
   type RoleCandidate,
   roleCandidatesOf,

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { K3S_LAYOUT } from '../k3s/paths.ts'
+import { K3S_LAYOUT } from './paths.ts'
 import { kubeletArgOf } from './kubelet-args.ts'
 
 /** Where k3s's programs go. As with k3s's installer, the second is for hosts where the first is read-only. */
