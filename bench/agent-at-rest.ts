@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
+import type { AgentPaths } from '../packages/agent/src/main/paths.ts'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -22,7 +23,7 @@ const MINUTE_MS = 60_000
  * Entry point for the real agent bundle, with the benchmark's directories in place of /etc/drover and
  * /var/lib/drover.
  */
-const entry = (paths: object): string => `
+const entry = (paths: AgentPaths): string => `
   import { dispatchCommand } from './main/dispatch.ts'
   import { runAgent } from './main/run.ts'
   dispatchCommand({ run: () => runAgent('0.0.0', ${JSON.stringify(paths)}) }, '')`
@@ -66,7 +67,7 @@ const buildAgent = async (
   const paths = {
     config: join(own, 'agent.json'),
     state: join(own, 'state'),
-    note: join(own, 'run/agent-state.json'),
+    statusFile: join(own, 'run/agent-state.json'),
   }
   mkdirSync(paths.state, { recursive: true })
   writeFileSync(paths.config, coordinator.agentJson)

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { checkShapeBudgets, quantile } from './check-budgets.ts'
+import { checkShapeBudgets } from './check-budgets.ts'
 import type { SourceFileMetrics } from './measure-file.ts'
 
 const file = (path: string, over: Partial<SourceFileMetrics> = {}): SourceFileMetrics => ({
@@ -17,37 +17,18 @@ const over = (source: SourceFileMetrics, scenarios = new Map<string, number>()):
     .filter((verdict) => !verdict.ok)
     .map((verdict) => verdict.measure)
 
-describe('quantile', () => {
-  test.each([
-    [[], 0.5, 0],
-    [[7], 0.9, 7],
-    [[4, 1, 3, 2], 0.5, 2],
-    [[1, 2, 3, 4, 5, 6, 7, 8, 9, 10], 0.9, 9],
-  ])('the quantile of %j at %d is %d', (values, share, expected) => {
-    expect(quantile(values, share)).toBe(expected)
-  })
-})
-
 describe('checkShapeBudgets', () => {
   test('the code size check passes a file within its budgets', () => {
     expect(over(file('a.ts'))).toEqual([])
   })
 
   test.each<[string, Partial<SourceFileMetrics>, readonly string[]]>([
+    ['a file over the cap', { lines: 451 }, ['file lines, cap']],
+    ['a function over the cap', { functions: [{ line: 3, lines: 81 }] }, ['function lines, cap']],
     [
-      'a file over the cap',
-      { lines: 451 },
-      ['source file lines, median', 'source file lines, p90', 'file lines, cap'],
-    ],
-    [
-      'a function over the cap',
-      { functions: [{ line: 3, lines: 81 }] },
-      ['function lines, p90', 'function lines, cap'],
-    ],
-    [
-      'nine local imports',
-      { localImports: Array.from({ length: 9 }, (_, at) => `./${String(at)}.ts`) },
-      ['local imports per file, p90'],
+      'an import of a later folder',
+      { path: 'packages/coordinator/src/store/a.ts', localImports: ['../api/b.ts'] },
+      ['imports of a later folder'],
     ],
     [
       'nine options',

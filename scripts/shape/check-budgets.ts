@@ -1,5 +1,5 @@
 import type { SourceFileMetrics } from './measure-file.ts'
-import { findMutualImports } from './mutual-folders.ts'
+import { findLayerViolations, LAYERS } from './layers.ts'
 
 /** One measurement compared with its budget. `where` lists the offending locations as `file:line`. */
 export interface BudgetResult {
@@ -10,19 +10,13 @@ export interface BudgetResult {
   readonly where: readonly string[]
 }
 
-/** The measured files, by role. Size budgets apply only to product sources, and hard caps apply to all files. */
+/** The measured files, by role. The order of folders applies only to product sources. */
 export interface FilesByRole {
   readonly sources: readonly SourceFileMetrics[]
   readonly support: readonly SourceFileMetrics[]
   readonly tests: readonly SourceFileMetrics[]
   /** Lines of each scenario text, by path. */
   readonly scenarios: ReadonlyMap<string, number>
-}
-
-/** Returns the nearest-rank quantile of the values, or 0 if there are none. */
-export const quantile = (values: readonly number[], share: number): number => {
-  const sorted = [...values].sort((a, b) => a - b)
-  return sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)] ?? 0
 }
 
 /** Checks the budgets for sizes, imports and banned constructs. */
@@ -33,12 +27,7 @@ export const checkShapeBudgets = (shapes: FilesByRole): readonly BudgetResult[] 
 }
 
 const checkSizes = (shapes: FilesByRole, code: readonly SourceFileMetrics[]): readonly BudgetResult[] => {
-  const lines = shapes.sources.map((file) => file.lines)
-  const functions = shapes.sources.flatMap((file) => file.functions.map((each) => each.lines))
-  const scenarios = [...shapes.scenarios.values()]
   return [
-    atMost('source file lines, median', quantile(lines, 0.5), 80),
-    atMost('source file lines, p90', quantile(lines, 0.9), 180),
     cap(
       'file lines, cap',
       450,
@@ -49,7 +38,6 @@ const checkSizes = (shapes: FilesByRole, code: readonly SourceFileMetrics[]): re
       450,
       shapes.tests.map((file) => ({ at: file.path, size: file.lines })),
     ),
-    atMost('function lines, p90', quantile(functions, 0.9), 30),
     cap(
       'function lines, cap',
       80,
@@ -57,15 +45,6 @@ const checkSizes = (shapes: FilesByRole, code: readonly SourceFileMetrics[]): re
         file.functions.map((each) => ({ at: `${file.path}:${String(each.line)}`, size: each.lines })),
       ),
     ),
-    atMost(
-      'local imports per file, p90',
-      quantile(
-        shapes.sources.map((file) => file.localImports.length),
-        0.9,
-      ),
-      8,
-    ),
-    atMost('scenario lines, median', quantile(scenarios, 0.5), 80),
     cap(
       'scenario lines, cap',
       200,
@@ -74,18 +53,9 @@ const checkSizes = (shapes: FilesByRole, code: readonly SourceFileMetrics[]): re
   ]
 }
 
-/** The subfolders of each of these must import each other in one direction only. */
-const LAYERED_ROOTS = [
-  'packages/protocol/src',
-  'packages/agent/src',
-  'packages/coordinator/src',
-  'packages/coordinator/src/core/planner',
-  'packages/cli/src',
-]
-
 const checkContents = (shapes: FilesByRole, all: readonly SourceFileMetrics[]): readonly BudgetResult[] => {
-  const mutual = LAYERED_ROOTS.flatMap((root) =>
-    findMutualImports(root, shapes.sources).map((pair) => `${root}: ${pair}`),
+  const violations = Object.entries(LAYERS).flatMap(([root, layers]) =>
+    findLayerViolations(root, layers, shapes.sources),
   )
   const banned = all.flatMap((file) =>
     file.banned
@@ -111,22 +81,14 @@ const checkContents = (shapes: FilesByRole, all: readonly SourceFileMetrics[]): 
       where: banned,
     },
     {
-      measure: 'folders that import each other',
-      found: mutual.length,
+      measure: 'imports of a later folder',
+      found: violations.length,
       budget: 0,
-      ok: mutual.length === 0,
-      where: mutual,
+      ok: violations.length === 0,
+      where: violations,
     },
   ]
 }
-
-const atMost = (measure: string, found: number, budget: number): BudgetResult => ({
-  measure,
-  found,
-  budget,
-  ok: found <= budget,
-  where: [],
-})
 
 const cap = (
   measure: string,

@@ -29,9 +29,12 @@ describe('measureFile', () => {
     expect(shape.localImports).toEqual(['./a.ts'])
   })
 
-  test("measureFile doesn't count a type-only import", () => {
-    expect(measureFile('x.ts', "import type { A } from './a.ts'").localImports).toEqual([])
-  })
+  test.each(["import type { A } from './a.ts'", "export { a } from './a.ts'", "await import('./a.ts')"])(
+    '%s counts as an import',
+    (text) => {
+      expect(measureFile('x.ts', text).localImports).toEqual(['./a.ts'])
+    },
+  )
 
   test('measureFile counts the fields of an options type', () => {
     expect(shape.options).toEqual([{ name: 'CallOptions', line: 11, fields: 2 }])

@@ -6,7 +6,7 @@ export interface SourceFileMetrics {
   readonly lines: number
   /** Lines of each function that has a block body. */
   readonly functions: readonly { readonly line: number; readonly lines: number }[]
-  /** Names of the modules imported by a relative path. `import type` loads nothing and doesn't count. */
+  /** Names of the modules imported or re-exported by a relative path, also for their types alone. */
   readonly localImports: readonly string[]
   /** Interfaces and object types named …Options, with their number of fields. */
   readonly options: readonly { readonly name: string; readonly line: number; readonly fields: number }[]
@@ -33,6 +33,10 @@ export const measureFile = (path: string, text: string): SourceFileMetrics => {
     if (node.body?.type !== 'BlockStatement') return
     functions.push({ line: lineOf(node.start), lines: lineOf(node.end) - lineOf(node.start) + 1 })
   }
+  const recordImport = ({ source }: { readonly source: object | null }): void => {
+    const name = source !== null && 'value' in source ? String(source.value) : ''
+    if (name.startsWith('.')) localImports.push(name)
+  }
   const ban =
     (what: string) =>
     (node: SourceRange): void =>
@@ -50,10 +54,9 @@ export const measureFile = (path: string, text: string): SourceFileMetrics => {
     TSEnumDeclaration: ban('enum'),
     ExportAllDeclaration: ban('export *'),
     ExportDefaultDeclaration: ban('default export'),
-    ImportDeclaration: (node) => {
-      if (node.source.value.startsWith('.') && node.importKind !== 'type')
-        localImports.push(node.source.value)
-    },
+    ImportDeclaration: recordImport,
+    ExportNamedDeclaration: recordImport,
+    ImportExpression: recordImport,
     TSInterfaceDeclaration: (node) => fields(node.id.name, node, node.body.body.length),
     TSTypeAliasDeclaration: (node) => {
       if (node.typeAnnotation.type === 'TSTypeLiteral')

@@ -78,6 +78,7 @@ export {
   type K3sArtifactHashes,
   type ActionHistory,
   type PlannerInput,
+  type ResolvedChart,
   type RuleResult,
   type Rule,
   type PlannedAction,
@@ -130,7 +131,6 @@ export {
 } from './net/cidr.ts'
 export { completeHttpsUrl } from './net/complete-url.ts'
 export { shellLine, shellQuote } from './shell-quote.ts'
-export { suggestNetworkRanges } from './net/default-ranges.ts'
 export { canonicalAddress, cidrsForRange, mergeCidrs, formatIpAddress } from './net/merge-cidrs.ts'
 export {
   type ProxySettings,

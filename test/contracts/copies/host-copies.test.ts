@@ -9,7 +9,10 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { rememberDeletion } from '../../../packages/coordinator/src/backups/snapshots/deleted-backups.ts'
 import { createTransferTicket } from '../../../packages/coordinator/src/hosts/orders/secrets/transfer-ticket.ts'
 import { hostCopyStatusOf } from '../../../packages/coordinator/src/backups/host-copies/copy-status.ts'
-import { type LocalArchive, locationsOfBackup } from '../../../packages/coordinator/src/fleet/state/archives.ts'
+import {
+  type LocalArchive,
+  locationsOfBackup,
+} from '../../../packages/coordinator/src/fleet/state/archives.ts'
 import { newManifestKeys, writeTestArchive } from '../../kit/coordinator/archives.ts'
 import { callApi } from '../../kit/coordinator/call-api.ts'
 import { advanceSecondsUntil, runStateOf, SMALL_SPEC } from '../../kit/coordinator/drive.ts'

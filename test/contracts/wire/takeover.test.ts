@@ -11,7 +11,10 @@ import { type RunningCoordinator, start } from '../../../packages/coordinator/sr
 import { openDatabase } from '../../../packages/coordinator/src/app/startup/open-database.ts'
 import { dataDirAt, readSettings } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { markDatabaseRecovered } from '../../../packages/coordinator/src/failover/takeover/take-over.ts'
-import { COMPARE_EPOCHS_TASK, SHARE_HOLDERS_TASK } from '../../../packages/coordinator/src/failover/takeover/tasks.ts'
+import {
+  COMPARE_EPOCHS_TASK,
+  SHARE_HOLDERS_TASK,
+} from '../../../packages/coordinator/src/failover/takeover/tasks.ts'
 import { runTask } from '../../../packages/coordinator/src/fleet/task-runner.ts'
 import { patchState } from '../../../packages/coordinator/src/fleet/state/patch-state.ts'
 import { createClient } from '../../../packages/cli/src/client/client.ts'

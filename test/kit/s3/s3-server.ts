@@ -5,7 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { proxySettingsFromEnv } from '@drover/protocol'
-import { createS3Client, type S3Request } from '../../../packages/coordinator/src/backups/targets/s3/client.ts'
+import {
+  createS3Client,
+  type S3Request,
+} from '../../../packages/coordinator/src/backups/targets/s3/client.ts'
 import type { S3Options } from '../../../packages/coordinator/src/backups/targets/s3/s3-store.ts'
 import { createS3Store } from '../../../packages/coordinator/src/backups/targets/s3/s3-store.ts'
 import { uploadOfBytes } from '../../../packages/coordinator/src/backups/targets/upload.ts'

@@ -3,7 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest'
-import { createS3Store, type S3Options } from '../../../packages/coordinator/src/backups/targets/s3/s3-store.ts'
+import {
+  createS3Store,
+  type S3Options,
+} from '../../../packages/coordinator/src/backups/targets/s3/s3-store.ts'
 import type { TargetStore } from '../../../packages/coordinator/src/backups/targets/target-store.ts'
 import { type FaultyProxy, startFaultyProxy } from './faulty-proxy.ts'
 import { type S3Server, startS3Server } from './s3-server.ts'

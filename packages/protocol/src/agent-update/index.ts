@@ -9,7 +9,6 @@ export {
   MAX_KEY_ROTATIONS,
   releaseDigestOf,
   releaseIdOf,
-  releaseKeySchema,
   type ReleaseManifest,
   type SignedRelease,
   signedReleaseSchema,

@@ -10,7 +10,6 @@ export {
   AgeRecipientSchema,
   ARCHIVE_SUFFIX,
   type BackupManifest,
-  BackupIdSchema,
   BackupManifestSchema,
   backupPathOf,
   backupSeriesOf,
@@ -36,7 +35,7 @@ export {
   type RetentionEntry,
   type RetentionReason,
 } from './retention.ts'
-export { type RetentionPolicy, RetentionPolicySchema } from './retention-policy.ts'
+export { type RetentionPolicy } from './retention-policy.ts'
 export {
   s3AddressFromEnv,
   type S3Credentials,

@@ -1,7 +1,6 @@
 export {
   type EtcdDefrag,
   type EtcdDefragMember,
-  EtcdDefragSchema,
   type EtcdProblem,
   type EtcdStatusResponse,
   EtcdStatusSchema,

@@ -29,6 +29,5 @@ export {
   type FileOrder,
   type FoundFiles,
   needsRestartForFiles,
-  type WrittenFiles,
   writtenFilesOf,
 } from '../k3s/spec-files.ts'

@@ -1,6 +1,5 @@
 export {
   ITEM_STATES,
-  ROLLOUT_KINDS,
   RolloutIdSchema,
   type RolloutItemResponse,
   type RolloutItemState,
@@ -8,7 +7,6 @@ export {
   type RolloutResponse,
   RolloutSchema,
   type RolloutState,
-  RolloutStateSchema,
   type RolloutSummary,
 } from './rollout.ts'
 export {

@@ -1,7 +1,11 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
-import { SecretBodySchema, SecretResponseSchema, SetSecretResponseSchema } from '../secrets/secret-resource.ts'
+import {
+  SecretBodySchema,
+  SecretResponseSchema,
+  SetSecretResponseSchema,
+} from '../secrets/secret-resource.ts'
 import { SecretNameSchema } from '../secrets/references.ts'
 import type { Routes } from './route.ts'
 

@@ -6,7 +6,6 @@ export {
   namedSecretOf,
   namedSecretValues,
   pickRevisions,
-  sealedSecretNames,
   SecretNameSchema,
   secretReference,
   type SecretRevisions,
@@ -14,7 +13,7 @@ export {
   SecretRevisionsSchema,
   type SecretValues,
 } from './references.ts'
-export { findYamlSecretReferences, substituteSecrets } from './substitute.ts'
+export { substituteSecrets } from './substitute.ts'
 export {
   MAX_SECRET_BYTES,
   type SecretResponse,

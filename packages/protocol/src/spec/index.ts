@@ -23,12 +23,8 @@ export {
   type OfflineSpecCheck,
   parseSpecOffline,
   PLAN_ONLY_CHECKS,
-  type SpecRemark,
 } from './check-offline.ts'
 export { fileDestinationError, filesNamedBy } from '../files/index.ts'
-export { checkLabels } from './checks/labels.ts'
-export { isUsableSan } from './checks/names.ts'
-export { checkOptions } from './checks/options.ts'
 export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
 export { addressesIn, hostSettingsOf, ipFamiliesOf, nodePrefixOf } from './host-network.ts'
@@ -49,7 +45,6 @@ export {
   disabledComponentsOf,
   findOption,
   k3sOptionsFor,
-  NEWEST_KNOWN_K3S_MINOR,
   optionTable,
 } from './options/options.ts'
 export { ownedOptionReason } from './options/owned-options.ts'

@@ -25,7 +25,7 @@ export {
 } from './host-status.ts'
 export { compareNames, formatNameList } from '../messages/host-names.ts'
 export { describeFailureImpact, isApiEndpoint } from './failure-impact.ts'
-export { fillTemplate, formatMessage, createMessage } from '../messages/format-message.ts'
+export { formatMessage, createMessage } from '../messages/format-message.ts'
 export { isInformationalFinding } from '../messages/informational-findings.ts'
 export { type PlanStepGroup, buildPlanStepGroups } from './step-lines.ts'
 export { isStepUnsuccessful } from './step-states.ts'

@@ -10,7 +10,11 @@ import {
   type Role,
   type View,
 } from '@drover/protocol'
-import { runHostChecks, type HostCheckResult, hasK3sStarted } from '../../core/planner/preflight/check-host.ts'
+import {
+  runHostChecks,
+  type HostCheckResult,
+  hasK3sStarted,
+} from '../../core/planner/preflight/check-host.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { clusterOfHost, type FleetState } from '../../fleet/state/fleet-state.ts'

@@ -6,7 +6,12 @@ import {
   type SignedRelease,
 } from '@drover/protocol/agent-update'
 import type { StrategyRequest } from '@drover/protocol/rollouts'
-import { activeHostIds, newestKeyOf, plainStateOf, readStandings } from '../../hosts/agent-updates/host-states.ts'
+import {
+  activeHostIds,
+  newestKeyOf,
+  plainStateOf,
+  readStandings,
+} from '../../hosts/agent-updates/host-states.ts'
 import { manifestOf, signatureFault } from '../../hosts/agent-updates/releases.ts'
 import { changeAgentUpdates } from '../../hosts/agent-updates/settings.ts'
 import type { Context } from '../../fleet/context.ts'

@@ -12,7 +12,12 @@ import { backupPathOf, type SignedManifest } from '@drover/protocol/backups'
 import { verifyOwnManifest } from '../archives/signed-manifest.ts'
 import type { Context } from '../../fleet/context.ts'
 import { ABANDON_REASONS } from '../../core/run/order.ts'
-import { type CopyHolder, type HeldCopy, type ProblemScope, recordProblem } from '../../fleet/state/host-copies.ts'
+import {
+  type CopyHolder,
+  type HeldCopy,
+  type ProblemScope,
+  recordProblem,
+} from '../../fleet/state/host-copies.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { stepParamsOf } from '../../fleet/state/order-step-params.ts'
 import { type OrderRow, readOrder } from '../../store/orders.ts'

@@ -3,7 +3,12 @@ import type { SignedManifest } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { isBackupRetryDue } from '../../core/backups/choose-backups.ts'
 import type { BackupLocation } from '../../fleet/state/archives.ts'
-import { type BackupFetch, FETCH_BACKUPS_TASK, fetchKeyOf, isFetchOpen } from '../../fleet/state/backup-fetches.ts'
+import {
+  type BackupFetch,
+  FETCH_BACKUPS_TASK,
+  fetchKeyOf,
+  isFetchOpen,
+} from '../../fleet/state/backup-fetches.ts'
 import { backupsOfCluster, newestBackupAt } from '../../fleet/state/backups.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { ClusterRow } from '../../store/clusters.ts'

@@ -2,7 +2,12 @@ import { DroverError, type Snapshot, type Time } from '@drover/protocol'
 import type { BackupManifest } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { isSnapshotFutureDated } from '../../core/backups/misdated.ts'
-import { type BackupFetch, FETCH_BACKUPS_TASK, fetchKeyOf, isFetchOpen } from '../../fleet/state/backup-fetches.ts'
+import {
+  type BackupFetch,
+  FETCH_BACKUPS_TASK,
+  fetchKeyOf,
+  isFetchOpen,
+} from '../../fleet/state/backup-fetches.ts'
 import { backupOfClusterUid } from '../../fleet/state/backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'

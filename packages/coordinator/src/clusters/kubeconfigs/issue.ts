@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol/kubeconfig'
 import type { Context } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
-import { apiUrl } from '../../core/planner/cluster-state/api-url.ts'
+import { apiUrl } from '../../core/api-url.ts'
 import { requireServerId } from '../requests/requests.ts'
 import type { KubeconfigRecord } from '../../fleet/state/kubeconfigs.ts'
 import type { Principal } from '../../store/api-tokens.ts'

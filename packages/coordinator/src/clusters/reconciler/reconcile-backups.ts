@@ -11,7 +11,11 @@ import {
 } from '../../core/backups/choose-backups.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { filterRequestedSnapshots } from '../../backups/snapshots/provenance.ts'
-import { prunableBackups, PRUNE_BACKUPS_TASK, backupRetentionOf } from '../../backups/snapshots/prune-backups.ts'
+import {
+  prunableBackups,
+  PRUNE_BACKUPS_TASK,
+  backupRetentionOf,
+} from '../../backups/snapshots/prune-backups.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { countServersWithSnapshot, reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'

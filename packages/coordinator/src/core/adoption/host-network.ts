@@ -1,5 +1,5 @@
 import { cidrStringsOverlap, mergeCidrs } from '@drover/protocol'
-import { apiUrl } from '../planner/cluster-state/api-url.ts'
+import { apiUrl } from '../api-url.ts'
 import { type AdoptableHost, commonValueOf, type HostSettings } from './adoptable-host.ts'
 import {
   defaultCidrFlags,

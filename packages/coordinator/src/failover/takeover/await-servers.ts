@@ -8,7 +8,11 @@ import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
 import { isDeclaredLost } from '../../hosts/orders/expire-orders.ts'
 import { type FleetState, hostByName } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { type AwaitedServers, TAKEOVER_SETTING_KEYS, type TakeoverRecord } from '../../fleet/state/recovery.ts'
+import {
+  type AwaitedServers,
+  TAKEOVER_SETTING_KEYS,
+  type TakeoverRecord,
+} from '../../fleet/state/recovery.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { NewEvent } from '../../store/events.ts'
 import { readOrder } from '../../store/orders.ts'

@@ -10,7 +10,12 @@ import {
 import { compareNames } from '@drover/protocol/summary'
 import { seriesOfCluster } from '../../backups/host-copies/update-placement.ts'
 import type { BackupLocation } from '../../fleet/state/archives.ts'
-import { indexBackups, isTargetFor, type KnownBackup, newestBackupOf } from '../../fleet/state/backup-index.ts'
+import {
+  indexBackups,
+  isTargetFor,
+  type KnownBackup,
+  newestBackupOf,
+} from '../../fleet/state/backup-index.ts'
 import { backupOwnerOf } from '../../fleet/state/backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { FOREIGN_HOST, withoutForeignHost } from '../foreign-hosts.ts'

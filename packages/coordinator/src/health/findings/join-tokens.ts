@@ -2,7 +2,12 @@ import { createMessage, type Finding, type Message, type Time } from '@drover/pr
 import { pluralize } from '@drover/protocol/summary'
 import type { Context } from '../../fleet/context.ts'
 import { readJoinRightExpiry } from '../../store/api-tokens.ts'
-import { isLongLived, type JoinTokenRow, readJoinTokenPin, readOpenJoinTokens } from '../../store/join-tokens.ts'
+import {
+  isLongLived,
+  type JoinTokenRow,
+  readJoinTokenPin,
+  readOpenJoinTokens,
+} from '../../store/join-tokens.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 
 type Deps = Pick<Context, 'db' | 'keys' | 'wallTime'>

@@ -1,5 +1,5 @@
 import { type ClusterResponse, type ResolvedConfig, STALE_AFTER_MS } from '@drover/protocol'
-import { apiUrl } from '../../core/planner/cluster-state/api-url.ts'
+import { apiUrl } from '../../core/api-url.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { confirmedNodeLookup, newestServerReportAt } from '../../fleet/state/confirmed-node.ts'

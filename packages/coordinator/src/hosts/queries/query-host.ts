@@ -2,7 +2,11 @@ import { randomUUID } from 'node:crypto'
 import { DroverError, type ToAgentBody, type ToCoordinatorBody } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { QUERY_RESPONSE_TYPES, type QueryResponseType, type HostQueryType } from '../../fleet/pending-queries.ts'
+import {
+  QUERY_RESPONSE_TYPES,
+  type QueryResponseType,
+  type HostQueryType,
+} from '../../fleet/pending-queries.ts'
 
 type Deps = Pick<Context, 'questions' | 'hub'>
 

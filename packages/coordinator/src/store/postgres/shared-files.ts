@@ -27,8 +27,6 @@ create table coordinator (
 );
 `
 
-export const SHARED_TABLES = ['shared_file', 'shared_chunk', 'coordinator'] as const
-
 export type SharedSchema = {
   shared_file: {
     /** Relative to the data directory. */

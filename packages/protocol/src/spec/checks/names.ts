@@ -37,9 +37,6 @@ const endpointError = (text: string): string | null => {
 /** A SAN may be local, for clients that come through a tunnel, and may start with `*.`. */
 const sanError = (name: string): string | null => nameError(name.replace(/^\*\./, ''))
 
-/** True for a name or address that `tlsSans` accepts. */
-export const isUsableSan = (name: string): boolean => sanError(name) === null
-
 const issuesOf = (path: SpecPath, value: string, reason: string | null): readonly SpecIssue[] =>
   reason === null ? [] : [{ path, value, reason }]
 

@@ -11,7 +11,11 @@ import {
 import { isSshOpenToAll, MAX_PROBERS, probersFor } from '../../../core/planner/firewall/probers.ts'
 import { type Member, membersOf } from '../../../core/planner/cluster-state/members.ts'
 import { areApart, externalAddressOf } from '../../../core/planner/cluster-state/peer-address.ts'
-import { type FirewallTrialProbe, isProbePending, type FirewallTrial } from '../../../fleet/state/firewall-trial.ts'
+import {
+  type FirewallTrialProbe,
+  isProbePending,
+  type FirewallTrial,
+} from '../../../fleet/state/firewall-trial.ts'
 import { isCloned } from '../../../fleet/state/fleet-state.ts'
 import { outsideLock } from '../../../system/lock.ts'
 import { handleFirewallProbeResult } from './handle-probe-result.ts'

@@ -3,11 +3,10 @@ import {
   builtInAddonChart,
   canonicalJson,
   type Json,
+  type ResolvedChart,
   type ResolvedConfig,
 } from '@drover/protocol'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
-
-export type ResolvedChart = NonNullable<ResolvedConfig['charts']>[string]
 
 /**
  * Raise this when a release renders a built-in add-on differently. Existing clusters then keep their files

@@ -3,7 +3,7 @@ import { compareK3sSettings, type SettingsDiff } from '../../adoption/running-se
 import { makeAction } from '../actions/action.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { existingK3sOn, membersToAdopt } from '../cluster-state/adoption-state.ts'
-import { apiUrl } from '../cluster-state/api-url.ts'
+import { apiUrl } from '../../api-url.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { waitForMatchingCa } from '../waits/wait.ts'
 import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'

@@ -1,5 +1,5 @@
 import { type HostId, type PlannerInput, serverUrlFromConfig } from '@drover/protocol'
-import { apiUrl } from './api-url.ts'
+import { apiUrl } from '../../api-url.ts'
 import { isOnEtcd } from './datastore.ts'
 import { serversInJoinOrder } from './join-order.ts'
 import { isLeaving } from './members.ts'

@@ -1,6 +1,6 @@
 import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
 import { familyOf, hostSettingsOf, ipFamiliesOf, k3sOptionsFor } from '@drover/protocol/spec'
-import { apiUrl } from './api-url.ts'
+import { apiUrl } from '../../api-url.ts'
 import { hostNameOf } from './name-of.ts'
 
 type Input = Pick<PlannerInput, 'spec' | 'view'> & {

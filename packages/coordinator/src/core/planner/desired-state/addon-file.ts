@@ -1,5 +1,10 @@
-import type { AddonSpec, ClusterSpec, ManifestReadinessChecks, ResolvedConfig } from '@drover/protocol'
-import type { ResolvedChart } from '../addons/resolve-charts.ts'
+import type {
+  AddonSpec,
+  ClusterSpec,
+  ManifestReadinessChecks,
+  ResolvedChart,
+  ResolvedConfig,
+} from '@drover/protocol'
 
 /**
  * One file of an add-on. A file that depends on another is named `<other>-<suffix>`, except that `-crds` and

@@ -4,7 +4,7 @@ import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { apiUrl } from '../cluster-state/api-url.ts'
+import { apiUrl } from '../../api-url.ts'
 import { hostConfig } from './host-config.ts'
 
 const hosts = [

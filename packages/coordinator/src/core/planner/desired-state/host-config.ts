@@ -7,7 +7,7 @@ import {
   type PlannerInput,
 } from '@drover/protocol'
 import { k3sOptionsFor } from '@drover/protocol/spec'
-import { apiUrl } from '../cluster-state/api-url.ts'
+import { apiUrl } from '../../api-url.ts'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 import { joinServerOf, joinVipOf } from '../cluster-state/join-server.ts'
 import { hostNameOf, nodeNameOf } from '../cluster-state/name-of.ts'

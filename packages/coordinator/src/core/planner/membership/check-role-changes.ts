@@ -1,34 +1,15 @@
-import {
-  Capability,
-  createMessage,
-  type Finding,
-  type HostId,
-  type PlannerInput,
-  type ResolvedConfig,
-  type Role,
-} from '@drover/protocol'
+import { Capability, createMessage, type Finding, type HostId, type ResolvedConfig } from '@drover/protocol'
 import { formatVolumes } from '../cluster-state/local-volumes.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
 import { finding } from '../finding.ts'
-import { checkHostRequirements } from '../preflight/check-host.ts'
+import { checkNewRequirements } from '../preflight/check-host.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { afterHandover } from './advance-role-changes.ts'
 
 /** True if a host keeps its local volumes although k3s is uninstalled there. */
 export const keepsVolumes = ({ view }: ResolveInput, resolved: ResolvedConfig, id: HostId): boolean =>
   nextRoleOf(resolved, id) !== undefined && (view.hosts[id]?.capability ?? 0) >= Capability.roleChange
-
-/**
- * Checks what the new role needs beyond the old one, before the host is taken down. The other checks would
- * report the running k3s itself.
- */
-export const checkNewRequirements = (input: PlannerInput, member: Member, next: Role): readonly Finding[] => {
-  const findingsAs = (role: Role): readonly Finding[] =>
-    checkHostRequirements(input, { ...member, role, own: { ...member.own, k3s: null } })
-  const known = new Set(findingsAs(member.role).map((one) => JSON.stringify(one)))
-  return findingsAs(next).filter((one) => !known.has(JSON.stringify(one)))
-}
 
 const checkKeptData = ({ id, name: host, capability, measured }: Member): readonly Finding[] => {
   if (capability < Capability.roleChange)

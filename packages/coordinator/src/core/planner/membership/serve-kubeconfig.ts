@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
-import { apiUrl } from '../cluster-state/api-url.ts'
+import { apiUrl } from '../../api-url.ts'
 import { type Member, membersOf, firstServerOf } from '../cluster-state/members.ts'
 import { isKubeconfigRead, isRequestOfKind } from '../requests.ts'
 import { ruleResult } from '../actions/rule-result.ts'

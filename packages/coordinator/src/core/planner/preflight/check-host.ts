@@ -5,6 +5,7 @@ import {
   type Finding,
   type HostView,
   type PlannerInput,
+  type Role,
   createMessage,
 } from '@drover/protocol'
 import { isAdopted } from '../cluster-state/adoption-state.ts'
@@ -59,3 +60,18 @@ export const checkHostRequirements = (input: PlannerInput, member: Member): read
     .flatMap(({ faults }) => faults ?? [])
     .map(({ level, said: message }) => finding(level, message, [member.id]))
 }
+
+/**
+ * Checks what the new role needs beyond the old one, before the host is taken down. The other checks would
+ * report the running k3s itself.
+ */
+export const checkNewRequirements = (input: PlannerInput, member: Member, next: Role): readonly Finding[] => {
+  const findingsAs = (role: Role): readonly Finding[] =>
+    checkHostRequirements(input, { ...member, role, own: { ...member.own, k3s: null } })
+  const known = new Set(findingsAs(member.role).map((one) => JSON.stringify(one)))
+  return findingsAs(next).filter((one) => !known.has(JSON.stringify(one)))
+}
+
+/** Checks that a k3s agent's host can run a server, before the agent is taken down. */
+export const checkAgentCanServe = (input: PlannerInput, member: Member | undefined): readonly Finding[] =>
+  member?.own.k3s?.role === 'agent' ? checkNewRequirements(input, { ...member, role: 'agent' }, 'server') : []

@@ -1,13 +1,6 @@
-import {
-  type Action,
-  createMessage,
-  type Finding,
-  type PlannerInput,
-  type RequestOfKind,
-} from '@drover/protocol'
+import { type Action, createMessage, type PlannerInput, type RequestOfKind } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { checkNewRequirements } from '../membership/check-role-changes.ts'
 import { hasSnapshot } from '../requests.ts'
 
 /**
@@ -43,7 +36,3 @@ export const takeDownAgentAction = (
     createMessage('why.restore-onto', { host }),
   )
 }
-
-/** Checks that a k3s agent's host can run a server, before the agent is taken down. */
-export const checkAgentCanServe = (input: PlannerInput, member: Member | undefined): readonly Finding[] =>
-  member?.own.k3s?.role === 'agent' ? checkNewRequirements(input, { ...member, role: 'agent' }, 'server') : []

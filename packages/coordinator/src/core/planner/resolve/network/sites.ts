@@ -4,7 +4,7 @@ import { type HostId, type HostView, type ResolvedConfig } from '@drover/protoco
 import { addressesIn, cidrsIn, hostSettingsOf, k3sOptionsFor } from '@drover/protocol/spec'
 import { isPublicAddress } from '@drover/protocol/summary'
 import { k3sToAdoptOn } from '../../adoption/resolve-adoption.ts'
-import { apiUrl } from '../../cluster-state/api-url.ts'
+import { apiUrl } from '../../../api-url.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import type { ResolvedNode } from './choose-node.ts'
 import { hasRouteTo, isInAny } from './reachability.ts'

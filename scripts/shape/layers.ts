@@ -1,0 +1,47 @@
+import { dirname, join } from 'node:path/posix'
+import type { SourceFileMetrics } from './measure-file.ts'
+
+/** The subfolders of each source folder, from the lowest up. Each may import only the ones before it. */
+export const LAYERS: Readonly<Record<string, string>> = {
+  'packages/coordinator/src':
+    'system core store fleet hosts backups failover clusters health automation api app',
+  'packages/coordinator/src/core':
+    'adoption planner backups host-copies logs notify paths etcd diff run reconciler rollouts',
+  'packages/coordinator/src/core/planner': `cluster-state waits desired-state actions vip upgrade drift encryption firewall addons
+    cni host-setup adoption invariants rotation snapshots restore os-updates preflight membership resolve maintenance etcd`,
+  'packages/protocol/src': `errors wire text secrets schedule net backups firewall k3s inventory facts wire-messages etcd requests
+    resources messages systems kubeconfig health rollouts agent-update maintenance files spec options steps routes summary node`,
+  'packages/agent/src':
+    'core host schedule facts steps health inventory link runner resident drift-repair main',
+  'packages/cli/src': `input client queries render bundle lists completion kubeconfig follow actions maintenance agent-updates ssh
+    support-bundle up commands`,
+  'packages/dashboard/src': 'live on-demand parts screens',
+}
+
+type Imports = Pick<SourceFileMetrics, 'path' | 'localImports'>
+
+/** Returns the direct subfolder of `root` that contains a file, or null if there is none. */
+const folderIn = (root: string, path: string): string | null => {
+  const [folder, ...rest] = path.startsWith(`${root}/`) ? path.slice(root.length + 1).split('/') : []
+  return folder === undefined || rest.length === 0 ? null : folder
+}
+
+/** Lists the imports of a later folder, type imports included, and the folders that `layers` lacks. */
+export const findLayerViolations = (
+  root: string,
+  layers: string,
+  files: readonly Imports[],
+): readonly string[] => {
+  const order = layers.split(/\s+/)
+  const violations = files.flatMap(({ path, localImports }) => {
+    const from = folderIn(root, path)
+    if (from === null) return []
+    if (!order.includes(from)) return [`${root}/${from} isn't listed in scripts/shape/layers.ts`]
+    return localImports
+      .filter(
+        (local) => order.indexOf(folderIn(root, join(dirname(path), local)) ?? '') > order.indexOf(from),
+      )
+      .map((local) => `${path} imports ${local}`)
+  })
+  return [...new Set(violations)]
+}
