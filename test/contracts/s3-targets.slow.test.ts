@@ -8,7 +8,7 @@ import { openOwnBackups } from '../../packages/coordinator/src/backups/targets/o
 import { createS3Client } from '../../packages/coordinator/src/backups/targets/s3/client.ts'
 import { bodyOfText, listUploads } from '../../packages/coordinator/src/backups/targets/s3/put-object.ts'
 import type { S3Options } from '../../packages/coordinator/src/backups/targets/s3/s3-store.ts'
-import { testTarget } from '../../packages/coordinator/src/backups/targets/test-target.ts'
+import { testTarget } from '../../packages/coordinator/src/backups/targets/manage-targets.ts'
 import { uploadOfBytes } from '../../packages/coordinator/src/backups/targets/upload.ts'
 import { newManifestKeys, writeTestArchive } from '../kit/coordinator/archives.ts'
 import { freePort } from '../kit/free-port.ts'

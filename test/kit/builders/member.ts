@@ -18,7 +18,7 @@ import { desiredSysctls } from '../../../packages/coordinator/src/core/planner/d
 import { desiredLabelsAndTaints } from '../../../packages/coordinator/src/core/planner/desired-state/node-labels.ts'
 import { hostConfig } from '../../../packages/coordinator/src/core/planner/desired-state/host-config.ts'
 import { serverIndexOf } from '../../../packages/coordinator/src/core/planner/snapshots/snapshot-servers.ts'
-import { desiredSnapshotSchedules } from '../../../packages/coordinator/src/core/planner/snapshots/desired-schedules.ts'
+import { desiredSnapshotSchedules } from '../../../packages/coordinator/src/core/planner/snapshots/set-schedule.ts'
 import { desiredVip } from '../../../packages/coordinator/src/core/planner/vip/desired-vip.ts'
 
 const memberOf = ({ settled: resolved }: PlannerInput, role: Role): HostFacts['etcd'] =>

@@ -1,9 +1,28 @@
-import { OWN_FACT_NAMES, type SelfReportedFactName, type ReportedFacts, isK3sRunning } from '@drover/protocol'
+import { isK3sRunning, OWN_FACT_NAMES, type ReportedFacts, type SelfReportedFactName } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
 import { readSecretMask } from '../host/read/secret-mask.ts'
-import { maskFact } from './mask-facts.ts'
 import { FACT_READERS, type FactReaders } from './readers/index.ts'
-import type { KubeApiStatus, KubeApiPoller } from './read-cluster.ts'
+import type { KubeApiPoller, KubeApiStatus } from './read-cluster.ts'
+import type { SecretMask } from '../core/secret-mask.ts'
+
+/** The fields of facts that quote k3s, Helm or Kubernetes. */
+const MESSAGE_FIELDS: ReadonlySet<string> = new Set(['said', 'lastFatal', 'evidence'])
+/** A mask can be longer than what it hides, and no message's limit is lower than this. */
+const SAFE_LENGTH = 400
+
+/** Masks named secrets in the messages of a fact. */
+const maskFact = (fact: unknown, mask: SecretMask): unknown => {
+  if (typeof fact !== 'object' || fact === null) return fact
+  if (Array.isArray(fact)) return fact.map((item) => maskFact(item, mask))
+  return Object.fromEntries(
+    Object.entries(fact).map(([key, value]: [string, unknown]) => [
+      key,
+      typeof value === 'string' && MESSAGE_FIELDS.has(key)
+        ? mask(value).slice(0, Math.max(value.length, SAFE_LENGTH))
+        : maskFact(value, mask),
+    ]),
+  )
+}
 
 /** The result of one poll of this host. `cluster` is set only on a server whose API responds. */
 export type HostPollResult = { readonly facts: ReportedFacts; readonly cluster: KubeApiStatus | null }

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { findExposedTokens } from './exposed-tokens.ts'
+import { findExposedTokens } from './read-existing-k3s.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'drover-exposed-'))
 afterAll(() => rmSync(root, { recursive: true }))

@@ -1,12 +1,13 @@
 import { X509Certificate } from 'node:crypto'
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
+import { readdir, stat } from 'node:fs/promises'
 import {
   type ExistingK3s,
   ExistingK3sSchema,
   K3S_LAYOUT,
-  type Role,
   k3sUnitFileOf,
   k3sUnitOf,
+  type Role,
 } from '@drover/protocol'
 import * as z from 'zod'
 import type { NodeSettings } from '../core/k3s/settings/node-settings.ts'
@@ -17,10 +18,113 @@ import { parseJsonAs } from '../core/parse/json.ts'
 import { parseNodeList } from '../core/parse/kubernetes/node-list.ts'
 import type { CollectorContext } from './collector.ts'
 import { existingPaths } from './existing-paths.ts'
-import { findExposedTokens } from './exposed-tokens.ts'
-import { readAdoptionImpact } from './read-startup.ts'
 import { readText } from './read-text.ts'
 import { k3sPrograms } from '../host/read/k3s-programs.ts'
+import { type K3sSettings, parseK3sCommand } from '../core/k3s/settings/flags.ts'
+import { unappliedK3sSettings } from '../core/k3s/settings/pending.ts'
+import {
+  lostServiceSettings,
+  readServiceAfterAdoption,
+  serviceOverrides,
+} from '../core/k3s/settings/service-changes.ts'
+import {
+  type FileSource,
+  isConfigDropIn,
+  k3sArgumentsOf,
+  readK3sService,
+  readK3sStartFlags,
+} from '../core/k3s/settings/startup.ts'
+import { yamlTopKeys } from '../core/parse/yaml-keys.ts'
+
+/** Lists k3s's config files in the order that it reads them. Some may not exist. */
+const listK3sConfigFiles = async (folder: string): Promise<readonly string[]> => {
+  const dropIns = join(folder, 'config.yaml.d')
+  const names = await readdir(dropIns).catch((): string[] => [])
+  return [
+    join(folder, 'config.yaml'),
+    ...names
+      .filter(isConfigDropIn)
+      .toSorted()
+      .map((name) => join(dropIns, name)),
+  ]
+}
+
+/** Matches a token in a command line or environment, but not the path of a token file. */
+const TOKEN_PATTERN = /--(?:agent-)?token\b(?!-)|(?:^|[\s'"])-t(?=[\s'"=])|K3S_(?:AGENT_)?TOKEN=['"]?[^\s'"]/m
+
+const hasToken = (path: string, text: string): boolean =>
+  /\.ya?ml$/.test(path)
+    ? yamlTopKeys(text).some((key) => key === 'token' || key === 'agent-token')
+    : TOKEN_PATTERN.test(text)
+
+const hasModeBit = async (path: string, bit: number): Promise<boolean> => {
+  const found = await stat(path).catch(() => null)
+  return found !== null && (found.mode & bit) !== 0
+}
+
+/** Returns true if every user can traverse the folders above a path. */
+const isWorldTraversable = async (path: string): Promise<boolean> => {
+  const folder = dirname(path)
+  return (await hasModeBit(folder, 0o001)) && (folder === dirname(folder) || isWorldTraversable(folder))
+}
+
+const isWorldReadable = async (path: string): Promise<boolean> =>
+  (await hasModeBit(path, 0o004)) && (await isWorldTraversable(path))
+
+const filesIn = async (folder: string): Promise<readonly string[]> =>
+  (await readdir(folder).catch((): string[] => [])).toSorted().map((name) => join(folder, name))
+
+/**
+ * Finds world-readable files that contain a k3s token among the k3s unit, its drop-ins, and its environment
+ * and config files.
+ */
+export const findExposedTokens = async (locations: {
+  readonly unit: string
+  readonly settings: string
+  readonly environment: string
+}): Promise<string[]> => {
+  const { unit, settings, environment } = locations
+  const paths = [
+    unit,
+    `${unit}.env`,
+    environment,
+    ...(await filesIn(`${unit}.d`)),
+    ...(await listK3sConfigFiles(settings)),
+  ]
+  const exposed = await Promise.all(
+    paths.map(async (path) => hasToken(path, (await readText(path)) ?? '') && (await isWorldReadable(path))),
+  )
+  return paths.filter((_, at) => exposed[at]).slice(0, 8)
+}
+
+type Startup = Pick<ExistingK3s, 'pending' | 'serviceLosses' | 'serviceOverrides'>
+
+const bounded = (names: readonly string[]): string[] => names.slice(0, 64).map((name) => name.slice(0, 64))
+
+/**
+ * Reports what would change if Drover adopted an existing k3s. `pending` lists settings that are configured
+ * but not in effect yet, `serviceLosses` those that Drover's unit would drop, and `serviceOverrides` those
+ * that would override Drover's config.
+ */
+export const readAdoptionImpact = async (
+  files: FileSource,
+  role: Role,
+  running: K3sSettings,
+): Promise<Startup> => {
+  const [current, next] = await Promise.all([
+    readK3sService(files, role),
+    readServiceAfterAdoption(files, role),
+  ])
+  const { ignored } = parseK3sCommand(k3sArgumentsOf(current))
+  const pending = bounded(unappliedK3sSettings(running, await readK3sStartFlags(files, current), ignored))
+  const losses = bounded(lostServiceSettings(current, next))
+  const overrides = serviceOverrides(next)
+  return {
+    ...(pending.length === 0 ? {} : { pending }),
+    ...(losses.length === 0 ? {} : { serviceLosses: losses }),
+    ...(Object.keys(overrides).length === 0 ? {} : { serviceOverrides: overrides }),
+  }
+}
 
 const AS_ADMIN = { who: 'admin', port: 6443 } as const
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ListeningSocket } from '../core/parse/linux/proc-sockets.ts'
-import { readPortConflicts } from './read-port-conflicts.ts'
+import { readPortConflicts } from './collectors/state.ts'
 
 const API: ListeningSocket = { proto: 'tcp', port: 6443, inode: '1' }
 const SSH: ListeningSocket = { proto: 'tcp', port: 22, inode: '2' }

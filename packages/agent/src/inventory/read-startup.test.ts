@@ -1,7 +1,7 @@
 import { filesInMemory } from '@drover/test/kit/builders/files-in-memory.ts'
 import { expect, it } from 'vitest'
 import { renderK3sUnit } from '../core/k3s/install/unit.ts'
-import { readAdoptionImpact } from './read-startup.ts'
+import { readAdoptionImpact } from './read-existing-k3s.ts'
 
 const UNIT = '/etc/systemd/system/k3s.service'
 const DROP_IN = `${UNIT}.d/override.conf`

@@ -2,17 +2,40 @@ import { presentEpochStatement } from '@drover/protocol/node'
 import { isLaterTerm, SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
 import { attemptConnection } from './connection-attempt.ts'
 import { type CoordinatorSearch, createCoordinatorSearch } from './coordinator-search.ts'
-import { createServerClock, type ServerClock } from './server-clock.ts'
-import { runSession, type AgentSession } from './session.ts'
+import { type AgentSession, runSession } from './session.ts'
 import type { HandshakeResult } from './handshake.ts'
 import {
-  LinkClosed,
   type Link,
+  LinkClosed,
   type LinkMessageSchemas,
   type LinkOptions,
   type LinkTimeouts,
 } from './types.ts'
 import { type AttemptOutcome, createUrlRotation } from './url-rotation.ts'
+
+/** Estimates the coordinator's time without using the host's wall clock. */
+type ServerClock = {
+  /** Records the coordinator's time (Unix ms) at the given monotonic clock reading. */
+  set: (serverTime: number, monotonicMs: number) => void
+  /**
+   * Returns the coordinator's time at a monotonic clock reading, in integer ms, or null before the first
+   * `set`.
+   */
+  at: (monotonicMs: number) => number | null
+}
+
+export const createServerClock = (): ServerClock => {
+  let lastSync: { serverTime: number; monotonicMs: number } | null = null
+  return {
+    set: (serverTime, monotonicMs) => {
+      lastSync = { serverTime, monotonicMs }
+    },
+    at: (monotonicMs) =>
+      lastSync === null
+        ? null
+        : Math.floor(lastSync.serverTime + Math.max(0, monotonicMs - lastSync.monotonicMs)),
+  }
+}
 
 /** The default timeouts and intervals, as defined by the protocol. */
 export const DEFAULT_LINK_TIMEOUTS: LinkTimeouts = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createServerClock } from './server-clock.ts'
+import { createServerClock } from './connect.ts'
 
 it("advances the coordinator's time using only the monotonic clock", () => {
   const clock = createServerClock()

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { sessionTimesOf } from './session-times.ts'
+import { sessionTimesOf } from './session.ts'
 
 it.each([
   [1, 15_000, 45_000],

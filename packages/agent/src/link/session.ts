@@ -1,16 +1,22 @@
 import { randomUUID } from 'node:crypto'
-import { ackBodySchema, byeBodySchema, CLOSE_CODES } from '@drover/protocol/wire'
+import {
+  type AcceptMessage,
+  ackBodySchema,
+  byeBodySchema,
+  CLOSE_CODES,
+  createTokenBucket,
+  SESSION_TIMEOUTS_MS,
+  type TokenBucketRate,
+} from '@drover/protocol/wire'
 import {
   createFrameChannel,
   encodeJsonBytes,
-  parseJsonBytesAs,
   type FrameChannel,
   type FrameContent,
+  parseJsonBytesAs,
 } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
-import { rawDataToBytes, type HandshakeResult } from './handshake.ts'
-import { sessionTimesOf } from './session-times.ts'
-import { createWriteLimiter, type WriteLimiter } from './write-limiter.ts'
+import { type HandshakeResult, rawDataToBytes } from './handshake.ts'
 import {
   LinkClosed,
   type LinkMessage,
@@ -19,6 +25,54 @@ import {
   type LinkTimeouts,
   type SendOptions,
 } from './types.ts'
+
+/** Runs writes in order, within the coordinator's per-host rate limit. */
+type WriteLimiter = { add: (write: () => void, dropped: () => void) => void; stop: () => void }
+
+/** A little below the coordinator's rate limit, so that sending a backlog doesn't get the agent disconnected. */
+const WRITE_RATE: TokenBucketRate = { perSecond: 40, burst: 120 }
+
+/**
+ * Creates a write limiter; `monotonic` returns milliseconds. Once it is stopped, both queued and later writes
+ * are dropped.
+ */
+export const createWriteLimiter = (monotonic: () => number): WriteLimiter => {
+  const bucket = createTokenBucket(WRITE_RATE)
+  const waiting: { write: () => void; dropped: () => void }[] = []
+  let isStopped = false
+  let timer: NodeJS.Timeout | undefined
+  const drain = (): void => {
+    timer = undefined
+    while (waiting.length > 0 && bucket.take(monotonic())) waiting.shift()?.write()
+    if (waiting.length > 0) timer = setTimeout(drain, 1000 / WRITE_RATE.perSecond)
+  }
+  return {
+    add: (write, dropped) => {
+      if (isStopped) return dropped()
+      waiting.push({ write, dropped })
+      if (timer === undefined) drain()
+    },
+    stop: () => {
+      isStopped = true
+      clearTimeout(timer)
+      for (const { dropped } of waiting.splice(0)) dropped()
+    },
+  }
+}
+
+type SessionTimes = Pick<LinkTimeouts, 'heartbeat' | 'dead'>
+
+/**
+ * A coordinator with many hosts asks for fewer heartbeats. Its acknowledgements then come as rarely, so the
+ * time limit grows too. Both at most double, whatever it asks for.
+ */
+export const sessionTimesOf = (
+  { heartbeat, dead }: SessionTimes,
+  { heartbeatMs }: Pick<AcceptMessage['limits'], 'heartbeatMs'>,
+): SessionTimes => {
+  const factor = Math.min(2, Math.max(1, heartbeatMs / SESSION_TIMEOUTS_MS.heartbeat))
+  return { heartbeat: heartbeat * factor, dead: dead * factor }
+}
 
 /** An open session; `ended` resolves with the close code when its connection is gone. */
 export type AgentSession = {

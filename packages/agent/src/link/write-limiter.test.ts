@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { createWriteLimiter } from './write-limiter.ts'
+import { createWriteLimiter } from './session.ts'
 
 it('the write limiter allows a burst, paces the rest in order, and drops writes once stopped', () => {
   vi.useFakeTimers()

@@ -1,11 +1,41 @@
-import type { OrderReport } from '@drover/protocol'
+import process from 'node:process'
+import {
+  type HostId,
+  type OrderReport,
+  ScheduleNameSchema,
+  TIME_LIMITS_MS,
+  TimeSchema,
+} from '@drover/protocol'
 import { hostIdOf } from '@drover/protocol/node'
+import * as z from 'zod'
 import type { HostWriter } from '../host/host.ts'
 import type { CoordinatorSigningKeys } from '../runner/accept-order.ts'
 import { createExecutor, type Executor, type OrderService } from '../runner/executor.ts'
 import { createUnitLauncher } from '../runner/launcher.ts'
 import { createScheduler, type Scheduler } from '../schedule/scheduler.ts'
-import { createDueJobsQuery } from './spawn-due.ts'
+import type { DueJobs } from '../core/schedule/due.ts'
+import { runProgram } from '../host/real/exec.ts'
+
+const DueSchema = z.strictObject({
+  fire: z.array(z.strictObject({ name: ScheduleNameSchema, at: TimeSchema })),
+  pass: z.record(ScheduleNameSchema, TimeSchema),
+  nextAt: TimeSchema.nullable(),
+})
+
+/**
+ * Computes the due scheduled jobs in a short-lived child process (`program`), so that the time zone tables
+ * don't stay in the agent's memory.
+ */
+const createDueJobsQuery = (program: string, hostId: HostId) => async (): Promise<DueJobs> => {
+  const result = await runProgram({
+    file: process.execPath,
+    args: [program, 'due', hostId],
+    timeoutMs: TIME_LIMITS_MS.program,
+  })
+  if (result.code !== 0)
+    throw new Error(`couldn't find out what is due: ${result.stderr.trim().slice(0, 400)}`)
+  return DueSchema.parse(JSON.parse(result.stdout))
+}
 
 /**
  * What the step executor and the scheduler need from the agent process. `program` is the script whose

@@ -4,7 +4,7 @@ import { sealSecret, toBase64Url, utf8 } from '@drover/protocol/node'
 import { newOrderKeys } from '@drover/test/kit/orders/sign-order.ts'
 import { orderForCase } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
-import { decryptOrderSecrets } from './open-secrets.ts'
+import { decryptOrderSecrets } from './run-journaled.ts'
 
 const keys = newOrderKeys()
 const order = orderForCase('k3s.config')

@@ -1,14 +1,22 @@
 import { renameSync, writeFileSync } from 'node:fs'
-import { type OrderReport } from '@drover/protocol'
+import {
+  DroverError,
+  type OrderReport,
+  orderSecretSealContext,
+  STEPS,
+  type TypedOrder,
+} from '@drover/protocol'
+import { fromBase64Url, fromUtf8, unsealSecret } from '@drover/protocol/node'
+import { namedSecretOf } from '@drover/protocol/secrets'
 import {
   type AgentSettings,
+  DEFAULT_RELEASE_URL,
   parseAgentSettings,
   parseCoordinatorEndpoints,
   parseLastCoordinatorUrl,
   parseRotatedPin,
-  DEFAULT_RELEASE_URL,
 } from '../core/agent-settings.ts'
-import { PROXY_FILE, parseProxyFile } from '../core/proxy-file.ts'
+import { parseProxyFile, PROXY_FILE } from '../core/proxy-file.ts'
 import { checkJobClusterMembership } from '../core/schedule/job-order.ts'
 import type { FinalRecord } from '../core/step-machine.ts'
 import type { HostWriter } from '../host/host.ts'
@@ -18,12 +26,36 @@ import { stepModuleOf } from '../steps/index.ts'
 import { undoDirOf } from '../steps/shared/rollback-copies.ts'
 import type { CoordinatorSigningKeys } from './accept-order.ts'
 import { checkOrderPolicy } from './policy-gate.ts'
-import { type JournalAppendHook, type AttemptId, openJournal } from './journal.ts'
-import { decryptOrderSecrets } from './open-secrets.ts'
+import { type AttemptId, type JournalAppendHook, openJournal } from './journal.ts'
 import { readJournaledOrder } from './journaled-order.ts'
 import { progressPath } from './journal-store.ts'
 import { runStepPhases } from './run-step-phases.ts'
-import { type TimerClock } from '../host/progress-timer.ts'
+import type { TimerClock } from '../host/progress-timer.ts'
+
+/**
+ * Decrypts the secrets that a step needs from its order. Throws step.secret if one is missing or wasn't
+ * encrypted for this host.
+ */
+export const decryptOrderSecrets = async (
+  order: TypedOrder,
+  sealKey: () => Promise<Uint8Array>,
+): Promise<Readonly<Record<string, string>>> => {
+  const definition = STEPS[order.kind] as { readonly secrets: (params: unknown) => readonly string[] }
+  const secrets: Record<string, string> = {}
+  for (const name of definition.secrets(order.params)) {
+    const sealed = fromBase64Url(order.sealed[name] ?? '')
+    if (sealed === null || sealed.length === 0)
+      throw new DroverError('step.secret', `the order doesn't have the secret ${name}`)
+    const opened = await unsealSecret(sealed, orderSecretSealContext(order, name), await sealKey())
+    if (!opened.ok)
+      throw new DroverError('step.secret', `the secret ${name} can't be decrypted: ${opened.reason}`)
+    const text = fromUtf8(opened.secret)
+    if (text === null || (namedSecretOf(name) === null && !/^[\x21-\x7e]{1,512}$/.test(text)))
+      throw new DroverError('step.secret', `the secret ${name} isn't plain text`)
+    secrets[name] = text
+  }
+  return secrets
+}
 
 /** Dependencies of the child process that executes one order. */
 export type StepProcessOptions = {

@@ -1,27 +1,54 @@
 import {
-  type ScheduledJob,
+  k3sUnitOf,
   type OrderReport,
   parseScheduledJobId,
   type Schedule,
+  type ScheduledJob,
   type Time,
-  k3sUnitOf,
 } from '@drover/protocol'
 import type { DueJobs } from '../core/schedule/due.ts'
 import type { JobAttempts } from '../core/schedule/retry.ts'
 import { selectPruneJobs } from '../core/schedule/prune-snapshots.ts'
-import type { HostWriter } from '../host/host.ts'
+import type { HostReader, HostWriter } from '../host/host.ts'
 import { readClaimFile } from '../host/read/k3s-markers.ts'
 import {
-  readAllSnapshots,
-  snapshotDamageMarker,
   isSnapshotIntact,
+  readAllSnapshots,
   readSnapshot,
   readSnapshots,
+  snapshotDamageMarker,
 } from '../host/read/snapshots.ts'
 import { readLastRunTimes, writeLastRunTimes } from './last-run-file.ts'
 import { createJobRetries, type JobRetries } from './retries.ts'
-import { readSchedules, SCHEDULES_FILE, type ScheduleFile } from './schedule-file.ts'
-import { nextCleanupJob } from './cleanup-job.ts'
+import { readSchedules, type ScheduleFile, SCHEDULES_FILE } from './schedule-file.ts'
+import { AUTO_SNAPSHOT_RETENTION } from '../core/schedule/job-order.ts'
+import { selectCleanup } from '../core/snapshots/select-cleanup.ts'
+import { readRollbackCopies } from '../host/read/rollback-copies.ts'
+
+const MINUTE_MS = 60_000
+
+/**
+ * Returns the job that deletes old rollback copies and old automatic snapshots, or null if none is old
+ * enough. The job's time is rounded to the minute, so it runs at most once a minute.
+ */
+const nextCleanupJob = async (host: HostReader, now: Time): Promise<ScheduledJob | null> => {
+  const claim = await readClaimFile(host)
+  if (claim === null || claim === 'damaged') return null
+  const [snapshots, rollbackCopies] = await Promise.all([
+    readAllSnapshots(host),
+    readRollbackCopies(host, claim.incarnation),
+  ])
+  const { snapshots: names, folders } = selectCleanup({
+    snapshots,
+    rollbackCopies,
+    cluster: claim.cluster,
+    ...AUTO_SNAPSHOT_RETENTION,
+    now,
+  })
+  return names.length + folders.length === 0
+    ? null
+    : { what: 'tidy', schedule: 'kept', at: Math.floor(now / MINUTE_MS) * MINUTE_MS }
+}
 
 /**
  * After a step has failed on a damaged snapshot, checks all snapshots and marks the damaged ones. Marked

@@ -3,9 +3,36 @@ import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
 import { readCurrentBoot } from '../host/read/current-boot.ts'
 import { whyNotAtBoot } from '../host/read/starts-at-boot.ts'
-import { awaitIdlePackageManager } from './packages/await-idle.ts'
 import { checkQuorumForRestart } from './preconditions/etcd-quorum.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import type { HostProcess } from '../host/kernel.ts'
+
+const POLL = { intervalMs: 2_000, retries: 45 } as const
+
+/** dnf is a Python program, so it is recognized only in Drover's own unit. */
+const isInstalling = ({ exe, cgroup, contained }: HostProcess): boolean =>
+  contained !== true &&
+  (/\/(?:dpkg|rpm|dnf5)$/.test(exe) ||
+    (cgroup.includes('drover-packages') && /\/(?:apt-get|[\w-]*python[\d.]*)$/.test(exe)))
+
+/** Waits until no package is being installed, because a shutdown would interrupt that. Throws after 90 s. */
+export const awaitIdlePackageManager = async (
+  host: HostReader,
+  reportProgress: (detail: string) => void,
+): Promise<void> => {
+  const busy = await poll<string | null>(host, { ...POLL, until: (found) => found === null }, async () => {
+    const found = (await host.kernel.processes()).find(isInstalling)
+    if (found === undefined) return null
+    const process = `process ${String(found.pid)} (${found.exe})`
+    reportProgress(`waiting for ${process}, which is installing packages`)
+    return process
+  })
+  if (busy !== null)
+    throw new DroverError(
+      'packages.locked',
+      `the host wasn't rebooted, because ${busy} is installing packages`,
+    )
+}
 
 type Context = StepContext<'host.reboot'>
 

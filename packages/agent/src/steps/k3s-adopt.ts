@@ -1,13 +1,15 @@
 import {
+  canonicalJson,
+  clusterTokensSealContext,
   DroverError,
   K3S_LAYOUT,
-  renderK3sConfig,
-  clusterTokensSealContext,
   k3sUnitFileOf,
   k3sUnitOf,
+  renderK3sConfig,
+  type StepParams,
 } from '@drover/protocol'
 import { fromBase64Url, sealSecret, toBase64Url, utf8 } from '@drover/protocol/node'
-import { desiredK3sFiles, type DesiredFile } from '../core/k3s/install/config-files.ts'
+import { type DesiredFile, desiredK3sFiles } from '../core/k3s/install/config-files.ts'
 import { renderStateFile } from '../core/k3s/install/markers.ts'
 import { toShortToken } from '../core/k3s/install/token.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
@@ -16,25 +18,47 @@ import { readRollbackCopies } from '../host/read/rollback-copies.ts'
 import { K3S_SERVER_FOLDER, readDatastoresOnDisk } from '../host/read/datastore.ts'
 import {
   HOST_PATHS,
+  k3sSettingsDigest,
   readClaimFile,
   readK3sInstallRecord,
   readK3sStartRecord,
-  k3sSettingsDigest,
 } from '../host/read/k3s-markers.ts'
 import { type ClusterTokens, readClusterTokens } from '../host/read/tokens.ts'
 import { isK3sUp } from '../host/read/is-k3s-up.ts'
-import { checkAdoptionSettings } from './preconditions/adoption-settings.ts'
 import {
-  clearOriginalConfig,
   backUpOriginalConfig,
-  originalBackupPath,
+  clearOriginalConfig,
   listOriginalConfigFiles,
+  originalBackupPath,
 } from './k3s/adoption-files.ts'
 import { filesForSpecFiles, readReportedSecrets } from './k3s/adopted-files.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { restoreFiles, SavedFilesSchema, saveFiles, undoDirOf } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { withFileHashes } from '../host/read/changed-files.ts'
 import { k3sPrograms } from '../host/read/k3s-programs.ts'
+import { readServiceAfterAdoption, serviceOverrides } from '../core/k3s/settings/service-changes.ts'
+import { fileSourceOf, readRunningK3sSettings } from '../host/read/k3s-settings.ts'
+
+/**
+ * Checks that k3s still runs with the settings that the approved adoption plan saw, and that nothing in its
+ * service overrides the spec. Returns the problem, or null.
+ */
+export const checkAdoptionSettings = async (
+  host: HostReader,
+  { role, config, running }: StepParams<'k3s.adopt'>,
+): Promise<string | null> => {
+  const [override] = Object.entries(
+    serviceOverrides(await readServiceAfterAdoption(fileSourceOf(host), role)),
+  )
+  if (override !== undefined) return `${override[1]} sets ${override[0]}, which would override the spec`
+  // Skip the comparison if Drover's config is already there: after an interrupted attempt, k3s may have
+  // restarted with it.
+  if (running === undefined || (await host.files.has(HOST_PATHS.dropIn))) return null
+  const now = await readRunningK3sSettings(host, role, String(config['node-name']))
+  return now === null || canonicalJson(now.flags) === canonicalJson(running)
+    ? null
+    : 'k3s was restarted with other settings since the plan was made'
+}
 
 type Context = StepContext<'k3s.adopt'>
 

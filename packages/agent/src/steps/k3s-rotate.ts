@@ -2,18 +2,74 @@ import { DroverError, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
 import { renderCredentialsMarker } from '../core/k3s/install/markers.ts'
 import { tokenCaHash, toSecureToken } from '../core/k3s/install/token.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { absolutePath } from '../host/path.ts'
+import { absolutePath, type AbsolutePath, joinPath } from '../host/path.ts'
 import { HOST_PATHS, readCredentialsMarker } from '../host/read/k3s-markers.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { waitUntilK3sUp } from './k3s/wait-until-up.ts'
-import { advanceEncryption } from './rotation/enable-encryption.ts'
-import { advanceEncryptionKeyRotation } from './rotation/encryption-keys.ts'
+import {
+  advanceEncryptionKeyRotation,
+  describeResponse,
+  runEncryptionStage,
+  type StageContext,
+} from './rotation/encryption-keys.ts'
 import { earlierTokenFingerprints } from './rotation/earlier-tokens.ts'
 import { startK3sIfNeeded } from './k3s/start-k3s.ts'
 import { removeStagedCas, rotateCa } from './rotation/rotate-ca.ts'
-import { removeRejectedCredFiles, isCredFilesRejectedError, saveServerToken } from './k3s/token-list.ts'
+import {
+  isCredFilesRejectedError,
+  readServerToken,
+  removeRejectedCredFiles,
+  saveServerToken,
+} from './k3s/token-list.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
-import { writeRecordedFile } from './drift/write-recorded-file.ts'
+import { renderFileHashes } from '../core/k3s/install/file-hashes.ts'
+import { FILE_HASHES_PATH, hashOfK3sFile, readFileHashes } from '../host/read/changed-files.ts'
+import { K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
+
+const CONFIG = joinPath(K3S_SERVER_FOLDER, 'cred', 'encryption-config.json')
+
+/**
+ * Stores an encryption config without a key in the datastore. k3s does that only while it has no such file,
+ * so the file of an interrupted attempt is removed first.
+ */
+const storeEmptyConfig = async (host: HostWriter): Promise<void> => {
+  const config = await host.files.text(CONFIG)
+  if (config?.includes('"keys"') === true) return
+  if (config !== null) await host.files.remove(CONFIG)
+  const token = await readServerToken(host)
+  const answer = await host.kube.changeShared({
+    path: '/v1-k3s/encrypt/config',
+    body: { enable: true },
+    token,
+  })
+  if (answer?.status !== 200)
+    throw new DroverError('k3s.keys', "k3s doesn't prepare the encryption of Secrets", {
+      evidence: describeResponse(answer),
+    })
+}
+
+/** Runs stage 1 or 2 of turning on the encryption of Secrets. The second adds a key and rewrites them all. */
+const advanceEncryption = (host: HostWriter, context: StageContext, to: number): Promise<void> =>
+  to === 1
+    ? storeEmptyConfig(host)
+    : runEncryptionStage(host, context, { stage: 'rotate_keys', done: ['reencrypt_finished'] })
+
+/**
+ * Replaces one of the files whose hash Drover records. Both hashes are on record meanwhile, so that the file
+ * never looks changed by hand.
+ */
+const writeRecordedFile = async (host: HostWriter, path: AbsolutePath, text: string): Promise<void> => {
+  const hashes = await readFileHashes(host)
+  const record = (texts: readonly string[]): Promise<void> =>
+    host.files.write(
+      FILE_HASHES_PATH,
+      renderFileHashes({ ...hashes, [path]: texts.map((one) => hashOfK3sFile(path, one)) }),
+      0o600,
+    )
+  await record([(await host.files.text(path)) ?? '', text])
+  await host.files.write(path, text, 0o600)
+  await record([text])
+}
 
 type Context = StepContext<'k3s.rotate'>
 

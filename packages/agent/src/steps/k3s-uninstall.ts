@@ -1,12 +1,12 @@
-import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
+import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, k3sUnitFileOf, type Role } from '@drover/protocol'
 import {
+  FOLDERS_KEPT_FOR_REJOIN,
+  FOLDERS_REMOVED_IF_EMPTY,
+  isK3sLink,
   K3S_FILES,
   K3S_FOLDERS,
-  FOLDERS_KEPT_FOR_REJOIN,
-  isK3sLink,
   K3S_MARKER_FILES,
   K3S_RELEASE_PATHS,
-  FOLDERS_REMOVED_IF_EMPTY,
   type RealFolderPaths,
 } from '../core/k3s/install/leftovers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
@@ -16,28 +16,47 @@ import { absolutePath } from '../host/path.ts'
 import { readKubeVipAddress } from '../host/read/vip.ts'
 import { readSnapshot, snapshotNames } from '../host/read/snapshots.ts'
 import { poll } from '../host/poll.ts'
-import { scanK3sFiles, findUnsafeK3sLinks, readK3sDirLocations, removeK3sFiles } from './k3s/k3s-files.ts'
+import { findUnsafeK3sLinks, readK3sDirLocations, removeK3sFiles, scanK3sFiles } from './k3s/k3s-files.ts'
 import {
   findK3sLeftovers,
+  findK3sProcessesAndMounts,
   listNetworkLinks,
   MANAGED_UNITS,
-  findK3sProcessesAndMounts,
 } from './k3s/k3s-leftovers.ts'
 import { removeSpecFiles } from './files/remove-files.ts'
-import { removeK3sPacketRules } from './network/packet-rules.ts'
-import { removeCniFromNetwork } from './network/remove-cni.ts'
+import { removeCniPacketRules, removeK3sPacketRules } from './network/packet-rules.ts'
 import { removePodRoutes } from './network/pod-routes.ts'
 import { removeSnapshot } from './snapshots/remove-snapshot.ts'
 import { restoreSysctls } from './shared/restore-sysctls.ts'
 import {
-  type BlockedCheck,
   blocked,
+  type BlockedCheck,
   type StepCheckResult,
   type StepContext,
   type StepModule,
 } from './shared/step.ts'
 import { removeLinkedFolders } from './folders/unlink-folders.ts'
 import { k3sPrograms, onHost } from '../host/read/k3s-programs.ts'
+import {
+  CALICO_FOLDER,
+  CALICO_ROUTE_FLUSHES,
+  CILIUM_BPF_LINKS,
+  isCniLink,
+} from '../core/k3s/install/cni-leftovers.ts'
+
+/**
+ * Takes Cilium and Calico out of the host's packet path, and returns what was removed. Their rules can cut
+ * the host off once their pods are dead.
+ */
+const removeCniFromNetwork = async (host: HostWriter): Promise<readonly string[]> => {
+  const pins = absolutePath(CILIUM_BPF_LINKS)
+  if (await host.files.has(pins)) await host.files.removeTree(pins)
+  const links = (await listNetworkLinks(host)).filter(isCniLink)
+  for (const name of links) await host.tools.change('ip', ['link', 'delete', name])
+  if (await host.files.has(absolutePath(CALICO_FOLDER)))
+    for (const args of CALICO_ROUTE_FLUSHES) await host.tools.change('ip', args)
+  return [...links.map((name) => `link ${name}`), ...(await removeCniPacketRules(host))]
+}
 
 type Context = StepContext<'k3s.uninstall'>
 const ROLES: readonly Role[] = ['server', 'agent']

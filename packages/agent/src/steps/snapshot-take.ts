@@ -1,32 +1,62 @@
-import { type Datastore, DroverError, type Snapshot, k3sUnitFileOf } from '@drover/protocol'
+import { type Datastore, DroverError, k3sUnitFileOf, type Snapshot } from '@drover/protocol'
 import * as z from 'zod'
-import { renderSnapshotMeta } from '../core/snapshots/meta.ts'
-import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
+import { COUNT_KINE_OBJECTS_SQL, renderSnapshotMeta } from '../core/snapshots/meta.ts'
+import { describeSpaceShortage, MIB } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { HOST_PATHS, readK3sInstallRecord } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import {
-  snapshotMetaFile,
+  currentTokenFingerprint,
   readCompleteSnapshot,
   readSnapshot,
   snapshotBytes,
   snapshotFile,
   snapshotFolder,
+  snapshotMetaFile,
   snapshotNames,
-  currentTokenFingerprint,
 } from '../host/read/snapshots.ts'
 import { parseJsonAs } from '../core/parse/json.ts'
 import {
-  type BlockedCheck,
   blocked,
+  type BlockedCheck,
   type StepCheckResult,
   type StepContext,
   type StepModule,
 } from './shared/step.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { etcdSnapshotter } from './snapshots/etcd-snapshotter.ts'
-import { sqliteSnapshotter } from './snapshots/sqlite-snapshotter.ts'
 import type { SnapshotDetails, Snapshotter } from './snapshots/snapshotter.ts'
+import { DATASTORE_PATHS, sqliteBytes } from '../host/read/datastore.ts'
+
+const isApiReady = async (host: HostReader): Promise<boolean> => {
+  const response = await host.kube.getAsAdmin('/readyz')
+  return response?.status === 200 && response.body.trim() === 'ok'
+}
+
+/** A scheduled snapshot of a server without etcd data gets here too, so the reason doesn't assume SQLite. */
+const unavailableReason = async (host: HostReader): Promise<string | null> => {
+  if (await host.files.has(DATASTORE_PATHS.sqlite)) return null
+  return (await host.files.has(DATASTORE_PATHS.member))
+    ? 'this server has moved its data to etcd'
+    : `this server has no datastore in ${DATASTORE_PATHS.folder}`
+}
+
+/**
+ * Copies k3s's SQLite file with SQLite's backup API. The snapshot is graded consistent if the API server is
+ * ready.
+ */
+const sqliteSnapshotter: Snapshotter = {
+  unavailableReason,
+  bytes: sqliteBytes,
+  copy: async (host, to) => {
+    const objects = await host.sqlite.copy({
+      from: DATASTORE_PATHS.sqlite,
+      to,
+      count: COUNT_KINE_OBJECTS_SQL,
+    })
+    return { objects, grade: (await isApiReady(host)) ? 'consistent' : 'degraded' }
+  },
+}
 
 type Context = StepContext<'snapshot.take'>
 

@@ -7,11 +7,48 @@ import { type RolloutOptions, strategyOf } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { describeStrategy } from '../render/resources/rollouts.ts'
-import { type ChosenReleases, chooseReleases, type ReleaseOptions } from './choose-releases.ts'
+import { chooseReleases, type ChosenReleases, type ReleaseOptions } from './choose-releases.ts'
 import { isKeyAhead, registerKey } from './pin-release-key.ts'
 import { readReleaseKey, type ReleaseKey, releaseKeyPath } from './release-key-file.ts'
 import { isBlocked, questionFor, renderHosts, renderSignature, withNextStep } from './render-update.ts'
-import { type HostSelection, isWholeFleet, selectHosts } from './select-hosts.ts'
+import { didYouMean } from '../input/did-you-mean.ts'
+
+type HostSelection = {
+  readonly cluster: readonly string[]
+  readonly host: readonly string[]
+  readonly unassigned?: boolean
+}
+
+const assertKnown = (noun: 'cluster' | 'host', names: readonly string[], known: readonly string[]): void => {
+  const name = names.find((one) => !known.includes(one))
+  if (name !== undefined)
+    throw new CliError(
+      1,
+      `there is no ${noun === 'host' ? 'approved host' : noun} called ${name}.${didYouMean(name, known)}`,
+      {
+        remedy: `To list them: drover get ${noun === 'host' ? 'hosts' : 'clusters'}`,
+      },
+    )
+}
+
+const isWholeFleet = ({ cluster, host, unassigned }: HostSelection): boolean =>
+  cluster.length === 0 && host.length === 0 && unassigned !== true
+
+/** Returns the hosts that match any of the options, or all without one. */
+const selectHosts = (all: readonly HostUpdate[], selection: HostSelection): readonly HostUpdate[] => {
+  if (isWholeFleet(selection)) return all
+  assertKnown('cluster', selection.cluster, [...new Set(all.flatMap(({ cluster }) => cluster ?? []))])
+  assertKnown(
+    'host',
+    selection.host,
+    all.map(({ name }) => name),
+  )
+  return all.filter(
+    ({ name, cluster }) =>
+      selection.host.includes(name) ||
+      (cluster === null ? selection.unassigned === true : selection.cluster.includes(cluster)),
+  )
+}
 
 /** `validFor` is in minutes. */
 export type UpgradeOptions = HostSelection &

@@ -1,13 +1,34 @@
-import { existsSync } from 'node:fs'
-import { mkdir, rename, rm } from 'node:fs/promises'
+import { createReadStream, createWriteStream, existsSync } from 'node:fs'
+import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
 import { textDigest } from '@drover/protocol'
+import { TAR_END, tarHeader, tarPadding } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { sha256OfFile } from './download-file.ts'
 import type { Arch, ReleaseFile } from './release-files.ts'
 import { runTool } from './run-tool.ts'
-import { writeTar } from './write-tar.ts'
+
+async function* tarChunks(folder: string): AsyncGenerator<Uint8Array> {
+  for (const path of (await readdir(folder, { recursive: true })).toSorted()) {
+    const found = await stat(join(folder, path))
+    if (found.isDirectory()) yield tarHeader({ path: `${path}/`, mode: 0o755, size: 0 })
+    else {
+      yield tarHeader({ path, mode: 0o644, size: found.size })
+      yield* createReadStream(join(folder, path)) as AsyncIterable<Uint8Array>
+      yield tarPadding(found.size)
+    }
+  }
+  yield TAR_END
+}
+
+/**
+ * Packs a folder's contents reproducibly, so that unchanged images aren't sent to hosts again. The `tar` of
+ * macOS has no options for that.
+ */
+export const writeTar = (folder: string, file: string): Promise<void> =>
+  pipeline(tarChunks(folder), createWriteStream(file))
 
 const pull = async (image: string, arch: Arch, layout: string): Promise<void> => {
   const to = `oci:${layout}:${image}`

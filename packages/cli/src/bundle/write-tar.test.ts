@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { writeTar } from './write-tar.ts'
+import { writeTar } from './pack-images.ts'
 
 it("packs a folder into a tar whose bytes don't depend on the files' times", async () => {
   const work = mkdtempSync(join(tmpdir(), 'drover-write-tar-'))

@@ -2,10 +2,37 @@ import type { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
 import { proxySettingsFromEnv } from '@drover/protocol'
-import { certificatePin, tunnelIfProxied } from '@drover/protocol/node'
+import {
+  certificatePin,
+  fetchKeyRotationRecords,
+  latestCoordinatorIdentity,
+  parsePublicKey,
+  toVerifyKey,
+  tunnelIfProxied,
+} from '@drover/protocol/node'
 import { CliError, errorMessageOf } from '../cli-error.ts'
 import type { Profile } from './profile.ts'
-import { verifyNewPin } from './verify-new-pin.ts'
+
+const TIMEOUT_MS = 30_000
+
+/**
+ * Handles a changed TLS key. Returns the updated profile if the coordinator proves with its signing key that
+ * the presented pin is its own, and null otherwise.
+ */
+const verifyNewPin = async (profile: Profile, presentedPin: string): Promise<Profile | null> => {
+  const raw = parsePublicKey(profile.key)
+  const key = raw === null ? null : toVerifyKey(raw)
+  if (key === null) return null
+  const succession = await fetchKeyRotationRecords(new URL(profile.url), {
+    proxies: proxySettingsFromEnv(process.env),
+    signal: AbortSignal.timeout(TIMEOUT_MS),
+  })
+  const { pin, serial } = latestCoordinatorIdentity(
+    { key, pin: profile.pin, serial: profile.epoch ?? 0 },
+    succession,
+  )
+  return pin === presentedPin ? { ...profile, pin, epoch: serial } : null
+}
 
 /** Opens a tunnel through the proxy set in the environment. Returns null if no proxy applies. */
 const openProxyTunnel = async (profile: Profile, url: URL, timeoutMs: number): Promise<Socket | null> => {

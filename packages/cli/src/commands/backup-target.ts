@@ -1,13 +1,41 @@
 import type { Command } from 'commander'
-import { targetKindOf, type TargetResponse } from '@drover/protocol/backups'
+import { type RetentionPolicy, targetKindOf, type TargetResponse } from '@drover/protocol/backups'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import { addTargetOptions, newTargetOf, targetChangeOf, type TargetOptions } from '../input/target-options.ts'
 import type { Io } from '../io.ts'
-import { formatRetention, targetListing } from '../render/resources/backup-targets.ts'
-import { renderList } from '../render/text/list-output.ts'
+import { renderList, type ResourceListing } from '../render/text/list-output.ts'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
+import { formatAge, formatSize } from '../render/text/units.ts'
+
+const formatRetention = (retention: RetentionPolicy): string =>
+  (['last', 'hourly', 'daily', 'weekly', 'monthly'] as const)
+    .flatMap((rule) => ((retention[rule] ?? 0) > 0 ? [`${rule} ${String(retention[rule])}`] : []))
+    .join(', ')
+
+const statusOf = ({ error, checkedAt, pending }: TargetResponse): string => {
+  if (error !== null) return 'failing'
+  if (checkedAt === null) return 'checking'
+  return pending === 0 ? 'up to date' : `${String(pending)} to upload`
+}
+
+/** Columns of `backup target list`. Ages are measured from `now` (ms). */
+const targetListing = (now: number): ResourceListing<TargetResponse> => ({
+  name: ({ name }) => name,
+  none: 'No backup targets. Add one with: drover backup target add NAME s3://BUCKET/PREFIX',
+  columns: [
+    ['NAME', ({ name }) => name],
+    ['URL', ({ url }) => url],
+    ['CLUSTERS', ({ clusters }) => clusters?.join(',') ?? 'all'],
+    ['BACKUPS', ({ backups }) => String(backups)],
+    ['SIZE', ({ bytes }) => formatSize(bytes)],
+    ['NEWEST', ({ newestAt }) => formatAge(now, newestAt)],
+    ['KEEPS', ({ retention }) => formatRetention(retention)],
+    ['STATUS', statusOf],
+  ],
+  wide: [],
+})
 
 const EXAMPLES = `
 Examples:

@@ -1,16 +1,34 @@
 import { approvePlan, WAIT_OPTION } from '../actions/execute-plan.ts'
-import { forgetCoordinator } from '../actions/forget-coordinator.ts'
-import { sanitizeLine } from '../sanitize-text.ts'
+import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { confirmByTypingName } from '../input/confirm-name.ts'
 import { printPlan } from '../actions/print-plan.ts'
-import { nameArgument, parseTokenId, outputOption } from '../input/arguments.ts'
+import { nameArgument, outputOption, parseTokenId } from '../input/arguments.ts'
 import { nounArgument } from '../input/nouns.ts'
 import { printResult } from '../output.ts'
 import { deleteSecret } from './secret.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
+
+/** `drover delete coordinator ID|NAME|URL` */
+const forgetCoordinator = async (io: Io, argument: string): Promise<void> => {
+  const client = io.client()
+  const [found, other] = (await client.call('coordinator.list')).filter(({ id, name, urls }) =>
+    [id, name, ...urls].includes(argument),
+  )
+  if (found === undefined || other !== undefined)
+    throw new CliError(
+      found === undefined ? 1 : 2,
+      `there ${found === undefined ? 'is no coordinator' : 'are several coordinators'} called ${JSON.stringify(argument)}`,
+      { remedy: 'Use its ID: drover get coordinators' },
+    )
+  const forgotten = await client.call('coordinator.delete', { params: { id: found.id } })
+  const text = `The coordinator at ${forgotten.urls.join(', ')} has been forgotten. If it starts again, it is a standby again.
+Its machine still has the keys and the database's password. To delete them, run there: sudo drover-coordinator install --uninstall --purge
+`
+  printResult(io, forgotten, sanitizeText(text))
+}
 
 const WARNING = "This can't be undone."
 

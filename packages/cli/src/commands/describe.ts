@@ -1,6 +1,7 @@
 import { Option } from 'commander'
 import { stringify } from 'yaml'
-import { type ClusterResponse, groupSimilar, formatMessageGroup, type HostResponse } from '@drover/protocol'
+import { type ClusterResponse, formatMessageGroup, groupSimilar, type HostResponse } from '@drover/protocol'
+import { describeFailureImpact, formatDuration } from '@drover/protocol/summary'
 import { sanitizeText } from '../sanitize-text.ts'
 import { nounArgument } from '../input/nouns.ts'
 import type { CliCommand } from '../command.ts'
@@ -11,14 +12,53 @@ import { describeHost } from '../render/resources/describe-host.ts'
 import { renderEtcdSection } from '../render/resources/etcd.ts'
 import { yamlText } from '../render/text/json-yaml.ts'
 import { fetchHostChecks } from '../queries/host-checks.ts'
-import { fetchRun, fetchClusterRun } from '../queries/run.ts'
+import { fetchClusterRun, fetchRun } from '../queries/run.ts'
 import { describeRun } from '../render/runs/describe-run.ts'
-import { renderSchedules } from '../render/resources/schedules.ts'
 import { renderClusterStatus } from '../render/resources/status.ts'
-import { renderFailureImpact } from '../render/resources/failure-impact.ts'
 import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
+import { renderTable } from '../render/text/table.ts'
+import { renderHostTable } from '../render/text/host-table.ts'
+
+/**
+ * Renders what would happen to etcd quorum and to kubeconfigs if each host failed now. Large numbers of
+ * agents are grouped.
+ */
+export const renderFailureImpact = (cluster: ClusterResponse, columns = 0): string => {
+  const rows = cluster.members.map((member) => [
+    member.host,
+    member.role,
+    describeFailureImpact(cluster, member),
+  ])
+  const lines = renderHostTable(
+    {
+      head: ['HOST', 'ROLE', 'WHAT WOULD HAPPEN'],
+      rows,
+      hosts: rows.length,
+      identityColumns: [0],
+      isNeverGrouped: ([, role]) => role === 'server',
+    },
+    Math.max(0, columns - 2),
+  )
+  return sanitizeText(`\nIf it died\n${lines.map((line) => `  ${line}\n`).join('')}`)
+}
+
+/** Renders the servers' schedules with their last and next run times. Empty if there are none. */
+export const renderSchedules = (schedules: ClusterResponse['schedules'], now: number): string => {
+  if (schedules.length === 0) return ''
+  const rows = schedules.map(({ host, name, cron, timeZone, keep, offsetS, lastAt, nextAt }) => [
+    host,
+    name,
+    `${cron} ${timeZone}${offsetS === 0 ? '' : ` + ${formatDuration(offsetS * 1000)}`}`,
+    String(keep),
+    lastAt === null ? 'not yet' : `${formatDuration(now - lastAt)} ago`,
+    nextAt === null ? 'never' : `in ${formatDuration(nextAt + offsetS * 1000 - now)}`,
+  ])
+  return sanitizeText(
+    `\nSchedules\n${renderTable(['HOST', 'SCHEDULE', 'WHEN', 'KEEPS', 'LAST', 'NEXT'], rows).replaceAll(/^(?=.)/gm, '  ')}`,
+  )
+}
 
 /** The kinds of resource that `drover describe` supports, each with a function that fetches and renders it. */
 const KINDS = {

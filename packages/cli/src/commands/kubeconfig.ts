@@ -1,3 +1,5 @@
+import { X509Certificate } from 'node:crypto'
+import { resolve } from 'node:path'
 import { Option } from 'commander'
 import {
   CLUSTER_ROLES,
@@ -9,20 +11,60 @@ import { formatDuration, isApiEndpoint } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, outputOption, parseDurationMinutes } from '../input/arguments.ts'
-import { kubeconfigExpiresAt } from '../input/kubeconfig-expiry.ts'
 import type { Io } from '../io.ts'
 import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
-import { checkMergeTarget, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
+import { checkMergeTarget, entriesOf, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
 import {
   fetchPersonalKubeconfig,
   kubeconfigListing,
   revokePersonalKubeconfigs,
 } from '../kubeconfig/personal-kubeconfig.ts'
-import { checkSaveTarget, saveKubeconfig } from '../kubeconfig/save-kubeconfig.ts'
 import { formatUtcDate } from '../render/resources/certificates.ts'
 import { renderList } from '../render/text/list-output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
+import { isSameCluster } from '../kubeconfig/choose-entries.ts'
+import {
+  assertWritable,
+  readKubeconfigFile,
+  refuseFile,
+  writePrivateFile,
+} from '../kubeconfig/kubeconfig-file.ts'
+
+const refuseOtherEntries = (path: string): Error =>
+  refuseFile(path, 'has other clusters or users, which would be lost', 'Add --merge to keep them')
+
+/** Throws unless the file is missing, empty, or a writable kubeconfig with one cluster and one user. */
+const checkSaveTarget = (path: string): void => {
+  const { clusters, users, text } = readKubeconfigFile(path)
+  if (clusters.length > 1 || users.length > 1) throw refuseOtherEntries(path)
+  if (clusters.length === 0 && /^\s*#/m.test(text))
+    throw refuseFile(path, "isn't a kubeconfig", 'Move it away')
+  assertWritable(path)
+}
+
+/** Writes a kubeconfig to a file of its own. It replaces only an earlier kubeconfig of the same cluster. */
+export const saveKubeconfig = (text: string, path: string): { path: string; context: string } => {
+  checkSaveTarget(path)
+  const { clusters: added, contexts } = entriesOf(text)
+  const [old] = readKubeconfigFile(path).clusters
+  const isRebuilt = old?.name === added.name && old.settings['server'] === added.settings['server']
+  if (old !== undefined && !isRebuilt && !isSameCluster(old.settings, added.settings))
+    throw refuseOtherEntries(path)
+  writePrivateFile(path, text)
+  return { path: resolve(path), context: contexts.name }
+}
+
+/** Returns when the client certificate in a kubeconfig expires (Unix time in ms), or null if there is none. */
+export const kubeconfigExpiresAt = (text: string): number | null => {
+  const [, encoded] = /^ *client-certificate-data: (\S+)$/m.exec(text) ?? []
+  if (encoded === undefined) return null
+  try {
+    return Date.parse(new X509Certificate(Buffer.from(encoded, 'base64')).validTo)
+  } catch {
+    return null
+  }
+}
 
 type Options = {
   readonly merge?: boolean

@@ -3,12 +3,39 @@ import { type ComponentLogs, LOG_COMPONENTS, type RouteInput } from '@drover/pro
 import { sanitizeText } from '../sanitize-text.ts'
 import { CliError, isNotFoundError, nullIfNotFound } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { followUnitLogs } from '../follow/follow-unit-logs.ts'
 import { jsonLine } from '../render/text/json-yaml.ts'
 import type { Io } from '../io.ts'
 import { type LogOptions, printComponentLogs } from './print-component-logs.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
-import { printResult, printFormatted } from '../output.ts'
+import { printFormatted, printResult } from '../output.ts'
+import { pollForever } from '../follow/follow-logs.ts'
+
+/** Returns how many lines at the start of `current` repeat the end of `previous`. */
+const overlapOf = (previous: readonly string[], current: readonly string[]): number => {
+  const start = previous.findIndex((_, from) =>
+    previous.slice(from).every((line, at) => line === current[at]),
+  )
+  return start === -1 ? 0 : previous.length - start
+}
+
+type UnitLog = {
+  /** The result of the first `read`, which isn't shown again. */
+  readonly first: readonly string[]
+  readonly read: () => Promise<readonly string[]>
+  readonly show: (lines: readonly string[]) => void
+}
+
+/** Polls the end of a unit's journal, and shows the lines that are new. */
+const followUnitLogs = (io: Io, { first, read, show }: UnitLog): Promise<never> => {
+  let previous = first
+  return pollForever(io, async () => {
+    const current = await read()
+    const overlap = overlapOf(previous, current)
+    if (overlap === 0 && previous.length > 0) io.err('-- lines may be missing here --\n')
+    if (overlap < current.length) show(current.slice(overlap))
+    previous = current
+  })
+}
 
 const linesArgument = (text: string): string => {
   if (!/^[1-9][0-9]{0,3}$/.test(text))

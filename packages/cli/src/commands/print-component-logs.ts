@@ -1,12 +1,41 @@
-import { type ComponentLogs, MAX_LOG_LINES, type RouteInput } from '@drover/protocol'
+import { type ComponentLogs, formatMessage, MAX_LOG_LINES, type RouteInput } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { followLogs, RECENT_LOGS_QUERY } from '../follow/follow-logs.ts'
 import type { Io } from '../io.ts'
 import { findLogSource } from '../queries/component-logs.ts'
-import { renderLogLines, renderMissingHosts } from '../render/resources/component-logs.ts'
 import { jsonLine } from '../render/text/json-yaml.ts'
 import { parseDurationMinutes } from '../input/arguments.ts'
-import { printResult, printFormatted } from '../output.ts'
+import { printFormatted, printResult } from '../output.ts'
+import { sanitizeLine } from '../sanitize-text.ts'
+
+type Entry = { readonly at: number; readonly host: string; readonly mark: string; readonly text: string }
+
+/** Renders log lines in time order, each with its host. A `-- … --` line marks a gap. */
+const renderLogLines = ({ lines, gaps }: Pick<ComponentLogs, 'lines' | 'gaps'>): string => {
+  const entries: readonly Entry[] = [
+    ...gaps.map(({ at, host, said: message }) => ({
+      at,
+      host,
+      mark: ' ',
+      text: `-- ${formatMessage(message)} --`,
+    })),
+    ...lines.map(({ at, host, text, sure }) => ({ at, host, mark: sure ? ' ' : '?', text })),
+  ]
+  const width = Math.max(0, ...new Set(entries.map(({ host }) => host.length)))
+  return entries
+    .toSorted((a, b) => a.at - b.at)
+    .map(
+      ({ at, host, mark, text }) =>
+        `${sanitizeLine(`${new Date(at).toISOString()} ${host.padEnd(width)} ${mark} ${text}`)}\n`,
+    )
+    .join('')
+}
+
+/** Lists the hosts that returned no log lines, with the reason. */
+const renderMissingHosts = ({ missing }: Pick<ComponentLogs, 'missing'>): string =>
+  missing
+    .map(({ host, said: message }) => `no lines from ${host}: ${sanitizeLine(formatMessage(message))}\n`)
+    .join('')
 
 /** The flags of `drover logs` that control the amount and format of the output. */
 export type LogOptions = {

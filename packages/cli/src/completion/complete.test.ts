@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { SAMPLE_CLUSTER, SAMPLE_HOST, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { runCli } from '../program.ts'
-import { COMPLETION_SCRIPTS } from './scripts.ts'
+import { COMPLETION_SCRIPTS } from '../commands/completion.ts'
 
 const HOSTILE = ['$(touch pwned)', 'a b', '-rf', '`id`', "';reboot", 'a\tb']
 const answers = {

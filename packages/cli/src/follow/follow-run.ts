@@ -1,14 +1,70 @@
-import { type PlanResponse, formatMessage, pacedMs, remedyFor, type RunResponse } from '@drover/protocol'
+import {
+  formatMessage,
+  formatNameList,
+  pacedMs,
+  type PlanResponse,
+  type PortProbeRequest,
+  remedyFor,
+  type RunResponse,
+} from '@drover/protocol'
+import { countDoneSteps, formatDuration, pluralize } from '@drover/protocol/summary'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
-import { createPortProber } from './prober.ts'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { createLiveScreen } from './live-screen.ts'
 import { fetchRun } from '../queries/run.ts'
-import { continueRunCommand, renderRun, renderRunByHost, isRunActive } from '../render/runs/run.ts'
-import { runResultLines } from '../render/runs/run-result.ts'
+import { continueRunCommand, isRunActive, renderRun, renderRunByHost } from '../render/runs/run.ts'
 import { createProgressLines } from './progress-lines.ts'
 import { printResult } from '../output.ts'
+
+const isBringUp = ({ phases, diffs }: PlanResponse): boolean => diffs?.spec === null && phases.length > 0
+
+const nextCommand = (plan: PlanResponse): string => {
+  const { cluster, phases } = plan
+  const reasons = phases.flatMap(({ lines }) => lines.map(({ why }) => why.code))
+  // A plan without steps may be a deletion too, after which the cluster's name is unknown.
+  if (reasons.length === 0) return 'drover status'
+  if (reasons.includes('why.delete') || reasons.includes('why.release')) return 'drover get hosts'
+  if (reasons.includes('why.packages.upgrade')) return `drover get os-updates ${cluster}`
+  return isBringUp(plan) ? `drover kubeconfig ${cluster} --merge` : `drover status ${cluster}`
+}
+
+/** Renders the result of a run that is done, and the command that usually follows it. */
+export const runResultLines = (run: RunResponse, plan: PlanResponse): readonly string[] => {
+  const took = formatDuration((run.endedAt ?? run.startedAt) - run.startedAt)
+  const left = run.left ?? []
+  return [
+    `Done: ${pluralize(countDoneSteps(run), 'step')} in ${took}.${isBringUp(plan) ? ` ${plan.cluster} is ready.` : ''}`,
+    ...(left.length === 0
+      ? []
+      : [`Unreachable, and will catch up when they reconnect: ${formatNameList(left)}`]),
+    `Next: ${nextCommand(plan)}`,
+  ]
+}
+
+const probeAndReport = async (
+  io: Io,
+  run: string,
+  { id, host, ip, ports }: PortProbeRequest,
+): Promise<void> => {
+  const results = await Promise.all(
+    ports.map(async (port) => ({ host, ip, port, ...(await io.dial({ ip, port })) })),
+  )
+  await io.client().call('run.dialled', { params: { id: run }, body: { id, results } })
+}
+
+/**
+ * A run can ask the CLI to test a host's firewall by connecting to its ports. The returned function performs
+ * each requested probe once and reports the results to the coordinator.
+ */
+export const createPortProber = (io: Io): ((run: RunResponse) => Promise<void>) => {
+  const answered = new Set<string>()
+  return async (run) => {
+    const pending = run.dials.filter(({ id }) => !answered.has(id))
+    for (const { id } of pending) answered.add(id)
+    await Promise.all(pending.map((one) => probeAndReport(io, run.id, one)))
+  }
+}
 
 const POLL_INTERVAL_MS = 500
 /** The display must not stand still for long, however slow the coordinator is. */

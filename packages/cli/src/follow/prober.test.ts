@@ -2,8 +2,7 @@ import { createFakeIo, responsesInSequence } from '@drover/test/kit/cli/fake-io.
 import { FINISHED_RUN, SAMPLE_PLAN, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import type { RunResponse } from '@drover/protocol'
 import { expect, test } from 'vitest'
-import { createPortProber } from './prober.ts'
-import { followRun } from './follow-run.ts'
+import { createPortProber, followRun } from './follow-run.ts'
 
 const HOST = 'h-aaaaaaaaaaaaaaaa' as RunResponse['dials'][number]['host']
 const runWithProbes: RunResponse = {

@@ -2,7 +2,7 @@ import { createMessage } from '@drover/protocol'
 import { FAKE_CLOCK_START } from '@drover/test/kit/cli/fake-io.ts'
 import { FINISHED_RUN, SAMPLE_PLAN, SAMPLE_RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { expect, it } from 'vitest'
-import { runResultLines } from '../render/runs/run-result.ts'
+import { runResultLines } from './follow-run.ts'
 import { createProgressLines } from './progress-lines.ts'
 
 it('a wait that comes and goes is printed once', () => {

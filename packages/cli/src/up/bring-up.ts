@@ -1,11 +1,10 @@
-import { formatNameList, shellLine } from '@drover/protocol'
+import { formatNameList, type PlanResponse, shellLine } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { applyPlan, confirm, followOpenRun } from './apply-plan.ts'
-import { askForMissingSecrets } from './ask-for-secrets.ts'
 import { checkHosts, type SshHost } from './check-hosts.ts'
 import { k3sRequirementProblems } from './check-k3s-requirements.ts'
 import { chooseCluster, type Target } from './choose-cluster.ts'
-import { type EnrolledHost, enrolHosts, type Enrolment, withEnrolment } from './enrol-hosts.ts'
+import { enrolHosts, type EnrolledHost, type Enrolment, withEnrolment } from './enrol-hosts.ts'
 import { readHostNetworks } from './host-network.ts'
 import { hostsLackingNft, installNft } from './install-nft.ts'
 import { importK3sFiles, type K3sFile, missingBinaryProblems } from './k3s-files.ts'
@@ -16,6 +15,30 @@ import { type Overview, renderOverview } from './overview.ts'
 import { planAgain, planCluster } from './plan-cluster.ts'
 import { planProtection, type Protection } from './protection.ts'
 import { asProblem, type Session, throwProblems } from './session.ts'
+import { setNamedSecret } from '../actions/set-named-secret.ts'
+import { readSecretValue } from '../input/read-secret-value.ts'
+import type { Io } from '../io.ts'
+
+/**
+ * On a terminal, asks for the secrets that a plan lacks, because a new coordinator had no chance to get them.
+ * Returns true if it stored any.
+ */
+const askForMissingSecrets = async (
+  { progress }: Pick<Session, 'progress'>,
+  io: Io,
+  { cluster, findings }: PlanResponse,
+): Promise<boolean> => {
+  const names = findings.flatMap(({ said: { code, args } }) =>
+    code === 'finding.secret-missing' ? String(args['name']) : [],
+  )
+  if (names.length === 0 || !io.isTerminal) return false
+  progress.pause()
+  io.out(`The spec uses secrets that ${cluster} doesn't have yet.\n`)
+  for (const name of names)
+    await setNamedSecret(io, { cluster, name, value: await readSecretValue(io, name, {}) })
+  progress.resume()
+  return true
+}
 
 export type UpRequest = {
   readonly names: readonly string[]

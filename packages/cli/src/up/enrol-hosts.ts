@@ -5,7 +5,6 @@ import {
   shellQuote,
   TIME_LIMITS_MS,
 } from '@drover/protocol'
-import { findHostsToRejoin } from '../agent-updates/hosts-to-rejoin.ts'
 import { createKeyPinner } from '../agent-updates/pin-release-key.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
@@ -15,6 +14,22 @@ import { HOST_LOCK } from './host-lock.ts'
 import { mapLimited } from './map-limited.ts'
 import { labelsOf } from './options.ts'
 import { outputExcerpt, type Session, throwProblems } from './session.ts'
+import { readReleaseKey } from '../agent-updates/release-key-file.ts'
+
+/**
+ * Returns the IDs of the hosts on which the join command would install a newer Drover agent, or pin this
+ * machine's release key. It is empty for a coordinator that is too old to tell.
+ */
+const findHostsToRejoin = async (io: Io): Promise<ReadonlySet<string>> => {
+  const own = readReleaseKey()?.publicKey
+  const hosts = (await io.client().call('agent-update.list', { query: {} }).catch(nullOnCliError)) ?? []
+  return new Set(
+    hosts
+      .filter(({ state }) => !['newer', 'updating', 'other-arch'].includes(state))
+      .filter(({ state, key }) => state !== 'current' || (own !== undefined && key !== own))
+      .map(({ id }) => id),
+  )
+}
 
 type Join = { readonly host: SshHost; readonly tokenId: string; readonly line: string }
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { withK3sFiles } from './use-k3s-files.ts'
+import { withK3sFiles } from './plan-cluster.ts'
 
 const TAG = 'v1.36.2+k3s1'
 const FILE = { arch: 'amd64', path: '', version: TAG, sha256: 'a'.repeat(64) } as const

@@ -3,8 +3,7 @@ import nacl from 'tweetnacl'
 import { MAX_SEALED_SECRET_BYTES, type SealContext } from '../wire/signed-bytes.ts'
 import { fromUtf8, utf8 } from './bytes.ts'
 import { generateEncryptionKeyPair } from './keys.ts'
-import { pad, unpad } from './padding.ts'
-import { encryptAtRest, decryptAtRest, unsealSecret, sealSecret } from './seal.ts'
+import { decryptAtRest, encryptAtRest, pad, sealSecret, unpad, unsealSecret } from './seal.ts'
 
 const ctx: SealContext = {
   purpose: 'agent-token',

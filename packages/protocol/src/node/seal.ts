@@ -1,11 +1,32 @@
 import { randomBytes } from 'node:crypto'
 import * as z from 'zod'
 import { base64UrlUpTo } from '../wire/encoded-schemas.ts'
-import { MAX_SEALED_SECRET_BYTES, sealContextSchema, type SealContext } from '../wire/signed-bytes.ts'
-import { concatBytes, equalBytes, fromBase64Url, toBase64Url, utf8 } from './bytes.ts'
+import { MAX_SEALED_SECRET_BYTES, type SealContext, sealContextSchema } from '../wire/signed-bytes.ts'
+import { concatBytes, dataViewOf, equalBytes, fromBase64Url, toBase64Url, utf8 } from './bytes.ts'
 import { encodeJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
-import { pad, unpad } from './padding.ts'
 import { validateEncryptionKey } from './points.ts'
+
+const BLOCK_BYTES = 256
+const LENGTH_BYTES = 4
+
+/**
+ * Prefixes bytes with their 32-bit length and zero-pads them to a multiple of 256 bytes, to hide their exact
+ * size.
+ */
+export const pad = (bytes: Uint8Array): Uint8Array => {
+  const length = new Uint8Array(LENGTH_BYTES)
+  dataViewOf(length).setUint32(0, bytes.length)
+  const used = LENGTH_BYTES + bytes.length
+  return concatBytes([length, bytes, new Uint8Array(Math.ceil(used / BLOCK_BYTES) * BLOCK_BYTES - used)])
+}
+
+/** Reverses `pad`. Returns null unless the length and padding are exactly what `pad` writes. */
+export const unpad = (padded: Uint8Array): Uint8Array | null => {
+  if (padded.length < BLOCK_BYTES || padded.length % BLOCK_BYTES !== 0) return null
+  const end = LENGTH_BYTES + dataViewOf(padded).getUint32(0)
+  if (end > padded.length || padded.length - end >= BLOCK_BYTES) return null
+  return padded.subarray(end).some((byte) => byte !== 0) ? null : padded.subarray(LENGTH_BYTES, end)
+}
 
 const KEY_BYTES = 32
 const NONCE_BYTES = 24

@@ -1,12 +1,12 @@
-import type { Overview, ClusterOverview, HostOverview } from '../resources/overview.ts'
-import { pluralize, formatDuration } from '../messages/format-text.ts'
+import type { ClusterOverview, HostOverview, Overview } from '../resources/overview.ts'
+import { formatDuration, pluralize } from '../messages/format-text.ts'
 import {
-  type Summary,
-  type ClusterStatusCheck,
-  SUMMARY_KINDS,
-  type StatusCheckContext,
-  formatServerCount,
   clusterFaultTolerance,
+  type ClusterStatusCheck,
+  formatServerCount,
+  type StatusCheckContext,
+  type Summary,
+  SUMMARY_KINDS,
 } from './concern.ts'
 import { rootConditionsOf, serverLossOf, summarizeConditions } from './condition-concerns.ts'
 import { isHostUnreachable } from './host-status.ts'
@@ -16,14 +16,43 @@ import {
   summarizeNoWrites,
   summarizeUnreachableHosts,
 } from './host-concerns.ts'
-import { cordonedLines, summarizeUnattendedReboots } from './maintenance-concerns.ts'
 import { compareNames, formatNameList } from '../messages/host-names.ts'
 import {
+  summarizeBlockedRun,
   summarizeFindings,
   summarizePendingPlan,
-  summarizeBlockedRun,
   summarizeRunInProgress,
 } from './work-concerns.ts'
+
+const MAX_NAMES_IN_COMMAND = 5
+
+const subjectOf = (names: readonly string[]): string =>
+  `${formatNameList(names)} ${names.length === 1 ? 'is' : 'are'}`
+
+/** A cordon is deliberate, so it only adds a line to the summary of a healthy cluster. */
+const cordonedLines = (hosts: readonly HostOverview[]): readonly string[] => {
+  const names = hosts.filter(({ cordoned }) => cordoned).map(({ name }) => name)
+  const command = `drover uncordon ${names.length > MAX_NAMES_IN_COMMAND ? 'HOST' : names.join(' ')}`
+  return names.length === 0
+    ? []
+    : [`${subjectOf(names)} cordoned. To schedule pods there again, run \`${command}\`.`]
+}
+
+/** Reports the hosts that are still rebooting after their run was cancelled or replaced. */
+const summarizeUnattendedReboots = (
+  clusters: readonly ClusterOverview[],
+  hosts: readonly HostOverview[],
+): readonly Summary[] => {
+  const names = hosts
+    .filter(
+      ({ rebooting, cluster }) => rebooting && clusters.find(({ name }) => name === cluster)?.run === null,
+    )
+    .map(({ name }) => name)
+  const sentence = `${subjectOf(names)} rebooting.`
+  return names.length === 0
+    ? []
+    : [{ kind: 'reconnecting', mark: 'wait', cluster: null, about: [], sentence, lines: [], to: null }]
+}
 
 /** `cluster` limits the summaries to one cluster, and `clock` formats times. */
 export type SummaryOptions = {

@@ -1,6 +1,6 @@
 import { cidrContains, parseCidr } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { aggregateCidrs } from './aggregate-cidrs.ts'
+import { aggregateCidrs } from './allowances.ts'
 
 it('leaves IPv4 and IPv6 networks unchanged when they are within the limit', () => {
   expect(aggregateCidrs(['10.0.0.12', 'fd00::11', '192.0.2.0/24', '10.0.0.11/32'], 3)).toEqual([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { logComponentsOf } from './component-of.ts'
+import { logComponentsOf } from './component-filter.ts'
 import type { JournalWriter } from './journal-entry.ts'
 
 const ANY = 'apiserver scheduler controller-manager kubelet'

@@ -1,8 +1,7 @@
 import { type Schedule, wallClockOf } from '@drover/protocol'
 import { schedule as cronTask, validate } from 'node-cron'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { findDueJobs, type DueJobsInput } from './due.ts'
-import { jobJitterMs } from './jitter.ts'
+import { type DueJobsInput, findDueJobs, jobJitterMs } from './due.ts'
 
 const at = (text: string): number => Date.parse(`2026-11-${text}:00Z`)
 const SIX: Schedule = {

@@ -1,13 +1,95 @@
 import { parseCidr } from '@drover/protocol'
+import { kubeletArgOf } from '@drover/protocol/systems'
 import { parseProcRoute } from '../../core/parse/linux/proc-route.ts'
 import { absolutePath } from '../../host/path.ts'
 import { type CheckResult, failed, type K3sCheck, type K3sContext, notApplicable, PASSED } from '../check.ts'
 import { EndpointSliceListSchema, EndpointsSchema } from '../kube-objects.ts'
 import { isComponentEnabled } from './components.ts'
-import { type DnsQuery, isLocalCache, readDnsQuery } from './dns-address.ts'
 import { readPolicyEffect } from './dns-policies.ts'
 import { readPodNetworks } from './flannel.ts'
-import { lacksServiceRules } from './service-rules.ts'
+import { AGENT_FOLDER } from '../kube-api.ts'
+import type { ReadOnlyTool, RunResult } from '../../host/tools.ts'
+
+const PROXY_MODE_URL = 'http://127.0.0.1:10249/proxyMode'
+
+/** Runs the host's tool or k3s's bundled one, whichever k3s uses. Null if there is neither. */
+const runAsK3sWould = async (
+  { host: { tools }, settings }: K3sContext,
+  name: 'iptables' | 'ip6tables' | 'nft',
+  args: readonly string[],
+): Promise<RunResult | null> => {
+  const both: readonly ReadOnlyTool[] = [name, `k3s/${name}`]
+  for (const tool of settings['prefer-bundled-bin']?.[0] === 'true' ? both.toReversed() : both)
+    if (await tools.has(tool)) return tools.read(tool, args)
+  return null
+}
+
+const lacksIptablesRules = async (context: K3sContext, family: 4 | 6): Promise<boolean> => {
+  const list = (chain: string) =>
+    runAsK3sWould(context, family === 4 ? 'iptables' : 'ip6tables', ['-t', 'nat', '-S', chain])
+  const output = await list('OUTPUT')
+  if (output?.code !== 0) return false
+  if (!output.stdout.includes('-j KUBE-SERVICES')) return true
+  const services = await list('KUBE-SERVICES')
+  return services?.code === 0 && !services.stdout.includes('-j KUBE-SVC-')
+}
+
+const lacksNftablesRules = async (context: K3sContext): Promise<boolean> => {
+  const tables = await runAsK3sWould(context, 'nft', ['list', 'tables'])
+  return tables?.code === 0 && !tables.stdout.includes(' kube-proxy')
+}
+
+/**
+ * True only if kube-proxy runs on this host and its rules were seen to be missing, because the next apply
+ * restarts k3s for that. kube-proxy may be disabled or replaced, which an agent's own settings don't show.
+ */
+const lacksServiceRules = async (context: K3sContext, family: 4 | 6): Promise<boolean> => {
+  const mode = (await context.probes.request({ url: PROXY_MODE_URL, timeoutMs: 2_000 }))?.body
+  if (mode === 'iptables') return lacksIptablesRules(context, family)
+  if (mode === 'nftables') return lacksNftablesRules(context)
+  if (mode !== 'ipvs') return false
+  return (await context.host.files.text(absolutePath('/proc/net/ip_vs')))?.includes('\nTCP ') === false
+}
+
+/** k3s writes the cluster's DNS address and domain here, also on an agent, and copies the user's files here. */
+const DROP_INS = `${AGENT_FOLDER}/etc/kubelet.conf.d`
+/** k3s's copy of the kubelet's `config-dir`. */
+const COPIED_FOLDER = '20-cli-config-dir'
+
+type DnsQuery = { readonly server: string; readonly name: string }
+
+/** Returns the texts of the kubelet's drop-ins, in the order in which it applies them. */
+const readDropIns = async (
+  { files }: Pick<K3sContext['host'], 'files'>,
+  folder: string,
+): Promise<readonly string[]> => {
+  const texts: string[] = []
+  for (const name of ((await files.list(absolutePath(folder))) ?? []).toSorted()) {
+    if (name.endsWith('.conf')) texts.push((await files.text(absolutePath(`${folder}/${name}`))) ?? '')
+    else if (name === COPIED_FOLDER) texts.push(...(await readDropIns({ files }, `${folder}/${name}`)))
+  }
+  return texts
+}
+
+/** Returns the lookup that a pod on this host would make, or null if the kubelet gives pods no DNS address. */
+const readDnsQuery = async ({ host, settings }: K3sContext): Promise<DnsQuery | null> => {
+  const text = (await readDropIns(host, DROP_INS)).join('\n').replaceAll(/#.*/g, '')
+  const effective = (flag: string, field: RegExp): string | undefined =>
+    kubeletArgOf(settings['kubelet-arg'], flag)?.split(',')[0] ?? [...text.matchAll(field)].at(-1)?.[1]
+  const server = effective('cluster-dns', /\bclusterDNS"?:[\s["'-]*([\da-fA-F]*[:.][\da-fA-F:.]+)?/g) ?? ''
+  const domain = effective('cluster-domain', /\bclusterDomain"?: *["']?([\w.-]+)/g) ?? 'cluster.local'
+  return server === '' ? null : { server, name: `kubernetes.default.svc.${domain}` }
+}
+
+/**
+ * True if the address belongs to a cache on this host, such as NodeLocal DNSCache, which may take over the
+ * Service's own. In IPVS mode, kube-proxy puts every Service's address on kube-ipvs0.
+ */
+const isLocalCache = async ({ host }: K3sContext, { server }: DnsQuery): Promise<boolean> => {
+  if (server.startsWith('169.254.')) return true
+  const { stdout } = await host.tools.read('ip', ['-o', 'address', 'show', 'to', server])
+  return stdout.split('\n').some((line) => /^\d+: (?!kube-ipvs0 )/.test(line))
+}
 
 const SLICES_PATH =
   '/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3Dkube-dns'

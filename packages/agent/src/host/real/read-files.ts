@@ -1,12 +1,43 @@
 import { createHash } from 'node:crypto'
-import type { Stats } from 'node:fs'
 import * as fs from 'node:fs'
+import { existsSync, readFileSync, realpathSync, type Stats } from 'node:fs'
 import { promisify } from 'node:util'
+import { dirname } from 'node:path'
+import { k3sUnitFileOf } from '@drover/protocol'
+import { BIN_FOLDERS, type BinFolder } from '@drover/protocol/systems'
 import { MIB } from '../../core/disk-space.ts'
 import type { FilesReader, FileStat } from '../files.ts'
 import { type AbsolutePath, absolutePath, parentFolderOf } from '../path.ts'
 import { nullIfMissing } from './errno.ts'
-import { findBinFolder } from './bin-folder.ts'
+import { findMountOfPath } from '../../core/parse/linux/mount-info.ts'
+
+const [STANDARD, OTHER] = BIN_FOLDERS
+
+const textOf = (path: string): string => (existsSync(path) ? readFileSync(path, 'utf8') : '')
+
+const nearestRealPath = (path: string): string =>
+  existsSync(path) ? realpathSync(path) : nearestRealPath(dirname(path))
+
+/** Reads the mounts of PID 1, because the Drover agent's sandbox makes its own read-only. */
+const isReadOnly = (root: string, folder: string): boolean => {
+  const real = nearestRealPath(`${root}${folder}`).slice(root.length)
+  return findMountOfPath(textOf(`${root}/proc/1/mountinfo`), real)?.options.includes('ro') === true
+}
+
+const isStartedByK3sUnit = (root: string, program: string): boolean =>
+  [k3sUnitFileOf('server'), k3sUnitFileOf('agent')].some((unit) =>
+    textOf(`${root}${unit}`).includes(`ExecStart=${program} `),
+  )
+
+/** Implements `host.files.binFolder`. */
+const findBinFolder = (root: string, names: readonly string[]): BinFolder => {
+  for (const name of names) {
+    const [first, second] = BIN_FOLDERS.filter((folder) => existsSync(`${root}${folder}/${name}`))
+    if (second !== undefined && isStartedByK3sUnit(root, `${second}/${name}`)) return second
+    if (first !== undefined) return first
+  }
+  return isReadOnly(root, STANDARD) ? OTHER : STANDARD
+}
 
 /**
  * The initial buffer size for files that report a size of zero, as those in /proc and /sys do. They are

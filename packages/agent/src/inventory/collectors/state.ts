@@ -1,21 +1,73 @@
 import { release } from 'node:os'
+import { readdir } from 'node:fs/promises'
 import { DROVER_LAYOUT, type HostStateSection } from '@drover/protocol'
 import { REQUIRED_SYSCTLS } from '@drover/protocol/systems'
 import { findUnmanagedK3sFiles, K3S_INSTALL_INDICATORS } from '../../core/inventory/unmanaged-k3s.ts'
 import { sysctlPath } from '../../core/inventory/kernel-defaults.ts'
 import { K3S_KERNEL_MODULES, kernelModuleStates } from '../../core/inventory/kernel-modules.ts'
-import { parseProcSockets, type ListeningSocket } from '../../core/parse/linux/proc-sockets.ts'
+import { type ListeningSocket, parseProcSockets } from '../../core/parse/linux/proc-sockets.ts'
 import type { CollectorContext } from '../collector.ts'
 import { existingPaths } from '../existing-paths.ts'
-import { readPortConflicts } from '../read-port-conflicts.ts'
 import { withTimeoutOrNull } from '../with-timeout.ts'
-import { readAcceptRa } from '../read-accept-ra.ts'
 import { readK3sCertificates } from '../read-certificates.ts'
 import { readDataDisk } from '../read-data-disk.ts'
 import { readExistingK3s } from '../read-existing-k3s.ts'
 import { readText } from '../read-text.ts'
 import { findSocketOwners } from '../socket-owners.ts'
 import { readHostTraits } from '../traits/index.ts'
+import {
+  findPortConflicts,
+  type SocketOwner,
+  socketsOnK3sPorts,
+} from '../../core/inventory/port-conflicts.ts'
+
+/** The host queries needed to find out which process uses a port. */
+type PortQueries = {
+  readonly sockets: () => Promise<readonly ListeningSocket[]>
+  readonly owners: (inodes: ReadonlySet<string>) => Promise<ReadonlyMap<string, SocketOwner>>
+  /** Returns true if a k3s that Drover installed is running. */
+  readonly ourK3sRuns: () => Promise<boolean>
+}
+
+/**
+ * Lists the k3s ports that other processes use, formatted by {@link findPortConflicts}. Only sockets that are
+ * still open after all queries count. Otherwise Drover's own k3s, exiting between queries, would look like a
+ * conflict.
+ */
+export const readPortConflicts = async ({
+  sockets,
+  owners,
+  ourK3sRuns,
+}: PortQueries): Promise<readonly string[]> => {
+  const before = socketsOnK3sPorts(await sockets())
+  if (before.length === 0) return []
+  const socketOwners = await owners(new Set(before.map(({ inode }) => inode)))
+  const runs = await ourK3sRuns()
+  const open = new Set((await sockets()).map(({ inode }) => inode))
+  return findPortConflicts(
+    before.filter(({ inode }) => open.has(inode)),
+    socketOwners,
+    runs,
+  )
+}
+
+const FOLDER = 'net/ipv6/conf'
+const MAX_INTERFACES = 32
+
+/** Each pod has an interface, and none of them gets router advertisements. */
+const IGNORED = /^(?:(?:all|default|lo)$|veth|cali|lxc|cni|flannel)/
+
+/** Reads `accept_ra` of the host's interfaces. The names have slashes, because an interface's may have dots. */
+const readAcceptRa = async (): Promise<readonly (readonly [sysctl: string, value: number])[]> => {
+  const interfaces = await readdir(`/proc/sys/${FOLDER}`).catch(() => [])
+  return Promise.all(
+    interfaces
+      .filter((name) => !IGNORED.test(name))
+      .slice(0, MAX_INTERFACES)
+      .map((name) => `${FOLDER}/${name}/accept_ra`)
+      .map(async (sysctl) => [sysctl, Number((await readText(`/proc/sys/${sysctl}`, 64)) ?? 'NaN')] as const),
+  )
+}
 
 /**
  * The time limit for inspecting an unmanaged k3s. It is long because hashing the binary in a low-priority

@@ -1,18 +1,55 @@
 import {
+  K3S_LAYOUT,
+  type LogLine,
+  type LogStart,
+  redactSecrets,
   type ToAgentBody,
   type ToCoordinatorBody,
-  type LogStart,
-  type LogLine,
-  K3S_LAYOUT,
 } from '@drover/protocol'
 import { JOURNAL_ENTRY_FIELDS, type JournalEntry, parseJournalEntry } from '../../core/logs/journal-entry.ts'
 import { createComponentFilter } from '../../core/logs/component-filter.ts'
 import type { LogSources } from '../../host/log-sources.ts'
 import { splitIntoChunks } from '../shared/split-into-chunks.ts'
 import { readLogMask } from './log-mask.ts'
-import { type LogSearchResult, createLogLineCollector, MAX_LINE_LENGTH } from './line-collector.ts'
 import { parseContainerdLog } from '../../core/logs/containerd-lines.ts'
 import { absolutePath, joinPath } from '../../host/path.ts'
+
+/** Matching log lines, oldest first. See the `logs.found` message. */
+type LogSearchResult = {
+  readonly lines: readonly LogLine[]
+  readonly more: boolean
+  readonly begins: LogStart | null
+}
+
+/** Collects log lines from newest to oldest until a limit is reached. */
+type LogLineCollector = {
+  /** Adds a line, with secrets masked. Returns false once the collector is full. */
+  readonly add: (line: LogLine) => boolean
+  readonly oldestFirst: () => readonly LogLine[]
+}
+
+const MAX_LINE_LENGTH = 2_000
+
+/** Creates an empty collector that holds up to `lines` lines and `bytes` bytes of text. */
+const createLogLineCollector = (
+  limits: Pick<ToAgentBody<'logs.search'>, 'lines' | 'bytes'>,
+): LogLineCollector => {
+  const lines: LogLine[] = []
+  let bytes = 0
+  return {
+    add: (line) => {
+      const text = maskLine(line.text.slice(0, MAX_LINE_LENGTH))
+      lines.push({ ...line, text })
+      bytes += Buffer.byteLength(text)
+      return lines.length < limits.lines && bytes < limits.bytes
+    },
+    oldestFirst: () => lines.toReversed().toSorted((a, b) => a.at - b.at),
+  }
+}
+
+/** A PEM key spans several log lines, and the middle ones can only be recognized by being pure base64. */
+const maskLine = (text: string): string =>
+  /^[A-Za-z0-9+/]{32,}={0,2}$/.test(text) ? '[secret]' : redactSecrets(text, [])
 
 const CONTAINERD_DIR = absolutePath(`${K3S_LAYOUT.data}/agent/containerd`)
 /** Only the tail of the log is read, because the file can reach 50 MB. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { HostReader } from '../../host/host.ts'
 import type { HostProcess } from '../../host/kernel.ts'
-import { awaitIdlePackageManager } from './await-idle.ts'
+import { awaitIdlePackageManager } from '../host-reboot.ts'
 
 const UNIT = '/system.slice/drover-packages.service'
 

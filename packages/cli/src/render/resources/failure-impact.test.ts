@@ -1,7 +1,7 @@
 import type { ClusterResponse, EtcdResponse } from '@drover/protocol'
 import { SAMPLE_CLUSTER, SAMPLE_ETCD_STATUS } from '@drover/test/kit/cli/fixtures.ts'
 import { expect, it } from 'vitest'
-import { renderFailureImpact } from './failure-impact.ts'
+import { renderFailureImpact } from '../../commands/describe.ts'
 
 const [member] = SAMPLE_CLUSTER.members
 const [voter] = SAMPLE_ETCD_STATUS.members

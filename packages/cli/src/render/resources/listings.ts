@@ -1,20 +1,34 @@
 import {
   type Artifact,
   type ClusterResponse,
-  type HostResponse,
   formatMessage,
+  type HostResponse,
   type RunResponse,
   type SnapshotResponse,
   type TokenResponse,
 } from '@drover/protocol'
-import { formatDuration, countDoneSteps, countTotalSteps } from '@drover/protocol/summary'
+import { countDoneSteps, countTotalSteps, formatDuration } from '@drover/protocol/summary'
 import { findDownEndpointServer } from './api-endpoint.ts'
 import type { ResourceListing } from '../text/list-output.ts'
 import { formatAge, formatLatency, formatSize } from '../text/units.ts'
 import { runStateLabel } from '../runs/run.ts'
 import { NO_CLUSTERS_TEXT } from './live-status.ts'
-import { tokenExpiryText } from './token-expiry.ts'
 import { rebootLabel } from './os-updates.ts'
+
+const STOPPED: Readonly<Record<string, string>> = {
+  'finding.join-token-no-creator': 'creator has no API token',
+  'finding.join-token-old-pin': 'TLS key has changed',
+}
+
+/** The EXPIRES column of `get tokens`. `drover status` has the remedy for each warning. */
+const tokenExpiryText = (token: TokenResponse, now: number): string => {
+  const { revokedAt, expiresAt, usableUntil = expiresAt, warning } = token
+  if (revokedAt !== null) return 'revoked'
+  const stopped = STOPPED[warning?.code ?? '']
+  if (stopped !== undefined) return `unusable: ${stopped} (see drover status)`
+  if (usableUntil < now) return 'expired'
+  return `in ${formatDuration(usableUntil - now)}${warning === undefined ? '' : ' (expires soon; see drover status)'}`
+}
 
 const labels = (all: Readonly<Record<string, string>>): string =>
   Object.entries(all)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { SAMPLE_CLUSTER } from '@drover/test/kit/cli/fixtures.ts'
-import { renderSchedules } from './schedules.ts'
+import { renderSchedules } from '../../commands/describe.ts'
 
 const [SCHEDULE] = SAMPLE_CLUSTER.schedules
 const now = (SCHEDULE?.lastAt ?? 0) + 3_600_000

@@ -2,7 +2,7 @@ import { EventSchema, ProblemSchema, type Route, ROUTE_NAMES, ROUTES } from '@dr
 import { describe, expect, it } from 'vitest'
 import * as z from 'zod'
 import { FROZEN_API_LEVELS } from './index.ts'
-import { nearestOlderValue } from './nearest.ts'
+import { nearestOlderValue } from './converter.ts'
 import { type FrozenApiLevel, type ObjectShape, routeKey, type ResponseShape } from './shape.ts'
 
 // These tests compare the current response schemas with those of each older API level. They work on schemas,

@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify'
-import type { Problem, RouteName } from '@drover/protocol'
+import { HostLabelsBodySchema, type Problem, type RouteName } from '@drover/protocol'
 import { readKubeconfigId } from '@drover/protocol/kubeconfig'
 import { auditActionOf } from '@drover/protocol/summary'
 import { trackDiskFull } from '../../fleet/commit.ts'
@@ -12,7 +12,18 @@ import { readRun } from '../../store/runs.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import type { Api } from '../types.ts'
 import { targetClusterOf } from './cluster-scope.ts'
-import { labelDetailsOf } from './label-audit.ts'
+
+/**
+ * Returns the labels that a request sets and removes, for its audit entry, because its path has only the
+ * host.
+ */
+const labelDetailsOf = ({ routeOptions, body }: FastifyRequest): string => {
+  const change =
+    routeOptions.config.name === 'host-label.update' ? HostLabelsBodySchema.safeParse(body).data : undefined
+  if (change === undefined) return ''
+  const set = Object.entries(change.set).map(([key, value]) => `${key}=${value}`)
+  return ` (${[...set, ...change.remove.map((key) => `${key}-`)].join(' ')})`
+}
 
 type Deps = Pick<Context, 'db' | 'state' | 'log' | 'wallTime'>
 

@@ -1,26 +1,103 @@
+import type { ServerResponse } from 'node:http'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import {
+  cidrContains,
   DroverError,
   hasPermission,
+  parseCidr,
   type Permission,
   type Route,
-  cidrContains,
-  parseCidr,
 } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { verifyOrderTicket } from '../../hosts/orders/secrets/transfer-ticket.ts'
 import { rateLimitKeyOfIp } from '../../fleet/hub/address-key.ts'
-import type { Principal } from '../../store/api-tokens.ts'
+import type { ApiTokenRow, Principal } from '../../store/api-tokens.ts'
 import { authenticateBearer } from './authenticate.ts'
-import { createTokenLifetimeGuard } from './close-on-token-end.ts'
-import { createAuthFailureLimit } from './auth-failure-limit.ts'
 import { API_LIMITS, type ApiLimits } from './limits.ts'
 import { RateLimitError } from './rate-error.ts'
 import { useRateLimits } from './rate-limits.ts'
-import { isWebPageRequest, authenticateSession } from './web-session.ts'
+import { authenticateSession, isWebPageRequest } from './web-session.ts'
 import type { Api } from '../types.ts'
 import { enforceClusterScope } from './cluster-scope.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
+
+/** The longest delay that setTimeout supports. */
+const MAX_TIMER_MS = 2 ** 31 - 1
+
+/** Keeps a response open only while the token is valid. */
+type TokenLifetimeGuard = (token: ApiTokenRow, raw: ServerResponse) => void
+
+/**
+ * Returns a function that ties a long-lived response or upload to its token. The connection is closed when
+ * the token is revoked or expires.
+ */
+const createTokenLifetimeGuard = ({
+  listen,
+  wallTime,
+}: Pick<Context, 'listen' | 'wallTime'>): TokenLifetimeGuard => {
+  const open = new Map<string, Set<ServerResponse>>()
+  listen(({ said: message }) => {
+    if (message.code !== 'token.ended') return
+    for (const raw of open.get(String(message.args['id'])) ?? []) raw.destroy()
+  })
+  return ({ id, expires_at }, raw) => {
+    if (raw.destroyed) return
+    const all = open.get(id) ?? new Set()
+    open.set(id, all.add(raw))
+    let timer: NodeJS.Timeout | undefined
+    const arm = (): void => {
+      const remainingMs = expires_at - wallTime()
+      if (remainingMs <= 0) return void raw.destroy()
+      timer = setTimeout(arm, Math.min(remainingMs, MAX_TIMER_MS)).unref()
+    }
+    raw.once('close', () => {
+      clearTimeout(timer)
+      all.delete(raw)
+      if (all.size === 0) open.delete(id)
+    })
+    arm()
+  }
+}
+
+const WINDOW_MS = 60_000
+const MAX_TRACKED_ADDRESSES = 10_000
+
+/**
+ * Counts failed authentications per address. After too many in a minute, the address is blocked for a while,
+ * even with a valid token.
+ */
+type AuthFailureLimit = {
+  readonly recordFailure: (address: string) => void
+  /** Returns how long the address remains blocked, or 0 if it isn't blocked. */
+  readonly blockedForMs: (address: string) => number
+}
+
+type Failures = { readonly count: number; readonly until: number }
+
+/** Creates the limit. Counts are kept in memory, for the most recently failing addresses only. `now` is in ms. */
+const createAuthFailureLimit = (
+  now: () => number,
+  { perMinute, refusedMs }: ApiLimits['failedTokens'],
+): AuthFailureLimit => {
+  const failures = new Map<string, Failures>()
+  const current = (address: string): Failures => {
+    const found = failures.get(address)
+    return found === undefined || now() > found.until ? { count: 0, until: now() + WINDOW_MS } : found
+  }
+  return {
+    recordFailure: (address) => {
+      const { count, until } = current(address)
+      failures.delete(address)
+      const [oldest] = failures.keys()
+      if (failures.size >= MAX_TRACKED_ADDRESSES && oldest !== undefined) failures.delete(oldest)
+      failures.set(address, { count: count + 1, until: count + 1 === perMinute ? now() + refusedMs : until })
+    },
+    blockedForMs: (address) => {
+      const { count, until } = current(address)
+      return count < perMinute ? 0 : until - now()
+    },
+  }
+}
 
 const ANONYMOUS: Principal = { name: 'nobody', role: 'viewer', cluster: null, token: null }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { createRateLimiter } from './rate-limiter.ts'
+import { createRateLimiter } from './rate-limits.ts'
 
 describe('createRateLimiter', () => {
   const budget = { perSecond: 1, burst: 2, description: 'two' }

@@ -9,7 +9,7 @@ import {
   makeScriptedHost,
 } from '../../../../../test/kit/coordinator/scripted-host.ts'
 import { responseFormatsOf } from '../levels/index.ts'
-import { createListItemSerializer } from './list-item-serializer.ts'
+import { createListItemSerializer } from './response-sender.ts'
 
 const writerOf = (name: RouteName): ReturnType<typeof createListItemSerializer> =>
   createListItemSerializer(name, responseFormatsOf(ROUTES[name])(API_LEVEL))

@@ -1,6 +1,6 @@
 import { text } from 'node:stream/consumers'
 import { expect, it } from 'vitest'
-import { streamJsonArray } from './list-stream.ts'
+import { streamJsonArray } from './response-sender.ts'
 
 it.each([0, 1, 900])(
   '%i streamed items form a JSON array, even if one is larger than a chunk',

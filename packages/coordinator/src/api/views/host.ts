@@ -1,4 +1,4 @@
-import type { HostResponse } from '@drover/protocol'
+import { Capability, type HostResponse } from '@drover/protocol'
 import { keyFingerprint } from '@drover/protocol/node'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
@@ -7,8 +7,14 @@ import { confirmedNodeLookup, type NodeLookup } from '../../fleet/state/confirme
 import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
 import { observedClusterOf, staleSectionsOf } from '../../fleet/state/planner-view.ts'
 import { firewallView } from '../../health/status/firewall.ts'
-import { osUpdatesView } from './os-updates.ts'
-import { clusterOfHost, type HostConnection, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost, type FleetState, type HostConnection } from '../../fleet/state/fleet-state.ts'
+
+/** A host's pending reboot and last OS update. Empty if its Drover agent doesn't report them. */
+const osUpdatesView = ({ facts, capability }: HostRow): Pick<HostResponse, 'rebootPending' | 'osUpdates'> => {
+  if (facts === null || capability < Capability.osUpdates) return {}
+  const { rebootPending, osUpdates } = facts.value.facts
+  return rebootPending === undefined ? { osUpdates } : { rebootPending, osUpdates }
+}
 
 const NEVER_CONNECTED: HostConnection = { online: false, onlineAt: 0, clockOffsetMs: null }
 

@@ -5,7 +5,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
-import { upgradeRollbackHint } from './upgrade-rollback.ts'
+import { upgradeRollbackHint } from './run.ts'
 
 const NEW = 'v1.36.2+k3s1'
 

@@ -1,5 +1,11 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { HOST_COPY_LAYOUT } from '@drover/protocol'
+import {
+  presentEpochStatement,
+  signEpochStatement,
+  toVerifyKey,
+  verifyEpochStatement,
+} from '@drover/protocol/node'
 import type { RecoveryKey } from '../../backups/archives/recovery-key.ts'
 import { archiveFolderOf } from '../../backups/snapshots/archive-folder.ts'
 import { localUrlsOf, type Network, settingsForThisMachine } from './recovery/choose-address.ts'
@@ -13,7 +19,6 @@ import {
 import { copyClusterBackups } from './recovery/copy-cluster-backups.ts'
 import { hasData, removeStagingDir, stagingDirOf, switchToStagedData } from './recovery/data-dir-switch.ts'
 import { formatBackupList, formatRecoveryPlan, type RecoveryPlan } from './recovery/describe-backups.ts'
-import { findRunningCoordinator } from './recovery/find-running-coordinator.ts'
 import { type LocalAgent, openFirewallPort } from './recovery/local-agent.ts'
 import { readRecoveryKey, trustedKeysOf } from './recovery/read-key.ts'
 import { offerClusterRestores, reportRecovery } from './recovery/report-recovery.ts'
@@ -21,7 +26,7 @@ import { prepareStagedData, unpackCoordinatorBackup } from './recovery/stage-coo
 import { databaseSettingsFileOf, databaseUrlFromEnv } from '../../store/database-url.ts'
 import { lockFileOf, tryLock } from '../../store/sqlite/open-lock.ts'
 import { inspectDatabaseBackup } from '../../store/sqlite/restore-database.ts'
-import { readKeys, readSettings } from '../../system/data-dir.ts'
+import { type CoordinatorKeys, readKeys, readSettings } from '../../system/data-dir.ts'
 import { findBackupsInTarget } from '../../backups/targets/find-backups.ts'
 import { type RecoveryArguments, refuseCommand } from './arguments.ts'
 import type { DatabaseCommandContext, InitOutput } from './init.ts'
@@ -29,6 +34,26 @@ import { lockDataDir } from './lock-data-dir.ts'
 import { confirm, type Terminal } from './prompt.ts'
 import { controlService, coordinatorServiceState } from './service.ts'
 import type { UnreadableFile } from '../../backups/targets/target-store.ts'
+
+const TIMEOUT_MS = 3_000
+
+/** Looks for a coordinator with these keys. It is shown the lowest epoch, which has no effect on it. */
+const findRunningCoordinator = async (
+  urls: readonly string[],
+  keys: CoordinatorKeys,
+): Promise<{ readonly url: string; readonly epoch: number } | null> => {
+  const key = toVerifyKey(keys.signing.publicKey)
+  const question = signEpochStatement({ epoch: 1, endpoints: [...urls] }, keys)
+  const answers = await Promise.all(
+    urls.map(async (url) => {
+      const options = { proxies: null, signal: AbortSignal.timeout(TIMEOUT_MS) }
+      const answer = await presentEpochStatement(new URL(url), question, options)
+      const statement = answer === null || key === null ? null : verifyEpochStatement(answer, key)
+      return statement === null ? [] : [{ url, epoch: statement.epoch }]
+    }),
+  )
+  return answers.flat()[0] ?? null
+}
 
 /** `release` is the folder of this program. */
 export type RecoveryContext = DatabaseCommandContext & {

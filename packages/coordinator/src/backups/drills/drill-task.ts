@@ -1,19 +1,64 @@
 import { rm } from 'node:fs/promises'
-import { DroverError } from '@drover/protocol'
-import type { DrillRequest } from '@drover/protocol/backups'
-import type { Context } from '../../fleet/context.ts'
-import type { ActiveDrill, DrillSource } from '../../fleet/state/drills.ts'
+import { createMessage, DroverError, type Message } from '@drover/protocol'
+import type { DrillRequest, DrillResult } from '@drover/protocol/backups'
+import { pluralize } from '@drover/protocol/summary'
+import type { ChangeDeps, Context } from '../../fleet/context.ts'
+import {
+  type ActiveDrill,
+  type DrillRecord,
+  drillRecordsSetting,
+  type DrillSource,
+} from '../../fleet/state/drills.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { newId } from '../../system/ids.ts'
 import type { Task } from '../../fleet/task.ts'
-import { recordDrillResult } from './record-result.ts'
 import { drillFolderOf, type DrillVerdict, runDrill } from './run-drill.ts'
 import { drillDueAt } from './schedule.ts'
 import { isClusterChanging, isEtcdFull, onlineServersOf } from './servers.ts'
 import { backupsByCluster, findDrillSource, locationNameOf, requireDrillSource } from './sources.ts'
 import { drillSubjectOf } from './status.ts'
+import { commit } from '../../fleet/commit.ts'
+import { isDiskFault } from '../../store/is-disk-fault.ts'
+
+const messageOf = (cluster: string, result: DrillResult): Message => {
+  const { outcome, backup, location } = result
+  const reason = result.reason ?? ''
+  if (outcome === 'skipped') return createMessage('drill.skipped', { cluster, reason })
+  if (outcome === 'failed') return createMessage('drill.failed', { cluster, backup, location, reason })
+  const objects = pluralize(result.objects ?? 0, 'object')
+  return createMessage('drill.passed', { cluster, backup, location, host: result.host ?? '', objects })
+}
+
+const recordAfter = (before: DrillRecord | undefined, last: DrillResult): DrillRecord => {
+  if (last.outcome === 'passed') return { last, lastProved: last }
+  return { lastProved: null, ...before, last, ...(last.outcome === 'failed' ? { unresolved: last } : {}) }
+}
+
+/**
+ * Stores a drill's result with its event, and drops the records of deleted clusters. On a full disk the
+ * result is kept in memory, so that the drill doesn't start again at once.
+ */
+export const recordDrillResult = (
+  context: ChangeDeps,
+  { uid, name }: ClusterRow,
+  last: DrillResult,
+): Promise<void> =>
+  context.withLock(async () => {
+    const { clusters, drills } = context.state
+    const uids = new Set([...clusters.values()].map((cluster) => cluster.uid))
+    if (!uids.has(uid)) return
+    const record = recordAfter(drills.records.get(uid), last)
+    const all = new Map([...drills.records].filter(([one]) => uids.has(one))).set(uid, record)
+    const event = { at: last.at, cluster: name, host: last.host, run: null, said: messageOf(name, last) }
+    await commit(context, { settings: [drillRecordsSetting(all)], events: [event] }).catch(
+      (error: unknown) => {
+        if (!isDiskFault(error)) throw error
+      },
+    )
+    drills.records.set(uid, record)
+  })
 
 const TASK_NAME = 'restore-drills'
 /** Each drill downloads and decrypts a backup on the coordinator. */

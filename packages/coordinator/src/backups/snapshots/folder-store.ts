@@ -2,9 +2,14 @@ import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { DroverError, type Snapshot, SnapshotNameSchema } from '@drover/protocol'
 import { manifestPathOf, removeArchive, streamFile } from '../archives/archive-files.ts'
-import { type ArchiveListDeps, removeUnfinishedArchives } from '../archives/list-archives.ts'
+import {
+  type ArchiveListDeps,
+  lastWrittenFirst,
+  listArchives,
+  removeUnfinishedArchives,
+} from '../archives/list-archives.ts'
 import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/partial-uploads.ts'
-import { RESERVED_DISK_BYTES, describeSpaceShortage } from '../../system/free-space.ts'
+import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import {
   type BackupFolder,
   backupFolderOf,
@@ -14,9 +19,50 @@ import {
   orIfMissing,
 } from './backup-folders.ts'
 import type { BackupRef, BackupStore } from '../../fleet/backup-store.ts'
-import { assignLegacyFiles } from './legacy-files.ts'
-import { scanBackupFolders } from './scan-folders.ts'
+import { assignLegacyFiles, listLegacyFiles } from './legacy-files.ts'
 import { isDiskFullError, withStorageErrorHints } from './storage-errors.ts'
+import type { LocalArchive } from '../../fleet/state/archives.ts'
+import { type BackupFile, backupKey } from '../../store/backups.ts'
+
+/** `replaced` are the files that a later backup of the same name supersedes. A crash can leave them behind. */
+type Scan = { readonly backups: readonly BackupFile[]; readonly replaced: readonly BackupFile[] }
+
+/** An archive that was written again has the modification time of the backup's arrival. */
+const toBackupFiles = async (archive: LocalArchive): Promise<readonly BackupFile[]> => {
+  const { cluster, createdAt } = archive.manifest
+  if (cluster === null) return []
+  const found = await orIfMissing(stat(archive.path), null)
+  return found === null
+    ? [{ ...cluster, since: createdAt, archive, damage: 'the backup file is missing' }]
+    : [{ ...cluster, since: Math.min(createdAt, Math.round(found.mtimeMs)), archive }]
+}
+
+/** Chooses among the files of one name. After a rollback, an older release may have stored a newer snapshot. */
+const choose = (files: readonly BackupFile[]): Scan => {
+  const [archived, ...older] = files.filter(({ archive }) => archive !== undefined)
+  const legacy = files.find(({ archive }) => archive === undefined)
+  if (archived === undefined || legacy === undefined) return { backups: files.slice(0, 1), replaced: older }
+  if (archived.snapshot.sha256 === legacy.snapshot.sha256)
+    return { backups: [{ ...legacy, ...archived }], replaced: older }
+  const [newer, other] = legacy.since > archived.since ? [legacy, archived] : [archived, legacy]
+  return { backups: [newer], replaced: [other, ...older] }
+}
+
+/** Finds the backups in the folders, and pairs each archive with the file that it was converted from. */
+const scanBackupFolders = async (folders: readonly BackupFolder[], deps: ArchiveListDeps): Promise<Scan> => {
+  const [archives, legacy]: [LocalArchive[], BackupFile[]] = [[], []]
+  for (const folder of folders) {
+    archives.push(...(await listArchives(folder.path, deps)))
+    legacy.push(...(await listLegacyFiles(folder)))
+  }
+  const files = [...(await Promise.all(lastWrittenFirst(archives).map(toBackupFiles))).flat(), ...legacy]
+  const byName = Map.groupBy(files, ({ uid, snapshot }) => backupKey(uid ?? snapshot.cluster, snapshot.name))
+  const chosen = [...byName.values()].map(choose)
+  return {
+    backups: chosen.flatMap(({ backups }) => backups),
+    replaced: chosen.flatMap(({ replaced }) => replaced),
+  }
+}
 
 /** How long a partial upload is kept after it last grew. */
 const PARTIAL_UPLOAD_TTL_MS = 7 * 86_400_000

@@ -19,17 +19,16 @@ import { backupPathOf, type SignedManifest } from '@drover/protocol/backups'
 import { newManifestKeys, writeTestArchive } from '@drover/test/kit/coordinator/archives.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { findBackupsInTarget } from './find-backups.ts'
-import { folderErrorOf } from './folder-errors.ts'
-import { selectUploads } from './select-uploads.ts'
-import { createUploadTask } from './upload-backups.ts'
-import { createThrottle } from './upload.ts'
 import {
   copyDatabaseManually,
   restartCoordinatorWith,
   restoreDatabaseBackup,
 } from '@drover/test/kit/coordinator/restore-backup.ts'
-import { createFolderStore } from './folder-store.ts'
+import { findBackupsInTarget } from './find-backups.ts'
+import { createFolderStore, folderErrorOf } from './folder-store.ts'
+import { selectUploads } from './select-uploads.ts'
+import { createUploadTask } from './upload-backups.ts'
+import { createThrottle } from './upload.ts'
 import { openOwnBackups } from './own-backups.ts'
 import { TargetDownError, unusable } from './target-store.ts'
 

@@ -1,25 +1,51 @@
 import {
+  createMessage,
   DroverError,
   type Finding,
-  type Plan,
   formatMessage,
-  type RotatableCredential,
-  createMessage,
+  type Plan,
   type ResolvedConfig,
+  type RotatableCredential,
 } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { reportedIncarnationOf, withHostIncarnation } from '../../fleet/state/host-incarnation.ts'
 import {
+  hostsWithClusterTokens,
   type NamedClusterConfig,
   serverNeedingAgentUpdate,
   type TokenHolder,
-  hostsWithClusterTokens,
   withReportedRotations,
 } from '../../fleet/state/token-holders.ts'
-import { memberHostsOf, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import { requiredTokenNames } from '../../hosts/orders/secrets/cluster-tokens.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../../hosts/orders/secrets/missing-tokens.ts'
-import { findUnfinishedRestore } from './check-unfinished-restore.ts'
+import { backupsOfCluster } from '../../fleet/state/backups.ts'
+import type { HostRow } from '../../store/hosts.ts'
+
+const hasRunAsServer = ({ facts }: HostRow): boolean =>
+  facts?.value.facts.k3s?.role === 'server' && facts.value.facts.k3s.wasActive
+
+/**
+ * A restore with `--onto` replaces the servers when it is approved. If it is then cancelled, no server has
+ * the data, and a plan for the spec would start an empty cluster.
+ */
+const findUnfinishedRestore = (state: FleetState, plan: Plan): readonly Finding[] => {
+  const cluster = state.clusters.get(plan.cluster)
+  if (cluster === undefined || plan.requests.length > 0) return []
+  const { roles, incarnation } = cluster.settled
+  const [server, ...others] = memberHostsOf(state, roles).filter(({ id }) => roles[id] === 'server')
+  if (server === undefined || server.facts === null || others.length > 0) return []
+  const backups = backupsOfCluster(state, cluster)
+  const isUnfinished =
+    !hasRunAsServer(server) &&
+    backups.length > 0 &&
+    backups.every(({ snapshot }) => snapshot.incarnation < incarnation)
+  const message = createMessage('finding.restore-onto.unfinished', {
+    cluster: cluster.name,
+    host: server.name,
+  })
+  return isUnfinished ? [{ level: 'fatal', said: message, on: [] }] : []
+}
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys'>
 

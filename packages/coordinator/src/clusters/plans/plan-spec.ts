@@ -1,3 +1,4 @@
+import type { HostId, ResolvedConfig } from '@drover/protocol'
 import type { Context, PlanningDeps } from '../../fleet/context.ts'
 import { waitForLeftoverOrders } from '../../hosts/orders/wait-for-orders.ts'
 import { findBlockedJoins } from '../../hosts/queries/check-network.ts'
@@ -6,7 +7,25 @@ import { createPlan, type PlanRequest, previewResolvedConfig, type StoredPlan } 
 import { findAddressConflicts } from './find-address-conflicts.ts'
 import { measureRoundTrips } from './measure-round-trips.ts'
 import { refreshHostsForSpec } from './refresh-inventory.ts'
-import { configWithReturnedHosts } from './returned-hosts.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+
+/**
+ * Returns a cluster's resolved config for a plan that the operator will review, or undefined if there is no
+ * such cluster. An automatically replaced host that is back online loses its `unasked` flag, so that the plan
+ * wipes it and lists the data that will be deleted.
+ */
+const configWithReturnedHosts = (
+  { clusters, live }: FleetState,
+  name: string,
+): ResolvedConfig | undefined => {
+  const resolved = clusters.get(name)?.settled
+  if (resolved?.lost === undefined) return resolved
+  const lost = Object.entries(resolved.lost).map(([id, { unasked, ...rest }]) => {
+    const isBack = live.get(id as HostId)?.online === true
+    return [id, isBack || unasked === undefined ? rest : { ...rest, unasked }] as const
+  })
+  return { ...resolved, lost: Object.fromEntries(lost) }
+}
 
 type Deps = PlanningDeps & Pick<Context, 'questions' | 'hostWaitTimeoutMs' | 'hub'>
 

@@ -1,32 +1,133 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { Plan, PlannerInput } from '@drover/protocol'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { ActionHistory, Plan, PlannerInput } from '@drover/protocol'
+import type { ChangeDeps, CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { decideRound, type RoundDecision } from '../../core/reconciler/decide-round.ts'
 import { planRound } from '../../core/planner/plan-round.ts'
 import { isWindowWait } from '../../core/planner/upgrade/maintenance-window.ts'
 import { membersOf } from '../../core/planner/cluster-state/members.ts'
 import { waitForFreshFacts } from '../../core/planner/waits/wait.ts'
-import { approvedRequests } from '../../core/planner/requests.ts'
+import {
+  approvedRequests,
+  isSnapshotRestored,
+  needsApproval,
+  restoreRequestOf,
+} from '../../core/planner/requests.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
-import { readPlanRow, parsePlanRow } from '../../store/plans.ts'
+import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { isRunStalled } from '../run-stalled.ts'
-import { recentAttemptsOf } from './recent-attempts.ts'
-import { openRequests } from '../../fleet/state/fleet-state.ts'
+import { type FleetState, openRequests } from '../../fleet/state/fleet-state.ts'
 import { requestHealthChecks } from '../../hosts/queries/request-checks.ts'
 import { requestFirewallProbes } from './firewall/request-probes.ts'
 import { executePlanningRound } from './execute-round.ts'
 import { reconcileBackups } from './reconcile-backups.ts'
 import { buildPlannerInput } from '../planner-input.ts'
 import { changesEtcdMembers, requestFastReporting } from '../../hosts/orders/fast-reporting.ts'
-import { withdrawUnansweredRequests } from './withdraw-requests.ts'
-import { storeRoleChanges } from './store-role-changes.ts'
-import { withStaleNodes } from './stale-nodes.ts'
 import { restrictStepsAfterDbRestore } from './restrict-round.ts'
 import { findSuperseded, isSuperseded } from '../../fleet/state/recovery.ts'
 import { awaitedServersOf } from '../../failover/takeover/await-servers.ts'
+import type { OrderRow } from '../../store/orders.ts'
+import { commit } from '../../fleet/commit.ts'
+import { advanceRoleChanges } from '../../core/planner/membership/advance-role-changes.ts'
+import { withdrawRequest } from '../../store/requests.ts'
+import { type HostRow, readHosts } from '../../store/hosts.ts'
+import { nodesWithoutHost } from '../../fleet/state/hostless-nodes.ts'
+import { removedHostName } from '../../fleet/state/removed-host-name.ts'
+
+/**
+ * A host with a k3s that Drover didn't install may have been joined by hand, so Drover must not delete its
+ * Node.
+ */
+const hasOwnK3s = ({ inventory, facts }: HostRow): boolean =>
+  (inventory.sections.state?.foreignK3s.length ?? 0) > 0 && (facts?.value.facts.claim ?? null) === null
+
+const isNamed = ({ id, name: stored }: HostRow, name: string): boolean =>
+  stored === name || stored === removedHostName({ id, name })
+
+/** The spec may no longer have a former member's `nodeName`, which is usually its full hostname. */
+const hadNode = ({ spec: { nodes = {} } }: PlannerInput, host: HostRow, node: string): boolean =>
+  isNamed(host, node) ||
+  (node.includes('.') && host.hostname.toLowerCase() === node) ||
+  Object.entries(nodes).some(([name, { nodeName }]) => nodeName === node && isNamed(host, name))
+
+/**
+ * Adds to the planner's input the Nodes that a restore brought back for hosts that are no longer members,
+ * including removed hosts. Nodes of machines that Drover never knew are left alone.
+ */
+const withStaleNodes = async (
+  { db, state }: Pick<Context, 'db' | 'state'>,
+  input: PlannerInput,
+): Promise<PlannerInput> => {
+  const cluster = state.clusters.get(input.spec.cluster)
+  if (cluster === undefined || restoreRequestOf(input) === undefined || !isSnapshotRestored(input))
+    return input
+  const nodes = nodesWithoutHost(state, cluster)
+  if (nodes.length === 0) return input
+  const hosts = (await readHosts(db)).toSorted((a, b) => b.enrolledAt - a.enrolledAt)
+  const staleNodes = nodes.flatMap(({ name, etcdIsVoter }) => {
+    const stored = hosts.find(
+      (host) => input.settled.roles[host.id] === undefined && hadNode(input, host, name),
+    )
+    if (stored === undefined || hasOwnK3s(state.hosts.get(stored.id) ?? stored)) return []
+    return [{ host: stored.id, node: name, role: etcdIsVoter === undefined ? 'agent' : 'server' } as const]
+  })
+  return { ...input, staleNodes }
+}
+
+const REQUEST_TIMEOUT_MS = 600_000
+
+/**
+ * Withdraws kubeconfig and snapshot requests that no server has answered for 10 minutes, because the
+ * requester has given up by then.
+ */
+const withdrawUnansweredRequests = async (
+  context: Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'publishEvent'>,
+  cluster: string,
+): Promise<void> => {
+  const before = context.now() - REQUEST_TIMEOUT_MS
+  const { state } = context
+  const inFlight = new Set(
+    state.orders
+      .where('cluster', cluster)
+      .filter((order) => order.endedAt === null)
+      .map((order) => order.request),
+  )
+  const unanswered = openRequests(state, cluster).filter(
+    (row) => !needsApproval(row) && row.askedAt <= before && !inFlight.has(row.id),
+  )
+  const message = 'no server has answered within 10 minutes'
+  await commit(context, { requests: unanswered.map((row) => withdrawRequest(row, message)) })
+}
+
+/** Stores the new role of each host that has left its old one, and returns the cluster as it is now. */
+const storeRoleChanges = async (
+  context: CommitDeps & PlanningDeps,
+  name: string,
+): Promise<ClusterRow | undefined> => {
+  const cluster = context.state.clusters.get(name)
+  if (cluster?.settled.roleChanges === undefined) return cluster
+  const { spec, settled } = cluster
+  const advanced = advanceRoleChanges(
+    buildPlannerInput(context, name, { spec, settled, hosts: 'members', requests: [] }),
+  )
+  if (advanced !== settled) await commit(context, { clusters: [{ ...cluster, settled: advanced }] })
+  return context.state.clusters.get(name)
+}
+
+const attemptOf = ({ attempt, state }: OrderRow, before: ActionHistory | undefined): ActionHistory => {
+  const isRefused = state.kind === 'failed' || state.kind === 'refused'
+  return { sent: attempt, said: isRefused ? state.message : (before?.said ?? null) }
+}
+
+/** Returns the attempt count and last error of a cluster's recently sent actions, by action key. */
+const recentAttemptsOf = ({ orders }: FleetState, cluster: string): NonNullable<PlannerInput['tried']> => {
+  const tried: Record<string, ActionHistory> = {}
+  for (const order of orders.where('cluster', cluster))
+    tried[order.actionKey] = attemptOf(order, tried[order.actionKey])
+  return tried
+}
 
 type Deps = ChangeDeps &
   PlanningDeps &

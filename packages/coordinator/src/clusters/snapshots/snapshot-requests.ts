@@ -1,8 +1,11 @@
-import { DroverError, type Finding, type HostId, createMessage, type Snapshot } from '@drover/protocol'
+import { createMessage, DroverError, type Finding, type HostId, type Snapshot } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
-import { withEncryptionOfSnapshot } from '../../core/planner/encryption/restore-encryption.ts'
+import {
+  PRE_ENCRYPTION_SNAPSHOT,
+  withEncryptionOfSnapshot,
+} from '../../core/planner/encryption/restore-encryption.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RequestRow } from '../../store/requests.ts'
@@ -16,9 +19,25 @@ import type { PlanRequest, StoredPlan } from '../plans/create-plan.ts'
 import { prepareRestoreOntoHost } from './restore-onto-host.ts'
 import { type RequestToPlan, storeAndPlanRequest } from '../requests/plan-request.ts'
 import { findLostServers, restoreFindings, type RestoreOptions } from './restore-findings.ts'
-import { wasEncryptedAt } from './restore-encryption.ts'
 import { withSnapshotK3sVersion } from './restore-k3s-version.ts'
-import { newRequest, assertNoActiveRun } from '../requests/requests.ts'
+import { assertNoActiveRun, newRequest } from '../requests/requests.ts'
+import { wantsEncryption } from '../../core/planner/desired-state/secrets-encryption.ts'
+import { parsePlanRow, readPlanIds, readPlanRow } from '../../store/plans.ts'
+
+/**
+ * True if a snapshot has encrypted Secrets, by the spec that was approved when it was taken. If that plan is
+ * no longer stored, the current spec decides.
+ */
+const wasEncryptedAt = async (
+  { db }: Pick<Context, 'db'>,
+  { name: cluster, uid, spec }: ClusterRow,
+  snapshot: Pick<Snapshot, 'name' | 'at'>,
+): Promise<boolean> => {
+  if (snapshot.name.startsWith(PRE_ENCRYPTION_SNAPSHOT)) return false
+  const [id = ''] = await readPlanIds(db, { cluster, uid, isApproved: true, before: snapshot.at, limit: 1 })
+  const row = await readPlanRow(db, id)
+  return wantsEncryption(row === null ? spec : parsePlanRow(row).spec)
+}
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
 

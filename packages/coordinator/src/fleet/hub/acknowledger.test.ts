@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import { createAckBatcher } from './acknowledger.ts'
+import { createAckBatcher } from './session.ts'
 
 it('a lazy acknowledgement goes out with the next other one, or once it fills a frame', async () => {
   const frames: string[][] = []

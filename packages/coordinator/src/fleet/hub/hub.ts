@@ -1,19 +1,98 @@
 import type { IncomingMessage, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
-import { SUBPROTOCOL, WIRE_LIMITS, type CloseCode, type HelloBody } from '@drover/protocol/wire'
-import type { AdmissionPolicy, AdmissionDecision } from '@drover/protocol/node'
-import { WebSocketServer, type WebSocket } from 'ws'
+import {
+  type AcceptMessage,
+  AGENT_WEBSOCKET_PATH,
+  type CloseCode,
+  HELLO_OFFSETS,
+  type HelloBody,
+  MESSAGE_BODY_LIMITS,
+  SIGNATURE_LENGTH,
+  SUBPROTOCOL,
+  WIRE_LIMITS,
+} from '@drover/protocol/wire'
+import type { AdmissionDecision, AdmissionPolicy } from '@drover/protocol/node'
+import { type WebSocket, WebSocketServer } from 'ws'
 import { rateLimitKeyOfIp } from './address-key.ts'
 import { createHandshakeLimiter, type HandshakeLimiter } from './admission.ts'
-import { serveConnection, type ConnectionContext } from './connection.ts'
-import { DEFAULT_HUB_LIMITS, type HubLimits } from './policy.ts'
+import { type ConnectionContext, serveConnection } from './connection.ts'
+import { DEFAULT_HUB_LIMITS, type HubLimits, MAX_HEADERS } from './policy.ts'
 import { createSessionRegistry, type SessionRegistry } from './session-registry.ts'
-import { createBatcher, type Batcher } from './batcher.ts'
-import { limitUnauthenticatedBytes } from './limit-unauthenticated-bytes.ts'
+import { type Batcher, createBatcher } from './batcher.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
-import { offeredLimits } from './offered-limits.ts'
 import type { HubHandler, HubMessageSchemas, HubOptions, HubSession } from './types.ts'
-import { validateUpgrade, upgradeRefusalResponse, type UpgradeRefusal } from './upgrade.ts'
+
+/** The HTTP statuses with which a WebSocket upgrade can be refused. */
+type UpgradeRefusal = 400 | 403 | 405 | 426 | 429 | 431 | 503
+
+/**
+ * Validates an agent's WebSocket upgrade request. Returns the status to refuse it with, or null. Browsers,
+ * which send Origin, are always refused.
+ */
+const validateUpgrade = (request: IncomingMessage, head: Uint8Array): UpgradeRefusal | null => {
+  const { headers } = request
+  if (request.rawHeaders.length >= MAX_HEADERS * 2) return 431
+  if (request.method !== 'GET') return 405
+  if (headers.origin !== undefined) return 403
+  if (headers['sec-websocket-version'] !== '13') return 426
+  if (request.url !== AGENT_WEBSOCKET_PATH || headers['sec-websocket-protocol'] !== SUBPROTOCOL) return 400
+  const hasBody = headers['content-length'] !== undefined || headers['transfer-encoding'] !== undefined
+  return hasBody || head.length > 0 ? 400 : null
+}
+
+const REASONS: Readonly<Record<UpgradeRefusal, string>> = {
+  400: 'Bad Request',
+  403: 'Forbidden',
+  405: 'Method Not Allowed',
+  426: 'Upgrade Required',
+  429: 'Too Many Requests',
+  431: 'Request Header Fields Too Large',
+  503: 'Service Unavailable',
+}
+
+/** Builds the raw HTTP response for a refused upgrade. It echoes nothing from the request. */
+const upgradeRefusalResponse = (status: UpgradeRefusal): string => {
+  const extra = status === 426 ? 'Sec-WebSocket-Version: 13\r\nUpgrade: websocket\r\n' : ''
+  return `HTTP/1.1 ${String(status)} ${REASONS[status]}\r\n${extra}Connection: close\r\nContent-Length: 0\r\n\r\n`
+}
+
+/**
+ * The most that a peer needs to send before it is authenticated: the HELLO handshake message and its framing,
+ * with room for a close frame.
+ */
+const MAX_UNAUTHENTICATED_BYTES = HELLO_OFFSETS.body + WIRE_LIMITS.helloBody + 2 * SIGNATURE_LENGTH + 1_024
+
+/**
+ * Limits the bytes that an unauthenticated peer may send, including incomplete messages, so that many such
+ * peers can't exhaust memory. Call `lift` once the host is authenticated.
+ */
+const limitUnauthenticatedBytes = (socket: Duplex, onExceeded: () => void): { lift: () => void } => {
+  let received = 0
+  const count = (chunk: Buffer): void => {
+    received += chunk.length
+    if (received > MAX_UNAUTHENTICATED_BYTES) onExceeded()
+  }
+  socket.on('data', count)
+  return {
+    lift: () => {
+      socket.off('data', count)
+    },
+  }
+}
+
+/** Heartbeats and their acknowledgements are most of a large fleet's frames, and each has a signature. */
+const SLOW_HEARTBEAT_FROM_SESSIONS = 1_000
+
+/** Returns the limits that ACCEPT announces to a host while `sessions` others are connected. */
+export const offeredLimits = (policy: HubLimits, sessions: number): AcceptMessage['limits'] => {
+  const factor = sessions < SLOW_HEARTBEAT_FROM_SESSIONS ? 1 : 2
+  return {
+    heartbeatMs: policy.times.heartbeat * factor,
+    deadMs: policy.times.dead * factor,
+    controlBody: MESSAGE_BODY_LIMITS.control,
+    inventoryEveryMs: Math.ceil(1000 / policy.perNode.inventory.perSecond),
+  }
+}
 
 /** Manages the WebSocket sessions with hosts: at most one per host, and only for authenticated hosts. */
 export type Hub = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { offeredLimits } from './offered-limits.ts'
+import { offeredLimits } from './hub.ts'
 import { DEFAULT_HUB_LIMITS } from './policy.ts'
 
 it('asks for half as many heartbeats beyond 1,000 sessions, and still gets one before its own time limit', () => {

@@ -1,21 +1,129 @@
-import { ackBodySchema, byeBodySchema, CLOSE_CODES, type CloseCode } from '@drover/protocol/wire'
 import {
-  createFrameChannel,
-  parseJsonBytesAs,
+  ackBodySchema,
+  byeBodySchema,
+  CLOSE_CODES,
+  type CloseCode,
+  createTokenBucket,
+  WIRE_LIMITS,
+} from '@drover/protocol/wire'
+import {
   type AdmittedHost,
+  createFrameChannel,
   type FrameContent,
   type JsonResult,
+  parseJsonBytesAs,
   type SigningKey,
 } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
-import { createAckBatcher } from './acknowledger.ts'
-import { createSessionInbox } from './inbox.ts'
 import { createFrameQueue } from './frame-queue.ts'
 import { createFrameWriter } from './outgoing.ts'
 import { bodyLimitOf, type HubLimits } from './policy.ts'
-import { createHostRateLimits, type HostRateLimits } from './rates.ts'
 import type { Batcher } from './batcher.ts'
 import type { HubDecoder, HubEvents, HubHandler, HubMessageSchemas, HubSession } from './types.ts'
+
+/** The rate limits of one host's session. Times are in ms on a monotonic clock. */
+type HostRateLimits = {
+  takeFrame: (now: number) => boolean
+  /** Decides whether to accept a message, drop it (logs only), or close the session. */
+  takeMessage: (t: string, bytes: number, now: number) => 'take' | 'drop' | 'close'
+  /**
+   * Records a message sent to the host. If it requests an inventory, the reply doesn't count against the rate
+   * limit.
+   */
+  noteSent: (t: string, now: number) => void
+  droppedLogs: () => number
+}
+
+const createHostRateLimits = (policy: HubLimits): HostRateLimits => {
+  const frames = createTokenBucket(policy.perNode.frames)
+  const logBytes = createTokenBucket(policy.perNode.logBytes)
+  const inventory = createTokenBucket(policy.perNode.inventory)
+  let dropped = 0
+  return {
+    takeFrame: (now) => frames.take(now),
+    takeMessage: (t, bytes, now) => {
+      const kind = policy.classes[t] ?? 'control'
+      if (kind === 'inventory') return inventory.take(now) ? 'take' : 'close'
+      if (kind !== 'log' || logBytes.take(now, bytes)) return 'take'
+      dropped += 1
+      return 'drop'
+    },
+    noteSent: (t, now) => {
+      if (policy.inventoryRequestTypes.has(t)) inventory.refund(now)
+    },
+    droppedLogs: () => dropped,
+  }
+}
+
+/** A queue that runs a session's message handlers one at a time, in order of arrival. */
+type SessionInbox = { add: (work: () => Promise<void>) => void }
+
+/** Reading from the socket pauses when the queue reaches `PAUSE_AT` entries, and resumes at `RESUME_AT`. */
+const PAUSE_AT = 64
+const RESUME_AT = 16
+
+/**
+ * Creates an inbox. `flow` applies backpressure to the socket. `onFailure` is called for the first handler
+ * that rejects, after which nothing else runs.
+ */
+const createSessionInbox = (
+  flow: { pause: () => void; resume: () => void },
+  onFailure: (error: unknown) => void,
+): SessionInbox => {
+  let tail = Promise.resolve()
+  let waiting = 0
+  let hasFailed = false
+  const run = async (work: () => Promise<void>): Promise<void> => {
+    if (!hasFailed) await work()
+    waiting -= 1
+    if (waiting === RESUME_AT) flow.resume()
+  }
+  return {
+    add: (work) => {
+      waiting += 1
+      if (waiting === PAUSE_AT) flow.pause()
+      tail = tail
+        .then(async () => run(work))
+        .catch((error: unknown) => {
+          hasFailed = true
+          onFailure(error)
+        })
+    },
+  }
+}
+
+/**
+ * Collects the IDs of durably stored messages and acknowledges them in batches at the end of the event loop
+ * iteration.
+ */
+type AckBatcher = {
+  add: (id: string) => void
+  /** Adds an ID that waits for the next batch, or until it fills one. */
+  addLazily: (id: string) => void
+}
+
+/** Creates a batcher of message acknowledgements. `flush` receives 1 to 256 IDs per call. */
+export const createAckBatcher = (flush: (ids: string[]) => void): AckBatcher => {
+  let pending: string[] = []
+  let isScheduled = false
+  const flushAll = (): void => {
+    isScheduled = false
+    while (pending.length > 0) {
+      const batch = pending.slice(0, WIRE_LIMITS.idsPerAck)
+      pending = pending.slice(batch.length)
+      flush(batch)
+    }
+  }
+  const add = (id: string): void => {
+    if (!isScheduled) setImmediate(flushAll)
+    isScheduled = true
+    pending.push(id)
+  }
+  return {
+    add,
+    addLazily: (id) => (pending.length + 1 < WIRE_LIMITS.idsPerAck ? void pending.push(id) : add(id)),
+  }
+}
 
 /**
  * The dependencies of a session. `onFirstFrame` is called once, when the host's first valid frame proves that

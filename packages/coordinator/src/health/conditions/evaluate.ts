@@ -1,13 +1,78 @@
-import type { ConditionHistories } from '../../fleet/state/condition-memory.ts'
+import type {
+  ConditionHistories,
+  ConditionHistory,
+  ConditionRecord,
+} from '../../fleet/state/condition-memory.ts'
 import { judgeCluster, sumUpHosts } from './cluster-verdicts.ts'
 import { excuseOwnChange, excuseRecovery, excuseSideEffects } from './excuse.ts'
 import { type Evaluation, explainAcrossHosts } from './explain-cluster.ts'
 import { explainWithinHost } from './explain-host.ts'
-import { recordVerdicts } from './history.ts'
 import { createHostJudge } from './host-verdicts.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
-import { resolveCauses } from './resolve-causes.ts'
-import { type HostVerdicts, isTrue } from './verdict.ts'
+import { type HostVerdicts, isFalse, isTrue, mapVerdicts, type Verdict } from './verdict.ts'
+
+/** These causes aren't faults, so their effects need no time to recover. */
+const HARMLESS: ReadonlySet<string> = new Set([
+  'Reconnecting',
+  'Rebooting',
+  'Checking',
+  'RunInProgress',
+  'AgentTooOld',
+])
+
+const isEffectOfFault = ({ causedBy }: Verdict): boolean => causedBy !== undefined && !HARMLESS.has(causedBy)
+
+const isUnchanged = (record: ConditionRecord, { status, reason, causedBy }: Verdict): boolean =>
+  record.status === status && record.reason === reason && record.isEffect === (causedBy !== undefined)
+
+const effectTimeOf = (verdict: Verdict, before: ConditionRecord | undefined, now: number): number | null => {
+  if (isTrue(verdict)) return null
+  return isEffectOfFault(verdict) ? now : (before?.effectAt ?? null)
+}
+
+/** Returns the history of a host's or cluster's conditions after these verdicts. */
+const recordVerdicts = (
+  before: ConditionHistory | undefined,
+  verdicts: Readonly<Record<string, Verdict>>,
+  now: number,
+): ConditionHistory => {
+  let history = before ?? {}
+  for (const [type, verdict] of Object.entries(verdicts)) {
+    const record = history[type]
+    const isSame = record !== undefined && isUnchanged(record, verdict)
+    if (isSame && !isEffectOfFault(verdict)) continue
+    const { status, reason, causedBy } = verdict
+    const [since, effectAt] = [isSame ? record.since : now, effectTimeOf(verdict, record, now)]
+    history = { ...history, [type]: { status, reason, isEffect: causedBy !== undefined, since, effectAt } }
+  }
+  return history
+}
+
+/**
+ * Makes each effect name the root of its chain of causes. A verdict may have been marked as the effect of a
+ * fault that was only later explained itself, such as a server that a full etcd took down.
+ */
+const resolveCauses = ({ cluster, hosts }: Evaluation): Evaluation => {
+  const all = [cluster, ...hosts.map(({ verdicts }) => verdicts)]
+    .flatMap((verdicts) => Object.values(verdicts))
+    .filter((verdict) => !isTrue(verdict))
+  const parents = new Map(all.filter(isFalse).map(({ reason, causedBy }) => [reason, causedBy]))
+  for (const { reason, causedBy } of all) if (causedBy === undefined) parents.delete(reason)
+  const rootOf = (reason: string, seen: readonly string[]): string => {
+    const parent = parents.get(reason)
+    return parent === undefined || seen.includes(parent) ? reason : rootOf(parent, [...seen, parent])
+  }
+  const resolve = (verdict: Verdict): Verdict =>
+    verdict.causedBy === undefined || !parents.has(verdict.causedBy)
+      ? verdict
+      : { ...verdict, causedBy: rootOf(verdict.causedBy, [verdict.causedBy]) }
+  return parents.size === 0
+    ? { cluster, hosts }
+    : {
+        cluster: mapVerdicts(cluster, resolve),
+        hosts: hosts.map(({ member, verdicts }) => ({ member, verdicts: mapVerdicts(verdicts, resolve) })),
+      }
+}
 
 /** Kubernetes evicts the pods of a lost Node after five minutes, and they then have to start elsewhere. */
 const RESCHEDULING_MS = 10 * 60_000

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { type Finding, type Message, createMessage, type Time } from '@drover/protocol'
+import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { type ApiTokenRow, readApiTokens } from '../../store/api-tokens.ts'
 import { findSuperseded, findUnconfirmedDbRestore } from '../../fleet/state/recovery.ts'
@@ -9,10 +9,30 @@ import { formatUtcDate } from '../../system/format-date.ts'
 import { POLICY_TASKS } from '../../core/run/purpose.ts'
 import { COORDINATOR_BACKUP_TASK, MIN_REPORTED_FAILURE_MS } from '../../fleet/state/tasks.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { findWebCertificateProblems } from './web-certificate.ts'
 import { findCoordinatorBackupProblems } from './coordinator-backups.ts'
 import { findStandbyProblems } from './standbys.ts'
 import { findJoinTokenProblems } from './join-tokens.ts'
+import type { ServedWebTls, WebTlsState } from '../../fleet/state/web-tls.ts'
+
+const MAX_WARNING_MS = 30 * 86_400_000
+
+/** ACME clients renew with a third of the lifetime left, so a sixth means that renewal has failed. */
+const isExpiring = ({ validFrom, expiresAt }: ServedWebTls, now: Time): boolean =>
+  now < expiresAt && expiresAt - now < Math.min(MAX_WARNING_MS, (expiresAt - validFrom) / 6)
+
+/** Reports the operator's certificate for browsers if it can't be loaded or will soon expire. */
+const findWebCertificateProblems = ({ served, problem }: WebTlsState, now: Time): Finding[] =>
+  [
+    ...(problem === null ? [] : [createMessage('finding.web-certificate-unusable', { ...problem })]),
+    ...(served !== null && isExpiring(served, now)
+      ? [
+          createMessage('finding.web-certificate-ends', {
+            url: served.url,
+            date: formatUtcDate(served.expiresAt),
+          }),
+        ]
+      : []),
+  ].map((said) => ({ level: 'asks', said, on: [] }))
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'dataDir' | 'now' | 'wallTime'>
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { largestReclaimableData } from './reclaimable-data.ts'
+import { largestReclaimableData } from './disk-space.ts'
 
 const OLD = { releases: { mb: 0, folders: [] }, etcdMb: 0, certificatesMb: 0, imagesMb: 0 }
 const release = 'a'.repeat(64)

@@ -2,24 +2,29 @@ import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import {
   type Finding,
-  type Overview,
-  remedyFor,
+  formatMessage,
+  type Message,
+  type MessageCode,
   nextWindowOpening,
   type NotificationChannelResponse,
+  type Overview,
+  remedyFor,
   wallClockOf,
 } from '@drover/protocol'
 import {
   buildSummaries,
+  ensureFullStop,
   type Summary,
   UNREACHABLE_AFTER_MS,
   utcTimeFormatter,
 } from '@drover/protocol/summary'
+import { nextStepsOf } from '@drover/protocol/rollouts'
 import type { Context } from '../../fleet/context.ts'
 import type { AlertPayload } from '../../core/notify/alert-formats.ts'
 import {
   afterDeliveryAttempt,
-  needsAlert,
   isAlertDue,
+  needsAlert,
   postponeAlerts,
   type TrackedAlert,
   updateAlerts,
@@ -28,17 +33,66 @@ import { findCoordinatorBackupProblems } from '../findings/coordinator-backups.t
 import { findJoinTokenProblems } from '../findings/join-tokens.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
 import {
-  readNotificationChannels,
   type NotificationChannelRow,
+  readNotificationChannels,
   updateNotificationChannel,
 } from '../../store/notification-channels.ts'
 import { findStandbyProblems } from '../findings/standbys.ts'
 import { withoutUpdateAlerts } from '../../fleet/state/agent-updates.ts'
 import { supersededAlertCauses } from '../../fleet/leadership/supersede.ts'
-import { alertsAwaitingGrace, withCoordinatorBackupAlerts } from './backup-alerts.ts'
 import { coordinatorAlertsOf } from './coordinator-alerts.ts'
 import { deliverAlert } from './deliver.ts'
-import { rolloutAlertsOf } from './rollout-alerts.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { COPY_GRACE_MS } from '../findings/missing-copies.ts'
+
+const TARGET_BEHIND: MessageCode = 'finding.backup-target-behind'
+/** The findings whose grace period starts again with the coordinator. */
+const DELAYED =
+  /^(?:finding\.(?:backup-one-location|backup-target-behind|coordinator-|drill-overdue)|target )/
+const HOLD_MS = COPY_GRACE_MS + 120_000
+
+// A target that was slow and then fails keeps its alert.
+const subjectOf = ({ code, args }: Message): string =>
+  args['id'] === undefined ? code : `target ${String(args['id'])}`
+
+/**
+ * Adds the coordinator's backup problems to the summaries of all clusters. A target's one alert replaces
+ * those of the clusters that it lets down.
+ */
+const withCoordinatorBackupAlerts = (
+  summaries: readonly Summary[],
+  problems: readonly Finding[],
+): readonly Summary[] => [
+  ...summaries.filter(({ about }) => about.join() !== TARGET_BEHIND),
+  ...coordinatorAlertsOf(problems, subjectOf),
+]
+
+/** Returns the alerts from before a restart that stay open, because their problems may not be found again yet. */
+const alertsAwaitingGrace = (
+  alerts: readonly TrackedAlert[],
+  { startedAt, now }: { readonly startedAt: number; readonly now: number },
+): readonly Summary[] =>
+  alerts
+    .filter(({ isTold, goneAt, since }) => isTold && goneAt === null && since < startedAt)
+    .map(({ cause }) => cause)
+    .filter(({ about }) => now - startedAt < HOLD_MS && about.some((one) => DELAYED.test(one)))
+
+/** Returns a cause for each stopped rollout. A channel for one cluster hears only of a stop at that cluster. */
+export const rolloutAlertsOf = ({ rollouts }: FleetState, cluster: string | null): readonly Summary[] =>
+  [...rollouts.values()].flatMap(({ id, state, message, items }) => {
+    if (state !== 'stopped' || message === null || (cluster !== null && message.args['name'] !== cluster))
+      return []
+    const visible = items.filter(({ name }) => cluster === null || name === cluster)
+    return {
+      kind: 'finding',
+      mark: 'ask',
+      cluster,
+      about: [`rollout ${id}`],
+      sentence: ensureFullStop(`Drover needs attention: ${formatMessage(message)}`),
+      lines: [...nextStepsOf({ id, message, items: visible })],
+      to: null,
+    }
+  })
 
 /**
  * The maximum number of alerts sent to a channel in one go, because chat services accept about one message

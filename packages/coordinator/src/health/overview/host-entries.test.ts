@@ -2,7 +2,7 @@ import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
-import { createHostEntryCache } from './host-entries.ts'
+import { createHostEntryCache } from './read-entries.ts'
 
 const at = useSite()
 

@@ -1,18 +1,37 @@
-import { type ClusterResponse, type ResolvedConfig, STALE_AFTER_MS } from '@drover/protocol'
+import { type ClusterResponse, type HostId, type ResolvedConfig, STALE_AFTER_MS } from '@drover/protocol'
 import { apiUrl } from '../../core/api-url.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { confirmedNodeLookup, newestServerReportAt } from '../../fleet/state/confirmed-node.ts'
-import { type ObservedCluster, observedClusterOf } from '../../fleet/state/planner-view.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { type ObservedCluster, observedClusterOf, plannerFactsOf } from '../../fleet/state/planner-view.ts'
+import { type FleetState, isHostOnline } from '../../fleet/state/fleet-state.ts'
 import { addonsView } from './addons.ts'
 import { etcdView } from './etcd.ts'
 import { findRefusedBackupUploads } from '../findings/backups.ts'
 import { schedulesView } from './schedules.ts'
 import { clusterMembersView } from './members.ts'
-import { vipView } from './vip.ts'
 import { findingView, waitView } from '../../clusters/plans/waits-and-findings.ts'
 import { findClusterProblems } from '../findings/cluster-health.ts'
+import { hasFreshReport } from '../../core/planner/cluster-state/freshness.ts'
+
+/**
+ * Returns the virtual IP and the online hosts that recently reported holding it, as of `now` (ms). Empty if
+ * the spec has no virtual IP.
+ */
+export const vipView = (
+  state: FleetState,
+  { spec, settled: resolved }: ClusterRow,
+  now: number,
+): Pick<ClusterResponse, 'vip'> => {
+  if (spec.vip === undefined) return {}
+  const hosts = (Object.keys(resolved.roles) as HostId[]).flatMap((id) => {
+    const host = state.hosts.get(id)
+    if (host === undefined || !isHostOnline(state, host)) return []
+    const { own, seenAt } = plannerFactsOf(host)
+    return own.vip.holds && hasFreshReport({ seenAt }, now) ? [host.name] : []
+  })
+  return { vip: { address: spec.vip.address, hosts } }
+}
 
 const reasonsView = memoizeByIdentity((why: ResolvedConfig['why']): ClusterResponse['why'] =>
   why.map((message) => ({ code: message.code, args: { ...message.args } })),

@@ -1,6 +1,6 @@
 import { type Finding, type HostId, serializeSchedules, type ResolvedConfig } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { desiredSnapshotSchedules } from '../../core/planner/snapshots/desired-schedules.ts'
+import { desiredSnapshotSchedules } from '../../core/planner/snapshots/set-schedule.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { type ScheduledJob, scheduledJobOf } from '../../store/scheduled-job.ts'

@@ -1,7 +1,7 @@
 import { DEFAULT_REPORTED_FACTS, type HostId } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
-import { vipView } from './vip.ts'
+import { vipView } from './cluster.ts'
 
 const IDS = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb'] as const
 

@@ -1,18 +1,19 @@
 import { isDeepStrictEqual } from 'node:util'
+import { BlockList, isIPv6 } from 'node:net'
 import {
-  readCapabilityLevel,
+  createMessage,
   DroverError,
   type HostId,
   type Message,
-  createMessage,
+  readCapabilityLevel,
   type Time,
 } from '@drover/protocol'
 import type { HelloBody } from '@drover/protocol/wire'
 import type {
-  AdmissionPolicy,
   AdmissionDecision,
-  EnrolHello,
+  AdmissionPolicy,
   AuthenticatedHello,
+  EnrolHello,
   ResumeHello,
 } from '@drover/protocol/node'
 import { commit, commitHostReport } from '../../fleet/commit.ts'
@@ -29,10 +30,40 @@ import { recordNewerEpoch } from './record-newer-epoch.ts'
 import { hasSeenLaterTerm } from '../../fleet/leadership/epochs.ts'
 import { isRedirectedRecently } from '../sessions/coordinator-addresses.ts'
 import { asRemovedHost, disconnectRemovedHost } from './remove-host.ts'
-import { uniqueHostName, duplicateMachineFindings } from './same-machine.ts'
-import { BlockList, isIPv6 } from 'node:net'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { hasCondition } from '../../fleet/state/host-conditions.ts'
+
+/** Derives an unused host name from a hostname: lower case, without the domain, and numbered if already taken. */
+const uniqueHostName = (others: readonly HostRow[], hostname: string): string => {
+  const base =
+    (hostname.toLowerCase().split('.')[0] ?? '')
+      .replaceAll(/[^a-z0-9-]/g, '-')
+      .replaceAll(/^-+|-+$/g, '')
+      .slice(0, 55) || 'host'
+  const taken = new Set(others.map((host) => host.name))
+  for (let number = 1; ; number++) {
+    const name = number === 1 ? base : `${base}-${String(number)}`
+    if (!taken.has(name) && name !== 'local') return name
+  }
+}
+
+/**
+ * Reports known hosts that look like the same machine as a new host, without merging them. The same
+ * machine-id with a different product UUID or MACs means a cloned template. If all three match (a missing
+ * product UUID matches another missing one), the machine was reinstalled.
+ */
+const duplicateMachineFindings = (others: readonly HostRow[], hello: HelloBody): Message[] => {
+  const host = hello.hostname
+  return others
+    .filter((other) => other.state !== 'revoked' && same(other.machine.machineId, hello.machine.machineId))
+    .map((other) =>
+      other.machine.productUuid === hello.machine.productUuid && same(other.machine.macs, hello.machine.macs)
+        ? createMessage('host.reinstalled', { host, other: other.name })
+        : createMessage('host.same-machine', { host, other: other.name }),
+    )
+}
+
+const same = (a: string | null, b: string | null): boolean => a !== null && a === b
 
 type Deps = ChangeDeps & Pick<Context, 'epoch' | 'startedAt' | 'log' | 'wallTime' | 'hub'>
 

@@ -5,9 +5,10 @@ import {
   type Order,
   type OrderId,
   orderSecretSealContext,
+  paramsForAgent,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { sealSecret, signOrder, toBase64Url, fromBase64Url, utf8 } from '@drover/protocol/node'
+import { fromBase64Url, sealSecret, signOrder, toBase64Url, utf8 } from '@drover/protocol/node'
 import type { Context, PlanningDeps } from '../../fleet/context.ts'
 import { stepDefinitionOf } from '../../core/planner/step-of.ts'
 import { withLostHosts } from '../../core/planner/membership/replace-host-lost-hosts.ts'
@@ -19,10 +20,47 @@ import type { OrderRow } from '../../store/orders.ts'
 import type { Fence } from '../../store/settings.ts'
 import { caHashForHost, clusterCaOf } from '../../fleet/state/cluster-ca.ts'
 import { tokenSealingPublicKey } from './secrets/adopted-tokens.ts'
-import { buildOrderParams } from './order-params.ts'
 import { resolveOrderSecret } from './secrets/order-secret.ts'
 import { stringFieldOf } from '../../system/string-field.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
+import { firewallMembersOf } from '../../core/planner/firewall/ruleset.ts'
+
+/**
+ * Values that are only known when an order is created: the resolved config, the cluster's CA (null if there
+ * is none to send) and the capability level of the host's Drover agent.
+ */
+type OrderParamsContext = {
+  readonly settled: ResolvedConfig | null
+  readonly ca: string | null
+  readonly capability: number
+}
+
+/** Whether the action writes the tokens of a host that joins the cluster through another host. */
+const configuresJoin = ({ kind, params }: Action): boolean =>
+  (kind === 'k3s.adopt' && !params.tells) ||
+  (kind === 'k3s.config' && 'server' in params.config) ||
+  (kind === 'k3s.start' && (params.role === 'agent' || !params.initialises))
+
+/**
+ * Builds the params sent to a host for a step, leaving out optional ones that its Drover agent is too old
+ * for.
+ *
+ * A plan has only the digest of a firewall's member list, so the list is added here; this throws if the two
+ * don't match. Joining hosts also get the cluster's CA hash, which doesn't exist until the first server
+ * starts.
+ */
+export const buildOrderParams = (action: Action, context: OrderParamsContext): Json =>
+  paramsForAgent({ kind: action.kind, params: completeParams(action, context) }, context.capability)
+
+const completeParams = (action: Action, { settled: resolved, ca }: OrderParamsContext): unknown => {
+  const { kind, params } = action
+  if (ca !== null && configuresJoin(action)) return { ...params, ca }
+  if (kind !== 'firewall.stage' && kind !== 'firewall.members') return params
+  const members = resolved === null ? null : firewallMembersOf(resolved)
+  if (members === null || members.ref.digest !== params.members.digest)
+    throw new Error(`${kind} names members that the cluster doesn't have`)
+  return { ...params, list: members.list }
+}
 
 type Deps = PlanningDeps & Pick<Context, 'epoch'>
 

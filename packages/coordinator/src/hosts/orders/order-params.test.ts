@@ -9,7 +9,7 @@ import { makeAction } from '../../core/planner/actions/action.ts'
 import { startK3sAction } from '../../core/planner/actions/start-action.ts'
 import { firstServerOf } from '../../core/planner/cluster-state/members.ts'
 import { planRound } from '../../core/planner/plan-round.ts'
-import { buildOrderParams } from './order-params.ts'
+import { buildOrderParams } from './create-order.ts'
 
 const CA = 'a'.repeat(64)
 const NAMES = ['one', 'two']

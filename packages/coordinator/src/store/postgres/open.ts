@@ -2,8 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { DroverError } from '@drover/protocol'
 import type { OpenedDatabase } from '../db.ts'
 import type { OnCommit } from '../one-connection-driver.ts'
-import type { BackupOptions } from '../sqlite/backup.ts'
-import { writePostgresBackup } from './backup.ts'
+import { type BackupOptions, writeCopiedBackup } from '../sqlite/backup.ts'
 import { readBackendPid, readDurabilityWarnings, ReadOnlyServerError } from './check-server.ts'
 import { postgresDb } from './dialect.ts'
 import { explainError, explaining, PostgresUnavailableError, unusableError } from './explain-error.ts'
@@ -13,6 +12,25 @@ import { migratePostgres, readSchemaVersion } from './migrate.ts'
 import { POSTGRES_SCHEMA_VERSION } from './migrations/index.ts'
 import { parsePostgresUrl, type PostgresTarget } from './parse-url.ts'
 import { openSession, type Session } from './session.ts'
+import { copyDatabase } from '../copy-database.ts'
+
+/**
+ * Writes a verified backup as a SQLite file, so that a recovery needs no PostgreSQL. It reads one snapshot on
+ * a connection of its own, so the coordinator's queries don't wait for it.
+ */
+const writePostgresBackup = async (
+  target: PostgresTarget,
+  file: string,
+  options: BackupOptions,
+): Promise<void> => {
+  const session = await explaining(target, openSession(target))
+  try {
+    const version = await readSchemaVersion(session)
+    await writeCopiedBackup(file, (copy) => copyDatabase(postgresDb(session), copy), { ...options, version })
+  } finally {
+    await session.close()
+  }
+}
 
 /** Why a coordinator isn't active yet: another one holds the lock, or PostgreSQL can't be reached. */
 export type WaitReason = { readonly kind: 'standby' | 'unavailable'; readonly message: string }

@@ -4,18 +4,115 @@ import { checkAddons } from './addons.ts'
 import { checkCni } from './cni.ts'
 import { checkFiles } from './files.ts'
 import { checkFirewallSpec } from './firewall.ts'
-import { checkFolders } from './folders.ts'
 import { checkHostSelection } from './hosts.ts'
 import { checkLabels } from './labels.ts'
-import { checkApiEndpointAndSans } from './names.ts'
+import { checkApiEndpointAndSans, unroutableReason } from './names.ts'
 import { checkNetwork } from './network.ts'
 import { checkOptions } from './options.ts'
-import { checkOsUpdates } from './os-updates.ts'
 import { checkRegistries } from './registries.ts'
-import { checkTimeZones } from './time-zones.ts'
-import { checkK3sVersion } from './version.ts'
-import { checkVip } from './vip.ts'
-import { locateIssues, type YamlSource, type SpecIssue } from '../errors/spec-error.ts'
+import { locateIssues, type SpecIssue, type YamlSource } from '../errors/spec-error.ts'
+import { wallClockOf } from '../../schedule/wall-clock.ts'
+import { wantsOsMaintenance } from '../../resources/os-updates-spec.ts'
+import { compareK3sVersions } from '../../k3s/version.ts'
+import { OLDEST_ADOPTABLE_K3S, OLDEST_NEW_K3S } from '../../systems/features.ts'
+import { k3sFoldersOf, unusableFolderReason } from '../../k3s/folders.ts'
+import { type OptionSection, optionSectionsOf } from '../options/options.ts'
+import { VIP_SETTINGS } from '../../k3s/vip.ts'
+import { cidrContains, cidrStringsOverlap, parseCidr } from '../../net/cidr.ts'
+import { cidrsIn, familyOf } from '../../net/comma-list.ts'
+
+const vipError = ({ network }: ClusterSpec, address: string): string | null => {
+  const own = (['pods', 'services'] as const).find((field) =>
+    cidrsIn(network[field]).some((cidr) => cidrStringsOverlap(`${address}/32`, cidr)),
+  )
+  if (own !== undefined) return `lies in network.${own} ${network[own]}, which is only for the cluster itself`
+  if (familyOf(cidrsIn(network.pods)[0] ?? '') !== 4)
+    return "doesn't work yet for a cluster with IPv6 addresses, unless network.pods starts with an IPv4 range"
+  const nodes = parseCidr(cidrsIn(network.node).find((cidr) => familyOf(cidr) === 4) ?? '')
+  return nodes === null || cidrContains(nodes, address)
+    ? unroutableReason(address)
+    : `lies outside of network.node ${network.node ?? ''}, where the servers have their addresses`
+}
+
+/**
+ * Checks that the virtual IP is an address that a server could have, and that the cluster doesn't already use
+ * it.
+ */
+const checkVip = (spec: ClusterSpec): readonly SpecIssue[] => {
+  const address = spec.vip?.address
+  const reason = address === undefined ? null : vipError(spec, address)
+  const at =
+    spec.vip?.by === 'kube-vip'
+      ? (spec.addons ?? []).findIndex(({ name }) => name === VIP_SETTINGS.manifest)
+      : -1
+  return [
+    ...(reason === null ? [] : [{ path: ['vip', 'address'], value: address, reason }]),
+    ...(at === -1
+      ? []
+      : [
+          {
+            path: ['addons', at, 'name'],
+            value: VIP_SETTINGS.manifest,
+            reason: 'is what vip installs: choose another name',
+          },
+        ]),
+  ]
+}
+
+const checkSection = ({ path: section, options }: OptionSection): readonly SpecIssue[] => {
+  const kubeletOf = (option: string) => ({
+    option,
+    value: k3sFoldersOf({ 'kubelet-arg': options[option] }).kubelet,
+    prefix: 'root-dir ',
+    example: '/srv/kubelet',
+  })
+  const folders = [
+    { option: 'data-dir', value: k3sFoldersOf(options).data, prefix: '', example: '/srv/k3s' },
+    kubeletOf('kubelet-arg'),
+    kubeletOf('kubelet-arg+'),
+  ]
+  return folders.flatMap(({ option, value, prefix, example }) => {
+    const why = value === undefined ? undefined : unusableFolderReason(value)
+    if (why === undefined) return []
+    const reason = `${prefix}${why}; name a folder for this data alone${option === 'data-dir' ? ': type data-dir:' : ', such as'} ${example}`
+    return [{ path: [...section, option], value, reason }]
+  })
+}
+
+/** Rejects a `data-dir` or a kubelet `root-dir` that an uninstall must not delete in. */
+const checkFolders = (spec: ClusterSpec): readonly SpecIssue[] => optionSectionsOf(spec).flatMap(checkSection)
+
+/** Rejects k3s versions that no cluster may have. The plan decides about those that only a running one may. */
+const checkK3sVersion = ({ k3s: { version } }: ClusterSpec): readonly SpecIssue[] =>
+  compareK3sVersions(version, OLDEST_ADOPTABLE_K3S) < 0
+    ? [
+        {
+          path: ['k3s', 'version'],
+          value: version,
+          reason: `is too old: a new cluster needs ${OLDEST_NEW_K3S} or later, and a running one v1.28 or later`,
+        },
+      ]
+    : []
+
+/** Rejects automatic OS updates without a window, because they would never run. */
+const checkOsUpdates = (spec: ClusterSpec): readonly SpecIssue[] =>
+  wantsOsMaintenance(spec) && spec.upgrade?.window === undefined
+    ? [
+        {
+          path: ['osUpdates'],
+          reason: 'needs a window to run in: add upgrade.window, such as Sat 02:00-05:00',
+        },
+      ]
+    : []
+
+/** Rejects unknown time zones in the snapshot schedule and the maintenance window. */
+const checkTimeZones = ({ snapshots, upgrade }: ClusterSpec): readonly SpecIssue[] =>
+  [
+    { path: ['snapshots', 'timeZone'], value: snapshots === false ? undefined : snapshots.timeZone },
+    { path: ['upgrade', 'timeZone'], value: upgrade?.timeZone },
+  ]
+    .filter(({ value }) => value !== undefined && wallClockOf(value) === null)
+    .map((issue) => ({ ...issue, reason: "isn't a time zone: use a name such as UTC or Europe/Berlin" }))
 
 /** A semantic check of a spec that already matches the schema. */
 export type SpecCheck = (spec: ClusterSpec) => readonly SpecIssue[]

@@ -4,22 +4,71 @@ import type { FieldError } from '../../resources/problem.ts'
 import { normalizePastedYaml } from '../../text/normalize-pasted-text.ts'
 import { expandChartFields } from '../charts/chart-fields.ts'
 import { checkSpec } from '../checks/check-spec.ts'
-import { formatValue, locateIssues, type YamlSource } from '../errors/spec-error.ts'
+import { formatValue, lineOfPath, locateIssues, type YamlSource } from '../errors/spec-error.ts'
 import { cniWarningsOf } from '../checks/cni.ts'
-import { specWarningsOf } from '../checks/spec-warnings.ts'
 import { fileWarningsOf } from '../checks/files.ts'
 import { registryWarningsOf } from '../checks/registries.ts'
 import { findSecrets, withoutGuessedSecret, withoutQuotedSecret } from './find-secrets.ts'
-import { normalizeSpec } from '../normalize/normalize-spec.ts'
-import { normalizationNotes } from '../normalize/normalization-notes.ts'
-import { NEWEST_KNOWN_K3S_MINOR } from '../options/options.ts'
+import { type NormalizedField, normalizeSpec } from '../normalize/normalize-spec.ts'
+import { isNewerThanKnown, NEWEST_KNOWN_K3S_MINOR } from '../options/options.ts'
 import { readYaml, type YamlReadResult } from './read-yaml.ts'
 import type { FoundRelease, ReleaseChoice } from '../release/choose-release.ts'
-import { type VersionAliasQuery, versionAliasIn, withK3sVersion } from '../release/version-alias.ts'
+import { versionAliasIn, type VersionAliasQuery, withK3sVersion } from '../release/version-alias.ts'
 import { schemaErrors } from './schema-errors.ts'
-import { type SpecFiles, inlineSpecFiles } from './inline-files.ts'
+import { inlineSpecFiles, type SpecFiles } from './inline-files.ts'
 import { validateManifest } from '../manifests/manifest-summary.ts'
 import { secretWarningsOf } from '../secrets/secret-warnings.ts'
+import { compareK3sVersions } from '../../k3s/version.ts'
+import { createMessage } from '../../messages/format-message.ts'
+import { optionWarningsOf } from '../checks/option-warnings.ts'
+
+/** Formats a value as one line of YAML. */
+const toFlowYaml = (value: unknown): string => {
+  if (Array.isArray(value)) return `[${value.map(toFlowYaml).join(', ')}]`
+  if (typeof value !== 'object' || value === null) return String(value)
+  const entries = Object.entries(value).map(([key, one]) => `${key}: ${toFlowYaml(one)}`)
+  return entries.length === 0 ? '{}' : `{ ${entries.join(', ')} }`
+}
+
+const MAX_LENGTH = 100
+
+const shortened = (value: unknown): string => {
+  const text = toFlowYaml(value)
+  return text.length > MAX_LENGTH ? `${text.slice(0, MAX_LENGTH)}…` : text
+}
+
+/** Returns a plan note for each field that was normalized. */
+const normalizationNotes = (source: YamlSource, fields: readonly NormalizedField[]): readonly Finding[] =>
+  fields.map(({ path, typed, read }) => {
+    const at = { line: lineOfPath(source, path), field: path.map(String).join('.') }
+    const message =
+      typed === null
+        ? createMessage('spec.left-out', at)
+        : createMessage('spec.read-as', { ...at, typed: shortened(typed), read: shortened(read) })
+    return { level: 'note', said: message, on: [] }
+  })
+
+/**
+ * The first k3s release that puts wildcard names such as `*.example.com` into its certificate (with
+ * dynamiclistener 0.9.0).
+ */
+const WILDCARDS_FROM = 'v1.36.3+k3s1'
+
+/** Returns warnings about a valid spec that the operator should see before approving it. */
+const specWarningsOf = (spec: ClusterSpec): readonly Finding[] => {
+  const [{ version }, { tlsSans }] = [spec.k3s, spec]
+  const wildcards =
+    compareK3sVersions(version, WILDCARDS_FROM) < 0 ? tlsSans.filter((name) => name.startsWith('*')) : []
+  return [
+    ...(isNewerThanKnown(version)
+      ? [createMessage('spec.version-newer', { version, known: NEWEST_KNOWN_K3S_MINOR })]
+      : []),
+    ...(wildcards.length > 0
+      ? [createMessage('spec.wildcard', { version, names: wildcards.join(', '), from: WILDCARDS_FROM })]
+      : []),
+    ...optionWarningsOf(spec),
+  ].map((message) => ({ level: 'asks', said: message, on: [] }))
+}
 
 /**
  * The result of parsing a spec. If valid: the spec, notes on normalized fields, and its version alias, if

@@ -3,9 +3,23 @@ import { latestManifestWarning } from '../../../core/parse/kubernetes/manifest-w
 import type { ManifestFile } from '../manifests.ts'
 import { type ChartStatus, firstReason, type HelmErrorCache, readChartStatus } from './chart-status.ts'
 import type { ClusterApi } from './cluster-api.ts'
-import { ISSUERS_MANIFEST, issuersNotReadyReason } from './issuers.ts'
 import { notRemovedReason } from './removal.ts'
 import { namedPodNotReadyReason, namedWorkloadNotReadyReason, type ObjectName } from './workloads.ts'
+
+/** The file in which the built-in cert-manager add-on has its issuers. */
+const ISSUERS_MANIFEST = 'cert-manager-issuers'
+
+const ISSUERS = ['letsencrypt-staging', 'letsencrypt']
+
+/** Returns why an issuer has no account at Let's Encrypt, or null if both have one. */
+const issuersNotReadyReason = async (api: ClusterApi): Promise<string | null> => {
+  const late = (await api.rows('/apis/cert-manager.io/v1/clusterissuers?includeObject=None')).find(
+    (issuer) => ISSUERS.includes(issuer('Name')) && issuer('Ready') !== 'True',
+  )
+  return late === undefined
+    ? null
+    : `ClusterIssuer ${late('Name')}: ${late('Status') || "cert-manager hasn't registered it yet"}`
+}
 
 /** Whether k3s has applied a manifest, and why it isn't ready. `chart` is set for the file of a chart add-on. */
 export type ManifestStatus = {

@@ -1,7 +1,7 @@
 import { EXAMPLE_RULESET, type Ruleset } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { expect, it } from 'vitest'
-import { blockedSshSessions } from './blocked-ssh-sessions.ts'
+import { blockedSshSessions } from './check-firewall.ts'
 
 const RULES: Ruleset = {
   ...EXAMPLE_RULESET,

@@ -1,13 +1,44 @@
-import { type Finding, type PlannerInput, type Message, createMessage } from '@drover/protocol'
+import {
+  canonicalAddress,
+  createMessage,
+  type Finding,
+  type Message,
+  type PlannerInput,
+  type Ruleset,
+  rulesetAllows,
+} from '@drover/protocol'
 import { isPrivateAddress } from '@drover/protocol/summary'
 import { finding } from '../finding.ts'
-import { blockedSshSessions } from './blocked-ssh-sessions.ts'
 import { filteredInterfaces } from './filtered-interfaces.ts'
-import { isFirewallConfirmed, desiredFirewallOf } from './firewall-state.ts'
+import { desiredFirewallOf, isFirewallConfirmed } from './firewall-state.ts'
 import { frontEndOf } from './front-end-of.ts'
 import { hasProber, isSshOpenToAll } from './probers.ts'
 import { externalAddressOf } from '../cluster-state/peer-address.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
+
+const isLoopback = (ip: string): boolean => ip.startsWith('127.') || ip === '::1'
+
+/**
+ * Returns the host's open SSH sessions that the ruleset would block, each as `peer to port`. Sessions on
+ * unfiltered interfaces are ignored.
+ */
+export const blockedSshSessions = (
+  { measured, own }: Pick<Member, 'measured' | 'own'>,
+  ruleset: Ruleset,
+): readonly string[] => {
+  const unfiltered = new Set(
+    (measured?.value.addresses ?? [])
+      .filter(({ iface }) => !ruleset.guarded.includes(iface))
+      .map(({ ip }) => canonicalAddress(ip)),
+  )
+  const isFiltered = (local: string): boolean =>
+    !isLoopback(local) && !unfiltered.has(canonicalAddress(local))
+  const blocked = own.firewall.ssh.filter(
+    ({ local, port, peer }) =>
+      isFiltered(local) && !rulesetAllows(ruleset, { from: peer, proto: 'tcp', port }),
+  )
+  return [...new Set(blocked.map(({ peer, port }) => `${peer} to port ${String(port)}`))]
+}
 
 /** The maximum number of interfaces in a ruleset. */
 const MAX_INTERFACES = 16

@@ -13,7 +13,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { makeAction } from '../actions/action.ts'
 import { describe, expect, it } from 'vitest'
-import { buildOrderParams } from '../../../hosts/orders/order-params.ts'
+import { buildOrderParams } from '../../../hosts/orders/create-order.ts'
 import { desiredFirewall } from './ruleset.ts'
 import { planRound } from '../plan-round.ts'
 

@@ -1,29 +1,28 @@
 import {
   type Action,
+  createMessage,
+  isK3sRunning,
+  isVotingMember,
   type PlannerInput,
   type Rule,
   type RuleResult,
-  createMessage,
-  isVotingMember,
   type Wait,
-  isK3sRunning,
 } from '@drover/protocol'
 import { removeEtcdMemberAction } from './removal-actions.ts'
-import { promoteEtcdLearnerAction } from './promote-action.ts'
 import { needsRestart, startK3sAction } from '../actions/start-action.ts'
 import { restoreRequestOf } from '../requests.ts'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import {
+  otherNonVoters,
   pickEtcdChangeServer,
   serversInJoinOrder,
   startedServers,
-  otherNonVoters,
 } from '../cluster-state/join-order.ts'
-import { isLeaving, type Member, firstServerOf } from '../cluster-state/members.ts'
+import { firstServerOf, isLeaving, type Member } from '../cluster-state/members.ts'
 import { hostsSkippedByRestore } from '../cluster-state/old-members.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
-import { waitForApi, waitForMatchingCa, waitEtcdVote, waitForPrerequisites } from '../waits/wait.ts'
+import { waitEtcdVote, waitForApi, waitForMatchingCa, waitForPrerequisites } from '../waits/wait.ts'
 import { waitNodeReadyOrCni } from '../waits/wait-cni.ts'
 import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
 import { ruleResult } from '../actions/rule-result.ts'
@@ -31,6 +30,27 @@ import { isReachable } from '../cluster-state/freshness.ts'
 import { restartPhaseOf } from '../host-setup/restart-order.ts'
 import { hasLostData } from '../cluster-state/drift.ts'
 import { removeWipedMembers } from './remove-wiped-members.ts'
+import { nodeNameOf } from '../cluster-state/name-of.ts'
+import { makeAction } from '../actions/action.ts'
+
+/**
+ * Builds the action in which a voting server promotes a joining server's etcd learner. It counts as the same
+ * change as the joiner's start.
+ */
+const promoteEtcdLearnerAction = (input: PlannerInput, promoter: Member, joiner: Member): Action => {
+  const { spec, settled: resolved } = input
+  const params = {
+    cluster: spec.cluster,
+    incarnation: resolved.incarnation,
+    member: joiner.id,
+    node: nodeNameOf(input, joiner.id),
+    ip: resolved.node[joiner.id]?.ip ?? '',
+  }
+  return {
+    ...makeAction(['etcd.promote', promoter.id], params, createMessage('why.promote', { host: joiner.name })),
+    change: joiner.id,
+  }
+}
 
 const remainingServers = (input: PlannerInput): readonly Member[] =>
   serversInJoinOrder(input).filter(({ id }) => !isLeaving(input, id))

@@ -1,16 +1,16 @@
 import {
   type Action,
+  createMessage,
   hasCredentialGenerations,
+  type Message,
   type PlannerInput,
   type RequestOfKind,
   type Rule,
-  type Message,
-  createMessage,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { writeK3sConfigAction } from '../actions/config-action.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { type Member, firstServerOf } from '../cluster-state/members.ts'
+import { firstServerOf, type Member } from '../cluster-state/members.ts'
 import { unreachableOldMembersOf } from '../cluster-state/old-members.ts'
 import { installBinaryAction } from '../host-setup/install-binary.ts'
 import { decideForEachMember } from '../actions/per-member.ts'
@@ -20,8 +20,38 @@ import {
   desiredCredentialGeneration,
 } from '../desired-state/rotated-credentials.ts'
 import { ruleResult } from '../actions/rule-result.ts'
-import { isStillAgent, takeDownAgentAction } from './take-down-agent.ts'
 import { waitForPreRestoreMembers } from './wait-old-members.ts'
+
+/**
+ * True while the host that a cluster is restored onto has anything left of its k3s agent. An interrupted
+ * uninstall leaves the claim, which still names the lost first server.
+ */
+const isStillAgent = ({ id, own: { k3s, claim } }: Member, { params }: RequestOfKind<'restore'>): boolean =>
+  k3s === null ? params.onto === id && claim !== null && claim.seed !== id : k3s.role === 'agent'
+
+/**
+ * Returns the next step that frees a k3s agent's host for the server. It is uninstalled as in a role change,
+ * but only once it has the backup. There is no API to drain it, and its Node comes back with the snapshot.
+ */
+const takeDownAgentAction = (
+  input: PlannerInput,
+  member: Member,
+  request: RequestOfKind<'restore'>,
+): Action => {
+  const { id, name: host } = member
+  const { fetch } = request.params
+  if (fetch !== undefined && !hasSnapshot(input, member, fetch.name))
+    return makeAction(
+      ['snapshot.fetch', id],
+      { snapshot: fetch, request: request.id, onAgent: true },
+      createMessage('why.snapshot.fetch.agent', { host }),
+    )
+  return makeAction(
+    ['k3s.uninstall', id],
+    { role: 'agent', cluster: input.spec.cluster, rejoins: true, keepsBinary: true },
+    createMessage('why.restore-onto', { host }),
+  )
+}
 
 /**
  * Returns the action that gives the first server the k3s binary or config that the snapshot needs, or null if

@@ -7,7 +7,7 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { buildRequest } from '@drover/test/kit/builders/request.ts'
 import { describe, expect, it } from 'vitest'
 import { planRound } from '../plan-round.ts'
-import { desiredSnapshotSchedules } from './desired-schedules.ts'
+import { desiredSnapshotSchedules } from './set-schedule.ts'
 import { takeSnapshots } from './take-snapshots.ts'
 
 const IDS = { one: hostIdOf('one'), two: hostIdOf('two'), three: hostIdOf('three') } as const

@@ -1,4 +1,4 @@
-import { type HostFacts, type PlannerInput, formatMessage, serializeSchedules } from '@drover/protocol'
+import { formatMessage, type HostFacts, type PlannerInput, serializeSchedules } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
@@ -6,8 +6,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { planRound } from '../plan-round.ts'
-import { setSnapshotSchedule } from './set-schedule.ts'
-import { desiredSnapshotSchedules } from './desired-schedules.ts'
+import { desiredSnapshotSchedules, setSnapshotSchedule } from './set-schedule.ts'
 
 const ONE = hostIdOf('one')
 const hosts = [

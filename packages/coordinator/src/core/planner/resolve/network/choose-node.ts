@@ -1,6 +1,7 @@
 import {
   type ClusterSpec,
   createMessage,
+  formatMessage,
   type HostId,
   type HostView,
   type Message,
@@ -9,13 +10,34 @@ import {
 import { addressesIn, cidrsIn, familyOf, hostSettingsOf, ipFamiliesOf } from '@drover/protocol/spec'
 import {
   type AddressCriteria,
-  type ChosenAddress,
   chooseNodeAddress,
+  type ChosenAddress,
   formatAddresses,
   rankAddresses,
 } from './choose-address.ts'
-import { noAddressMessage } from './no-address-message.ts'
 import { isSameAddress } from './reachability.ts'
+
+/** Explains why a host has no suitable node address: it has the wrong IP family, or is in another network. */
+const noAddressMessage = (host: HostView, wanted: AddressCriteria, isDualStack = false): Message => {
+  const { network, family } = wanted
+  const other = chooseNodeAddress(host, { network, family: family === 6 ? 4 : 6 })
+  const has = formatAddresses(host.measured?.value ?? { addresses: [], defaultInterface: null })
+  if (other === null) return outsideNetworkMessage(host, network, has)
+  return isDualStack
+    ? createMessage('finding.second-address', { host: host.name, family, where: other.iface, has })
+    : createMessage(family === 6 ? 'finding.only-ipv4' : 'finding.only-ipv6', { host: host.name })
+}
+
+const outsideNetworkMessage = (host: HostView, network: string | undefined, has: string): Message => {
+  const iface = host.measured?.value.defaultInterface ?? null
+  const byRoute =
+    iface === null ? createMessage('network.no-default') : createMessage('network.default', { iface })
+  return createMessage('finding.no-address', {
+    host: host.name,
+    network: network ?? formatMessage(byRoute),
+    has,
+  })
+}
 
 export type ResolvedNode = ResolvedConfig['node'][HostId]
 

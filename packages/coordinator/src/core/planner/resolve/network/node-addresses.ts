@@ -1,12 +1,15 @@
 import {
+  type Address,
+  type ClusterSpec,
+  createMessage,
   type Finding,
   type HostId,
+  type HostMeasurements,
   type HostView,
   type Message,
-  createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { hostSettingsOf, ipFamiliesOf } from '@drover/protocol/spec'
+import { familyOf, hostSettingsOf, ipFamiliesOf } from '@drover/protocol/spec'
 import { finding } from '../../finding.ts'
 import { hasFreshInventory } from '../../cluster-state/freshness.ts'
 import { adoptedNodeAddressOf, k3sToAdoptOn } from '../../adoption/resolve-adoption.ts'
@@ -14,15 +17,46 @@ import { keepsRoleAndAddress } from '../../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import {
   chooseNode,
+  completeChoice,
   hasOwnAddressSettings,
   type NodeChoice,
   pinnedAddressesOf,
   type ResolvedNode,
   withSecondAddress,
 } from './choose-node.ts'
-import { followPeer, type Peer } from './follow-peer.ts'
 import { addressesOf, keptNode } from './kept-node.ts'
-import { isSameAddress } from './reachability.ts'
+import { isInAny, isSameAddress } from './reachability.ts'
+import { rankAddresses } from './choose-address.ts'
+
+/** A host whose address is already decided. */
+type Peer = { readonly host: HostView; readonly node: ResolvedNode }
+
+/**
+ * A /32 address, as at Hetzner or on Tailscale, names no network, so routes and the interface's name count
+ * too.
+ */
+const addressNear = (own: HostMeasurements, peer: ResolvedNode): Address | undefined => {
+  const usable = [...new Set(own.addresses.map(({ iface }) => iface))]
+    .flatMap((network) => rankAddresses(own, { network, family: familyOf(peer.ip) }))
+    .filter(({ rejection }) => rejection === null)
+  const sharedRoutes = (own.routes ?? []).filter((route) => isInAny([route], peer.ip))
+  return (
+    usable.find(({ ip, prefix }) => isInAny([`${ip}/${String(prefix)}`], peer.ip)) ??
+    usable.find(({ ip }) => isInAny(sharedRoutes, ip)) ??
+    usable.find(({ iface }) => iface === peer.iface)
+  )
+}
+
+/** Chooses an address in a peer's network, if the peer doesn't use the interface of its default route. */
+const followPeer = (spec: ClusterSpec, host: HostView, peer: Peer): NodeChoice | null => {
+  const [own, theirs] = [host.measured?.value, peer.host.measured?.value]
+  if (own === undefined || theirs === undefined || theirs.defaultInterface === peer.node.iface) return null
+  const found = addressNear(own, peer.node)
+  if (found === undefined || found.iface === own.defaultInterface) return null
+  const { ip, iface } = found
+  const why = createMessage('address.peer', { host: host.name, ip, iface, peer: peer.host.name })
+  return completeChoice(spec, host, { ip, iface, why })
+}
 
 type Addresses = {
   readonly node: ResolvedConfig['node']
