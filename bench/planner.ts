@@ -38,7 +38,7 @@ const withOutdatedFirewall = (input: PlannerInput, isCommitted: boolean): Planne
   withFacts(
     convergedPlannerInput(input),
     Object.fromEntries(
-      Object.keys(input.settled.roles).map((id) => {
+      Object.keys(input.resolved.roles).map((id) => {
         const desired = desiredFirewall(input, id as never)
         return [
           id,

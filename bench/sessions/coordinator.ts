@@ -99,7 +99,7 @@ const answerCommands = (context: Context, writeProfiles: WriteProfiles | null): 
 const addBackups = async ({ state }: Context): Promise<void> => {
   while (['check-backups', CONVERT_BACKUPS_TASK].some((name) => !state.tasks.get(name)?.lastRun))
     await wait(10)
-  const backups = [...state.clusters.values()].flatMap(({ settled: { seed } }) =>
+  const backups = [...state.clusters.values()].flatMap(({ resolved: { seed } }) =>
     snapshotsOnHost(state, seed).map(({ opens: _opens, ...snapshot }) => ({
       snapshot,
       since: snapshot.at,

@@ -34,7 +34,7 @@ const makeTemplate = async (shape: ClusterShape): Promise<Template> => {
     const [cluster] = state.clusters.values()
     if (made === undefined || cluster === undefined) throw new Error('the first cluster was not created')
     const hosts = made.hosts.map((host) => {
-      const [row, role] = [state.hosts.get(host.id), cluster.settled.roles[host.id]]
+      const [row, role] = [state.hosts.get(host.id), cluster.resolved.roles[host.id]]
       if (row === undefined || role === undefined) throw new Error(`${host.name} did not join`)
       const nodes = role === 'server' ? buildNodeListMessage(made.nodes) : null
       const reports = { facts: factsMessageOf(host), nodes, inventory: scriptedInventoryOf(host) }

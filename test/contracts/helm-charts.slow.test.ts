@@ -29,7 +29,7 @@ const render = (folder: string, addon: AddonSpec, more: Partial<ResolvedConfig> 
     hosts: [buildHost({ name: 'one' })],
     spec: buildSpec({ addons: [addon] }),
   })
-  const [file] = desiredManifests({ spec: input.spec, settled: { ...input.settled, ...more } })
+  const [file] = desiredManifests({ spec: input.spec, resolved: { ...input.resolved, ...more } })
   const { spec } = parse(file?.text ?? '') as { spec: { targetNamespace: string; valuesContent: string } }
   return helm(
     [

@@ -310,7 +310,7 @@ export type ActionHistory = { readonly sent: number; readonly said: string | nul
 export type PlannerInput = {
   readonly now: Time
   readonly spec: ClusterSpec
-  readonly settled: ResolvedConfig
+  readonly resolved: ResolvedConfig
   readonly view: View
   readonly requests: readonly Request[]
   readonly open: readonly InFlightOrder[]
@@ -379,7 +379,7 @@ export type PlanPhase = { readonly lines: readonly PlannedAction[]; readonly wai
 export type Plan = {
   readonly cluster: string
   readonly spec: ClusterSpec
-  readonly settled: ResolvedConfig
+  readonly resolved: ResolvedConfig
   readonly requests: readonly string[]
   readonly phases: readonly PlanPhase[]
   /**
@@ -411,7 +411,7 @@ export type RunState =
 /** The execution of an approved plan. */
 export type Run = {
   readonly id: string
-  readonly forecast: string
+  readonly planId: string
   readonly attempts: Readonly<Record<ActionKey, AttemptCounts>>
   readonly state: RunState
 }

@@ -40,7 +40,7 @@ const problemsOf = (text: string, machines: readonly Machine[]): readonly string
     artifacts: TEST_ARTIFACTS,
     previous: null,
   })
-  const input = { ...base, settled: resolved.settled }
+  const input = { ...base, resolved: resolved.resolved }
   return [
     ...[...resolved.findings, ...planRound(input).findings].flatMap(({ level, said }) =>
       level === 'fatal' ? formatMessage(said) : [],

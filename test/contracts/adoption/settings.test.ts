@@ -63,14 +63,14 @@ const inputOf = (found: readonly ExistingK3s[]): PlannerInput => {
     }),
   )
   const base = { now: 0, spec, view: buildClusterView('home', hosts), requests: [], open: [], waiting: {} }
-  const { settled: resolved } = resolveConfig({
+  const { resolved } = resolveConfig({
     ...base,
     incarnation: 1,
     artifacts: TEST_ARTIFACTS,
     previous: null,
     isAdoption: true,
   })
-  return { ...base, settled: resolved }
+  return { ...base, resolved }
 }
 
 /** The settings that k3s reads from the files that the host's adoption step writes. */
@@ -78,7 +78,7 @@ const settingsAfterAdoption = (input: PlannerInput, name: string): EffectiveK3sS
   const id = hostIdOf(name)
   // The planner adopts the first server before any other host, so list only this host to get its step right
   // away.
-  const [action] = planRound({ ...input, settled: { ...input.settled, adopts: [id] } }).actions
+  const [action] = planRound({ ...input, resolved: { ...input.resolved, adopts: [id] } }).actions
   const { config, kept } = STEPS['k3s.adopt'].params.parse(action?.params)
   const files = { ...parse(renderK3sConfig(config)), ...parse(renderK3sConfig(kept)) } as Record<
     string,

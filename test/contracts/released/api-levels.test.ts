@@ -73,7 +73,7 @@ describe.each(RELEASES)('an installation that was upgraded from $commit', ({ com
         .replace('clusters/{name}', 'clusters/home')
         .replace('hosts/{name}', `hosts/${host}`)
         .replace('runs/{id}', `runs/${run?.id ?? ''}`)
-        .replace('forecasts/{id}', `forecasts/${run?.forecast ?? ''}`)
+        .replace('forecasts/{id}', `forecasts/${run?.planId ?? ''}`)
       const { status, text } = await get(
         path,
         client.level === level ? {} : { 'drover-api-level': String(client.level) },

@@ -175,7 +175,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
     }
     patchState(state, {
       hosts: [{ ...row, state: 'revoked' }, ...members, main],
-      clusters: [{ name: 'home', settled: { roles, node: {} } } as never],
+      clusters: [{ name: 'home', resolved: { roles, node: {} } } as never],
     })
   }
   /**

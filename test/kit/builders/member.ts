@@ -21,10 +21,10 @@ import { serverIndexOf } from '../../../packages/coordinator/src/core/planner/sn
 import { desiredSnapshotSchedules } from '../../../packages/coordinator/src/core/planner/snapshots/set-schedule.ts'
 import { desiredVip } from '../../../packages/coordinator/src/core/planner/vip/desired-vip.ts'
 
-const memberOf = ({ settled: resolved }: PlannerInput, role: Role): HostFacts['etcd'] =>
+const memberOf = ({ resolved }: PlannerInput, role: Role): HostFacts['etcd'] =>
   role === 'server' && resolved.etcd !== undefined ? 'voter' : 'none'
 
-const runningAs = ({ spec, settled: { incarnation } }: PlannerInput, role: Role): HostFacts['k3s'] => ({
+const runningAs = ({ spec, resolved: { incarnation } }: PlannerInput, role: Role): HostFacts['k3s'] => ({
   role,
   state: 'active',
   wasActive: true,
@@ -46,7 +46,7 @@ const convergedVip = (
 ): HostFacts['vip'] => ({
   ...DEFAULT_OWN_FACTS.vip,
   text: serializeVipConfig(desiredVip(input, of)),
-  holds: of.id === input.settled.seed && input.spec.vip !== undefined,
+  holds: of.id === input.resolved.seed && input.spec.vip !== undefined,
 })
 
 const identityOf = ({ view }: PlannerInput, id: HostId) => ({
@@ -56,8 +56,8 @@ const identityOf = ({ view }: PlannerInput, id: HostId) => ({
 
 /** The facts of a host that matches the desired state: k3s is running and the Node is Ready. */
 export const convergedHostFacts = (input: PlannerInput, id: HostId): HostFacts => {
-  const role = input.settled.roles[id] ?? 'agent'
-  const { incarnation, seed, artifacts } = input.settled
+  const role = input.resolved.roles[id] ?? 'agent'
+  const { incarnation, seed, artifacts } = input.resolved
   const { arch, name } = identityOf(input, id)
   return {
     ...DEFAULT_OWN_FACTS,
@@ -147,7 +147,7 @@ const convergeOnce = (input: PlannerInput): PlannerInput =>
   withFacts(
     input,
     Object.fromEntries(
-      Object.keys(input.settled.roles).map((id) => [id, convergedHostFacts(input, id as HostId)]),
+      Object.keys(input.resolved.roles).map((id) => [id, convergedHostFacts(input, id as HostId)]),
     ),
     'up',
   )

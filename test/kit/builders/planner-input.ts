@@ -50,5 +50,5 @@ export const buildPlannerInput = (
   const base = { now, spec, view: buildClusterView(spec.cluster, hosts), requests, open: [], waiting: {} }
   const approved = patch.approved === undefined ? {} : { approved: patch.approved }
   const result = resolveConfig({ ...base, incarnation, artifacts: TEST_ARTIFACTS, previous, ...approved })
-  return { ...result, input: { ...base, settled: result.settled } }
+  return { ...result, input: { ...base, resolved: result.resolved } }
 }

@@ -13,20 +13,20 @@ export const approveCommand: ScenarioCommand = {
     const cluster = clusterNamed(harness, name)
     const { draft } = cluster
     if (draft === null) return 'there is no forecast\n'
-    const fatal = draft.forecast.findings.filter(({ level }) => level === 'fatal').length
+    const fatal = draft.plan.findings.filter(({ level }) => level === 'fatal').length
     if (fatal > 0) return `refused: ${fatal} fatal\n`
     const id = nextId(harness, 'run')
     if (cluster.run !== null) cluster.run = transitionRun(cluster.run, { kind: 'superseded', by: id })
     const before = cluster.run?.state.kind
     Object.assign(cluster, {
       spec: draft.spec,
-      settled: draft.settled,
-      forecast: draft.forecast,
+      resolved: draft.resolved,
+      plan: draft.plan,
       run: startRun(id, 'the stored bytes'),
       draft: null,
     })
     for (const host of harness.hosts.values()) {
-      const isMember = draft.settled.roles[host.id] !== undefined
+      const isMember = draft.resolved.roles[host.id] !== undefined
       if (isMember || host.cluster === cluster.name) host.cluster = isMember ? cluster.name : null
     }
     return `approved${before === 'superseded' ? ', the run before it is superseded' : ''}\n`

@@ -15,7 +15,7 @@ const paramsOf = (
 ): object => {
   const copy = { ...STEPS['snapshot.fetch'].example.snapshot, name: snapshot, sha256: SHA256 }
   if (kind === 'restore') return { snapshot, sha256: SHA256, ...(from === 'copy' ? { fetch: copy } : {}) }
-  return kind === 'delete-snapshot' ? { snapshot, host: cluster.settled?.seed ?? '' } : {}
+  return kind === 'delete-snapshot' ? { snapshot, host: cluster.resolved?.seed ?? '' } : {}
 }
 
 /**
@@ -34,7 +34,7 @@ export const requestOperationCommand: ScenarioCommand = {
     const request: Request = { ...buildRequest(kind, params), id, askedAt: harness.now }
     cluster.requests = [...cluster.requests, request]
     if (!needsApproval(request)) return ''
-    const now = cluster.settled?.incarnation ?? 1
+    const now = cluster.resolved?.incarnation ?? 1
     cluster.incarnation = kind === 'restore' ? now + 1 : now
     return draftPlan(harness, cluster, { spec: cluster.spec })
   },

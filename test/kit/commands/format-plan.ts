@@ -23,7 +23,7 @@ export const formatScenarioPlan = (harness: PlannerHarness, plan: Plan): string 
     const after = last === undefined ? '' : ` -> servers ${last.members}, tolerates ${last.tolerates}`
     return `phase ${index + 1}${after}\n${phase.lines.map((line) => lineText(harness, line)).join('')}${phase.waits.map(waitText).join('')}`
   })
-  const why = plan.settled.why.map((message) => `because ${formatMessage(message)}\n`)
+  const why = plan.resolved.why.map((message) => `because ${formatMessage(message)}\n`)
   const others = plan.runnersUp.map((message) => `other ${formatMessage(message)}\n`)
   const findings = plan.findings.map(({ level, said: message }) => `${level} ${formatMessage(message)}\n`)
   return [

@@ -15,17 +15,17 @@ export const restoreOntoCommand: ScenarioCommand = {
   example: 'onto home two',
   run: (harness, { words: [name, host = '', ...without] }) => {
     const cluster = clusterNamed(harness, name)
-    const { spec, settled } = cluster
-    if (settled === null) throw new Error(`${cluster.name} has no approved plan`)
+    const { spec, resolved } = cluster
+    if (resolved === null) throw new Error(`${cluster.name} has no approved plan`)
     reportHostFacts(harness)
     const onto: OntoInput = {
       spec,
-      settled,
+      resolved,
       view: clusterViewOf(harness, cluster),
       now: harness.now,
       onto: hostNamed(harness, host).id,
       without: without.map((lost) => hostNamed(harness, lost).id),
-      datastore: settled.etcd === undefined ? 'sqlite' : 'etcd',
+      datastore: resolved.etcd === undefined ? 'sqlite' : 'etcd',
     }
     const fetch = { ...STEPS['snapshot.fetch'].example.snapshot, datastore: onto.datastore }
     const params = {
@@ -37,7 +37,7 @@ export const restoreOntoCommand: ScenarioCommand = {
     }
     const id = RequestIdSchema.parse(nextId(harness, 'req'))
     cluster.requests = [{ ...buildRequest('restore', params), id, askedAt: harness.now }]
-    cluster.incarnation = settled.incarnation
+    cluster.incarnation = resolved.incarnation
     return draftPlan(harness, cluster, { spec, onto })
   },
 }

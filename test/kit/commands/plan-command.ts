@@ -13,8 +13,8 @@ export const planCommand: ScenarioCommand = {
   example: 'plan home',
   run: (harness, { words: [name] }) => {
     const cluster = clusterNamed(harness, name)
-    if (cluster.settled === null) return 'nothing is approved\n'
-    const input = plannerInputOf(harness, cluster, cluster.settled)
+    if (cluster.resolved === null) return 'nothing is approved\n'
+    const input = plannerInputOf(harness, cluster, cluster.resolved)
     return formatExplanation(explainRound(input, planRound(input))) || 'quiet\n'
   },
 }

@@ -12,12 +12,12 @@ export const rebootCommand: ScenarioCommand = {
   example: 'reboot home',
   run: (harness, { words: [name] }) => {
     const cluster = clusterNamed(harness, name)
-    if (cluster.settled === null) throw new Error(`${cluster.name} has no resolved config`)
+    if (cluster.resolved === null) throw new Error(`${cluster.name} has no resolved config`)
     const id = RequestIdSchema.parse(nextId(harness, 'req'))
     for (const host of harness.hosts.values())
       host.facts = { ...host.facts, boot: id, healthy: host.facts.node === 'ready', evicted: false }
     reportHostFacts(harness)
-    const input = plannerInputOf(harness, cluster, cluster.settled)
+    const input = plannerInputOf(harness, cluster, cluster.resolved)
     const { params, findings } = chooseReboots(input, { coordinatorHosts: [] })
     const request: Request = { ...buildRequest('reboot', params), id }
     cluster.requests = [...cluster.requests.filter(({ kind }) => kind !== 'reboot'), request]

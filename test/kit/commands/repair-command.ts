@@ -21,7 +21,7 @@ export const repairCommand: ScenarioCommand = {
     advanceHarness(harness, MAX_RUN_MS)
     const [log, state] = [drainHarnessLog(harness), cluster.run?.state.kind]
     draftPlan(harness, cluster, { spec: cluster.spec })
-    const left = cluster.draft?.forecast.phases.flatMap(({ lines }) => lines).length
+    const left = cluster.draft?.plan.phases.flatMap(({ lines }) => lines).length
     return `${plan}${state === 'done' ? '' : log}run ${String(state)}; steps in a new plan: ${String(left)}\n`
   },
 }

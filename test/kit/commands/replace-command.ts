@@ -13,15 +13,15 @@ export const replaceCommand: ScenarioCommand = {
   run: (harness, { words: [name = '', other] }) => {
     const host = hostNamed(harness, name)
     const cluster = clusterNamed(harness, host.cluster ?? undefined)
-    const { settled: resolved } = cluster
-    if (resolved === null) throw new Error(`nothing is settled of ${cluster.name}`)
+    const { resolved } = cluster
+    if (resolved === null) throw new Error(`${cluster.name} has no approved plan`)
     const lost = {
       ...resolved.lost,
       [host.id]: { role: resolved.roles[host.id] ?? 'agent', at: harness.now },
     }
-    cluster.settled = { ...resolved, lost }
+    cluster.resolved = { ...resolved, lost }
     const output = draftPlan(harness, cluster, { spec: replaceHostInSpec(cluster.spec, name, other) })
-    cluster.settled = resolved
+    cluster.resolved = resolved
     return output
   },
 }

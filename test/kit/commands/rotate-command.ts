@@ -20,8 +20,8 @@ export const rotateCommand: ScenarioCommand = {
   example: 'rotate certificates home',
   run: (harness, { words: [word = '', name, when] }) => {
     const cluster = clusterNamed(harness, name)
-    const { settled: resolved, spec } = cluster
-    if (resolved === null) throw new Error(`nothing is settled of ${cluster.name}`)
+    const { resolved, spec } = cluster
+    if (resolved === null) throw new Error(`${cluster.name} has no approved plan`)
     const what = ROTATABLE_CREDENTIALS.find((one) => one === word) as RotatableCredential
     const revision = (resolved.rotated?.[what] ?? 0) + 1
     reportHostFacts(harness)
@@ -31,9 +31,9 @@ export const rotateCommand: ScenarioCommand = {
     const request: Request = { ...buildRequest('rotate', params), id, askedAt: harness.now }
     const others = cluster.requests.filter(({ kind, state }) => kind !== 'rotate' || state !== 'open')
     cluster.requests = [...others, request]
-    cluster.settled = { ...resolved, rotated: { ...resolved.rotated, [what]: revision } }
+    cluster.resolved = { ...resolved, rotated: { ...resolved.rotated, [what]: revision } }
     const output = draftPlan(harness, cluster, { spec, findings })
-    cluster.settled = resolved
+    cluster.resolved = resolved
     return output
   },
 }

@@ -18,10 +18,10 @@ import { formatScenarioPlan } from './format-plan.ts'
 const makeCluster = (name: string, spec: HarnessCluster['spec']): HarnessCluster => ({
   name,
   spec,
-  settled: null,
+  resolved: null,
   incarnation: 1,
   draft: null,
-  forecast: null,
+  plan: null,
   run: null,
   requests: [],
   open: [],
@@ -66,7 +66,7 @@ const read = (harness: PlannerHarness, text: string, upgrade: boolean): ParsedSp
   if (parsed.spec !== null || parsed.asked === undefined) return parsed
   const { asked } = parsed
   const cluster = harness.clusters.get(asked.cluster)
-  const approved = cluster?.settled?.versionWord === asked.word ? cluster.spec.k3s.version : null
+  const approved = cluster?.resolved?.versionWord === asked.word ? cluster.spec.k3s.version : null
   const version = harness.releases.get(asked.word)
   const url = 'https://update.k3s.io'
   const answer = version === undefined ? { url, version: null, failure: 'no answer' } : { url, version }
@@ -74,8 +74,8 @@ const read = (harness: PlannerHarness, text: string, upgrade: boolean): ParsedSp
   return parseSpec(text, chooseRelease(asked, { approved, upgrade, cached: [], upstream }))
 }
 
-const versionWordOf = ({ settled }: HarnessCluster, given: string | null | undefined): string | null =>
-  given === undefined ? (settled?.versionWord ?? null) : given
+const versionWordOf = ({ resolved }: HarnessCluster, given: string | null | undefined): string | null =>
+  given === undefined ? (resolved?.versionWord ?? null) : given
 
 /** Resolves and plans a spec, stores the result as the cluster's draft, and returns the formatted plan. */
 export const draftPlan = (
@@ -99,7 +99,7 @@ export const draftPlan = (
   const view = clusterViewOf(harness, cluster)
   const { spec, previous } =
     onto === undefined
-      ? { spec: withKeptDatastore(requested, cluster.settled, view), previous: cluster.settled }
+      ? { spec: withKeptDatastore(requested, cluster.resolved, view), previous: cluster.resolved }
       : startRestoreOnto(onto)
   const base = {
     now: harness.now,
@@ -109,7 +109,7 @@ export const draftPlan = (
     open: [],
     waiting: {},
   }
-  const { settled: chosen, ...result } = resolveConfig({
+  const { resolved: chosen, ...result } = resolveConfig({
     ...base,
     ...coordinatorOf(harness),
     incarnation: cluster.incarnation,
@@ -119,13 +119,13 @@ export const draftPlan = (
     ...(isAdoption ? { isAdoption } : {}),
   })
   const word = versionWordOf(cluster, versionWord)
-  const restored = onto === undefined ? { settled: chosen, findings: [] } : finishRestoreOnto(onto, chosen)
-  const resolved = { ...restored.settled, ...(word === null ? {} : { versionWord: word }) }
+  const restored = onto === undefined ? { resolved: chosen, findings: [] } : finishRestoreOnto(onto, chosen)
+  const resolved = { ...restored.resolved, ...(word === null ? {} : { versionWord: word }) }
   const plan = buildPlan(
-    { ...base, settled: resolved },
+    { ...base, resolved },
     { ...result, findings: [...result.findings, ...restored.findings, ...findings] },
   )
-  cluster.draft = { forecast: plan, settled: resolved, spec }
+  cluster.draft = { plan, resolved, spec }
   return formatScenarioPlan(harness, plan)
 }
 
@@ -144,7 +144,7 @@ export const planSpecCommand: ScenarioCommand = {
     const { spec, notes, versionWord } = parsed
     const cluster = harness.clusters.get(spec.cluster) ?? makeCluster(spec.cluster, spec)
     harness.clusters.set(spec.cluster, cluster)
-    cluster.incarnation = cluster.settled?.incarnation ?? 1
+    cluster.incarnation = cluster.resolved?.incarnation ?? 1
     return `${draftPlan(harness, cluster, { spec, versionWord, isAdoption: option === 'adopt' })}${notes.map(({ level, said: message }) => `${level} ${formatMessage(message)}\n`).join('')}`
   },
 }

@@ -12,9 +12,9 @@ export const updateOsCommand: ScenarioCommand = {
   example: 'update-os home',
   run: (harness, { words: [name] }) => {
     const cluster = clusterNamed(harness, name)
-    if (cluster.settled === null) throw new Error(`${cluster.name} has no resolved config`)
+    if (cluster.resolved === null) throw new Error(`${cluster.name} has no resolved config`)
     reportHostFacts(harness)
-    const { hosts, findings } = chooseHostsToUpdate(plannerInputOf(harness, cluster, cluster.settled))
+    const { hosts, findings } = chooseHostsToUpdate(plannerInputOf(harness, cluster, cluster.resolved))
     const id = RequestIdSchema.parse(nextId(harness, 'req'))
     const request: Request = { ...buildRequest('os-update', { install: 'all', hosts: [...hosts] }), id }
     cluster.requests = [...cluster.requests.filter(({ kind }) => kind !== 'os-update'), request]

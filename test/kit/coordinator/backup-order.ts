@@ -52,7 +52,7 @@ const send = async (
   action: Action,
   snapshot: Snapshot,
 ): Promise<BackupTransferOrder> => {
-  const cluster = { name: snapshot.cluster, settled: { incarnation: 1 } as ResolvedConfig }
+  const cluster = { name: snapshot.cluster, resolved: { incarnation: 1 } as ResolvedConfig }
   const { orders } = await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'test' })
   const id = orders[0]?.id as OrderId
   return {

@@ -82,7 +82,7 @@ const checkRemovals = async (
     return 'a removed recovery key is back'
   for (const cluster of removedSecrets.size === 0 ? [] : CLUSTERS) {
     // A restored spec that uses the secret keeps it.
-    if (site.state.clusters.get(cluster)?.settled.secrets !== undefined) continue
+    if (site.state.clusters.get(cluster)?.resolved.secrets !== undefined) continue
     const back = [...(await storedValuesOf(site, cluster)).values()].find((value) =>
       removedSecrets.has(value),
     )

@@ -122,7 +122,7 @@ export class ModelSite {
 
   /** Returns a cluster's members that aren't lost. */
   membersOf(cluster: ClusterName): readonly ScriptedHost[] {
-    const roles = this.state.clusters.get(cluster)?.settled.roles ?? {}
+    const roles = this.state.clusters.get(cluster)?.resolved.roles ?? {}
     return this.hosts.filter((host) => Object.hasOwn(roles, host.id) && !this.lost.has(host))
   }
 

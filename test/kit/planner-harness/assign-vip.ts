@@ -12,7 +12,7 @@ const mayHold = ({ online, facts: { k3s, vip, manifests } }: HarnessHost): boole
  * otherwise the first eligible server takes it.
  */
 export const assignVirtualIp = (harness: PlannerHarness): void => {
-  for (const { settled: resolved } of harness.clusters.values()) {
+  for (const { resolved } of harness.clusters.values()) {
     const servers = [...harness.hosts.values()].filter(({ id }) => resolved?.roles[id] === 'server')
     const holder = servers.find((host) => host.facts.vip.holds && mayHold(host)) ?? servers.find(mayHold)
     for (const host of servers) {

@@ -9,12 +9,12 @@ import { type PlannerHarness, nextId, logEvent, type HarnessCluster } from './ha
  * coordinator does. Returns true if an update started.
  */
 export const startCatchUpRun = (harness: PlannerHarness, cluster: HarnessCluster): boolean => {
-  const { run, settled: resolved } = cluster
+  const { run, resolved } = cluster
   const skipped = run === null ? [] : agentsSkippedBy(run).flatMap((id) => findHostById(harness, id) ?? [])
   const names = skipped.filter(({ online }) => online).map(({ name }) => name)
   if (resolved === null || names.length === 0) return false
   const plan = buildPlan({ ...plannerInputOf(harness, cluster, resolved), requests: [] })
   logEvent(harness, `${cluster.name}: ${names.join(', ')} is back, a run begins`)
-  Object.assign(cluster, { forecast: plan, run: startRun(nextId(harness, 'run'), 'the stored bytes') })
+  Object.assign(cluster, { plan, run: startRun(nextId(harness, 'run'), 'the stored bytes') })
   return true
 }

@@ -49,10 +49,10 @@ export type HarnessOrder = Action & { readonly endedAt: Time | null; readonly en
 export type HarnessCluster = {
   readonly name: string
   spec: ClusterSpec
-  settled: ResolvedConfig | null
+  resolved: ResolvedConfig | null
   incarnation: number
-  draft: { readonly forecast: Plan; readonly settled: ResolvedConfig; readonly spec: ClusterSpec } | null
-  forecast: Plan | null
+  draft: { readonly plan: Plan; readonly resolved: ResolvedConfig; readonly spec: ClusterSpec } | null
+  plan: Plan | null
   run: Run | null
   requests: Request[]
   open: HarnessOrder[]

@@ -41,7 +41,7 @@ const reported = ({ facts, unread }: HarnessHost): HostFacts => {
 }
 
 /** A server's API is down while its etcd has no leader. */
-const isApiUp = ({ settled: resolved }: HarnessCluster, { facts: { k3s, etcd } }: HarnessHost): boolean =>
+const isApiUp = ({ resolved }: HarnessCluster, { facts: { k3s, etcd } }: HarnessHost): boolean =>
   k3s?.state === 'active' && (resolved?.etcd === undefined || k3s.datastore === 'sqlite' || etcd === 'voter')
 
 /** Updates the coordinator's view from every host that is connected and reporting. */
@@ -53,7 +53,7 @@ export const reportHostFacts = (harness: PlannerHarness): void => {
   }
   for (const cluster of harness.clusters.values()) {
     const servers = [...harness.hosts.values()].filter(
-      ({ id, seenAt }) => cluster.settled?.roles[id] === 'server' && seenAt === harness.now,
+      ({ id, seenAt }) => cluster.resolved?.roles[id] === 'server' && seenAt === harness.now,
     )
     if (servers.length === 0) continue
     cluster.apiSeenAt = harness.now
@@ -77,7 +77,7 @@ export const dropConfirmedOrders = (harness: PlannerHarness): void => {
 /** Returns the Node and member state that voting servers report about a host, even if that host is offline. */
 const reportedByVoters = (
   harness: PlannerHarness,
-  { settled: resolved }: HarnessCluster,
+  { resolved }: HarnessCluster,
   { id, facts }: HarnessHost,
 ): HostView['external'] => {
   const { listed, node, kubelet, drained, given } = facts
@@ -118,9 +118,9 @@ export const plannerInputOf = (
 ): PlannerInput => ({
   now: harness.now,
   spec: cluster.spec,
-  settled: resolved,
+  resolved,
   view: clusterViewOf(harness, cluster),
-  requests: approvedRequests(cluster.requests, cluster.forecast),
+  requests: approvedRequests(cluster.requests, cluster.plan),
   open: cluster.open,
   waiting: cluster.waiting,
 })

@@ -24,14 +24,14 @@ const send = (harness: PlannerHarness, cluster: HarnessCluster, action: Action):
 const finishRun = (
   harness: PlannerHarness,
   cluster: HarnessCluster,
-  { served, settled: resolved }: RunCompletion,
+  { served, resolved }: RunCompletion,
 ): void => {
   cluster.requests = cluster.requests.map((request): Request => {
     if (!served.includes(request.id)) return request
     logEvent(harness, `${cluster.name}: request ${request.kind} done`)
     return { ...request, state: 'done' }
   })
-  cluster.settled = resolved ?? cluster.settled
+  cluster.resolved = resolved ?? cluster.resolved
   for (const host of harness.hosts.values())
     if (host.cluster === cluster.name && resolved?.roles[host.id] === undefined) host.cluster = null
 }
@@ -51,19 +51,19 @@ const logRunState = (harness: PlannerHarness, cluster: HarnessCluster, before: R
 
 /** Runs the real reconciler once for a cluster. Returns true while work remains. */
 export const reconcileHarnessCluster = (harness: PlannerHarness, cluster: HarnessCluster): boolean => {
-  if (cluster.settled === null) return false
-  if (cluster.settled.roleChanges !== undefined)
-    cluster.settled = advanceRoleChanges(plannerInputOf(harness, cluster, cluster.settled))
+  if (cluster.resolved === null) return false
+  if (cluster.resolved.roleChanges !== undefined)
+    cluster.resolved = advanceRoleChanges(plannerInputOf(harness, cluster, cluster.resolved))
   const before = cluster.run
   const isIdle = before === null || !isRunActive(before) ? ({ isIdle: true } as const) : {}
-  const observed = plannerInputOf(harness, cluster, cluster.settled)
+  const observed = plannerInputOf(harness, cluster, cluster.resolved)
   // A reboot whose run has stopped gives way to the spec's rules, which uncordon its Nodes.
   const requests = observed.requests.filter((one) => !('isIdle' in isIdle && isMaintenanceRequest(one)))
   const input: PlannerInput = { ...observed, ...isIdle, requests }
-  const round = decideRound(input, before, cluster.forecast)
-  for (const action of round.send) send(harness, cluster, action)
-  Object.assign(cluster, { waiting: round.waiting, run: round.run })
-  if (round.end !== null) finishRun(harness, cluster, round.end)
+  const decision = decideRound(input, before, cluster.plan)
+  for (const action of decision.send) send(harness, cluster, action)
+  Object.assign(cluster, { waiting: decision.waiting, run: decision.run })
+  if (decision.end !== null) finishRun(harness, cluster, decision.end)
   logRunState(harness, cluster, before)
   const kind = cluster.run?.state.kind
   return cluster.open.length > 0 || kind === 'running' || kind === 'waiting'

@@ -38,5 +38,5 @@ export const releaseAndAdopt = async (
 }
 
 /** True if the adoption is stored in the cluster's config. */
-export const isAdoptionStored = (_world: FleetState, { settled: resolved }: ClusterRow): boolean =>
+export const isAdoptionStored = (_world: FleetState, { resolved }: ClusterRow): boolean =>
   resolved.adopts !== undefined

@@ -23,7 +23,7 @@ const approveDeletion = async (
   if (run !== undefined && (isRunActive(run) || canRetryRun(run)))
     await coordinator.runIfAlive(() => cancelRun(context, run, 'somebody'))
   const without = sim.machines
-    .filter(({ id, isGone }) => isGone && cluster.settled.roles[id] !== undefined)
+    .filter(({ id, isGone }) => isGone && cluster.resolved.roles[id] !== undefined)
     .map(({ name }) => name)
   return tryApprove(coordinator, () => planClusterDeletion(context, cluster, { by: 'somebody', without }))
 }

@@ -19,7 +19,7 @@ const hostIn = ({ hosts }: FleetState, named: string): HostRow | undefined =>
   [...hosts.values()].find(({ name }) => name === named)
 
 /** True if the dead server's replacement is stored in the cluster's config. */
-export const isReplacementStored = (fleet: FleetState, { settled: resolved }: ClusterRow): boolean => {
+export const isReplacementStored = (fleet: FleetState, { resolved }: ClusterRow): boolean => {
   const other = hostIn(fleet, REPLACEMENT)
   return other !== undefined && resolved.roles[other.id] !== undefined
 }

@@ -46,5 +46,5 @@ export const snapshotAndRestore = async (
 }
 
 /** True if the approved restore is stored in the cluster's config. */
-export const isRestoreStored = (_world: FleetState, { settled: resolved }: ClusterRow): boolean =>
+export const isRestoreStored = (_world: FleetState, { resolved }: ClusterRow): boolean =>
   resolved.incarnation > 1

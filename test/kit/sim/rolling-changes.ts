@@ -54,5 +54,5 @@ export const approveCertRotation = async (
 }
 
 /** True if the certificate rotation is stored in the cluster's config. */
-export const isRotationStored = (_world: FleetState, { settled: resolved }: ClusterRow): boolean =>
+export const isRotationStored = (_world: FleetState, { resolved }: ClusterRow): boolean =>
   resolved.rotated?.certificates !== undefined

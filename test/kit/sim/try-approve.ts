@@ -14,7 +14,7 @@ export const tryApprove = async (
 ): Promise<boolean> => {
   const run = await coordinator
     .runIfAlive(async () => {
-      const { row, forecast: plan } = await createPlan()
+      const { row, plan } = await createPlan()
       return isWanted(plan) ? approvePlan(coordinator.context, { row, hash: row.hash, by: 'somebody' }) : null
     })
     .catch((error: unknown) => {

@@ -73,7 +73,7 @@ const handleNodes = (
   options: { readonly session: HubSession; readonly body: NodeListReport },
 ): void => {
   const id = options.session.nodeId as HostId
-  if (clusterOfHost(context.state, id)?.settled.roles[id] !== 'server') return
+  if (clusterOfHost(context.state, id)?.resolved.roles[id] !== 'server') return
   const nodes = nodeLists.get(options.session) ?? createNodeListAssembler()
   nodeLists.set(options.session, nodes)
   nodes.take(options.body)

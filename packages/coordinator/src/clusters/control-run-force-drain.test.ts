@@ -44,5 +44,5 @@ it('a drain blocked by a PodDisruptionBudget stops the run, and can be forced fo
   await fixture.until('done')
   const drains = server.ledger.filter(({ kind }) => kind === 'node.drain')
   expect(drains.map(({ params }) => isForced(params))).toEqual([false, false, true])
-  expect(fixture.coordinator.context.state.clusters.get('home')?.settled).not.toHaveProperty('forced')
+  expect(fixture.coordinator.context.state.clusters.get('home')?.resolved).not.toHaveProperty('forced')
 })

@@ -77,17 +77,17 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
     })
     clearFirewallTrials(context.state.trials, run.cluster)
     // The operator may have just fixed the cause, so refresh the hosts' inventories.
-    await requestInventoryRefresh(context, Object.keys(cluster.settled.roles) as HostId[])
+    await requestInventoryRefresh(context, Object.keys(cluster.resolved.roles) as HostId[])
     return updated
   })
 
 /** Returns the cluster with a forced drain set for the named host. Throws if the host isn't a member. */
 const withForcedDrain = ({ state }: Deps, cluster: ClusterRow, name: string): ClusterRow => {
-  const { roles, forced = [] } = cluster.settled
+  const { roles, forced = [] } = cluster.resolved
   const id = hostByName(state, name)?.id
   if (id === undefined || !Object.hasOwn(roles, id))
     throw new DroverError('request.invalid', `${name} isn't a host of cluster ${cluster.name}`)
-  return { ...cluster, settled: { ...cluster.settled, forced: [...new Set([...forced, id])] } }
+  return { ...cluster, resolved: { ...cluster.resolved, forced: [...new Set([...forced, id])] } }
 }
 
 /** Returns the run's current row, because the caller looked it up before acquiring the lock. */

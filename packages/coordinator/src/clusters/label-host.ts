@@ -38,14 +38,14 @@ const finalRoleOf = ({ roles, leaving = [], roleChanges }: ResolvedConfig, id: H
 
 const previewRoleChanges = (
   context: Deps,
-  { name, spec, settled }: ClusterRow,
+  { name, spec, resolved }: ClusterRow,
   among: HostScope,
 ): AffectedCluster => {
   const next = previewResolvedConfig(context, spec, among)
-  const changes = (Object.keys({ ...settled.roles, ...next.roles }) as HostId[])
+  const changes = (Object.keys({ ...resolved.roles, ...next.roles }) as HostId[])
     .map((id) => ({
       host: hostNameOf(context.state, id),
-      from: finalRoleOf(settled, id),
+      from: finalRoleOf(resolved, id),
       to: finalRoleOf(next, id),
     }))
     .filter(({ from, to }) => from !== to)

@@ -47,17 +47,17 @@ export const planRotation = async (
     assertNoActiveRun(context, cluster)
     const { spec } = cluster
     const isRenewing = what === 'certificates' || what === 'ca'
-    const resolved = isRenewing ? withHostCertificates(context.state, cluster.settled) : cluster.settled
-    const revision = await nextRotationRevision(context, cluster.name, { what, settled: resolved })
+    const resolved = isRenewing ? withHostCertificates(context.state, cluster.resolved) : cluster.resolved
+    const revision = await nextRotationRevision(context, cluster.name, { what, resolved })
     const input = buildPlannerInput(context, cluster.name, {
       spec,
-      settled: resolved,
+      resolved,
       hosts: 'members',
       requests: [],
     })
     return storeAndPlanRequest(
       context,
-      { ...cluster, settled: { ...resolved, rotated: { ...resolved.rotated, [what]: revision } } },
+      { ...cluster, resolved: { ...resolved, rotated: { ...resolved.rotated, [what]: revision } } },
       {
         kind: 'rotate',
         params: { what, revision, ...(inWindow ? { inWindow } : {}) },

@@ -12,7 +12,7 @@ export const buildPlannerInput = (
   cluster: string,
   options: {
     readonly spec: ClusterSpec
-    readonly settled: ResolvedConfig
+    readonly resolved: ResolvedConfig
     readonly hosts: 'all' | 'members'
     readonly requests: readonly Request[]
   },
@@ -20,7 +20,7 @@ export const buildPlannerInput = (
   const input = {
     now: now(),
     spec: options.spec,
-    settled: options.settled,
+    resolved: options.resolved,
     view: buildPlannerView(state, { cluster, hosts: options.hosts, now: now() }),
     requests: options.requests,
     open: awaitedOrders(openOrders(state, cluster), options.requests),

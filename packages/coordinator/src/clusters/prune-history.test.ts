@@ -51,7 +51,7 @@ const addRun = async (db: Db, name: string, options: RowOptions): Promise<void> 
   await writeRun(db, {
     id: `run-${name}`,
     cluster: options.cluster,
-    forecast: `fc-${name}`,
+    planId: `fc-${name}`,
     state: options.isOpen === true ? { kind: 'running' } : { kind: 'done' },
     attempts: {},
     approvedBy: 'me',
@@ -68,7 +68,7 @@ const addCluster = (db: Db, name: string): Promise<void> =>
     revision: 1,
     generation: 1,
     spec: {} as ClusterSpec,
-    settled: {} as ResolvedConfig,
+    resolved: {} as ResolvedConfig,
     createdAt: 0,
   })
 

@@ -61,7 +61,7 @@ describe('replacing a permanently lost server', () => {
     await fixture.until('done')
     const cluster = () => fixture.coordinator.context.state.clusters.get('home')
     expect(cluster()?.spec.servers.names).toEqual(['node-1', 'node-3', 'node-9'])
-    expect(Object.keys(cluster()?.settled.roles ?? {})).not.toContain(hostNamed('node-4').id)
+    expect(Object.keys(cluster()?.resolved.roles ?? {})).not.toContain(hostNamed('node-4').id)
     const before = hostNamed('node-4').ledger.length
     await connectHost(fixture.coordinator, hostNamed('node-4'), fixture.site.nodes)
     // Other plans can be approved while the returned host hasn't been cleaned up yet.
@@ -73,7 +73,7 @@ describe('replacing a permanently lost server', () => {
         .ledger.slice(before)
         .map(({ kind }) => kind),
     ).toEqual(['k3s.uninstall', 'firewall.remove'])
-    expect(cluster()?.settled.lost).toBeUndefined()
+    expect(cluster()?.resolved.lost).toBeUndefined()
   })
 
   it('planning a replacement requests fresh etcd status from the other servers if theirs is stale', async () => {

@@ -53,14 +53,14 @@ export const planHostReplacement = async (
     context,
     { ...options, spec, notes, base: cluster, unasked },
     withLost(cluster, host.id, {
-      role: cluster.settled.roles[host.id] ?? 'agent',
+      role: cluster.resolved.roles[host.id] ?? 'agent',
       at: context.now(),
       ...(unasked === undefined ? {} : { unasked }),
     }),
   )
 }
 
-const withLost = ({ settled: resolved }: ClusterRow, id: HostId, lost: LostHost): ClusterRow['settled'] => ({
+const withLost = ({ resolved }: ClusterRow, id: HostId, lost: LostHost): ClusterRow['resolved'] => ({
   ...resolved,
   lost: { ...resolved.lost, [id]: lost },
 })

@@ -16,7 +16,7 @@ export const approvedUsesOf = (
 
 export const secretView = (state: Clusters, secret: Omit<StoredSecret, 'bytes'>): SecretResponse => {
   const { cluster, name, revision, setAt } = secret
-  const approved = new Map(Object.entries(state.clusters.get(cluster)?.settled.secrets ?? {}))
+  const approved = new Map(Object.entries(state.clusters.get(cluster)?.resolved.secrets ?? {}))
   return {
     cluster,
     name,

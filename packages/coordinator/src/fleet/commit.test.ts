@@ -47,13 +47,13 @@ const CLUSTER: ClusterRow = {
   revision: 1,
   generation: 1,
   spec: buildSpec(),
-  settled: buildPlannerInput({ hosts: [] }).settled,
+  resolved: buildPlannerInput({ hosts: [] }).resolved,
   createdAt: 1,
 }
 const run = (id: string, more: Partial<RunRow> = {}): RunRow => ({
   id: id as RunRow['id'],
   cluster: 'home',
-  forecast: 'fc-a' as RunRow['forecast'],
+  planId: 'fc-a' as RunRow['planId'],
   state: { kind: 'running' },
   attempts: {},
   kind: 'spec',

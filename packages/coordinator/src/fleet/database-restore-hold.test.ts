@@ -174,8 +174,8 @@ describe('the hold after a database restore', () => {
     delete fixture.site.nodes['node-2']
     const clusters = [...context.state.clusters.values()].map((cluster) => ({
       ...cluster,
-      settled: {
-        ...cluster.settled,
+      resolved: {
+        ...cluster.resolved,
         roles: { [server.id]: 'server' as const },
         lost: { [worker.id]: { role: 'agent' as const, at: 0 } },
       },

@@ -110,7 +110,7 @@ describe('when the restored database predates a snapshot restore', () => {
     const plan = await fixture.forecast()
     expect(plan.text).toContain('finding.tokens-kept')
     expect(await fixture.approve(plan)).toMatchObject({ status: 201 })
-    expect(fixture.coordinator.context.state.clusters.get('home')?.settled.incarnation).toBe(2)
+    expect(fixture.coordinator.context.state.clusters.get('home')?.resolved.incarnation).toBe(2)
   })
 })
 

@@ -82,10 +82,10 @@ export const createSpecThread = (): SpecThread => {
       for (const [manifest, summary] of summaries) manifestSummaryCache.set(manifest, summary)
       return parsed
     },
-    renderCharts: async ({ spec, settled: resolved }) => {
+    renderCharts: async ({ spec, resolved }) => {
       const addons = (spec.addons ?? []).filter(({ manifest }) => manifest === undefined)
       if (JSON.stringify(addons).length <= MAX_INLINE.spec) return
-      for (const [chart, body] of await run('render', { spec: { ...spec, addons }, settled: resolved }))
+      for (const [chart, body] of await run('render', { spec: { ...spec, addons }, resolved }))
         helmChartYamlCache.set(chart, body)
     },
   }

@@ -15,7 +15,7 @@ export const withoutForeignHost = (
   const isKnown =
     location === COORDINATOR_LOCATION ||
     state.backupLocations.has(`target/${location}`) ||
-    memberHostsOf(state, cluster.settled.roles).some(({ name }) => name === location)
+    memberHostsOf(state, cluster.resolved.roles).some(({ name }) => name === location)
   if (isKnown) return drill
   const words = reason?.split(/([\w-]+)/).map((word) => (word === location ? FOREIGN_HOST : word))
   return { ...drill, location: FOREIGN_HOST, reason: words?.join('') ?? null }

@@ -15,7 +15,7 @@ export type ClusterRow = {
   /** Incremented by every approval, including those that leave the spec unchanged. */
   readonly generation: number
   readonly spec: ClusterSpec
-  readonly settled: ResolvedConfig
+  readonly resolved: ResolvedConfig
   readonly createdAt: Time
   /** The last run that applied the spec. The spec is fully applied only if that run is done. */
   readonly specRun?: string
@@ -34,7 +34,7 @@ export const readClusters = async (db: Db): Promise<ClusterRow[]> =>
       revision: row.revision,
       generation: row.generation,
       spec: parseStoredJson(JSON_DOCUMENTS.spec, row.spec, ref),
-      settled: parseStoredJson(JSON_DOCUMENTS.choices, row.settled, ref),
+      resolved: parseStoredJson(JSON_DOCUMENTS.choices, row.settled, ref),
       createdAt: row.created_at,
       ...(row.spec_run === null ? {} : { specRun: row.spec_run }),
     }
@@ -48,7 +48,7 @@ export const writeCluster = async (db: Db, row: ClusterRow): Promise<void> => {
     revision: row.revision,
     generation: row.generation,
     spec: JSON.stringify(row.spec),
-    settled: JSON.stringify(row.settled),
+    settled: JSON.stringify(row.resolved),
     created_at: row.createdAt,
     spec_run: row.specRun ?? null,
     json_version: JSON_VERSION,

@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { DroverError, type Plan } from '@drover/protocol'
+import { canonicalJson, DroverError, type Json, type Plan } from '@drover/protocol'
 import { type RawBuilder, sql } from 'kysely'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import { planBaseVersionOf } from './clusters.ts'
@@ -71,9 +71,15 @@ const unpack = (stored: Schema['forecast'] | undefined): PlanRow | null => {
   }
 }
 
+/** Returns the bytes that are stored and hashed. `settled` is the released name of the resolved config. */
+export const encodePlan = ({ resolved, ...plan }: Plan): Buffer =>
+  Buffer.from(canonicalJson({ ...plan, settled: resolved } as unknown as Json))
+
 /** Parses, upgrades and validates the plan in a row. The row's bytes are left unchanged. */
-export const parsePlanRow = (row: PlanRow): Plan =>
-  parseStoredJson(JSON_DOCUMENTS.plan, row.bytes.toString('utf8'), refOf(row))
+export const parsePlanRow = (row: PlanRow): Plan => {
+  const { settled, ...plan } = parseStoredJson(JSON_DOCUMENTS.plan, row.bytes.toString('utf8'), refOf(row))
+  return { ...plan, resolved: settled }
+}
 
 export const insertPlan = async (db: Db, row: PlanRow): Promise<void> => {
   await db.insertInto('forecast').values(pack(row)).execute()

@@ -23,9 +23,7 @@ export const reapplyRevocations = (
   transact(db, async (trx) => {
     const ids = new Set(options.ids)
     // Skip hosts that have a role in a cluster. They stay in it, unreachable, until a plan removes them.
-    const placed = new Set(
-      (await readClusters(trx)).flatMap(({ settled: resolved }) => Object.keys(resolved.roles)),
-    )
+    const placed = new Set((await readClusters(trx)).flatMap(({ resolved }) => Object.keys(resolved.roles)))
     const present = await trx
       .selectFrom('host')
       .select(['id', 'public_key'])

@@ -25,13 +25,13 @@ const CLUSTER: ClusterRow = {
   revision: 1,
   generation: 3,
   spec: {} as ClusterSpec,
-  settled: {} as ResolvedConfig,
+  resolved: {} as ResolvedConfig,
   createdAt: 0,
 }
 const RUN: RunRow = {
   id: 'run-a',
   cluster: 'home',
-  forecast: 'fc-a',
+  planId: 'fc-a',
   state: { kind: 'running' },
   attempts: { k: { sent: 1, done: 0, failed: 0 } },
   kind: 'spec',
@@ -90,7 +90,7 @@ describe('plans and runs', () => {
     expect(await readRun(fixture.opened.db, 'run-a')).toEqual({ ...RUN, state: { kind: 'done' }, endedAt: 9 })
     expect((await readRuns(fixture.opened.db)).map((run) => run.id)).toEqual(['run-b', 'run-a'])
     await expect(
-      writeRun(fixture.opened.db, { ...RUN, id: 'run-c', cluster: 'away', forecast: 'fc-x' }),
+      writeRun(fixture.opened.db, { ...RUN, id: 'run-c', cluster: 'away', planId: 'fc-x' }),
     ).rejects.toThrow(/foreign key/i)
   })
 

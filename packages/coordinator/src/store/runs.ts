@@ -29,7 +29,7 @@ export const writeRun = async (db: Db, row: RunRow): Promise<void> => {
     .values({
       id: row.id,
       cluster: row.cluster,
-      forecast_id: row.forecast,
+      forecast_id: row.planId,
       state: JSON.stringify(row.state),
       spent: JSON.stringify(row.attempts),
       kind: row.kind,
@@ -119,7 +119,7 @@ const refOf = ({ id, json_version }: Schema['run']): StoredJsonRowRef => ({
 const fromRow = (row: Schema['run']): RunRow => ({
   id: row.id,
   cluster: row.cluster,
-  forecast: row.forecast_id,
+  planId: row.forecast_id,
   state: parseStoredJson(JSON_DOCUMENTS.runState, row.state, refOf(row)),
   attempts: parseStoredJson(JSON_DOCUMENTS.attempts, row.spent, refOf(row)),
   kind: row.kind,

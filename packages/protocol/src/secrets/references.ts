@@ -50,7 +50,7 @@ export const replaceReferences = (text: string, values: SecretValues): string =>
  * that a new value is a planned change.
  */
 export const secretRevisionsFor = (
-  { settled: { secrets = {} } }: { readonly settled: { readonly secrets?: SecretRevisions } },
+  { resolved: { secrets = {} } }: { readonly resolved: { readonly secrets?: SecretRevisions } },
   text: string,
 ): Record<string, number> => pickRevisions(secrets, findSecretReferences(text))
 

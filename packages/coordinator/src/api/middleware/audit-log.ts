@@ -67,7 +67,7 @@ const kubeconfigDetailsOf = ({ routeOptions: { config }, body }: FastifyRequest,
 
 const planIdOf = async ({ db }: Deps, { routeOptions, params }: FastifyRequest): Promise<string | null> => {
   const [{ id = '' }, subject] = [params as { readonly id?: string }, routeOptions.config.route?.about]
-  if (subject === 'run') return (await readRun(db, id))?.forecast ?? null
+  if (subject === 'run') return (await readRun(db, id))?.planId ?? null
   return subject === 'forecast' ? id : null
 }
 

@@ -117,7 +117,7 @@ const findManifest = ({ clusters }: FleetState, sha256: string): string | undefi
 /** Returns the clusters whose last approved plan uses the artifact. */
 const clustersUsing = ({ clusters }: FleetState, sha256: string): readonly ClusterRow[] =>
   [...clusters.values()].filter(
-    ({ settled: resolved, spec: { addons = [] } }) =>
+    ({ resolved, spec: { addons = [] } }) =>
       addons.some((addon) => cachedChartHash(addon) === sha256) ||
       Object.values(resolved.artifacts).some(
         ({ binary, images }) => binary === sha256 || images.some((image) => image.sha256 === sha256),

@@ -51,7 +51,7 @@ const lineFromEvent = ({ seq, at, cluster, said: message }: Event): Line => ({
 })
 
 const eventsFor = async ({ db, state }: Deps, filter: AuditFilter): Promise<Line[]> => {
-  const { roles = {} } = state.clusters.get(filter.cluster ?? '')?.settled ?? {}
+  const { roles = {} } = state.clusters.get(filter.cluster ?? '')?.resolved ?? {}
   const members = memberHostsOf(state, roles).map(({ name }) => name)
   return (await readEventsBefore(db, filter, members)).map(lineFromEvent)
 }

@@ -16,7 +16,7 @@ const requireMembers = (
   cluster: ClusterRow,
   names: readonly string[] | undefined,
 ): readonly HostId[] | undefined => {
-  const members = new Map(memberHostsOf(state, cluster.settled.roles).map(({ name, id }) => [name, id]))
+  const members = new Map(memberHostsOf(state, cluster.resolved.roles).map(({ name, id }) => [name, id]))
   return names?.map((name) => {
     const id = members.get(name)
     if (id === undefined)

@@ -11,7 +11,7 @@ import { lastSeenOf, createHostViewBuilder } from './host.ts'
  * reports are unchanged.
  */
 const nodeReportsKey = ({ hosts, live, cache }: FleetState, cluster: ClusterRow): CacheEntry<null> => {
-  const { roles } = cluster.settled
+  const { roles } = cluster.resolved
   const servers = (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
   const sources = [cluster, ...servers.flatMap((id) => [hosts.get(id), live.get(id)])]
   const cached = validCacheEntry(cache.observations.get(cluster.name), sources, 0)

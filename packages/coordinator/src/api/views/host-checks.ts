@@ -55,7 +55,7 @@ const checkContextOf = (state: FleetState, row: HostRow, now: number): CheckCont
     const view = buildPlannerView(state, { cluster: row.clusterLimit ?? '', hosts: 'all', now })
     return { cluster, role: row.role === 'any' ? 'server' : row.role, spec: DEFAULT_SPEC, view, servers: [] }
   }
-  const { name, spec, settled: resolved } = cluster
+  const { name, spec, resolved } = cluster
   const view = buildPlannerView(state, { cluster: name, hosts: 'members', now })
   const servers = Object.entries(view.hosts).flatMap(([id, host]) =>
     resolved.roles[id as HostId] === 'server' ? [host] : [],

@@ -52,7 +52,7 @@ export const createHostViewBuilder = (state: FleetState, now: number): ((host: H
     return {
       ...baseView(state, host, now),
       cluster: cluster?.name ?? null,
-      role: cluster?.settled.roles[host.id] ?? null,
+      role: cluster?.resolved.roles[host.id] ?? null,
       node: cluster === null ? null : nodeOf(cluster, host),
     }
   }

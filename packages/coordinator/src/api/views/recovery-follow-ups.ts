@@ -33,7 +33,7 @@ const lostClustersOf = (state: FleetState): FollowUps['lostClusters'] => {
   return [...state.clusters.values()].flatMap((row): NonNullable<FollowUps['lostClusters']> => {
     const {
       name: cluster,
-      settled: { roles },
+      resolved: { roles },
     } = row
     const all = memberHostsOf(state, roles).filter(({ id }) => roles[id] === 'server')
     const servers = all

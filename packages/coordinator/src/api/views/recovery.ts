@@ -10,7 +10,7 @@ import { type RestoredRecordsDeps, restoredRecordsOf } from './restored-records.
 /** A restore of the cluster that this coordinator knows of, or ran itself, is no cause for concern. */
 const isIncarnationKnown = ({ clusters }: FleetState, { facts }: HostRow): boolean => {
   const claim = facts?.value.facts.claim ?? null
-  return claim !== null && claim.incarnation <= (clusters.get(claim.cluster)?.settled.incarnation ?? 0)
+  return claim !== null && claim.incarnation <= (clusters.get(claim.cluster)?.resolved.incarnation ?? 0)
 }
 
 const differencesOf = (

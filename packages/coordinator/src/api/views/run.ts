@@ -22,10 +22,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
 
 /** Returns true if some hosts run the spec's k3s release and others don't. */
-const isPartlyUpgraded = (
-  { hosts }: Pick<FleetState, 'hosts'>,
-  { spec, settled: resolved }: ClusterRow,
-): boolean => {
+const isPartlyUpgraded = ({ hosts }: Pick<FleetState, 'hosts'>, { spec, resolved }: ClusterRow): boolean => {
   const all = (Object.keys(resolved.roles) as HostId[]).flatMap(
     (id) => hosts.get(id)?.facts?.value.facts.k3s ?? [],
   )
@@ -43,7 +40,7 @@ export const upgradeRollbackHint = (
 ): Message | null => {
   const cluster = state.clusters.get(run.cluster)
   if (cluster === undefined || !canRetryRun(run)) return null
-  const { spec, settled: resolved } = cluster
+  const { spec, resolved } = cluster
   const want = spec.k3s.version
   const namePrefix = preUpgradeSnapshotName(want, resolved.incarnation)
   const preUpgrade = reportedSnapshotsOf(state, cluster).find(({ snapshot }) =>
@@ -86,7 +83,7 @@ type RunWithStepCount = RunRow & { readonly planned: number }
 /** Adds the plan's step count to a run, because older versions didn't store it. */
 const withStepCount = async ({ db }: Deps, run: RunRow): Promise<RunWithStepCount> => {
   if (run.planned !== undefined) return { ...run, planned: run.planned }
-  const row = await readPlanRow(db, run.forecast)
+  const row = await readPlanRow(db, run.planId)
   return { ...run, planned: row === null ? 0 : countPlanSteps(parsePlanRow(row)) }
 }
 
@@ -111,7 +108,7 @@ const buildView = (state: FleetState, run: RunWithStepCount, orders: RunResponse
   return {
     id: run.id as RunResponse['id'],
     cluster: run.cluster,
-    forecast: run.forecast as RunResponse['forecast'],
+    forecast: run.planId as RunResponse['forecast'],
     state: run.state.kind,
     said: 'said' in run.state ? { code: run.state.said.code, args: { ...run.state.said.args } } : null,
     ...(rollback === null ? {} : { back: { code: rollback.code, args: { ...rollback.args } } }),

@@ -17,7 +17,7 @@ it("runStepsView rereads a run's steps from the database only while they may sti
       .insertInto('forecast')
       .values({ ...plan, created_by: 'me', approved_at: 1, approved_by: 'me', json_version: 1 })
       .execute()
-    const run = { id, cluster: id, forecast: plan.id, attempts: {}, approvedBy: 'me', startedAt: 1 }
+    const run = { id, cluster: id, planId: plan.id, attempts: {}, approvedBy: 'me', startedAt: 1 }
     const row: RunRow = { ...run, state, endedAt: state.kind === 'done' ? 2 : null, planned: 1 }
     await writeRun(db, row)
     await writeOrder(db, {

@@ -29,7 +29,7 @@ const hintFor = ({ have, state = 'asking', runs = [NEW, have], startedAt = 5 }: 
     fleet.hosts.set(id as HostId, { id, facts: { value: { facts } } } as unknown as HostRow)
   }
   const resolved = { roles, incarnation: 1 }
-  fleet.clusters.set('home', { name: 'home', settled: resolved, spec: buildSpec() } as unknown as ClusterRow)
+  fleet.clusters.set('home', { name: 'home', resolved, spec: buildSpec() } as unknown as ClusterRow)
   const message = upgradeRollbackHint(fleet, {
     cluster: 'home',
     state: { kind: state },

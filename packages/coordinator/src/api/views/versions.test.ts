@@ -24,7 +24,7 @@ it('versionsView groups hosts by version, and lists hosts without a cluster sepa
     state.hosts.set(id, { id, name, agentVersion, facts } as unknown as HostRow)
     if (name !== 'free') roles[id] = 'agent'
   }
-  const cluster = { name: 'home', settled: { roles }, spec: { k3s: { version: HAVE } } }
+  const cluster = { name: 'home', resolved: { roles }, spec: { k3s: { version: HAVE } } }
   state.clusters.set('home', cluster as unknown as ClusterRow)
   const newest = new Map([['v1.36', 'v1.36.4+k3s1']])
   const shown = versionsView(state, { own: '0.2.0', newest })

@@ -20,7 +20,7 @@ type VersionInputs = { readonly own: string; readonly newest: NewestByMinorVersi
 
 const clusterVersions = (
   state: FleetState,
-  { name, spec, settled: resolved }: ClusterRow,
+  { name, spec, resolved }: ClusterRow,
   inputs: VersionInputs,
 ): VersionResponse[] => {
   const members = memberHostsOf(state, resolved.roles)

@@ -25,7 +25,7 @@ const removeSecrets = async (db: Db, removals: Revocations): Promise<void> => {
     (secret) => secret.revision <= removals.removedUpTo(RECORD_NAMES.secret(secret)),
   )
   if (removed.length === 0) return
-  const approved = new Map((await readClusters(db)).map(({ name, settled }) => [name, settled.secrets]))
+  const approved = new Map((await readClusters(db)).map(({ name, resolved }) => [name, resolved.secrets]))
   await deleteClusterSecrets(
     db,
     removed.filter(({ cluster, name }) => approved.get(cluster)?.[name] === undefined),

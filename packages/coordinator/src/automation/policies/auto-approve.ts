@@ -39,11 +39,11 @@ export const hasUnfinishedRun = ({ runs, specRuns }: FleetState, cluster: string
 const approvablePlan = async ({ plan, precondition }: AutomaticChange): Promise<StoredPlan | string> => {
   const result = await plan()
   if (typeof result === 'string') return result
-  const { adminOnly, cluster } = result.forecast
+  const { adminOnly, cluster } = result.plan
   if (adminOnly !== undefined)
     return `only an admin may change ${adminOnly}: review it with drover apply ${cluster}`
-  const fatal = result.forecast.findings.find(({ level }) => level === 'fatal')
-  return fatal === undefined ? (precondition?.(result.forecast) ?? result) : formatMessage(fatal.said)
+  const fatal = result.plan.findings.find(({ level }) => level === 'fatal')
+  return fatal === undefined ? (precondition?.(result.plan) ?? result) : formatMessage(fatal.said)
 }
 
 /**
@@ -60,9 +60,7 @@ export const planAndAutoApprove = async (
     appliesSpec(change.kind) ? specHoldOf(context.state.specRuns.get(name)) : null
   const planned = findHold() ?? (await approvablePlan(change))
   const result =
-    typeof planned === 'string'
-      ? planned
-      : (findUndoneManualChange(context.state, planned.forecast) ?? planned)
+    typeof planned === 'string' ? planned : (findUndoneManualChange(context.state, planned.plan) ?? planned)
   if (typeof result === 'string') {
     if (change.blockedMessage !== undefined && result !== policyFailure(context.state, change.task, name))
       await context.emitEvent({ ...subject, at: context.now(), said: change.blockedMessage(result) })

@@ -40,7 +40,7 @@ const withSpare = async (coordinator: TestCoordinator): Promise<ScriptedFleet> =
 describe('automatic repair of a dead server', () => {
   const fixture = useSite(withSpare)
   const servers = (): readonly ScriptedHost[] => {
-    const { roles } = fixture.coordinator.context.state.clusters.get('home')?.settled ?? { roles: {} }
+    const { roles } = fixture.coordinator.context.state.clusters.get('home')?.resolved ?? { roles: {} }
     return fixture.site.hosts.filter(({ id }) => (roles as Record<string, string>)[id] === 'server')
   }
   const lose = async (host: ScriptedHost | undefined): Promise<void> => {
@@ -131,7 +131,7 @@ describe('automatic repair of a dead server', () => {
     expect(await fixture.approve(planned)).toMatchObject({ status: 201 })
     await fixture.until('done')
     expect(stepsSince()).toEqual(['k3s.uninstall'])
-    expect(fixture.coordinator.context.state.clusters.get('home')?.settled.lost).toBeUndefined()
+    expect(fixture.coordinator.context.state.clusters.get('home')?.resolved.lost).toBeUndefined()
   })
 
   it("measures the outage from the host's last message, not from when its session closed", async () => {
@@ -217,7 +217,7 @@ describe('automatic repair of a dead server', () => {
 
     const planned = await planHostReplacement(context, dead, { by: 'anna', unasked: true })
     if (typeof planned === 'string') throw new Error(planned)
-    const { roles } = planView(context.state, planned.row, { content: planned.forecast, run: null })
+    const { roles } = planView(context.state, planned.row, { content: planned.plan, run: null })
     expect(roles.map(({ host }) => host)).toEqual(['node-1', 'node-3', 'node-5', 'node-2'])
 
     await discardPlan(context, planned.row, 'anna')

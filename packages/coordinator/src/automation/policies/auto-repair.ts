@@ -31,7 +31,7 @@ const parseDurationMs = (after: string): number =>
 type DeadServer = { readonly host: HostRow; readonly minutes: number }
 
 /** Returns the cluster's servers, except those that are leaving. */
-const activeServersOf = ({ settled: { roles, leaving = [] } }: ClusterRow): readonly HostId[] =>
+const activeServersOf = ({ resolved: { roles, leaving = [] } }: ClusterRow): readonly HostId[] =>
   (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server' && !leaving.includes(id))
 
 /**

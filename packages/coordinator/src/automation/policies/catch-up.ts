@@ -73,7 +73,7 @@ export const catchUpSkippedHosts = async (context: Deps, cluster: ClusterRow): P
   const stored = await planCatchUp(context, cluster)
   // A returning host may have reported in the meantime that it rolled the change back.
   if (context.state.specRuns.get(cluster.name)?.state.kind !== 'done') return
-  if (hasNoActions(stored.forecast)) return markCaughtUp(context, run, back)
+  if (hasNoActions(stored.plan)) return markCaughtUp(context, run, back)
   const hosts = back.map((id) => hostNameOf(context.state, id)).join(', ')
   await planAndAutoApprove(context, cluster, {
     task: 'catch-up',

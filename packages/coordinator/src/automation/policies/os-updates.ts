@@ -26,7 +26,7 @@ const windowOf = ({ spec: { upgrade } }: ClusterRow, now: Time): OpenWindow | nu
 }
 
 const rebootStage = (context: Deps, cluster: ClusterRow): Stage | null => {
-  const hosts = memberHostsOf(context.state, cluster.settled.roles)
+  const hosts = memberHostsOf(context.state, cluster.resolved.roles)
     .filter(({ facts }) => facts?.value.facts.rebootPending !== undefined)
     .map(({ name }) => name)
   if (cluster.spec.osUpdates?.reboot !== 'if-needed' || hosts.length === 0) return null

@@ -176,7 +176,7 @@ describe("a cluster's turn", () => {
     const late = makeScriptedHost({ name: 'late', ip: '10.0.9.9', labels: { role: 'worker' } })
     await enrolHost(fleet.coordinator, late)
     await fleet.until(id, ({ state }) => state !== 'running')
-    const roles = fleet.coordinator.context.state.clusters.get('edge-1')?.settled.roles
+    const roles = fleet.coordinator.context.state.clusters.get('edge-1')?.resolved.roles
     expect([await outcomeOf(fleet, id), Object.values(roles ?? {})]).toEqual([['done'], ['server']])
   })
 

@@ -92,7 +92,7 @@ const approveUnlessFatal = async (
   turn: ItemInRollout,
   planned: StoredPlan,
 ): Promise<ItemProgress> => {
-  const fatal = planned.forecast.findings.find(({ level }) => level === 'fatal')
+  const fatal = planned.plan.findings.find(({ level }) => level === 'fatal')
   if (fatal === undefined) return approveItemPlan(context, turn, planned)
   return {
     state: 'failed',

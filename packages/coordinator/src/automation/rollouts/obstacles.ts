@@ -25,7 +25,7 @@ export const requiredHostsOf = (
   { clusters }: FleetState,
   { cluster, hosts }: RolloutItem,
 ): readonly HostId[] => {
-  const resolved = clusters.get(cluster ?? '')?.settled
+  const resolved = clusters.get(cluster ?? '')?.resolved
   if (resolved === undefined) return hosts
   const { roles, lost = {} } = resolved
   return (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server' && !Object.hasOwn(lost, id))

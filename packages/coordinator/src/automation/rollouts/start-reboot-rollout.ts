@@ -19,7 +19,7 @@ export type RebootRolloutRequest = {
 
 const bootsOf = ({ state }: Context, { cluster, hosts }: RebootRolloutRequest['clusters'][number]): Json =>
   Object.fromEntries(
-    memberHostsOf(state, state.clusters.get(cluster)?.settled.roles ?? {})
+    memberHostsOf(state, state.clusters.get(cluster)?.resolved.roles ?? {})
       .filter(({ id }) => hosts.length === 0 || hosts.includes(id))
       .map(({ id, facts }) => [id, facts?.boot ?? null]),
   )

@@ -13,7 +13,7 @@ export const isClusterChanging = ({ runs }: FleetState, cluster: string): boolea
 }
 
 /** A drill would compete with the rescue of a full etcd for the servers' disks. */
-export const isEtcdFull = (state: FleetState, { settled: { roles } }: ClusterRow): boolean =>
+export const isEtcdFull = (state: FleetState, { resolved: { roles } }: ClusterRow): boolean =>
   memberHostsOf(state, roles).some(({ facts }) => facts !== null && isFullByReport(facts.value.facts))
 
 const leadsEtcd = ({ facts }: HostRow): number => {
@@ -24,7 +24,7 @@ const leadsEtcd = ({ facts }: HostRow): number => {
 const memoryOf = ({ inventory }: HostRow): number => inventory.sections.hardware?.memoryMb ?? 0
 
 /** Returns a cluster's online servers in the order to try them: the largest first, and etcd's leader last. */
-export const onlineServersOf = (state: FleetState, { settled: resolved }: ClusterRow): readonly HostRow[] =>
+export const onlineServersOf = (state: FleetState, { resolved }: ClusterRow): readonly HostRow[] =>
   memberHostsOf(state, resolved.roles)
     .filter(({ id }) => resolved.roles[id] === 'server' && resolved.leaving?.includes(id) !== true)
     .filter((host) => host.state === 'active' && isHostOnline(state, host) && !isCloned(host))

@@ -103,7 +103,7 @@ const busyHosts = ({ orders, runs, clusters }: FleetState, now: Time): ReadonlyS
   )
   return new Set([
     ...working.map(({ host }) => host),
-    ...changing.flatMap(({ cluster }) => Object.keys(clusters.get(cluster)?.settled.roles ?? {})),
+    ...changing.flatMap(({ cluster }) => Object.keys(clusters.get(cluster)?.resolved.roles ?? {})),
   ])
 }
 

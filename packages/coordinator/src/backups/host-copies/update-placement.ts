@@ -88,7 +88,7 @@ export const updatePlacement = async (
     localHosts: known.filter(({ id }) => local.has(id)),
     clusters: [...state.clusters.values()].map((cluster) => ({
       series: seriesOfCluster(cluster),
-      roles: cluster.settled.roles,
+      roles: cluster.resolved.roles,
       spread: cluster.spec.servers.spread,
     })),
     isChosenByAdmin: settings.only.length > 0,

@@ -57,9 +57,9 @@ const storeToken = async (name: string, value: string): Promise<void> => {
 beforeEach(async () => {
   fixture.free = 10 ** 12
   fixture.coordinator = await startTestCoordinator({ freeBytes })
-  const { settled, spec: plain } = buildPlannerInput({ hosts: [] }).input
+  const { resolved, spec: plain } = buildPlannerInput({ hosts: [] }).input
   const spec = { ...plain, serverOptions: { 'secrets-encryption': true, disable: ["it's"] } }
-  const cluster = { name: 'home', uid: 'home.1', revision: 1, generation: 1, spec, settled, createdAt: 1 }
+  const cluster = { name: 'home', uid: 'home.1', revision: 1, generation: 1, spec, resolved, createdAt: 1 }
   await commit(context(), { clusters: [cluster] })
   await storeToken('server-token', 'old')
   await storeToken('server-token-1', 'new')

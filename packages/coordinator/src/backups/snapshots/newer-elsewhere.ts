@@ -73,7 +73,7 @@ export const listUnreadableBackups = async (
   return [...new Map(newer.map((one) => [one.snapshot.name, one])).values()].map(({ snapshot, reason }) => ({
     snapshot: { ...snapshot, opens: true },
     fetch: null,
-    seed: cluster.settled.seed,
+    seed: cluster.resolved.seed,
     flaw: { kind: 'refused', code: 'copy.damaged', reason },
   }))
 }

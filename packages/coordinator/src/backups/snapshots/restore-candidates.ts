@@ -40,12 +40,12 @@ type Source = Omit<RestoreCandidate, 'flaw'>
  * Returns the datastore that the cluster uses right now. A cluster that is migrating to etcd is on SQLite
  * until the migration is done.
  */
-export const currentDatastoreOf = ({ state }: Deps, { settled: resolved }: ClusterRow): Datastore =>
+export const currentDatastoreOf = ({ state }: Deps, { resolved }: ClusterRow): Datastore =>
   state.hosts.get(resolved.seed)?.facts?.value.facts.k3s?.datastore ??
   (resolved.etcd === undefined ? 'sqlite' : 'etcd')
 
 /** Returns the ids of a cluster's servers, starting with the first server. */
-export const serverIdsOf = ({ settled: { roles, seed } }: ClusterRow): readonly HostId[] => [
+export const serverIdsOf = ({ resolved: { roles, seed } }: ClusterRow): readonly HostId[] => [
   seed,
   ...(Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server' && id !== seed),
 ]
@@ -60,7 +60,7 @@ export const restoreHostsOf = (context: Deps, cluster: ClusterRow): readonly Hos
     state.live.get(id)?.online === true && state.hosts.get(id)?.facts?.value.facts.k3s?.wasActive === true
   const capable =
     currentDatastoreOf(context, cluster) === 'sqlite' ? [] : serverIdsOf(cluster).filter(canRestore)
-  return capable.length === 0 ? [cluster.settled.seed] : capable
+  return capable.length === 0 ? [cluster.resolved.seed] : capable
 }
 
 const refused = (code: ErrorCode, reason: string): SnapshotFlaw => ({ kind: 'refused', code, reason })
@@ -139,7 +139,7 @@ export const restoreCandidatesForBackup = (
   const seed = holder ?? seeds.find((host) => sameNameOn(host) === undefined)
   if (seed === undefined && seeds.length > 0) return []
   const opens = holder === undefined || sameNameOn(holder)?.opens === true
-  const source = { snapshot: { ...snapshot, opens }, fetch: snapshot, seed: seed ?? cluster.settled.seed }
+  const source = { snapshot: { ...snapshot, opens }, fetch: snapshot, seed: seed ?? cluster.resolved.seed }
   const damaged = damage === undefined ? null : refused('copy.damaged', `has no intact backup: ${damage}`)
   return [{ ...source, flaw: damaged ?? refusalOf(context, cluster, source) ?? softFlawOf(context, source) }]
 }

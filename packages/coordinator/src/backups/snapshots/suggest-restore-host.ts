@@ -14,7 +14,7 @@ export const hasNoServerOnline = (state: FleetState, cluster: ClusterRow): boole
  */
 export const suggestRestoreHost = (
   state: FleetState,
-  { name, settled }: ClusterRow,
+  { name, resolved }: ClusterRow,
   taken: ReadonlySet<string> = new Set(),
 ): string | null => {
   const usable = [...state.hosts.values()]
@@ -25,7 +25,7 @@ export const suggestRestoreHost = (
     .filter(({ role, clusterLimit }) => role !== 'agent' && (clusterLimit ?? name) === name)
     .toSorted((a, b) => compareNames(a.name, b.name))
   const host =
-    usable.find(({ id }) => settled.roles[id] === 'agent') ??
+    usable.find(({ id }) => resolved.roles[id] === 'agent') ??
     usable.find(
       ({ id, facts }) => clusterOfHost(state, id) === null && (facts?.value.facts.claim ?? null) === null,
     )

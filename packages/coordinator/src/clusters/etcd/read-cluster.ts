@@ -20,7 +20,7 @@ import type { HostRow } from '../../store/hosts.ts'
 const factsOf = ({ facts }: HostRow): ReportedFacts => facts?.value.facts ?? DEFAULT_REPORTED_FACTS
 
 /** False until a cluster that moves to etcd has left SQLite. */
-export const usesEtcd = ({ hosts }: FleetState, { settled: { etcd, seed } }: ClusterRow): boolean =>
+export const usesEtcd = ({ hosts }: FleetState, { resolved: { etcd, seed } }: ClusterRow): boolean =>
   etcd !== undefined && hosts.get(seed)?.facts?.value.facts.k3s?.datastore !== 'sqlite'
 
 const memberStateOf = ({ k3s, etcd }: ReportedFacts): EtcdServer['state'] => {
@@ -70,7 +70,7 @@ const isChanging = (state: FleetState, { name }: ClusterRow, now: Time): boolean
 
 /** Collects the servers' reports. One that the spec names, but that has never run etcd, is left out. */
 export const readEtcdCluster = (state: FleetState, cluster: ClusterRow, now: Time): EtcdCluster => {
-  const { roles } = cluster.settled
+  const { roles } = cluster.resolved
   const hosts = memberHostsOf(state, roles)
     .filter((host) => roles[host.id] === 'server' && factsOf(host).k3s?.datastore === 'etcd')
     .toSorted((a, b) => compareNames(a.name, b.name))

@@ -61,8 +61,8 @@ export const startDefrag = async (
   cluster: ClusterRow,
   about: Pick<Defrag, 'trigger' | 'requestedBy'>,
 ): Promise<Defrag> => {
-  const [{ name, uid, settled }, at] = [cluster, context.now()]
-  const start = { ...about, id: newId('req'), uid, incarnation: settled.incarnation, startedAt: at }
+  const [{ name, uid, resolved }, at] = [cluster, context.now()]
+  const start = { ...about, id: newId('req'), uid, incarnation: resolved.incarnation, startedAt: at }
   const defrag = newDefrag(readEtcdCluster(context.state, cluster, at), start)
   const said = createMessage(START_MESSAGES[about.trigger], { cluster: name, who: about.requestedBy })
   await save(context, cluster, { defrag, events: [{ at, cluster: name, said }] })

@@ -96,7 +96,7 @@ export const issueKubeconfig = async (
   { body, principal }: { readonly body: KubeconfigBody; readonly principal: Principal },
 ): Promise<IssuedKubeconfig> => {
   const record = newRecord(body, principal, context.wallTime())
-  const { apiEndpoint, node } = cluster.settled
+  const { apiEndpoint, node } = cluster.resolved
   const named = body.server === undefined ? undefined : node[requireServerId(context, cluster, body.server)]
   const servers = findServers(context.state, cluster, body.server)
   if (servers instanceof DroverError) throw servers

@@ -23,8 +23,8 @@ beforeEach(async () => {
 
 /** Lets the server run its orders until the promise settles. */
 const served = async <T>(promise: Promise<T>): Promise<T> => {
-  const settled = promise.then(() => true)
-  while (!(await Promise.race([settled, pause(5, false)])))
+  const resolved = promise.then(() => true)
+  while (!(await Promise.race([resolved, pause(5, false)])))
     await processOrders(fixture.coordinator, server(), fixture.site.nodes)
   return promise
 }

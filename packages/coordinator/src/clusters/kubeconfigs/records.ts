@@ -29,7 +29,7 @@ export const updateRecords = (
   })
 
 /** The incarnation of the data that a cluster serves now. The approved one rises before a restore has begun. */
-export const servedIncarnationOf = (state: FleetState, { name, settled: resolved }: ClusterRow): number =>
+export const servedIncarnationOf = (state: FleetState, { name, resolved }: ClusterRow): number =>
   Math.max(
     ...(Object.keys(resolved.roles) as HostId[])
       .filter((id) => resolved.roles[id] === 'server')

@@ -70,14 +70,14 @@ const planMaintenance = async <K extends MaintenanceRequest['kind']>(
       throw new DroverError('resource.unknown', `there is no cluster called ${found.name}`)
     assertNoActiveRun(context, cluster)
     // A drain that was forced in an earlier, unfinished run isn't forced in this one.
-    const { forced: _forced, ...settled } = cluster.settled
+    const { forced: _forced, ...resolved } = cluster.resolved
     const { name, spec } = cluster
-    const input = buildPlannerInput(context, name, { spec, settled, hosts: 'members', requests: [] })
+    const input = buildPlannerInput(context, name, { spec, resolved, hosts: 'members', requests: [] })
     const { params, findings } = choose(withMaintenanceFacts(context.state, input, context.now()))
     const all = [...findings, ...(params.hosts.length === 0 ? [] : checkUnfinishedRun(context, cluster))]
     return storeAndPlanRequest(
       context,
-      { ...cluster, settled },
+      { ...cluster, resolved },
       { kind, params, by, findings: all, isDryRun: dryRun },
     )
   })

@@ -22,7 +22,7 @@ export type OsUpdateOptions = {
 
 const requireMemberId = (state: FleetState, cluster: ClusterRow, name: string): HostId => {
   const host = hostByName(state, name)
-  if (host !== null && cluster.settled.roles[host.id] !== undefined) return host.id
+  if (host !== null && cluster.resolved.roles[host.id] !== undefined) return host.id
   throw new DroverError(
     'resource.unknown',
     `${name} isn't a host in cluster ${cluster.name}: list them with drover get hosts ${cluster.name}`,
@@ -45,12 +45,12 @@ export const planOsUpdate = async (
   { install, hosts: names, closesAt, by }: OsUpdateOptions,
 ): Promise<StoredPlan> => {
   const { state } = context
-  const { spec, settled } = cluster
+  const { spec, resolved } = cluster
   const named = names?.map((name) => requireMemberId(state, cluster, name))
   await requireNoRunningOrders(context, cluster.name)
   return context.withLock(async () => {
     assertNoActiveRun(context, cluster)
-    const input = buildPlannerInput(context, cluster.name, { spec, settled, hosts: 'members', requests: [] })
+    const input = buildPlannerInput(context, cluster.name, { spec, resolved, hosts: 'members', requests: [] })
     const { hosts, findings } = chooseHostsToUpdate(input, named)
     const params = {
       install: install ?? (spec.osUpdates?.install === 'security' ? 'security' : 'all'),

@@ -95,7 +95,7 @@ type ApprovalResult = { readonly run: RunRow; readonly replaced: RunRow | null; 
 
 const approvedCluster = ({ state, now }: Deps, plan: Plan): ClusterRow => {
   const before = state.clusters.get(plan.cluster)
-  const { cluster: name, spec, settled: resolved } = plan
+  const { cluster: name, spec, resolved } = plan
   if (before === undefined)
     return {
       name,
@@ -103,12 +103,12 @@ const approvedCluster = ({ state, now }: Deps, plan: Plan): ClusterRow => {
       revision: 1,
       generation: 1,
       spec,
-      settled: resolved,
+      resolved,
       createdAt: now(),
     }
   const keepsSpec = plan.requests.length > 0 && isDeepStrictEqual(before.spec, spec)
   const revision = before.revision + (keepsSpec ? 0 : 1)
-  return { ...before, revision, generation: before.generation + 1, spec, settled: resolved }
+  return { ...before, revision, generation: before.generation + 1, spec, resolved }
 }
 
 /** Withdraws the open requests that need approval and aren't part of this plan. */
@@ -124,7 +124,7 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
   const run: RunRow = {
     id: newId('run'),
     cluster,
-    forecast: row.id,
+    planId: row.id,
     state: { kind: 'running' },
     attempts: {},
     kind,
@@ -214,14 +214,14 @@ const assertSameActions = (context: Deps, plan: Plan): void => {
   )
   const input = buildPlannerInput(context, plan.cluster, {
     spec: plan.spec,
-    settled: plan.settled,
+    resolved: plan.resolved,
     hosts: 'all',
     requests,
   })
   if (requests.length < plan.requests.length)
     throw new DroverError('forecast.stale', 'the request behind this plan is no longer open')
   // Include hosts that were declared lost: they have no role, but the plan cleans up any that have come back.
-  const involved = [...hostsInPlan(plan), ...(Object.keys(plan.settled.lost ?? {}) as HostId[])]
+  const involved = [...hostsInPlan(plan), ...(Object.keys(plan.resolved.lost ?? {}) as HostId[])]
   const members: Record<string, unknown> = {}
   for (const id of involved) if (input.view.hosts[id] !== undefined) members[id] = input.view.hosts[id]
   const replanned = buildPlan({

@@ -32,7 +32,7 @@ const hasRunAsServer = ({ facts }: HostRow): boolean =>
 const findUnfinishedRestore = (state: FleetState, plan: Plan): readonly Finding[] => {
   const cluster = state.clusters.get(plan.cluster)
   if (cluster === undefined || plan.requests.length > 0) return []
-  const { roles, incarnation } = cluster.settled
+  const { roles, incarnation } = cluster.resolved
   const [server, ...others] = memberHostsOf(state, roles).filter(({ id }) => roles[id] === 'server')
   if (server === undefined || server.facts === null || others.length > 0) return []
   const backups = backupsOfCluster(state, cluster)
@@ -66,10 +66,10 @@ export const withHostReportedCounters = (
   chosen: ResolvedConfig,
 ): ResolvedConfig => {
   if (context.state.clusters.has(name)) return chosen
-  const resolved = withHostIncarnation(context.state, { name, settled: chosen })
+  const resolved = withHostIncarnation(context.state, { name, resolved: chosen })
   return withReportedRotations(
     resolved,
-    membersOfUnknownCluster(context, { name, settled: resolved }).map(({ held }) => held),
+    membersOfUnknownCluster(context, { name, resolved }).map(({ held }) => held),
   )
 }
 
@@ -77,19 +77,19 @@ const isDeletion = (state: FleetState, { requests }: Plan): boolean =>
   requests.some((id) => state.requests.get(id)?.kind === 'delete-cluster')
 
 const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> => {
-  const { cluster: name, settled: resolved } = plan
+  const { cluster: name, resolved } = plan
   const { state } = context
   const error = (named: NamedClusterConfig, host: string): Finding => ({
     level: 'fatal',
     said: explainUnknownToken(context, named, host),
     on: [],
   })
-  const members = membersOfUnknownCluster(context, { name, settled: resolved })
+  const members = membersOfUnknownCluster(context, { name, resolved })
   const member = members[0]?.host.name
   if (member !== undefined)
     return serverNeedingAgentUpdate(members) === undefined
       ? { level: 'note', said: createMessage('finding.tokens-kept', { cluster: name, host: member }), on: [] }
-      : error({ name, settled: resolved }, member)
+      : error({ name, resolved }, member)
   const cluster = state.clusters.get(name)
   if (cluster === undefined || isDeletion(state, plan)) return null
   const host = await findHostWithUnknownToken(context, cluster)
@@ -102,9 +102,9 @@ const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> 
  * that already has the new value would wrongly count as restored.
  */
 const findRestoredLater = ({ state }: Deps, plan: Plan): readonly Finding[] => {
-  const { cluster, settled: resolved, requests } = plan
+  const { cluster, resolved, requests } = plan
   if (isDeletion(state, plan)) return []
-  const { incarnation } = (requests.length > 0 ? state.clusters.get(cluster)?.settled : null) ?? resolved
+  const { incarnation } = (requests.length > 0 ? state.clusters.get(cluster)?.resolved : null) ?? resolved
   const host = memberHostsOf(state, resolved.roles).find(
     ({ id }) =>
       resolved.roles[id] === 'server' &&
@@ -140,8 +140,8 @@ export const withTokenFindings = async (context: Deps, plan: Plan): Promise<Plan
  * Whether a plan would undo a token or key rotation. Snapshot restores may do so, and are recognised by their
  * changed restore counter (incarnation).
  */
-const undoesRotation = ({ state }: Deps, { cluster, settled: resolved }: Plan): boolean => {
-  const stored = state.clusters.get(cluster)?.settled
+const undoesRotation = ({ state }: Deps, { cluster, resolved }: Plan): boolean => {
+  const stored = state.clusters.get(cluster)?.resolved
   if (stored?.incarnation !== resolved.incarnation) return false
   return Object.entries(stored.rotated ?? {}).some(
     ([kind, count]) =>
@@ -162,5 +162,5 @@ export const tokensToGenerate = async (context: Deps, plan: Plan): Promise<reado
       'forecast.stale',
       `tokens or keys of ${plan.cluster} were rotated after this plan was made`,
     )
-  return found === null ? requiredTokenNames(plan.settled) : []
+  return found === null ? requiredTokenNames(plan.resolved) : []
 }

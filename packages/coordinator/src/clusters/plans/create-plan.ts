@@ -1,12 +1,10 @@
 import { createHash } from 'node:crypto'
 import {
-  canonicalJson,
   type ClusterSpec,
   type Finding,
   type Plan,
   type PlanId,
   type HostId,
-  type Json,
   type PlannerInput,
   type Request,
   createMessage,
@@ -27,7 +25,7 @@ import { newId } from '../../system/ids.ts'
 import { isNoOpPlan } from '../../fleet/state/no-op-plan.ts'
 import { withHostIncarnation } from '../../fleet/state/host-incarnation.ts'
 import { planBaseVersionOf, type ClusterRow } from '../../store/clusters.ts'
-import { DRY_RUN, type PlanRow, insertPlan } from '../../store/plans.ts'
+import { DRY_RUN, encodePlan, type PlanRow, insertPlan } from '../../store/plans.ts'
 import { openOrders } from '../../fleet/state/fleet-state.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
@@ -43,7 +41,7 @@ import { findUnlistedBinaries, unlistedBinaryFinding } from '../../hosts/release
 type Deps = PlanningDeps
 
 /** A plan's database row and its parsed content. */
-export type StoredPlan = { readonly row: PlanRow; readonly forecast: Plan }
+export type StoredPlan = { readonly row: PlanRow; readonly plan: Plan }
 
 /** Which hosts a plan may use: the cluster's members and all free hosts, or only its members. */
 export type HostScope = 'all' | 'members'
@@ -86,12 +84,12 @@ export const resolveSpec = async (
   context: Deps,
   options: PlanRequest,
   previous?: ResolvedConfig,
-): Promise<ResolveResult & { readonly input: Omit<PlannerInput, 'settled'> }> => {
+): Promise<ResolveResult & { readonly input: Omit<PlannerInput, 'resolved'> }> => {
   const cluster = context.state.clusters.get(options.spec.cluster)
   const { input: requested, unread } = await inputFor(context, options)
   const input = {
     ...requested,
-    spec: withKeptDatastore(options.spec, cluster?.settled ?? null, requested.view),
+    spec: withKeptDatastore(options.spec, cluster?.resolved ?? null, requested.view),
   }
   const result = resolveConfig({
     ...input,
@@ -104,13 +102,13 @@ export const resolveSpec = async (
     followsAddresses: options.followsAddresses,
     unasked: options.unasked,
   })
-  const resolved = await withSecretRevisions(context, result.settled, {
+  const resolved = await withSecretRevisions(context, result.resolved, {
     spec: options.spec,
     takesNewValues: options.followsAddresses === true,
   })
   return {
     ...result,
-    settled: withVersionAlias(
+    resolved: withVersionAlias(
       withHostReportedCounters(context, options.spec.cluster, resolved),
       options.versionWord,
     ),
@@ -118,7 +116,7 @@ export const resolveSpec = async (
     findings: [
       ...result.findings,
       ...unread,
-      ...findNoAgents(options.spec, result.settled),
+      ...findNoAgents(options.spec, result.resolved),
       ...(options.notes ?? []),
     ],
   }
@@ -135,7 +133,7 @@ const startingPoint = (
 ): { readonly incarnation: number; readonly previous: ResolvedConfig | null } => {
   if (cluster === undefined) return { incarnation: 1, previous: null }
   const { incarnation } = withHostIncarnation(state, cluster)
-  return { incarnation, previous: { ...(previous ?? cluster.settled), incarnation } }
+  return { incarnation, previous: { ...(previous ?? cluster.resolved), incarnation } }
 }
 
 /** Warns about an agent selector that matches no host, because it may be misspelt. */
@@ -157,9 +155,9 @@ export const createPlan = async (
   previous?: ResolvedConfig,
 ): Promise<StoredPlan> => {
   const base = options.base ?? context.state.clusters.get(options.spec.cluster)
-  const { input, settled: resolved, runnersUp, findings } = await resolveSpec(context, options, previous)
-  await context.specThread.renderCharts({ spec: input.spec, settled: resolved })
-  const config = { ...input, settled: resolved }
+  const { input, resolved, runnersUp, findings } = await resolveSpec(context, options, previous)
+  await context.specThread.renderCharts({ spec: input.spec, resolved })
+  const config = { ...input, resolved }
   const unlisted = await findUnlistedBinaries(context, config)
   const added = [...unlisted.map(unlistedBinaryFinding), ...findRenderingChanges(config, base)]
   const adminOnly = unlisted.length === 0 ? [] : ['the imported k3s binary']
@@ -207,12 +205,12 @@ export const createRequestPlan = async (context: Deps, options: RequestPlanOptio
   const { cluster, requests, by, hosts = 'members', findings = [], isDryRun = false } = options
   const approved = buildPlannerInput(context, cluster.name, {
     spec: cluster.spec,
-    settled: cluster.settled,
+    resolved: cluster.resolved,
     hosts,
     requests,
   })
   const view = candidates(context, cluster.name, 'all')
-  const input = { ...approved, settled: withCoordinatorLocation({ ...approved, view }, context.location) }
+  const input = { ...approved, resolved: withCoordinatorLocation({ ...approved, view }, context.location) }
   return storePlan(context, planWithDiffs(context, input, { runnersUp: [], findings }), {
     by,
     base: cluster,
@@ -230,10 +228,10 @@ export const previewResolvedConfig = (
   return resolveConfig({
     ...unresolvedInput(context, { spec, among: scope, artifacts: {} }),
     followsAddresses: true,
-    incarnation: cluster?.settled.incarnation ?? 1,
-    previous: cluster?.settled ?? null,
+    incarnation: cluster?.resolved.incarnation ?? 1,
+    previous: cluster?.resolved ?? null,
     ...(cluster === undefined ? {} : { approved: cluster.spec }),
-  }).settled
+  }).resolved
 }
 
 /** Returns the hosts on which a spec would install k3s: new members, and those that change their role. */
@@ -246,7 +244,7 @@ export const previewNewMembers = (context: Deps, spec: ClusterSpec, scope: HostS
   )
 }
 
-type UnresolvedInput = Omit<PlannerInput, 'settled'> & { readonly artifacts: ResolvedConfig['artifacts'] }
+type UnresolvedInput = Omit<PlannerInput, 'resolved'> & { readonly artifacts: ResolvedConfig['artifacts'] }
 
 const inputFor = async (
   context: Deps,
@@ -289,7 +287,7 @@ const storePlan = async (
   { by, base, isDryRun }: Pick<PlanRequest, 'by' | 'isDryRun'> & { readonly base: ClusterRow | undefined },
 ): Promise<StoredPlan> => {
   const plan = await withSecretFindings(context, await withTokenFindings(context, planned))
-  const bytes = Buffer.from(canonicalJson(plan as unknown as Json))
+  const bytes = encodePlan(plan)
   const quiet = isNoOpPlan(context.state, plan) ? 1 : 0
   const row: PlanRow = {
     id: newId('fc') as PlanId,
@@ -305,8 +303,8 @@ const storePlan = async (
   }
   await insertPlan(context.db, row)
   forgetPendingPlans(context.state)
-  return { row, forecast: plan }
+  return { row, plan }
 }
 
 /** Returns the hosts that have a role in a plan. */
-export const hostsInPlan = (plan: Plan): HostId[] => Object.keys(plan.settled.roles) as HostId[]
+export const hostsInPlan = (plan: Plan): HostId[] => Object.keys(plan.resolved.roles) as HostId[]

@@ -26,7 +26,7 @@ const ORDER_ROOM = 43_500
 const sealedLengthOf = ({ bytes }: StoredSecret): number => 1.8 * bytes + 800
 
 const approvedRevisions = ({ state }: Deps, cluster: string): ReadonlyMap<string, number> =>
-  new Map(Object.entries(state.clusters.get(cluster)?.settled.secrets ?? {}))
+  new Map(Object.entries(state.clusters.get(cluster)?.resolved.secrets ?? {}))
 
 /**
  * Fixes the revision of each secret that the spec uses. Only applying a spec takes up new values, so that a
@@ -58,7 +58,7 @@ const hasApprovedAddons = ({ state }: Deps, { cluster, spec }: Plan): boolean =>
 
 const findMissingAndChanged = (context: Deps, plan: Plan): readonly Finding[] => {
   const { cluster } = plan
-  const planned = new Map(Object.entries(plan.settled.secrets ?? {}))
+  const planned = new Map(Object.entries(plan.resolved.secrets ?? {}))
   const approved = approvedRevisions(context, cluster)
   const all = secretUsesOf(plan.spec)
   return [...new Set(all.map(({ name }) => name))].flatMap((name) => {
@@ -74,10 +74,10 @@ const findMissingAndChanged = (context: Deps, plan: Plan): readonly Finding[] =>
   })
 }
 
-const plannedSecrets = async ({ db }: Deps, { cluster, settled }: Plan): Promise<readonly StoredSecret[]> =>
-  settled.secrets === undefined
+const plannedSecrets = async ({ db }: Deps, { cluster, resolved }: Plan): Promise<readonly StoredSecret[]> =>
+  resolved.secrets === undefined
     ? []
-    : (await readClusterSecrets(db, cluster)).filter((one) => settled.secrets?.[one.name] === one.revision)
+    : (await readClusterSecrets(db, cluster)).filter((one) => resolved.secrets?.[one.name] === one.revision)
 
 const findOversizedStep = ({ state }: Deps, plan: Plan, secrets: readonly StoredSecret[]): Finding[] => {
   for (const { action } of secrets.length === 0 ? [] : plan.phases.flatMap(({ lines }) => lines)) {
@@ -108,8 +108,8 @@ export const withSecretFindings = async (context: Deps, plan: Plan): Promise<Pla
 /** Throws forecast.stale if a value that the plan would deliver was replaced or deleted since. */
 export const assertSecretsStored = async (context: Deps, plan: Plan): Promise<void> => {
   const stored = await plannedSecrets(context, plan)
-  const adopted = secretsToAdopt(context.state, plan.settled)
-  const lost = Object.keys(plan.settled.secrets ?? {}).find(
+  const adopted = secretsToAdopt(context.state, plan.resolved)
+  const lost = Object.keys(plan.resolved.secrets ?? {}).find(
     (name) => !adopted.has(name) && stored.every((one) => one.name !== name),
   )
   if (lost !== undefined)

@@ -18,7 +18,7 @@ const configWithReturnedHosts = (
   { clusters, live }: FleetState,
   name: string,
 ): ResolvedConfig | undefined => {
-  const resolved = clusters.get(name)?.settled
+  const resolved = clusters.get(name)?.resolved
   if (resolved?.lost === undefined) return resolved
   const lost = Object.entries(resolved.lost).map(([id, { unasked, ...rest }]) => {
     const isBack = live.get(id as HostId)?.online === true

@@ -31,15 +31,15 @@ export const planView = (
     run,
     quiet: isNoOpPlan(state, content),
     ...(content.diffs === undefined ? {} : { diffs: content.diffs }),
-    roles: Object.entries(targetRolesOf(content.settled))
+    roles: Object.entries(targetRolesOf(content.resolved))
       .map(([id, role]) => ({
         host: hostNameOf(state, id),
         role,
-        ip: content.settled.node[id as keyof typeof content.settled.node]?.ip ?? '',
-        iface: content.settled.node[id as keyof typeof content.settled.node]?.iface ?? '',
+        ip: content.resolved.node[id as keyof typeof content.resolved.node]?.ip ?? '',
+        iface: content.resolved.node[id as keyof typeof content.resolved.node]?.iface ?? '',
       }))
       .toSorted(serversFirst),
-    why: content.settled.why.map(copyMessage),
+    why: content.resolved.why.map(copyMessage),
     runnersUp: content.runnersUp.map(copyMessage),
     phases: content.phases.map((phase) => ({
       lines: phase.lines.map((line) => planLineView(state, line)),

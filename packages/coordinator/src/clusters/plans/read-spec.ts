@@ -32,7 +32,7 @@ const findRelease = async (
   upgrade: boolean,
 ): Promise<ReleaseChoice> => {
   const cluster = context.state.clusters.get(wanted.cluster)
-  const approved = cluster?.settled.versionWord === wanted.word ? cluster.spec.k3s.version : null
+  const approved = cluster?.resolved.versionWord === wanted.word ? cluster.spec.k3s.version : null
   const artifacts = await readArtifacts(context.db)
   const cached = artifacts.filter(({ kind }) => kind === 'k3s').map(({ version }) => version)
   const upstream = needsUpstreamLookup(wanted, { approved, upgrade })

@@ -47,7 +47,7 @@ const replicaReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): 
   const { clusters, hosts } = context.state
   const cluster = clusters.get(spec.cluster)
   if (cluster === undefined) return []
-  const { roles } = cluster.settled
+  const { roles } = cluster.resolved
   const servers = (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
   const hasLonghorn =
     cluster.spec.addons?.some(({ name }) => name === 'longhorn') === true ||
@@ -59,7 +59,7 @@ const replicaReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): 
 const fileReporters = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] => {
   const cluster = state.clusters.get(spec.cluster)
   if (cluster === undefined) return []
-  const { spec: approved, settled: resolved } = cluster
+  const { spec: approved, resolved } = cluster
   const isChanged = !isDeepStrictEqual([spec.files, spec.registries], [approved.files, approved.registries])
   const needsOwnFile = (id: HostId): boolean =>
     [

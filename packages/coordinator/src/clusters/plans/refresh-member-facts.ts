@@ -14,7 +14,7 @@ const OBSERVE_PACE = { everyMs: 1000, forMs: 10_000 } as const
  * by hand, as a remedy asked, so only a report from after this request will do.
  */
 export const refreshMemberFacts = async (context: Deps, cluster: string): Promise<void> => {
-  const resolved = context.state.clusters.get(cluster)?.settled
+  const resolved = context.state.clusters.get(cluster)?.resolved
   if (resolved === undefined) return
   const { roles, etcd } = resolved
   const requestedAt = context.now()

@@ -29,7 +29,7 @@ type Deps = CommitDeps &
 export type DecidedPlanningRound = {
   readonly cluster: ClusterRow
   readonly run: RunRow | null
-  readonly round: RoundDecision
+  readonly decision: RoundDecision
 }
 
 /**
@@ -37,22 +37,22 @@ export type DecidedPlanningRound = {
  * emits events if the run's state changed. If nothing changed, nothing is committed.
  */
 export const executePlanningRound = async (context: Deps, decided: DecidedPlanningRound): Promise<void> => {
-  const { cluster, run: before, round } = decided
-  const run = before === null ? null : updatedRun(before, round, context.now())
-  const served = round.end === null ? [] : requestsClosedByRun(context, cluster.name, round.end)
+  const { cluster, run: before, decision } = decided
+  const run = before === null ? null : updatedRun(before, decision, context.now())
+  const served = decision.end === null ? [] : requestsClosedByRun(context, cluster.name, decision.end)
   const created = await createOrders(context, {
     cluster,
     run,
-    actions: round.send,
+    actions: decision.send,
     by: before?.approvedBy ?? 'request',
   })
   await commit(context, {
     ...created,
     runs: run === null ? [] : [compactRun(run)],
     requests: served,
-    waits: changedWaits(context, cluster.name, round),
+    waits: changedWaits(context, cluster.name, decision),
     ...(await queueBackupsOfDeletedSnapshots(context, cluster.name, served)),
-    ...(await clusterAfter(context, cluster, round)),
+    ...(await clusterAfter(context, cluster, decision)),
   })
   await sendNewOrders(context, created)
   if (run !== null && run.state.kind !== before?.state.kind) await emitRunEvents(context, run, served)
@@ -87,10 +87,10 @@ const updatedRun = (run: RunRow, { run: next, send }: RoundDecision, now: Time):
  * and its API tokens are revoked.
  */
 const clusterAfter = async (context: Deps, cluster: ClusterRow, { end }: RoundDecision): Promise<Changes> => {
-  if (end === null || end.settled === cluster.settled) return {}
-  return end.settled === null
+  if (end === null || end.resolved === cluster.resolved) return {}
+  return end.resolved === null
     ? { deletedClusters: [cluster.name], ...(await revokeClusterApiTokens(context, cluster.name)) }
-    : { clusters: [{ ...cluster, settled: end.settled }] }
+    : { clusters: [{ ...cluster, resolved: end.resolved }] }
 }
 
 const emitRunEvents = async (context: Deps, run: RunRow, served: readonly ClosedRequest[]): Promise<void> => {

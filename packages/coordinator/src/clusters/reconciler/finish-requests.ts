@@ -23,7 +23,7 @@ type Deps = CommitDeps &
 export const requestsClosedByRun = (
   { state }: Deps,
   cluster: string,
-  { served, settled: resolved }: RunCompletion,
+  { served, resolved }: RunCompletion,
 ): readonly ClosedRequest[] =>
   openRequests(state, cluster).flatMap((row) => {
     if (served.includes(row.id)) return [closeRequest(row, { state: 'done', message: null, answer: null })]
@@ -53,7 +53,7 @@ export const followUpOnRequest = async (
   context: Deps,
   { cluster, kind, state }: ClosedRequest,
 ): Promise<void> => {
-  const { roles = {} } = context.state.clusters.get(cluster)?.settled ?? {}
+  const { roles = {} } = context.state.clusters.get(cluster)?.resolved ?? {}
   if (kind === 'delete-snapshot') wakeTask(context.state, DELETE_BACKUPS_TASK)
   if (kind === 'rotate' && state === 'done')
     await requestInventoryRefresh(context, Object.keys(roles) as HostId[])
@@ -80,7 +80,7 @@ export const requestOutcomeMessages = (context: Deps, request: ClosedRequest): r
 const restoreSummary = ({ state }: Deps, cluster: string, snapshot: string): readonly Message[] => {
   const row = state.clusters.get(cluster)
   if (row === undefined) return []
-  const { seed, incarnation } = row.settled
+  const { seed, incarnation } = row.resolved
   const snapshots = reportedSnapshotsOf(state, row)
     .toSorted((a, b) => Number(b.host === seed) - Number(a.host === seed))
     .map(({ snapshot }) => snapshot)

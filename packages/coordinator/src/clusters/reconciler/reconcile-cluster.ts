@@ -68,7 +68,7 @@ const withStaleNodes = async (
   const hosts = (await readHosts(db)).toSorted((a, b) => b.enrolledAt - a.enrolledAt)
   const staleNodes = nodes.flatMap(({ name, etcdIsVoter }) => {
     const stored = hosts.find(
-      (host) => input.settled.roles[host.id] === undefined && hadNode(input, host, name),
+      (host) => input.resolved.roles[host.id] === undefined && hadNode(input, host, name),
     )
     if (stored === undefined || hasOwnK3s(state.hosts.get(stored.id) ?? stored)) return []
     return [{ host: stored.id, node: name, role: etcdIsVoter === undefined ? 'agent' : 'server' } as const]
@@ -107,12 +107,12 @@ const storeRoleChanges = async (
   name: string,
 ): Promise<ClusterRow | undefined> => {
   const cluster = context.state.clusters.get(name)
-  if (cluster?.settled.roleChanges === undefined) return cluster
-  const { spec, settled } = cluster
+  if (cluster?.resolved.roleChanges === undefined) return cluster
+  const { spec, resolved } = cluster
   const advanced = advanceRoleChanges(
-    buildPlannerInput(context, name, { spec, settled, hosts: 'members', requests: [] }),
+    buildPlannerInput(context, name, { spec, resolved, hosts: 'members', requests: [] }),
   )
-  if (advanced !== settled) await commit(context, { clusters: [{ ...cluster, settled: advanced }] })
+  if (advanced !== resolved) await commit(context, { clusters: [{ ...cluster, resolved: advanced }] })
   return context.state.clusters.get(name)
 }
 
@@ -152,19 +152,19 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   const isPaced = plan !== null && needsFastReporting(context, cluster, plan)
   // Don't plan on stale etcd status. The servers' next reports wake the loop again.
   if (isPaced && awaitsServers(context, cluster, plan)) return
-  const input = await withStaleNodes(context, inputOf(context, cluster, { forecast: plan, isPaced }))
-  const round = await restrictStepsAfterDbRestore(context, cluster, decideRound(input, run, plan))
-  recordRound(context, name, round)
-  await executePlanningRound(context, { cluster, run, round })
-  checkHealthAfterRun(context, name, round)
+  const input = await withStaleNodes(context, inputOf(context, cluster, { plan, isPaced }))
+  const decision = await restrictStepsAfterDbRestore(context, cluster, decideRound(input, run, plan))
+  recordRound(context, name, decision)
+  await executePlanningRound(context, { cluster, run, decision })
+  checkHealthAfterRun(context, name, decision)
   // Start backup uploads only while no run is making progress, because an upload keeps its host busy.
   if (run === null || isStandingStill(context, name)) await reconcileBackups(context, cluster)
   if (run !== null) await requestFirewallProbes(context, input)
 }
 
 /** An idle cluster's equal result keeps its identity, so that its cached views stay valid. */
-const recordRound = ({ state: { plans } }: Deps, name: string, { run, plan }: RoundDecision): void => {
-  if (run !== null || !isDeepStrictEqual(plans.get(name), plan)) plans.set(name, plan)
+const recordRound = ({ state: { plans } }: Deps, name: string, { run, round }: RoundDecision): void => {
+  if (run !== null || !isDeepStrictEqual(plans.get(name), round)) plans.set(name, round)
 }
 
 const isStandingStill = ({ state, now }: Deps, name: string): boolean =>
@@ -184,7 +184,7 @@ const checkHealthAfterRun = (context: Deps, name: string, { end, run }: RoundDec
 const needsFastReporting = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
   if (!changesEtcdMembers(plan)) return false
   if (!isWaitingForUpgradeWindow(context.state, cluster.name)) return true
-  const { actions, waits } = planRound(inputOf(context, cluster, { forecast: plan, isPaced: false }))
+  const { actions, waits } = planRound(inputOf(context, cluster, { plan, isPaced: false }))
   return actions.length > 0 || !waits.some(isWindowWait)
 }
 
@@ -193,10 +193,10 @@ const needsFastReporting = (context: Deps, cluster: ClusterRow, plan: Plan): boo
  * for this cluster since startup, it also records the wait so that the status shows it.
  */
 const awaitsServers = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
-  const awaited = requestFastReporting(context, cluster.settled.roles)
+  const awaited = requestFastReporting(context, cluster.resolved.roles)
   const { plans } = context.state
   if (awaited.length > 0 && !plans.has(cluster.name)) {
-    const input = inputOf(context, cluster, { forecast: plan, isPaced: true })
+    const input = inputOf(context, cluster, { plan, isPaced: true })
     const waits = membersOf(input).flatMap((one) =>
       awaited.includes(one.id) ? [waitForFreshFacts(one, input.now)] : [],
     )
@@ -214,11 +214,11 @@ const openRun = (context: Deps, cluster: string): RunRow | null => {
 /** Returns a run's approved plan. It is cached for the whole run, because it may be large and never changes. */
 const approvedPlanOf = async ({ db, state: { cache } }: Deps, run: RunRow): Promise<Plan> => {
   const cached = cache.approved.get(run.cluster)
-  if (cached?.id === run.forecast) return cached.content
-  const row = await readPlanRow(db, run.forecast)
-  if (row === null) throw new Error(`plan ${run.forecast} is gone`)
+  if (cached?.id === run.planId) return cached.content
+  const row = await readPlanRow(db, run.planId)
+  if (row === null) throw new Error(`plan ${run.planId} is gone`)
   const content = parsePlanRow(row)
-  cache.approved.set(run.cluster, { id: run.forecast, content })
+  cache.approved.set(run.cluster, { id: run.planId, content })
   return content
 }
 
@@ -229,11 +229,11 @@ const approvedPlanOf = async ({ db, state: { cache } }: Deps, run: RunRow): Prom
 const inputOf = (
   context: Deps,
   cluster: ClusterRow,
-  { forecast: plan, isPaced }: { readonly forecast: Plan | null; readonly isPaced: boolean },
+  { plan, isPaced }: { readonly plan: Plan | null; readonly isPaced: boolean },
 ): PlannerInput => {
-  const { name, spec, settled: resolved } = cluster
+  const { name, spec, resolved } = cluster
   const requests = approvedRequests(openRequests(context.state, name), plan)
-  const input = buildPlannerInput(context, name, { spec, settled: resolved, hosts: 'members', requests })
+  const input = buildPlannerInput(context, name, { spec, resolved, hosts: 'members', requests })
   return {
     ...input,
     tried: recentAttemptsOf(context.state, name),

@@ -33,7 +33,7 @@ const requestTokens = async (context: Deps, cluster: ClusterRow): Promise<void> 
   const isDue = now() >= at + Math.min(RETRY_MS.max, RETRY_MS.first * 2 ** (count - 1))
   const host = (reconnected ?? (isDue ? servers[count % servers.length] : undefined))?.host
   if (host === undefined) return
-  const params = { cluster: cluster.spec.cluster, incarnation: cluster.settled.incarnation }
+  const params = { cluster: cluster.spec.cluster, incarnation: cluster.resolved.incarnation }
   const action = makeAction(
     ['tokens.read', host.id],
     params,
@@ -50,9 +50,12 @@ const requestTokens = async (context: Deps, cluster: ClusterRow): Promise<void> 
     })
 }
 
-const withFinding = (round: RoundDecision, message: Finding['said']): RoundDecision => ({
-  ...round,
-  plan: { ...round.plan, findings: [...round.plan.findings, { level: 'asks', said: message, on: [] }] },
+const withFinding = (decision: RoundDecision, message: Finding['said']): RoundDecision => ({
+  ...decision,
+  round: {
+    ...decision.round,
+    findings: [...decision.round.findings, { level: 'asks', said: message, on: [] }],
+  },
 })
 
 /**
@@ -60,11 +63,11 @@ const withFinding = (round: RoundDecision, message: Finding['said']): RoundDecis
  * requested. Otherwise the reconciler could wipe a host that the old database lists as lost but that is a
  * member again.
  */
-const restrictDuringHold = (round: RoundDecision): RoundDecision =>
+const restrictDuringHold = (decision: RoundDecision): RoundDecision =>
   withFinding(
-    round.run === null
-      ? { ...round, send: round.send.filter(({ authority }) => authority?.kind === 'request') }
-      : round,
+    decision.run === null
+      ? { ...decision, send: decision.send.filter(({ authority }) => authority?.kind === 'request') }
+      : decision,
     createMessage('finding.restore-unconfirmed'),
   )
 
@@ -74,12 +77,12 @@ const CHANGES_NOTHING: readonly Action['kind'][] = ['kubeconfig.read', 'snapshot
  * Until most of a cluster's servers have accepted a recovered coordinator, sends only requested reads and
  * snapshots. An open run neither advances nor times out.
  */
-const restrictDuringTakeover = (round: RoundDecision, message: Finding['said']): RoundDecision => {
-  const send = round.send.filter(
+const restrictDuringTakeover = (decision: RoundDecision, message: Finding['said']): RoundDecision => {
+  const send = decision.send.filter(
     ({ kind, authority }) => authority?.kind === 'request' && CHANGES_NOTHING.includes(kind),
   )
-  const waiting = round.run === null ? round.waiting : {}
-  return withFinding({ ...round, send, waiting, run: null, end: null }, message)
+  const waiting = decision.run === null ? decision.waiting : {}
+  return withFinding({ ...decision, send, waiting, run: null, end: null }, message)
 }
 
 /**
@@ -94,13 +97,14 @@ export const restrictStepsAfterDbRestore = async (
 ): Promise<RoundDecision> => {
   const held = isDbRestoreUnconfirmed(context.state) ? restrictDuringHold(decided) : decided
   const awaited = await awaitServers(context, cluster)
-  const round = awaited === null ? held : restrictDuringTakeover(held, awaited)
+  const decision = awaited === null ? held : restrictDuringTakeover(held, awaited)
   const host = await findHostWithUnknownToken(context, cluster)
-  if (host === null) return round
+  if (host === null) return decision
   await requestTokens(context, cluster)
-  const isSkipped = round.plan.actions.some(({ kind }) => WRITES_TOKENS.includes(kind)) && round.run !== null
+  const isSkipped =
+    decision.round.actions.some(({ kind }) => WRITES_TOKENS.includes(kind)) && decision.run !== null
   return withFinding(
-    isSkipped ? { ...round, send: [], run: null, end: null } : round,
+    isSkipped ? { ...decision, send: [], run: null, end: null } : decision,
     explainUnknownToken(context, cluster, host),
   )
 }

@@ -62,7 +62,7 @@ export const requireServerId = (
   name: string,
 ): HostId => {
   const host = hostByName(state, name)
-  if (host === null || cluster.settled.roles[host.id] !== 'server')
+  if (host === null || cluster.resolved.roles[host.id] !== 'server')
     throw new DroverError('request.invalid', `${name} isn't a server in cluster ${cluster.name}`)
   return host.id
 }
@@ -153,7 +153,7 @@ export const assertNoActiveRun = ({ state }: Pick<Context, 'state'>, cluster: Cl
  */
 const requireOfflineMemberId = ({ state }: Deps, cluster: ClusterRow, name: string): HostId => {
   const host = hostByName(state, name)
-  if (host === null || cluster.settled.roles[host.id] === undefined)
+  if (host === null || cluster.resolved.roles[host.id] === undefined)
     throw new DroverError('resource.unknown', `${name} isn't a host in cluster ${cluster.name}`)
   if (state.live.get(host.id)?.online === true)
     throw new DroverError(

@@ -100,7 +100,7 @@ export const findLostServers = (
   { snapshot }: RestoreOptions,
 ): readonly Finding[] => {
   if (!hasNoServerOnline(state, cluster)) return []
-  const args = { cluster: cluster.name, server: hostNameOf(state, cluster.settled.seed) }
+  const args = { cluster: cluster.name, server: hostNameOf(state, cluster.resolved.seed) }
   const onto = suggestRestoreHost(state, cluster)
   if (onto === null) return [finding('asks', createMessage('finding.restore-no-host', args))]
   const command =

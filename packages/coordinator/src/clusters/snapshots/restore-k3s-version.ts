@@ -17,7 +17,7 @@ type Deps = PlanningDeps
 /** A cluster's spec and resolved config for another k3s version. */
 export type K3sVersionChange = {
   readonly spec: ClusterSpec
-  readonly settled: ResolvedConfig
+  readonly resolved: ResolvedConfig
   readonly findings: readonly Finding[]
 }
 
@@ -36,10 +36,10 @@ export const withSnapshotK3sVersion = async (
   if (version === cluster.spec.k3s.version) return { ...cluster, findings: [] }
   const { origin } = cluster.spec.k3s
   const spec: ClusterSpec = { ...cluster.spec, k3s: { version, origin } }
-  const { settled: resolved, findings } = await resolveSpec(context, { spec, by, among: 'members' })
+  const { resolved, findings } = await resolveSpec(context, { spec, by, among: 'members' })
   return {
     spec,
-    settled: resolved,
+    resolved,
     findings: [
       ...findings,
       finding(

@@ -84,7 +84,7 @@ it.each(['sqlite', 'etcd'])(
     expect(Object.keys(fixture.site.nodes)).toEqual(['node-2'])
     expect(state.clusters.get('home')).toMatchObject({
       spec: { servers: { names: ['node-2'] } },
-      settled: { apiEndpoint: '10.0.0.12', incarnation: 2 },
+      resolved: { apiEndpoint: '10.0.0.12', incarnation: 2 },
     })
   },
 )
@@ -95,7 +95,7 @@ it("the firewall opens the coordinator's port on the new server, and no probe fr
   await run(await restore({ onto: 'node-2' }))
   const { id } = fixture.site.hosts[1]
   const { context } = fixture.coordinator
-  expect(context.state.clusters.get('home')?.settled.firewall).toEqual({
+  expect(context.state.clusters.get('home')?.resolved.firewall).toEqual({
     hosts: { [id]: { guarded: ['eth0'], coordinator: context.location.port } },
     witnesses: [],
   })
@@ -108,7 +108,7 @@ it('a restore in place keeps the port of a coordinator that has moved open', asy
   moveCoordinatorTo('10.0.0.12')
   await run(await restore({ snapshot: 'snapshot-1' }))
   const { context } = fixture.coordinator
-  const hosts = context.state.clusters.get('home')?.settled.firewall?.hosts
+  const hosts = context.state.clusters.get('home')?.resolved.firewall?.hosts
   expect(fixture.site.hosts.map(({ id }) => hosts?.[id]?.coordinator)).toEqual([null, context.location.port])
 })
 

@@ -96,7 +96,7 @@ describe.each([
     expect(stepsOn('node-2').slice(-2)).toEqual(['k3s.config', 'k3s.start'])
     const cluster = fixture.coordinator.context.state.clusters.get('home')
     expect(cluster?.spec.servers.names).toEqual(['node-9'])
-    expect(Object.values(cluster?.settled.roles ?? {}).toSorted()).toEqual(['agent', 'server'])
+    expect(Object.values(cluster?.resolved.roles ?? {}).toSorted()).toEqual(['agent', 'server'])
     const again = await callApi(fixture.coordinator, 'POST /api/v1/clusters/home/forecast', {
       token: fixture.admin,
       body: {

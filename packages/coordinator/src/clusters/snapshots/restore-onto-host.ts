@@ -35,7 +35,7 @@ export type PreparedRestoreOntoHost = {
   readonly chosen: ChosenSnapshot
   readonly params: RequestParams<'restore'>
   readonly spec: ClusterSpec
-  readonly settled: ResolvedConfig
+  readonly resolved: ResolvedConfig
   readonly findings: readonly Finding[]
 }
 
@@ -71,7 +71,7 @@ const requireServersLost = (context: Deps, cluster: ClusterRow, target: HostRow)
 
 const requireLostMember = (context: Deps, cluster: ClusterRow, name: string): HostId => {
   const host = hostByName(context.state, name)
-  if (host === null || cluster.settled.roles[host.id] === undefined)
+  if (host === null || cluster.resolved.roles[host.id] === undefined)
     throw new DroverError('resource.unknown', `${name} isn't a host in cluster ${cluster.name}`)
   if (isOnline(context, host.id))
     throw new DroverError(
@@ -94,8 +94,8 @@ const requireTokenOf = async (context: Deps, { name }: ClusterRow, snapshot: Sna
  * A restore onto a member adds no hosts, and keeps the approved k3s files. The member has them, and a
  * recovered coordinator may have neither its cache nor the internet.
  */
-const scopeOf = ({ settled }: ClusterRow, { id }: HostRow): Pick<PlanRequest, 'among' | 'artifacts'> =>
-  settled.roles[id] === undefined ? {} : { among: 'members', artifacts: settled.artifacts }
+const scopeOf = ({ resolved }: ClusterRow, { id }: HostRow): Pick<PlanRequest, 'among' | 'artifacts'> =>
+  resolved.roles[id] === undefined ? {} : { among: 'members', artifacts: resolved.artifacts }
 
 /** Prepares the restore of a cluster that has lost all its servers onto a host that becomes its only server. */
 export const prepareRestoreOntoHost = async (
@@ -109,7 +109,7 @@ export const prepareRestoreOntoHost = async (
   const [onto, now] = [target.id, context.now()]
   const input: OntoInput = {
     spec: cluster.spec,
-    settled: cluster.settled,
+    resolved: cluster.resolved,
     view: buildPlannerView(context.state, { cluster: cluster.name, hosts: 'all', now }),
     now,
     onto,
@@ -121,7 +121,7 @@ export const prepareRestoreOntoHost = async (
   if (input.view.hosts[onto]?.own.k3s?.role === 'agent') await requireTokenOf(context, cluster, snapshot)
   const fetch = chosen.fetch ?? intactBackupOf(context.state, snapshot)
   const { spec, previous } = startRestoreOnto(input)
-  const resolved = await resolveSpec(
+  const resolution = await resolveSpec(
     context,
     {
       spec,
@@ -132,12 +132,12 @@ export const prepareRestoreOntoHost = async (
     },
     previous,
   )
-  const { settled, findings } = finishRestoreOnto(input, resolved.settled)
+  const { resolved, findings } = finishRestoreOnto(input, resolution.resolved)
   return {
     chosen,
     spec,
-    settled: await withSnapshotToken(context, cluster.name, { settled, print: snapshot.token }),
-    findings: [...resolved.findings, ...findings],
+    resolved: await withSnapshotToken(context, cluster.name, { resolved, print: snapshot.token }),
+    findings: [...resolution.findings, ...findings],
     params: {
       snapshot: snapshot.name,
       sha256: snapshot.sha256,

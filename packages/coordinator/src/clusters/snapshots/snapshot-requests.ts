@@ -144,7 +144,7 @@ const restoreInPlace = async (
       ? await withSnapshotK3sVersion(context, cluster, { snapshot, by: options.by })
       : cluster
   const resolved = await withSnapshotToken(context, cluster.name, {
-    settled: { ...base.settled, incarnation: cluster.settled.incarnation + 1, seed },
+    resolved: { ...base.resolved, incarnation: cluster.resolved.incarnation + 1, seed },
     print: snapshot.token,
   })
   const findings = [
@@ -154,7 +154,7 @@ const restoreInPlace = async (
     ...('findings' in base ? base.findings : []),
   ]
   return {
-    target: { ...cluster, spec: base.spec, settled: resolved },
+    target: { ...cluster, spec: base.spec, resolved },
     asked: { kind: 'restore', params, by: options.by, findings },
     snapshot,
   }
@@ -163,7 +163,7 @@ const restoreInPlace = async (
 /** Returns a note if the restore runs on a server other than the cluster's first server. */
 const findChangedFirstServer = (
   { state }: Deps,
-  { settled: resolved }: ClusterRow,
+  { resolved }: ClusterRow,
   seed: HostId,
 ): readonly Finding[] => {
   const nameOf = (id: HostId): string => state.hosts.get(id)?.name ?? id
@@ -181,7 +181,7 @@ const findChangedFirstServer = (
 /** Returns the id of an offline server. A connected one can't be declared lost. */
 const requireOfflineServerId = ({ state }: Deps, cluster: ClusterRow, name: string): HostId => {
   const host = hostByName(state, name)
-  if (host === null || cluster.settled.roles[host.id] !== 'server')
+  if (host === null || cluster.resolved.roles[host.id] !== 'server')
     throw new DroverError('resource.unknown', `${name} isn't a server in cluster ${cluster.name}`)
   if (state.live.get(host.id)?.online === true)
     throw new DroverError(
@@ -192,7 +192,7 @@ const requireOfflineServerId = ({ state }: Deps, cluster: ClusterRow, name: stri
 }
 
 const snapshotsOnHosts = (context: Deps, cluster: ClusterRow): readonly HostSnapshot[] =>
-  (Object.keys(cluster.settled.roles) as HostId[])
+  (Object.keys(cluster.resolved.roles) as HostId[])
     .flatMap((host) => snapshotsOnHost(context.state, host).map((snapshot) => ({ host, snapshot })))
     .filter(({ snapshot }) => snapshot.cluster === cluster.name)
 
@@ -202,8 +202,8 @@ const restoreOnto = async (
   options: RestoreRequestOptions & { readonly onto: string },
 ): Promise<PreparedRestore> => {
   const prepared = await prepareRestoreOntoHost(context, cluster, options)
-  const { params, spec, settled: resolved } = prepared
+  const { params, spec, resolved } = prepared
   const findings = [...restoreFindings(context, prepared.chosen, options), ...prepared.findings]
   const asked = { kind: 'restore', params, by: options.by, findings, hosts: 'all' } as const
-  return { target: { ...cluster, spec, settled: resolved }, asked, snapshot: prepared.chosen.snapshot }
+  return { target: { ...cluster, spec, resolved }, asked, snapshot: prepared.chosen.snapshot }
 }

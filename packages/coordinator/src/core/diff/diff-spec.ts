@@ -8,7 +8,7 @@ import { dataLines, fileLines, manifestLines } from './yaml-lines.ts'
  * Leaves out the manifests and the files' contents, which get diffs of their own, and adds the channel that
  * chose the version.
  */
-const specLines = ({ spec, settled: { versionWord } }: ApprovedConfig): readonly Line[] =>
+const specLines = ({ spec, resolved: { versionWord } }: ApprovedConfig): readonly Line[] =>
   dataLines({
     ...spec,
     k3s: {

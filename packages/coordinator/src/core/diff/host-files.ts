@@ -50,9 +50,9 @@ const dropInLines = (text: string, { host, input, configs }: FileSources): reado
   const written = new Set(
     [
       ...configs
-        .filter(({ settled }) => host in settled.roles)
-        .map(({ spec, settled }) => hostConfig({ ...input, spec, settled }, host)),
-      ...(host === input.settled.seed ? [configAfterEtcdMigration(input)] : []),
+        .filter(({ resolved }) => host in resolved.roles)
+        .map(({ spec, resolved }) => hostConfig({ ...input, spec, resolved }, host)),
+      ...(host === input.resolved.seed ? [configAfterEtcdMigration(input)] : []),
     ].flatMap((config) => splitLines(renderK3sConfig(config))),
   )
   return withoutSecrets(splitLines(text)).map((line) => {

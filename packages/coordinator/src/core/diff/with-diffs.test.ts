@@ -25,7 +25,7 @@ const running = (fields: Fields): PlannerInput => {
 
 const change = (approved: PlannerInput, fields: Fields, edit = (host: HostView) => host): Plan => {
   const hosts = Object.values(approved.view.hosts).map(edit)
-  const resolved = buildPlannerInput({ hosts, spec: specOf(fields), previous: approved.settled }).input
+  const resolved = buildPlannerInput({ hosts, spec: specOf(fields), previous: approved.resolved }).input
   const input = { ...resolved, view: { ...resolved.view, facts: approved.view.facts } }
   return withDiffs(buildPlan(input), input, approved)
 }

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { withAdminOnlyChanges } from './admin-only-changes.ts'
 
 const planOf = (spec: object, revision: number): Plan =>
-  ({ spec: buildSpec(spec), settled: { secrets: { a: revision } }, findings: [] }) as unknown as Plan
+  ({ spec: buildSpec(spec), resolved: { secrets: { a: revision } }, findings: [] }) as unknown as Plan
 
 const adminOnly = (approved: object | undefined, next: object, revision = 1): string | undefined =>
   withAdminOnlyChanges(planOf(next, revision), approved && planOf(approved, 1)).adminOnly

@@ -8,7 +8,7 @@ const ROLES = ['server', 'agent'] as const
 
 type Target = readonly [role: (typeof ROLES)[number], host: string | undefined]
 
-type Approved = Pick<Plan, 'spec' | 'settled'>
+type Approved = Pick<Plan, 'spec' | 'resolved'>
 
 /** `form` separates `flag+=` and `flag-=`, which add to k3s's own value, from `flag=`, which replaces it. */
 const settingsByName = (spec: ClusterSpec | undefined, [role, host]: Target) => {
@@ -67,12 +67,12 @@ const adminOnlyChangesOf = (spec: ClusterSpec, approved: ClusterSpec | undefined
 }
 
 /** A secret's new value changes the files that hold it. */
-const rotatedSecretsOf = ({ spec, settled }: Plan, approved: Approved | undefined): readonly string[] => {
-  const before = new Map(Object.entries(approved?.settled.secrets ?? {}))
+const rotatedSecretsOf = ({ spec, resolved }: Plan, approved: Approved | undefined): readonly string[] => {
+  const before = new Map(Object.entries(approved?.resolved.secrets ?? {}))
   const names = secretUsesOf(spec)
     .filter(
       ({ name, isHostFile }) =>
-        isHostFile && before.has(name) && before.get(name) !== settled.secrets?.[name],
+        isHostFile && before.has(name) && before.get(name) !== resolved.secrets?.[name],
     )
     .map(({ name }) => `the secret ${name}`)
   return [...new Set(names)]

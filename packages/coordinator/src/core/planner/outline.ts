@@ -28,7 +28,7 @@ export type PlanChange = Pick<PlanOutline, 'does' | 'before' | 'after' | 'steps'
   readonly isFatal: boolean
 }
 
-type ClusterConfig = Pick<Plan, 'spec' | 'settled'>
+type ClusterConfig = Pick<Plan, 'spec' | 'resolved'>
 
 /**
  * A plan with its context: the existing cluster (null for a new one), the plan's requests and a host name
@@ -41,10 +41,7 @@ export type OutlineInput = {
   readonly nameOf: (id: string) => string
 }
 
-const shapeOf = (
-  { spec, settled: resolved }: ClusterConfig,
-  nameOf: OutlineInput['nameOf'],
-): ClusterShape => {
+const shapeOf = ({ spec, resolved }: ClusterConfig, nameOf: OutlineInput['nameOf']): ClusterShape => {
   const [servers = [], agents = []] = ['server', 'agent'].map((role) =>
     Object.entries(targetRolesOf(resolved)).flatMap(([id, has]) => (has === role ? [nameOf(id)] : [])),
   )
@@ -128,7 +125,7 @@ const describeSpecChange = ({ plan, found, nameOf }: OutlineInput): readonly Mes
       }),
     ]
   const reshaped = [
-    ...describeRoleChanges(found.settled, plan.settled, nameOf),
+    ...describeRoleChanges(found.resolved, plan.resolved, nameOf),
     ...describeShapeChange(shapeOf(found, nameOf), after),
   ]
   return [...reshaped, ...describeFieldChanges(found.spec, plan.spec, reshaped.length > 0)]

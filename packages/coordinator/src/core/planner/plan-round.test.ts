@@ -206,7 +206,7 @@ describe('a spec change', () => {
       ...TEST_ARTIFACTS,
       amd64: { binary: 'c'.repeat(64), images: [{ name: 'x.tar', sha256: 'd'.repeat(64) }] },
     }
-    const input = { ...ready, settled: { ...ready.settled, artifacts } }
+    const input = { ...ready, resolved: { ...ready.resolved, artifacts } }
     expect(actionsOf(input)).toEqual(['binary.install one', 'binary.install two'])
     expect(
       actionsOf(
@@ -221,7 +221,7 @@ describe('a spec change', () => {
   })
 
   it('reports a fatal finding and installs nothing for an architecture without a known hash', () => {
-    const input = { ...bare, settled: { ...bare.settled, artifacts: {} } }
+    const input = { ...bare, resolved: { ...bare.resolved, artifacts: {} } }
     expect(actionsOf(input)).toEqual([])
     expect(planRound(input).findings.map(({ said: message }) => formatMessage(message))).toEqual(
       Array.from({ length: 2 }, () => 'there is no SHA-256 on record for k3s v1.36.2+k3s1 on amd64'),
@@ -326,7 +326,7 @@ describe('many agents', () => {
     const stale = withFacts(
       running,
       Object.fromEntries(
-        Object.keys(running.settled.roles).map((id) => [
+        Object.keys(running.resolved.roles).map((id) => [
           id,
           id === ONE ? {} : k3s('two', { current: false }),
         ]),

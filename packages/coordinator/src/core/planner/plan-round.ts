@@ -125,7 +125,7 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
   // Nothing is installed or started for a cluster that needs a restore, so that k3s can't create an empty one.
   if (serversWipedBeyondRepair(input).length > 0) return [takeSnapshots, deleteSnapshots, serveKubeconfig]
   const pending = membersToAdopt(input)
-  if (pending.some(({ id }) => id === input.settled.seed)) return [adoptExistingK3s]
+  if (pending.some(({ id }) => id === input.resolved.seed)) return [adoptExistingK3s]
   // Schedule snapshots even while other hosts remain to be adopted, because an offline host can delay that
   // for a long time.
   if (pending.length > 0) return [adoptExistingK3s, setSnapshotSchedule, takeSnapshots]
@@ -152,7 +152,7 @@ export const planRound = (rawInput: PlannerInput): Round => {
   const { actions, waits } = awaitLateReports(input, draft)
   const before = input.isPredicted === true ? [] : runPreflight(withKeptSettingsMerged(input))
   return {
-    actions: actions.map((action) => withCleanupAuthority(rawInput.settled, action)),
+    actions: actions.map((action) => withCleanupAuthority(rawInput.resolved, action)),
     waits: withoutWaitsBehindCni(input, waits).map((wait) => explainCloudController(input, wait)),
     findings: [
       ...before,

@@ -115,11 +115,11 @@ export const unusedSnapshotName = (input: PlannerInput, name: string): string =>
  * generation (incarnation).
  */
 export const isSnapshotRestored = (input: PlannerInput): boolean =>
-  (firstServerOf(input)?.own.claim?.incarnation ?? 0) >= input.settled.incarnation
+  (firstServerOf(input)?.own.claim?.incarnation ?? 0) >= input.resolved.incarnation
 
 /** The name of the first snapshot taken after a restore, which is used to report how much data was restored. */
 export const postRestoreSnapshotName = (input: PlannerInput): string =>
-  unusedSnapshotName(input, defaultPostRestoreName(input.settled.incarnation))
+  unusedSnapshotName(input, defaultPostRestoreName(input.resolved.incarnation))
 
 /** The default name of the first snapshot after a restore, built from the restore generation (incarnation). */
 export const defaultPostRestoreName = (incarnation: number): string => `restored-${String(incarnation)}`

@@ -66,7 +66,7 @@ describe('buildPlan', () => {
 
   it('a plan has no phases when the cluster already matches the spec', () => {
     const facts = Object.fromEntries(
-      Object.keys(built.settled.roles).map((id) => [id, convergedHostFacts(built.input, id as HostId)]),
+      Object.keys(built.resolved.roles).map((id) => [id, convergedHostFacts(built.input, id as HostId)]),
     )
     expect(buildPlan(withFacts(built.input, facts, 'up')).phases).toEqual([])
   })
@@ -98,7 +98,7 @@ describe('buildPlan', () => {
       [seed]: { ...convergedHostFacts(built.input, seed), binary: null },
       [hostIdOf('two')]: convergedHostFacts(built.input, hostIdOf('two')),
     })
-    const stuck = { ...input, settled: { ...input.settled, artifacts: {} } }
+    const stuck = { ...input, resolved: { ...input.resolved, artifacts: {} } }
     const bare = withFacts(stuck, { [seed]: { k3s: null } })
     const codesOf = (given: typeof bare): readonly string[] =>
       buildPlan(given).findings.map(({ said: message }) => message.code)
@@ -156,11 +156,11 @@ describe('plans for random hosts in random states', () => {
         hosts: Array.from({ length: count }, (_, index) => anyHost(random, index)),
         spec,
       })
-      const ids = Object.keys(built.settled.roles) as HostId[]
+      const ids = Object.keys(built.resolved.roles) as HostId[]
       const facts = Object.fromEntries(
         ids.map((id) => [
           id,
-          anyFacts(random, convergedHostFacts(built.input, id), built.settled.roles[id] ?? 'agent'),
+          anyFacts(random, convergedHostFacts(built.input, id), built.resolved.roles[id] ?? 'agent'),
         ]),
       )
       const requests =

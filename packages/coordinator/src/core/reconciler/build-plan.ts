@@ -39,9 +39,9 @@ const touchesOf = ({ view }: PlannerInput, { kind, host, params }: Action): Plan
  * Converts actions to plan lines, dropping each action's `authority`. A plan is hashed and stored, so it
  * omits fields that matter only during execution.
  */
-const linesOf = (input: PlannerInput, plan: Round, after: View): PlannedAction[] => {
+const linesOf = (input: PlannerInput, round: Round, after: View): PlannedAction[] => {
   const tolerance = faultToleranceOf({ ...input, view: after })
-  return plan.actions.map(({ authority: _authority, ...action }) => ({
+  return round.actions.map(({ authority: _authority, ...action }) => ({
     action,
     touches: touchesOf(input, action),
     waits: [],
@@ -78,23 +78,23 @@ const addWaits = (phases: DraftPhase[], waits: readonly Wait[]): void => {
 const predict = (input: PlannerInput, rounds: number): Prediction => {
   const phases: DraftPhase[] = []
   const plans: Round[] = []
-  let { view, settled } = input
-  for (let round = 0; round < rounds; round += 1) {
-    settled = advanceRoleChanges({ ...input, view, settled })
+  let { view, resolved } = input
+  for (let index = 0; index < rounds; index += 1) {
+    resolved = advanceRoleChanges({ ...input, view, resolved })
     const now: PlannerInput =
-      round === 0 ? { ...input, settled } : { ...input, view, settled, isPredicted: true }
-    const { plan } = decideRound(now, null, null)
-    plans.push(plan)
-    if (plan.actions.length > 0) {
-      view = applyPredictedEffects(view, plan.actions, input.now)
-      phases.push({ lines: linesOf(now, plan, view), waits: [] })
-    } else if (plan.waits.length > 0) {
+      index === 0 ? { ...input, resolved } : { ...input, view, resolved, isPredicted: true }
+    const { round } = decideRound(now, null, null)
+    plans.push(round)
+    if (round.actions.length > 0) {
+      view = applyPredictedEffects(view, round.actions, input.now)
+      phases.push({ lines: linesOf(now, round, view), waits: [] })
+    } else if (round.waits.length > 0) {
       view = applyPatches(
         view,
-        plan.waits.map((wait) => wait.assume),
+        round.waits.map((wait) => wait.assume),
         input.now,
       )
-      addWaits(phases, plan.waits)
+      addWaits(phases, round.waits)
     } else return { phases, plans, converges: true }
   }
   return { phases, plans, converges: false }
@@ -112,7 +112,7 @@ const distinct = (findings: readonly Finding[]): readonly Finding[] => [
  * The number of simulated planner passes after which building a plan gives up: several per host, plus a fixed
  * number for the cluster.
  */
-export const maxRoundsOf = ({ settled: { roles, roleChanges = {} } }: PlannerInput): number =>
+export const maxRoundsOf = ({ resolved: { roles, roleChanges = {} } }: PlannerInput): number =>
   5 * Object.keys(roles).length + 20 * Object.keys(roleChanges).length + 50
 
 /** The results of resolving the config that a plan displays besides its steps. */
@@ -143,7 +143,7 @@ export const buildPlan = (
   return {
     cluster: input.spec.cluster,
     spec: input.spec,
-    settled: rawInput.settled,
+    resolved: rawInput.resolved,
     requests: input.requests.filter((request) => request.state === 'open').map((request) => request.id),
     phases,
     ifItFails: { retries: MAX_STEP_RETRIES, ...(joins ? { removesLearner: true } : {}) },

@@ -30,7 +30,7 @@ if (install === undefined || start === undefined) throw new Error('the forecast 
 const run = startRun('run-1', 'fc')
 const buildContext = (patch: Partial<ApprovalContext> = {}): ApprovalContext => ({
   run,
-  forecast: predicted,
+  plan: predicted,
   tolerates: 0,
   tried: {},
   ...patch,
@@ -55,7 +55,7 @@ describe('an action in the approved plan', () => {
     const [phase] = predicted.phases
     const twice = { ...predicted, phases: phase === undefined ? [] : [phase, ...predicted.phases] }
     expect(
-      [0, 1, 2].map((count) => verdictOf(install, buildContext({ run: sent(count), forecast: twice }))),
+      [0, 1, 2].map((count) => verdictOf(install, buildContext({ run: sent(count), plan: twice }))),
     ).toEqual(['yes', 'yes', 'retry'])
   })
 
@@ -105,8 +105,8 @@ describe('an action in the approved plan', () => {
     const lines = (phase?.lines ?? []).slice(0, 1).map((line) => ({ ...line, action: take(install.host) }))
     const approved: Plan = { ...predicted, phases: [{ lines, waits: [] }] }
     const other = 'h-cccccccccccccccc' as HostId
-    expect(verdictOf(take(other), buildContext({ forecast: approved }))).toBe('yes')
-    expect(verdictOf(take(other, 'after'), buildContext({ forecast: approved }))).toBe('ask')
+    expect(verdictOf(take(other), buildContext({ plan: approved }))).toBe('yes')
+    expect(verdictOf(take(other, 'after'), buildContext({ plan: approved }))).toBe('ask')
   })
 
   it('an approved action may be sent while its run is in the waiting state', () =>
@@ -120,19 +120,19 @@ describe('an action in the approved plan', () => {
         : [{ ...phase, lines: phase.lines.map((line) => ({ ...line, tolerates: 1 })) }],
     )
     const tolerant: Plan = { ...predicted, phases: [...prepare, ...rest] }
-    expect(verdictOf(start, buildContext({ forecast: tolerant, tolerates: 0 }))).toBe('ask')
-    expect(verdictOf(start, buildContext({ forecast: tolerant, tolerates: 1 }))).toBe('yes')
+    expect(verdictOf(start, buildContext({ plan: tolerant, tolerates: 0 }))).toBe('ask')
+    expect(verdictOf(start, buildContext({ plan: tolerant, tolerates: 1 }))).toBe('yes')
     expect(
-      verdictOf(start, buildContext({ forecast: tolerant, tolerates: 0, voteless: new Set([start.host]) })),
+      verdictOf(start, buildContext({ plan: tolerant, tolerates: 0, voteless: new Set([start.host]) })),
     ).toBe('yes')
-    expect(verdictOf(install, buildContext({ forecast: tolerant, tolerates: 0 }))).toBe('yes')
+    expect(verdictOf(install, buildContext({ plan: tolerant, tolerates: 0 }))).toBe('yes')
   })
 })
 
 describe("an action that isn't in the approved plan", () => {
   it('an action whose params differ from the approved plan needs a new approval', () => {
     const hosts = Object.fromEntries(
-      Object.keys(built.settled.roles).map((id) => [
+      Object.keys(built.resolved.roles).map((id) => [
         id,
         { binary: convergedHostFacts(built.input, id as HostId).binary },
       ]),
@@ -146,7 +146,7 @@ describe("an action that isn't in the approved plan", () => {
   })
 
   it("an action needs the operator's approval when no plan was approved", () => {
-    expect(verdictOf(install, buildContext({ run: null, forecast: null }))).toBe('ask')
+    expect(verdictOf(install, buildContext({ run: null, plan: null }))).toBe('ask')
   })
 
   it("a non-disruptive action for a user's request is allowed with or without an approved plan", () => {
@@ -157,7 +157,7 @@ describe("an action that isn't in the approved plan", () => {
       install.why,
     )
     expect(verdictOf(read, buildContext())).toBe('yes')
-    expect(verdictOf(read, buildContext({ run: null, forecast: null }))).toBe('yes')
+    expect(verdictOf(read, buildContext({ run: null, plan: null }))).toBe('yes')
     const take = {
       name: 'a',
       cluster: built.input.spec.cluster,
@@ -167,7 +167,7 @@ describe("an action that isn't in the approved plan", () => {
     const taking = (params: object): Action =>
       makeAction(['snapshot.take', install.host], { ...take, ...params }, install.why)
     expect(verdictOf(taking({}), buildContext())).toBe('ask')
-    expect(verdictOf(taking({ request }), buildContext({ run: null, forecast: null }))).toBe('yes')
+    expect(verdictOf(taking({ request }), buildContext({ run: null, plan: null }))).toBe('yes')
     expect(verdictOf({ ...read, class: 'destroy' }, buildContext())).toBe('ask')
     const attempts = { ...run, attempts: { [read.key]: { sent: 4, done: 0, failed: 4 } } }
     expect(verdictOf(read, buildContext({ run: attempts }))).toBe('ask')
@@ -194,9 +194,9 @@ describe('a config write that pins tokens to another CA', () => {
   }
 
   it('an unplanned token rewrite for a new CA is allowed only if the plan rotates the CA', () => {
-    expect(verdictOf(renamed, buildContext({ forecast: rotate('ca') }))).toBe('yes')
-    expect(verdictOf(renamed, buildContext({ forecast: rotate('server-token') }))).toBe('ask')
-    expect(verdictOf(other, buildContext({ forecast: rotate('ca') }))).toBe('ask')
+    expect(verdictOf(renamed, buildContext({ plan: rotate('ca') }))).toBe('yes')
+    expect(verdictOf(renamed, buildContext({ plan: rotate('server-token') }))).toBe('ask')
+    expect(verdictOf(other, buildContext({ plan: rotate('ca') }))).toBe('ask')
   })
 })
 
@@ -205,7 +205,7 @@ it('resets the retry count for cleaning up a lost host when the run is resumed',
   const params = { ...STEPS['node.delete'].example, member: gone }
   const made = makeAction(['node.delete', install.host], params, createMessage('why.leave', { host: 'gone' }))
   const lost = { [gone]: { role: 'server', at: 1 } } as const
-  const clean = withCleanupAuthority({ ...built.settled, lost }, { ...made, change: gone })
+  const clean = withCleanupAuthority({ ...built.resolved, lost }, { ...made, change: gone })
   const exhausted = { tried: { [clean.key]: { sent: 4, said: '' } } }
   expect(verdictOf(clean, buildContext(exhausted))).toBe('yes')
   expect(verdictOf(clean, buildContext({ ...exhausted, run: null }))).toBe('ask')

@@ -14,10 +14,10 @@ import { stepDefinitionOf } from '../planner/step-of.ts'
 /** How many times a failed step may be resent under one approval. */
 export const MAX_STEP_RETRIES = 3
 
-/** The state that an action is checked against. `run` and `forecast` are null if nothing is approved. */
+/** The state that an action is checked against. `run` and `plan` are null if nothing is approved. */
 export type ApprovalContext = {
   readonly run: Run | null
-  readonly forecast: Plan | null
+  readonly plan: Plan | null
   /** How many server failures the cluster tolerates now. */
   readonly tolerates: number
   /** Servers that hold cluster data but don't vote, while the others have quorum. Omitted when empty. */
@@ -94,13 +94,13 @@ export const isBelowPlannedTolerance = (
   before: number,
 ): boolean => change !== null && tolerates + (voteless?.has(change) === true ? 1 : 0) < before
 
-type RunContext = ApprovalContext & { readonly run: Run; readonly forecast: Plan }
+type RunContext = ApprovalContext & { readonly run: Run; readonly plan: Plan }
 
 /**
  * True if the action is a declared follow-up to a step in the approved plan, such as deleting stale Nodes
  * after a restore. A follow-up may not disrupt a current cluster member.
  */
-const followsApprovedStep = ({ phases, settled: resolved }: Plan, { authority, change }: Action): boolean =>
+const followsApprovedStep = ({ phases, resolved }: Plan, { authority, change }: Action): boolean =>
   authority?.kind === 'follow-up' &&
   (change === null || !Object.hasOwn(resolved.roles, change)) &&
   phases.some(({ lines }) =>
@@ -128,7 +128,7 @@ const verdictForUnplanned = (plan: Plan, action: Action, sent: number): Approval
 }
 
 const verdictForRun = (context: RunContext, approved: ApprovedActions, action: Action): ApprovalVerdict => {
-  const { run, forecast: plan } = context
+  const { run, plan } = context
   if (followsApprovedStep(plan, action)) return verdictByOwnAttempts(context, action)
   const sent = run.attempts[action.key]?.sent ?? 0
   const found = approved.get(approvalKeyOf(action))
@@ -145,11 +145,11 @@ const checkApproval = (
   context: ApprovalContext,
   approved: ApprovedActions,
 ): ApprovalVerdict => {
-  const { run, forecast: plan } = context
+  const { run, plan } = context
   if (action.authority?.kind === 'undo') return 'yes'
   if (needsNoRun(action)) return verdictByOwnAttempts(context, action)
   if (run === null || plan === null || !isRunActive(run)) return 'ask'
-  return verdictForRun({ ...context, run, forecast: plan }, approved, action)
+  return verdictForRun({ ...context, run, plan }, approved, action)
 }
 
 /**
@@ -161,7 +161,7 @@ export const checkApprovals = (
   actions: readonly Action[],
   context: ApprovalContext,
 ): readonly { readonly action: Action; readonly verdict: ApprovalVerdict }[] => {
-  const approved = readApproved(context.forecast)
+  const approved = readApproved(context.plan)
   return actions.map((action) => ({ action, verdict: checkApproval(action, context, approved) }))
 }
 

@@ -66,12 +66,12 @@ describe('decideRound', () => {
     } as const
     const input = { ...converged, requests: [] }
     const { run: next, end } = decideRound(input, run, { ...approved, requests: [asked.id] })
-    expect([next?.state, end]).toEqual([{ kind: 'done' }, { served: [], settled: input.settled }])
+    expect([next?.state, end]).toEqual([{ kind: 'done' }, { served: [], resolved: input.resolved }])
   })
 
   it('an unfinished step delays asking the operator until its host has been offline for a minute', () => {
     const input = withFacts(converged, { [ONE]: { binary: null } })
-    const [action] = decideRound(input, run, null).plan.actions
+    const [action] = decideRound(input, run, null).round.actions
     if (action === undefined) throw new Error('nothing to do')
     const failed = { ...run, attempts: { [action.key]: { sent: 4, done: 0, failed: 4 } } }
     const two = hostIdOf('two')
@@ -101,7 +101,7 @@ describe('decideRound', () => {
 
   it("when retries run out, the message to the operator includes the host's last error", () => {
     const input = withFacts(converged, { [ONE]: { binary: null } })
-    const [action] = decideRound(input, run, null).plan.actions
+    const [action] = decideRound(input, run, null).round.actions
     if (action === undefined) throw new Error('nothing to do')
     const failed = { ...run, attempts: { [action.key]: { sent: 4, done: 0, failed: 4 } } }
     const tried = { [action.key]: { sent: 4, said: 'no space left' } }

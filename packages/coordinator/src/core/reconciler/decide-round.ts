@@ -23,12 +23,12 @@ export type RunCompletion = {
   /** The IDs of the served requests. */
   readonly served: readonly string[]
   /** The cluster's resolved config from now on, or null if the cluster was deleted. */
-  readonly settled: ResolvedConfig | null
+  readonly resolved: ResolvedConfig | null
 }
 
 /** The result of one reconciler round for one cluster. */
 export type RoundDecision = {
-  readonly plan: Round
+  readonly round: Round
   /** When each wait started, by wait key. */
   readonly waiting: PlannerInput['waiting']
   /** The actions to sign and send to hosts now. */
@@ -53,15 +53,12 @@ const waitStartTimes = (input: PlannerInput, waits: readonly Wait[]): PlannerInp
   )
 
 /** Removes from the resolved config the permanently lost hosts that came back and have been cleaned up. */
-const forgetCleanedHosts = (
-  { settled: resolved }: PlannerInput,
-  input: PlannerInput,
-): RunCompletion | null => {
+const forgetCleanedHosts = ({ resolved }: PlannerInput, input: PlannerInput): RunCompletion | null => {
   const { lost } = resolvedWithoutRemovedHosts(input)
   const count = (of: ResolvedConfig['lost']): number => Object.keys(of ?? {}).length
   if (count(lost) === count(resolved.lost)) return null
   const { lost: _before, ...rest } = resolved
-  return { served: [], settled: lost === undefined ? rest : { ...rest, lost } }
+  return { served: [], resolved: lost === undefined ? rest : { ...rest, lost } }
 }
 
 /**
@@ -70,18 +67,18 @@ const forgetCleanedHosts = (
  */
 const decideWithoutRun = (rawInput: PlannerInput, run: Run | null): RoundDecision => {
   const input = withLostHosts(rawInput)
-  const plan = planRound(input)
+  const round = planRound(input)
   const noApproval: ApprovalContext = {
     run: null,
-    forecast: null,
+    plan: null,
     tolerates: 0,
     tried: input.tried ?? {},
   }
-  const verdicts = checkApprovals(plan.actions, noApproval)
+  const verdicts = checkApprovals(round.actions, noApproval)
   const send = verdicts.flatMap(({ action, verdict }) => (verdict === 'yes' ? [action] : []))
   return {
-    plan,
-    waiting: waitStartTimes(input, plan.waits),
+    round,
+    waiting: waitStartTimes(input, round.waits),
     send,
     run,
     end: forgetCleanedHosts(rawInput, input),
@@ -99,7 +96,7 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
   const isDeleted = served.some(({ kind }) => kind === 'delete-cluster')
   return {
     served: served.map(({ id }) => id),
-    settled: isDeleted ? null : withoutForced(resolvedWithoutRemovedHosts(input)),
+    resolved: isDeleted ? null : withoutForced(resolvedWithoutRemovedHosts(input)),
   }
 }
 
@@ -108,25 +105,21 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
  * the run's state. It is pure, so the coordinator, plan previews, scenario tests and the simulator all share
  * it.
  */
-export const decideRound = (
-  rawInput: PlannerInput,
-  run: Run | null,
-  fullPlan: Plan | null,
-): RoundDecision => {
-  if (run === null || fullPlan === null || !isRunActive(run)) return decideWithoutRun(rawInput, run)
+export const decideRound = (rawInput: PlannerInput, run: Run | null, plan: Plan | null): RoundDecision => {
+  if (run === null || plan === null || !isRunActive(run)) return decideWithoutRun(rawInput, run)
   const input = withLostHosts(rawInput)
-  const plan = withFindingWaits(planRound(input))
-  const waiting = waitStartTimes(input, plan.waits)
+  const round = withFindingWaits(planRound(input))
+  const waiting = waitStartTimes(input, round.waits)
   const { tolerates } = faultToleranceOf(input)
   const voteless = nonVotersOf(input)
-  const verdicts = checkApprovals(plan.actions, {
+  const verdicts = checkApprovals(round.actions, {
     run,
-    forecast: fullPlan,
+    plan,
     tolerates,
     voteless,
     tried: input.tried ?? {},
   })
-  const isForbidden = plan.findings.some(({ level }) => level === 'fatal')
+  const isForbidden = round.findings.some(({ level }) => level === 'fatal')
   const send = isForbidden
     ? []
     : verdicts.flatMap(({ action, verdict }) => (verdict === 'ask' ? [] : [action]))
@@ -134,14 +127,14 @@ export const decideRound = (
   const sent = send.reduce((one, { key }) => transitionRun(one, { kind: 'sent', key }), run)
   const event = nextRunEvent(
     { ...input, waiting },
-    { run: sent, forecast: fullPlan, plan, tolerates, voteless, sent: send.length, asks: needApproval },
+    { run: sent, plan, round, tolerates, voteless, sent: send.length, asks: needApproval },
   )
   const next = transitionRun(sent, event)
   return {
-    plan,
+    round,
     waiting,
     send,
     run: next,
-    end: next.state.kind === 'done' ? completionOf(input, fullPlan) : null,
+    end: next.state.kind === 'done' ? completionOf(input, plan) : null,
   }
 }

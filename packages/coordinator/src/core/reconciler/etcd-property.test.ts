@@ -82,11 +82,11 @@ const anyInput = (random: Random): PlannerInput => {
     ...agents,
   ]
   const { input } = buildPlannerInput({ hosts, spec: buildSpec({ datastore: 'etcd', servers: { names } }) })
-  const ids = Object.keys(input.settled.roles) as HostId[]
+  const ids = Object.keys(input.resolved.roles) as HostId[]
   const isBare = random() < 0.3
   const facts = ids.map((id): [HostId, Partial<HostFacts>] => {
-    if (isBare || input.settled.roles[id] === 'agent') return [id, BARE_HOST_FACTS]
-    return [id, anyServer(random, convergedHostFacts(input, id), id === input.settled.seed)]
+    if (isBare || input.resolved.roles[id] === 'agent') return [id, BARE_HOST_FACTS]
+    return [id, anyServer(random, convergedHostFacts(input, id), id === input.resolved.seed)]
   })
   return deepFreeze(withFacts(input, Object.fromEntries(facts), !isBare && random() < 0.7 ? 'up' : 'down'))
 }
@@ -95,7 +95,7 @@ const votersIn = (view: View): number =>
   Object.values(view.hosts).filter(({ own }) => own.etcd === 'voter').length
 
 /** Counts the servers that have been etcd members before. */
-const startedIn = ({ settled: resolved }: PlannerInput, view: View): number =>
+const startedIn = ({ resolved }: PlannerInput, view: View): number =>
   Object.entries(view.hosts).filter(
     ([id, { own }]) => resolved.roles[id as HostId] === 'server' && own.k3s?.wasActive === true,
   ).length
@@ -130,7 +130,7 @@ describe('plans for random etcd clusters', () => {
           .map(({ said: message }) => message),
       ).toEqual([])
       expect(phases.length).toBeLessThan(maxRoundsOf(input))
-      const servers = Object.values(input.settled.roles).filter((role) => role === 'server').length
+      const servers = Object.values(input.resolved.roles).filter((role) => role === 'server').length
       let view = withAllHostsOnline(input, phases)
       let initialised = 0
       for (const { lines, waits } of phases) {
@@ -143,7 +143,7 @@ describe('plans for random etcd clusters', () => {
         for (const { kind, host } of actions)
           if (
             kind === 'k3s.start' &&
-            host === input.settled.seed &&
+            host === input.resolved.seed &&
             view.hosts[host]?.own.k3s?.wasActive !== true
           )
             initialised += 1
@@ -160,9 +160,9 @@ describe('plans for random etcd clusters', () => {
       expect(votersIn(view)).toBe(servers)
       // An offline server that needs no change stays offline in the prediction, so it isn't counted as a
       // voter.
-      const here = Object.keys(input.settled.roles).filter(
+      const here = Object.keys(input.resolved.roles).filter(
         (id) =>
-          input.settled.roles[id as HostId] === 'server' && view.hosts[id as HostId]?.online.value === true,
+          input.resolved.roles[id as HostId] === 'server' && view.hosts[id as HostId]?.online.value === true,
       ).length
       expect(faultToleranceOf({ ...input, view })).toEqual({
         members: servers,
@@ -189,8 +189,8 @@ const anyShrink = (random: Random): PlannerInput => {
       ...(agents.length === 0 ? {} : { agents: { names: agents } }),
     }),
   })
-  const ids = Object.keys(input.settled.roles) as HostId[]
-  const leaving = ids.filter((id) => id !== input.settled.seed && random() < 0.5)
+  const ids = Object.keys(input.resolved.roles) as HostId[]
+  const leaving = ids.filter((id) => id !== input.resolved.seed && random() < 0.5)
   const stateOf = (id: HostId): Partial<HostFacts> => {
     const converged = convergedHostFacts(input, id)
     const bare: Partial<HostFacts> = {
@@ -199,7 +199,7 @@ const anyShrink = (random: Random): PlannerInput => {
       node: pick(random, ['notReady', 'absent']),
       listed: converged.listed,
     }
-    const mayBeBare = servers > 2 && id === leaving.find((one) => input.settled.roles[one] === 'server')
+    const mayBeBare = servers > 2 && id === leaving.find((one) => input.resolved.roles[one] === 'server')
     return leaving.includes(id)
       ? pick(random, [converged, converged, { ...converged, node: 'cordoned' }, mayBeBare ? bare : converged])
       : converged
@@ -207,7 +207,7 @@ const anyShrink = (random: Random): PlannerInput => {
   const left = leaving.length === 0 ? {} : { leaving: leaving.toSorted() }
   return deepFreeze(
     withFacts(
-      { ...input, settled: { ...input.settled, ...left } },
+      { ...input, resolved: { ...input.resolved, ...left } },
       Object.fromEntries(ids.map((id) => [id, stateOf(id)])),
       'up',
     ),
@@ -234,7 +234,7 @@ describe('plans for removing random members', () => {
         expect(
           new Set(
             actions.flatMap(({ change }) =>
-              change !== null && input.settled.roles[change] === 'server' ? [change] : [],
+              change !== null && input.resolved.roles[change] === 'server' ? [change] : [],
             ),
           ).size,
         ).toBeLessThanOrEqual(1)
@@ -247,7 +247,7 @@ describe('plans for removing random members', () => {
           input.now,
         )
       }
-      for (const id of input.settled.leaving ?? []) {
+      for (const id of input.resolved.leaving ?? []) {
         const { own, external } = view.hosts[id] ?? {}
         expect([own?.k3s, own?.claim, external?.node, external?.listed]).toEqual([
           null,
@@ -256,8 +256,8 @@ describe('plans for removing random members', () => {
           'none',
         ])
       }
-      const stay = (Object.keys(input.settled.roles) as HostId[]).filter(
-        (id) => input.settled.roles[id] === 'server' && input.settled.leaving?.includes(id) !== true,
+      const stay = (Object.keys(input.resolved.roles) as HostId[]).filter(
+        (id) => input.resolved.roles[id] === 'server' && input.resolved.leaving?.includes(id) !== true,
       )
       expect(listedIn(view).toSorted()).toEqual(stay.toSorted())
     },

@@ -23,7 +23,7 @@ const NAMES = ['one', 'two', 'three', 'four', 'five']
 
 /** Asserts the invariants that must hold at every tick, whatever fails. */
 const checkInvariants = (state: PlannerHarness): void => {
-  const { open, settled: resolved, run } = clusterNamed(state, undefined)
+  const { open, resolved, run } = clusterNamed(state, undefined)
   const hosts = [...state.hosts.values()]
   expect(hosts.filter(({ facts }) => facts.etcd === 'learner').length).toBeLessThanOrEqual(1)
   const joined = new Set(hosts.filter(({ facts }) => facts.etcd === 'voter').map(({ id }) => id))

@@ -24,8 +24,8 @@ import { rebootTimeoutMessage } from '../planner/maintenance/reboot-waits.ts'
  */
 export type RoundOutcome = {
   readonly run: Run
-  readonly forecast: Plan
-  readonly plan: Round
+  readonly plan: Plan
+  readonly round: Round
   readonly tolerates: number
   readonly voteless: ReadonlySet<HostId>
   readonly sent: number
@@ -50,9 +50,9 @@ const reducedToleranceMessage = (
   input: PlannerInput,
   counts: { readonly now: number; readonly forecast: number },
 ): Message => {
-  const unreachable = (Object.keys(input.settled.roles) as HostId[]).filter((id) => {
+  const unreachable = (Object.keys(input.resolved.roles) as HostId[]).filter((id) => {
     const host = input.view.hosts[id]
-    return input.settled.roles[id] === 'server' && host !== undefined && isOfflinePastGrace(input, host)
+    return input.resolved.roles[id] === 'server' && host !== undefined && isOfflinePastGrace(input, host)
   })
   return unreachable.length === 0
     ? createMessage('run.asks.tolerance', counts)
@@ -64,7 +64,7 @@ const reducedToleranceMessage = (
 
 /** Explains why an action needs the operator, including the host's last error if there is one. */
 const attentionReason = (input: PlannerInput, outcome: RoundOutcome, action: Action): Message => {
-  const { run, forecast: plan, tolerates } = outcome
+  const { run, plan, tolerates } = outcome
   const before = plannedToleranceBefore(action, plan)
   if (before !== null && isBelowPlannedTolerance(outcome, action, before))
     return reducedToleranceMessage(input, { now: tolerates, forecast: before })
@@ -85,9 +85,9 @@ const hasOrdersInProgress = (input: PlannerInput): boolean =>
 
 /** Converts the result of a reconciler pass into the next event for the run's state machine. */
 export const nextRunEvent = (input: PlannerInput, outcome: RoundOutcome): RunEvent => {
-  const { plan, sent, asks } = outcome
-  const left = skippedAgentsOf(plan.waits)
-  const waits = plan.waits.filter((wait) => !isSkippedAgentWait(wait))
+  const { round, sent, asks } = outcome
+  const left = skippedAgentsOf(round.waits)
+  const waits = round.waits.filter((wait) => !isSkippedAgentWait(wait))
   const [expired] = expiredWaits(waits, input.waiting, input.now)
   if (expired !== undefined) {
     const of = { cluster: input.spec.cluster, run: outcome.run.id }

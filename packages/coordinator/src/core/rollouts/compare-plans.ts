@@ -37,7 +37,7 @@ export const addedActionsOf = ({ approved, fresh }: PlanComparison): readonly Ac
 }
 
 const findChangedHost = ({ approved, fresh, nameOf }: PlanComparison): string | null => {
-  const [before, after] = [targetRolesOf(approved.settled), targetRolesOf(fresh.settled)]
+  const [before, after] = [targetRolesOf(approved.resolved), targetRolesOf(fresh.resolved)]
   const id = (Object.keys({ ...before, ...after }) as HostId[]).find((one) => before[one] !== after[one])
   if (id === undefined) return null
   return after[id] === undefined
@@ -51,7 +51,7 @@ const findChangedHost = ({ approved, fresh, nameOf }: PlanComparison): string | 
  */
 export const findUnapprovedChange = (comparison: PlanComparison): string | null => {
   const { approved, fresh, estimated, nameOf } = comparison
-  if (!haveSameRevisions(approved.settled.secrets, fresh.settled.secrets)) return 'a secret has a new value'
+  if (!haveSameRevisions(approved.resolved.secrets, fresh.resolved.secrets)) return 'a secret has a new value'
   if (fresh.adminOnly !== undefined && fresh.adminOnly !== approved.adminOnly)
     return `a change of ${fresh.adminOnly}`
   const shownKinds = new Set(actionsOf(approved).map(({ kind }) => kind))

@@ -30,7 +30,7 @@ describe('run state machine', () => {
   it("a newly approved plan's run starts in the running state, with no attempts", () =>
     expect(startRun('run-1', 'hash')).toEqual({
       id: 'run-1',
-      forecast: 'hash',
+      planId: 'hash',
       attempts: {},
       state: { kind: 'running' },
     }))

@@ -41,9 +41,9 @@ export type RunEvent =
   | { readonly kind: 'retried' }
 
 /** Creates the run for a plan that was just approved. */
-export const startRun = (id: string, plan: string): Run => ({
+export const startRun = (id: string, planId: string): Run => ({
   id,
-  forecast: plan,
+  planId,
   attempts: {},
   state: { kind: 'running' },
 })

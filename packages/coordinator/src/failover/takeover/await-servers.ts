@@ -19,7 +19,7 @@ import { readOrder } from '../../store/orders.ts'
 
 type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 
-export const serversOf = ({ settled: { roles } }: ClusterRow): readonly HostId[] =>
+export const serversOf = ({ resolved: { roles } }: ClusterRow): readonly HostId[] =>
   (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
 
 export const awaitedServersOf = ({ recovery }: FleetState, cluster: string): AwaitedServers | undefined => {
@@ -65,7 +65,7 @@ const hasAcceptedOrder = async (context: Deps, cluster: ClusterRow, host: HostId
   }
   const action = makeAction(
     ['tokens.read', host],
-    { cluster: cluster.spec.cluster, incarnation: cluster.settled.incarnation },
+    { cluster: cluster.spec.cluster, incarnation: cluster.resolved.incarnation },
     createMessage('why.takeover', { host: hostNameOf(state, host) }),
   )
   const { orders } = await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'recovery' })
@@ -86,7 +86,7 @@ const hasAcceptedEpoch = async (context: Deps, cluster: ClusterRow, id: HostId):
 }
 
 /** An automatic repair doesn't count, because no admin has declared that host lost. */
-const isGivenUp = (state: FleetState, { name, settled: resolved }: ClusterRow, id: HostId): boolean =>
+const isGivenUp = (state: FleetState, { name, resolved }: ClusterRow, id: HostId): boolean =>
   !state.hosts.has(id) || (isDeclaredLost(state, name, id) && resolved.lost?.[id]?.unasked !== true)
 
 /**

@@ -17,7 +17,7 @@ export type NodeLookup = (host: HostRow) => HostView['external']['node']
 /** Returns when an online server of the cluster last reported, or null if none is online. */
 export const newestServerReportAt = (
   state: FleetState,
-  { settled: { roles } }: ClusterRow,
+  { resolved: { roles } }: ClusterRow,
 ): number | null => {
   const times = memberHostsOf(state, roles)
     .filter((host) => roles[host.id] === 'server' && isHostOnline(state, host))

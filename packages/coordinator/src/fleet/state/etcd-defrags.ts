@@ -16,10 +16,10 @@ export const loadEtcdDefrags = async (
 /** Ignores what an earlier cluster of the same name has left, and what was begun before a restore. */
 export const defragOf = (
   { etcdDefrags }: { readonly etcdDefrags: EtcdDefrags },
-  { name, uid, settled }: ClusterRow,
+  { name, uid, resolved }: ClusterRow,
 ): Defrag | undefined => {
   const defrag = etcdDefrags.get(name)
-  return defrag !== undefined && defrag.uid === uid && defrag.incarnation === settled.incarnation
+  return defrag !== undefined && defrag.uid === uid && defrag.incarnation === resolved.incarnation
     ? defrag
     : undefined
 }

@@ -21,7 +21,7 @@ export type EtcdReport = {
 /** Returns the etcd reports of a cluster's servers, newest first. */
 export const etcdReportsOf = (
   state: FleetState,
-  { settled: resolved }: ClusterRow,
+  { resolved }: ClusterRow,
   now: number,
 ): readonly EtcdReport[] =>
   Object.entries(resolved.roles)

@@ -36,7 +36,7 @@ type ExpiringCertificates = {
  */
 export const certificatesNearExpiry = (
   state: FleetState,
-  { settled: { roles } }: ClusterRow,
+  { resolved: { roles } }: ClusterRow,
   now: number,
 ): ExpiringCertificates => {
   const [own, authority]: [CertificateExpiry[], CertificateExpiry[]] = [[], []]

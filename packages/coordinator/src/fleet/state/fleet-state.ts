@@ -205,7 +205,9 @@ export type MutableFleetState = {
 export const emptyFleetState = (): MutableFleetState => ({
   hosts: new Map(),
   live: new Map(),
-  clusters: new IndexedMap<string, ClusterRow, 'host'>({ host: ({ settled }) => Object.keys(settled.roles) }),
+  clusters: new IndexedMap<string, ClusterRow, 'host'>({
+    host: ({ resolved }) => Object.keys(resolved.roles),
+  }),
   runs: new Map(),
   specRuns: new Map(),
   orders: new IndexedMap<string, OrderRow, 'host' | 'cluster'>({

@@ -18,7 +18,7 @@ export const reportedIncarnationOf = ({ hosts }: FleetState, cluster: string, ho
  */
 export const withHostIncarnation = (
   state: FleetState,
-  { name, settled: resolved }: NamedClusterConfig,
+  { name, resolved }: NamedClusterConfig,
 ): ResolvedConfig => {
   const servers = (Object.keys(resolved.roles) as HostId[]).filter((id) => resolved.roles[id] === 'server')
   const [incarnation = 0, ...others] = new Set(servers.map((id) => reportedIncarnationOf(state, name, id)))
@@ -31,7 +31,7 @@ export const withHostIncarnation = (
  */
 export const orderIncarnation = (
   state: FleetState,
-  { name, settled: resolved }: NamedClusterConfig,
+  { name, resolved }: NamedClusterConfig,
   host: HostId,
 ): number => {
   const approved = state.cache.approved.get(name)?.content.requests ?? []

@@ -10,7 +10,7 @@ import { memberHostsOf, type FleetState } from './fleet-state.ts'
  */
 export const nodesWithoutHost = (state: FleetState, cluster: ClusterRow): readonly ObservedNode[] => {
   const hosts = new Set(
-    memberHostsOf(state, cluster.settled.roles).map((host) => nodeNameOfHost(cluster.settled, host)),
+    memberHostsOf(state, cluster.resolved.roles).map((host) => nodeNameOfHost(cluster.resolved, host)),
   )
   return Object.values(observedClusterOf(state, cluster).nodes)
     .filter(({ name }) => !hosts.has(name))

@@ -31,7 +31,7 @@ export const withMaintenanceFacts = (state: FleetState, input: PlannerInput, ask
     const host = state.hosts.get(id)
     if (host === undefined) return view
     const boot = host.facts?.boot
-    const healthy = nodes[nodeNameOfHost(cluster.settled, host)]?.ready === true && passesNodeCheck(host)
+    const healthy = nodes[nodeNameOfHost(cluster.resolved, host)]?.ready === true && passesNodeCheck(host)
     const facts = { ...(boot === undefined ? {} : { boot }), healthy, evicted: evicted.has(id) }
     return { ...view, external: { ...view.external, ...facts } }
   }

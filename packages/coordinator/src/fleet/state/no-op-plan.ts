@@ -16,11 +16,11 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   if (hasStopped(state.specRuns.get(cluster.name))) return false
   // Both executing a deletion and withdrawing a pending one need approval.
   if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
-  if (!haveSameRevisions(cluster.settled.secrets, plan.settled.secrets)) return false
+  if (!haveSameRevisions(cluster.resolved.secrets, plan.resolved.secrets)) return false
   // A changed version alias needs approval even for the same release, because an approved alias keeps that
   // release pinned.
   return (
-    cluster.settled.versionWord === plan.settled.versionWord && textOf(cluster.spec) === textOf(plan.spec)
+    cluster.resolved.versionWord === plan.resolved.versionWord && textOf(cluster.spec) === textOf(plan.spec)
   )
 }
 

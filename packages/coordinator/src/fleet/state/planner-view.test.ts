@@ -18,7 +18,7 @@ const seen = (one: Seen, two: Seen): { api: unknown; node: unknown } => {
   const state = emptyFleetState()
   state.clusters.set('home', {
     name: 'home',
-    settled: { roles: { [ONE]: 'server', [TWO]: 'server' }, node: {} },
+    resolved: { roles: { [ONE]: 'server', [TWO]: 'server' }, node: {} },
   } as unknown as ClusterRow)
   for (const [id, { at, observation, online = true }] of [
     [ONE, one],
@@ -54,7 +54,7 @@ describe('etcd leader', () => {
     const state = emptyFleetState()
     state.clusters.set('home', {
       name: 'home',
-      settled: { roles: { [ONE]: 'server', [TWO]: 'server', [WORKER]: 'agent' }, node: {} },
+      resolved: { roles: { [ONE]: 'server', [TWO]: 'server', [WORKER]: 'agent' }, node: {} },
     } as unknown as ClusterRow)
     for (const [id, member, at] of reported) {
       const row = {
@@ -134,7 +134,7 @@ describe('a rebooted host', () => {
     const state = emptyFleetState()
     state.clusters.set('home', {
       name: 'home',
-      settled: { roles: { [ONE]: 'server' }, node: {} },
+      resolved: { roles: { [ONE]: 'server' }, node: {} },
     } as unknown as ClusterRow)
     const facts = {
       value: { facts: DEFAULT_REPORTED_FACTS, cluster: null },

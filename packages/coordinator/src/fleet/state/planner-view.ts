@@ -47,7 +47,7 @@ export const buildPlannerView = (
   state: FleetState,
   options: { readonly cluster: string; readonly hosts: 'all' | 'members'; readonly now: Time },
 ): View => {
-  const { roles, node, incarnation, seed } = state.clusters.get(options.cluster)?.settled ?? {
+  const { roles, node, incarnation, seed } = state.clusters.get(options.cluster)?.resolved ?? {
     seed: '' as HostId,
     roles: {},
     node: {} as ResolvedConfig['node'],
@@ -93,7 +93,7 @@ const memberAddress = ({ id, facts }: HostRow, node: ResolvedConfig['node']): st
 
 /** Returns the hosts that were removed as permanently lost. One that comes back has to be cleaned up. */
 const lostHostsOf = (state: FleetState, cluster: string): readonly HostRow[] => {
-  const { lost = {}, roles = {} } = state.clusters.get(cluster)?.settled ?? {}
+  const { lost = {}, roles = {} } = state.clusters.get(cluster)?.resolved ?? {}
   return Object.keys(lost).flatMap((id) =>
     Object.hasOwn(roles, id) ? [] : (state.hosts.get(id as HostId) ?? []),
   )
@@ -286,7 +286,7 @@ export type ObservedCluster = Pick<View['facts'], 'api'> & {
  * Returns a cluster's API and Node state for list views, which is much cheaper than building the planner's
  * full view.
  */
-export const observedClusterOf = (state: FleetState, { settled: resolved }: ClusterRow): ObservedCluster => {
+export const observedClusterOf = (state: FleetState, { resolved }: ClusterRow): ObservedCluster => {
   const observation = observeCluster(state, resolved)
   return {
     ...apiIn(observation),

@@ -31,7 +31,7 @@ export const countServersWithSnapshot = (
  */
 export const reportedSnapshotsOf = (
   state: Pick<FleetState, 'hosts'>,
-  { settled: resolved }: Pick<ClusterRow, 'settled'>,
+  { resolved }: Pick<ClusterRow, 'resolved'>,
 ): readonly HostSnapshot[] =>
   (Object.keys(resolved.roles) as HostId[])
     .filter((host) => resolved.roles[host] === 'server')

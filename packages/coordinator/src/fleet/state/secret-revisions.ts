@@ -24,12 +24,12 @@ export const highestReportedRevision = (
     .reduce((highest, [other, revision]) => (other === name ? Math.max(highest, revision) : highest), 0)
 
 /** Returns the secrets of which a member has a newer value than the plan, as after a database restore. */
-export const secretsRolledBackBy = (state: FleetState, { cluster, settled }: Plan): readonly string[] => {
-  if (settled.secrets === undefined) return []
-  const reported = memberHostsOf(state, settled.roles)
+export const secretsRolledBackBy = (state: FleetState, { cluster, resolved }: Plan): readonly string[] => {
+  if (resolved.secrets === undefined) return []
+  const reported = memberHostsOf(state, resolved.roles)
     .flatMap(({ facts }) => (facts?.value.facts.claim?.cluster === cluster ? [facts.value.facts] : []))
     .flatMap(revisionsIn)
-  return Object.entries(settled.secrets)
+  return Object.entries(resolved.secrets)
     .filter(([name, planned]) => reported.some(([other, revision]) => other === name && revision > planned))
     .map(([name]) => name)
 }

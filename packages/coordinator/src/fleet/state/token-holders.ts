@@ -13,7 +13,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { isCloned, memberHostsOf, type FleetState } from './fleet-state.ts'
 
 /** The name and resolved config of a cluster, or of a plan for one. */
-export type NamedClusterConfig = { readonly name: string; readonly settled: ResolvedConfig }
+export type NamedClusterConfig = { readonly name: string; readonly resolved: ResolvedConfig }
 
 /** A host on which k3s has run for a cluster, and the revisions of the tokens and keys that it has. */
 export type TokenHolder = {
@@ -31,7 +31,7 @@ const revisionsIn = (config: ReportedFacts['config']): CredentialGenerations => 
 const holderOf = (
   state: FleetState,
   host: HostRow,
-  { name, settled: resolved }: NamedClusterConfig,
+  { name, resolved }: NamedClusterConfig,
 ): readonly TokenHolder[] => {
   if (host.facts === null || isCloned(host)) return []
   const { claim, k3s, config } = host.facts.value.facts
@@ -55,7 +55,7 @@ export const hostsWithClusterTokens = (
   state: FleetState,
   cluster: NamedClusterConfig,
 ): readonly TokenHolder[] => {
-  const { roles } = cluster.settled
+  const { roles } = cluster.resolved
   const members = memberHostsOf(state, roles)
   const servers = members.filter(({ id }) => roles[id] === 'server')
   const hasServer = servers.some((host) => isOnline(state, host))

@@ -137,7 +137,7 @@ const subjectsOf = ({ state, index }: ExposureSource): readonly Subject[] => {
 export const backupStatusView = (state: FleetState, options: BackupStatusOptions): BackupStatus[] => {
   const { now, recipients, scope = null } = options
   const only = options.only === undefined ? (scope ?? undefined) : options.only
-  const members = state.clusters.get(scope ?? '')?.settled.roles ?? {}
+  const members = state.clusters.get(scope ?? '')?.resolved.roles ?? {}
   const nameOf = (host: HostId): string | null =>
     scope === null || Object.hasOwn(members, host) ? hostNameOf(state, host) : null
   const base = { state, recipients, now, index: indexBackups(state, now, options.isDeleted) }

@@ -15,7 +15,7 @@ const memberIdOf = ({ state }: Deps, cluster: ClusterRow, { type, host }: MuteTa
   if (!HOST_CONDITIONS.some((one) => one === type))
     throw new DroverError('request.invalid', `${type} is a cluster condition, so leave out the host`)
   const id = hostByName(state, host)?.id
-  if (id === undefined || !Object.hasOwn(cluster.settled.roles, id))
+  if (id === undefined || !Object.hasOwn(cluster.resolved.roles, id))
     throw new DroverError('resource.unknown', `cluster ${cluster.name} has no host called ${host}`)
   return id
 }

@@ -104,7 +104,7 @@ const isRebootRecent = (
   return isRebootExpected(state, host.id, now) || (change?.kind === 'host.reboot' && change.endedAt !== null)
 }
 
-type ClusterInRun = Pick<ClusterRow['settled'], 'roles'> & {
+type ClusterInRun = Pick<ClusterRow['resolved'], 'roles'> & {
   readonly hosts: readonly HostRow[]
   readonly run: RunPhase
   readonly now: number
@@ -147,7 +147,7 @@ export const readConditionInput = (
   cluster: ClusterRow,
   view: ClusterResponse,
 ): ConditionInput => {
-  const [{ state }, now, { roles, leaving = [] }] = [context, context.now(), cluster.settled]
+  const [{ state }, now, { roles, leaving = [] }] = [context, context.now(), cluster.resolved]
   const [round, run] = [state.plans.get(cluster.name), runPhaseOf(state, state.runs.get(cluster.name), now)]
   const steps = round && Map.groupBy(round.actions.filter(isDrift), ({ host }) => host)
   const hosts = memberHostsOf(state, roles)
@@ -159,7 +159,7 @@ export const readConditionInput = (
     return {
       id,
       name,
-      nodeName: nodeNameOfHost(cluster.settled, host),
+      nodeName: nodeNameOfHost(cluster.resolved, host),
       role,
       ...report,
       reachable: reachabilityOf(state, host, now),

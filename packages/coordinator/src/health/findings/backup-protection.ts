@@ -15,7 +15,7 @@ const singleLocationFinding = (state: FleetState, row: ClusterRow, single: Singl
   const cluster = row.name
   if (single.kind === 'no-other-host')
     return { level: 'note', said: createMessage('finding.backup-no-other-host', { cluster }), on: [] }
-  const on = single.host !== undefined && Object.hasOwn(row.settled.roles, single.host) ? [single.host] : []
+  const on = single.host !== undefined && Object.hasOwn(row.resolved.roles, single.host) ? [single.host] : []
   const [member] = on
   if (single.kind === 'old-agent') {
     const host = member === undefined ? FOREIGN_HOST : hostNameOf(state, member)

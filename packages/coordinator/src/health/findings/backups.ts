@@ -90,7 +90,7 @@ export const findBackupProblems = (state: FleetState, cluster: ClusterRow, now: 
 ]
 
 /** Reports each server of a cluster that refuses to upload its snapshots to the coordinator. */
-export const findRefusedBackupUploads = (state: FleetState, { settled: { roles } }: ClusterRow): Finding[] =>
+export const findRefusedBackupUploads = (state: FleetState, { resolved: { roles } }: ClusterRow): Finding[] =>
   memberHostsOf(state, roles).flatMap(({ id, name }) => {
     const refusal = state.backupRefusals.get(id)
     if (refusal === undefined || roles[id] !== 'server') return []

@@ -75,7 +75,7 @@ const findingsFor = (scenario: Scenario): readonly (readonly [string, object])[]
   const cluster = {
     name: 'home',
     createdAt: NOON - 48 * HOUR,
-    settled: { roles: { [ONE]: 'server', [TWO]: 'agent' }, node: {} },
+    resolved: { roles: { [ONE]: 'server', [TWO]: 'agent' }, node: {} },
     spec: {
       snapshots: scenario.snapshots ?? { schedule: '0 */6 * * *', timeZone: 'UTC', keep: 3 },
       servers: { count: 3 },

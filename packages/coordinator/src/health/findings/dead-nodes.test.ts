@@ -7,7 +7,7 @@ import { emptyFleetState, type FleetState } from '../../fleet/state/fleet-state.
 import { findDeadNodes } from './dead-nodes.ts'
 
 const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
-const cluster = { name: 'home', settled: { roles: { [ONE]: 'server' }, node: {} } } as unknown as ClusterRow
+const cluster = { name: 'home', resolved: { roles: { [ONE]: 'server' }, node: {} } } as unknown as ClusterRow
 
 /** Builds a state in which the server `one` reports these Nodes. */
 const stateWithNodes = (...nodes: readonly Partial<ObservedNode>[]): FleetState => {

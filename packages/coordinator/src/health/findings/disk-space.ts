@@ -78,7 +78,7 @@ export const predictDiskFullAt = (samples: readonly FreeSpaceSample[]): Time | n
 /** Reports each host of a cluster whose disk will be full within 30 days of `now` (ms). */
 export const findFillingDisks = (
   state: FleetState,
-  { settled: { roles } }: ClusterRow,
+  { resolved: { roles } }: ClusterRow,
   now: Time,
 ): readonly Finding[] =>
   state.freeSpace.size === 0

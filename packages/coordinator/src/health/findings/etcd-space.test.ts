@@ -32,7 +32,7 @@ const findingsFor = (
     }),
   )
   const spec = quotaGb === undefined ? {} : { etcd: { quotaGb } }
-  const cluster = { name: 'home', settled: { roles }, spec } as unknown as ClusterRow
+  const cluster = { name: 'home', resolved: { roles }, spec } as unknown as ClusterRow
   return findLowEtcdSpace(state, cluster, NOW).map(({ level, said: message }) => [
     `${level} ${message.code}`,
     message.args,

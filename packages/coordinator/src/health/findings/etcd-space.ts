@@ -14,7 +14,7 @@ const share = ({ usedMb, quotaMb }: Space): number => usedMb / quotaMb
 /** While a k3s with a full etcd restarts, only the size of its database is known. */
 const spacesOf = (
   state: FleetState,
-  { spec, settled: { roles } }: ClusterRow,
+  { spec, resolved: { roles } }: ClusterRow,
   now: number,
 ): readonly Space[] =>
   memberHostsOf(state, roles).flatMap((host): Space[] => {

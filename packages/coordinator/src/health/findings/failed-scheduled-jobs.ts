@@ -51,7 +51,7 @@ export const findFailedScheduledJobs = (
   cluster: ClusterRow,
   schedules: ClusterResponse['schedules'],
 ): Finding[] => {
-  const ids = new Map(Object.keys(cluster.settled.roles).map((id) => [hostNameOf(state, id), id as HostId]))
+  const ids = new Map(Object.keys(cluster.resolved.roles).map((id) => [hostNameOf(state, id), id as HostId]))
   return schedules.flatMap(({ host, name }) => {
     const id = ids.get(host)
     if (id === undefined) return []

@@ -8,7 +8,7 @@ const minuteOf = (at: Time): string => new Date(at).toISOString().slice(11, 16)
 /** Reports each host of a cluster that keeps disconnecting and reconnecting, as of `now` (ms). */
 export const findFlappingHosts = (
   state: FleetState,
-  { settled: { roles } }: ClusterRow,
+  { resolved: { roles } }: ClusterRow,
   now: Time,
 ): readonly Finding[] =>
   state.disconnectTimes.size === 0

@@ -15,7 +15,7 @@ const findingsFor = (servers: string): readonly string[] => {
     state.live.set(id, { online: is !== 'silent', onlineAt: 0, clockOffsetMs: null })
   }
   const roles = Object.fromEntries([...state.hosts.keys()].map((id) => [id, 'server']))
-  return findLostQuorum(state, { name: 'home', settled: { roles } } as never, 10).map(({ said: message }) =>
+  return findLostQuorum(state, { name: 'home', resolved: { roles } } as never, 10).map(({ said: message }) =>
     formatMessage(message),
   )
 }

@@ -16,7 +16,7 @@ const runsK3s = ({ facts }: HostRow): boolean => isK3sRunning(facts?.value.facts
 export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: number): readonly Finding[] => {
   const {
     name,
-    settled: { roles },
+    resolved: { roles },
   } = cluster
   const servers = memberHostsOf(state, roles).filter(
     ({ id, facts }) => roles[id] === 'server' && facts?.value.facts.k3s?.wasActive === true,

@@ -57,7 +57,7 @@ export const findMissingServers = (
 export const findBlockedRepairs = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
   const why = policyFailure(state, 'repair', cluster.name)
   if (why === undefined) return []
-  const { roles } = cluster.settled
+  const { roles } = cluster.resolved
   return memberHostsOf(state, roles)
     .filter(({ id }) => roles[id] === 'server' && state.live.get(id)?.online !== true)
     .map(({ id, name }) => ({

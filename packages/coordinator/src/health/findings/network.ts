@@ -16,10 +16,7 @@ export const findBlockedNetworkPaths = (
 }
 
 /** Reports each host that no longer has its node address on the interface that k3s is configured to use. */
-export const findMissingNodeAddresses = (
-  state: FleetState,
-  { settled: resolved }: ClusterRow,
-): readonly Finding[] =>
+export const findMissingNodeAddresses = (state: FleetState, { resolved }: ClusterRow): readonly Finding[] =>
   memberHostsOf(state, resolved.roles).flatMap(({ id, name: host, inventory }) => {
     const [expected, nics] = [resolved.node[id], inventory.sections.network?.nics]
     if (expected === undefined || nics === undefined) return []

@@ -7,7 +7,7 @@ import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
 import { findOldCaCertificates } from './old-ca-certificates.ts'
 
 const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
-const cluster = { name: 'home', settled: { roles: { [ONE]: 'server' } } } as unknown as ClusterRow
+const cluster = { name: 'home', resolved: { roles: { [ONE]: 'server' } } } as unknown as ClusterRow
 
 type Run = Pick<RunRow, 'state' | 'endedAt'>
 type Scenario = { readonly isOfOtherCa?: true; readonly run?: Run }

@@ -9,7 +9,7 @@ import { memberHostsOf, type FleetState } from '../../fleet/state/fleet-state.ts
  */
 export const findOldCaCertificates = (
   state: FleetState,
-  { name, settled: { roles } }: Pick<ClusterRow, 'name' | 'settled'>,
+  { name, resolved: { roles } }: Pick<ClusterRow, 'name' | 'resolved'>,
 ): readonly Finding[] => {
   const run = state.runs.get(name)
   if (run !== undefined && isRunActive(run)) return []

@@ -5,8 +5,8 @@ import { MIN_REPORTED_FAILURE_MS } from '../../fleet/state/tasks.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
 /** Reports the hosts that need a reboot. That is information, not a fault. */
-export const findPendingReboots = (state: FleetState, { name, spec, settled }: ClusterRow): Finding[] => {
-  const pending = memberHostsOf(state, settled.roles).filter(
+export const findPendingReboots = (state: FleetState, { name, spec, resolved }: ClusterRow): Finding[] => {
+  const pending = memberHostsOf(state, resolved.roles).filter(
     ({ facts }) => facts?.value.facts.rebootPending !== undefined,
   )
   if (pending.length === 0) return []

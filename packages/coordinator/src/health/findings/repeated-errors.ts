@@ -7,8 +7,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
  * Reports an error that a running k3s keeps logging. It is information, because many such errors are
  * harmless.
  */
-export const findRepeatedErrors = (state: FleetState, { settled }: ClusterRow): Finding[] => {
-  const affected = memberHostsOf(state, settled.roles).filter(
+export const findRepeatedErrors = (state: FleetState, { resolved }: ClusterRow): Finding[] => {
+  const affected = memberHostsOf(state, resolved.roles).filter(
     (host) => host.facts?.value.facts.health?.k3s?.reason === 'RepeatedError' && isHostOnline(state, host),
   )
   const [first] = affected

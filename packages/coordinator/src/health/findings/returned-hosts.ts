@@ -15,7 +15,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
  */
 export const findReturnedHostsWithVolumes = (
   state: FleetState,
-  { name, settled: { lost } }: ClusterRow,
+  { name, resolved: { lost } }: ClusterRow,
   now: number,
 ): readonly Finding[] => {
   if (lost === undefined) return []

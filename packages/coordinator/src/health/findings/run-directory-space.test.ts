@@ -9,7 +9,7 @@ const findingsFor = (run?: HostTraits['run']): readonly string[] => {
   const state = emptyFleetState()
   const sections = { state: run === undefined ? {} : { traits: { run } } }
   state.hosts.set('one' as HostRow['id'], { id: 'one', name: 'one', inventory: { sections } } as HostRow)
-  const cluster = { settled: { roles: { one: 'server' } } } as unknown as ClusterRow
+  const cluster = { resolved: { roles: { one: 'server' } } } as unknown as ClusterRow
   return findLowRunTmpfsSpace(state, cluster).map(
     ({ level, said: message }) => `${level} ${formatMessage(message)}`,
   )

@@ -21,7 +21,7 @@ const messageOf = (host: string, { mb, freeMb, freeFiles, log }: RunFolder): Mes
 /** Reports each host of a cluster whose `/run` is nearly full, because no container can start once it is. */
 export const findLowRunTmpfsSpace = (
   state: FleetState,
-  { settled: { roles } }: ClusterRow,
+  { resolved: { roles } }: ClusterRow,
 ): readonly Finding[] =>
   memberHostsOf(state, roles).flatMap(({ id, name, inventory }) => {
     const run = inventory.sections.state?.traits?.run

@@ -15,7 +15,7 @@ const findingsFor = (reports: Readonly<Record<string, Report>>): readonly string
     state.hosts.set(row.id, row)
   }
   const roles = Object.fromEntries(Object.keys(reports).map((id) => [id, 'server']))
-  const cluster = { name: 'home', settled: { roles } } as unknown as ClusterRow
+  const cluster = { name: 'home', resolved: { roles } } as unknown as ClusterRow
   return findStuckCharts(state, cluster).map(({ said: message }) => formatMessage(message))
 }
 

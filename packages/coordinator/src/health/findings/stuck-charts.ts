@@ -5,7 +5,7 @@ import { memberHostsOf, type FleetState } from '../../fleet/state/fleet-state.ts
 /** Reports each Helm chart that k3s can't install, according to the newest server report. */
 export const findStuckCharts = (
   state: FleetState,
-  { name, settled: { roles } }: ClusterRow,
+  { name, resolved: { roles } }: ClusterRow,
 ): readonly Finding[] => {
   const reports = memberHostsOf(state, roles).flatMap(({ inventory: { sections, seenAt } }) => {
     const charts = sections.state?.traits?.stuckCharts

@@ -8,7 +8,7 @@ import { memberHostsOf, type FleetState } from '../../fleet/state/fleet-state.ts
  */
 export const findUnrecoveredPods = (
   state: FleetState,
-  { settled: { roles } }: ClusterRow,
+  { resolved: { roles } }: ClusterRow,
 ): readonly Finding[] =>
   memberHostsOf(state, roles).flatMap(({ id, name, facts }): Finding[] => {
     const pods = facts?.value.facts.latePods ?? []

@@ -38,7 +38,7 @@ const perCluster =
     source.live.clusters.flatMap((cluster) => withLabels({ cluster: cluster.name }, measure(cluster, source)))
 
 const serversOf = ({ context: { state } }: Source, cluster: string): readonly HostRow[] => {
-  const { roles = {} } = state.clusters.get(cluster)?.settled ?? {}
+  const { roles = {} } = state.clusters.get(cluster)?.resolved ?? {}
   return memberHostsOf(state, roles).filter(({ id }) => (roles as Record<string, string>)[id] === 'server')
 }
 

@@ -12,8 +12,8 @@ const pendingReboots = ({ live }: Source): Samples =>
   ])
 
 const oldestUpdates = ({ context: { state } }: Source): Samples =>
-  [...state.clusters.values()].flatMap(({ name, spec, settled }): Samples => {
-    const times = memberHostsOf(state, settled.roles)
+  [...state.clusters.values()].flatMap(({ name, spec, resolved }): Samples => {
+    const times = memberHostsOf(state, resolved.roles)
       .map(({ facts }) => facts?.value.facts.osUpdates)
       .filter((status) => status?.isUnsupported !== true)
       .map((status) => status?.last?.at ?? 0)

@@ -14,11 +14,11 @@ type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
 const runEntryOf = (run: RunRow | undefined): ClusterOverview['run'] => {
   if (run === undefined || (run.endedAt !== null && run.state.kind !== 'failed')) return null
-  const { id, forecast: plan, state, startedAt, planned = 0 } = run
+  const { id, planId, state, startedAt, planned = 0 } = run
   const done = Object.values(run.attempts).reduce((sum, attempts) => sum + attempts.done, 0)
   return {
     id,
-    forecast: plan,
+    forecast: planId,
     state: state.kind,
     said: 'said' in state ? state.said : null,
     done,

@@ -44,7 +44,7 @@ const runningStepsByHost = ({ orders }: FleetState, cluster: string): ReadonlyMa
  */
 export const votingStatusOf = (observed: ObservedCluster): ClusterOverview['votes'] => {
   const { etcd, members } = observed.view
-  const rebooting = memberHostsOf(observed.state, observed.row.settled.roles).filter(({ id }) =>
+  const rebooting = memberHostsOf(observed.state, observed.row.resolved.roles).filter(({ id }) =>
     isRebootExpected(observed.state, id, observed.now),
   )
   const isExcusedByRun = (name: string | null): boolean =>
@@ -52,7 +52,7 @@ export const votingStatusOf = (observed: ObservedCluster): ClusterOverview['vote
     rebooting.some((host) => host.name === name)
   if (etcd === null || etcd.voters === 0) {
     const { state, row } = observed
-    const installed = memberHostsOf(state, row.settled.roles).filter(({ facts }) => facts?.value.facts.k3s)
+    const installed = memberHostsOf(state, row.resolved.roles).filter(({ facts }) => facts?.value.facts.k3s)
     const servers = members.filter(
       ({ role, host }) => role === 'server' && installed.some(({ name }) => name === host),
     )
@@ -84,7 +84,7 @@ const nodeOf = ({ node, online }: Member): HostMembership['others']['node'] =>
 export const hostMembershipsOf = (observed: ObservedCluster): ReadonlyMap<HostId, HostMembership> => {
   const { state, row, view, now } = observed
   const steps = runningStepsByHost(state, row.name)
-  const ids = new Map(memberHostsOf(state, row.settled.roles).map(({ name, id }) => [name, id]))
+  const ids = new Map(memberHostsOf(state, row.resolved.roles).map(({ name, id }) => [name, id]))
   const hasFreshServerReport = view.members.some(
     ({ role, online, stale }) => role === 'server' && online && !stale,
   )

@@ -18,7 +18,7 @@ const ADDONS: AddonSpec[] = [
 const cluster = {
   name: 'home',
   spec: buildSpec({ addons: ADDONS }),
-  settled: { roles: { one: 'server', two: 'server', three: 'agent' }, node: {} },
+  resolved: { roles: { one: 'server', two: 'server', three: 'agent' }, node: {} },
 } as unknown as ClusterRow
 
 const all = (change: Partial<Files[string]> = {}): Files =>

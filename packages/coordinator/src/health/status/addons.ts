@@ -10,7 +10,7 @@ type ManifestReport = ReportedFacts['manifests'][string]
 type AddonView = NonNullable<ClusterResponse['addons']>[number]
 type Server = { readonly host: string; readonly manifests: ReportedFacts['manifests'] }
 
-const serversOf = (state: FleetState, { settled: { roles } }: ClusterRow): readonly Server[] =>
+const serversOf = (state: FleetState, { resolved: { roles } }: ClusterRow): readonly Server[] =>
   (Object.keys(roles) as HostId[])
     .filter((id) => roles[id] === 'server')
     .map((id) => ({
@@ -65,7 +65,7 @@ const addonView = (cluster: ClusterRow, servers: readonly Server[], addon: Addon
   )
   return {
     name: addon.name,
-    version: resolvedChartOf(cluster.settled, addon).version ?? null,
+    version: resolvedChartOf(cluster.resolved, addon).version ?? null,
     ...statusOf(reports),
     changedOn: changed.map(({ host }) => host),
     ...(hasUpdate ? { hasUpdate } : {}),

@@ -24,7 +24,7 @@ const sourcesOf = (
   cluster: ClusterRow,
   { pending, now, steady }: ViewOptions & { readonly steady: readonly unknown[] | null },
 ): readonly unknown[] => {
-  const { roles, lost } = cluster.settled
+  const { roles, lost } = cluster.resolved
   const members = Object.keys(roles) as HostId[]
   const sources: unknown[] = [
     cluster,
@@ -55,7 +55,7 @@ const sourcesOf = (
 }
 
 /** Returns when (ms) the members' reports go stale. */
-const staleTimesOf = ({ hosts }: FleetState, { settled: { roles } }: ClusterRow): readonly number[] =>
+const staleTimesOf = ({ hosts }: FleetState, { resolved: { roles } }: ClusterRow): readonly number[] =>
   Object.keys(roles).map((id) => (hosts.get(id as HostId)?.facts?.seenAt ?? 0) + STALE_AFTER_MS.host + 1)
 
 /**
@@ -96,7 +96,7 @@ export const withReportTimes = (
 ): ClusterResponse => {
   if (!isSteadyView(state, view)) return view
   const times = new Map<string | null, number | undefined>(
-    memberHostsOf(state, cluster.settled.roles).map(({ name, facts }) => [name, facts?.seenAt]),
+    memberHostsOf(state, cluster.resolved.roles).map(({ name, facts }) => [name, facts?.seenAt]),
   )
   const update = <T extends { readonly host: string | null; readonly seenAt: number | null }>(member: T): T =>
     member.seenAt === null ? member : { ...member, seenAt: times.get(member.host) ?? member.seenAt }

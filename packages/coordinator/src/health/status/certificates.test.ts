@@ -24,7 +24,7 @@ const SERVER: HostCertificates = {
 const stateWith = (server: HostCertificates | null | undefined, agent: typeof server): FleetState => {
   const state = emptyFleetState()
   const resolved = { roles: { [ONE]: 'server', [TWO]: 'agent' } } as Partial<ResolvedConfig>
-  state.clusters.set('home', { name: 'home', settled: resolved } as ClusterRow)
+  state.clusters.set('home', { name: 'home', resolved } as ClusterRow)
   for (const [id, name, certificates] of [
     [ONE, 'one', server],
     [TWO, 'two', agent],

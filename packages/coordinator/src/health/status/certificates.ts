@@ -36,7 +36,7 @@ const reportedCertificates = (fleet: FleetState, id: HostId): HostCertificates |
 
 const hostCertificates = (
   state: FleetState,
-  { name, settled: resolved }: ClusterRow,
+  { name, resolved }: ClusterRow,
   id: HostId,
 ): readonly CertificatesResponse[] => {
   const reported = reportedCertificates(state, id)
@@ -52,7 +52,7 @@ const hostCertificates = (
 /** Returns the cluster's CAs from the first server that reports any, because all servers have the same ones. */
 const clusterAuthorities = (
   state: FleetState,
-  { name, settled: resolved }: ClusterRow,
+  { name, resolved }: ClusterRow,
   ids: readonly HostId[],
 ): CertificatesResponse => {
   const reported = ids
@@ -82,7 +82,7 @@ export const certificatesView = (state: FleetState, own: string): CertificatesRe
     ...singleExpiry(pemExpiresAt(own)),
   } as const
   const ofClusters = [...state.clusters.values()].flatMap((cluster) => {
-    const ids = Object.keys(cluster.settled.roles) as HostId[]
+    const ids = Object.keys(cluster.resolved.roles) as HostId[]
     return [
       clusterAuthorities(state, cluster, ids),
       ...ids.flatMap((id) => hostCertificates(state, cluster, id)),

@@ -20,7 +20,7 @@ import { hasFreshReport } from '../../core/planner/cluster-state/freshness.ts'
  */
 export const vipView = (
   state: FleetState,
-  { spec, settled: resolved }: ClusterRow,
+  { spec, resolved }: ClusterRow,
   now: number,
 ): Pick<ClusterResponse, 'vip'> => {
   if (spec.vip === undefined) return {}
@@ -58,8 +58,8 @@ export const clusterView = (
     name: cluster.name as ClusterResponse['name'],
     spec: cluster.spec,
     revision: cluster.revision,
-    incarnation: cluster.settled.incarnation,
-    apiEndpoint: apiUrl(cluster.settled.apiEndpoint),
+    incarnation: cluster.resolved.incarnation,
+    apiEndpoint: apiUrl(cluster.resolved.apiEndpoint),
     api: apiStateOf(api, now),
     ...vipView(state, cluster, now),
     members: clusterMembersView({
@@ -71,7 +71,7 @@ export const clusterView = (
     etcd,
     schedules,
     ...(cluster.spec.addons === undefined ? {} : { addons }),
-    why: reasonsView(cluster.settled.why),
+    why: reasonsView(cluster.resolved.why),
     run: (state.runs.get(cluster.name)?.id ?? null) as ClusterResponse['run'],
     pending: pending as ClusterResponse['pending'],
     waits: (round?.waits ?? []).map((wait) => waitView(state, wait, since?.get(wait.key) ?? null)),

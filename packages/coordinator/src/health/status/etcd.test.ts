@@ -39,7 +39,7 @@ const viewOf = (reports: readonly MemberReport[]) => {
     seed: IDS[0],
     etcd: { heartbeatMs: 100, electionMs: 1000 },
   }
-  const shown = etcdView(state, { name: 'home', settled: resolved } as never, 10)
+  const shown = etcdView(state, { name: 'home', resolved } as never, 10)
   if (shown === null) throw new Error('nothing shown')
   return shown
 }

@@ -74,7 +74,7 @@ const selfReportOf = (own: EtcdReport | undefined): SelfReport => {
 
 /** A stopped member reports nothing about itself, so its server is found by the address in its peer URL. */
 const serverAtPeer = (state: FleetState, cluster: ClusterRow, peer: string): string | null => {
-  const id = serverIdsOf(cluster).find((one) => isPeerAt(peer, cluster.settled.node[one]?.ip))
+  const id = serverIdsOf(cluster).find((one) => isPeerAt(peer, cluster.resolved.node[one]?.ip))
   return id === undefined ? null : hostNameOf(state, id)
 }
 
@@ -107,7 +107,7 @@ const etcdMemberView = (
 }
 
 /** Returns true while the approved datastore is etcd but the data is still in SQLite. */
-const isMigrationPending = ({ hosts }: FleetState, { settled: { seed } }: ClusterRow): boolean =>
+const isMigrationPending = ({ hosts }: FleetState, { resolved: { seed } }: ClusterRow): boolean =>
   hosts.get(seed)?.facts?.value.facts.k3s?.datastore === 'sqlite'
 
 /**
@@ -115,13 +115,13 @@ const isMigrationPending = ({ hosts }: FleetState, { settled: { seed } }: Cluste
  * clusters.
  */
 export const etcdView = (state: FleetState, cluster: ClusterRow, now: number): EtcdResponse | null => {
-  const { etcd: timing } = cluster.settled
+  const { etcd: timing } = cluster.resolved
   if (timing === undefined || isMigrationPending(state, cluster)) return null
   const reports = etcdReportsOf(state, cluster, now)
   const leader = reports.find(({ etcd, isFresh }) => isFresh && etcd.leader !== null)?.etcd.leader ?? null
   const list = memberListOf(reports)
   const nodeNames = new Map(
-    serverIdsOf(cluster).map((id) => [hostNameOf(state, id), cluster.settled.node[id]?.name]),
+    serverIdsOf(cluster).map((id) => [hostNameOf(state, id), cluster.resolved.node[id]?.name]),
   )
   const members = list.map((listed) =>
     etcdMemberView(listed, reports, { leader, nodeNames, server: serverAtPeer(state, cluster, listed.peer) }),

@@ -18,7 +18,7 @@ type ViewInputs = {
 
 /** Builds the API view of a cluster's hosts as of `now` (ms), servers first. */
 export const clusterMembersView = (inputs: ViewInputs): Member[] =>
-  Object.entries(inputs.cluster.settled.roles)
+  Object.entries(inputs.cluster.resolved.roles)
     .map(([id, role]) => memberView(inputs, id as HostId, role))
     .toSorted(serversFirst)
 
@@ -28,7 +28,7 @@ const memberView = (
   role: Member['role'],
 ): Member => {
   const host = state.hosts.get(id)
-  const { ip = '', name: nodeName, externalIps } = cluster.settled.node[id] ?? {}
+  const { ip = '', name: nodeName, externalIps } = cluster.resolved.node[id] ?? {}
   if (host === undefined) return { host: hostNameOf(state, id), role, ip, ...UNKNOWN_MEMBER }
   const { own, seenAt } = plannerFactsOf(host)
   const [isKnown, online] = [seenAt !== null, isHostOnline(state, host)]

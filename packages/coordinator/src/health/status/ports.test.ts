@@ -18,10 +18,10 @@ const firewall = {
 
 /** Builds the ports view for two hosts, of which only the first has its rules in force. */
 const viewOf = (spec: ReturnType<typeof buildSpec>, from?: string) => {
-  const { settled: resolved } = buildPlannerInput({ hosts, spec }).input
+  const { resolved } = buildPlannerInput({ hosts, spec }).input
   const state = emptyFleetState()
   for (const [index, id] of (Object.keys(resolved.roles) as HostId[]).entries()) {
-    const rules = desiredFirewall({ spec, settled: resolved }, id)?.rules ?? ''
+    const rules = desiredFirewall({ spec, resolved }, id)?.rules ?? ''
     const active = index === 0 ? { rules, members: '' } : null
     const facts = { ...DEFAULT_REPORTED_FACTS, firewall: { ...DEFAULT_REPORTED_FACTS.firewall, active } }
     const host = { id, name: `node-${String(index)}`, facts: { value: { facts, cluster: null }, seenAt: 5 } }
@@ -29,7 +29,7 @@ const viewOf = (spec: ReturnType<typeof buildSpec>, from?: string) => {
   }
   const shown = portsView(
     state,
-    { name: 'home', uid: 'home.1', revision: 1, generation: 1, createdAt: 0, spec, settled: resolved },
+    { name: 'home', uid: 'home.1', revision: 1, generation: 1, createdAt: 0, spec, resolved },
     from,
   )
   const lines = shown.openings.map(

@@ -22,7 +22,7 @@ import { clusterOfHost, type FleetState } from '../../fleet/state/fleet-state.ts
 
 type OpeningResponse = PortsResponse['openings'][number]
 
-const idsOf = ({ settled: resolved }: ClusterRow, role?: Role): readonly HostId[] =>
+const idsOf = ({ resolved }: ClusterRow, role?: Role): readonly HostId[] =>
   (Object.keys(resolved.roles) as HostId[]).filter((id) => role === undefined || resolved.roles[id] === role)
 
 /** Returns true if a host's active firewall rules are exactly those derived from the spec and members. */
@@ -63,10 +63,7 @@ const byRole = (cluster: ClusterRow): readonly (readonly [OfRole, PortOpening])[
   ]
 }
 
-const sourcesMatching = (
-  { spec, settled: resolved }: ClusterRow,
-  address: string,
-): readonly FirewallSource[] => {
+const sourcesMatching = ({ spec, resolved }: ClusterRow, address: string): readonly FirewallSource[] => {
   const { list } = firewallMembersOf(resolved)
   const wanted = canonicalAddress(address)
   const is: Readonly<Record<FirewallSource, boolean>> = {
@@ -95,7 +92,7 @@ const openingsIn = (
   readonly ids: readonly HostId[]
 }[] => {
   const ids = { all: idsOf(cluster), servers: idsOf(cluster, 'server'), agents: idsOf(cluster, 'agent') }
-  const guarded = cluster.settled.firewall?.hosts ?? {}
+  const guarded = cluster.resolved.firewall?.hosts ?? {}
   return [
     ...byRole(cluster).map(([on, one]) => ({ on, host: null, one, ids: ids[on] })),
     ...idsOf(cluster).flatMap((id) => {
@@ -130,7 +127,7 @@ const measuredOf = (
     : { measured: { tried: results.length, reached: results.filter(Boolean).length } }
 }
 
-const hasOutside = ({ spec, settled: resolved }: ClusterRow): boolean =>
+const hasOutside = ({ spec, resolved }: ClusterRow): boolean =>
   spec.network.external !== undefined ||
   Object.values(resolved.firewall?.hosts ?? {}).some(({ outside }) => outside !== undefined)
 

@@ -16,7 +16,7 @@ const HOUR = 3_600_000
 const cluster = {
   name: 'home',
   createdAt: NOON - 48 * HOUR,
-  settled: { roles: { [ONE]: 'server' } } as Partial<ResolvedConfig>,
+  resolved: { roles: { [ONE]: 'server' } } as Partial<ResolvedConfig>,
 } as unknown as ClusterRow
 const spec = {
   snapshots: { schedule: '0 * * * *', timeZone: 'UTC', keep: 3 },

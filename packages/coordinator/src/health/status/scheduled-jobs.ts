@@ -47,7 +47,7 @@ const identify = (
 })
 
 const finishedJobs = (state: FleetState, cluster: ClusterRow): readonly ScheduledJobResponse[] =>
-  Object.keys(cluster.settled.roles).flatMap((id) => finishedJobsOn(state, cluster, id as HostId))
+  Object.keys(cluster.resolved.roles).flatMap((id) => finishedJobsOn(state, cluster, id as HostId))
 
 /**
  * Returns the last attempt of each scheduled job, newest first. The last attempt determines the job's

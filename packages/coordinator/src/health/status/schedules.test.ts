@@ -9,7 +9,7 @@ import { schedulesView } from './schedules.ts'
 const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
 const NOON = Date.parse('2026-11-21T12:00:00Z')
 const cluster = {
-  settled: { roles: { [ONE]: 'server' } } as Partial<ResolvedConfig>,
+  resolved: { roles: { [ONE]: 'server' } } as Partial<ResolvedConfig>,
 } as unknown as ClusterRow
 const spec = {
   snapshots: { schedule: '30 2 * * *', timeZone: 'Europe/Berlin', keep: 3 },

@@ -21,7 +21,7 @@ export const schedulesView = (
   cluster: ClusterRow,
   now: number,
 ): ClusterResponse['schedules'] =>
-  Object.keys(cluster.settled.roles).flatMap((key) => {
+  Object.keys(cluster.resolved.roles).flatMap((key) => {
     const id = key as HostId
     const fact = state.hosts.get(id)?.facts?.value.facts.schedule ?? null
     if (fact === null) return []

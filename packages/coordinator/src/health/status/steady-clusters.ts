@@ -43,7 +43,7 @@ export const steadySourcesOf = (
   now: Time,
 ): readonly unknown[] | null => {
   if (recheckIntervalOf(state) === 0 || !isAtRest(state, cluster, now)) return null
-  const { roles } = cluster.settled
+  const { roles } = cluster.resolved
   const [sources, reports]: [unknown[], StoredFacts[]] = [[], []]
   for (const id of Object.keys(roles) as HostId[]) {
     const host = state.hosts.get(id)

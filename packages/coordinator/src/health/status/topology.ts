@@ -62,7 +62,7 @@ const rejectedOf = (
     }))
 
 /** Returns a host's resolved node and external addresses, with the reasons for choosing them. */
-const linksOf = ({ spec, settled: resolved }: ClusterRow, { id, name, inventory }: HostRow): Link[] =>
+const linksOf = ({ spec, resolved }: ClusterRow, { id, name, inventory }: HostRow): Link[] =>
   (['node', 'external'] as const).flatMap((use) => {
     const assigned = resolved[use]?.[id]
     if (assigned === undefined) return []
@@ -80,7 +80,7 @@ const linksOf = ({ spec, settled: resolved }: ClusterRow, { id, name, inventory 
 
 /** Builds the view of a cluster's hosts and their networks, as approved. */
 export const topologyView = (state: FleetState, cluster: ClusterRow): Topology => {
-  const { spec, settled: resolved } = cluster
+  const { spec, resolved } = cluster
   const hosts = memberHostsOf(state, resolved.roles).map((host) => ({
     name: host.name,
     role: resolved.roles[host.id] ?? 'agent',

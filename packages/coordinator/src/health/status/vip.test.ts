@@ -15,7 +15,7 @@ const viewOf = (online: readonly boolean[], now: number) => {
     state.live.set(id as HostId, { online: online[index] === true, onlineAt: 0, clockOffsetMs: null })
   }
   const resolved = { roles: Object.fromEntries(IDS.map((id) => [id, 'server'])) }
-  return vipView(state, { spec: { vip: { address: '10.0.0.50' } }, settled: resolved } as never, now)
+  return vipView(state, { spec: { vip: { address: '10.0.0.50' } }, resolved } as never, now)
 }
 
 it('vipView lists the hosts that hold the virtual IP, ignoring offline hosts and stale reports', () => {

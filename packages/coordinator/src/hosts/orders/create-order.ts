@@ -30,7 +30,7 @@ import { firewallMembersOf } from '../../core/planner/firewall/ruleset.ts'
  * is none to send) and the capability level of the host's Drover agent.
  */
 type OrderParamsContext = {
-  readonly settled: ResolvedConfig | null
+  readonly resolved: ResolvedConfig | null
   readonly ca: string | null
   readonly capability: number
 }
@@ -52,7 +52,7 @@ const configuresJoin = ({ kind, params }: Action): boolean =>
 export const buildOrderParams = (action: Action, context: OrderParamsContext): Json =>
   paramsForAgent({ kind: action.kind, params: completeParams(action, context) }, context.capability)
 
-const completeParams = (action: Action, { settled: resolved, ca }: OrderParamsContext): unknown => {
+const completeParams = (action: Action, { resolved, ca }: OrderParamsContext): unknown => {
   const { kind, params } = action
   if (ca !== null && configuresJoin(action)) return { ...params, ca }
   if (kind !== 'firewall.stage' && kind !== 'firewall.members') return params
@@ -74,7 +74,7 @@ export type OrderInput = {
   readonly cluster: string
   readonly incarnation: number
   readonly run: string | null
-  readonly forecast: string | null
+  readonly planHash: string | null
   readonly attempt: number
   readonly requestedBy: string
   /**
@@ -104,7 +104,7 @@ export const createOrder = async (context: Deps, source: OrderInput): Promise<Or
     audience: action.host,
     kind: action.kind,
     params: buildOrderParams(action, {
-      settled: currentConfig(context, cluster),
+      resolved: currentConfig(context, cluster),
       ca: currentCa(context, cluster, host),
       capability: host.capability,
     }),
@@ -115,7 +115,7 @@ export const createOrder = async (context: Deps, source: OrderInput): Promise<Or
     createdAt: now,
     notAfter,
     ttlMs: LEGACY_TTL_MS,
-    forecast: source.forecast,
+    forecast: source.planHash,
     requestedBy: source.requestedBy,
     sealed: await sealSecrets(context, {
       action,
@@ -151,17 +151,17 @@ export const createOrder = async (context: Deps, source: OrderInput): Promise<Or
 const currentConfig = (context: Deps, name: string): ResolvedConfig | null => {
   const cluster = context.state.clusters.get(name)
   if (cluster === undefined) return null
-  const { spec, settled: resolved } = cluster
+  const { spec, resolved } = cluster
   if (resolved.leaving === undefined && resolved.lost === undefined) return resolved
   const now = context.now()
   const view = buildPlannerView(context.state, { cluster: name, hosts: 'members', now })
-  const input = { now, spec, settled: resolved, view, requests: [], open: [], waiting: {} }
+  const input = { now, spec, resolved, view, requests: [], open: [], waiting: {} }
   return resolvedWithoutRemovedHosts(withLostHosts(input))
 }
 
 const currentCa = ({ state }: Deps, name: string, host: HostRow): string | null => {
   const cluster = state.clusters.get(name)
-  return cluster === undefined ? null : caHashForHost(clusterCaOf(state, cluster.settled), host)
+  return cluster === undefined ? null : caHashForHost(clusterCaOf(state, cluster.resolved), host)
 }
 
 /** Encodes an order and its signature for the wire. */

@@ -31,14 +31,14 @@ const OBSERVE_PACE: ToAgentBody<'observe'> = { everyMs: 1000, forMs: 120_000 }
  * snapshot or routine maintenance. `cluster` is null for steps that any host runs (`anyHost`).
  */
 export type OrderBatch = {
-  readonly cluster: Pick<ClusterRow, 'name' | 'settled'> | null
+  readonly cluster: Pick<ClusterRow, 'name' | 'resolved'> | null
   readonly run: RunRow | null
   readonly actions: readonly Action[]
   readonly by: string
 }
 
 const planHashOf = async ({ db }: Deps, run: RunRow | null): Promise<string | null> =>
-  run === null ? null : readPlanHash(db, run.forecast)
+  run === null ? null : readPlanHash(db, run.planId)
 
 const claimOf = (
   { state }: Deps,
@@ -73,7 +73,7 @@ export const createOrders = async (context: Deps, options: OrderBatch): Promise<
       action,
       ...claimOf(context, cluster, action),
       run: run?.id ?? null,
-      forecast: plan,
+      planHash: plan,
       attempt: run?.attempts[action.key]?.sent ?? 1,
       requestedBy: by,
       fence,

@@ -22,7 +22,7 @@ const UNREACHABLE_MS = 60_000
 
 /** Whether an approved plan has given up on the host: it was replaced, or a deletion or restore excludes it. */
 export const isDeclaredLost = (state: FleetState, name: string, host: HostId): boolean => {
-  const resolved = state.clusters.get(name)?.settled
+  const resolved = state.clusters.get(name)?.resolved
   if (resolved?.roles[host] === undefined || resolved.lost?.[host] !== undefined) return true
   const approved = state.cache.approved.get(name)?.content.requests ?? []
   const requests = openRequests(state, name).filter(({ id }) => approved.includes(id))

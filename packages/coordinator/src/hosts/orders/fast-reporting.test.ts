@@ -11,7 +11,7 @@ describe('fast reporting on idle servers', () => {
     await fixture.approve(await fixture.forecast(SMALL_SPEC))
     await fixture.until('done')
     const { context, clock, hub } = fixture.coordinator
-    const { roles = {}, seed } = context.state.clusters.get('home')?.settled ?? {}
+    const { roles = {}, seed } = context.state.clusters.get('home')?.resolved ?? {}
     const awaitedAfter = (ms: number): boolean => {
       clock.advance(ms)
       return requestFastReporting(context, roles).length > 0

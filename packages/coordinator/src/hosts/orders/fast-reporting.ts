@@ -52,7 +52,7 @@ const renewFastReporting = (context: Deps, host: HostId): Time | null => {
  * servers with older reports that still have time to respond. The caller should wait for those, or the
  * planner would treat them as unreachable.
  */
-export const requestFastReporting = (context: Deps, roles: Plan['settled']['roles']): readonly HostId[] => {
+export const requestFastReporting = (context: Deps, roles: Plan['resolved']['roles']): readonly HostId[] => {
   const awaited: HostId[] = []
   for (const host of Object.keys(roles) as HostId[]) {
     const since = roles[host] === 'server' ? renewFastReporting(context, host) : null

@@ -21,7 +21,7 @@ const resolved = convergedPlannerInput(bare)
 /** Lists the CA hash that each of the planner's next steps would be sent with. */
 const caPerOrder = (input: typeof bare, ca: string | null): readonly string[] =>
   planRound(input).actions.map((action) => {
-    const params = buildOrderParams(action, { settled: null, ca, capability: 2 }) as { readonly ca?: string }
+    const params = buildOrderParams(action, { resolved: null, ca, capability: 2 }) as { readonly ca?: string }
     return `${action.kind} ${input.view.hosts[action.host]?.name ?? ''}: ${params.ca ?? '-'}`
   })
 
@@ -47,20 +47,20 @@ it('sends the CA to adopted hosts, except the server that reports the tokens', (
   const adopted = (tells: boolean): unknown => {
     const params = { role: tells ? 'server' : 'agent', claim, config: {}, kept: {}, ...runs, tells } as const
     const action = makeAction(['k3s.adopt', tells ? one : two], params, createMessage('why.adopt'))
-    return buildOrderParams(action, { settled: null, ca: CA, capability: 2 })
+    return buildOrderParams(action, { resolved: null, ca: CA, capability: 2 })
   }
   expect(adopted(false)).toMatchObject({ ca: CA })
   expect(adopted(true)).not.toHaveProperty('ca')
 })
 
 it('k3s.start tells an agent node the revision of the server settings, if its Drover agent supports it', () => {
-  const changed = { ...resolved, settled: { ...resolved.settled, shared: 2 } }
+  const changed = { ...resolved, resolved: { ...resolved.resolved, shared: 2 } }
   const { k3s } = resolved.view.hosts[hostIdOf('two')]?.own ?? {}
   const input = k3s ? withFacts(changed, { [hostIdOf('two')]: { k3s: { ...k3s, shared: 1 } } }) : changed
   const [restart] = planRound(input).actions
   expect(restart?.kind).toBe('k3s.start')
   const params = [2, 1].map((capability) =>
-    restart === undefined ? null : buildOrderParams(restart, { settled: null, ca: null, capability }),
+    restart === undefined ? null : buildOrderParams(restart, { resolved: null, ca: null, capability }),
   )
   expect(params).toMatchObject([{ shared: 2 }, {}])
   expect(params[1]).not.toHaveProperty('shared')
@@ -68,21 +68,23 @@ it('k3s.start tells an agent node the revision of the server settings, if its Dr
 })
 
 it("k3s.start asks for new certificates only if the host's Drover agent can renew them", () => {
-  const rotated = { ...resolved, settled: { ...resolved.settled, rotated: { certificates: 1 } } }
+  const rotated = { ...resolved, resolved: { ...resolved.resolved, rotated: { certificates: 1 } } }
   const seed = firstServerOf(rotated)
   if (seed === undefined) throw new Error('there is no server')
   const restart = startK3sAction(rotated, seed, true)
-  const context = { settled: null, ca: null, capability: 1 }
+  const context = { resolved: null, ca: null, capability: 1 }
   expect(buildOrderParams(restart, { ...context, capability: 2 })).toMatchObject({ certificates: 1 })
   expect(buildOrderParams(restart, context)).not.toHaveProperty('certificates')
 })
 
 it("k3s.config includes token revision numbers only if the host's Drover agent supports them", () => {
-  const rotated = { ...resolved, settled: { ...resolved.settled, rotated: { 'agent-token': 2 } } }
+  const rotated = { ...resolved, resolved: { ...resolved.resolved, rotated: { 'agent-token': 2 } } }
   const bareHost = withFacts(rotated, { [hostIdOf('two')]: { config: null } })
   const [config] = planRound(bareHost).actions
   if (config?.kind !== 'k3s.config') throw new Error('no settings are written')
-  const params = [2, 1].map((capability) => buildOrderParams(config, { settled: null, ca: null, capability }))
+  const params = [2, 1].map((capability) =>
+    buildOrderParams(config, { resolved: null, ca: null, capability }),
+  )
   expect(params[0]).toMatchObject({ held: { 'agent-token': 2 } })
   expect(params[1]).not.toHaveProperty('held')
 })

@@ -36,7 +36,7 @@ describe('network check between hosts', () => {
     const endpoints = fixture.site.hosts.map(({ id }, at) => ({ id, ip: `127.0.72.${String(at + 1)}` }))
     const node = Object.fromEntries(endpoints.map(({ id, ip }) => [id, { ip, iface: 'eth0' }]))
     patchState(fixture.coordinator.context.state, {
-      clusters: [{ ...cluster(), settled: { ...cluster().settled, node } }],
+      clusters: [{ ...cluster(), resolved: { ...cluster().resolved, node } }],
     })
     for (const [at, endpoint] of endpoints.entries())
       if (at < changes.length)
@@ -70,27 +70,27 @@ describe('network check between hosts', () => {
         [`127.0.72.${String(at)}`, `127.0.73.${String(at)}`].map((ip) => ({ iface: 'eth0', ip, mtu: 1_500 })),
     })
     enableProbes(own(1), own(2))
-    const { spec, settled } = cluster()
+    const { spec, resolved } = cluster()
     const node = Object.fromEntries(
-      Object.entries(settled.node).map(([id, one]) => [
+      Object.entries(resolved.node).map(([id, one]) => [
         id,
         {
           ...one,
           secondIp: one.ip.replace('.72.', '.73.'),
-          ...(settled.roles[id as HostId] === 'agent' ? more : {}),
+          ...(resolved.roles[id as HostId] === 'agent' ? more : {}),
         },
       ]),
     )
-    return { spec, settled: { ...settled, node } }
+    return { spec, resolved: { ...resolved, node } }
   }
 
   it("probes flannel's port at the second addresses of a dual-stack cluster", async () => {
-    const { spec, settled } = await probeWithAgentAt({})
+    const { spec, resolved } = await probeWithAgentAt({})
     const network = { ...spec.network, pods: 'fd00:42::/56,10.42.0.0/16' }
     const { paths } = await checkNetwork(fixture.coordinator.context, {
       ...cluster(),
       spec: { ...spec, network },
-      settled,
+      resolved,
     })
     expect(paths.slice(2).map(({ to, secondFamily, ports }) => [to, secondFamily, ports])).toEqual(
       ['node-2', 'node-1'].map((to) => [
@@ -102,8 +102,8 @@ describe('network check between hosts', () => {
   })
 
   it('probes a remote agent at its external address', async () => {
-    const { settled } = await probeWithAgentAt({ remote: true, externalIps: ['127.0.74.2'] })
-    const { findings } = await checkNetwork(fixture.coordinator.context, { ...cluster(), settled })
+    const { resolved } = await probeWithAgentAt({ remote: true, externalIps: ['127.0.74.2'] })
+    const { findings } = await checkNetwork(fixture.coordinator.context, { ...cluster(), resolved })
     expect(findings.map(({ said }) => formatMessage(said))).toContainEqual(
       expect.stringMatching(/^10250\/tcp .* on node-2 is closed to node-1/),
     )
@@ -145,7 +145,7 @@ describe('network check between hosts', () => {
     const { context } = fixture.coordinator
     const found = await findBlockedJoins(context, cluster().spec, {
       ...previewResolvedConfig(context, cluster().spec),
-      node: cluster().settled.node,
+      node: cluster().resolved.node,
     })
     expect(found.map(({ level, said: message }) => [level, message.args['port']])).toEqual([
       ['fatal', '6443/tcp'],

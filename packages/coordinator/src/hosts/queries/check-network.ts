@@ -105,7 +105,7 @@ const probeAllFamilies = async (
 /** Has the hosts of a cluster probe each other, and caches the result in the state. */
 export const checkNetwork = async (
   context: Deps,
-  { name, spec, settled: resolved }: ClusterRow,
+  { name, spec, resolved }: ClusterRow,
 ): Promise<NetworkCheckResult> => {
   const all = endpointsOf(context, resolved)
   const endpoints = all.filter(({ id }) => canProbe(context, id))

@@ -10,7 +10,7 @@ const MAX_WAIT_MS = 20_000
 
 /** Asks a cluster's connected members to run their health checks now, and returns those that were asked. */
 export const requestHealthChecks = ({ state, log, hub }: Deps, cluster: ClusterRow): readonly HostId[] =>
-  memberHostsOf(state, cluster.settled.roles).flatMap(({ id, name, capability }) => {
+  memberHostsOf(state, cluster.resolved.roles).flatMap(({ id, name, capability }) => {
     const session = hub().session(id)
     if (session?.state !== 'active' || capability < Capability.healthChecks) return []
     state.awaitedChecks.add(id)

@@ -74,7 +74,7 @@ const SERVER_COMPONENTS: readonly LogComponent[] = ['etcd', 'apiserver', 'schedu
 /** The hosts of a cluster that run a component. */
 export const hostsRunningComponent = (
   { state }: Deps,
-  { settled: { roles } }: ClusterRow,
+  { resolved: { roles } }: ClusterRow,
   component: LogComponent,
 ): readonly HostRow[] =>
   memberHostsOf(state, roles).filter(

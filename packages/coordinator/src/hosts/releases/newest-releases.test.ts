@@ -15,7 +15,7 @@ const siteOf = (clusters: readonly (readonly [version: string, origin: string])[
   for (const [index, [version, origin]] of clusters.entries())
     state.clusters.set(String(index), {
       spec: { k3s: { version, origin } },
-      settled: { roles: {} },
+      resolved: { roles: {} },
     } as unknown as ClusterRow)
   const read = async (minor: string) => {
     requested.push(minor)

@@ -9,7 +9,7 @@ type Deps = Pick<Context, 'db' | 'state' | 'releases'>
 /** Without internet access, no answer comes. */
 const LOOKUP_MS = 3_000
 
-type Config = Pick<PlannerInput, 'spec' | 'settled'>
+type Config = Pick<PlannerInput, 'spec' | 'resolved'>
 
 /**
  * Returns the imported files that a cluster would start as k3s for the first time, and that the release's
@@ -17,11 +17,11 @@ type Config = Pick<PlannerInput, 'spec' | 'settled'>
  */
 export const findUnlistedBinaries = async (
   context: Deps,
-  { spec, settled }: Config,
+  { spec, resolved }: Config,
 ): Promise<readonly Artifact[]> => {
-  const approved = context.state.clusters.get(spec.cluster)?.settled.artifacts ?? {}
+  const approved = context.state.clusters.get(spec.cluster)?.resolved.artifacts ?? {}
   const added = (['amd64', 'arm64'] as const).flatMap((arch) => {
-    const sha256 = settled.artifacts[arch]?.binary
+    const sha256 = resolved.artifacts[arch]?.binary
     return sha256 === undefined || sha256 === approved[arch]?.binary ? [] : [{ arch, sha256 }]
   })
   if (spec.k3s.origin === 'file' || added.length === 0) return []

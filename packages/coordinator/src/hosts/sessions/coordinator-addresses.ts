@@ -53,7 +53,7 @@ const currentHolderUrls = (context: Deps): readonly string[] => {
     .toSorted()
   return [
     ...holders.flatMap((id) => state.hosts.get(id)?.address ?? []),
-    ...holders.flatMap((id) => clusterOfHost(state, id)?.settled.node[id]?.ip ?? []),
+    ...holders.flatMap((id) => clusterOfHost(state, id)?.resolved.node[id]?.ip ?? []),
   ]
     .map((address) => urlAt(context, address))
     .filter((url) => coordinatorUrlSchema.safeParse(url).success)

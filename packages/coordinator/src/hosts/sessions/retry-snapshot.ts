@@ -19,7 +19,7 @@ export const retrySnapshotOnOtherServer = (state: FleetState, order: OrderRow): 
   if (request === undefined || request.kind !== 'snapshot' || (kind !== 'failed' && kind !== 'refused'))
     return null
   const failed = [...request.params.failed, order.host]
-  const roles = state.clusters.get(order.cluster)?.settled.roles ?? {}
+  const roles = state.clusters.get(order.cluster)?.resolved.roles ?? {}
   const candidates = Object.entries(roles).filter(
     ([id, role]) =>
       role === 'server' && !failed.includes(id as HostId) && canTakeSnapshot(state, id as HostId),

@@ -103,7 +103,9 @@ const line = z.custom((value) => isObject(value) && isLine(value), 'expected a s
 
 const diffs = z.array(z.looseObject({ name: text, lines: StringListSchema, omitted: number }))
 
-export const STORED_PLAN: z.ZodType<Plan> = storedObjectSchema<Plan>({
+type EncodedPlan = Omit<Plan, 'resolved'> & { readonly settled: Plan['resolved'] }
+
+export const STORED_PLAN: z.ZodType<EncodedPlan> = storedObjectSchema<EncodedPlan>({
   cluster: text,
   spec: STORED_SPEC,
   settled: STORED_RESOLVED_CONFIG,

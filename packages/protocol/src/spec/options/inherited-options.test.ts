@@ -37,17 +37,12 @@ it('the counter that triggers agent restarts rises only when their inherited set
     buildPlannerInput({
       hosts: [buildHost({ name: 'one' })],
       spec,
-      previous: previous?.settled ?? null,
+      previous: previous?.resolved ?? null,
       approved,
     })
   const first = next(null, vxlan, vxlan)
   const changed = next(first, vxlan, hostGw)
   const again = next(changed, hostGw, hostGw)
   const back = next(again, hostGw, vxlan)
-  expect([first, changed, again, back].map(({ settled: resolved }) => resolved.shared)).toEqual([
-    undefined,
-    1,
-    1,
-    2,
-  ])
+  expect([first, changed, again, back].map(({ resolved }) => resolved.shared)).toEqual([undefined, 1, 1, 2])
 })

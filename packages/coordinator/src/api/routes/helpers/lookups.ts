@@ -15,4 +15,4 @@ export const requireCluster = (context: Deps, name: string): ClusterRow => {
 
 /** Builds the API response for a plan that was just created. */
 export const newPlanResponse = (context: Deps, stored: StoredPlan): PlanResponse =>
-  planView(context.state, stored.row, { content: stored.forecast, run: null })
+  planView(context.state, stored.row, { content: stored.plan, run: null })

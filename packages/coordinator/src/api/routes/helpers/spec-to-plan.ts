@@ -29,7 +29,7 @@ const approvedSpec = async (context: Deps, call: PlanCall): Promise<SpecToPlan> 
   const cluster = requireCluster(context, call.name)
   const { isOriginal, text, files } = await approvedSpecView(context, cluster)
   const written = isOriginal ? { text, files } : null
-  return { spec: cluster.spec, notes: [], versionWord: cluster.settled.versionWord, written }
+  return { spec: cluster.spec, notes: [], versionWord: cluster.resolved.versionWord, written }
 }
 
 /** Returns the spec in the request, or else the cluster's approved one with its manifests and k3s release. */

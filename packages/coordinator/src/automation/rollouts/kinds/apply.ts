@@ -50,7 +50,7 @@ const readApprovedPlan = async ({ db }: Context, { plan }: RolloutItem): Promise
   const row = await readPlanRow(db, plan ?? '')
   if (row === null)
     throw new DroverError('resource.unknown', 'its plan no longer exists: apply its spec again')
-  return { row, forecast: parsePlanRow(row) }
+  return { row, plan: parsePlanRow(row) }
 }
 
 const notApproved = (item: RolloutItem, why: string): ItemProgress => ({
@@ -85,18 +85,18 @@ const planAgain = async (context: Context, turn: ItemInRollout): Promise<StoredP
   const approved = await readApprovedPlan(context, item)
   const {
     spec,
-    settled: { versionWord, artifacts },
-  } = approved.forecast
+    resolved: { versionWord, artifacts },
+  } = approved.plan
   const { written } = await readPlanMetadata(db, approved.row.id)
   const fresh = await planSpec(context, { ...planOptionsOf(rollout), spec, versionWord, artifacts }, written)
   // Checked after planning, because the approval refuses the plan if the cluster changes from here on.
   if (hasNewerSpec(state, item)) return NEWER_SPEC
-  if (hasErrors(fresh.forecast)) return fresh
-  if (isNoOpPlan(state, fresh.forecast))
+  if (hasErrors(fresh.plan)) return fresh
+  if (isNoOpPlan(state, fresh.plan))
     return { state: 'skipped', message: createMessage('rollout.item.up-to-date') }
   const comparison = {
-    approved: approved.forecast,
-    fresh: fresh.forecast,
+    approved: approved.plan,
+    fresh: fresh.plan,
     estimated: specParamsOf(item).estimated,
     nameOf: (id: HostId) => hostNameOf(state, id),
   }

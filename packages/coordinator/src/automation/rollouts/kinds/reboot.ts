@@ -22,7 +22,7 @@ const BootsSchema = z.record(z.string(), z.string().nullable()).catch({})
 /** Returns the hosts of a cluster's item that haven't rebooted since, and need it or may need it. */
 const remainingHostsOf = ({ state }: Context, rollout: Rollout, item: RolloutItem): readonly HostRow[] => {
   const [boots, { ifNeeded }] = [BootsSchema.parse(item.params), RebootOptionsSchema.parse(rollout.params)]
-  return memberHostsOf(state, state.clusters.get(item.cluster ?? '')?.settled.roles ?? {}).filter(
+  return memberHostsOf(state, state.clusters.get(item.cluster ?? '')?.resolved.roles ?? {}).filter(
     ({ id, facts }) =>
       boots[id] === (facts?.boot ?? null) &&
       (ifNeeded !== true || isOffline(state, id) || facts?.value.facts.rebootPending !== undefined),
@@ -61,7 +61,7 @@ const startCluster = (context: Context, rollout: Rollout, item: RolloutItem): Pr
     const options = { ...RebootOptionsSchema.parse(rollout.params), hosts, by: approverOf(rollout) }
     const stored =
       hosts?.length === 0 ? null : await planReboot(context, cluster, { ...options, dryRun: true })
-    if (stored !== null && hasWork(stored.forecast)) return stored
+    if (stored !== null && hasWork(stored.plan)) return stored
     const obstacle = offlineHostsObstacleOf(context, rollout, item)
     return obstacle === null ? NOT_NEEDED : { ...obstacle, state: 'postponed' }
   })

@@ -46,7 +46,7 @@ const specErrorOf = ({ line, path, reason }: FieldError): Errors[number] => ({
 const planErrorsOf = (plan: Plan): Errors => {
   const fatal = plan.findings.filter(({ level }) => level === 'fatal')
   const needsOperator =
-    plan.settled.firewall?.witnesses.includes('operator') === true &&
+    plan.resolved.firewall?.witnesses.includes('operator') === true &&
     actionsOf(plan).some(({ kind }) => kind === 'firewall.stage')
   return [
     ...fatal.map(({ said }) => [formatMessage(said), remedyFor(said) ?? []].flat().join('. Next: ')),
@@ -64,7 +64,7 @@ const windowOf = ({ spec }: Plan, before: ClusterRow | undefined): SpecParams['w
 
 const outlineOf = (
   { state }: Context,
-  { row, forecast: plan }: StoredPlan,
+  { row, plan }: StoredPlan,
   before: ClusterRow | undefined,
 ): Omit<SpecOutline, 'unhealthy'> => {
   const nameOf = (id: string): string => hostNameOf(state, id as HostId)
@@ -105,7 +105,7 @@ const plannedItem = async (
   stored: StoredPlan,
   { file, before }: { readonly file: string; readonly before: ClusterRow | undefined },
 ): Promise<RolloutItem> => {
-  const [{ state }, { row, forecast: plan }] = [context, stored]
+  const [{ state }, { row, plan }] = [context, stored]
   const [name, hosts, errors] = [plan.cluster, hostsInPlan(plan), planErrorsOf(plan)]
   const planned = newItem({ name, cluster: name, uid: before?.uid ?? null, hosts, plan: row.id })
   const item: RolloutItem =

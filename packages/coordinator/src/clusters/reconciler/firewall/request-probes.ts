@@ -135,8 +135,8 @@ const isAvailable = (context: Deps, prober: FirewallProber): boolean => {
 const addressesOf = (context: Deps, { input }: TrialContext, prober: FirewallProber): readonly string[] => {
   if (prober === 'coordinator') return context.location.addresses
   if (prober === 'operator')
-    return [input.settled.firewall?.operator ?? ''].filter((address) => address !== '')
-  const own = input.settled.node[prober]?.ip
+    return [input.resolved.firewall?.operator ?? ''].filter((address) => address !== '')
+  const own = input.resolved.node[prober]?.ip
   if (own !== undefined) return [own]
   return (context.state.hosts.get(prober)?.inventory.sections.network?.nics ?? []).flatMap((nic) =>
     nic.addresses.map(({ ip }) => ip),
@@ -162,7 +162,7 @@ const routeOf = (context: Deps, scope: TrialContext, prober: FirewallProber): Pr
 }
 
 /** Returns the host's externally reachable address, for nodes that have a private network of their own. */
-const outsideAddress = ({ input: { settled: resolved }, member }: TrialContext): string | undefined => {
+const outsideAddress = ({ input: { resolved }, member }: TrialContext): string | undefined => {
   const { outside = [] } = resolved.firewall?.hosts[member.id] ?? {}
   const own = member.measured?.value.addresses.find(
     ({ iface, ip }) => outside.includes(iface) && !ip.startsWith('fe80:'),
@@ -176,10 +176,10 @@ const outsideAddress = ({ input: { settled: resolved }, member }: TrialContext):
  * external address, because there may be no route into the node network. So does a member at another site.
  */
 const addressFor = (scope: TrialContext, prober: FirewallProber, again: boolean): string => {
-  const [{ settled }, { id }] = [scope.input, scope.member]
-  const own = settled.node[id]?.ip ?? ''
-  if (!Object.hasOwn(settled.node, prober)) return (again ? outsideAddress(scope) : undefined) ?? own
-  return (areApart(settled, id, prober as HostId) ? externalAddressOf(settled, id, own) : undefined) ?? own
+  const [{ resolved }, { id }] = [scope.input, scope.member]
+  const own = resolved.node[id]?.ip ?? ''
+  if (!Object.hasOwn(resolved.node, prober)) return (again ? outsideAddress(scope) : undefined) ?? own
+  return (areApart(resolved, id, prober as HostId) ? externalAddressOf(resolved, id, own) : undefined) ?? own
 }
 
 const sendProbe = (
@@ -193,8 +193,8 @@ const sendProbe = (
   else if (prober !== 'operator') {
     const targets = ports.map((port) => ({ host: member.id, ip, port }))
     // The way to another site may lead through another interface than that of the node address.
-    const { settled } = scope.input
-    const isApart = Object.hasOwn(settled.node, prober) && areApart(settled, member.id, prober)
+    const { resolved } = scope.input
+    const isApart = Object.hasOwn(resolved.node, prober) && areApart(resolved, member.id, prober)
     context
       .hub()
       .session(prober)

@@ -6,6 +6,6 @@ import type { Member } from '../cluster-state/members.ts'
  * eviction.
  */
 export const forceDrainParams = (
-  { settled: resolved }: PlannerInput,
+  { resolved }: PlannerInput,
   { id }: Pick<Member, 'id'>,
 ): { readonly force?: true } => (resolved.forced?.includes(id) === true ? { force: true } : {})

@@ -58,7 +58,7 @@ const repairParamsOf = (input: PlannerInput, member: Member): RepairParams => {
 }
 
 const whyStart = (input: PlannerInput, { id, role, name, own }: Member): Message => {
-  const { seed } = input.settled
+  const { seed } = input.resolved
   const url = joinUrl(input, id) ?? ''
   const wasActive = own.k3s?.wasActive === true
   if (role === 'agent')
@@ -74,7 +74,7 @@ const whyStart = (input: PlannerInput, { id, role, name, own }: Member): Message
 
 /** True if an agent was started before a change to the settings that it inherits from the servers. */
 export const hasOutdatedSharedSettings = (
-  { settled: resolved }: PlannerInput,
+  { resolved }: PlannerInput,
   { role, own: { k3s } }: Member,
 ): boolean => role === 'agent' && k3s?.shared !== undefined && k3s.shared < (resolved.shared ?? 0)
 
@@ -123,7 +123,7 @@ const withRestoreAuthority = (action: ActionOfKind<'k3s.start'>): Action =>
  * the same action. Those of a repair vary, but don't count for approval.
  */
 export const startK3sAction = (input: PlannerInput, member: Member, restart: boolean): Action => {
-  const { incarnation, seed } = input.settled
+  const { incarnation, seed } = input.resolved
   const initialises = member.role === 'server' && member.id === seed
   const restartReason = createMessage(whyRestart(input, member), { host: member.name })
   const params = {
@@ -132,9 +132,9 @@ export const startK3sAction = (input: PlannerInput, member: Member, restart: boo
     incarnation,
     initialises,
     datastore: isOnEtcd(input) ? ('etcd' as const) : ('sqlite' as const),
-    ...(member.role === 'server' || input.settled.shared === undefined
+    ...(member.role === 'server' || input.resolved.shared === undefined
       ? {}
-      : { shared: input.settled.shared }),
+      : { shared: input.resolved.shared }),
     ...(desiredCertificateGeneration(input) === 0
       ? {}
       : { certificates: desiredCertificateGeneration(input) }),
@@ -153,7 +153,7 @@ export const startK3sAction = (input: PlannerInput, member: Member, restart: boo
  */
 export const needsRestart = (input: PlannerInput, member: Member): boolean => {
   const { k3s } = member.own
-  if (k3s?.wasActive !== true || k3s.incarnation !== input.settled.incarnation || hasLostData(input, member))
+  if (k3s?.wasActive !== true || k3s.incarnation !== input.resolved.incarnation || hasLostData(input, member))
     return false
   return (
     needsRepair(input, member) ||

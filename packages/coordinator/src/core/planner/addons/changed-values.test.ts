@@ -15,7 +15,7 @@ const charts = {
   traefik: { version: '41.3.0', revision: ADDON_REVISION },
   monitoring: { version: '88.5.3', revision: ADDON_REVISION },
 }
-const configOf = (resolved: object) => ({ spec, settled: { roles: {}, node: {}, ...resolved } }) as never
+const configOf = (resolved: object) => ({ spec, resolved: { roles: {}, node: {}, ...resolved } }) as never
 
 it('the first plan after an upgrade names each value that this release renders differently', () => {
   const messages = findRenderingChanges(configOf({ charts }), configOf({})).map(({ said }) =>

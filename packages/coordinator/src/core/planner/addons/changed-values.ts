@@ -4,7 +4,7 @@ import { finding } from '../finding.ts'
 import { desiredManifests } from './index.ts'
 import { resolvedChartOf } from './resolve-charts.ts'
 
-type Approved = Pick<Plan, 'spec' | 'settled'>
+type Approved = Pick<Plan, 'spec' | 'resolved'>
 type Leaf = readonly [path: string, value: unknown]
 
 const MAX_PATHS = 20
@@ -60,10 +60,10 @@ const findingsOf = (name: string, [before, after]: readonly [Approved, Approved]
  */
 export const findRenderingChanges = (plan: Approved, approved: Approved | undefined): readonly Finding[] =>
   (approved?.spec.addons ?? []).flatMap((addon) => {
-    const [{ name }, next] = [addon, plan.settled.charts?.[addon.name]]
+    const [{ name }, next] = [addon, plan.resolved.charts?.[addon.name]]
     if (approved === undefined || addon.manifest !== undefined || next === undefined) return []
-    const { revision, isLegacy } = resolvedChartOf(approved.settled, addon)
+    const { revision, isLegacy } = resolvedChartOf(approved.resolved, addon)
     if (revision === next.revision && isLegacy === next.isLegacy) return []
-    const charts = { ...plan.settled.charts, [name]: { ...next, revision, ...(isLegacy && { isLegacy }) } }
-    return findingsOf(name, [{ spec: plan.spec, settled: { ...plan.settled, charts } }, plan])
+    const charts = { ...plan.resolved.charts, [name]: { ...next, revision, ...(isLegacy && { isLegacy }) } }
+    return findingsOf(name, [{ spec: plan.spec, resolved: { ...plan.resolved, charts } }, plan])
   })

@@ -115,7 +115,7 @@ const changeOf = (input: PlannerInput, addons: AddonSpec[]): ResolveInput => ({
   ...input,
   spec: { ...input.spec, addons },
   approved: input.spec,
-  previous: input.settled,
+  previous: input.resolved,
   incarnation: 1,
   artifacts: {},
   followsAddresses: true,
@@ -162,11 +162,11 @@ describe('a new release of Drover', () => {
   const monitoring = { name: 'monitoring' }
   const approvedBefore = (input: PlannerInput, charts = {}): PlannerInput => ({
     ...input,
-    settled: { ...input.settled, charts },
+    resolved: { ...input.resolved, charts },
   })
   const resolved = (change: ResolveInput): PlannerInput => ({
     ...change,
-    settled: { ...clusterWith(monitoring).settled, ...resolveCharts(change) },
+    resolved: { ...clusterWith(monitoring).resolved, ...resolveCharts(change) },
   })
 
   it('renders an unchanged add-on as the older release did, and a changed one with a timeout and quotes', () => {

@@ -13,7 +13,7 @@ import { finding } from '../finding.ts'
 import { checkLonghorn } from './check-longhorn.ts'
 
 /** Returns the network of a member's node address, or null if the host hasn't reported it. */
-const networkOf = ({ settled: resolved }: PlannerInput, { id, measured }: Member): string | null => {
+const networkOf = ({ resolved }: PlannerInput, { id, measured }: Member): string | null => {
   const ip = resolved.node[id]?.ip
   const own = measured?.value.addresses.find((address) => address.ip === ip)
   return own === undefined ? null : `${own.ip}/${String(own.prefix)}`
@@ -32,14 +32,14 @@ const addressesInUse = (
   members: readonly Member[],
 ): readonly (readonly [string, string])[] => [
   ...members.flatMap(({ id, name }) => {
-    const ip = input.settled.node[id]?.ip
+    const ip = input.resolved.node[id]?.ip
     return ip === undefined ? [] : [[ip, name] as const]
   }),
   ...members.flatMap(({ measured }) => {
     const gateway = /\bvia (\S+)/.exec(measured?.value.defaultEvidence ?? '')?.[1]
     return gateway === undefined ? [] : [[gateway, 'the router'] as const]
   }),
-  [input.spec.vip?.address ?? input.settled.apiEndpoint, 'the API endpoint'],
+  [input.spec.vip?.address ?? input.resolved.apiEndpoint, 'the API endpoint'],
 ]
 
 const checkPool = (input: PlannerInput, text: string): readonly Finding[] => {

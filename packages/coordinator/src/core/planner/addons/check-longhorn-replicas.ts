@@ -37,7 +37,7 @@ export const checkLastLonghornReplicas = (
 ): readonly Finding[] => {
   if (leaving.length === 0) return []
   const ids = new Map(
-    leaving.map((id) => [nodeNameOf({ ...input, settled: { node: resolvedNodes } }, id), id]),
+    leaving.map((id) => [nodeNameOf({ ...input, resolved: { node: resolvedNodes } }, id), id]),
   )
   return reportedVolumes(input).flatMap(({ nodes, ...volumes }) => {
     const on = nodes.flatMap((node) => ids.get(node) ?? [])

@@ -55,7 +55,7 @@ const chartFilesOf = (addon: AddonSpec, approved: ApprovedConfig): readonly Addo
   const render = (Object.hasOwn(RENDERERS, addon.name) ? RENDERERS[addon.name] : undefined) ?? renderChart
   return [
     ...loginFilesOf(addon),
-    ...render({ ...addon, resolved: resolvedChartOf(approved.settled, addon) }, approved),
+    ...render({ ...addon, resolved: resolvedChartOf(approved.resolved, addon) }, approved),
   ]
 }
 
@@ -76,10 +76,10 @@ type CachedManifests = { readonly spec: ClusterSpec; readonly all: readonly Addo
 const MANIFEST_CACHE = new WeakMap<ResolvedConfig, CachedManifests>()
 
 /** Returns the manifest files that a cluster's servers should have, in order: bootstrap add-ons come first. */
-export const desiredManifests = ({ spec, settled: resolved }: ApprovedConfig): readonly AddonManifest[] => {
+export const desiredManifests = ({ spec, resolved }: ApprovedConfig): readonly AddonManifest[] => {
   const cached = MANIFEST_CACHE.get(resolved)
   if (cached?.spec === spec) return cached.all
-  const approved = { spec, settled: resolved }
+  const approved = { spec, resolved }
   const all = [
     ...SYSTEM_MANIFESTS.flatMap((make) => make(approved)).map((part) => manifestOf(part.name, part)),
     ...[...new Set([...bootstrapAddonsOf(spec), ...(spec.addons ?? [])])].flatMap((addon) =>

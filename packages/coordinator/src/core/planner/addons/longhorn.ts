@@ -11,7 +11,7 @@ import { blockingTaintsOf } from './taints.ts'
 const MAX_REPLICAS = 3
 
 /** Counts the hosts that have neither their role's taint nor one of their own. */
-const schedulableHostCount = ({ spec, settled: resolved }: ApprovedConfig, revision: number): number => {
+const schedulableHostCount = ({ spec, resolved }: ApprovedConfig, revision: number): number => {
   const groups = { server: spec.servers, agent: spec.agents }
   const isTainted = (role: Role): boolean => blockingTaintsOf(groups[role]).length > 0
   if (revision < 1)

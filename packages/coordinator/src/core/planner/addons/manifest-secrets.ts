@@ -29,7 +29,7 @@ export const withSecrets = <T extends Manifest>(manifest: T, revisions: SecretRe
 
 /** The files for the next step. It ends with the first file that has secrets, so that they fit into an order. */
 export const nextStepFiles = (
-  { settled }: PlannerInput,
+  { resolved }: PlannerInput,
   files: Params['files'],
 ): Pick<Params, 'files' | 'secrets'> => {
   const last = files.findIndex(({ secrets }) => secrets !== undefined)
@@ -37,6 +37,6 @@ export const nextStepFiles = (
     ? { files }
     : {
         files: files.slice(0, last + 1),
-        secrets: pickRevisions(settled.secrets ?? {}, files[last]?.secrets ?? []),
+        secrets: pickRevisions(resolved.secrets ?? {}, files[last]?.secrets ?? []),
       }
 }

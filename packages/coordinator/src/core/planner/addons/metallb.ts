@@ -9,7 +9,7 @@ const interfacesOf = (nodes: readonly { readonly iface: string }[]): string[] =>
   [...new Set(nodes.map(({ iface }) => iface))].toSorted()
 
 /** Renders MetalLB, which gives Services addresses on the LAN. */
-export const renderMetallb: AddonRenderer = (addon, { settled: resolved }) => [
+export const renderMetallb: AddonRenderer = (addon, { resolved }) => [
   helmChartFile(addon, ADDON_CHARTS.metallb),
   ...(addon.pool === undefined
     ? []

@@ -15,7 +15,7 @@ export const addonsWithPendingUpdate = (
     .filter(
       (addon) =>
         builtInAddonChart(addon) !== undefined &&
-        resolvedChartOf(approved.settled, addon).revision !== ADDON_REVISION,
+        resolvedChartOf(approved.resolved, addon).revision !== ADDON_REVISION,
     )
     .map(({ name }) => name)
     .filter(

@@ -22,8 +22,8 @@ addons:
 
 const manifestWith = (secrets: Readonly<Record<string, number>>) => {
   const { spec } = parseSpec(SPEC)
-  const settled = { roles: {}, secrets } as ResolvedConfig
-  return spec === null ? undefined : desiredManifests({ spec, settled })[0]
+  const resolved = { roles: {}, secrets } as ResolvedConfig
+  return spec === null ? undefined : desiredManifests({ spec, resolved })[0]
 }
 
 type Rendered = { readonly stringData: Record<string, string>; readonly spec: { valuesContent: string } }

@@ -33,7 +33,7 @@ const input = (order: Partial<InFlightOrder> | null): PlannerInput => {
   } as InFlightOrder
   return {
     ...built,
-    settled: { ...built.settled, adopts: [ONE, TWO] },
+    resolved: { ...built.resolved, adopts: [ONE, TWO] },
     open: order === null ? [] : [open],
   }
 }

@@ -22,12 +22,12 @@ export const diffK3sSettingsOnHost = (
     wanted: hostConfig(input, id),
     defaultInterface: measured?.value.defaultInterface ?? null,
     serverUrls: remainingMembersOf(input, 'server').map((server) =>
-      apiUrl(input.settled.node[server.id]?.ip ?? ''),
+      apiUrl(input.resolved.node[server.id]?.ip ?? ''),
     ),
   })
 
 const adopt = (input: PlannerInput, member: Member, existing: ExistingK3s): Action => {
-  const { incarnation, seed, etcd } = input.settled
+  const { incarnation, seed, etcd } = input.resolved
   const params = {
     role: member.role,
     claim: { cluster: input.spec.cluster, incarnation, seed },
@@ -60,7 +60,7 @@ export const adoptExistingK3s: Rule = {
   independent: false,
   decide: (input) => {
     const all = membersToAdopt(input)
-    const first = all.filter(({ id }) => id === input.settled.seed)
+    const first = all.filter(({ id }) => id === input.resolved.seed)
     const caWait = first.length > 0 ? null : waitForMatchingCa(input)
     if (caWait !== null) return ruleResult([], [caWait])
     return decideForEachMember(input, first.length > 0 ? first : all, (member) => decideHost(input, member))

@@ -24,7 +24,7 @@ const input = (one: ExistingK3s | null, two: ExistingK3s | null, adopts = [ONE, 
   ]
   const spec = buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] } })
   const built = buildPlannerInput({ hosts, spec }).input
-  return { ...built, settled: { ...built.settled, adopts } }
+  return { ...built, resolved: { ...built.resolved, adopts } }
 }
 const findingsOf = (of: PlannerInput): readonly string[] =>
   checkAdoption(of).map((found) => `${found.level} ${formatMessage(found.said)}`)

@@ -81,7 +81,7 @@ const warnOfNewHosts = (input: PlannerInput, role: Member['role']): readonly Fin
  * and a warning for each new host that would run without them.
  */
 export const checkKeptSettings = (input: PlannerInput): readonly Finding[] =>
-  input.settled.adopts === undefined
+  input.resolved.adopts === undefined
     ? []
     : [
         ...suggestLines(

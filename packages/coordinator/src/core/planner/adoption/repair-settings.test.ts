@@ -45,7 +45,7 @@ it('an adopted host needs attention until its Drover agent is new enough to chec
   const adoptedBy = (capability: number): PlannerInput => {
     const host = buildHost({ name: 'one', facts: { config: { text: '', overridden: {} }, claim: CLAIM } })
     const { input } = buildPlannerInput({ hosts: [{ ...host, capability }] })
-    return { ...input, settled: { ...input.settled, adopts: [hostIdOf('one')] } }
+    return { ...input, resolved: { ...input.resolved, adopts: [hostIdOf('one')] } }
   }
   expect(warnings(adoptedBy(Capability.adoption))).toEqual([
     expect.stringContaining('may have written settings'),

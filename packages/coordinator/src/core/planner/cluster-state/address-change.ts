@@ -9,7 +9,7 @@ const isMember = ({ own, external }: HostView): boolean =>
  * Null otherwise.
  */
 export const previousEtcdAddressOf = (
-  { settled: resolved }: Pick<PlannerInput, 'settled'>,
+  { resolved }: Pick<PlannerInput, 'resolved'>,
   host: HostView & { readonly id: HostId },
 ): string | null => {
   const { id, own } = host

@@ -2,12 +2,12 @@ import type { ExistingK3s, HostId, HostView, PlannerInput } from '@drover/protoc
 import { type Member, remainingMembersOf } from './members.ts'
 
 /** True for a host whose k3s Drover is adopting or has adopted. */
-export const isAdopted = ({ settled: resolved }: Pick<PlannerInput, 'settled'>, id: HostId): boolean =>
+export const isAdopted = ({ resolved }: Pick<PlannerInput, 'resolved'>, id: HostId): boolean =>
   resolved.adopts?.includes(id) === true
 
 /** Returns the members whose running k3s hasn't been adopted yet. */
 export const membersToAdopt = (input: PlannerInput): readonly Member[] =>
-  input.settled.adopts === undefined
+  input.resolved.adopts === undefined
     ? []
     : remainingMembersOf(input).filter(({ id, own }) => isAdopted(input, id) && own.claim === null)
 
@@ -17,8 +17,8 @@ export const membersToAdopt = (input: PlannerInput): readonly Member[] =>
  */
 export const isAwaitingAdoptedTokens = ({
   open,
-  settled: { seed },
-}: Pick<PlannerInput, 'open' | 'settled'>): boolean =>
+  resolved: { seed },
+}: Pick<PlannerInput, 'open' | 'resolved'>): boolean =>
   open.some(
     (order) =>
       order.kind === 'k3s.adopt' &&

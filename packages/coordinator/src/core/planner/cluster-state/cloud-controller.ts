@@ -2,11 +2,11 @@ import type { HostId, PlannerInput } from '@drover/protocol'
 import { k3sOptionsFor } from '@drover/protocol/spec'
 import { hostNameOf } from './name-of.ts'
 
-type Input = Pick<PlannerInput, 'spec' | 'settled' | 'view'>
+type Input = Pick<PlannerInput, 'spec' | 'resolved' | 'view'>
 
 /** Returns the value that the spec gives an argument of a host's kubelet. */
 export const kubeletArgOf = (input: Input, id: HostId, name: string): string | undefined => {
-  const options = k3sOptionsFor(input.spec, input.settled.roles[id] ?? 'agent', hostNameOf(input, id))
+  const options = k3sOptionsFor(input.spec, input.resolved.roles[id] ?? 'agent', hostNameOf(input, id))
   return [options['kubelet-arg'] ?? []]
     .flat()
     .map((arg) => String(arg).replace(/^-+/, ''))

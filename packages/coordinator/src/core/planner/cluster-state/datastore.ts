@@ -11,7 +11,7 @@ export const reportedDatastoreOf = ({ hosts }: View, id: HostId): 'sqlite' | 'et
  * True if the spec asks for etcd but the data is still in SQLite. The cluster is treated as a SQLite cluster
  * until the migration.
  */
-export const needsEtcdMigration = ({ spec, settled: resolved, view }: PlannerInput): boolean =>
+export const needsEtcdMigration = ({ spec, resolved, view }: PlannerInput): boolean =>
   datastoreOf(spec) === 'etcd' && reportedDatastoreOf(view, resolved.seed) === 'sqlite'
 
 /** True if the cluster stores its data in etcd, or will from its first start. */

@@ -32,5 +32,5 @@ export const pickEtcdChangeServer = (input: PlannerInput, joiner: HostId): Membe
     ({ id, membership, own }) =>
       id !== joiner && !isLeaving(input, id) && membership === 'voter' && own.etcd === 'voter',
   )
-  return candidates.find(({ id }) => id === input.settled.seed) ?? candidates[0]
+  return candidates.find(({ id }) => id === input.resolved.seed) ?? candidates[0]
 }

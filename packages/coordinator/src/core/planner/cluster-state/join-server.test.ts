@@ -78,8 +78,8 @@ describe('joinUrl', () => {
   })
 
   it('a join URL that points to a removed server is replaced without restarting k3s', () => {
-    const { [ONE]: _one, ...roles } = resolved.settled.roles
-    const fewer = { ...resolved, settled: { ...resolved.settled, roles, seed: TWO } }
+    const { [ONE]: _one, ...roles } = resolved.resolved.roles
+    const fewer = { ...resolved, resolved: { ...resolved.resolved, roles, seed: TWO } }
     expect([joinUrl(fewer, TWO), joinUrl(fewer, THREE), joinUrl(fewer, FOUR)]).toEqual([
       url(13),
       url(12),

@@ -17,7 +17,7 @@ type JoinCandidate = { readonly id: HostId; readonly votes: boolean }
 const CANDIDATES_CACHE = new WeakMap<PlannerInput, readonly JoinCandidate[]>()
 
 const readCandidates = (input: PlannerInput): readonly JoinCandidate[] => {
-  const { node, seed } = input.settled
+  const { node, seed } = input.resolved
   const all = serversInJoinOrder(input).flatMap(({ id, membership }) =>
     node[id] === undefined || isLeaving(input, id) ? [] : [{ id, votes: membership === 'voter' }],
   )
@@ -32,10 +32,10 @@ const otherCandidates = (input: PlannerInput, id: HostId): readonly JoinCandidat
 
 /** True once k3s has been started on the host since the last restore. Its join URL then stays the same. */
 const hasStarted = (input: PlannerInput, id: HostId): boolean => {
-  if (input.settled.roles[id] === 'server') return membershipOf(input, id) !== 'none'
+  if (input.resolved.roles[id] === 'server') return membershipOf(input, id) !== 'none'
   const k3s = input.view.hosts[id]?.own.k3s ?? null
   const isStarting = input.open.some((order) => order.host === id && order.kind === 'k3s.start')
-  return k3s !== null && k3s.incarnation === input.settled.incarnation && (k3s.wasActive || isStarting)
+  return k3s !== null && k3s.incarnation === input.resolved.incarnation && (k3s.wasActive || isStarting)
 }
 
 const configuredJoinUrl = ({ view }: PlannerInput, id: HostId): string | null =>
@@ -61,16 +61,15 @@ const currentJoinServer = (
  * itself, the result is null until another server votes.
  */
 export const joinServerOf = (input: PlannerInput, id: HostId): HostId | null => {
-  const { seed } = input.settled
+  const { seed } = input.resolved
   const candidates = otherCandidates(input, id)
   // A first server that is about to be demoted never joins as a server again.
-  if (id === seed && (!isOnEtcd(input) || nextRoleOf(input.settled, id) !== undefined)) return null
+  if (id === seed && (!isOnEtcd(input) || nextRoleOf(input.resolved, id) !== undefined)) return null
   const candidate = currentJoinServer(input, id, candidates) ?? candidates.find((one) => one.votes)
   return candidate?.id ?? (id === seed ? null : seed)
 }
 
-const isRemote = ({ settled: resolved }: PlannerInput, id: HostId): boolean =>
-  resolved.node[id]?.remote === true
+const isRemote = ({ resolved }: PlannerInput, id: HostId): boolean => resolved.node[id]?.remote === true
 
 /**
  * Returns the virtual IP if the host joins through it, otherwise null. New agents at its site use it, and
@@ -80,7 +79,7 @@ const isRemote = ({ settled: resolved }: PlannerInput, id: HostId): boolean =>
 export const joinVipOf = (input: PlannerInput, id: HostId): string | null => {
   const { vip } = input.spec
   const own = input.view.hosts[id]?.own
-  if (vip === undefined || own === undefined || input.settled.roles[id] !== 'agent') return null
+  if (vip === undefined || own === undefined || input.resolved.roles[id] !== 'agent') return null
   const isNew = own.k3s?.wasActive !== true && !hasStarted(input, id) && !isRemote(input, id)
   return isNew || configuredJoinUrl(input, id) === apiUrl(vip.address) ? vip.address : null
 }

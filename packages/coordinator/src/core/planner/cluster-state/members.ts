@@ -23,17 +23,17 @@ export const membersOf = (input: PlannerInput, only?: Role): readonly Member[] =
 }
 
 /** True for a member that is no longer in the spec and is being removed. */
-export const isLeaving = ({ settled: resolved }: Pick<PlannerInput, 'settled'>, id: HostId): boolean =>
+export const isLeaving = ({ resolved }: Pick<PlannerInput, 'resolved'>, id: HostId): boolean =>
   resolved.leaving?.includes(id) === true
 
 /** Returns the members that aren't leaving, optionally for one role. */
 export const remainingMembersOf = (input: PlannerInput, only?: Role): readonly Member[] =>
-  input.settled.leaving === undefined
+  input.resolved.leaving === undefined
     ? membersOf(input, only)
     : membersOf(input, only).filter(({ id }) => !isLeaving(input, id))
 
 const readMembers = (input: PlannerInput): readonly Member[] =>
-  Object.entries(input.settled.roles).flatMap(([key, role]) => {
+  Object.entries(input.resolved.roles).flatMap(([key, role]) => {
     const id = key as HostId
     const host = input.view.hosts[id]
     const membership = role === 'server' ? membershipOf(input, id) : 'none'
@@ -42,4 +42,4 @@ const readMembers = (input: PlannerInput): readonly Member[] =>
 
 /** Returns the only server that may initialize the cluster, or undefined if it isn't in the view. */
 export const firstServerOf = (input: PlannerInput): Member | undefined =>
-  membersOf(input, 'server').find((member) => member.id === input.settled.seed)
+  membersOf(input, 'server').find((member) => member.id === input.resolved.seed)

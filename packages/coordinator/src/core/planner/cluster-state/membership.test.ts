@@ -57,7 +57,7 @@ const withSecondServer = (
 /** Builds the cluster with other facts for its second server, which is leaving. */
 const leaving = (facts: Partial<HostFacts>): PlannerInput => {
   const input = withSecondServer(facts)
-  return { ...input, settled: { ...input.settled, leaving: [TWO] } }
+  return { ...input, resolved: { ...input.resolved, leaving: [TWO] } }
 }
 
 const bare = { k3s: null, etcd: 'none', listed: 'none' } as const

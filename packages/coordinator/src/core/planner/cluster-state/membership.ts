@@ -30,7 +30,7 @@ export type Membership =
   | 'silent'
 
 /** The part of the planner input that determines a server's membership. */
-export type MembershipObservation = Pick<PlannerInput, 'now' | 'isPaced' | 'settled' | 'view' | 'open'>
+export type MembershipObservation = Pick<PlannerInput, 'now' | 'isPaced' | 'resolved' | 'view' | 'open'>
 
 /** How long a host may be offline before the planner stops waiting. It may only have lost its connection. */
 const OFFLINE_GRACE_MS = 60_000
@@ -50,7 +50,7 @@ const isVoteReportLate = ({ now, isPaced }: MembershipObservation, { seenAt, rea
  * vote it has belongs to the old cluster.
  */
 const isInCurrentIncarnation = (
-  { view, settled: { seed, incarnation } }: MembershipObservation,
+  { view, resolved: { seed, incarnation } }: MembershipObservation,
   { own }: HostView,
 ): boolean => {
   const current = Math.min(incarnation, view.hosts[seed]?.own.claim?.incarnation ?? incarnation)
@@ -62,7 +62,7 @@ const isRunning = ({ own: { k3s } }: HostView): boolean => isK3sRunning(k3s)
 /** True if the server's own report shows that it votes. On SQLite, the single server votes whenever k3s is up. */
 const reportsOwnVote = (observation: MembershipObservation, host: HostView): boolean => {
   const { k3s, etcd } = host.own
-  const datastore = k3s?.datastore ?? (observation.settled.etcd === undefined ? 'sqlite' : 'etcd')
+  const datastore = k3s?.datastore ?? (observation.resolved.etcd === undefined ? 'sqlite' : 'etcd')
   const isVoting = datastore === 'sqlite' ? k3s?.state === 'active' : isVotingMember(etcd)
   const isFresh = host.online.value && hasFreshReport(host, observation.now)
   return isFresh && isVoting && isRunning(host) && isInCurrentIncarnation(observation, host)
@@ -119,7 +119,7 @@ const existingServerMembership = (host: HostView): Membership => {
 
 /** True for a leaving server that etcd has removed. Its k3s may still run, but its vote isn't awaited. */
 const isRemovedFromEtcd = (
-  { settled: { leaving = [] } }: MembershipObservation,
+  { resolved: { leaving = [] } }: MembershipObservation,
   id: HostId,
   { external }: HostView,
 ): boolean => external.listed === 'none' && leaving.includes(id)
@@ -129,7 +129,7 @@ const nonVoterMembership = (observation: MembershipObservation, id: HostId, host
   if (hasLostData(observation, host) && !isRunning(host))
     return host.external.listed === 'none' ? 'none' : 'stopped'
   const { k3s } = host.own
-  if (k3s !== null && k3s.incarnation !== observation.settled.incarnation) return 'none'
+  if (k3s !== null && k3s.incarnation !== observation.resolved.incarnation) return 'none'
   return k3s?.wasActive === true ? existingServerMembership(host) : newServerMembership(observation, id, host)
 }
 

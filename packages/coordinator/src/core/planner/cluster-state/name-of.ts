@@ -6,6 +6,6 @@ export const hostNameOf = ({ view }: Pick<PlannerInput, 'view'>, id: HostId): st
 
 /** Returns the name of a host's Node, which is the host's name unless the spec has given it another. */
 export const nodeNameOf = (
-  input: Pick<PlannerInput, 'view'> & { readonly settled: Pick<ResolvedConfig, 'node'> },
+  input: Pick<PlannerInput, 'view'> & { readonly resolved: Pick<ResolvedConfig, 'node'> },
   id: HostId,
-): string => input.settled.node[id]?.name ?? hostNameOf(input, id)
+): string => input.resolved.node[id]?.name ?? hostNameOf(input, id)

@@ -36,7 +36,7 @@ it("doesn't skip an agent that never joined, is leaving, or went offline while s
   const { k3s } = late.view.hosts[W1]?.own ?? {}
   const fresh = withFacts(late, k3s ? { [W1]: { k3s: { ...k3s, wasActive: false } } } : {})
   expect(skippable(withHostsOffline(fresh, W1, W2))).toEqual(['w2'])
-  expect(skippable({ ...late, settled: { ...late.settled, leaving: [W1] } })).toEqual(['w2'])
+  expect(skippable({ ...late, resolved: { ...late.resolved, leaving: [W1] } })).toEqual(['w2'])
   const order: InFlightOrder = {
     key: `k3s.start@${W1}#{}`,
     kind: 'k3s.start',

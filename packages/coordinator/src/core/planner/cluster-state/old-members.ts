@@ -10,10 +10,10 @@ import { isReachable } from './freshness.ts'
 export const isPreRestoreMember = (input: PlannerInput, { id, role, own: { claim } }: Member): boolean =>
   isOnEtcd(input) &&
   role === 'server' &&
-  id !== input.settled.seed &&
+  id !== input.resolved.seed &&
   claim !== null &&
   claim.cluster === input.spec.cluster &&
-  claim.incarnation < input.settled.incarnation
+  claim.incarnation < input.resolved.incarnation
 
 /** Returns the servers whose state still dates from before the latest restore. */
 export const preRestoreMembersOf = (input: PlannerInput): readonly Member[] =>

@@ -18,7 +18,7 @@ export const remainingServersOf = (
       previous?.roles[id] === 'server' &&
       view.hosts[id]?.own.k3s?.wasActive !== false,
   )
-  const observation = previous === null ? null : { ...input, settled: previous }
+  const observation = previous === null ? null : { ...input, resolved: previous }
   return {
     stay,
     voting: stay.filter((id) => observation !== null && membershipOf(observation, id) === 'voter'),

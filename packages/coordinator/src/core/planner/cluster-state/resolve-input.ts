@@ -17,7 +17,7 @@ export type HostConnection = {
  * The input for choosing roles, addresses and the first server. The view holds all of the coordinator's
  * hosts, including those of other clusters.
  */
-export type ResolveInput = Omit<PlannerInput, 'settled'> & {
+export type ResolveInput = Omit<PlannerInput, 'resolved'> & {
   readonly incarnation: number
   readonly artifacts: ResolvedConfig['artifacts']
   /** The previously approved resolved config, or null for a new cluster. */

@@ -26,7 +26,7 @@ export const isNodePasswordUnknown = ({ own }: Member): boolean =>
 const isRunningMember = (input: PlannerInput, member: Member): boolean =>
   isK3sRunning(member.own.k3s) &&
   member.own.k3s?.wasActive === true &&
-  member.own.k3s.incarnation === input.settled.incarnation &&
+  member.own.k3s.incarnation === input.resolved.incarnation &&
   isReachable(input, member) &&
   !hasLostData(input, member)
 

@@ -4,7 +4,7 @@ import { apiUrl } from '../../api-url.ts'
 import { hostNameOf } from './name-of.ts'
 
 type Input = Pick<PlannerInput, 'spec' | 'view'> & {
-  readonly settled: Pick<ResolvedConfig, 'roles' | 'node' | 'apiEndpoint'>
+  readonly resolved: Pick<ResolvedConfig, 'roles' | 'node' | 'apiEndpoint'>
 }
 
 /** Kubernetes requires an advertised address of the primary IP family. */
@@ -18,19 +18,19 @@ const ofPrimaryFamily = ({ spec }: Input, addresses: readonly (string | undefine
 export const advertisedAddressOf = (input: Input, id: HostId): string => {
   const own = k3sOptionsFor(input.spec, 'server', hostNameOf(input, id))['advertise-address']
   if (typeof own === 'string') return own
-  const { ip = '', secondIp, externalIps = [] } = input.settled.node[id] ?? {}
+  const { ip = '', secondIp, externalIps = [] } = input.resolved.node[id] ?? {}
   return ofPrimaryFamily(input, [...externalIps, ip, secondIp]) ?? ip
 }
 
 /** Returns the URL that the spec makes an agent join through, if any. */
 export const specJoinUrlOf = (input: Input, id: HostId): string | undefined =>
-  input.settled.roles[id] === 'server'
+  input.resolved.roles[id] === 'server'
     ? undefined
     : (hostSettingsOf(input.spec, hostNameOf(input, id)).joinUrl ?? input.spec.network.joinUrl)
 
 /** Returns the URL at which a host reaches a server. */
 export const serverUrlFor = (input: Input, id: HostId, server: HostId): string => {
-  const { node, roles, apiEndpoint } = input.settled
+  const { node, roles, apiEndpoint } = input.resolved
   const { ip = apiEndpoint, externalIps = [] } = node[server] ?? {}
   if (node[id]?.remote !== true || roles[id] === 'server') return apiUrl(ip)
   return apiUrl(ofPrimaryFamily(input, externalIps) ?? externalIps[0] ?? input.spec.apiEndpoint ?? ip)

@@ -3,7 +3,7 @@ import { isOfflinePastGrace, membershipOf } from './membership.ts'
 
 /** Returns the server that an action or order changes, or null if it changes none. */
 export const serverChangedBy = (
-  { settled: resolved }: Pick<PlannerInput, 'settled'>,
+  { resolved }: Pick<PlannerInput, 'resolved'>,
   { change }: Pick<Action, 'change'>,
 ): HostId | null => (change !== null && resolved.roles[change] === 'server' ? change : null)
 

@@ -12,7 +12,7 @@ const hasLeft = (input: PlannerInput, member: Member): boolean => {
   const isOut = node === 'absent' && listed === 'none'
   return (
     isLeaving(input, member.id) &&
-    nextRoleOf(input.settled, member.id) === undefined &&
+    nextRoleOf(input.resolved, member.id) === undefined &&
     isOut &&
     !hasClusterFiles(member, input.spec.cluster) &&
     !hasDroverFirewall(member)
@@ -43,17 +43,17 @@ const drop = (resolved: ResolvedConfig, { gone, cleaned }: RemovedHosts): Resolv
 
 /** Returns the resolved config without the hosts that have left. The result is cached per set of such hosts. */
 export const resolvedWithoutRemovedHosts = (input: PlannerInput): ResolvedConfig => {
-  if (input.settled.leaving === undefined) return input.settled
+  if (input.resolved.leaving === undefined) return input.resolved
   const gone = membersOf(input)
     .filter((member) => hasLeft(input, member))
     .map(({ id }) => id)
-  if (gone.length === 0) return input.settled
+  if (gone.length === 0) return input.resolved
   // A lost host is forgotten only after it has come back and been cleaned up.
   const cleaned = gone.filter((id) => input.view.hosts[id]?.online.value === true)
-  const cached = CACHE.get(input.settled) ?? new Map<string, ResolvedConfig>()
-  CACHE.set(input.settled, cached)
+  const cached = CACHE.get(input.resolved) ?? new Map<string, ResolvedConfig>()
+  CACHE.set(input.resolved, cached)
   const key = `${gone.join()} ${cleaned.join()}`
-  const made = cached.get(key) ?? drop(input.settled, { gone, cleaned })
+  const made = cached.get(key) ?? drop(input.resolved, { gone, cleaned })
   cached.set(key, made)
   return made
 }
@@ -61,5 +61,5 @@ export const resolvedWithoutRemovedHosts = (input: PlannerInput): ResolvedConfig
 /** Returns the planner input without the hosts that have left the cluster. */
 export const withoutRemovedHosts = (input: PlannerInput): PlannerInput => {
   const resolved = resolvedWithoutRemovedHosts(input)
-  return resolved === input.settled ? input : { ...input, settled: resolved }
+  return resolved === input.resolved ? input : { ...input, resolved }
 }

@@ -99,7 +99,7 @@ it.each([
   [withoutFlannel(chart('cilium')), named('cilium'), ["cilium is the cluster's CNI"]],
   [withoutFlannel(), named('cilium'), []],
 ])('a change of CNI gets a warning only on a cluster that has run (%#)', (approved, spec, expected) => {
-  const messagesAfter = ({ settled: previous, ...input }: PlannerInput): readonly string[] =>
+  const messagesAfter = ({ resolved: previous, ...input }: PlannerInput): readonly string[] =>
     checkCniChange({ ...input, spec, approved, previous, incarnation: 1, artifacts: previous.artifacts }).map(
       ({ said }) => formatMessage(said),
     )

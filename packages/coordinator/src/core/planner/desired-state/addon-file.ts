@@ -20,7 +20,7 @@ export type AddonFile = {
 }
 
 /** The approved spec and resolved config that an add-on is rendered from. */
-export type ApprovedConfig = { readonly spec: ClusterSpec; readonly settled: ResolvedConfig }
+export type ApprovedConfig = { readonly spec: ClusterSpec; readonly resolved: ResolvedConfig }
 
 /** An add-on of the spec, with the approved choices for its chart. */
 export type ChartAddon = AddonSpec & { readonly resolved: ResolvedChart }

@@ -71,7 +71,7 @@ describe('hostConfig', () => {
       })
       return names.map((name) =>
         hostConfig(
-          { ...large, settled: { ...large.settled, etcd: { heartbeatMs: 100, electionMs: 1_000 } } },
+          { ...large, resolved: { ...large.resolved, etcd: { heartbeatMs: 100, electionMs: 1_000 } } },
           hostIdOf(name),
         ),
       )

@@ -61,7 +61,7 @@ const etcdKeys = (
   { id, afterMigration }: ConfigTarget,
   options: K3sConfig,
 ): K3sConfig => {
-  const { etcd, seed } = input.settled
+  const { etcd, seed } = input.resolved
   if (etcd === undefined) return {}
   // Omit the etcd settings while the first server is still on SQLite, or a reboot would make k3s migrate to
   // etcd without a backup. The migration step writes them instead.
@@ -81,7 +81,7 @@ const joinHostsOf = ({ network, nodes = {} }: PlannerInput['spec']): string[] =>
 
 /** The subject alternative names of a server's API certificate. */
 const sansOf = (input: PlannerInput, id: HostId): string[] => {
-  const { spec, settled: resolved } = input
+  const { spec, resolved } = input
   const { ip = '', secondIp, externalIps = [] } = resolved.node[id] ?? {}
   const names = [
     spec.apiEndpoint ?? ip,
@@ -119,7 +119,7 @@ const agentKeys = (input: PlannerInput, id: HostId): K3sConfig => ({
 /** Sets how often kube-proxy checks whether its rules were flushed. The default is 30 s. */
 const SYNC_PERIOD_ARG = 'iptables-sync-period='
 
-const proxyKeys = ({ settled: resolved }: PlannerInput, id: HostId, options: K3sConfig): K3sConfig => {
+const proxyKeys = ({ resolved }: PlannerInput, id: HostId, options: K3sConfig): K3sConfig => {
   const userArgs = [options['kube-proxy-arg'] ?? []].flat().map(String)
   return resolved.firewall?.hosts[id]?.isFlushed === true &&
     !userArgs.some((arg) => arg.includes(SYNC_PERIOD_ARG))
@@ -129,7 +129,7 @@ const proxyKeys = ({ settled: resolved }: PlannerInput, id: HostId, options: K3s
 
 /** Returns the first server's config for after its data has moved from SQLite to etcd. */
 export const configAfterEtcdMigration = (input: PlannerInput): K3sConfig =>
-  withoutPendingEncryption(input, configOf(input, { id: input.settled.seed, afterMigration: true }))
+  withoutPendingEncryption(input, configOf(input, { id: input.resolved.seed, afterMigration: true }))
 
 /**
  * Returns the exact content of Drover's k3s drop-in for a host: node name, addresses, token files, CIDRs,
@@ -141,8 +141,8 @@ export const hostConfig = (input: PlannerInput, id: HostId): K3sConfig =>
 
 const configOf = (input: PlannerInput, target: ConfigTarget): K3sConfig => {
   const { id } = target
-  const role = input.settled.roles[id] ?? 'agent'
-  const { ip = '', secondIp, iface = '', flannelIface } = input.settled.node[id] ?? {}
+  const role = input.resolved.roles[id] ?? 'agent'
+  const { ip = '', secondIp, iface = '', flannelIface } = input.resolved.node[id] ?? {}
   const options = k3sOptionsFor(input.spec, role, hostNameOf(input, id))
   return {
     ...options,

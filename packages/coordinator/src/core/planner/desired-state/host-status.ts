@@ -16,7 +16,7 @@ import { hasDesiredFolders } from './host-folders.ts'
 
 /** Returns the binary and image hashes for a host's architecture, or undefined if none are known. */
 export const k3sArtifactsOf = (input: PlannerInput, member: Member): K3sArtifactHashes | undefined =>
-  input.settled.artifacts[member.arch]
+  input.resolved.artifacts[member.arch]
 
 /** True if the host has the binary and images of the resolved config, in the folders of the spec. */
 export const hasDesiredBinary = (input: PlannerInput, member: Member): boolean => {
@@ -39,8 +39,8 @@ export const hasDesiredBinary = (input: PlannerInput, member: Member): boolean =
 export const hasCurrentClaim = (input: PlannerInput, { role, own: { claim } }: Member): boolean =>
   claim !== null &&
   claim.cluster === input.spec.cluster &&
-  claim.incarnation === input.settled.incarnation &&
-  (role === 'agent' || claim.seed === input.settled.seed)
+  claim.incarnation === input.resolved.incarnation &&
+  (role === 'agent' || claim.seed === input.resolved.seed)
 
 /** True if the host's k3s config, files, tokens, keys and cluster membership record are all up to date. */
 export const hasDesiredConfig = (input: PlannerInput, member: Member): boolean =>

@@ -48,7 +48,7 @@ describe('desiredLabelsAndTaints', () => {
   })
 
   it('the plan explains each detected gpu label, and keeps it while the host reports no GPU data', () => {
-    const why = built.settled.why
+    const why = built.resolved.why
       .map(formatMessage)
       .filter((line) => line.includes('GPU') || line.includes('gpu'))
     expect(why).toEqual([
@@ -58,13 +58,13 @@ describe('desiredLabelsAndTaints', () => {
       'jetson has no GPU, so it gets no label gpu',
     ])
     const unreported = hosts.map((host) => (host.name === 'rtx' ? agent('rtx', 12) : host))
-    expect(buildPlannerInput({ hosts: unreported, spec, previous: built.settled }).settled.gpus).toEqual({
+    expect(buildPlannerInput({ hosts: unreported, spec, previous: built.resolved }).resolved.gpus).toEqual({
       [hostIdOf('rtx')]: 'nvidia',
     })
   })
 
   it("installs the binary for each host's own architecture", () => {
-    const { artifacts } = built.settled
+    const { artifacts } = built.resolved
     const installs = planRound(built.input).actions.flatMap(({ kind, host, params }) =>
       kind === 'binary.install' && 'arch' in params ? [[host, params.arch, params.sha256]] : [],
     )

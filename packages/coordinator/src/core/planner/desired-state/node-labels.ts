@@ -17,7 +17,7 @@ export const hasAutoGpuLabel = (spec: ClusterSpec, role: Role, name: string): bo
 
 /** Returns the labels and taints that the spec gives a host's Node, in k3s and kubectl syntax. */
 export const desiredLabelsAndTaints = (
-  { spec, settled: resolved, view }: Pick<PlannerInput, 'spec' | 'settled' | 'view'>,
+  { spec, resolved, view }: Pick<PlannerInput, 'spec' | 'resolved' | 'view'>,
   id: HostId,
 ): { readonly labels: readonly string[]; readonly taints: readonly string[] } => {
   const sections = sectionsOf(spec, resolved.roles[id] ?? 'agent', view.hosts[id]?.name ?? id)

@@ -7,8 +7,8 @@ import type { RotationKind } from './rotation-kind.ts'
  * rotation and each new CA in the datastore.
  */
 export const desiredCertificateGeneration = (input: PlannerInput): number =>
-  (input.settled.rotated?.certificates ?? 0) +
-  (input.settled.rotated?.ca === undefined ? 0 : currentCredentialGeneration(input, 'ca'))
+  (input.resolved.rotated?.certificates ?? 0) +
+  (input.resolved.rotated?.ca === undefined ? 0 : currentCredentialGeneration(input, 'ca'))
 
 /** Rotation of each host's k3s certificates and their keys. A host gets new ones by restarting k3s. */
 export const certificateRotation: RotationKind = {

@@ -52,7 +52,7 @@ const isInDatastore = (kind: CredentialKind): kind is DatastoreCredentialKind =>
 
 /** Returns the generation (a rotation counter, starting at 0) that a credential should be at. */
 export const desiredCredentialGeneration = (
-  { settled: resolved }: Pick<PlannerInput, 'settled'>,
+  { resolved }: Pick<PlannerInput, 'resolved'>,
   kind: CredentialKind,
 ): number => (resolved.rotated?.[kind] ?? 0) * (isInDatastore(kind) ? DATASTORE_CREDENTIALS[kind].stages : 1)
 
@@ -65,7 +65,7 @@ export const currentCredentialGeneration = (input: PlannerInput, kind: Credentia
   const wanted = desiredCredentialGeneration(input, kind)
   if (!isInDatastore(kind)) return wanted
   const reported = remainingMembersOf(input, 'server').flatMap(({ own: { k3s, config } }) =>
-    k3s?.wasActive === true && k3s.incarnation === input.settled.incarnation && config?.held !== undefined
+    k3s?.wasActive === true && k3s.incarnation === input.resolved.incarnation && config?.held !== undefined
       ? [config.held[kind] ?? 0]
       : [],
   )
@@ -91,7 +91,7 @@ export const credentialGenerationsFor = (
   generationOf: typeof currentCredentialGeneration = currentCredentialGeneration,
 ): CredentialGenerations | undefined => {
   const kinds = CREDENTIAL_KINDS.filter(
-    (kind) => input.settled.rotated?.[kind] !== undefined && CREDENTIALS[kind].roles.includes(role),
+    (kind) => input.resolved.rotated?.[kind] !== undefined && CREDENTIALS[kind].roles.includes(role),
   )
   return kinds.length === 0
     ? undefined

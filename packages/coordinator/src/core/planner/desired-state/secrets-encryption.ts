@@ -12,7 +12,7 @@ export const hasEncryptionFlag = (text: string): boolean => /^secrets-encryption
 
 /** True while encryption is to be turned on in a running cluster, and the first stage hasn't run. */
 export const isEncryptionPending = (input: PlannerInput): boolean =>
-  input.settled.rotated?.encryption === 1 && currentCredentialGeneration(input, 'encryption') === 0
+  input.resolved.rotated?.encryption === 1 && currentCredentialGeneration(input, 'encryption') === 0
 
 /** A server that started with the option before the first stage would make a key that no other server has. */
 export const withoutPendingEncryption = (input: PlannerInput, options: K3sConfig): K3sConfig => {

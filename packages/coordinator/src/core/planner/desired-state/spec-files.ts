@@ -28,13 +28,13 @@ const matchOf = ({ path, content }: HostFile): string | null => {
   return byPath.get(path) ?? null
 }
 
-const optionsOf = ({ spec, settled, view }: PlannerInput, id: HostId): K3sConfig =>
-  k3sOptionsFor(spec, settled.roles[id] ?? 'agent', view.hosts[id]?.name)
+const optionsOf = ({ spec, resolved, view }: PlannerInput, id: HostId): K3sConfig =>
+  k3sOptionsFor(spec, resolved.roles[id] ?? 'agent', view.hosts[id]?.name)
 
 /** Returns the files that the spec gives a host, with references in place of secrets. */
 export const hostFiles = (input: PlannerInput, id: HostId): readonly HostFile[] => {
   const options = optionsOf(input, id)
-  const host = { role: input.settled.roles[id] ?? 'agent', name: input.view.hosts[id]?.name, options }
+  const host = { role: input.resolved.roles[id] ?? 'agent', name: input.view.hosts[id]?.name, options }
   const content = renderSecretOptions(options)
   return [
     ...specFilesFor(input.spec, host),

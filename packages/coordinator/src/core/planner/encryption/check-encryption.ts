@@ -35,7 +35,7 @@ const checkServer = (input: PlannerInput, server: Member): readonly Finding[] =>
 
 const isEncrypted = (input: PlannerInput, server: Member): boolean => {
   const { config, k3s } = server.own
-  if (config === null || k3s?.wasActive !== true || k3s.incarnation !== input.settled.incarnation)
+  if (config === null || k3s?.wasActive !== true || k3s.incarnation !== input.resolved.incarnation)
     return false
   return (
     (config.held?.['encryption'] ?? 0) > 0 || (!isDropInChanged(server) && hasEncryptionFlag(config.text))

@@ -5,16 +5,16 @@ import { expect, it } from 'vitest'
 import { withEncryptionOfSnapshot } from './restore-encryption.ts'
 
 const plain = buildSpec({ options: { debug: true } })
-const { settled } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })], spec: plain })
+const { resolved } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })], spec: plain })
 
 it('a restore sets secrets-encryption as it was when the snapshot was taken', () => {
-  const on = withEncryptionOfSnapshot({ spec: plain, settled }, true)
+  const on = withEncryptionOfSnapshot({ spec: plain, resolved }, true)
   expect(on).toMatchObject({
     spec: { serverOptions: { 'secrets-encryption': true } },
-    settled: { rotated: { encryption: 1 } },
+    resolved: { rotated: { encryption: 1 } },
   })
   expect(withEncryptionOfSnapshot(on, true).findings).toEqual([])
   const off = withEncryptionOfSnapshot(on, false)
-  expect([off.spec, off.settled]).toEqual([plain, { ...settled, rotated: { encryption: 0 } }])
+  expect([off.spec, off.resolved]).toEqual([plain, { ...resolved, rotated: { encryption: 0 } }])
   expect(off.findings.map(({ said }) => said.code)).toEqual(['finding.encryption.restored-off'])
 })

@@ -5,7 +5,7 @@ import { finding } from '../finding.ts'
 /** The snapshot that is taken before encryption is turned on has this in front of its name. */
 export const PRE_ENCRYPTION_SNAPSHOT = 'before-secrets-encryption'
 
-type Config = { readonly spec: ClusterSpec; readonly settled: ResolvedConfig }
+type Config = { readonly spec: ClusterSpec; readonly resolved: ResolvedConfig }
 
 const withoutEncryption = ({ 'secrets-encryption': _on, ...others }: ClusterSpec['options']) => others
 
@@ -14,10 +14,10 @@ const withoutEncryption = ({ 'secrets-encryption': _on, ...others }: ClusterSpec
  * config, k3s would make a key that only one server's disk has, and that no later snapshot contains.
  */
 export const withEncryptionOfSnapshot = (
-  { spec, settled }: Config,
+  { spec, resolved }: Config,
   wasEncrypted: boolean,
 ): Config & { readonly findings: readonly Finding[] } => {
-  if (wantsEncryption(spec) === wasEncrypted) return { spec, settled, findings: [] }
+  if (wantsEncryption(spec) === wasEncrypted) return { spec, resolved, findings: [] }
   const serverOptions = withoutEncryption(spec.serverOptions)
   return {
     spec: {
@@ -26,7 +26,7 @@ export const withEncryptionOfSnapshot = (
       serverOptions: wasEncrypted ? { ...serverOptions, 'secrets-encryption': true } : serverOptions,
     },
     // A host keeps its recorded generations unless an order has others, so 0 isn't left out.
-    settled: { ...settled, rotated: { ...settled.rotated, encryption: Number(wasEncrypted) } },
+    resolved: { ...resolved, rotated: { ...resolved.rotated, encryption: Number(wasEncrypted) } },
     findings: [
       finding(
         'asks',

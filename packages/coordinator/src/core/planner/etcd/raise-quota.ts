@@ -52,7 +52,7 @@ const restartAction = (input: PlannerInput, server: Member, why: Action['why']):
 
 const decideServer = (input: PlannerInput, server: Member): HostDecision => {
   const why = createMessage('why.etcd.quota', { host: server.name, quota: desiredQuotaMb(input, server) })
-  const { incarnation, seed } = input.settled
+  const { incarnation, seed } = input.resolved
   if (!hasDesiredConfig(input, server))
     return { action: writeK3sConfigAction(input, server, { incarnation, seed, why: () => why }) }
   const { k3s } = server.own

@@ -90,6 +90,6 @@ const checkHost = (input: ResolveInput, coordinatorHost: CoordinatorHost): reado
 export const checkCoordinatorAccess = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] =>
   Object.entries(resolved.firewall?.hosts ?? {}).flatMap(([key, { coordinator: port }]) => {
     const id = key as HostId
-    const desired = port === null ? null : desiredFirewall({ spec: input.spec, settled: resolved }, id)
+    const desired = port === null ? null : desiredFirewall({ spec: input.spec, resolved }, id)
     return port === null || desired === null ? [] : checkHost(input, { id, port, ruleset: desired.ruleset })
   })

@@ -58,7 +58,7 @@ const sshCutOffMessage = (input: PlannerInput, member: Member): Message | null =
   const wanted = desiredFirewallOf(input, member)
   if (wanted === null || isFirewallConfirmed(input, member)) return null
   // Servers briefly connect to each other's SSH port to measure latency, so those sessions are ignored.
-  const own = new Set(Object.values(input.settled.node).map(({ ip }) => ip))
+  const own = new Set(Object.values(input.resolved.node).map(({ ip }) => ip))
   const cut = blockedSshSessions(member, wanted.ruleset).filter(
     (session) => !own.has(session.split(' ')[0] ?? ''),
   )
@@ -101,17 +101,17 @@ const firewallBlockers = (
 }
 
 /** A remote agent with a private address arrives from a NAT address, which only the spec can name. */
-const checkNatAddress = ({ settled }: PlannerInput, { id, name: host }: Member): readonly Finding[] => {
-  const { ip = '', remote } = settled.node[id] ?? {}
+const checkNatAddress = ({ resolved }: PlannerInput, { id, name: host }: Member): readonly Finding[] => {
+  const { ip = '', remote } = resolved.node[id] ?? {}
   const isHidden = remote === true && isPrivateAddress(ip)
-  return isHidden && externalAddressOf(settled, id, ip) === undefined
+  return isHidden && externalAddressOf(resolved, id, ip) === undefined
     ? [finding('fatal', createMessage('finding.firewall-nat', { host, ip }), [id])]
     : []
 }
 
 const checkHostFirewall = (input: PlannerInput, member: Member): readonly Finding[] => {
   if (desiredFirewallOf(input, member) === null) return []
-  const guarded = input.settled.firewall?.hosts[member.id]?.guarded ?? []
+  const guarded = input.resolved.firewall?.hosts[member.id]?.guarded ?? []
   const open = unfilteredInterfaces(member, guarded)
   return [
     ...firewallBlockers(input, member, guarded).map((message) => finding('fatal', message, [member.id])),
@@ -134,7 +134,7 @@ const checkHostFirewall = (input: PlannerInput, member: Member): readonly Findin
  */
 const checkUnprobedSsh = (input: PlannerInput): readonly Finding[] => {
   const unconfirmed = membersOf(input).filter((member) => !isFirewallConfirmed(input, member))
-  const isProbed = input.settled.firewall === undefined || input.settled.firewall.witnesses.length > 0
+  const isProbed = input.resolved.firewall === undefined || input.resolved.firewall.witnesses.length > 0
   return isProbed || isSshOpenToAll(input.spec) || unconfirmed.length === 0
     ? []
     : [
@@ -151,7 +151,7 @@ const checkUnprobedSsh = (input: PlannerInput): readonly Finding[] => {
  * or the rules are rolled back.
  */
 const checkOperatorProbe = (input: PlannerInput): readonly Finding[] => {
-  const address = input.settled.firewall?.operator
+  const address = input.resolved.firewall?.operator
   const unconfirmed = membersOf(input).filter((member) => !isFirewallConfirmed(input, member))
   return address === undefined
     ? []

@@ -14,14 +14,14 @@ const EVERYONE = ['0.0.0.0/0', '::/0']
 const plan = (hosts: readonly TestHostSpec[], spec: Parameters<typeof buildSpec>[0] = {}) => {
   const view = buildClusterView('home', hosts.map(buildHost))
   const base = { now: 0, view, requests: [], open: [], waiting: {}, spec: buildSpec(spec) }
-  const { settled, findings } = resolveConfig({
+  const { resolved, findings } = resolveConfig({
     ...base,
     incarnation: 1,
     artifacts: TEST_ARTIFACTS,
     previous: null,
     coordinator: { addresses: ['192.0.2.50'], port: 8443 },
   })
-  const input = { ...base, settled }
+  const input = { ...base, resolved }
   const all = [...findings, ...planRound(input).findings]
   return { input, findings: all.map(({ level, said }) => `${level} ${formatMessage(said)}`).join('\n') }
 }

@@ -38,8 +38,8 @@ const inputWith = (patch: Partial<z.input<typeof ClusterSpecSchema>> = {}): Plan
   buildPlannerInput({ hosts, spec: buildSpec({ firewall: { admins }, ...patch }) }).input
 
 const withAgentNode = (input: PlannerInput, more: Partial<ResolvedConfig['node'][HostId]>): PlannerInput => {
-  const node = { ...input.settled.node, [TWO]: { ip: '10.0.0.12', iface: 'eth0', ...more } }
-  return { ...input, settled: { ...input.settled, node } }
+  const node = { ...input.resolved.node, [TWO]: { ip: '10.0.0.12', iface: 'eth0', ...more } }
+  return { ...input, resolved: { ...input.resolved, node } }
 }
 
 const rulesOf = (input: PlannerInput): Ruleset => {

@@ -6,18 +6,18 @@ import type { DesiredFirewall } from './ruleset.ts'
 
 /** Returns the firewall sources (anyone, nodes, servers, admins) from which some machine can probe this host. */
 const sourcesOf = (input: PlannerInput, { id }: Member): ReadonlySet<FirewallSource> => {
-  const others = Object.keys(input.settled.roles).filter(
+  const others = Object.keys(input.resolved.roles).filter(
     (key) => key !== id && isProbingMember(input, key as Member['id']),
   )
   const has = {
     nodes: others.length > 0 || isProbedLocally(input, id),
-    servers: others.some((key) => input.settled.roles[key as Member['id']] === 'server'),
+    servers: others.some((key) => input.resolved.roles[key as Member['id']] === 'server'),
   }
   return new Set<FirewallSource>([
     'anyone',
     ...(has.nodes ? ['nodes' as const] : []),
     ...(has.servers ? ['servers' as const] : []),
-    ...((input.settled.firewall?.witnesses.length ?? 0) > 0 ? ['admins' as const] : []),
+    ...((input.resolved.firewall?.witnesses.length ?? 0) > 0 ? ['admins' as const] : []),
   ])
 }
 

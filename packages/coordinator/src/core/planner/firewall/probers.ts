@@ -16,7 +16,7 @@ export const MAX_PROBERS = 3
 export const isSshOpenToAll = ({ firewall }: ClusterSpec): boolean =>
   ['0.0.0.0/0', '::/0'].every((cidr) => firewall?.admins.includes(cidr) === true)
 
-const hasAdminProber = ({ settled }: PlannerInput): boolean => (settled.firewall?.witnesses.length ?? 0) > 0
+const hasAdminProber = ({ resolved }: PlannerInput): boolean => (resolved.firewall?.witnesses.length ?? 0) > 0
 
 const siteOf = ({ view }: PlannerInput, id: HostId): string => view.hosts[id]?.labels['site'] ?? ''
 
@@ -35,7 +35,7 @@ export const isProbingMember = (input: PlannerInput, id: HostId): boolean => {
 
 const hasOtherProber = (input: PlannerInput, id: HostId): boolean => {
   if (hasAdminProber(input)) return true
-  for (const other in input.settled.roles)
+  for (const other in input.resolved.roles)
     if (other !== id && isProbingMember(input, other as HostId)) return true
   return false
 }
@@ -47,7 +47,7 @@ const hasOtherProber = (input: PlannerInput, id: HostId): boolean => {
 export const isProbedLocally = (input: PlannerInput, id: HostId): boolean =>
   (isSshOpenToAll(input.spec) ||
     (restoreRequestOf(input) !== undefined &&
-      typeof input.settled.firewall?.hosts[id]?.coordinator === 'number')) &&
+      typeof input.resolved.firewall?.hosts[id]?.coordinator === 'number')) &&
   !hasOtherProber(input, id)
 
 /**
@@ -55,7 +55,7 @@ export const isProbedLocally = (input: PlannerInput, id: HostId): boolean =>
  * three probers.
  */
 const othersFrom = (input: PlannerInput, id: HostId): readonly HostId[] => {
-  const ids = Object.keys(input.settled.roles) as HostId[]
+  const ids = Object.keys(input.resolved.roles) as HostId[]
   const at = ids.indexOf(id)
   return [...ids.slice(at + 1), ...ids.slice(0, Math.max(0, at))].filter((other) =>
     isProbingMember(input, other),
@@ -76,10 +76,10 @@ export const probersFor = (input: PlannerInput, { id }: Member): readonly Firewa
   const site = siteOf(input, id)
   const otherSites = others.filter((other) => siteOf(input, other) !== site)
   const sameSite = others.filter((other) => siteOf(input, other) === site)
-  return [...(input.settled.firewall?.witnesses ?? []), ...otherSites, ...sameSite]
+  return [...(input.resolved.firewall?.witnesses ?? []), ...otherSites, ...sameSite]
 }
 
-const nameOf = ({ settled: resolved, view }: PlannerInput, prober: FirewallProber): string => {
+const nameOf = ({ resolved, view }: PlannerInput, prober: FirewallProber): string => {
   if (prober === 'coordinator') return 'the coordinator'
   return prober === 'operator'
     ? `the drover command at ${resolved.firewall?.operator ?? ''}`

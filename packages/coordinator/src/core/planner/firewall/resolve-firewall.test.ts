@@ -18,7 +18,7 @@ const address = (iface: string, ip: string): HostMeasurements['addresses'][numbe
 const spec = buildSpec({ firewall: { admins: ['198.51.100.0/24'] } })
 const two = { name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }
 
-const resolved = (hosts: readonly TestHostSpec[], more: Partial<ResolveInput> = {}): ResolveResult =>
+const resolveFor = (hosts: readonly TestHostSpec[], more: Partial<ResolveInput> = {}): ResolveResult =>
   resolveConfig({
     now: 0,
     spec,
@@ -49,16 +49,16 @@ describe('filtered interfaces', () => {
     expect(filteredInterfaces({ addresses }, 'wg0')).toContain('wg0'))
 
   it('keeps filtering an interface that was filtered before', () => {
-    const first = resolved([{ name: 'one', measured: { addresses } }, two])
-    const gone = resolved([{ name: 'one', facts: {} }, two], { previous: first.settled })
-    expect(gone.settled.firewall?.hosts[ONE]?.guarded).toEqual(['br0', 'eth0', 'eth1'])
-    expect(gone.settled.why.map(formatMessage)).toContain('the firewall on one guards br0, eth0, eth1')
+    const first = resolveFor([{ name: 'one', measured: { addresses } }, two])
+    const gone = resolveFor([{ name: 'one', facts: {} }, two], { previous: first.resolved })
+    expect(gone.resolved.firewall?.hosts[ONE]?.guarded).toEqual(['br0', 'eth0', 'eth1'])
+    expect(gone.resolved.why.map(formatMessage)).toContain('the firewall on one guards br0, eth0, eth1')
   })
 })
 
 describe('the coordinator', () => {
   it('locates the coordinator on the host that has its address', () => {
-    const { settled: choice } = resolved([{ name: 'one' }, two], {
+    const { resolved: choice } = resolveFor([{ name: 'one' }, two], {
       coordinator: { addresses: ['10.0.0.12', '172.17.0.1'], port: 8443 },
     })
     expect([choice.firewall?.hosts[ONE]?.coordinator, choice.firewall?.hosts[TWO]?.coordinator]).toEqual([
@@ -69,17 +69,17 @@ describe('the coordinator', () => {
 
   it("opens a standby's port on its host", () => {
     const standbys = [{ addresses: ['10.0.0.12'], port: 9443 }]
-    const { settled } = resolved([{ name: 'one' }, two], {
+    const { resolved } = resolveFor([{ name: 'one' }, two], {
       coordinator: { addresses: [], port: 8443, standbys },
     })
-    expect(settled.firewall?.hosts[TWO]?.coordinator).toBe(9443)
+    expect(resolved.firewall?.hosts[TWO]?.coordinator).toBe(9443)
   })
 
   it('the coordinator and non-member hosts probe the firewall if they are in an admin network', () => {
     const desk = { name: 'desk', ip: '198.51.100.7' }
     const far = { name: 'far', ip: '192.0.2.7' }
     const witnesses = (ip: string) =>
-      resolved([{ name: 'one' }, two, desk, far], { coordinator: { addresses: [ip], port: 8443 } }).settled
+      resolveFor([{ name: 'one' }, two, desk, far], { coordinator: { addresses: [ip], port: 8443 } }).resolved
         .firewall?.witnesses
     expect([witnesses('198.51.100.9'), witnesses('192.0.2.1')]).toEqual([['coordinator', DESK], [DESK]])
   })
@@ -87,7 +87,7 @@ describe('the coordinator', () => {
 
 describe('the drover command as a prober', () => {
   const alone = (more: Partial<ResolveInput>, hosts: readonly TestHostSpec[] = [{ name: 'one' }]) =>
-    resolved(hosts, more).settled.firewall
+    resolveFor(hosts, more).resolved.firewall
   it("the CLI probes a single-host cluster's firewall when it runs in an admin network", () => {
     expect(alone({ operator: '198.51.100.7' })).toMatchObject({
       witnesses: ['operator'],
@@ -106,4 +106,4 @@ describe('the drover command as a prober', () => {
 })
 
 it('resolves no firewall when the spec has none', () =>
-  expect(resolved([{ name: 'one' }, two], { spec: buildSpec() }).settled).not.toHaveProperty('firewall'))
+  expect(resolveFor([{ name: 'one' }, two], { spec: buildSpec() }).resolved).not.toHaveProperty('firewall'))

@@ -232,10 +232,10 @@ export const withCoordinatorLocation = (
   input: PlannerInput,
   coordinator: CoordinatorAddress,
 ): ResolvedConfig => {
-  const { settled } = input
-  const { firewall, incarnation, artifacts } = settled
-  if (firewall === undefined) return settled
-  const now: ResolveInput = { ...input, coordinator, incarnation, artifacts, previous: settled }
+  const { resolved } = input
+  const { firewall, incarnation, artifacts } = resolved
+  if (firewall === undefined) return resolved
+  const now: ResolveInput = { ...input, coordinator, incarnation, artifacts, previous: resolved }
   const hosts = Object.entries(firewall.hosts).map(([id, before]) => {
     const host = input.view.hosts[id as HostId]
     return [
@@ -243,6 +243,6 @@ export const withCoordinatorLocation = (
       host?.measured === undefined ? before : { ...before, coordinator: coordinatorOn(now, host) },
     ] as const
   })
-  const witnesses = firewall.operator === undefined ? adminProbersOf(now, settled) : firewall.witnesses
-  return { ...settled, firewall: { ...firewall, hosts: Object.fromEntries(hosts), witnesses } }
+  const witnesses = firewall.operator === undefined ? adminProbersOf(now, resolved) : firewall.witnesses
+  return { ...resolved, firewall: { ...firewall, hosts: Object.fromEntries(hosts), witnesses } }
 }

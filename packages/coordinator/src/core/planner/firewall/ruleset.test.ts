@@ -140,14 +140,14 @@ describe('additional open ports', () => {
 
   it("keeps the coordinator's port open to nodes and admins on the host that runs it", () => {
     const input = inputWith()
-    const { firewall: resolved } = input.settled
+    const { firewall: resolved } = input.resolved
     const id = hostIdOf('one')
-    if (resolved === undefined) throw new Error('not settled')
+    if (resolved === undefined) throw new Error('not resolved')
     const ruleset = rulesOf(
       {
         ...input,
-        settled: {
-          ...input.settled,
+        resolved: {
+          ...input.resolved,
           firewall: {
             ...resolved,
             hosts: { ...resolved.hosts, [id]: { guarded: ['eth0'], coordinator: 8443 } },

@@ -78,11 +78,11 @@ const podTrafficOf = (spec: ClusterSpec): Pick<Ruleset, 'routed' | 'protocols'> 
 }
 
 const buildDesiredFirewall = (
-  input: Pick<PlannerInput, 'spec' | 'settled'>,
+  input: Pick<PlannerInput, 'spec' | 'resolved'>,
   sources: MemberAddresses,
   id: HostId,
 ): DesiredFirewall | null => {
-  const { spec, settled: resolved } = input
+  const { spec, resolved } = input
   const { firewall, network } = spec
   const role = resolved.roles[id]
   const host = resolved.firewall?.hosts[id]
@@ -121,13 +121,13 @@ const buildDesiredFirewall = (
  * result is deterministic.
  */
 export const desiredFirewall = (
-  input: Pick<PlannerInput, 'spec' | 'settled'>,
+  input: Pick<PlannerInput, 'spec' | 'resolved'>,
   id: HostId,
 ): DesiredFirewall | null => {
-  let cached = FIREWALL_CACHE.get(input.settled)
+  let cached = FIREWALL_CACHE.get(input.resolved)
   if (cached?.spec !== input.spec) {
-    cached = { spec: input.spec, sources: firewallMembersOf(input.settled), hosts: new Map() }
-    FIREWALL_CACHE.set(input.settled, cached)
+    cached = { spec: input.spec, sources: firewallMembersOf(input.resolved), hosts: new Map() }
+    FIREWALL_CACHE.set(input.resolved, cached)
   }
   const found = cached.hosts.get(id)
   if (found !== undefined) return found

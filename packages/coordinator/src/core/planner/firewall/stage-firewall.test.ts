@@ -94,22 +94,22 @@ describe('the firewall.stage action', () => {
     const action = stageOf(input)
     if (action === undefined) throw new Error('nothing to stage')
     const params = buildOrderParams(action, {
-      settled: input.settled,
+      resolved: input.resolved,
       ca: null,
       capability: AGENT_CAPABILITY,
     }) as FirewallMemberParams
     expect(verifiedMemberList(params).nodes).toHaveLength(6)
-    const { [hostIdOf('zen')]: _left, ...node } = input.settled.node
+    const { [hostIdOf('zen')]: _left, ...node } = input.resolved.node
     expect(() =>
       buildOrderParams(action, {
-        settled: { ...input.settled, node },
+        resolved: { ...input.resolved, node },
         ca: null,
         capability: AGENT_CAPABILITY,
       }),
     ).toThrow("members that the cluster doesn't have")
     const commit = makeAction(['firewall.commit', action.host], { rules: 'a'.repeat(64) }, action.why)
     expect(
-      buildOrderParams(commit, { settled: null, ca: 'b'.repeat(64), capability: AGENT_CAPABILITY }),
+      buildOrderParams(commit, { resolved: null, ca: 'b'.repeat(64), capability: AGENT_CAPABILITY }),
     ).toEqual({
       rules: 'a'.repeat(64),
     })

@@ -28,7 +28,7 @@ const isRunningUndisturbed = (input: PlannerInput, { id, role, own: { k3s } }: M
   k3s?.state === 'active' &&
   k3s.wasActive &&
   k3s.role === role &&
-  k3s.incarnation === input.settled.incarnation &&
+  k3s.incarnation === input.resolved.incarnation &&
   !input.open.some(({ host, kind }) => host === id && (kind === 'k3s.start' || kind === 'k3s.to-etcd'))
 
 /** False if the host's files wouldn't work after a reboot anyway, or other rules wait for the write. */
@@ -37,7 +37,7 @@ const hasUsableFiles = (input: PlannerInput, member: Member): boolean =>
   hasCurrentClaim(input, member) &&
   hasCurrentCredentials(input, member) &&
   isTokenPinnedToCa(input, member) &&
-  nodeIpFromConfig(member.own.config?.text ?? '') === input.settled.node[member.id]?.ip
+  nodeIpFromConfig(member.own.config?.text ?? '') === input.resolved.node[member.id]?.ip
 
 const causesRestart = (member: Member, { params }: ConfigWrite): boolean =>
   needsRestartForFiles(member, params.files) ||

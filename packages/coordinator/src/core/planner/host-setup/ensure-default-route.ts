@@ -6,7 +6,7 @@ import { type HostDecision, decideForEachMember } from '../actions/per-member.ts
 import { hasDesiredBinary, hasDefaultRoute } from '../desired-state/host-status.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
-  const node = input.settled.node[member.id]
+  const node = input.resolved.node[member.id]
   if (node === undefined || !hasDesiredBinary(input, member) || hasDefaultRoute(input, member)) return null
   const services = cidrsIn(input.spec.network.services).find((cidr) => familyOf(cidr) === 4) ?? ''
   const why = createMessage('why.route', { host: member.name, services })

@@ -59,7 +59,7 @@ const labelAction = (input: PlannerInput, by: Member, member: Member): Action | 
   if (changes === null) return null
   const params = {
     cluster: input.spec.cluster,
-    incarnation: input.settled.incarnation,
+    incarnation: input.resolved.incarnation,
     member: member.id,
     node: nodeNameOf(input, member.id),
     given: [...changes.wanted],
@@ -80,7 +80,7 @@ const labellingServerOf = (input: PlannerInput): Member | undefined => {
       isReachable(input, server) &&
       server.own.k3s?.state === 'active',
   )
-  return capable.find(({ id }) => id === input.settled.seed) ?? capable[0]
+  return capable.find(({ id }) => id === input.resolved.seed) ?? capable[0]
 }
 
 /** True if the kubelet is up and its Node is about to register. */

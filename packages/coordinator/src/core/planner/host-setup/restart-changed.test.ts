@@ -157,7 +157,7 @@ describe('certificate rotation', () => {
       k3sOf(input, host, { certificates: renewed.includes(host) ? 1 : 0 }),
     ])
     const snapshots = { 'before-certificates-1-1': { cluster: 'home' } } as unknown as HostFacts['snapshots']
-    const rotated = { ...input, settled: { ...input.settled, rotated: { certificates: 1 } } }
+    const rotated = { ...input, resolved: { ...input.resolved, rotated: { certificates: 1 } } }
     const facts = Object.fromEntries(hosts) as Record<HostId, Partial<HostFacts>>
     const one = hostIdOf('one')
     return withFacts(rotated, { ...facts, [one]: { ...facts[one], snapshots } })

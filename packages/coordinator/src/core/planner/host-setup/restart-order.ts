@@ -24,7 +24,7 @@ const isOlder = (server: Member, agent: Member): boolean => {
 
 /** True if a server isn't yet running with the settings that agents inherit from it. */
 const isLagging = (input: PlannerInput, server: Member): boolean =>
-  input.settled.shared !== undefined && (!hasDesiredConfig(input, server) || needsRestart(input, server))
+  input.resolved.shared !== undefined && (!hasDesiredConfig(input, server) || needsRestart(input, server))
 
 /** Returns a server that must renew its certificates before the agent does, even if its k3s is still starting. */
 const serverToRenewFirst = (input: PlannerInput, agent: Member): Member | undefined =>

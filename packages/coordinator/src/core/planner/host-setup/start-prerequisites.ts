@@ -26,7 +26,7 @@ import {
 const contactedServers = (input: PlannerInput, { id, role }: Member): readonly HostId[] => {
   if (role === 'agent') {
     const holders = joinVipOf(input, id) === null ? [] : vipHolders(input)
-    return [holders[0]?.id ?? joinServerOf(input, id) ?? input.settled.seed]
+    return [holders[0]?.id ?? joinServerOf(input, id) ?? input.resolved.seed]
   }
   return startedServers(input)
     .map((server) => server.id)

@@ -36,8 +36,8 @@ import { hasCurrentCredentials } from '../desired-state/rotated-credentials.ts'
 const isTooEarly = (input: PlannerInput, member: Member): boolean => {
   if (isSnapshotRestored(input)) return isPreRestoreMember(input, member)
   return (
-    member.id === input.settled.seed &&
-    (member.own.claim?.incarnation ?? input.settled.incarnation) < input.settled.incarnation &&
+    member.id === input.resolved.seed &&
+    (member.own.claim?.incarnation ?? input.resolved.incarnation) < input.resolved.incarnation &&
     preRestoreMembersOf(input).length > 0
   )
 }
@@ -61,7 +61,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
     return null
   const isCurrent = hasDesiredConfig(input, member)
   if (isCurrent && isTokenPinnedToCa(input, member)) return null
-  const { incarnation, seed } = input.settled
+  const { incarnation, seed } = input.resolved
   const why = (config: K3sConfig): Message =>
     whyChangedFiles(member) ?? whySpecFiles(input, member, config) ?? whyConfig(input, member, config)
   const action = writeK3sConfigAction(input, member, { incarnation, seed, why })
@@ -90,7 +90,7 @@ const whyConfig = (input: PlannerInput, member: Member, config: K3sConfig): Mess
   const { id, name: host, own } = member
   const [has, wanted] = [own.config?.text ?? '', renderK3sConfig(config)]
   const { cluster } = input.spec
-  const { incarnation, seed } = input.settled
+  const { incarnation, seed } = input.resolved
   if (restartRelevantConfig(has) !== restartRelevantConfig(wanted))
     return createMessage('why.config', { host })
   if (withoutJoinSettings(has) !== withoutJoinSettings(wanted)) return whyLabels(member)

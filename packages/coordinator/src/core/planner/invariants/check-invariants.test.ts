@@ -126,7 +126,7 @@ describe('checkInvariants', () => {
     expect(violationsOf(reinstalled, [start(ONE, 'server')])).toEqual([
       'fatal one would create cluster home a second time: it has already run on six',
     ])
-    const older = { ...reinstalled, settled: { ...reinstalled.settled, incarnation: 2 } }
+    const older = { ...reinstalled, resolved: { ...reinstalled.resolved, incarnation: 2 } }
     expect(violationsOf(older, [start(ONE, 'server')])).toEqual([
       'fatal one would start in the restored cluster while six is still running the old one',
     ])

@@ -36,7 +36,7 @@ const takesVoteAway = (kind: InFlightOrder['kind'], hasRun: boolean): boolean =>
 const checkOneServerChange = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const serversOf = (steps: readonly Pick<Action, 'change'>[]): readonly HostId[] =>
     steps.flatMap(({ change }) =>
-      change !== null && input.settled.roles[change] === 'server' ? [change] : [],
+      change !== null && input.resolved.roles[change] === 'server' ? [change] : [],
     )
   const begun = serversOf(actions)
   // Check only when a new action changes a server. Steps already sent aren't compared with each other, so a
@@ -81,13 +81,13 @@ const initialisations = ({ view }: PlannerInput, actions: readonly Action[]): re
  */
 const checkSingleInit = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { cluster } = input.spec
-  const { incarnation } = input.settled
+  const { incarnation } = input.resolved
   return initialisations(input, actions).flatMap((action) => {
     const other = Object.entries(input.view.hosts).find(([id, host]) => {
       const k3s = host.own.k3s
       return (
         id !== action.host &&
-        input.settled.roles[id as HostId] !== undefined &&
+        input.resolved.roles[id as HostId] !== undefined &&
         k3s?.wasActive === true &&
         k3s.incarnation === incarnation
       )
@@ -109,7 +109,7 @@ const checkSingleFirstServer = (input: PlannerInput, actions: readonly Action[])
     const other = Object.entries(input.view.hosts).find(
       ([id, { own }]) =>
         id !== host &&
-        input.settled.roles[id as HostId] === 'server' &&
+        input.resolved.roles[id as HostId] === 'server' &&
         own.claim?.cluster === cluster &&
         own.claim.seed === id,
     )
@@ -135,7 +135,7 @@ const checkAgentsJoinAfterApi = (input: PlannerInput, actions: readonly Action[]
   const early = up
     ? []
     : actions.filter(({ kind, params }) => kind === 'k3s.start' && params.role === 'agent')
-  const seed = hostNameOf(input, input.settled.seed)
+  const seed = hostNameOf(input, input.resolved.seed)
   return early.map(({ host }) =>
     finding('fatal', createMessage('finding.not-first-last', { host: hostNameOf(input, host), seed }), [
       host,
@@ -151,12 +151,12 @@ const checkAgentsRemovedFirst = (input: PlannerInput, actions: readonly Action[]
   if (deletionRequestOf(input) === undefined) return []
   const { cluster } = input.spec
   const servers = actions.filter(
-    ({ kind, host }) => kind === 'k3s.uninstall' && input.settled.roles[host] === 'server',
+    ({ kind, host }) => kind === 'k3s.uninstall' && input.resolved.roles[host] === 'server',
   )
   const skipped = hostsSkippedByDeletion(deletionRequestOf(input))
   const [agent] = Object.entries(input.view.hosts).filter(
     ([id, host]) =>
-      input.settled.roles[id as HostId] === 'agent' &&
+      input.resolved.roles[id as HostId] === 'agent' &&
       !skipped.has(id as HostId) &&
       host.own.claim?.cluster === cluster,
   )
@@ -183,7 +183,7 @@ const checkSingleDefaultRoute = (input: PlannerInput, actions: readonly Action[]
 const checkRestoreRequested = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const isRequested = restoreRequestOf(input) !== undefined
   return actions
-    .filter(({ kind, host }) => kind === 'k3s.restore' && !(isRequested && host === input.settled.seed))
+    .filter(({ kind, host }) => kind === 'k3s.restore' && !(isRequested && host === input.resolved.seed))
     .map(({ host }) =>
       finding('fatal', createMessage('finding.unasked-restore', { host: hostNameOf(input, host) }), [host]),
     )

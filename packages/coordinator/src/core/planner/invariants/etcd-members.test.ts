@@ -96,7 +96,7 @@ describe('etcd membership invariants', () => {
     expect(violationsOf(one, start(ONE))).toEqual([
       'fatal stopping one would leave 1 of 3 etcd voters, and it takes 2',
     ])
-    expect(violationsOf({ ...one, settled: { ...one.settled, leaving: [ONE] } }, uninstall(ONE))).toEqual([
+    expect(violationsOf({ ...one, resolved: { ...one.resolved, leaving: [ONE] } }, uninstall(ONE))).toEqual([
       'fatal stopping one would leave 1 of 3 etcd voters, and it takes 2',
     ])
     expect(violationsOf(one, start(TWO))).toEqual([])

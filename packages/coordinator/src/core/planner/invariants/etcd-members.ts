@@ -75,7 +75,7 @@ const votersNeeded = (voters: number): number => Math.min(quorumOf(voters), vote
 /** A leaving member that etcd has already removed has no vote to lose, whatever its host last reported. */
 const isAlreadyRemoved = (input: PlannerInput, { kind, host }: Action): boolean =>
   kind === 'k3s.uninstall' &&
-  input.settled.leaving?.includes(host) === true &&
+  input.resolved.leaving?.includes(host) === true &&
   input.view.hosts[host]?.external.listed === 'none'
 
 /** A full etcd accepts no writes anyway, and each of its members must restart to get a larger quota. */

@@ -7,14 +7,14 @@ const dataOn = (input: PlannerInput, id: HostId): 'sqlite' | 'etcd' | undefined 
 
 /** True if any host already votes in etcd, so the cluster was migrated or never used SQLite. */
 const hasVoter = (input: PlannerInput): boolean =>
-  (Object.keys(input.settled.roles) as HostId[]).some((id) => input.view.hosts[id]?.own.etcd === 'voter')
+  (Object.keys(input.resolved.roles) as HostId[]).some((id) => input.view.hosts[id]?.own.etcd === 'voter')
 
 /**
  * True if this host may migrate to etcd: it is the first server, its SQLite data is of the current restore
  * generation, and no host runs etcd yet.
  */
 const isValidMigration = (input: PlannerInput, host: HostId): boolean => {
-  const { seed, incarnation } = input.settled
+  const { seed, incarnation } = input.resolved
   return (
     host === seed &&
     dataOn(input, host) === 'sqlite' &&
@@ -23,7 +23,7 @@ const isValidMigration = (input: PlannerInput, host: HostId): boolean => {
   )
 }
 
-const hasCurrentSnapshot = ({ view, spec, settled: resolved }: PlannerInput, host: HostId): boolean =>
+const hasCurrentSnapshot = ({ view, spec, resolved }: PlannerInput, host: HostId): boolean =>
   Object.values(view.hosts[host]?.own.snapshots ?? {}).some(
     ({ cluster, incarnation, foreign }) =>
       cluster === spec.cluster && incarnation === resolved.incarnation && foreign !== true,

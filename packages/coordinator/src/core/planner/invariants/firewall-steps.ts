@@ -35,7 +35,7 @@ const serversOnTrial = (input: PlannerInput, actions: readonly Action[]): Readon
   const ordered = [...input.open, ...actions]
     .filter(({ kind }) => kind === 'firewall.stage' || kind === 'firewall.commit')
     .map(({ host }) => host)
-  return new Set([...staged, ...ordered].filter((id) => input.settled.roles[id] === 'server'))
+  return new Set([...staged, ...ordered].filter((id) => input.resolved.roles[id] === 'server'))
 }
 
 /** At most one server has firewall rules on trial, so that the others keep serving if the rules cut it off. */

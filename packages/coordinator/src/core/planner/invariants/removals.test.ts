@@ -18,7 +18,7 @@ const converged = convergedPlannerInput(
 )
 const leaving = (input: PlannerInput, ...ids: readonly HostId[]): PlannerInput => ({
   ...input,
-  settled: { ...input.settled, leaving: ids },
+  resolved: { ...input.resolved, leaving: ids },
 })
 const why = { code: 'wait.node.ends', args: {} } as const
 const params = {

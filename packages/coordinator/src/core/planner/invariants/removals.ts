@@ -25,7 +25,7 @@ const isLearnerOnly = ({ kind, params }: Action): boolean =>
   kind === 'etcd.remove' && params.only === 'learner'
 
 /** True if the action removes the etcd member at a server's old address, and that server no longer has data. */
-const isMemberAtOldAddress = ({ settled: resolved, view }: PlannerInput, { kind, params }: Action): boolean =>
+const isMemberAtOldAddress = ({ resolved, view }: PlannerInput, { kind, params }: Action): boolean =>
   kind === 'etcd.remove' &&
   params.ip !== resolved.node[params.member]?.ip &&
   view.hosts[params.member]?.own.k3s?.wasActive === false
@@ -42,7 +42,7 @@ const isStaleNode = (input: PlannerInput, { kind, params }: Action): boolean =>
  */
 const makesRoomForRestore = (input: PlannerInput, { kind, host, params }: Action): boolean => {
   const request = restoreRequestOf(input)
-  if (kind !== 'k3s.uninstall' || request === undefined || host !== input.settled.seed) return false
+  if (kind !== 'k3s.uninstall' || request === undefined || host !== input.resolved.seed) return false
   const own = input.view.hosts[host]?.own
   return (
     params.rejoins === true &&
@@ -68,7 +68,7 @@ const checkRemovalsRequested = (input: PlannerInput, actions: readonly Action[])
     const removed = removedBy(action)
     if (
       removed === null ||
-      input.settled.leaving?.includes(removed) === true ||
+      input.resolved.leaving?.includes(removed) === true ||
       isMemberAtOldAddress(input, action)
     )
       return []
@@ -87,7 +87,7 @@ const checkQuorumAfterRemoval = (input: PlannerInput, actions: readonly Action[]
     const removed = removedBy(action)
     const removesMember =
       (action.kind === 'etcd.remove' && !isLearnerOnly(action)) ||
-      (action.kind === 'node.delete' && removed !== null && input.settled.roles[removed] === 'server')
+      (action.kind === 'node.delete' && removed !== null && input.resolved.roles[removed] === 'server')
     if (removed === null || !removesMember) return []
     const others = membersOf(input, 'server').filter(
       ({ id, external, membership }) =>

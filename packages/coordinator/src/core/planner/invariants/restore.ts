@@ -17,7 +17,7 @@ const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.i
  */
 const checkSetAside = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { hosts } = input.view
-  const { seed, incarnation, roles } = input.settled
+  const { seed, incarnation, roles } = input.resolved
   const isAllowed = (id: HostId): boolean =>
     id !== seed &&
     roles[id] === 'server' &&
@@ -40,7 +40,7 @@ const checkSetAside = (input: PlannerInput, actions: readonly Action[]): readonl
  */
 const checkNewClaims = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { hosts } = input.view
-  const { seed, incarnation, roles } = input.settled
+  const { seed, incarnation, roles } = input.resolved
   const isOld = (id: HostId): boolean =>
     id !== seed &&
     roles[id] === 'server' &&
@@ -59,7 +59,7 @@ const checkNewClaims = (input: PlannerInput, actions: readonly Action[]): readon
         )
 }
 
-const isServer = ({ settled: { seed, roles } }: PlannerInput, id: HostId): boolean =>
+const isServer = ({ resolved: { seed, roles } }: PlannerInput, id: HostId): boolean =>
   id !== seed && roles[id] === 'server'
 
 /** True for an online server that is still running the cluster as it was before the restore. */
@@ -70,14 +70,14 @@ const runsOldIncarnation = (input: PlannerInput, id: HostId, host: HostView): bo
     isServer(input, id) &&
     runs &&
     claim?.cluster === input.spec.cluster &&
-    claim.incarnation < input.settled.incarnation
+    claim.incarnation < input.resolved.incarnation
   )
 }
 
 /** Checks that the restored cluster isn't started while online servers still run the pre-restore cluster. */
 const checkNoSplitBrain = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { hosts } = input.view
-  const { seed, incarnation } = input.settled
+  const { seed, incarnation } = input.resolved
   const older = Object.entries(hosts).find(([id, host]) => runsOldIncarnation(input, id as HostId, host))
   if (older === undefined || hosts[seed]?.own.k3s?.state === 'active') return []
   return actions

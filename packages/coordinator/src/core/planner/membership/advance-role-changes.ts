@@ -16,7 +16,7 @@ const isNodeGone = (input: PlannerInput, { external: { node } }: Member): boolea
  * coordinator's database was restored from a backup.
  */
 const hasLeftOldRole = (input: PlannerInput, member: Member): boolean => {
-  const [next, installed] = [nextRoleOf(input.settled, member.id), member.own.k3s?.role]
+  const [next, installed] = [nextRoleOf(input.resolved, member.id), member.own.k3s?.role]
   if (next === undefined || !isLeaving(input, member.id) || isBeingChanged(input, member.id)) return false
   if (installed === next && next !== member.role) return true
   return !hasClusterFiles(member, input.spec.cluster) && isNodeGone(input, member) && !isListedInEtcd(member)
@@ -39,9 +39,9 @@ const withNewRole = (resolved: ResolvedConfig, { id, role }: Member): ResolvedCo
  * the first server is waiting for that, which it does if none of the existing servers stays.
  */
 export const afterHandover = (
-  input: Pick<PlannerInput, 'spec' | 'view' | 'settled'>,
+  input: Pick<PlannerInput, 'spec' | 'view' | 'resolved'>,
 ): ResolvedConfig | null => {
-  const { settled: resolved } = input
+  const { resolved } = input
   const { seed, node, apiEndpoint, leaving = [] } = resolved
   if (nextRoleOf(resolved, seed) !== 'agent' || isLeaving(input, seed)) return null
   const roles = targetRolesOf(resolved)
@@ -69,12 +69,12 @@ const canTakeOver = (input: PlannerInput, id: HostId): boolean =>
  * being installed again looks like one that hasn't left yet. Returns the same object if nothing has changed.
  */
 export const advanceRoleChanges = (input: PlannerInput): ResolvedConfig => {
-  if (input.settled.roleChanges === undefined) return input.settled
+  if (input.resolved.roleChanges === undefined) return input.resolved
   const handedOver = afterHandover(input)
   return membersOf(input)
     .filter((member) => hasLeftOldRole(input, member))
     .reduce(
       withNewRole,
-      handedOver !== null && canTakeOver(input, handedOver.seed) ? handedOver : input.settled,
+      handedOver !== null && canTakeOver(input, handedOver.seed) ? handedOver : input.resolved,
     )
 }

@@ -18,7 +18,7 @@ const clusterOf = (servers: readonly string[], leaving: readonly string[] = []):
   )
   const spec = buildSpec({ datastore: 'etcd', servers: { names: [...servers] }, agents: { names: ['w1'] } })
   const input = convergedPlannerInput(buildPlannerInput({ now: NOW, hosts, spec }).input)
-  return { ...input, isPaced: true, settled: { ...input.settled, leaving: leaving.map(hostIdOf) } }
+  return { ...input, isPaced: true, resolved: { ...input.resolved, leaving: leaving.map(hostIdOf) } }
 }
 
 const withLateReport = (input: PlannerInput, name: string): PlannerInput => {
@@ -37,8 +37,8 @@ describe("while a server's report is a few seconds late", () => {
     ['a leaving agent', 'one', clusterOf(three, ['w1'])],
     ['a leaving agent', 'two', clusterOf(three, ['w1'])],
   ])('the removal of %s waits for %s, and the run needs no attention', (_what, late, input) => {
-    const round = decideRound(withLateReport(input, late), startRun('run', 'plan'), buildPlan(input))
-    expect([round.send, round.plan.findings, round.run?.state.kind]).toEqual([[], [], 'waiting'])
+    const decision = decideRound(withLateReport(input, late), startRun('run', 'plan'), buildPlan(input))
+    expect([decision.send, decision.round.findings, decision.run?.state.kind]).toEqual([[], [], 'waiting'])
   })
 
   it('the only etcd server is not restarted for an upgrade without its snapshot', () => {

@@ -24,10 +24,14 @@ const smallCluster = (patch: Partial<TestHostSpec> = {}): PlannerInput =>
   )
 
 const resolve = (before: PlannerInput, spec: ClusterSpec, free: readonly HostView[] = []) =>
-  buildPlannerInput({ hosts: [...Object.values(before.view.hosts), ...free], spec, previous: before.settled })
+  buildPlannerInput({
+    hosts: [...Object.values(before.view.hosts), ...free],
+    spec,
+    previous: before.resolved,
+  })
 
 const changedHosts = (input: PlannerInput): readonly string[] =>
-  Object.keys(input.settled.roleChanges ?? {}).map((id) => hostNameOf(input, id as ResolvedConfig['seed']))
+  Object.keys(input.resolved.roleChanges ?? {}).map((id) => hostNameOf(input, id as ResolvedConfig['seed']))
 
 const findingsOf = (before: PlannerInput, spec = specOf(3)): readonly string[] =>
   resolve(before, spec).findings.map(({ level, said }) => `${level} ${said.code}`)
@@ -54,7 +58,7 @@ describe('raising servers.count', () => {
     const before = smallCluster()
     const lost = { [hostIdOf('one')]: { role: 'server', at: 0, unasked: true } } as const
     expect(
-      changedHosts(resolve({ ...before, settled: { ...before.settled, lost } }, specOf(1)).input),
+      changedHosts(resolve({ ...before, resolved: { ...before.resolved, lost } }, specOf(1)).input),
     ).toEqual([])
   })
 })
@@ -90,6 +94,6 @@ describe('before a promotion is approved', () => {
 it('a host that already has its new role is not removed again after a database restore', () => {
   const { input } = resolve(smallCluster(), specOf(3))
   const k3s = { role: 'server', state: 'active', wasActive: true, current: true, incarnation: 1 } as const
-  const settled = advanceRoleChanges(withFacts(input, { [hostIdOf('w1')]: { k3s } }))
-  expect([settled.roles[hostIdOf('w1')], settled.leaving]).toEqual(['server', [hostIdOf('w2')]])
+  const resolved = advanceRoleChanges(withFacts(input, { [hostIdOf('w1')]: { k3s } }))
+  expect([resolved.roles[hostIdOf('w1')], resolved.leaving]).toEqual(['server', [hostIdOf('w2')]])
 })

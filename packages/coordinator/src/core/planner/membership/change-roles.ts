@@ -31,7 +31,7 @@ const priorityOf = (input: PlannerInput, member: Member): number => {
 
 const pendingChanges = (input: PlannerInput): readonly Member[] =>
   membersOf(input)
-    .filter(({ id }) => nextRoleOf(input.settled, id) !== undefined)
+    .filter(({ id }) => nextRoleOf(input.resolved, id) !== undefined)
     .toSorted((a, b) => priorityOf(input, a) - priorityOf(input, b) || byJoinOrder(input)(a, b))
 
 const isUp = ({ own: { k3s }, external: { node } }: Member): boolean =>
@@ -67,7 +67,7 @@ const awaitRestOfCluster = (input: PlannerInput, next: Member, pending: readonly
 const decideSnapshot = (input: PlannerInput, member: Member): HostDecision => {
   const by = pickEtcdChangeServer(input, member.id)
   if (by === undefined || !isListedInEtcd(member)) return null
-  const { at = 0 } = input.settled.roleChanges?.[member.id] ?? {}
+  const { at = 0 } = input.resolved.roleChanges?.[member.id] ?? {}
   const name = unusedSnapshotName(input, `before-demotion-${formatCompactTime(at)}`)
   return anyServerHasSnapshot(input, name)
     ? null
@@ -78,12 +78,12 @@ const withReason = (input: PlannerInput, { id, name: host }: Member, action: Act
   action.kind === 'node.drain' || action.kind === 'k3s.uninstall'
     ? {
         ...action,
-        why: createMessage('why.role-change', { host, role: nextRoleOf(input.settled, id) ?? '' }),
+        why: createMessage('why.role-change', { host, role: nextRoleOf(input.resolved, id) ?? '' }),
       }
     : action
 
 const decide = (input: PlannerInput): RuleResult => {
-  const pending = input.settled.roleChanges === undefined ? [] : pendingChanges(input)
+  const pending = input.resolved.roleChanges === undefined ? [] : pendingChanges(input)
   const [next] = pending
   if (next === undefined) return { kind: 'done' }
   const awaited =

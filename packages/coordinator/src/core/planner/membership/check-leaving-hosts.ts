@@ -47,7 +47,7 @@ const checkQuorumWithoutLost = (input: ResolveInput, resolved: ResolvedConfig): 
     (id) => isDeclaredLost(input, id) && resolved.roles[id] === 'server',
   )
   if (previous?.etcd === undefined || lost.length === 0) return []
-  const observation = { ...input, settled: previous }
+  const observation = { ...input, resolved: previous }
   const voters = quorumMembersOf(observation)
   const [voting, quorum] = [
     voters.filter(({ membership }) => membership === 'voter').length,
@@ -121,6 +121,6 @@ export const checkLeavingHosts = (input: ResolveInput, resolved: ResolvedConfig)
     ...checkVolumeLoss(input, resolved),
     ...checkQuorumWithoutLost(input, resolved),
     ...checkRemainingServers(input, resolved),
-    ...checkFirstServerChange(input, afterHandover({ ...input, settled: resolved }) ?? resolved),
+    ...checkFirstServerChange(input, afterHandover({ ...input, resolved }) ?? resolved),
   ]
 }

@@ -25,7 +25,7 @@ export const checkRoleChanges = (
   resolveInput: ResolveInput,
   resolved: ResolvedConfig,
 ): readonly Finding[] => {
-  const input = { ...resolveInput, settled: resolved }
+  const input = { ...resolveInput, resolved }
   const lacksEtcd = resolved.etcd === undefined && afterHandover(input) !== null
   return membersOf(input).flatMap((member) => {
     const { id, name: host } = member

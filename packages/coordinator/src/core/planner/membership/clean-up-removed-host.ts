@@ -46,7 +46,7 @@ export const cleanUpRemovedHost = (removal: MemberRemoval): HostDecision => {
     return whenServerAvailable(removal, {
       action: removeEtcdMemberAction(removal, 'any', createMessage('why.etcd.remove', { host: name })),
     })
-  if (!hasDroverFirewall(leavingMember) || nextRoleOf(input.settled, leavingMember.id) !== undefined)
+  if (!hasDroverFirewall(leavingMember) || nextRoleOf(input.resolved, leavingMember.id) !== undefined)
     return null
   const reachWait = waitIfUnreachable(input, leavingMember)
   return reachWait === null ? decideFirewallRemoval(leavingMember, 'why.firewall.gone') : { wait: reachWait }

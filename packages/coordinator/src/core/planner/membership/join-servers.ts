@@ -38,7 +38,7 @@ import { makeAction } from '../actions/action.ts'
  * change as the joiner's start.
  */
 const promoteEtcdLearnerAction = (input: PlannerInput, promoter: Member, joiner: Member): Action => {
-  const { spec, settled: resolved } = input
+  const { spec, resolved } = input
   const params = {
     cluster: spec.cluster,
     incarnation: resolved.incarnation,

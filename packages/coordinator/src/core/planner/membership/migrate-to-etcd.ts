@@ -18,7 +18,7 @@ const decideHost = (input: PlannerInput, firstServer: Member): HostDecision => {
   const missing = missingPrerequisites(input, firstServer)
   if (missing !== null) return { wait: waitForPrerequisites(input, firstServer, missing) }
   if (!isApiUp(input)) return { wait: waitForApi(firstServer) }
-  const { incarnation } = input.settled
+  const { incarnation } = input.resolved
   const name = unusedSnapshotName(input, preMigrationSnapshotName(incarnation))
   if (!hasSnapshot(input, firstServer, name))
     return {

@@ -23,7 +23,7 @@ it.each([
     [TWO]: { snapshots: { 'before-move-10-0-0-13-1': { cluster: 'home' } } },
     [THREE]: { k3s: { ...k3s, state: 'stopped', datastore: null, wasActive } },
   } as never)
-  const node = { ...input.settled.node, [THREE]: { ...input.settled.node[THREE], ip: '10.0.0.63' } }
-  const moved = { ...input, settled: { ...input.settled, node } } as PlannerInput
+  const node = { ...input.resolved.node, [THREE]: { ...input.resolved.node[THREE], ip: '10.0.0.63' } }
+  const moved = { ...input, resolved: { ...input.resolved, node } } as PlannerInput
   expect(rejoinAfterAddressChange.decide(moved)).toMatchObject({ actions: [{ kind }] })
 })

@@ -20,7 +20,7 @@ const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResu
   )
   if (by === undefined || nonVoter !== undefined)
     return decideForEachMember(input, [nonVoter ?? movedServer], (server) => ({ wait: waitEtcdVote(server) }))
-  const { spec, settled: resolved } = input
+  const { spec, resolved } = input
   const why = createMessage('why.moved', {
     host: movedServer.name,
     had,

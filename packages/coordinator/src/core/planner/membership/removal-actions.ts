@@ -11,7 +11,7 @@ export type MemberRemoval = { readonly input: PlannerInput; readonly leaver: Mem
 
 const removalParams = ({ input, leaver: leavingMember }: MemberRemoval) => ({
   cluster: input.spec.cluster,
-  incarnation: input.settled.incarnation,
+  incarnation: input.resolved.incarnation,
   member: leavingMember.id,
   node: nodeNameOf(input, leavingMember.id),
 })
@@ -38,7 +38,7 @@ export const uninstallAction = ({
     {
       role: leavingMember.role,
       cluster: input.spec.cluster,
-      ...(nextRoleOf(input.settled, leavingMember.id) === undefined ? {} : { rejoins: true }),
+      ...(nextRoleOf(input.resolved, leavingMember.id) === undefined ? {} : { rejoins: true }),
     },
     createMessage('why.leave', { host: leavingMember.name }),
   )
@@ -64,7 +64,7 @@ export const removeEtcdMemberAction = (
 ): Action => {
   const ip =
     previousEtcdAddressOf(removal.input, removal.leaver) ??
-    removal.input.settled.node[removal.leaver.id]?.ip ??
+    removal.input.resolved.node[removal.leaver.id]?.ip ??
     ''
   return asChangeOf(
     makeAction(['etcd.remove', removal.by.id], { ...removalParams(removal), ip, only }, why),

@@ -38,7 +38,7 @@ const converged = convergedPlannerInput(
 )
 const leaving = (...ids: readonly HostId[]): PlannerInput => ({
   ...converged,
-  settled: { ...converged.settled, leaving: ids },
+  resolved: { ...converged.resolved, leaving: ids },
 })
 
 /** Lists the planned actions, without the join URL and schedule updates on the remaining hosts. */
@@ -114,7 +114,7 @@ describe('removing a server', () => {
       buildPlannerInput({ hosts: many, spec: buildSpec({ servers: { names: five } }) }).input,
     )
     const input = withFacts(all, { [THREE]: { node: 'cordoned' } })
-    expect(removalSteps({ ...input, settled: { ...input.settled, leaving: [THREE] } })).toEqual([
+    expect(removalSteps({ ...input, resolved: { ...input.resolved, leaving: [THREE] } })).toEqual([
       'k3s.uninstall three',
     ])
   })
@@ -206,7 +206,7 @@ describe('a removed host', () => {
     ['a binary is left', { binary: { version: 'v1', sha256: '' } }],
   ])('a leaving host still counts as a cluster member while %s', (_what, facts) => {
     const still = withFacts(input, { [THREE]: facts })
-    expect(resolvedWithoutRemovedHosts(still)).toBe(still.settled)
+    expect(resolvedWithoutRemovedHosts(still)).toBe(still.resolved)
   })
 
   it("a removed host's address is dropped from the other hosts' firewalls", () => {
@@ -217,10 +217,10 @@ describe('a removed host', () => {
     const guarded = {
       hosts: { [ONE]: { guarded: ['eth0'], coordinator: null } },
       witnesses: [],
-    } as unknown as NonNullable<PlannerInput['settled']['firewall']>
-    const with4 = desiredFirewall({ spec, settled: { ...input.settled, firewall: guarded } }, ONE)
+    } as unknown as NonNullable<PlannerInput['resolved']['firewall']>
+    const with4 = desiredFirewall({ spec, resolved: { ...input.resolved, firewall: guarded } }, ONE)
     const with3 = desiredFirewall(
-      { spec, settled: { ...resolvedWithoutRemovedHosts(input), firewall: guarded } },
+      { spec, resolved: { ...resolvedWithoutRemovedHosts(input), firewall: guarded } },
       ONE,
     )
     expect([

@@ -110,7 +110,7 @@ const progressOf = (input: PlannerInput, leavingMember: Member): number => {
 
 const byProgress = (input: PlannerInput, role: Member['role']): readonly Member[] =>
   membersOf(input, role)
-    .filter(({ id }) => isLeaving(input, id) && nextRoleOf(input.settled, id) === undefined)
+    .filter(({ id }) => isLeaving(input, id) && nextRoleOf(input.resolved, id) === undefined)
     .toSorted((a, b) => progressOf(input, a) - progressOf(input, b))
 
 /**

@@ -15,7 +15,7 @@ const ran = convergedPlannerInput(
     spec: buildSpec({ servers: { names } }),
   }).input,
 )
-const leaving: PlannerInput = { ...ran, settled: { ...ran.settled, leaving: [TWO] } }
+const leaving: PlannerInput = { ...ran, resolved: { ...ran.resolved, leaving: [TWO] } }
 const does = (input: PlannerInput): readonly string[] => {
   const result = removeUnstartedHosts.decide(input)
   return result.kind === 'act'
@@ -31,5 +31,5 @@ it('uninstalls a host that leaves before k3s was started anywhere', () => {
 
 it("a host on which k3s has run isn't removed as never started, even after a restore", () => {
   expect(does(leaving)).toEqual(['done'])
-  expect(does({ ...leaving, settled: { ...leaving.settled, incarnation: 2 } })).toEqual(['done'])
+  expect(does({ ...leaving, resolved: { ...leaving.resolved, incarnation: 2 } })).toEqual(['done'])
 })

@@ -13,7 +13,7 @@ export const removeUnstartedHosts: Rule = {
   independent: false,
   decide: (input) => {
     // The first server may still have the role of an agent here.
-    const seed = membersOf(input).find(({ id }) => id === input.settled.seed)
+    const seed = membersOf(input).find(({ id }) => id === input.resolved.seed)
     if (seed?.membership !== 'none') return { kind: 'done' }
     const leaving = membersOf(input).filter(
       (member) =>

@@ -27,7 +27,7 @@ const removeWiped = (input: PlannerInput, wiped: Member, by: Member): RuleResult
   const why = createMessage('why.drift.data', { host: wiped.name })
   const removal = { input, leaver: wiped, by }
   if (mustDiscard(wiped)) {
-    const params = { cluster: input.spec.cluster, incarnation: input.settled.incarnation }
+    const params = { cluster: input.spec.cluster, incarnation: input.resolved.incarnation }
     return ruleResult([makeAction(['etcd.discard', wiped.id], params, why)], [])
   }
   return decideForEachMember(input, [by], () => {

@@ -42,7 +42,7 @@ const isClusterDeleted = ({ requests }: PlannerInput): boolean =>
  * cluster is deleted.
  */
 export const withLostHosts = (input: PlannerInput): PlannerInput => {
-  const { settled: resolved, view } = input
+  const { resolved, view } = input
   if (resolved.lost === undefined) return input
   const { cluster } = input.spec
   const ids = (Object.keys(resolved.lost) as HostId[]).filter((id) => {
@@ -61,7 +61,7 @@ export const withLostHosts = (input: PlannerInput): PlannerInput => {
   ])
   return {
     ...input,
-    settled: withReturned(resolved, returned),
+    resolved: withReturned(resolved, returned),
     view: { ...view, hosts: Object.fromEntries(hosts) },
     open: input.open.filter(({ host }) => !offline.has(host)),
   }

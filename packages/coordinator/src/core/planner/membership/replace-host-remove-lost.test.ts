@@ -49,10 +49,10 @@ const resolveWithLost = (
   const { spare = true, spec: wanted = spec } = change
   const view = spare ? { ...away.view, hosts: { ...away.view.hosts, [SPARE]: host('spare', 9) } } : away.view
   const gone = Object.fromEntries(
-    lost.map((id) => [id, { role: converged.settled.roles[id] ?? 'agent', at: AT }]),
+    lost.map((id) => [id, { role: converged.resolved.roles[id] ?? 'agent', at: AT }]),
   )
   const input = { ...away, view, spec: wanted }
-  const previous: ResolvedConfig = { ...converged.settled, lost: gone }
+  const previous: ResolvedConfig = { ...converged.resolved, lost: gone }
   const result = resolveConfig({
     ...input,
     incarnation: 1,
@@ -60,7 +60,7 @@ const resolveWithLost = (
     previous,
     approved: converged.spec,
   })
-  return { ...result, input: { ...input, settled: result.settled } as PlannerInput }
+  return { ...result, input: { ...input, resolved: result.resolved } as PlannerInput }
 }
 
 const linesOf = (input: PlannerInput, outcome?: Parameters<typeof buildPlan>[1]): readonly string[] =>
@@ -80,7 +80,7 @@ describe('a permanently lost server', () => {
   it('takes a snapshot, removes the lost server, and only then joins a spare host', () => {
     const { input, findings, runnersUp } = resolveWithLost([THREE])
     expect(fatalIn([...findings, ...buildPlan(input).findings])).toEqual([])
-    expect(input.settled.roles[SPARE]).toBe('server')
+    expect(input.resolved.roles[SPARE]).toBe('server')
     const lines = linesOf(input, { findings, runnersUp }).filter((line) => !line.startsWith('schedule.set'))
     const [snapshot, removal, start] = ['snapshot.take', 'node.delete', 'k3s.start'].map((kind) =>
       lines.findIndex((line) => line.startsWith(kind)),
@@ -94,7 +94,7 @@ describe('a permanently lost server', () => {
   it('makes another voter the first server when the first server is lost', () => {
     const { input, findings } = resolveWithLost([ONE])
     expect(fatalIn([...findings, ...buildPlan(input).findings])).toEqual([])
-    expect(hostNameOf(input, input.settled.seed)).toBe('three')
+    expect(hostNameOf(input, input.resolved.seed)).toBe('three')
     expect(linesOf(input)).toContain('node.delete three for one')
   })
 
@@ -135,10 +135,10 @@ describe('a permanently lost agent', () => {
 
 describe('a lost host that comes back after it was removed', () => {
   const { input } = resolveWithLost([WORKER], { spec: { ...converged.spec, agents: {} } })
-  const { [WORKER]: _role, ...roles } = input.settled.roles
-  const { leaving: _leaving, ...rest } = input.settled
+  const { [WORKER]: _role, ...roles } = input.resolved.roles
+  const { leaving: _leaving, ...rest } = input.resolved
   const out: PlannerInput = withFacts(
-    { ...input, settled: { ...rest, roles } },
+    { ...input, resolved: { ...rest, roles } },
     { [WORKER]: { node: 'absent' } },
   )
   const isOnline = (value: boolean): PlannerInput => {
@@ -171,7 +171,7 @@ describe('a lost host that comes back after it was removed', () => {
   it("an auto-replaced host that may have local volumes isn't wiped until the cluster is deleted", () => {
     const back = isOnline(true)
     const lost = { [WORKER]: { role: 'agent', at: AT, unasked: true } } as const
-    const spared: PlannerInput = { ...back, settled: { ...back.settled, lost } }
+    const spared: PlannerInput = { ...back, resolved: { ...back.resolved, lost } }
     expect(sent(spared)).toEqual([])
     expect(linesOf(spared)).toEqual([])
     const request = buildRequest('delete-cluster')
@@ -183,6 +183,6 @@ describe('a lost host that comes back after it was removed', () => {
     expect(sent(back)).toEqual(['k3s.uninstall worker'])
     const bare = withFacts(back, { [WORKER]: { ...DEFAULT_OWN_FACTS, node: 'absent' } as Partial<HostFacts> })
     expect(sent(bare)).toEqual([])
-    expect(decideRound(bare, null, null).end?.settled).toEqual({ ...rest, roles, lost: undefined })
+    expect(decideRound(bare, null, null).end?.resolved).toEqual({ ...rest, roles, lost: undefined })
   })
 })

@@ -9,12 +9,12 @@ import type { HostDecision } from '../actions/per-member.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { isListedInEtcd, cleanUpRemovedHost } from './clean-up-removed-host.ts'
 
-const isLost = ({ settled: { lost = {} } }: PlannerInput, { id, online }: Member): boolean =>
+const isLost = ({ resolved: { lost = {} } }: PlannerInput, { id, online }: Member): boolean =>
   Object.hasOwn(lost, id) && !online.value
 
 /** Takes a snapshot before removing a dead etcd member, because the removal can't be undone. */
 const decideSnapshot = (input: PlannerInput, by: Member, id: HostId): HostDecision => {
-  const { at } = input.settled.lost?.[id] ?? { at: 0 }
+  const { at } = input.resolved.lost?.[id] ?? { at: 0 }
   const name = unusedSnapshotName(input, `before-loss-${formatCompactTime(at)}`)
   return anyServerHasSnapshot(input, name)
     ? null

@@ -17,7 +17,7 @@ import { waitForApi, waitIfUnreachable } from '../waits/wait.ts'
 type KubeconfigRequest = RequestOfKind<'kubeconfig'>
 
 const read = (input: PlannerInput, server: Member, request: KubeconfigRequest): Action => {
-  const { apiEndpoint, node } = input.settled
+  const { apiEndpoint, node } = input.resolved
   const named = request.params.server === undefined ? undefined : node[server.id]?.ip
   const params = {
     request: request.id,

@@ -47,7 +47,7 @@ it('delays a new agent during an upgrade until the servers are upgraded', () => 
 
 it('a change to inherited settings restarts the server first, then the agents', () => {
   const { config, k3s } = converged.view.hosts[hostIdOf('one')]?.own ?? {}
-  const changed = { ...converged, settled: { ...converged.settled, shared: 1 } }
+  const changed = { ...converged, resolved: { ...converged.resolved, shared: 1 } }
   const behind = (name: string): Partial<HostFacts> => {
     const own = converged.view.hosts[hostIdOf(name)]?.own.k3s
     return own ? { k3s: { ...own, shared: 0 } } : {}

@@ -131,11 +131,11 @@ describe('the removal of a stuck learner', () => {
 
   it('approving server joins also covers removing a stuck learner, up to the retry limit', () => {
     expect(predicted.ifItFails).toEqual({ retries: 3, removesLearner: true })
-    expect(verdictOf(removal, { run, forecast: predicted, tolerates: 0, tried: {} })).toBe('compensation')
+    expect(verdictOf(removal, { run, plan: predicted, tolerates: 0, tried: {} })).toBe('compensation')
     expect(
       verdictOf(removal, {
         run: { ...run, attempts: { [removal.key]: { sent: 3, done: 3, failed: 0 } } },
-        forecast: predicted,
+        plan: predicted,
         tolerates: 0,
         tried: {},
       }),
@@ -146,13 +146,13 @@ describe('the removal of a stuck learner', () => {
     expect(
       verdictOf(removal, {
         run,
-        forecast: { ...predicted, ifItFails: { retries: 3 } },
+        plan: { ...predicted, ifItFails: { retries: 3 } },
         tolerates: 0,
         tried: {},
       }),
     ).toBe('ask')
     const any = { ...removal, params: { ...removal.params, only: 'any' } } as Action
-    expect(verdictOf(any, { run, forecast: predicted, tolerates: 0, tried: {} })).toBe('ask')
+    expect(verdictOf(any, { run, plan: predicted, tolerates: 0, tried: {} })).toBe('ask')
   })
 
   it('a stuck etcd learner is removed by a voting server', () => expect(removal.host).toBe(ONE))

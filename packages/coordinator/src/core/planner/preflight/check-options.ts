@@ -8,7 +8,7 @@ import { finding } from '../finding.ts'
 const WILDCARDS: readonly string[] = ['0.0.0.0', '::']
 
 const addressesOf = (input: PlannerInput, { id }: Member): readonly string[] => {
-  const { ip = '', secondIp } = input.settled.node[id] ?? {}
+  const { ip = '', secondIp } = input.resolved.node[id] ?? {}
   return secondIp === undefined ? [ip] : [ip, secondIp]
 }
 
@@ -29,7 +29,7 @@ const checkBindAddress = (input: PlannerInput, member: Member, options: K3sConfi
   const [value] = itemsOf(options['bind-address'])
   const own = addressesOf(input, member)
   if (value === undefined || [...WILDCARDS, ...own].includes(value)) return []
-  const isAnotherHosts = Object.values(input.settled.node).some(({ ip }) => ip === value)
+  const isAnotherHosts = Object.values(input.resolved.node).some(({ ip }) => ip === value)
   const message = createMessage('finding.option.bind-address', {
     host: member.name,
     value,
@@ -52,7 +52,7 @@ const checkCriticalOptions = (input: PlannerInput): readonly Finding[] => {
   const servers = remainingMembersOf(input, 'server')
   const [first, ...others] = servers.map((server) => ({ server, config: effectiveConfigOf(input, server) }))
   const isJoining = servers.some(
-    ({ id, own }) => own.k3s?.wasActive !== true && input.settled.adopts?.includes(id) !== true,
+    ({ id, own }) => own.k3s?.wasActive !== true && input.resolved.adopts?.includes(id) !== true,
   )
   if (first === undefined || !isJoining) return []
   return CRITICAL_OPTIONS.flatMap((option) => {

@@ -26,7 +26,7 @@ const checkDuplicateAddresses = (input: PlannerInput, members: readonly Member[]
   const holder = new Map<string, Member>()
   const findings: Finding[] = []
   for (const member of members) {
-    const ip = input.settled.node[member.id]?.ip ?? ''
+    const ip = input.resolved.node[member.id]?.ip ?? ''
     if (ip === '') continue
     const other = holder.get(ip)
     const on: HostId[] = [member.id]

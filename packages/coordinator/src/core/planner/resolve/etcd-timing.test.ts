@@ -12,11 +12,11 @@ const spec = (names: readonly string[]) => buildSpec({ datastore: 'etcd', server
 const rtt = (ms: number) => ({ rttUs: Object.fromEntries(NAMES.map((name) => [hostIdOf(name), ms * 1000])) })
 const server = (name: string, measured: Partial<HostMeasurements>): HostView =>
   buildHost({ name, ip: `10.0.0.${String(11 + NAMES.indexOf(name))}`, measured })
-const timingOf = ({ settled: resolved }: ResolveResult): readonly (number | undefined)[] => [
+const timingOf = ({ resolved }: ResolveResult): readonly (number | undefined)[] => [
   resolved.etcd?.heartbeatMs,
   resolved.etcd?.electionMs,
 ]
-const whyOf = ({ settled: resolved }: ResolveResult): string =>
+const whyOf = ({ resolved }: ResolveResult): string =>
   resolved.why
     .filter(({ code }) => code.startsWith('etcd.'))
     .map(formatMessage)
@@ -64,7 +64,7 @@ describe('resolveEtcdTiming', () => {
   })
 
   it('returns no timing on SQLite', () =>
-    expect(buildPlannerInput({ hosts: [server('one', {})] }).settled.etcd).toBeUndefined())
+    expect(buildPlannerInput({ hosts: [server('one', {})] }).resolved.etcd).toBeUndefined())
 })
 
 describe('a cluster that has run', () => {
@@ -79,8 +79,8 @@ describe('a cluster that has run', () => {
     names: readonly string[],
     {
       sqlite = false,
-      previous = before.settled,
-    }: { readonly sqlite?: boolean; readonly previous?: ResolveResult['settled'] } = {},
+      previous = before.resolved,
+    }: { readonly sqlite?: boolean; readonly previous?: ResolveResult['resolved'] } = {},
   ): ResolveResult => {
     const hosts = Object.fromEntries(
       names.filter((name) => name !== 'one').map((name) => [hostIdOf(name), server(name, slow)]),
@@ -90,7 +90,7 @@ describe('a cluster that has run', () => {
       ...base,
       spec: sqlite ? buildSpec() : spec(names),
       incarnation: 1,
-      artifacts: before.settled.artifacts,
+      artifacts: before.resolved.artifacts,
       previous,
     })
   }
@@ -99,7 +99,7 @@ describe('a cluster that has run', () => {
     const grown = again(NAMES)
     expect([timingOf(grown), whyOf(grown)]).toEqual([[100, 1_000], whyOf(before)])
     expect(findingsOf(grown)).toContain('asks finding.etcd-timing')
-    expect(findingsOf(again(NAMES, { previous: grown.settled }))).toContain('note finding.etcd-timing')
+    expect(findingsOf(again(NAMES, { previous: grown.resolved }))).toContain('note finding.etcd-timing')
     expect(findingsOf(again(['one']))).toEqual([])
   })
 
@@ -111,8 +111,8 @@ describe('a cluster that has run', () => {
       ...before.input,
       spec: buildSpec(),
       incarnation: 1,
-      artifacts: before.settled.artifacts,
-      previous: before.settled,
+      artifacts: before.resolved.artifacts,
+      previous: before.resolved,
     }
     expect(findingsOf(resolveConfig(base))).toEqual([])
   })

@@ -12,10 +12,8 @@ const two = buildHost({ name: 'two', ip: '10.0.0.12', labels: worker })
 
 const findingsOf = ({ findings }: ResolveResult): readonly string[] =>
   findings.map(({ level, said: text }) => `${level} ${formatMessage(text)}`)
-const rolesOf = (
-  { settled: resolved }: ResolveResult,
-  names: readonly string[],
-): readonly (string | undefined)[] => names.map((name) => resolved.roles[hostIdOf(name)])
+const rolesOf = ({ resolved }: ResolveResult, names: readonly string[]): readonly (string | undefined)[] =>
+  names.map((name) => resolved.roles[hostIdOf(name)])
 
 describe('node addresses', () => {
   const multi = buildHost({
@@ -34,7 +32,7 @@ describe('node addresses', () => {
     },
   })
   const nodeOf = (network: object): unknown =>
-    buildPlannerInput({ hosts: [multi], spec: buildSpec({ network }) }).settled.node[hostIdOf('one')]
+    buildPlannerInput({ hosts: [multi], spec: buildSpec({ network }) }).resolved.node[hostIdOf('one')]
 
   it("the node address is picked from the spec's network, preferring static over DHCP", () =>
     expect(nodeOf({ node: '10.0.0.0/24' })).toEqual({ ip: '10.0.0.20', iface: 'lan0' }))
@@ -47,7 +45,7 @@ describe('node addresses', () => {
       name: 'one',
       measured: { defaultEvidence: 'default via 10.0.0.1 dev eth0 proto dhcp' },
     })
-    const { why } = buildPlannerInput({ hosts: [seen], spec: buildSpec({ network: {} }) }).settled
+    const { why } = buildPlannerInput({ hosts: [seen], spec: buildSpec({ network: {} }) }).resolved
     expect(why.map(formatMessage)).toContain(
       'one uses 10.0.0.11 on eth0, which has the default route (default via 10.0.0.1 dev eth0 proto dhcp)',
     )
@@ -86,7 +84,7 @@ describe('node addresses', () => {
 })
 
 describe('an existing cluster', () => {
-  const first = buildPlannerInput({ hosts: [one, two] }).settled
+  const first = buildPlannerInput({ hosts: [one, two] }).resolved
   const claim = { cluster: 'home', incarnation: 1, seed: hostIdOf('one') } as never
   const k3s = { role: 'server', state: 'active', wasActive: true, current: true, incarnation: 1 } as const
   const member = (name: string, ip: string, patch: object = {}): HostView =>
@@ -110,10 +108,10 @@ describe('an existing cluster', () => {
       spec: buildSpec({ servers: { count: 1 } }),
       previous: first,
     })
-    expect(result.settled.roles).toEqual(first.roles)
-    expect(result.settled.node).toEqual(first.node)
-    expect(result.settled.seed).toBe(first.seed)
-    expect(result.settled.why).toEqual(first.why)
+    expect(result.resolved.roles).toEqual(first.roles)
+    expect(result.resolved.node).toEqual(first.node)
+    expect(result.resolved.seed).toBe(first.seed)
+    expect(result.resolved.why).toEqual(first.why)
     expect(result.findings).toEqual([])
   })
 
@@ -140,7 +138,7 @@ describe('an existing cluster', () => {
     expect(findingsOf(result)).toEqual([
       'asks two will leave cluster home: its pods are evicted, k3s is uninstalled with all its data, and its Node is deleted',
     ])
-    expect([rolesOf(result, ['one', 'two', 'x']), result.settled.leaving]).toEqual([
+    expect([rolesOf(result, ['one', 'two', 'x']), result.resolved.leaving]).toEqual([
       ['server', 'agent', 'agent'],
       [hostIdOf('two')],
     ])
@@ -172,7 +170,7 @@ describe('an existing cluster', () => {
       previous: first,
     })
     expect(rolesOf(result, ['one', 'two', 'best'])).toEqual([undefined, 'agent', 'server'])
-    expect(result.settled.seed).toBe(hostIdOf('best'))
+    expect(result.resolved.seed).toBe(hostIdOf('best'))
   })
 
   it('keeps a reinstalled first server if another host has run in the cluster', () => {
@@ -180,7 +178,7 @@ describe('an existing cluster', () => {
       hosts: [buildHost({ name: 'one', facts: BARE_HOST_FACTS }), member('two', '10.0.0.12')],
       previous: first,
     })
-    expect(result.settled.seed).toBe(hostIdOf('one'))
-    expect(result.settled.node[hostIdOf('one')]).toEqual(first.node[hostIdOf('one')])
+    expect(result.resolved.seed).toBe(hostIdOf('one'))
+    expect(result.resolved.node[hostIdOf('one')]).toEqual(first.node[hostIdOf('one')])
   })
 })

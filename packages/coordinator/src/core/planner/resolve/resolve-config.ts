@@ -37,7 +37,7 @@ import { withTargetRoles } from '../cluster-state/role-changes.ts'
  * chosen.
  */
 export type ResolveResult = {
-  readonly settled: ResolvedConfig
+  readonly resolved: ResolvedConfig
   readonly runnersUp: readonly Message[]
   readonly findings: readonly Finding[]
 }
@@ -274,5 +274,5 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...checkCoordinatorAccess(input, resolved),
     ...checkPublicPorts(input, resolved),
   ]
-  return { settled: resolved, runnersUp: assigned.runnersUp, findings }
+  return { resolved, runnersUp: assigned.runnersUp, findings }
 }

@@ -13,7 +13,7 @@ import { ruleResult } from '../actions/rule-result.ts'
 export const deleteStaleNodes: Rule = {
   independent: false,
   decide: (input) => {
-    const { staleNodes = [], spec, settled: resolved } = input
+    const { staleNodes = [], spec, resolved } = input
     const seed = firstServerOf(input)
     if (seed === undefined || staleNodes.length === 0) return { kind: 'done' }
     if (!isApiUp(input) || !isReachable(input, seed)) return ruleResult([], [waitForApi(seed)])

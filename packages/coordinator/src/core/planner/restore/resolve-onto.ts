@@ -14,7 +14,7 @@ import { mayTakeRole } from '../cluster-state/role-candidate.ts'
 import { finding } from '../finding.ts'
 
 /** A cluster that has lost its servers, the host to restore it onto, and the agents that were declared lost. */
-export type OntoInput = Pick<PlannerInput, 'spec' | 'settled' | 'view' | 'now'> & {
+export type OntoInput = Pick<PlannerInput, 'spec' | 'resolved' | 'view' | 'now'> & {
   readonly onto: HostId
   readonly without: readonly HostId[]
   readonly datastore: Datastore
@@ -23,23 +23,23 @@ export type OntoInput = Pick<PlannerInput, 'spec' | 'settled' | 'view' | 'now'> 
 const idsOf = ({ roles }: ResolvedConfig): readonly HostId[] => Object.keys(roles) as HostId[]
 
 /** An unreachable agent can't come back if it was removed, never joined, or another host has its address now. */
-const cannotReturn = ({ view, settled }: OntoInput, id: HostId): boolean => {
+const cannotReturn = ({ view, resolved }: OntoInput, id: HostId): boolean => {
   const host = view.hosts[id]
   if (host === undefined) return true
   if (host.online.value) return false
   const isAddressTaken = Object.values(view.hosts).some(
     ({ online, measured }) =>
-      online.value && measured?.value.addresses.some(({ ip }) => ip === settled.node[id]?.ip),
+      online.value && measured?.value.addresses.some(({ ip }) => ip === resolved.node[id]?.ip),
   )
-  return isAddressTaken || host.own.k3s?.wasActive !== true || settled.leaving?.includes(id) === true
+  return isAddressTaken || host.own.k3s?.wasActive !== true || resolved.leaving?.includes(id) === true
 }
 
 /** Returns the hosts that stop being members. Other unreachable agents stay, and catch up when they return. */
 export const hostsLostByRestore = (input: OntoInput): readonly HostId[] =>
-  idsOf(input.settled)
+  idsOf(input.resolved)
     .filter((id) => id !== input.onto)
     .filter(
-      (id) => input.settled.roles[id] === 'server' || input.without.includes(id) || cannotReturn(input, id),
+      (id) => input.resolved.roles[id] === 'server' || input.without.includes(id) || cannotReturn(input, id),
     )
     .toSorted()
 
@@ -69,21 +69,21 @@ const omit = <T>(of: Readonly<Record<HostId, T>>, ids: readonly HostId[]): Recor
 export const startRestoreOnto = (
   input: OntoInput,
 ): { readonly spec: ClusterSpec; readonly previous: ResolvedConfig } => {
-  const { settled, onto, now } = input
+  const { resolved, onto, now } = input
   const lost = hostsLostByRestore(input)
-  const { roleChanges: _changes, leaving = [], adopts = [], ...rest } = settled
+  const { roleChanges: _changes, leaving = [], adopts = [], ...rest } = resolved
   const name = hostNameOf(input, onto)
-  const isMember = settled.roles[onto] !== undefined
+  const isMember = resolved.roles[onto] !== undefined
   const previous: ResolvedConfig = {
     ...rest,
-    roles: { ...omit(settled.roles, lost), ...(isMember ? { [onto]: 'server' } : {}) },
-    node: omit(settled.node, lost),
+    roles: { ...omit(resolved.roles, lost), ...(isMember ? { [onto]: 'server' } : {}) },
+    node: omit(resolved.node, lost),
     leaving: leaving.filter((id) => id !== onto && !lost.includes(id)),
     adopts: adopts.filter((id) => id !== onto),
-    lost: { ...settled.lost, ...Object.fromEntries(lost.map((id) => [id, { role: 'agent', at: now }])) },
+    lost: { ...resolved.lost, ...Object.fromEntries(lost.map((id) => [id, { role: 'agent', at: now }])) },
     why: [
       ...(isMember ? [createMessage('role.pinned', { host: name, role: 'server' })] : []),
-      ...settled.why.filter(({ code, args }) => args['host'] !== name || !code.startsWith('role.')),
+      ...resolved.why.filter(({ code, args }) => args['host'] !== name || !code.startsWith('role.')),
     ],
   }
   return { spec: specOnto(input, lost), previous }
@@ -121,15 +121,15 @@ const checkFormerAgent = ({ view, onto }: OntoInput): readonly Finding[] => {
 export const finishRestoreOnto = (
   input: OntoInput,
   { lost: _lost, ...resolved }: ResolvedConfig,
-): { readonly settled: ResolvedConfig; readonly findings: readonly Finding[] } => {
-  const { settled: before, onto, view } = input
+): { readonly resolved: ResolvedConfig; readonly findings: readonly Finding[] } => {
+  const { resolved: before, onto, view } = input
   const gone = hostsLostByRestore(input)
     .map((id) => hostNameOf(input, id))
     .toSorted()
   const away = idsOf(resolved).filter((id) => view.hosts[id]?.online.value === false)
   const host = hostNameOf(input, onto)
   return {
-    settled: {
+    resolved: {
       ...resolved,
       ...(before.lost === undefined ? {} : { lost: before.lost }),
       incarnation: Math.max(resolved.incarnation, before.incarnation + 1),

@@ -65,7 +65,7 @@ const prepare = (input: PlannerInput, firstServer: Member): Action | null => {
   const held = credentialGenerationsFor(input, 'server', desiredCredentialGeneration)
   if (isMember && hasCredentialGenerations(held, firstServer.own.config?.held))
     return installBinaryAction(input, firstServer)
-  const incarnation = input.settled.incarnation - 1
+  const incarnation = input.resolved.incarnation - 1
   const why = (): Message =>
     isMember
       ? createMessage('why.config.snapshot-token', { host: firstServer.name })
@@ -78,7 +78,7 @@ const prepare = (input: PlannerInput, firstServer: Member): Action | null => {
 /** If the host no longer has the snapshot, it is fetched from the backup first. */
 const restore = (input: PlannerInput, firstServer: Member, request: RequestOfKind<'restore'>): Action => {
   const { cluster } = input.spec
-  const { incarnation } = input.settled
+  const { incarnation } = input.resolved
   const { fetch, snapshot, sha256 } = request.params
   const { id } = request
   if (fetch !== undefined && !hasSnapshot(input, firstServer, fetch.name)) {

@@ -28,7 +28,7 @@ const request = (without: readonly HostId[] = []): Request =>
   buildRequest('restore', { without: [...without] })
 const requested: PlannerInput = {
   ...before,
-  settled: { ...before.settled, incarnation: 2 },
+  resolved: { ...before.resolved, incarnation: 2 },
   requests: [request()],
 }
 const { cluster } = before.spec

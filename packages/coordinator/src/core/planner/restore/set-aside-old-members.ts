@@ -12,7 +12,7 @@ import { waitForPreRestoreMembers } from './wait-old-members.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 const setAside = (input: PlannerInput, { id, name }: Member): Action => {
-  const { incarnation, seed } = input.settled
+  const { incarnation, seed } = input.resolved
   const action = makeAction(
     ['k3s.set-aside', id],
     { cluster: input.spec.cluster, incarnation, seed },

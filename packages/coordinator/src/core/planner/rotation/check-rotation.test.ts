@@ -42,7 +42,7 @@ describe('checkRotation', () => {
     ['a restart is due', withK3s(FOUR, { current: false }), ['finding.rotate-changing', 'four']],
     [
       'a server is leaving',
-      { ...converged, settled: { ...converged.settled, leaving: [TWO] } },
+      { ...converged, resolved: { ...converged.resolved, leaving: [TWO] } },
       // The leaving server is also the first server's join target, so that server's config changes too.
       ['finding.rotate-changing', 'one, two'],
     ],

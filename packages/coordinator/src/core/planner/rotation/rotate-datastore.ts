@@ -22,7 +22,7 @@ const rotate = (input: PlannerInput, server: Member, what: DatastoreCredentialKi
   const nonVoters = isOnEtcd(input) ? otherNonVoters(input, server.id) : []
   if (nonVoters.length > 0)
     return { wait: waitForOtherVoters(input, server, { nonVoters, code: 'wait.quorum' }) }
-  const { spec, settled: resolved } = input
+  const { spec, resolved } = input
   const params = {
     cluster: spec.cluster,
     incarnation: resolved.incarnation,

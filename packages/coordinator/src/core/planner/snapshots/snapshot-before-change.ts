@@ -36,8 +36,8 @@ const pendingRotationOf = (input: PlannerInput, server: Member): RotatableCreden
 const snapshotForRotation = (input: PlannerInput, server: Member): SnapshotOptions | null => {
   const what = pendingRotationOf(input, server)
   if (what === undefined) return null
-  const revision = String(input.settled.rotated?.[what] ?? 0)
-  const name = unusedSnapshotName(input, `before-${what}-${revision}-${String(input.settled.incarnation)}`)
+  const revision = String(input.resolved.rotated?.[what] ?? 0)
+  const name = unusedSnapshotName(input, `before-${what}-${revision}-${String(input.resolved.incarnation)}`)
   const why = createMessage('why.snapshot.rotate', {
     what: formatMessage(createMessage(ROTATION_KINDS[what].name)),
   })
@@ -59,7 +59,7 @@ const snapshotForUpgrade = (input: PlannerInput, server: Member): SnapshotOption
     missingPrerequisites(input, server) !== null
   )
     return null
-  const name = unusedSnapshotName(input, preUpgradeSnapshotName(want, input.settled.incarnation))
+  const name = unusedSnapshotName(input, preUpgradeSnapshotName(want, input.resolved.incarnation))
   return anyServerHasSnapshot(input, name)
     ? null
     : { name, why: createMessage('why.snapshot.first', { have, want }) }
@@ -67,7 +67,7 @@ const snapshotForUpgrade = (input: PlannerInput, server: Member): SnapshotOption
 
 const snapshotForEncryption = (input: PlannerInput): SnapshotOptions | null => {
   if (!isEncryptionPending(input)) return null
-  const name = unusedSnapshotName(input, `${PRE_ENCRYPTION_SNAPSHOT}-${String(input.settled.incarnation)}`)
+  const name = unusedSnapshotName(input, `${PRE_ENCRYPTION_SNAPSHOT}-${String(input.resolved.incarnation)}`)
   return anyServerHasSnapshot(input, name) ? null : { name, why: createMessage('why.snapshot.encryption') }
 }
 

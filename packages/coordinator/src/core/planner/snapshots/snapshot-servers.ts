@@ -23,6 +23,6 @@ export const serverIndexOf = (input: PlannerInput, id: HostId): number =>
   Math.max(
     0,
     serversInJoinOrder(input)
-      .filter((server) => !isLeaving(input, server.id) && nextRoleOf(input.settled, server.id) === undefined)
+      .filter((server) => !isLeaving(input, server.id) && nextRoleOf(input.resolved, server.id) === undefined)
       .findIndex((server) => server.id === id),
   )

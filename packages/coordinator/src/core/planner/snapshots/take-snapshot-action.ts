@@ -26,7 +26,7 @@ export const takeSnapshotAction = (
   const params = {
     name,
     cluster: input.spec.cluster,
-    incarnation: input.settled.incarnation,
+    incarnation: input.resolved.incarnation,
     datastore: isOnEtcd(input) ? ('etcd' as const) : ('sqlite' as const),
     ...(request === undefined ? {} : { request }),
   }

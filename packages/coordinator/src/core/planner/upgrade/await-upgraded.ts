@@ -78,7 +78,7 @@ const ignorableOfflineAgents = (input: PlannerInput, upgraded: readonly Member[]
  */
 const awaitServers = (input: PlannerInput): readonly Wait[] =>
   input.open
-    .filter(({ host, kind }) => kind === 'k3s.start' && input.settled.roles[host] === 'server')
+    .filter(({ host, kind }) => kind === 'k3s.start' && input.resolved.roles[host] === 'server')
     .map((order) => waitForStepInFlight(order, input.view.hosts[order.host]))
 
 /**

@@ -9,7 +9,7 @@ const errorsFor = (version: string, incarnation: number): string[] => {
   const addons = [{ name: 'traefik', values: { token: '${secret:a}' } }]
   const spec = buildSpec({ k3s: { version, origin: 'release' }, addons } as Partial<ClusterSpec>)
   const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })], spec })
-  return checkOldRelease({ ...input, settled: { ...input.settled, incarnation } })
+  return checkOldRelease({ ...input, resolved: { ...input.resolved, incarnation } })
     .filter(({ level }) => level === 'fatal')
     .map(({ said }) => formatMessage(said))
 }

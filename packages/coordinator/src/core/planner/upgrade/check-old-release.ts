@@ -52,15 +52,15 @@ const featuresInSpec = (input: PlannerInput): readonly Use[] => {
   ]
 }
 
-const checkEtcd = ({ spec, settled: resolved }: PlannerInput): readonly Finding[] => {
+const checkEtcd = ({ spec, resolved }: PlannerInput): readonly Finding[] => {
   const { version } = spec.k3s
   const first = resolved.etcd === undefined ? null : firstReleaseWith('etcd', version)
   return first === null ? [] : [finding('fatal', createMessage('finding.k3s-etcd-old', { version, first }))]
 }
 
 const isNewCluster = (input: PlannerInput): boolean =>
-  input.settled.adopts === undefined &&
-  input.settled.incarnation === 1 &&
+  input.resolved.adopts === undefined &&
+  input.resolved.incarnation === 1 &&
   restoreRequestOf(input) === undefined &&
   remainingMembersOf(input).every(({ own }) => own.claim === null)
 

@@ -41,7 +41,7 @@ export const checkUpgrade = (input: PlannerInput): readonly Finding[] => {
         have,
         want,
         cluster: input.spec.cluster,
-        snapshot: preUpgradeSnapshotName(want, input.settled.incarnation),
+        snapshot: preUpgradeSnapshotName(want, input.resolved.incarnation),
       })
   const alone = input.spec.upgrade?.drain === true && all.length === 1 ? all : []
   return [

@@ -90,7 +90,7 @@ const checkPlannedChange = (input: PlannerInput, member: Member): readonly Findi
 export const checkVersionChange = (input: PlannerInput, member: Member): readonly Finding[] => {
   const { id, name: host, arch } = member
   const want = input.spec.k3s.version
-  if (input.settled.artifacts[arch] === undefined)
+  if (input.resolved.artifacts[arch] === undefined)
     return [finding('fatal', createMessage('finding.no-hash', { version: want, arch }), [id])]
   const have = newerVersionRunByHand(input, member)
   return have === undefined

@@ -18,12 +18,12 @@ export const kubectlServerFor = (input: PlannerInput, member: Member): Member | 
       !isLeaving(input, server.id) && isReachable(input, server) && server.own.k3s?.state === 'active',
   )
   const others = available.filter(({ id }) => id !== member.id)
-  return others.find(({ id }) => id === input.settled.seed) ?? others[0] ?? available[0]
+  return others.find(({ id }) => id === input.resolved.seed) ?? others[0] ?? available[0]
 }
 
 export const nodeParamsOf = (input: PlannerInput, { id }: Member) => ({
   cluster: input.spec.cluster,
-  incarnation: input.settled.incarnation,
+  incarnation: input.resolved.incarnation,
   member: id,
   node: nodeNameOf(input, id),
 })

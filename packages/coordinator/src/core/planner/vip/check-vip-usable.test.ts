@@ -95,6 +95,6 @@ it('never uses the virtual IP as a node address or to locate the coordinator', (
     },
   })
   expect(again.findings).toEqual([])
-  expect(Object.values(again.settled.node)).toEqual([{ ip: '10.0.0.11', iface: 'eth0' }])
-  expect(Object.values(again.settled.firewall?.hosts ?? {})).toMatchObject([{ coordinator: null }])
+  expect(Object.values(again.resolved.node)).toEqual([{ ip: '10.0.0.11', iface: 'eth0' }])
+  expect(Object.values(again.resolved.firewall?.hosts ?? {})).toMatchObject([{ coordinator: null }])
 })

@@ -2,9 +2,9 @@ import { type HostId, type PlannerInput, type VipConfig } from '@drover/protocol
 import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 
 const peerServerIps = (input: PlannerInput, id: HostId): readonly string[] =>
-  (Object.keys(input.settled.roles) as HostId[])
-    .filter((other) => other !== id && input.settled.roles[other] === 'server' && !isLeaving(input, other))
-    .flatMap((other) => input.settled.node[other]?.ip ?? [])
+  (Object.keys(input.resolved.roles) as HostId[])
+    .filter((other) => other !== id && input.resolved.roles[other] === 'server' && !isLeaving(input, other))
+    .flatMap((other) => input.resolved.node[other]?.ip ?? [])
 
 /** Returns a member's keepalived settings for the virtual IP, or null if it doesn't run keepalived. */
 export const desiredVip = (
@@ -12,7 +12,7 @@ export const desiredVip = (
   { id, role }: Pick<Member, 'id' | 'role'>,
 ): VipConfig | null => {
   const { vip } = input.spec
-  const address = input.settled.node[id]
+  const address = input.resolved.node[id]
   return vip?.by !== 'keepalived' || role === 'agent' || isLeaving(input, id) || address === undefined
     ? null
     : {

@@ -12,9 +12,9 @@ const manifestsFor = (by: 'kube-vip' | 'keepalived', electionMs?: number): reado
     servers: { names: ['one', 'two', 'three'] },
     vip: { address: '10.0.0.50', by },
   })
-  const { settled: resolved } = buildPlannerInput({ hosts, spec }).input
+  const { resolved } = buildPlannerInput({ hosts, spec }).input
   const etcd = electionMs === undefined ? {} : { etcd: { heartbeatMs: electionMs / 10, electionMs } }
-  return desiredManifests({ spec, settled: { ...resolved, ...etcd } })
+  return desiredManifests({ spec, resolved: { ...resolved, ...etcd } })
 }
 const valueOf = (text: string, name: string): string | undefined =>
   new RegExp(`name: ${name}, value: "(.*)" }`).exec(text)?.[1]

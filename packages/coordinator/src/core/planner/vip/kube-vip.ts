@@ -28,7 +28,7 @@ const leaseOf = ({ etcd }: ResolvedConfig): readonly [lasts: number, renews: num
 }
 
 const environment = (
-  { settled: resolved }: ApprovedConfig,
+  { resolved }: ApprovedConfig,
   address: string,
 ): readonly (readonly [string, string])[] => {
   const [leaseDuration, renewDeadline, retryPeriod] = leaseOf(resolved)

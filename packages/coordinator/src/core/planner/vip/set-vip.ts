@@ -41,7 +41,7 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
  * once the other servers no longer advertise to it.
  */
 const hostsToConfigure = (input: PlannerInput): readonly Member[] =>
-  membersOf(input).filter(({ id }) => !isLeaving(input, id) || nextRoleOf(input.settled, id) !== undefined)
+  membersOf(input).filter(({ id }) => !isLeaving(input, id) || nextRoleOf(input.resolved, id) !== undefined)
 
 /**
  * Configures keepalived for the virtual IP on every server before k3s starts there. The first server whose

@@ -8,7 +8,7 @@ import { awaitsCloudController } from '../cluster-state/cloud-controller.ts'
  */
 export const explainCloudController = (input: PlannerInput, wait: Wait): Wait =>
   wait.kind === 'manifest' &&
-  awaitsCloudController(input, input.settled.seed) &&
+  awaitsCloudController(input, input.resolved.seed) &&
   bootstrapAddonsOf(input.spec).length === 0
     ? { ...wait, reason: createMessage('wait.cloud-controller', { wait: formatMessage(wait.reason) }) }
     : wait

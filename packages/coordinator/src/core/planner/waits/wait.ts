@@ -124,7 +124,7 @@ export const waitIfUnreachable = (input: PlannerInput, member: Member): Wait | n
 
 /** Waits until a planned server has written its cluster membership record (claim) to disk and reported it. */
 export const waitForMembershipRecord = (input: PlannerInput, { id, name }: Member): Wait => {
-  const { incarnation, seed } = input.settled
+  const { incarnation, seed } = input.resolved
   return {
     kind: 'claim',
     key: `claim@${id}`,

@@ -42,7 +42,7 @@ export const storedTokenRevisions = async (
 export const nextRotationRevision = async (
   context: Pick<Context, 'db'>,
   cluster: string,
-  { what, settled: resolved }: { readonly what: RotatableCredential; readonly settled: ResolvedConfig },
+  { what, resolved }: { readonly what: RotatableCredential; readonly resolved: ResolvedConfig },
 ): Promise<number> =>
   Math.max(resolved.rotated?.[what] ?? 0, ...(await storedTokenRevisions(context, cluster, what))) + 1
 
@@ -53,7 +53,7 @@ export const nextRotationRevision = async (
 export const withSnapshotToken = async (
   context: Pick<Context, 'db' | 'keys'>,
   cluster: string,
-  { settled: resolved, print: fingerprint }: { readonly settled: ResolvedConfig; readonly print: string },
+  { resolved, print: fingerprint }: { readonly resolved: ResolvedConfig; readonly print: string },
 ): Promise<ResolvedConfig> => {
   const all = await storedTokenRevisions(context, cluster, 'server-token')
   if (all.length < 2) return resolved

@@ -39,7 +39,7 @@ const hasRevisions = async (
   }
   // Check that the host has no newer rotation than the config. The server token is ignored, because a
   // snapshot restore can legitimately take the config back to an older one.
-  return withReportedRotations(cluster.settled, [{ ...held, 'server-token': 0 }]) === cluster.settled
+  return withReportedRotations(cluster.resolved, [{ ...held, 'server-token': 0 }]) === cluster.resolved
 }
 
 /** True if one of a cluster's stored server tokens has this fingerprint. */

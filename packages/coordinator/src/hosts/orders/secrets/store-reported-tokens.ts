@@ -41,7 +41,7 @@ const changesFor = async (context: Deps, order: OrderRow): Promise<Changes | nul
   const cluster = context.state.clusters.get(order.cluster)
   const result = ResultSchema.safeParse(order.state.kind === 'done' ? order.state.result : null)
   const tokens = await unsealReportedTokens(context, order)
-  if (cluster?.settled.roles[order.host] !== 'server' || !result.success || tokens === null) return null
+  if (cluster?.resolved.roles[order.host] !== 'server' || !result.success || tokens === null) return null
   const { held } = result.data
   const rows = (kind: string, value: string): Promise<SecretRow[]> =>
     rowsFor(context, cluster.name, { kind, revision: held[kind] ?? 0, value })
@@ -52,7 +52,7 @@ const changesFor = async (context: Deps, order: OrderRow): Promise<Changes | nul
       ...(await rows('server-token', tokens.server)),
       ...(await rows('agent-token', tokens.agent)),
     ],
-    clusters: [{ ...cluster, settled: withReportedRotations(cluster.settled, [held]) }],
+    clusters: [{ ...cluster, resolved: withReportedRotations(cluster.resolved, [held]) }],
     events: [{ at: context.now(), cluster: cluster.name, host, said: message }],
   }
 }

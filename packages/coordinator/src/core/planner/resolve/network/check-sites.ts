@@ -60,7 +60,7 @@ const checkAdvertised = (
   const agents = namesOf(sites.filter(({ node }) => node.remote === true))
   return sites.flatMap((site) => {
     const { id, host, node, isServer, externalIps } = site
-    const ip = advertisedAddressOf({ ...input, settled: resolved }, id)
+    const ip = advertisedAddressOf({ ...input, resolved }, id)
     if (!isServer || isPublicAddress(ip) || (ip !== node.ip && ip !== node.secondIp)) return []
     const code = externalIps.length === 0 ? 'finding.no-external' : 'finding.advertises-private'
     return [warning(createMessage(code, { host: host.name, ip, agents }), [site])]
@@ -76,7 +76,7 @@ const checkHairpin = (
   sites
     .filter(({ isServer }) => isServer)
     .flatMap(({ id, host, node: { ip, externalIps = [] } }) => {
-      const external = advertisedAddressOf({ ...input, settled: resolved }, id)
+      const external = advertisedAddressOf({ ...input, resolved }, id)
       const isKnown =
         input.previous?.node[id]?.externalIps?.includes(external) ?? resolved.adopts?.includes(id)
       return isKnown !== true && external !== ip && externalIps.includes(external)

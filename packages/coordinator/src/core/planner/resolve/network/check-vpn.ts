@@ -30,7 +30,7 @@ const closedPortMessage = (
   { id, host, vpn }: { readonly id: HostId; readonly host: string; readonly vpn: Vpn },
 ): Message | null => {
   const { iface, port } = vpn
-  const ruleset = desiredFirewall({ spec, settled: resolved }, id)?.ruleset
+  const ruleset = desiredFirewall({ spec, resolved }, id)?.ruleset
   if (ruleset === undefined) return null
   if (port !== null)
     return rulesetAllows(ruleset, { from: '0.0.0.0', proto: 'udp', port })

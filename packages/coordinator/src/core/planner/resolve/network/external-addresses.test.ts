@@ -33,19 +33,19 @@ const found = (result: ResolveResult): readonly string[] =>
 
 describe('resolveExternalAddresses', () => {
   it("picks the interface in the spec's external network, and skips hosts without one", () => {
-    const { settled: chosen, ...result } = resolved('198.51.100.0/24')
+    const { resolved: chosen, ...result } = resolved('198.51.100.0/24')
     expect(chosen.external).toEqual({ [ONE]: { ip: '198.51.100.11', iface: 'eth1' } })
     expect(chosen.why.map(formatMessage)).toContain(
       'others reach one at 198.51.100.11 on eth1, as network.external in the spec says (198.51.100.0/24)',
     )
-    expect(found({ settled: chosen, ...result })).toEqual([])
+    expect(found({ resolved: chosen, ...result })).toEqual([])
   })
 
   it('the firewall trusts no traffic on the external interface as coming from a node', () => {
-    const { settled: chosen } = resolved('eth1')
+    const { resolved: chosen } = resolved('eth1')
     const spec = buildSpec({ network: { external: 'eth1' }, firewall: { admins: ['203.0.113.0/24'] } })
-    expect(desiredFirewall({ spec, settled: chosen }, ONE)?.ruleset.outside).toEqual(['eth1'])
-    expect(desiredFirewall({ spec, settled: chosen }, TWO)?.ruleset.outside).toBeUndefined()
+    expect(desiredFirewall({ spec, resolved: chosen }, ONE)?.ruleset.outside).toEqual(['eth1'])
+    expect(desiredFirewall({ spec, resolved: chosen }, TWO)?.ruleset.outside).toBeUndefined()
   })
 
   it('rejects an external interface that is the node interface, or that no host has', () => {

@@ -24,7 +24,7 @@ const mayHaveRegistered = ({ own: { k3s }, external: { node = 'absent' } }: Host
 const registeredNameOf = ({ previous, view }: ResolveInput, id: HostId): string | null => {
   const host = view.hosts[id]
   return previous?.node[id] !== undefined && (host === undefined || mayHaveRegistered(host))
-    ? nodeNameOf({ view, settled: previous }, id)
+    ? nodeNameOf({ view, resolved: previous }, id)
     : null
 }
 
@@ -43,7 +43,7 @@ export const checkNodeNames = (input: ResolveInput, resolved: ResolvedConfig): r
   const nodes = (Object.keys(resolved.node) as HostId[]).map((id) => ({
     id,
     host: hostNameOf(input, id),
-    node: nodeNameOf({ view: input.view, settled: resolved }, id),
+    node: nodeNameOf({ view: input.view, resolved }, id),
   }))
   const byName = Map.groupBy(nodes, ({ node }) => node)
   return nodes.flatMap(({ id, host, node }) => {

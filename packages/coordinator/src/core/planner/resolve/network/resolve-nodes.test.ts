@@ -31,7 +31,7 @@ const resolve = (
   patch: SpecPatch,
   before?: ReturnType<typeof buildPlannerInput>,
 ) => {
-  const result = buildPlannerInput({ hosts, spec: specOf(patch), previous: before?.settled ?? null })
+  const result = buildPlannerInput({ hosts, spec: specOf(patch), previous: before?.resolved ?? null })
   return {
     ...result,
     config: (name: string): K3sConfig => hostConfig(result.input, hostIdOf(name)),
@@ -133,7 +133,7 @@ describe('1:1 NAT', () => {
     const hosts = [running(ONE, 'server'), running(far, 'agent')]
     const moved = { ...nodes, one: { options: { 'node-external-ip': '203.0.113.99' } } }
     const after = resolve(hosts, { ...distributed, nodes: moved }, resolve(hosts, distributed))
-    expect([after.config('two')['server'], after.settled.shared]).toEqual(['https://203.0.113.99:6443', 1])
+    expect([after.config('two')['server'], after.resolved.shared]).toEqual(['https://203.0.113.99:6443', 1])
   })
 
   it("an external address in the options of a role counts for that role's only host", () => {
@@ -173,7 +173,7 @@ describe('1:1 NAT', () => {
     const hosts = [running(ONE, 'server'), running(far, 'agent')]
     const before = resolve(hosts, {})
     const after = resolve(hosts, { serverOptions: { 'node-external-ip': '203.0.113.11' } }, before)
-    expect(after.settled.node).toEqual(before.settled.node)
+    expect(after.resolved.node).toEqual(before.resolved.node)
   })
 
   it("writes the spec's advertise-address, join URLs, etcd arguments and kubeconfig mode", () => {
@@ -243,7 +243,7 @@ describe('Node names', () => {
     expect(before.config('two')['node-name']).toBe('two.example.org')
     expect(resolve(RUNNING, {}, before).found).toEqual(['fatal node-renamed'])
     const removed = resolve(RUNNING, { agents: undefined }, before)
-    expect(removed.settled.node[hostIdOf('two')]?.name).toBe('two.example.org')
+    expect(removed.resolved.node[hostIdOf('two')]?.name).toBe('two.example.org')
     expect(removed.found).not.toContain('fatal node-renamed')
   })
 

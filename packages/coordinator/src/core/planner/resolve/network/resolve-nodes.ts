@@ -59,7 +59,7 @@ const checkIpv6 = (input: ResolveInput, { node }: ResolvedConfig): readonly Find
 /** Says, when hosts are about to join, that their Nodes need a cloud controller that k3s doesn't bring. */
 const checkCloudController = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
   const { spec, view } = input
-  const cluster = { spec, view, settled: resolved }
+  const cluster = { spec, view, resolved }
   const joining = (Object.keys(resolved.roles) as HostId[])
     .filter((id) => view.hosts[id]?.own.k3s?.wasActive !== true && resolved.adopts?.includes(id) !== true)
     .filter((id) => awaitsCloudController(cluster, id))
@@ -97,7 +97,7 @@ export const whyRemote = (
   (Object.keys(resolved.node) as HostId[])
     .filter((id) => resolved.node[id]?.remote === true)
     .map((id) => {
-      const input = { spec, view, settled: resolved }
+      const input = { spec, view, resolved }
       const url = specJoinUrlOf(input, id) ?? serverUrlFor(input, id, resolved.seed)
       return createMessage('external.remote', { host: hostNameOf(input, id), url })
     })

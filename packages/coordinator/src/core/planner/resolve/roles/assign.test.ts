@@ -14,17 +14,15 @@ const two = buildHost({ name: 'two', ip: '10.0.0.12', labels: worker })
 
 const findingsOf = ({ findings }: ResolveResult): readonly string[] =>
   findings.map(({ level, said: text }) => `${level} ${formatMessage(text)}`)
-const rolesOf = (
-  { settled: resolved }: ResolveResult,
-  names: readonly string[],
-): readonly (string | undefined)[] => names.map((name) => resolved.roles[hostIdOf(name)])
+const rolesOf = ({ resolved }: ResolveResult, names: readonly string[]): readonly (string | undefined)[] =>
+  names.map((name) => resolved.roles[hostIdOf(name)])
 
 describe('assignRoles', () => {
   it('assigns roles from names and labels without mutating the input', () => {
     const result = buildPlannerInput({ hosts: deepFreeze([one, two]), spec: deepFreeze(buildSpec()) })
     expect(result.findings).toEqual([])
     expect(rolesOf(result, ['one', 'two'])).toEqual(['server', 'agent'])
-    expect(result.settled.seed).toBe(hostIdOf('one'))
+    expect(result.resolved.seed).toBe(hostIdOf('one'))
   })
 
   it("reports a named host that doesn't exist", () => {
@@ -66,7 +64,7 @@ describe('assignRoles', () => {
   it('rejects a named host whose join token forbids the role, unless it already has that role', () => {
     const spec = buildSpec({ servers: { names: ['big'] }, agents: { names: ['two'] } })
     const result = buildPlannerInput({ hosts: [agentOnly, serverOnly], spec })
-    expect(result.settled.roles).toEqual({})
+    expect(result.resolved.roles).toEqual({})
     expect(findingsOf(result)).toEqual([
       'fatal the join command of big only allows the role agent, not server',
       'fatal the join command of two only allows the role server, not agent',
@@ -74,7 +72,7 @@ describe('assignRoles', () => {
     const previous = buildPlannerInput({
       hosts: [buildHost({ name: 'big' })],
       spec: buildSpec({ servers: { names: ['big'] } }),
-    }).settled
+    }).resolved
     const claim = { cluster: 'home', incarnation: 1, seed: previous.seed } as never
     const kept = buildPlannerInput({
       hosts: [{ ...agentOnly, own: buildHost({ name: 'big', facts: { claim } }).own }],
@@ -168,7 +166,7 @@ describe('assignRoles', () => {
       "note kubeconfigs point only to one (10.0.0.11): while it's down they don't work, even if the cluster does"
     const result = buildPlannerInput({ hosts, spec })
     expect(findingsOf(result)).toContain(noted)
-    expect(findingsOf(buildPlannerInput({ hosts, spec, previous: result.input.settled }))).not.toContain(
+    expect(findingsOf(buildPlannerInput({ hosts, spec, previous: result.input.resolved }))).not.toContain(
       noted,
     )
     expect(
@@ -184,13 +182,13 @@ describe('assignRoles', () => {
     const without = buildSpec({ servers: { names: ['three', 'two'] } })
     const { input } = buildPlannerInput({ hosts, spec: buildSpec({ servers: { names } }) })
     const seedOf = (view: PlannerInput['view']): readonly unknown[] => {
-      const { settled: resolved } = resolveConfig({
+      const { resolved } = resolveConfig({
         ...input,
         view,
         spec: without,
         artifacts: {},
         incarnation: 1,
-        previous: input.settled,
+        previous: input.resolved,
       })
       return [view.hosts[resolved.seed]?.name, resolved.incarnation, resolved.apiEndpoint]
     }
@@ -221,13 +219,13 @@ describe('assignRoles', () => {
           [hostIdOf('four')]: buildHost({ name: 'four', ip: '10.0.0.14' }),
         },
       }
-      const { settled: resolved } = resolveConfig({
+      const { resolved } = resolveConfig({
         ...input,
         view,
         spec: buildSpec({ servers: { names: ['four'] } }),
         artifacts: {},
         incarnation: 1,
-        previous: input.settled,
+        previous: input.resolved,
       })
       expect([resolved.seed, resolved.incarnation]).toEqual([hostIdOf('four'), 2])
     })
@@ -267,7 +265,7 @@ describe('assignRoles', () => {
       spec,
     })
     expect(rolesOf(result, ['one', 'three'])).toEqual([undefined, 'server'])
-    expect(result.settled.why.map(formatMessage)).toContain(
+    expect(result.resolved.why.map(formatMessage)).toContain(
       'three has the role server, chosen by selector: role=server',
     )
     expect(findingsOf(buildPlannerInput({ hosts: [one], spec }))).toEqual([
@@ -284,7 +282,7 @@ describe('assignRoles', () => {
       spec: buildSpec({ agents: { select: {} } }),
     })
     expect(rolesOf(result, ['x'])).toEqual(['agent'])
-    expect(result.settled.why.map(formatMessage)).toContain(
+    expect(result.resolved.why.map(formatMessage)).toContain(
       'x has the role agent, chosen by selector: any host',
     )
   })
