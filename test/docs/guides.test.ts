@@ -1,25 +1,28 @@
 import { describe, expect, it } from 'vitest'
 import { globRepoFiles, readPage } from './pages.ts'
 
-const adding = globRepoFiles('docs/contributing/add-a-*.md')
+/** The sections of the contributor guide, each with its title and complete text. */
+const checklists = readPage('docs/contributing/extend.md')
+  .text.split(/^(?=## )/m)
+  .slice(1)
+  .map((text) => ({ title: text.slice('## '.length, text.indexOf('\n')), text: `${text.trimEnd()}\n` }))
 const decisions = globRepoFiles('docs/adr/*.md')
 
-describe('contributor guides', () => {
-  it('contributor guides cover adding a check, host fact, API route, planner rule, scenario and step', () => {
-    expect(adding.map((path) => path.slice('docs/contributing/add-a-'.length))).toEqual([
-      'check.md',
-      'fact.md',
-      'route.md',
-      'rule.md',
-      'scenario.md',
-      'step.md',
+describe('contributor guide', () => {
+  it('the contributor guide covers adding a step, host fact, planner rule, scenario, check and API route', () => {
+    expect(checklists.map(({ title }) => title)).toEqual([
+      'Add a step',
+      'Add a fact',
+      'Add a planner rule',
+      'Add a scenario',
+      'Add a host check',
+      'Add a route',
     ])
   })
 
-  it.each(adding)(
-    'the contributor guide %s has at most 50 lines and three to six checklist items',
-    (path) => {
-      const { text } = readPage(path)
+  it.each(checklists)(
+    'the section $title has at most 50 lines and three to six checklist items',
+    ({ text }) => {
       const boxes = text.match(/^- \[ \] /gm) ?? []
       expect(boxes.length).toBeGreaterThan(2)
       expect(boxes.length).toBeLessThanOrEqual(6)
