@@ -9,11 +9,7 @@ import { openDatabase } from '../../../packages/coordinator/src/app/startup/open
 import { readApiTokens } from '../../../packages/coordinator/src/store/api-tokens.ts'
 import { writeDatabaseUrl } from '../../../packages/coordinator/src/store/database-url.ts'
 import { sharedTables } from '../../../packages/coordinator/src/store/postgres/shared-file-rows.ts'
-import {
-  incrementEpoch,
-  IS_BACKUP_SETTING,
-  readSetting,
-} from '../../../packages/coordinator/src/store/settings.ts'
+import { incrementEpoch, readSetting } from '../../../packages/coordinator/src/store/settings.ts'
 import { openSqlite } from '../../../packages/coordinator/src/store/sqlite/open.ts'
 import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
@@ -74,7 +70,7 @@ export const testCommands = (): void => {
     const { db, close } = await openDatabase(dataDir, { now: 2 })
     onTestFinished(close)
     expect(await readApiTokens(db)).toHaveLength(1)
-    expect([await readSetting(db, 'epoch'), await readSetting(db, IS_BACKUP_SETTING)]).toEqual([1, true])
+    expect([await readSetting(db, 'epoch'), await readSetting(db, 'is-backup')]).toEqual([1, true])
     const kept = await openSqlite(globSync(`${dataDir.database}.before-restore-*`).join(), { now: 3 })
     onTestFinished(kept.close)
     expect(await readApiTokens(kept.db)).toHaveLength(2)

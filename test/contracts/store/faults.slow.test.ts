@@ -18,7 +18,7 @@ import { contend, forkHolder } from './holders.ts'
 import { outcomeOf, TAKEN_OVER } from './lock-cases.ts'
 import { refusalOf } from './opening-cases.ts'
 
-const BY_OLD = { key: 'by', value: 'old' }
+const BY_OLD = { key: 'join-token-pin/by', value: 'old' }
 const hasPgBouncer = spawnSync('pgbouncer', ['--version']).status === 0
 
 const newFolder = (): string => {
@@ -93,7 +93,7 @@ describe.skipIf(!hasPostgres)(`the holder of PostgreSQL's lock${NEEDS_POSTGRES}`
     child.send('go')
     await expect.poll(() => reports).toEqual(['active', 'stored'])
     child.kill('SIGKILL')
-    expect(await readSetting((await standby.opening).db, 'by')).toBe('old')
+    expect(await readSetting((await standby.opening).db, 'join-token-pin/by')).toBe('old')
   })
 
   it('loses it when its event loop stays blocked', async () => {
@@ -118,7 +118,7 @@ describe.skipIf(!hasPostgres)(`the holder of PostgreSQL's lock${NEEDS_POSTGRES}`
     link[fault] = true
     await expect(writeSetting(db, BY_OLD)).rejects.toThrow("doesn't answer")
     expect(active.lost).toHaveLength(1)
-    expect(await readSetting((await standby.opening).db, 'by')).toBe(stored)
+    expect(await readSetting((await standby.opening).db, 'join-token-pin/by')).toBe(stored)
   })
 
   it('can be a bundle that has no packages beside it', async () => {

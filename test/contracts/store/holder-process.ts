@@ -21,18 +21,18 @@ const TROUBLES = {
   'frozen while idle': async () => freeze(),
   'frozen in a transaction': (db: Db) =>
     transact(db, async (trx) => {
-      await writeSetting(trx, { key: 'by', value: 'old' })
+      await writeSetting(trx, { key: 'join-token-pin/by', value: 'old' })
       freeze()
     }),
   // The value is larger than the socket's buffers, so the server waits for the rest of the query.
   'frozen while sending a query': (db: Db) =>
     transact(db, async (trx) => {
       setImmediate(freeze)
-      await writeSetting(trx, { key: 'by', value: 'x'.repeat(64_000_000) })
+      await writeSetting(trx, { key: 'join-token-pin/by', value: 'x'.repeat(64_000_000) })
     }),
   'busy in a transaction': (db: Db) =>
     transact(db, async (trx) => {
-      await writeSetting(trx, { key: 'by', value: 'old' })
+      await writeSetting(trx, { key: 'join-token-pin/by', value: 'old' })
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2 * HEARTBEAT_TIMING.silenceMs)
     }),
 }
@@ -52,4 +52,4 @@ const { db } = await openPostgres(url, {
 report('active')
 await once(process, 'message')
 await outcome(TROUBLES[trouble](db))
-report(await outcome(writeSetting(db, { key: 'by', value: 'old' })))
+report(await outcome(writeSetting(db, { key: 'join-token-pin/by', value: 'old' })))

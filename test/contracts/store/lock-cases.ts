@@ -7,7 +7,7 @@ import { createTestDatabase } from '../../kit/postgres/test-databases.ts'
 import type { HolderInput } from './holder-process.ts'
 import { contend, forkHolder } from './holders.ts'
 
-const BY_OLD = { key: 'by', value: 'old' }
+const BY_OLD = { key: 'join-token-pin/by', value: 'old' }
 
 export const TAKEN_OVER = { inherited: null, reports: ['active', 'lost', 'refused'], stored: 'new' }
 
@@ -19,11 +19,11 @@ export const outcomeOf = async (input: HolderInput): Promise<object> => {
   await expect.poll(() => standby.seen).toEqual(['standby'])
   child.send('go')
   const { db } = await standby.opening
-  const inherited = await readSetting(db, 'by')
-  await writeSetting(db, { key: 'by', value: 'new' })
+  const inherited = await readSetting(db, 'join-token-pin/by')
+  await writeSetting(db, { key: 'join-token-pin/by', value: 'new' })
   child.kill('SIGCONT')
   await expect.poll(() => reports).toHaveLength(3)
-  return { inherited, reports, stored: await readSetting(db, 'by') }
+  return { inherited, reports, stored: await readSetting(db, 'join-token-pin/by') }
 }
 
 export const testLock = (postgres: { readonly server: TestPostgres }): void => {
@@ -49,8 +49,8 @@ export const testLock = (postgres: { readonly server: TestPostgres }): void => {
       whileDown: () => expect.poll(() => standby.seen).toContain('unavailable'),
     })
     const successor = await standby.opening
-    await expect(writeSetting(db, { key: 'by', value: 'late' })).rejects.toThrow('was lost')
-    expect(await readSetting(successor.db, 'by')).toBe('old')
+    await expect(writeSetting(db, { key: 'join-token-pin/by', value: 'late' })).rejects.toThrow('was lost')
+    expect(await readSetting(successor.db, 'join-token-pin/by')).toBe('old')
     await successor.close()
     expect([active.lost.length, standby.lost.length]).toEqual([1, 0])
   })
@@ -64,7 +64,9 @@ export const testLock = (postgres: { readonly server: TestPostgres }): void => {
       kind === 'transaction' ? transact(db, (trx) => writeSetting(trx, BY_OLD)) : writeSetting(db, BY_OLD)
     await expect(write).rejects.toThrow('another coordinator has taken over')
     expect(lost).toHaveLength(1)
-    expect(await postgres.server.admin("select from setting where key = 'by'", url)).toEqual([])
+    expect(await postgres.server.admin("select from setting where key = 'join-token-pin/by'", url)).toEqual(
+      [],
+    )
   })
 
   it('a full disk fails only the statement, but a commit that fails ends the session', async () => {
@@ -79,9 +81,9 @@ export const testLock = (postgres: { readonly server: TestPostgres }): void => {
     const { db } = await opening
     const insert = db.insertInto('fence').values({ resource: 'a', value: 1 })
     await expect(insert.execute()).rejects.toMatchObject({ code: 'storage.full' })
-    expect([await readSetting(db, 'by'), lost]).toEqual([null, []])
+    expect([await readSetting(db, 'join-token-pin/by'), lost]).toEqual([null, []])
     await expect(writeSetting(db, BY_OLD)).rejects.toThrow('a commit failed')
-    await expect(readSetting(db, 'by')).rejects.toThrow('a commit failed')
+    await expect(readSetting(db, 'join-token-pin/by')).rejects.toThrow('a commit failed')
     expect(lost).toHaveLength(1)
   })
 }

@@ -150,7 +150,7 @@ describe('commit', () => {
           order(fired, { run: null, endedAt: 9, state: DONE }),
           order(`${fixture.host.id}/prune-a/1`, { endedAt: 9 }),
         ],
-        settings: [{ key: 'colour', value: 'green' }],
+        settings: [{ key: 'join-token-pin/colour', value: 'green' }],
       },
       {
         runs: [
@@ -213,7 +213,7 @@ describe('commit', () => {
         (await sql.raw(`PRAGMA ${pragma}`).execute(context.db)).rows
       const [count] = (await pages('page_count')) as { page_count: number }[]
       await pages(`max_page_count = ${String(count?.page_count)}`)
-      const full = { settings: [{ key: 'long', value: 'x'.repeat(1_000_000) }] }
+      const full = { settings: [{ key: 'join-token-pin/long', value: 'x'.repeat(1_000_000) }] }
       await expect(change(full)).rejects.toMatchObject({ code: 'SQLITE_FULL' })
       expect(context.state.disk.isFull).toBe(true)
       const labels = { site: 'x'.repeat(1_000_000) }

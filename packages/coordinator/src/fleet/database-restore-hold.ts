@@ -5,9 +5,8 @@ import { isDisruptive } from '../core/planner/actions/action.ts'
 import { orderDeadline } from '../core/run/order-deadline.ts'
 import type { Changes } from '../store/changes.ts'
 import type { OrderRow } from '../store/orders.ts'
-import { IS_BACKUP_SETTING } from '../store/settings.ts'
 import { summarizeHost } from './state/host-summary.ts'
-import { DB_RESTORE_SETTING_KEY, type DatabaseRestoreRecord } from './state/recovery.ts'
+import type { DatabaseRestoreRecord } from '../store/setting-values.ts'
 import type { KindsWithPolicy } from '../store/restore-policies.ts'
 
 type HoldContext = CommitDeps & Pick<Context, 'log'>
@@ -18,7 +17,7 @@ export const saveDatabaseRestoreRecord = async (
   record: DatabaseRestoreRecord,
   otherChanges: Changes = {},
 ): Promise<void> => {
-  const settings = [{ key: DB_RESTORE_SETTING_KEY, value: record } as const, ...(otherChanges.settings ?? [])]
+  const settings = [{ key: 'restore', value: record } as const, ...(otherChanges.settings ?? [])]
   await commit(context, { ...otherChanges, settings })
   context.state.recovery.restore = record
 }
@@ -88,7 +87,7 @@ export const pauseAfterDatabaseRestore = async (
     { ...cause, since, hosts, confirmed: null },
     {
       ...work,
-      settings: [{ key: IS_BACKUP_SETTING, value: false }],
+      settings: [{ key: 'is-backup', value: false }],
       events: [{ at: since, said: message }, ...events],
     },
   )

@@ -15,7 +15,6 @@ import { addonsView } from './status/addons.ts'
 type Deps = CommitDeps & Pick<Context, 'keys' | 'dataDir' | 'wallTime' | 'withLock'>
 
 /** Key of the setting that lists the warnings that were already emitted and still apply. */
-const EMITTED_SETTING_KEY = 'foretold'
 
 /** Warnings about upcoming problems, keyed by cluster and message code. */
 export type EarlyWarnings = ReadonlyMap<string, NewEvent>
@@ -65,13 +64,13 @@ export const emitEarlyWarnings = async (context: Deps, before: EarlyWarnings): P
   ])
   await context.withLock(async () => {
     await recordHostFreeSpace(context)
-    const emitted = (await readSetting<readonly string[]>(context.db, EMITTED_SETTING_KEY)) ?? []
+    const emitted = (await readSetting(context.db, 'foretold')) ?? []
     const kept = emitted.filter((key) => warnings.has(key))
     const fresh = [...warnings].filter(([key]) => before.has(key) && !emitted.includes(key))
     if (fresh.length === 0 && kept.length === emitted.length) return
     const value = [...kept, ...fresh.map(([key]) => key)]
     await commit(context, {
-      settings: [{ key: EMITTED_SETTING_KEY, value }],
+      settings: [{ key: 'foretold', value }],
       events: fresh.map(([, event]) => event),
     })
   })

@@ -1,7 +1,7 @@
 import type { HostId, Time } from '@drover/protocol'
 import { commit } from '../fleet/commit.ts'
 import type { Context } from '../fleet/context.ts'
-import { type FreeSpaceSample, freeSpaceSetting } from '../fleet/state/free-space.ts'
+import type { FreeSpaceSample } from '../store/setting-values.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'publishEvent'>
@@ -31,6 +31,8 @@ export const recordHostFreeSpace = async (context: Deps): Promise<void> => {
     return next === null ? [] : [[id, [...(freeSpace.get(id) ?? []), next].slice(-MAX_SAMPLES)] as const]
   })
   if (updates.length === 0) return
-  await commit(context, { settings: [freeSpaceSetting(new Map([...freeSpace, ...updates]))] })
+  await commit(context, {
+    settings: [{ key: 'free-space', value: Object.fromEntries(new Map([...freeSpace, ...updates])) }],
+  })
   for (const [id, samples] of updates) freeSpace.set(id, samples)
 }

@@ -4,13 +4,11 @@ import { deleteNamedSecret, readNamedSecret, writeNamedSecret } from './named-se
 import { readSetting, writeSetting } from './settings.ts'
 import { transact } from './transact.ts'
 
-const SETTING = 'backup-targets'
-
 const secretNameOf = (target: string): string => `backup-target/${target}`
 
 /** Reads all backup targets, sorted by name. */
 export const readBackupTargets = async (db: Db): Promise<readonly BackupTarget[]> =>
-  (await readSetting<readonly BackupTarget[]>(db, SETTING)) ?? []
+  (await readSetting(db, 'backup-targets')) ?? []
 
 const readOtherTargets = async (db: Db, name: string): Promise<readonly BackupTarget[]> =>
   (await readBackupTargets(db)).filter((target) => target.name !== name)
@@ -23,7 +21,10 @@ export const writeBackupTarget = (
 ): Promise<void> =>
   transact(db, async (trx) => {
     const all = [...(await readOtherTargets(trx, target.name)), target]
-    await writeSetting(trx, { key: SETTING, value: all.toSorted((a, b) => (a.name < b.name ? -1 : 1)) })
+    await writeSetting(trx, {
+      key: 'backup-targets',
+      value: all.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+    })
     if (credentials === undefined) return
     const [name, value] = [secretNameOf(target.name), JSON.stringify(credentials)]
     await writeNamedSecret(trx, { name, value, kek, now: target.updatedAt })
@@ -34,6 +35,6 @@ export const readTargetCredentials = async (db: Db, name: string, kek: Uint8Arra
 
 export const deleteBackupTarget = (db: Db, name: string): Promise<void> =>
   transact(db, async (trx) => {
-    await writeSetting(trx, { key: SETTING, value: await readOtherTargets(trx, name) })
+    await writeSetting(trx, { key: 'backup-targets', value: await readOtherTargets(trx, name) })
     await deleteNamedSecret(trx, secretNameOf(name))
   })

@@ -9,7 +9,7 @@ import { copyDatabase, isEmptyDatabase } from './copy-database.ts'
 import type { Db } from './db.ts'
 import { appendEvent } from './events.ts'
 import { insertionOrder } from './insertion-order.ts'
-import { IS_BACKUP_SETTING, readSetting } from './settings.ts'
+import { readSetting } from './settings.ts'
 import { writeCopiedBackup } from './sqlite/backup.ts'
 import { MIGRATIONS } from './sqlite/migrations/index.ts'
 import { openSqlite } from './sqlite/open.ts'
@@ -112,8 +112,5 @@ it('a backup is a SQLite file with the same rows, and is marked as a backup', as
   await backup(join(fixture.folder, 'backup.db'))
   const copy = await openFile('backup.db')
   expect({ ...(await dump(copy)), setting: [] }).toEqual({ ...(await dump(db)), setting: [] })
-  expect([await readSetting(copy, IS_BACKUP_SETTING), await readSetting(db, IS_BACKUP_SETTING)]).toEqual([
-    true,
-    null,
-  ])
+  expect([await readSetting(copy, 'is-backup'), await readSetting(db, 'is-backup')]).toEqual([true, null])
 })

@@ -86,7 +86,7 @@ export const writeJoinTokenPin = (db: Db, id: string, pin: string): Promise<void
   writeSetting(db, { key: `join-token-pin/${id}`, value: pin })
 
 export const readJoinTokenPin = (db: Db, id: string): Promise<string | null> =>
-  readSetting<string>(db, `join-token-pin/${id}`)
+  readSetting(db, `join-token-pin/${id}`)
 
 /** One use of a join token by a host, at `now` in milliseconds. */
 export type JoinTokenUse = { readonly id: string; readonly host: string; readonly now: Time }

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { TABLE_RESTORE_POLICIES } from './restore-policies.ts'
 import { MIGRATIONS } from './sqlite/migrations/index.ts'
 
-// For settings, the compiler checks this: a key's type is derived from the policies.
+// For settings, the compiler checks this: `defineSetting` requires a policy.
 it('every table declares what a database restore does with it', () => {
   const raw = new Database(':memory:').exec(MIGRATIONS.join(';'))
   onTestFinished(() => void raw.close())

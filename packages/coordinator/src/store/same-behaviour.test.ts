@@ -93,7 +93,7 @@ it('accepts an empty list, and a fraction or a huge number as a bound', async ()
 
 it('runs concurrent writes and transactions in the order in which they were started', async () => {
   const { db } = fixture.opened
-  const write = (value: number, trx = db) => writeSetting(trx, { key: 'a', value })
+  const write = (value: number, trx = db) => writeSetting(trx, { key: 'epoch', value })
   await Promise.all([transact(db, (trx) => write(1, trx)), write(2), transact(db, (trx) => write(3, trx))])
-  expect(await readSetting(db, 'a')).toBe(3)
+  expect(await readSetting(db, 'epoch')).toBe(3)
 })

@@ -1,27 +1,74 @@
+import type { Selectable } from 'kysely'
+import { API_LEVEL } from '@drover/protocol'
 import type { Db } from './db.ts'
-import { JSON_VERSION, parseStoredJson, settingDocument } from './json/index.ts'
+import { JSON_VERSION, parseStoredJson } from './json/index.ts'
+import type { Schema } from './schema.ts'
+import { type SettingName, SETTINGS, type SettingValue } from './setting-table.ts'
 import { transact } from './transact.ts'
-import type { SettingName } from './restore-policies.ts'
 
-/** A stored setting, or null. `T` is the type that `json/documents.ts` validates for this key. */
-export const readSetting = async <T>(db: Db, key: string): Promise<T | null> => {
-  const row = await db.selectFrom('setting').selectAll().where('key', '=', key).executeTakeFirst()
-  if (row === undefined) return null
-  return parseStoredJson(settingDocument(key), row.value, {
-    table: 'setting',
-    id: key,
-    version: row.json_version,
-  }) as T
+/** A setting that exists once for each host, cluster or token has that one's ID after a slash. */
+type SettingKey<N extends SettingName> = N | `${N}/${string}`
+type NameOf<K> = K extends `${infer N extends SettingName}/${string}` ? N : K & SettingName
+
+/** A key and its value, which is stored as JSON. */
+export type Setting = {
+  [N in SettingName]: { readonly key: SettingKey<N>; readonly value: SettingValue<N> }
+}[SettingName]
+
+const parseSetting = <N extends SettingName>({
+  key,
+  value,
+  json_version: version,
+}: Selectable<Schema['setting']>): SettingValue<N> => {
+  const name = key.split('/')[0] as N
+  const document = { name: `setting ${name}`, schema: SETTINGS[name].schema }
+  return parseStoredJson<unknown>(document, value, { table: 'setting', id: key, version }) as SettingValue<N>
 }
 
-/**
- * The setting that marks a database as a backup. A coordinator that starts on it pauses runs and automatic
- * changes until an admin confirms the restore.
- */
-export const IS_BACKUP_SETTING = 'is-backup'
+export const readSetting = async <K extends SettingKey<SettingName>>(
+  db: Db,
+  key: K,
+): Promise<SettingValue<NameOf<K>> | null> => {
+  const row = await db
+    .selectFrom('setting')
+    .selectAll()
+    .where('key', '=', key as string)
+    .executeTakeFirst()
+  return row === undefined ? null : parseSetting<NameOf<K>>(row)
+}
 
-/** A key and its value, which is stored as JSON. A new key needs a restore policy. */
-export type Setting = { readonly key: SettingName | `${SettingName}/${string}`; readonly value: unknown }
+/** Reads a setting whose fields all have defaults, or that is a map. */
+export const readSettingOrDefault = async <
+  N extends
+    | 'agent-updates'
+    | 'backup-hosts'
+    | 'backup-holders'
+    | 'drills'
+    | 'free-space'
+    | 'kubeconfigs'
+    | 'mutes',
+>(
+  db: Db,
+  name: N,
+): Promise<SettingValue<N>> =>
+  ((await readSetting(db, name)) ?? SETTINGS[name].schema.parse({})) as SettingValue<N>
+
+const KEYS_PER_QUERY = 500
+
+/** Reads the settings `NAME/ID` for these IDs, by ID. */
+export const readSettingsById = async <N extends SettingName>(
+  db: Db,
+  name: N,
+  ids: readonly string[],
+): Promise<ReadonlyMap<string, SettingValue<N>>> => {
+  const values = new Map<string, SettingValue<N>>()
+  for (let at = 0; at < ids.length; at += KEYS_PER_QUERY) {
+    const keys = ids.slice(at, at + KEYS_PER_QUERY).map((id) => `${name}/${id}`)
+    for (const row of await db.selectFrom('setting').selectAll().where('key', 'in', keys).execute())
+      values.set(row.key.slice(name.length + 1), parseSetting<N>(row))
+  }
+  return values
+}
 
 export const writeSetting = async (db: Db, { key, value }: Setting): Promise<void> => {
   const row = { key, value: JSON.stringify(value), json_version: JSON_VERSION }
@@ -32,13 +79,16 @@ export const writeSetting = async (db: Db, { key, value }: Setting): Promise<voi
     .execute()
 }
 
+export const readDefaultApiLevel = async (db: Db): Promise<number> =>
+  (await readSetting(db, 'api-level')) ?? API_LEVEL
+
 /**
  * Increments and returns the epoch, which counts the coordinator's starts. Hosts refuse steps from an older
  * epoch.
  */
 export const incrementEpoch = async (db: Db): Promise<number> =>
   transact(db, async (trx) => {
-    const epoch = ((await readSetting<number>(trx, 'epoch')) ?? 0) + 1
+    const epoch = ((await readSetting(trx, 'epoch')) ?? 0) + 1
     await writeSetting(trx, { key: 'epoch', value: epoch })
     return epoch
   })
@@ -67,19 +117,13 @@ export const writeFence = async (db: Db, { resource, value }: Fence): Promise<vo
 }
 
 /**
- * The setting that stores the highest coordinator start counter (epoch) reported by a host, if it is above
- * this coordinator's own.
- */
-export const EPOCH_SEEN_SETTING = 'epoch-seen'
-
-/**
  * Raises the stored start counter (epoch) to the highest that a host has reported. Returns both values as
  * they were before.
  */
 export const raiseEpochToHighestSeen = (db: Db): Promise<{ readonly epoch: number; readonly seen: number }> =>
   transact(db, async (trx) => {
-    const epoch = (await readSetting<number>(trx, 'epoch')) ?? 0
-    const seen = (await readSetting<number>(trx, EPOCH_SEEN_SETTING)) ?? 0
+    const epoch = (await readSetting(trx, 'epoch')) ?? 0
+    const seen = (await readSetting(trx, 'epoch-seen')) ?? 0
     if (seen > epoch) await writeSetting(trx, { key: 'epoch', value: seen })
     return { epoch, seen }
   })

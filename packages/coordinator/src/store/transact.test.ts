@@ -14,11 +14,11 @@ describe('transact', () => {
     const { db } = fixture.opened
     await expect(
       transact(db, async (trx) => {
-        await writeSetting(trx, { key: 'a', value: 1 })
+        await writeSetting(trx, { key: 'epoch', value: 1 })
         throw new Error('no')
       }),
     ).rejects.toThrow('no')
-    expect(await readSetting(db, 'a')).toBeNull()
+    expect(await readSetting(db, 'epoch')).toBeNull()
   })
 
   it('a failed statement fails the rest of its transaction and the commit, even if its error is caught', async () => {
@@ -27,7 +27,7 @@ describe('transact', () => {
     const ignoring = transact(db, async (trx) => {
       await insertFence(trx)
       await expect(insertFence(trx)).rejects.toThrow(/unique constraint/i)
-      await expect(writeSetting(trx, { key: 'a', value: 1 })).rejects.toThrow(/unique constraint/i)
+      await expect(writeSetting(trx, { key: 'epoch', value: 1 })).rejects.toThrow(/unique constraint/i)
     })
     await expect(ignoring).rejects.toThrow(/^(?:UNIQUE constraint|duplicate key)/)
     expect(await db.selectFrom('fence').selectAll().execute()).toEqual([])
@@ -39,13 +39,13 @@ describe('transact', () => {
   it('rejects a query that bypasses its transaction and would deadlock', async () => {
     const { db } = fixture.opened
     const bypassing = transact(db, async (trx) => {
-      await writeSetting(trx, { key: 'a', value: 1 })
-      await readSetting(db, 'a')
+      await writeSetting(trx, { key: 'epoch', value: 1 })
+      await readSetting(db, 'epoch')
     })
     await expect(bypassing).rejects.toThrow('use trx')
     await expect(transact(db, () => transact(db, () => Promise.resolve(1)))).rejects.toThrow('use trx')
-    expect(await readSetting(db, 'a')).toBeNull()
-    await writeSetting(db, { key: 'a', value: 2 })
+    expect(await readSetting(db, 'epoch')).toBeNull()
+    await writeSetting(db, { key: 'epoch', value: 2 })
   })
 
   it('no source file other than transact.ts begins a database transaction', () => {
@@ -61,12 +61,12 @@ describe('transact', () => {
   it('calls onCommit before and after each commit, but not for reads', async () => {
     const seen: string[] = []
     await fixture.reopen({ onCommit: (when) => seen.push(when) })
-    await readSetting(fixture.opened.db, 'a')
+    await readSetting(fixture.opened.db, 'epoch')
     expect(seen).toEqual([])
-    await writeSetting(fixture.opened.db, { key: 'a', value: 1 })
+    await writeSetting(fixture.opened.db, { key: 'epoch', value: 1 })
     await transact(fixture.opened.db, async (trx) => {
-      await writeSetting(trx, { key: 'b', value: 1 })
-      await writeSetting(trx, { key: 'c', value: 1 })
+      await writeSetting(trx, { key: 'epoch-seen', value: 1 })
+      await writeSetting(trx, { key: 'legacy-backups-until', value: 1 })
     })
     expect(seen).toEqual(['before', 'after', 'before', 'after'])
   })

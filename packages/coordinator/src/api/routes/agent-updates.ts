@@ -5,11 +5,12 @@ import { manifestOf, ownAgentsOf } from '../../hosts/agent-updates/releases.ts'
 import { changeAgentUpdates, setReleaseKey } from '../../hosts/agent-updates/settings.ts'
 import type { Context } from '../../fleet/context.ts'
 import { policyHoldOf, startAgentUpdate } from '../../automation/rollouts/start-agent-update.ts'
-import { readAgentUpdates, type StoredAgentUpdates } from '../../store/agent-updates.ts'
 import { rolloutView } from '../../automation/rollouts/rollout-view.ts'
 import type { Handlers } from '../types.ts'
+import { readSettingOrDefault } from '../../store/settings.ts'
+import type { SettingValue } from '../../store/setting-table.ts'
 
-const signatureView = ({ signed }: StoredAgentUpdates): AgentUpdateSettings['signed'] => {
+const signatureView = ({ signed }: SettingValue<'agent-updates'>): AgentUpdateSettings['signed'] => {
   const manifest = signed === null ? null : manifestOf(signed)
   if (signed === null || manifest === null) return null
   const { releases, signedAt, expiresAt } = manifest
@@ -17,7 +18,7 @@ const signatureView = ({ signed }: StoredAgentUpdates): AgentUpdateSettings['sig
 }
 
 const settingsView = async (context: Context): Promise<AgentUpdateSettings> => {
-  const settings = await readAgentUpdates(context.db)
+  const settings = await readSettingOrDefault(context.db, 'agent-updates')
   return {
     key: settings.key,
     policy: settings.policy,
@@ -31,7 +32,7 @@ export const agentUpdateHandlers: Handlers<'agent-update'> = {
   'agent-update.read': settingsView,
 
   'agent-update.list': async (context, { query }) => {
-    const { key, rotations } = await readAgentUpdates(context.db)
+    const { key, rotations } = await readSettingOrDefault(context.db, 'agent-updates')
     const target = { agents: ownAgentsOf(context.assets), key: query.key ?? key, rotations }
     return (await readStandings(context, activeHostIds(context.state), target))
       .map((standing) => hostUpdateView(context.state, standing))

@@ -1,7 +1,7 @@
-import { API_LEVEL, type ApiLevels, DroverError, createMessage } from '@drover/protocol'
+import { API_LEVEL, type ApiLevels, createMessage, DroverError } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
-import { defaultApiLevelSetting, readDefaultApiLevel } from '../../store/api-level.ts'
+import { readDefaultApiLevel } from '../../store/settings.ts'
 import { isValidToken, readApiToken, readApiTokens } from '../../store/api-tokens.ts'
 import type { Handlers } from '../types.ts'
 
@@ -26,7 +26,7 @@ export const apiLevelHandlers: Handlers<'level'> = {
     const message = createMessage('api-level.set', { who: principal.name, level })
     await context.withLock(() =>
       commit(context, {
-        settings: [defaultApiLevelSetting(level)],
+        settings: [{ key: 'api-level', value: level }],
         events: [{ at: context.now(), said: message }],
       }),
     )

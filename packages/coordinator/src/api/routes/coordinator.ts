@@ -1,9 +1,9 @@
 import { once } from '@drover/protocol'
 import { specJsonSchemaText } from '@drover/protocol/spec'
+import { signKeyRotationRecord, toBase64Url } from '@drover/protocol/node'
 import { isPageNavigation, sendPageFile } from '../responses/web-page.ts'
 import type { Handlers } from '../types.ts'
-import { EPOCH_SEEN_SETTING, readSetting } from '../../store/settings.ts'
-import { signKeyRotationRecord, toBase64Url } from '@drover/protocol/node'
+import { readSetting } from '../../store/settings.ts'
 import type { Context } from '../../fleet/context.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { isSuperseded } from '../../fleet/state/recovery.ts'
@@ -31,7 +31,7 @@ export const coordinatorHandlers: Handlers<'api' | 'health' | 'succession' | 'ta
    * or if a host has seen a higher coordinator start counter (epoch) than ours.
    */
   'health.read': async ({ db, epoch, version, state }) => {
-    const { database, isLatest } = await readSetting<number>(db, EPOCH_SEEN_SETTING).then(
+    const { database, isLatest } = await readSetting(db, 'epoch-seen').then(
       (seen) => ({
         database: state.disk.isFull ? ('failed' as const) : ('ok' as const),
         isLatest: (seen ?? 0) <= epoch && !isSuperseded(state),

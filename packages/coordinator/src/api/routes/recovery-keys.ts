@@ -5,7 +5,7 @@ import { CONVERT_BACKUPS_TASK } from '../../backups/snapshots/convert-backups.ts
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
-import { readRecoveryKeys, recoveryKeysSetting } from '../../store/recovery-keys.ts'
+import { readRecoveryKeys } from '../../store/recovery-keys.ts'
 import type { Handlers } from '../types.ts'
 import { RECORD_NAMES } from '../../fleet/revocations.ts'
 
@@ -23,7 +23,7 @@ const addRecipient = (context: Deps, recipient: string, by: string): Promise<Rec
       )
     const removedAt = context.removals.removedUpTo(RECORD_NAMES.recoveryKey(recipient))
     const added = { recipient, addedAt: Math.max(context.wallTime(), removedAt + 1), by }
-    await commit(context, { settings: [recoveryKeysSetting([...all, added])] })
+    await commit(context, { settings: [{ key: 'recovery-keys', value: [...all, added] }] })
     wakeTask(context.state, CONVERT_BACKUPS_TASK)
     return added
   })
@@ -53,7 +53,9 @@ export const recoveryKeyHandlers: Handlers<'recovery-key'> = {
           'resource.conflict',
           'this is the last recovery key: first create another with drover backup key create',
         )
-      await commit(context, { settings: [recoveryKeysSetting(all.filter((one) => one !== removed))] })
+      await commit(context, {
+        settings: [{ key: 'recovery-keys', value: all.filter((one) => one !== removed) }],
+      })
       context.removals.addRecord(RECORD_NAMES.recoveryKey(recipient), removed.addedAt)
       return removed
     }),

@@ -11,10 +11,10 @@ import {
   writeJoinTokenPin,
 } from '../../store/join-tokens.ts'
 import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
-import { readAgentUpdates } from '../../store/agent-updates.ts'
 import { revokeToken } from './helpers/revoke-token.ts'
 import type { Handlers } from '../types.ts'
 import { requireHost } from '../../fleet/require-host.ts'
+import { readSettingOrDefault } from '../../store/settings.ts'
 
 // These patterns match curl's exit code, a comma and its message. `is_temporary` in deploy/install.sh has the
 // same ones.
@@ -92,7 +92,11 @@ export const tokenHandlers: Handlers<'token'> = {
     }
     if (isLongLived(row)) await writeJoinTokenPin(context.db, row.id, context.keys.pin)
     await insertJoinToken(context.db, row)
-    const line = buildJoinCommand(context, formatToken(token), (await readAgentUpdates(context.db)).key)
+    const line = buildJoinCommand(
+      context,
+      formatToken(token),
+      (await readSettingOrDefault(context.db, 'agent-updates')).key,
+    )
     return { token: await joinTokenView(context, row), line, expiresAt: row.expiresAt, uses: body.count }
   },
 

@@ -2,12 +2,11 @@ import { type CoordinatorRecovery, formatNameList } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { RECORD_NAMES } from '../../fleet/revocations.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { readAgentUpdates } from '../../store/agent-updates.ts'
-import { readBackupHostSettings } from '../../store/backup-hosts.ts'
 import { readBackupTargets } from '../../store/backup-targets.ts'
 import { readNotificationChannels } from '../../store/notification-channels.ts'
 import { readRecipients } from '../../store/recovery-keys.ts'
 import type { KindsWithPolicy } from '../../store/restore-policies.ts'
+import { readSettingOrDefault } from '../../store/settings.ts'
 
 export type RestoredRecordsDeps = Pick<Context, 'db' | 'state' | 'removals'>
 type Entries = NonNullable<CoordinatorRecovery['records']>
@@ -43,7 +42,7 @@ const recoveryKeys = async (context: RestoredRecordsDeps): Promise<Entries> => {
 }
 
 const agentUpdates = async ({ db, removals }: RestoredRecordsDeps): Promise<Entries> => {
-  const { key, policy } = await readAgentUpdates(db)
+  const { key, policy } = await readSettingOrDefault(db, 'agent-updates')
   const isRotated = key === null && removals.all().some((id) => id.startsWith('release-key-'))
   return [
     ...listed('release key', isRotated ? ['rotated since the backup'] : [], 'drover release-key register'),
@@ -65,7 +64,7 @@ const REPORTS: Readonly<Record<ListedKind, (context: RestoredRecordsDeps) => Pro
       'drover backup target list',
     ),
   'backup-hosts': async ({ db, state }) => {
-    const { only, exclude } = await readBackupHostSettings(db)
+    const { only, exclude } = await readSettingOrDefault(db, 'backup-hosts')
     const names = (ids: typeof only): string => formatNameList(ids.map((id) => hostNameOf(state, id)))
     const limits = [only.length > 0 && `only ${names(only)}`, exclude.length > 0 && `not ${names(exclude)}`]
     return listed(

@@ -35,7 +35,7 @@ const collectArchives = async (context: Context, work: string) => {
     mkdirSync(work, { recursive: true, mode: 0o700 })
     const database = join(work, 'drover.db')
     await backup(database)
-    const epoch = (await readSetting<number>(db, 'epoch')) ?? 0
+    const epoch = (await readSetting(db, 'epoch')) ?? 0
     const own = await writeCoordinatorArchive(
       {
         db,

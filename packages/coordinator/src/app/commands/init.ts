@@ -26,7 +26,7 @@ import {
 import { openDatabase } from '../startup/open-database.ts'
 import { loginDetailsOf } from '../../system/login-details.ts'
 import { insertApiToken } from '../../store/api-tokens.ts'
-import { readRecoveryKeys, recoveryKeysSetting } from '../../store/recovery-keys.ts'
+import { readRecoveryKeys } from '../../store/recovery-keys.ts'
 import { writeSetting } from '../../store/settings.ts'
 import { ADVERTISE_HINT, ARGUMENT_PARSERS, parseListenAddress, refuseCommand } from './arguments.ts'
 import { fileErrorText } from '../../system/file-error-text.ts'
@@ -142,7 +142,7 @@ const ensureRecoveryKey = async (
     if ((await readRecoveryKeys(db)).length > 0) return
     const { recipient, text } = await generateRecoveryKey(signing.publicKey)
     if (file !== undefined) writeKeyFile(file, text)
-    await writeSetting(db, recoveryKeysSetting([{ recipient, addedAt: target.now, by: owner }]))
+    await writeSetting(db, { key: 'recovery-keys', value: [{ recipient, addedAt: target.now, by: owner }] })
     show(formatNewRecoveryKey(file === undefined ? { text } : { file }))
   } finally {
     await close()

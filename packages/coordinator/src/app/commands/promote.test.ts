@@ -28,8 +28,7 @@ const connect = async (maxEpochSeen: number): Promise<void> => {
 }
 const status = async (): Promise<unknown> =>
   (await callApi(fixture.coordinator, 'GET /api/v1/health', {})).json['status']
-const stored = (key: string): Promise<number | null> =>
-  readSetting<number>(fixture.coordinator.context.db, key)
+const stored = (key: string): Promise<number | null> => readSetting(fixture.coordinator.context.db, key)
 const errors = (): string[] =>
   fixture.coordinator.lines.filter((line) => line.level === 'error').map((line) => line.sentence)
 const promoteHere = (): Promise<string> =>

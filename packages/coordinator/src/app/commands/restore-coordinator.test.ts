@@ -63,7 +63,7 @@ beforeAll(async () => {
     ['stale', 4, 1],
   ] as const) {
     await withDatabase(old, async (db) => {
-      await writeSetting(db, { key: 'marker', value: marker })
+      await writeSetting(db, { key: 'join-token-pin/marker', value: marker })
       await writeSetting(db, { key: 'epoch', value: epoch })
     })
     const context = { dataDir: old, now: NOW - hours * HOUR, version: '0.5.0', out: () => undefined }
@@ -110,7 +110,7 @@ describe('restore from encrypted backups', () => {
   it('restores the newest backup of the latest epoch, with the same keys and a later term', async () => {
     expect(await restore(['--advertise', 'https://[fd00::5]:8443/'], 'y')).toBe(0)
     expect(run.output).toMatch(/taken +2 h ago[^]*address +https:\/\/\[fd00::5\]:8443 \(was https:\/\/127/)
-    expect(await setting('marker')).toBe('newest')
+    expect(await setting('join-token-pin/marker')).toBe('newest')
     expect(isLaterTerm(Number(await setting('epoch')), 5)).toBe(true)
     expect((await readKeys(home)).pin).toBe((await readKeys(old)).pin)
     expect(readSettings(home).listen).toEqual({ host: '::', port: readSettings(old).listen.port })
@@ -125,14 +125,17 @@ describe('restore from encrypted backups', () => {
   ])('falls back to an older backup, and says why, if the newest is %s', async (_, damage, cause) => {
     damage()
     expect(await restore()).toBe(0)
-    expect([await setting('marker'), run.output]).toEqual(['older', expect.stringContaining(cause)])
+    expect([await setting('join-token-pin/marker'), run.output]).toEqual([
+      'older',
+      expect.stringContaining(cause),
+    ])
   })
 
   it('ignores a later backup that another coordinator encrypted to the same recovery key', async () => {
     const recipients = readFileSync(keyFile, 'utf8').match(/age1\w+/g) ?? []
     await writeTestArchive(source, newManifestKeys(), { cluster: null, epoch: 99, at: NOW, recipients })
     await restore()
-    expect([await setting('marker'), run.output]).toEqual([
+    expect([await setting('join-token-pin/marker'), run.output]).toEqual([
       'newest',
       expect.stringContaining('another coord'),
     ])
@@ -164,7 +167,7 @@ describe('restore from encrypted backups', () => {
     expect(existsSync(home.root)).toBe(false)
     const [, , older = ''] = run.output.split('\n')
     await restore(['--yes', '--backup', older.split(/ +/)[1] ?? ''])
-    expect(await setting('marker')).toBe('older')
+    expect(await setting('join-token-pin/marker')).toBe('older')
   })
 
   it("skips a backup that the target can't deliver, and knows which unreadable files may be newer", async () => {
@@ -220,7 +223,10 @@ describe('restore from encrypted backups, on a machine that has data', () => {
       renameSync(join(home.root, name), join(home.root, 'before-restore-unfinished', name))
     await restore()
     expect(globSync(`${home.root}/before-*`).map((folder) => readdirSync(folder))).toEqual([PREVIOUS])
-    expect([await setting('marker'), existsSync(home.stagedSigning)]).toEqual(['newest', false])
+    expect([await setting('join-token-pin/marker'), existsSync(home.stagedSigning)]).toEqual([
+      'newest',
+      false,
+    ])
     expect(readFileSync(home.removed, 'utf8')).toBe('h-first\nh-second\n')
   })
 

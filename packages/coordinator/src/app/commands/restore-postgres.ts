@@ -2,7 +2,7 @@ import { copyDatabase, isEmptyDatabase } from '../../store/copy-database.ts'
 import { countCoordinators } from '../../store/postgres/lock.ts'
 import { openPostgres } from '../../store/postgres/open.ts'
 import { parsePostgresUrl } from '../../store/postgres/parse-url.ts'
-import { IS_BACKUP_SETTING, readSetting, writeSetting } from '../../store/settings.ts'
+import { readSetting, writeSetting } from '../../store/settings.ts'
 import { openStagedBackup } from '../../store/sqlite/restore-database.ts'
 import { refuseCommand } from './arguments.ts'
 import type { DatabaseCommandContext } from './init.ts'
@@ -32,14 +32,14 @@ export const replacePostgresData = async (
 ): Promise<Replaced> => {
   const live = await openPostgres(url, { nativeBinding })
   try {
-    const epoch = await readSetting<number>(live.db, 'epoch')
+    const epoch = await readSetting(live.db, 'epoch')
     const wasThere = epoch !== null || !(await isEmptyDatabase(live.db))
     if (wasThere) await live.backup(kept)
     const { db, close } = openStagedBackup(staged, nativeBinding)
     try {
-      await writeSetting(db, { key: IS_BACKUP_SETTING, value: true })
+      await writeSetting(db, { key: 'is-backup', value: true })
       // Hosts refuse a coordinator with a lower epoch than they have seen.
-      if (epoch !== null && epoch > ((await readSetting<number>(db, 'epoch')) ?? 0))
+      if (epoch !== null && epoch > ((await readSetting(db, 'epoch')) ?? 0))
         await writeSetting(db, { key: 'epoch', value: epoch })
       await copyDatabase(db, live.db, { replace: true })
     } finally {

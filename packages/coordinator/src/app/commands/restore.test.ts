@@ -43,10 +43,10 @@ beforeEach(async () => {
       db,
       await encryptSecret({ id: 'cluster/home/token', value: new Uint8Array(9), kek, now: 1 }),
     )
-    await writeSetting(db, { key: 'marker', value: 'older' })
+    await writeSetting(db, { key: 'join-token-pin/marker', value: 'older' })
     await writeSetting(db, { key: 'epoch', value: 2 })
     await backup(fixture.copy)
-    await writeSetting(db, { key: 'marker', value: 'newer' })
+    await writeSetting(db, { key: 'join-token-pin/marker', value: 'newer' })
     await writeSetting(db, { key: 'epoch', value: 5 })
   })
 })
@@ -65,7 +65,7 @@ const withDatabase = async <T>(
 }
 const marker = (database = fixture.dataDir.database): Promise<unknown> =>
   withDatabase({ database }, async ({ db }) => [
-    await readSetting(db, 'marker'),
+    await readSetting(db, 'join-token-pin/marker'),
     await readSetting(db, 'epoch'),
   ])
 const run = (args: readonly string[], answer: string | null = null): Promise<number> =>
@@ -80,7 +80,7 @@ const rollbackCopies = (): string[] =>
 /** Kills a process after it has written, which leaves its last writes in a -wal file. */
 const killWriter = async (database: string): Promise<void> => {
   const script = `const raw = new (require('better-sqlite3'))(${JSON.stringify(database)})
-    raw.pragma('wal_autocheckpoint = 0'); raw.exec("insert into setting (key, value) values ('last', '1')"); console.log('written'); setInterval(() => 0, 1000)`
+    raw.pragma('wal_autocheckpoint = 0'); raw.exec("insert into setting (key, value) values ('epoch-seen', '1')"); console.log('written'); setInterval(() => 0, 1000)`
   const child = spawn(process.execPath, ['-e', script], {
     cwd: import.meta.dirname,
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -104,9 +104,11 @@ describe('restore', () => {
     expect(readdirSync(fixture.dataDir.root)).toContain('drover.db-wal')
     expect(await run([fixture.copy, '--yes'])).toBe(0)
     expect(await marker()).toEqual(['older', 5])
-    await withDatabase(fixture.dataDir, async ({ db }) => expect(await readSetting(db, 'last')).toBe(null))
+    await withDatabase(fixture.dataDir, async ({ db }) =>
+      expect(await readSetting(db, 'epoch-seen')).toBe(null),
+    )
     const before = { database: join(fixture.dataDir.root, rollbackCopies()[0] ?? '') }
-    await withDatabase(before, async ({ db }) => expect(await readSetting(db, 'last')).toBe(1))
+    await withDatabase(before, async ({ db }) => expect(await readSetting(db, 'epoch-seen')).toBe(1))
   })
 
   it('restore replaces a damaged database, keeps a copy of it and suggests running promote', async () => {
@@ -124,7 +126,7 @@ describe('restore', () => {
     await killWriter(database)
     for (const end of ['', '-wal']) copyFileSync(database + end, live + end)
     expect(await run([live, '--yes'])).toBe(0)
-    await withDatabase(fixture.dataDir, async ({ db }) => expect(await readSetting(db, 'last')).toBe(1))
+    await withDatabase(fixture.dataDir, async ({ db }) => expect(await readSetting(db, 'epoch-seen')).toBe(1))
   })
 
   const edit = (sql: string): void => {

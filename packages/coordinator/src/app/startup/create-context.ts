@@ -100,8 +100,7 @@ const loadContext = async (
   const { now = createMonotonicClock({ wallTime }), hostWaitTimeoutMs = 8_000 } = options
   const [{ db }, settings] = [opened, readSettings(dataDir)]
   const machine: Machine = { settings, version, addresses }
-  if (publisher === null)
-    await activateNextSigningKey(dataDir, ((await readSetting<number>(db, 'epoch')) ?? 0) + 1)
+  if (publisher === null) await activateNextSigningKey(dataDir, ((await readSetting(db, 'epoch')) ?? 0) + 1)
   const keys = await readKeys(dataDir)
   const epoch = await incrementEpoch(db)
   const shareFiles: Context['shareFiles'] = async (paths) =>

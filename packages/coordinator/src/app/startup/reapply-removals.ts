@@ -1,11 +1,10 @@
-import { agentUpdatesRow, readAgentUpdates } from '../../store/agent-updates.ts'
 import { deleteBackupTarget, readBackupTargets } from '../../store/backup-targets.ts'
 import { deleteClusterSecrets, readClusterSecrets } from '../../store/cluster-secrets.ts'
 import { readClusters } from '../../store/clusters.ts'
 import type { Db } from '../../store/db.ts'
 import { deleteNotificationChannel, readNotificationChannels } from '../../store/notification-channels.ts'
-import { readRecoveryKeys, recoveryKeysSetting } from '../../store/recovery-keys.ts'
-import { writeSetting } from '../../store/settings.ts'
+import { readRecoveryKeys } from '../../store/recovery-keys.ts'
+import { readSettingOrDefault, writeSetting } from '../../store/settings.ts'
 import { RECORD_NAMES, type Revocations } from '../../fleet/revocations.ts'
 
 const removeKeys = async (db: Db, removals: Revocations): Promise<void> => {
@@ -13,10 +12,10 @@ const removeKeys = async (db: Db, removals: Revocations): Promise<void> => {
   const kept = all.filter(
     (key) => key.addedAt > removals.removedUpTo(RECORD_NAMES.recoveryKey(key.recipient)),
   )
-  if (kept.length < all.length) await writeSetting(db, recoveryKeysSetting(kept))
-  const updates = await readAgentUpdates(db)
+  if (kept.length < all.length) await writeSetting(db, { key: 'recovery-keys', value: kept })
+  const updates = await readSettingOrDefault(db, 'agent-updates')
   if (updates.key !== null && removals.removedUpTo(RECORD_NAMES.releaseKey(updates.key)) > 0)
-    await writeSetting(db, agentUpdatesRow({ ...updates, key: null, signed: null }))
+    await writeSetting(db, { key: 'agent-updates', value: { ...updates, key: null, signed: null } })
 }
 
 /** A secret that the restored spec uses stays, because its hosts can't be repaired without it. */

@@ -18,11 +18,12 @@ import type { Context } from '../../fleet/context.ts'
 import { cancelled, mayStillStart } from '../../core/rollouts/control.ts'
 import { isWaitingForTurn, mapItems, type Rollout } from '../../core/rollouts/rollout.ts'
 import { clusterOfHost, type FleetState } from '../../fleet/state/fleet-state.ts'
-import { readAgentUpdates, type StoredAgentUpdates } from '../../store/agent-updates.ts'
 import { readRollout } from '../../store/rollouts.ts'
 import { createRollout, type ItemRequest } from './create-rollout.ts'
 import { outdatedHostsOf, targetOf, type UpdateParams } from './kinds/agent-update.ts'
 import { updateRollout } from './save-rollout.ts'
+import { readSettingOrDefault } from '../../store/settings.ts'
+import type { SettingValue } from '../../store/setting-table.ts'
 
 /** Hosts that are in no cluster form items of this size, so that they have waves too. */
 const UNASSIGNED_PER_ITEM = 50
@@ -69,7 +70,7 @@ const startRollout = (
 const assertCanStart = (
   context: Context,
   { signed, hosts = [] }: AgentUpdateBody,
-  { rotations }: StoredAgentUpdates,
+  { rotations }: SettingValue<'agent-updates'>,
 ): void => {
   const fault = signatureFault(context, signed)
   if (fault !== null) throw fault
@@ -119,7 +120,7 @@ export const startAgentUpdate = async (
   by: string,
 ): Promise<Rollout | null> => {
   const { signed, strategy } = body
-  const settings = await readAgentUpdates(context.db)
+  const settings = await readSettingOrDefault(context.db, 'agent-updates')
   assertCanStart(context, body, settings)
   const params = { signed, rotations: settings.rotations }
   const ids = [...new Set(body.hosts ?? activeHostIds(context.state))]
@@ -147,7 +148,7 @@ export const startAgentUpdate = async (
 /** Returns why the policy may start no rollout, or null. */
 export const policyHoldOf = async (
   context: Context,
-  settings: StoredAgentUpdates,
+  settings: SettingValue<'agent-updates'>,
 ): Promise<string | null> => {
   const again = 'run drover upgrade agents'
   if (settings.signed === null) return `no release is signed yet: ${again}`
@@ -164,7 +165,7 @@ export const policyHoldOf = async (
 /** Starts a rollout of the signed release for the connected hosts that lack it, unless it has failed there. */
 export const applyUpdatePolicy = async (context: Context): Promise<void> => {
   const { state } = context
-  const settings = await readAgentUpdates(context.db)
+  const settings = await readSettingOrDefault(context.db, 'agent-updates')
   if (settings.policy !== 'auto' || settings.signed === null) return
   const params = { signed: settings.signed, rotations: settings.rotations }
   const target = targetOf(context, params)

@@ -3,12 +3,8 @@ import { createMessage, DroverError, type Message } from '@drover/protocol'
 import type { DrillRequest, DrillResult } from '@drover/protocol/backups'
 import { pluralize } from '@drover/protocol/summary'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
-import {
-  type ActiveDrill,
-  type DrillRecord,
-  drillRecordsSetting,
-  type DrillSource,
-} from '../../fleet/state/drills.ts'
+import type { ActiveDrill, DrillSource } from '../../fleet/state/drills.ts'
+import type { DrillRecord } from '../../store/setting-values.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -52,11 +48,12 @@ export const recordDrillResult = (
     const record = recordAfter(drills.records.get(uid), last)
     const all = new Map([...drills.records].filter(([one]) => uids.has(one))).set(uid, record)
     const event = { at: last.at, cluster: name, host: last.host, run: null, said: messageOf(name, last) }
-    await commit(context, { settings: [drillRecordsSetting(all)], events: [event] }).catch(
-      (error: unknown) => {
-        if (!isDiskFault(error)) throw error
-      },
-    )
+    await commit(context, {
+      settings: [{ key: 'drills', value: Object.fromEntries(all) }],
+      events: [event],
+    }).catch((error: unknown) => {
+      if (!isDiskFault(error)) throw error
+    })
     drills.records.set(uid, record)
   })
 

@@ -17,7 +17,6 @@ import { useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { createTransferTicket } from '../../hosts/orders/secrets/transfer-ticket.ts'
 import type { BackupLocation, LocalArchive } from '../../fleet/state/archives.ts'
-import { emptyDrillState, loadDrillRecords } from '../../fleet/state/drills.ts'
 import { openOrders } from '../../fleet/state/fleet-state.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -25,6 +24,7 @@ import { readEvents } from '../../store/events.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { DRILL_TASK } from './drill-task.ts'
 import { drillFolderOf } from './run-drill.ts'
+import { loadFleetState } from '../../fleet/state/load.ts'
 
 const HOUR_MS = 3_600_000
 const PATH = '/api/v1/clusters/home/drills'
@@ -128,8 +128,7 @@ describe('restore drills', () => {
     expect(lastProved).toEqual(last)
     expect([(await fetch()).status, readdirSync(drillFolderOf(context()))]).toEqual([401, []])
     expect(await drillEvents()).toEqual([expect.stringContaining('from offsite restored on node-')])
-    const loaded = emptyDrillState()
-    await loadDrillRecords(context().db, loaded)
+    const { drills: loaded } = await loadFleetState(context().db, 0, context().backups)
     expect(loaded.records.get(home().uid)).toEqual({ last, lastProved })
   })
 

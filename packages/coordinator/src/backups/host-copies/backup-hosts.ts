@@ -15,13 +15,10 @@ import { type FleetState, hostByName } from '../../fleet/state/fleet-state.ts'
 import { HOST_COPIES_TASK } from '../../fleet/state/host-copies.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
-import {
-  type BackupHostSettings,
-  backupHostSettingsRow,
-  readBackupHostSettings,
-} from '../../store/backup-hosts.ts'
 import { hostCopyStatusOf } from './copy-status.ts'
 import { seriesOfCluster } from './update-placement.ts'
+import { readSettingOrDefault } from '../../store/settings.ts'
+import type { SettingValue } from '../../store/setting-table.ts'
 
 const namesOf = (state: FleetState, hosts: readonly HostId[]): readonly string[] =>
   hosts.map((id) => hostNameOf(state, id))
@@ -40,7 +37,7 @@ const idsOf = (state: FleetState, names: readonly string[] | undefined): readonl
 
 const changeMessage = (
   state: FleetState,
-  { only, exclude, budgetBytes }: BackupHostSettings,
+  { only, exclude, budgetBytes }: SettingValue<'backup-hosts'>,
   who: string,
 ): Message =>
   createMessage('copies.settings-changed', {
@@ -61,7 +58,7 @@ const forgetFailedTransfers = ({ hostCopies }: FleetState): void => {
 export const setBackupHosts = (context: ChangeDeps, body: BackupHostsBody, who: string): Promise<void> =>
   context.withLock(async () => {
     const { state } = context
-    const before = await readBackupHostSettings(context.db)
+    const before = await readSettingOrDefault(context.db, 'backup-hosts')
     const { budgetBytes = before.budgetBytes } = body
     const only = idsOf(state, body.only) ?? before.only
     const exclude = idsOf(state, body.exclude) ?? before.exclude
@@ -73,7 +70,7 @@ export const setBackupHosts = (context: ChangeDeps, body: BackupHostsBody, who: 
       )
     const settings = { only, exclude, budgetBytes }
     await commit(context, {
-      settings: [backupHostSettingsRow(settings)],
+      settings: [{ key: 'backup-hosts', value: settings }],
       events: [{ at: context.now(), said: changeMessage(state, settings, who) }],
     })
     if (budgetBytes !== before.budgetBytes) forgetFailedTransfers(state)
@@ -123,7 +120,7 @@ const missingOf = (state: FleetState): BackupHosts['missing'] => {
 }
 
 export const backupHostsView = async ({ db, state }: Pick<Context, 'db' | 'state'>): Promise<BackupHosts> => {
-  const { only, exclude, budgetBytes } = await readBackupHostSettings(db)
+  const { only, exclude, budgetBytes } = await readSettingOrDefault(db, 'backup-hosts')
   return {
     only: namesOf(state, only),
     exclude: namesOf(state, exclude),

@@ -12,7 +12,6 @@ import { isBackgroundOrder, isClusterOrder } from '../../fleet/state/background-
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { CopyHolder } from '../../fleet/state/host-copies.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
-import { readBackupHostSettings } from '../../store/backup-hosts.ts'
 import { readClusterIdentities } from '../../store/cluster-identities.ts'
 import { readMachineIdHash } from '../../system/machine-id.ts'
 import { isCopyable } from './copy-status.ts'
@@ -24,6 +23,7 @@ import { recordOrderResult } from './record-results.ts'
 import { findLocalHosts, isReachable, seriesOfCluster, updatePlacement } from './update-placement.ts'
 import { recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
 import { type CacheEntry, validCacheEntry } from '../../fleet/state/cache-entry.ts'
+import { readSettingOrDefault } from '../../store/settings.ts'
 
 type Deps = CopyOrderDeps & Pick<Context, 'assets'>
 
@@ -147,7 +147,7 @@ export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
   let restUntil = 0
   return async (context) => {
     const [{ state }, from] = [context, context.now()]
-    const settings = await readBackupHostSettings(context.db)
+    const settings = await readSettingOrDefault(context.db, 'backup-hosts')
     // Both the placement and the pass visit the whole fleet, so a large one repeats them less often.
     const sources = [state.hosts.size, state.clusters.size, JSON.stringify(settings)]
     placed = validCacheEntry(placed, sources, from) ?? undefined

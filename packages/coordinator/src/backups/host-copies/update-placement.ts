@@ -10,10 +10,11 @@ import {
 import { isSameMachine } from '../../core/host-copies/same-machine.ts'
 import { type FleetState, isCloned } from '../../fleet/state/fleet-state.ts'
 import { isHolderFailing } from '../../fleet/state/host-copies.ts'
-import { backupHoldersRow, type BackupHostSettings, readBackupHolders } from '../../store/backup-hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
+import { readSettingOrDefault } from '../../store/settings.ts'
+import type { SettingValue } from '../../store/setting-table.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'hub' | 'location'>
 
@@ -46,7 +47,7 @@ export const findLocalHosts = (
 const placementHostsOf = (
   { state, now }: Deps,
   hosts: readonly HostRow[],
-  settings: BackupHostSettings,
+  settings: SettingValue<'backup-hosts'>,
 ): readonly PlacementHost[] => {
   const [only, exclude, at] = [new Set(settings.only), new Set(settings.exclude), now()]
   const isExcluded = (id: HostId): boolean => exclude.has(id) || (only.size > 0 && !only.has(id))
@@ -64,14 +65,17 @@ const placementHostsOf = (
 const previousHolders = async ({ db, state }: Deps): Promise<ReadonlyMap<string, readonly HostId[]>> => {
   const { placements } = state.hostCopies
   return placements === null
-    ? new Map(Object.entries(await readBackupHolders(db)))
+    ? new Map(Object.entries(await readSettingOrDefault(db, 'backup-holders')))
     : new Map([...placements].map(([series, { holders }]) => [series, holders]))
 }
 
 /** Chooses the holders of every series, and stores the choice if it has changed. */
 export const updatePlacement = async (
   context: Deps,
-  { settings, local }: { readonly settings: BackupHostSettings; readonly local: ReadonlySet<HostId> },
+  {
+    settings,
+    local,
+  }: { readonly settings: SettingValue<'backup-hosts'>; readonly local: ReadonlySet<HostId> },
 ): Promise<ReadonlyMap<string, SeriesPlacement>> => {
   const { state } = context
   const previous = await previousHolders(context)
@@ -98,7 +102,7 @@ export const updatePlacement = async (
   const chosen = [...placements].map(([series, { holders }]) => [series, holders] as const)
   if (chosen.some(([series, holders]) => holders.join() !== (previous.get(series) ?? []).join()))
     await context.withLock(() =>
-      commit(context, { settings: [backupHoldersRow(Object.fromEntries(chosen))] }),
+      commit(context, { settings: [{ key: 'backup-holders', value: Object.fromEntries(chosen) }] }),
     )
   state.hostCopies.placements = placements
   state.hostCopies.localHosts = local

@@ -22,7 +22,6 @@ type Owned = { readonly uid: string; readonly backup: CachedBackup }
 
 /** The name of the task that runs {@link convertBackups}. */
 export const CONVERT_BACKUPS_TASK = 'convert-backups'
-const PERIOD_SETTING_KEY = 'legacy-backups-until'
 /** How long after an upgrade it must stay possible to roll back to the release that made the backups. */
 export const ROLLBACK_PERIOD_MS = 30 * 86_400_000
 
@@ -31,10 +30,10 @@ export const ROLLBACK_PERIOD_MS = 30 * 86_400_000
  * starts again if the clock was set back.
  */
 const isInRollbackPeriod = async (context: Deps): Promise<boolean> => {
-  const [until, now] = [await readSetting<number>(context.db, PERIOD_SETTING_KEY), context.wallTime()]
+  const [until, now] = [await readSetting(context.db, 'legacy-backups-until'), context.wallTime()]
   if (until !== null && until <= now + ROLLBACK_PERIOD_MS) return now < until
   await context.withLock(() =>
-    commit(context, { settings: [{ key: PERIOD_SETTING_KEY, value: now + ROLLBACK_PERIOD_MS }] }),
+    commit(context, { settings: [{ key: 'legacy-backups-until', value: now + ROLLBACK_PERIOD_MS }] }),
   )
   return true
 }

@@ -7,15 +7,13 @@ import { readSetting, type Setting } from '../../store/settings.ts'
 
 /** The name of the task that removes copies from targets. */
 export const PRUNE_TARGETS_TASK = 'prune-targets'
-const SETTING_KEY = 'deleted-backups'
 const MAX_REMEMBERED = 1000
 
 type SnapshotRef = { readonly uid: string; readonly name: string }
-/** The time protects a later backup with the same name. */
 type Deletion = SnapshotRef & { readonly at: number }
 
 const readDeletions = async ({ db }: Pick<Context, 'db'>): Promise<readonly Deletion[]> =>
-  (await readSetting<readonly Deletion[]>(db, SETTING_KEY)) ?? []
+  (await readSetting(db, 'deleted-backups')) ?? []
 
 /**
  * Returns the setting that remembers that a user deleted these snapshots. Their copies may be locked or out
@@ -29,7 +27,7 @@ export const deletionsSetting = async (
     (one) => !snapshots.some(({ uid, name }) => uid === one.uid && name === one.name),
   )
   const added = snapshots.map(({ uid, name }) => ({ uid, name, at: context.now() }))
-  return { key: SETTING_KEY, value: [...others, ...added].slice(-MAX_REMEMBERED) }
+  return { key: 'deleted-backups', value: [...others, ...added].slice(-MAX_REMEMBERED) }
 }
 
 export const rememberDeletion = (

@@ -12,13 +12,12 @@ type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
 /** The name of the task that runs {@link deleteQueuedBackups}. */
 export const DELETE_BACKUPS_TASK = 'delete-backups'
-const QUEUE_SETTING_KEY = 'copies-to-delete'
 
 /** A backup to delete. The checksum protects a later backup with the same name. */
 type Queued = { readonly key: string; readonly sha256: string }
 
 const readQueue = async ({ db }: Pick<Context, 'db'>): Promise<readonly Queued[]> =>
-  (await readSetting<readonly Queued[]>(db, QUEUE_SETTING_KEY)) ?? []
+  (await readSetting(db, 'copies-to-delete')) ?? []
 
 /**
  * Returns the change that queues the backups of deleted snapshots for removal. Once committed, it survives a
@@ -40,7 +39,9 @@ export const queueBackupDeletions = async (
     context,
     names.map((name) => ({ uid, name })),
   )
-  return { settings: [deleted, { key: QUEUE_SETTING_KEY, value: [...(await readQueue(context)), ...added] }] }
+  return {
+    settings: [deleted, { key: 'copies-to-delete', value: [...(await readQueue(context)), ...added] }],
+  }
 }
 
 /** Drops the backups that only await their removal, so that a finished deletion shows at once. */
@@ -67,7 +68,7 @@ export const deleteQueuedBackups = async (context: Deps): Promise<void> => {
     }
     await context.withLock(async () => {
       const value = (await readQueue(context)).filter((one) => one.key !== key || one.sha256 !== sha256)
-      await commit(context, { settings: [{ key: QUEUE_SETTING_KEY, value }] })
+      await commit(context, { settings: [{ key: 'copies-to-delete', value }] })
     })
   }
 }

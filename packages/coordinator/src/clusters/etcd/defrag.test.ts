@@ -10,13 +10,13 @@ import { disconnectHost, type ScriptedHost } from '@drover/test/kit/coordinator/
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 import { findLowEtcdSpace } from '../../health/findings/etcd-space.ts'
-import { loadEtcdDefrags } from '../../fleet/state/etcd-defrags.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { AUTOMATIC_DEFRAG_TASK, DEFRAG_TASK } from './tasks.ts'
+import { loadFleetState } from '../../fleet/state/load.ts'
 
 const PATH = '/api/v1/clusters/home/etcd'
 const fixture = useSite(enrolThreeServersAndWorker)
@@ -68,7 +68,11 @@ beforeEach(async () => {
 it('compacts once and defragments the leader last, sending each step once across coordinator restarts', async () => {
   await fill(50, false)
   const { state, db } = context()
-  const defrag = await defragment(() => (state.etcdDefrags.clear(), loadEtcdDefrags(db, state)))
+  const defrag = await defragment(async () => {
+    const { etcdDefrags: stored } = await loadFleetState(db, 0, context().backups)
+    state.etcdDefrags.clear()
+    for (const [name, one] of stored) state.etcdDefrags.set(name, one)
+  })
   expect(steps).toEqual(['etcd.compact node-3', ...FOLLOWERS_THEN_LEADER])
   expect(defrag).toMatchObject({ state: 'done', wasFull: false })
   expect(defrag.members[0]).toMatchObject({ host: 'node-3', sizeBeforeMb: 2048, sizeAfterMb: 50 })

@@ -20,7 +20,6 @@ import { isSuperseded } from '../../fleet/state/recovery.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { Changes } from '../../store/changes.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { defragSetting } from '../../store/etcd-defrags.ts'
 import { readOrder } from '../../store/orders.ts'
 import { newId } from '../../system/ids.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
@@ -51,7 +50,7 @@ const save = async (
   { name }: ClusterRow,
   { defrag, ...changes }: Changes & { readonly defrag: Defrag },
 ): Promise<void> => {
-  await commit(context, { ...changes, settings: [defragSetting(name, defrag)] })
+  await commit(context, { ...changes, settings: [{ key: `etcd-defrag/${name}`, value: defrag }] })
   context.state.etcdDefrags.set(name, defrag)
 }
 

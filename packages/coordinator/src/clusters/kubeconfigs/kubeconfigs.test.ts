@@ -6,10 +6,10 @@ import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { processOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
-import { readKubeconfigRecords } from '../../fleet/state/kubeconfigs.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { KUBECONFIG_TASK } from './remove-bindings.ts'
+import { readSettingOrDefault } from '../../store/settings.ts'
 
 const PATH = '/api/v1/clusters/home/kubeconfigs'
 const fixture = useSite()
@@ -110,7 +110,7 @@ it('a kubeconfig ends with its token, and is forgotten once it has expired and i
   fixture.coordinator.clock.advance(600_000)
   await tick()
   expect(revocations().map(({ remove }) => remove)).toEqual([ids.slice(0, 1), ids])
-  expect(await readKubeconfigRecords(context().db)).toEqual(new Map())
+  expect(await readSettingOrDefault(context().db, 'kubeconfigs')).toEqual({})
 })
 
 it("a host's policy and an old Drover agent each give their own error, and no kubeconfig", async () => {

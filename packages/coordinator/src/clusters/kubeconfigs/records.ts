@@ -1,10 +1,10 @@
-import { type HostId, createMessage, type Finding, formatNameList } from '@drover/protocol'
+import { createMessage, type Finding, formatNameList, type HostId } from '@drover/protocol'
 import { kubernetesUserOf, type PersonalKubeconfig } from '@drover/protocol/kubeconfig'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { reportedIncarnationOf } from '../../fleet/state/host-incarnation.ts'
-import { type KubeconfigRecord, kubeconfigsSetting } from '../../fleet/state/kubeconfigs.ts'
+import type { KubeconfigRecord } from '../../store/setting-values.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
 type Deps = Pick<Context, 'state' | 'removals' | 'wallTime'>
@@ -23,7 +23,7 @@ export const updateRecords = (
     const uids = new Set([...clusters.values()].map(({ uid }) => uid))
     const all = new Map(kubeconfigs).set(cluster.uid, update(recordsOf(context.state, cluster)))
     const next = new Map([...all].filter(([uid, records]) => uids.has(uid) && records.length > 0))
-    await commit(context, { settings: [kubeconfigsSetting(next)] })
+    await commit(context, { settings: [{ key: 'kubeconfigs', value: Object.fromEntries(next) }] })
     kubeconfigs.clear()
     for (const [uid, records] of next) kubeconfigs.set(uid, records)
   })

@@ -1,7 +1,7 @@
 import { createMessage, DroverError, STEPS } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
-import type { KubeconfigRecord } from '../../fleet/state/kubeconfigs.ts'
+import type { KubeconfigRecord } from '../../store/setting-values.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { Task } from '../../fleet/task.ts'
 import { recordsOf, servedIncarnationOf, stateOf, updateRecords } from './records.ts'

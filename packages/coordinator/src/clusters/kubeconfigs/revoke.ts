@@ -1,7 +1,7 @@
 import { DroverError } from '@drover/protocol'
 import { kubernetesRolesOf, type PersonalKubeconfig } from '@drover/protocol/kubeconfig'
 import type { Context } from '../../fleet/context.ts'
-import type { KubeconfigRecord } from '../../fleet/state/kubeconfigs.ts'
+import type { KubeconfigRecord } from '../../store/setting-values.ts'
 import type { Principal } from '../../store/api-tokens.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { kubeconfigView, recordsOf, updateRecords } from './records.ts'

@@ -14,7 +14,7 @@ import { certifyUrls } from './own-record.ts'
 
 /** With its keys on an empty database, a coordinator would turn away all of its hosts. */
 const assertNotEmptied = async (db: Db, home: DataDir): Promise<void> => {
-  if (!existsSync(home.sharedRevisions) || (await readSetting<number>(db, 'epoch')) !== null) return
+  if (!existsSync(home.sharedRevisions) || (await readSetting(db, 'epoch')) !== null) return
   if ((await checkKek(db, readKeyEncryptionKey(home))) !== 'none') return
   throw dataFileError(
     home.root,
@@ -30,7 +30,7 @@ const assertNotEmptied = async (db: Db, home: DataDir): Promise<void> => {
 export const openSharing = async (db: Db, home: DataDir, log: Log): Promise<Publisher> => {
   await assertNotEmptied(db, home)
   await syncSmallFiles(db, home, 'active')
-  await activateNextSigningKey(home, ((await readSetting<number>(db, 'epoch')) ?? 0) + 1)
+  await activateNextSigningKey(home, ((await readSetting(db, 'epoch')) ?? 0) + 1)
   await certifyUrls(home, urlsOf([{ urls: readSettings(home).advertise }, ...(await readCoordinators(db))]))
   await syncSmallFiles(db, home, 'active')
   const follower = createFollower(db, home.root)

@@ -8,11 +8,7 @@ import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
 import { isDeclaredLost } from '../../hosts/orders/expire-orders.ts'
 import { type FleetState, hostByName } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import {
-  type AwaitedServers,
-  TAKEOVER_SETTING_KEYS,
-  type TakeoverRecord,
-} from '../../fleet/state/recovery.ts'
+import type { AwaitedServers, TakeoverRecord } from '../../store/setting-values.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { NewEvent } from '../../store/events.ts'
 import { readOrder } from '../../store/orders.ts'
@@ -32,7 +28,7 @@ export const saveTakeoverRecord = async (
   record: TakeoverRecord,
   events: readonly NewEvent[] = [],
 ): Promise<void> => {
-  await commit(context, { settings: [{ key: TAKEOVER_SETTING_KEYS.takeover, value: record }], events })
+  await commit(context, { settings: [{ key: 'takeover', value: record }], events })
   context.state.recovery.takeover = record
 }
 

@@ -2,14 +2,7 @@ import { quorumOf } from '@drover/protocol'
 import { isLaterTerm } from '@drover/protocol/wire'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
 import { pauseAfterDatabaseRestore } from '../../fleet/database-restore-hold.ts'
-import {
-  type DatabaseRestoreRecord,
-  DB_RESTORE_SETTING_KEY,
-  type SupersededRecord,
-  TAKEOVER_SETTING_KEYS as KEYS,
-  type TakeoverRecord,
-} from '../../fleet/state/recovery.ts'
-import { IS_BACKUP_SETTING, readSetting } from '../../store/settings.ts'
+import { readSetting } from '../../store/settings.ts'
 import { saveTakeoverRecord, serversOf } from './await-servers.ts'
 import { logSuperseded } from '../../fleet/leadership/supersede.ts'
 
@@ -17,11 +10,11 @@ import { logSuperseded } from '../../fleet/leadership/supersede.ts'
 const loadTakeoverState = async (context: CommitDeps & Pick<Context, 'log'>): Promise<void> => {
   const { db, state } = context
   const [epoch, superseded, takeover] = [
-    (await readSetting<number>(db, 'epoch')) ?? 0,
-    await readSetting<SupersededRecord>(db, KEYS.superseded),
-    await readSetting<TakeoverRecord>(db, KEYS.takeover),
+    (await readSetting(db, 'epoch')) ?? 0,
+    await readSetting(db, 'superseded'),
+    await readSetting(db, 'takeover'),
   ]
-  state.recovery.holderUrls = (await readSetting<string[]>(db, KEYS.holderUrls)) ?? []
+  state.recovery.holderUrls = (await readSetting(db, 'holder-urls')) ?? []
   state.recovery.takeover = takeover
   // After a promotion the record is still there, but its epoch is the lower one.
   state.recovery.superseded = isLaterTerm(superseded?.epoch ?? 0, epoch) ? superseded : null
@@ -42,11 +35,8 @@ const loadTakeoverState = async (context: CommitDeps & Pick<Context, 'log'>): Pr
  * database file is marked as a backup, pauses open runs and automatic changes.
  */
 export const loadRecoveryState = async (context: CommitDeps & Pick<Context, 'log'>): Promise<void> => {
-  context.state.recovery.restore = await readSetting<DatabaseRestoreRecord>(
-    context.db,
-    DB_RESTORE_SETTING_KEY,
-  )
+  context.state.recovery.restore = await readSetting(context.db, 'restore')
   await loadTakeoverState(context)
-  if ((await readSetting<boolean>(context.db, IS_BACKUP_SETTING)) === true)
+  if ((await readSetting(context.db, 'is-backup')) === true)
     await pauseAfterDatabaseRestore(context, { detectedBy: null, epochSeen: 0 })
 }

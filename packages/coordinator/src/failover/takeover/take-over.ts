@@ -1,12 +1,8 @@
 import type { Time } from '@drover/protocol'
 import { isLaterTerm } from '@drover/protocol/wire'
-import {
-  type SupersededRecord,
-  TAKEOVER_SETTING_KEYS as KEYS,
-  type TakeoverRecord,
-} from '../../fleet/state/recovery.ts'
+import type { TakeoverRecord } from '../../store/setting-values.ts'
 import type { Db } from '../../store/db.ts'
-import { EPOCH_SEEN_SETTING, IS_BACKUP_SETTING, readSetting, writeSetting } from '../../store/settings.ts'
+import { readSetting, writeSetting } from '../../store/settings.ts'
 import { takeoverEpoch } from '../../fleet/leadership/epochs.ts'
 
 export type RecoveryOptions = {
@@ -22,10 +18,10 @@ const MAX_PREVIOUS_URLS = 32
 
 /** Reads the database's own epoch, and the highest of another coordinator that it has heard of. */
 const readEpochs = async (db: Db) => {
-  const superseded = await readSetting<SupersededRecord>(db, KEYS.superseded)
+  const superseded = await readSetting(db, 'superseded')
   return {
-    own: (await readSetting<number>(db, 'epoch')) ?? 0,
-    other: Math.max((await readSetting<number>(db, EPOCH_SEEN_SETTING)) ?? 0, superseded?.epoch ?? 0),
+    own: (await readSetting(db, 'epoch')) ?? 0,
+    other: Math.max((await readSetting(db, 'epoch-seen')) ?? 0, superseded?.epoch ?? 0),
     otherUrls: superseded?.endpoints ?? [],
   }
 }
@@ -41,11 +37,11 @@ export const markDatabaseRecovered = async (
 ): Promise<number> => {
   const { own, other, otherUrls } = await readEpochs(db)
   const epoch = takeoverEpoch(Math.max(own, other, highestEpoch), now)
-  const earlier = (await readSetting<TakeoverRecord>(db, KEYS.takeover))?.previous ?? []
+  const earlier = (await readSetting(db, 'takeover'))?.previous ?? []
   const previous = [...new Set([...previousUrls, ...otherUrls, ...earlier])].slice(0, MAX_PREVIOUS_URLS)
   const record: TakeoverRecord = { at: now, previous, awaited: null }
-  await writeSetting(db, { key: IS_BACKUP_SETTING, value: true })
-  await writeSetting(db, { key: KEYS.takeover, value: record })
+  await writeSetting(db, { key: 'is-backup', value: true })
+  await writeSetting(db, { key: 'takeover', value: record })
   // The epoch comes last, so that an interruption can't leave it without the hold and the wait.
   await writeSetting(db, { key: 'epoch', value: epoch })
   return epoch

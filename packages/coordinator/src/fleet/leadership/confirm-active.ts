@@ -6,4 +6,4 @@ import { readSetting } from '../../store/settings.ts'
  * holds the lock, so it fails if this coordinator was frozen or cut off meanwhile.
  */
 export const confirmActive = async ({ db }: Pick<Context, 'db'>): Promise<void> =>
-  void (await readSetting<number>(db, 'epoch'))
+  void (await readSetting(db, 'epoch'))

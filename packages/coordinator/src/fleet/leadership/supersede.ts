@@ -7,7 +7,7 @@ import { commit } from '../commit.ts'
 import type { ChangeDeps, Context } from '../context.ts'
 import type { TrackedAlert } from '../../core/notify/alerts.ts'
 import type { FleetState } from '../state/fleet-state.ts'
-import { findSuperseded, TAKEOVER_SETTING_KEYS } from '../state/recovery.ts'
+import { findSuperseded } from '../state/recovery.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'epoch' | 'keys' | 'log' | 'hub'>
 
@@ -68,7 +68,7 @@ const supersede = (context: Deps, other: EpochStatement): Promise<void> =>
     const news = explain(state)?.problem === before ? [] : findSuperseded(state)
     if (news.length > 0) logSuperseded(context)
     await commit(context, {
-      settings: [{ key: TAKEOVER_SETTING_KEYS.superseded, value: state.recovery.superseded }],
+      settings: [{ key: 'superseded', value: state.recovery.superseded }],
       events: news.map(({ said: message }) => ({ at, said: message })),
     }).catch((error: unknown) => context.log.error({ error }, "the takeover can't be stored"))
   })

@@ -1,8 +1,7 @@
 import type { Snapshot, Time } from '@drover/protocol'
-import type { DrillResult, SignedManifest } from '@drover/protocol/backups'
-import type { Db } from '../../store/db.ts'
-import { readSetting, type Setting } from '../../store/settings.ts'
+import type { SignedManifest } from '@drover/protocol/backups'
 import type { BackupLocation, LocalArchive } from './archives.ts'
+import type { DrillRecord } from '../../store/setting-values.ts'
 
 /** One copy of a cluster's backup: on the coordinator's disk, or in another location. */
 export type DrillSource = { readonly snapshot: Snapshot } & (
@@ -25,13 +24,6 @@ export type ActiveDrill = {
   order: string | null
 }
 
-export type DrillRecord = {
-  readonly last: DrillResult
-  readonly lastProved: DrillResult | null
-  /** The last drill that failed, until one passes. A skipped drill says nothing about it. */
-  readonly unresolved?: DrillResult
-}
-
 /** Each map is by cluster UID. Only `records` is stored, and it is changed only after a commit. */
 export type DrillState = {
   readonly records: Map<string, DrillRecord>
@@ -44,19 +36,6 @@ export const emptyDrillState = (): DrillState => ({
   records: new Map(),
   active: new Map(),
   firstBackupAt: new Map(),
-})
-
-const KEY = 'drills'
-
-export const loadDrillRecords = async (db: Db, { records }: DrillState): Promise<void> => {
-  const stored = await readSetting<Record<string, DrillRecord>>(db, KEY)
-  for (const [uid, record] of Object.entries(stored ?? {})) records.set(uid, record)
-}
-
-/** Builds the one setting that holds all records. */
-export const drillRecordsSetting = (records: ReadonlyMap<string, DrillRecord>): Setting => ({
-  key: KEY,
-  value: Object.fromEntries(records),
 })
 
 /** Returns the server token from the backup that a cluster's running drill has opened. */

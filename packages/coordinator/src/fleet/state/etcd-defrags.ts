@@ -1,17 +1,8 @@
 import type { Defrag } from '../../core/etcd/defrag.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import type { Db } from '../../store/db.ts'
-import { readEtcdDefrags } from '../../store/etcd-defrags.ts'
 
 /** The running or last defragmentation of each cluster, by name. It is changed only after a commit. */
 export type EtcdDefrags = Map<string, Defrag>
-
-export const loadEtcdDefrags = async (
-  db: Db,
-  { etcdDefrags }: { readonly etcdDefrags: EtcdDefrags },
-): Promise<void> => {
-  for (const [cluster, defrag] of await readEtcdDefrags(db)) etcdDefrags.set(cluster, defrag)
-}
 
 /** Ignores what an earlier cluster of the same name has left, and what was begun before a restore. */
 export const defragOf = (

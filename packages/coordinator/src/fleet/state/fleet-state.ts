@@ -2,20 +2,20 @@ import type {
   ClusterResponse,
   Fact,
   Finding,
-  HostResponse,
-  Plan,
-  ToCoordinatorBody,
   HostId,
   HostMeasurements,
-  NetworkCheck,
+  HostResponse,
   InFlightOrder,
+  NetworkCheck,
+  Plan,
+  ResolvedConfig,
   Round,
   RunResponse,
   Schedule,
-  ResolvedConfig,
   Time,
+  ToCoordinatorBody,
 } from '@drover/protocol'
-import type { BackupRefusal, BackupAttempts, CachedBackup } from '../../core/backups/choose-backups.ts'
+import type { BackupAttempts, BackupRefusal, CachedBackup } from '../../core/backups/choose-backups.ts'
 import type { PlanChange } from '../../core/planner/outline.ts'
 import type { Rollout } from '../../core/rollouts/rollout.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -34,9 +34,7 @@ import type { BackupIndex } from './backup-index.ts'
 import type { ConditionMemory, K3sChange } from './condition-memory.ts'
 import { type DrillState, emptyDrillState } from './drills.ts'
 import type { EtcdDefrags } from './etcd-defrags.ts'
-import type { KubeconfigRecord } from './kubeconfigs.ts'
-import type { Mute } from './mutes.ts'
-import type { FreeSpaceSample } from './free-space.ts'
+import type { FreeSpaceSample, KubeconfigRecord, Mute } from '../../store/setting-values.ts'
 import type { CacheEntry } from './cache-entry.ts'
 import type { KnownCoordinator } from './coordinators.ts'
 import { emptyRecoveryState, type RecoveryState } from './recovery.ts'

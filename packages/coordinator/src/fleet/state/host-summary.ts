@@ -1,6 +1,6 @@
-import { canonicalJson, type Json, textDigest, type ReportedFacts } from '@drover/protocol'
+import { canonicalJson, type Json, type ReportedFacts, textDigest } from '@drover/protocol'
 import type { HostRow } from '../../store/hosts.ts'
-import type { HostSummary } from './recovery.ts'
+import type { HostSummary } from '../../store/setting-values.ts'
 import { revisionsIn } from './secret-revisions.ts'
 
 const digest = (value: Json | undefined): string | undefined =>

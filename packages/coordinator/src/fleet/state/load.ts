@@ -9,14 +9,10 @@ import { readOpenRollouts } from '../../store/rollouts.ts'
 import { readLastRuns, readSpecRuns } from '../../store/runs.ts'
 import { readWaits } from '../../store/waits.ts'
 import { recordK3sChange } from './condition-memory.ts'
-import { loadDrillRecords } from './drills.ts'
-import { loadEtcdDefrags } from './etcd-defrags.ts'
-import { readKubeconfigRecords } from './kubeconfigs.ts'
-import { readMutes } from './mutes.ts'
-import { readFreeSpaceSamples } from './free-space.ts'
 import { emptyFleetState, type FleetState, type MutableFleetState } from './fleet-state.ts'
 import { readClusterIdentities } from '../../store/cluster-identities.ts'
 import { type BackupFile, backupKey, readBackupOrigins } from '../../store/backups.ts'
+import { readSettingOrDefault, readSettingsById } from '../../store/settings.ts'
 
 /** The part of the backup store that lists its files. */
 type BackupLister = { readonly list: () => Promise<readonly BackupFile[]> }
@@ -87,14 +83,25 @@ const loadHosts = async (db: Db, state: MutableFleetState, now: Time): Promise<R
     state.live.set(id, { online: false, onlineAt: now, clockOffsetMs: null })
   for (const [id, jobs] of await readScheduledJobs(db, [...state.hosts.keys()]))
     state.scheduledJobs.set(id, jobs)
-  for (const [id, samples] of await readFreeSpaceSamples(db))
-    if (state.hosts.has(id)) state.freeSpace.set(id, samples)
+  for (const [id, samples] of Object.entries(await readSettingOrDefault(db, 'free-space')))
+    if (state.hosts.has(id as HostId)) state.freeSpace.set(id as HostId, samples)
   return new Map(hosts.map(({ id, facts }) => [id, facts?.seenAt ?? 0]))
 }
 
 const loadWaits = async (db: Db, state: MutableFleetState, now: Time): Promise<void> => {
   for (const { cluster, key, since } of await readWaits(db))
     state.waiting.set(cluster, new Map([...(state.waiting.get(cluster) ?? []), [key, Math.min(since, now)]]))
+}
+
+const loadClusterSettings = async (db: Db, state: MutableFleetState): Promise<void> => {
+  const fill = <T>(map: Map<string, T>, stored: Readonly<Record<string, T>>): void => {
+    for (const [uid, value] of Object.entries(stored)) map.set(uid, value)
+  }
+  fill(state.mutes, await readSettingOrDefault(db, 'mutes'))
+  fill(state.kubeconfigs, await readSettingOrDefault(db, 'kubeconfigs'))
+  fill(state.drills.records, await readSettingOrDefault(db, 'drills'))
+  for (const [name, defrag] of await readSettingsById(db, 'etcd-defrag', [...state.clusters.keys()]))
+    state.etcdDefrags.set(name, defrag)
 }
 
 /** Loads the fleet state once at startup. After that, it is patched after each commit. */
@@ -108,11 +115,8 @@ export const loadFleetState = async (db: Db, now: Time, copies: BackupLister): P
     state.orders.set(order.id, { ...order, endedAt: clampEndTime(order, reportedAt, now) })
   for (const order of [...state.orders.values()].toSorted((a, b) => a.createdAt - b.createdAt))
     recordK3sChange(state.k3sChanges, order)
-  for (const [uid, mutes] of await readMutes(db)) state.mutes.set(uid, mutes)
-  for (const [uid, records] of await readKubeconfigRecords(db)) state.kubeconfigs.set(uid, records)
+  await loadClusterSettings(db, state)
   for (const rollout of await readOpenRollouts(db)) state.rollouts.set(rollout.id, rollout)
-  await loadDrillRecords(db, state.drills)
-  await loadEtcdDefrags(db, state)
   for (const request of await readOpenRequests(db)) state.requests.set(request.id, request)
   await loadWaits(db, state, now)
   await loadBackups(db, state, copies)

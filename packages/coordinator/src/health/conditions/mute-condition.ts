@@ -2,7 +2,7 @@ import { type Condition, DroverError, HOST_CONDITIONS, type HostId } from '@drov
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { hostByName } from '../../fleet/state/fleet-state.ts'
-import { isMuteInForce, type Mute, mutesSetting } from '../../fleet/state/mutes.ts'
+import { isMuteInForce, type Mute } from '../../store/setting-values.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'wallTime'>
@@ -31,7 +31,7 @@ const updateMutes = (
     const next = update((mutes.get(uid) ?? []).filter((mute) => isMuteInForce(mute, context.wallTime())))
     const uids = new Set([...clusters.values()].map((cluster) => cluster.uid))
     const all = new Map([...mutes].filter(([one]) => uids.has(one))).set(uid, next)
-    await commit(context, { settings: [mutesSetting(all)] })
+    await commit(context, { settings: [{ key: 'mutes', value: Object.fromEntries(all) }] })
     mutes.set(uid, next)
   })
 

@@ -15,7 +15,7 @@ import type { CurrentConditions } from './current.ts'
 import { findingCodesOf } from './finding-sources.ts'
 import type { MemberInput } from './input.ts'
 import { isFalse, isTrue, PASSED, type Verdict } from './verdict.ts'
-import { isMuteInForce, type Mute } from '../../fleet/state/mutes.ts'
+import { isMuteInForce, type Mute } from '../../store/setting-values.ts'
 
 type Deps = Pick<Context, 'state' | 'wallTime'>
 

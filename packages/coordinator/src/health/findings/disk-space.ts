@@ -7,7 +7,7 @@ import {
   type Time,
 } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
-import type { FreeSpaceSample } from '../../fleet/state/free-space.ts'
+import type { FreeSpaceSample } from '../../store/setting-values.ts'
 import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 

@@ -9,10 +9,11 @@ import type { Context } from '../../fleet/context.ts'
 import { ABANDON_REASONS } from '../../core/run/order.ts'
 import { isUpdatingAgent, MAX_UPDATE_ABSENCE_MS } from '../../fleet/state/agent-updates.ts'
 import { clusterOfHost, type FleetState, isCloned, isHostOnline } from '../../fleet/state/fleet-state.ts'
-import { readUpdateAttempts, type UpdateAttempt } from '../../store/agent-updates.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { type OrderRow, readOrder } from '../../store/orders.ts'
 import type { OwnAgent } from './releases.ts'
+import { readSettingsById } from '../../store/settings.ts'
+import type { SettingValue } from '../../store/setting-table.ts'
 
 /** What hosts are compared with: a release for each architecture, and the key that signs them. */
 export type UpdateTarget = {
@@ -82,7 +83,7 @@ export type HostStanding = Pick<HostUpdate, 'state' | 'detail'> & {
 const afterAttempt = async (
   { db, state }: Pick<Context, 'db' | 'state'>,
   host: HostRow,
-  { order: id }: UpdateAttempt,
+  { order: id }: SettingValue<'agent-update'>,
 ): Promise<Pick<HostStanding, 'state' | 'detail'>> => {
   const order = state.orders.get(id) ?? (await readOrder(db, id))
   const isUnreported = order?.state.kind === 'done' && (order.endedAt ?? 0) >= (host.facts?.seenAt ?? 0)
@@ -93,13 +94,20 @@ const afterAttempt = async (
  * Whether a host's last update says more than its facts. An ended order stays in memory until the host has
  * reported again, and until then the facts may be those of a release that was rolled back.
  */
-const isDecidedBy = ({ orders }: FleetState, { order }: UpdateAttempt, state: HostUpdateState): boolean =>
+const isDecidedBy = (
+  { orders }: FleetState,
+  { order }: SettingValue<'agent-update'>,
+  state: HostUpdateState,
+): boolean =>
   state === 'current' ? orders.get(order)?.state.kind === 'failed' : state === 'ready' || state === 'offline'
 
 const atRest = async (
   context: Pick<Context, 'db' | 'state'>,
   host: HostRow,
-  { state, tried }: { readonly state: HostUpdateState; readonly tried: UpdateAttempt | undefined },
+  {
+    state,
+    tried,
+  }: { readonly state: HostUpdateState; readonly tried: SettingValue<'agent-update'> | undefined },
 ): Promise<Pick<HostStanding, 'state' | 'detail'>> => {
   if (tried !== undefined && isDecidedBy(context.state, tried, state))
     return afterAttempt(context, host, tried)
@@ -123,7 +131,7 @@ export const readStandings = async (
   target: UpdateTarget,
 ): Promise<readonly HostStanding[]> => {
   const { state: fleet } = context
-  const attempts = await readUpdateAttempts(context.db, ids)
+  const attempts = await readSettingsById(context.db, 'agent-update', ids)
   const standings: HostStanding[] = []
   for (const host of ids.flatMap((id) => fleet.hosts.get(id) ?? [])) {
     const attempt = attempts.get(host.id)

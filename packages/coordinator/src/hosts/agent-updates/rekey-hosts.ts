@@ -2,8 +2,8 @@ import { createMessage, type HostId, type Time } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { dispatchOrders } from '../orders/dispatch.ts'
-import { readAgentUpdates } from '../../store/agent-updates.ts'
 import { agentFactOf, canTakeOrders, newestKeyOf } from './host-states.ts'
+import { readSettingOrDefault } from '../../store/settings.ts'
 
 const HOSTS_PER_PASS = 200
 /** A host that refuses, for example because of its VETO file, is asked again after this time. */
@@ -13,7 +13,7 @@ const RETRY_MS = 5 * 60_000
 export const createRekeyer = (): ((context: Context) => Promise<void>) => {
   const sent = new Map<HostId, { readonly key: string; readonly at: Time }>()
   return async (context) => {
-    const { rotations } = await readAgentUpdates(context.db)
+    const { rotations } = await readSettingOrDefault(context.db, 'agent-updates')
     if (rotations.length === 0) return
     const { state, now } = context
     const due = [...state.hosts.values()].flatMap((host) => {

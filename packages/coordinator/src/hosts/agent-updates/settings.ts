@@ -3,19 +3,20 @@ import { type KeyRotation, MAX_KEY_ROTATIONS } from '@drover/protocol/agent-upda
 import { followKeyRotations, isReleaseKey } from '@drover/protocol/node'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps } from '../../fleet/context.ts'
-import { agentUpdatesRow, readAgentUpdates, type StoredAgentUpdates } from '../../store/agent-updates.ts'
 import { newestKeyOf } from './host-states.ts'
 import { RECORD_NAMES } from '../../fleet/revocations.ts'
+import { readSettingOrDefault } from '../../store/settings.ts'
+import type { SettingValue } from '../../store/setting-table.ts'
 
 export const changeAgentUpdates = (
   context: ChangeDeps,
-  change: (before: StoredAgentUpdates) => Partial<StoredAgentUpdates>,
+  change: (before: SettingValue<'agent-updates'>) => Partial<SettingValue<'agent-updates'>>,
   event?: Message,
 ): Promise<void> =>
   context.withLock(async () => {
-    const before = await readAgentUpdates(context.db)
+    const before = await readSettingOrDefault(context.db, 'agent-updates')
     await commit(context, {
-      settings: [agentUpdatesRow({ ...before, ...change(before) })],
+      settings: [{ key: 'agent-updates', value: { ...before, ...change(before) } }],
       events: event === undefined ? [] : [{ at: context.now(), said: event }],
     })
   })
@@ -42,7 +43,7 @@ export const setReleaseKey = async (
     throw new DroverError('request.invalid', `${key} isn't a release key: check it for typos`)
   if (!rotations.every((rotation) => followKeyRotations(rotation.from, [rotation]) === rotation.to))
     throw new DroverError('update.signature', "a rotation isn't signed by the key that it replaces")
-  const change = (before: StoredAgentUpdates) => {
+  const change = (before: SettingValue<'agent-updates'>) => {
     const merged = mergeRotations(before.rotations, rotations)
     const wasRotated = context.removals.removedUpTo(RECORD_NAMES.releaseKey(key)) > 0
     if (newestKeyOf(key, merged) === key && !wasRotated) return { key, rotations: merged }

@@ -1,7 +1,7 @@
 import { commit } from '../../fleet/commit.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { readSetting, EPOCH_SEEN_SETTING } from '../../store/settings.ts'
+import { readSetting } from '../../store/settings.ts'
 import { isPlausibleEpoch } from '../../fleet/leadership/epochs.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'epoch' | 'log' | 'publishEvent' | 'wallTime'>
@@ -18,8 +18,8 @@ export const recordNewerEpoch = async (context: Deps, host: HostRow, seen: numbe
   const logFields = { host: host.name, epoch, epochSeen: seen }
   if (!isPlausibleEpoch(context, seen))
     return log.error(logFields, "the host reports an epoch implausibly far above this coordinator's: ignored")
-  if (seen > ((await readSetting<number>(context.db, EPOCH_SEEN_SETTING)) ?? 0))
-    await commit(context, { settings: [{ key: EPOCH_SEEN_SETTING, value: seen }] })
+  if (seen > ((await readSetting(context.db, 'epoch-seen')) ?? 0))
+    await commit(context, { settings: [{ key: 'epoch-seen', value: seen }] })
   log.error(
     logFields,
     'the host has seen a later epoch and refuses orders (order.epoch): stop any second coordinator; if this database was restored from a backup, run `drover-coordinator promote`, then restart the service',

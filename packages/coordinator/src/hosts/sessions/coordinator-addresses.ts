@@ -9,7 +9,7 @@ import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import type { HubSession } from '../../fleet/hub/index.ts'
 import { urlsOf } from '../../fleet/state/coordinators.ts'
 import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
-import { isSuperseded, TAKEOVER_SETTING_KEYS } from '../../fleet/state/recovery.ts'
+import { isSuperseded } from '../../fleet/state/recovery.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { hasSeenLaterTerm } from '../../fleet/leadership/epochs.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
@@ -67,9 +67,7 @@ export const shareHolderUrls = async (
   const kept = context.now() - context.startedAt < CONFIRMATION_MS ? recovery.holderUrls : []
   const urls = [...new Set([...currentHolderUrls(context), ...kept])].slice(0, MAX_HOLDER_URLS)
   if (urls.length === 0 || isDeepStrictEqual(urls.toSorted(), recovery.holderUrls.toSorted())) return
-  await context.withLock(() =>
-    commit(context, { settings: [{ key: TAKEOVER_SETTING_KEYS.holderUrls, value: urls }] }),
-  )
+  await context.withLock(() => commit(context, { settings: [{ key: 'holder-urls', value: urls }] }))
   recovery.holderUrls = urls
   await mapYielding(context.hub().sessions(), (session) => sendTakeoverInfo(context, session))
 }

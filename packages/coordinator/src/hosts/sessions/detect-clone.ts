@@ -1,4 +1,4 @@
-import { DroverError, type HostId, createMessage, type Time } from '@drover/protocol'
+import { createMessage, DroverError, type HostId } from '@drover/protocol'
 import { commit, commitHostReport } from '../../fleet/commit.ts'
 import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { resendOpenOrders } from '../orders/dispatch.ts'
@@ -8,9 +8,6 @@ import { isCloned } from '../../fleet/state/fleet-state.ts'
 import { findingsWithoutCondition } from '../../fleet/state/host-conditions.ts'
 
 type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub' | 'wake'>
-
-/** The recent boot ids seen for one host key, newest last, and when the newest one took over. */
-type BootHistory = { readonly seen: readonly string[]; readonly at: Time }
 
 const MAX_BOOTS = 8
 /**
@@ -27,10 +24,10 @@ const keyOf = (host: HostId): `boots/${string}` => `boots/${host}`
  * restarts.
  */
 export const recordBootAndDetectClone = async (context: Deps, host: HostRow, boot: string): Promise<void> => {
-  const before = await readSetting<BootHistory>(context.db, keyOf(host.id))
+  const before = await readSetting(context.db, keyOf(host.id))
   const seen = before?.seen ?? []
   if (seen.at(-1) === boot) return
-  const boots: BootHistory = {
+  const boots = {
     seen: [...seen.filter((one) => one !== boot), boot].slice(-MAX_BOOTS),
     at: context.now(),
   }
@@ -56,7 +53,7 @@ export const clearCloneFlag = async (context: Deps, host: HostRow, by: string): 
       'host.offline',
       `${host.name} isn't connected: connect it first, so that it's clear which machine it is`,
     )
-  const boots = await readSetting<BootHistory>(context.db, keyOf(host.id))
+  const boots = await readSetting(context.db, keyOf(host.id))
   const elapsedMs = boots === null ? CLONE_GONE_AFTER_MS : context.now() - boots.at
   if (elapsedMs < CLONE_GONE_AFTER_MS)
     throw new DroverError(

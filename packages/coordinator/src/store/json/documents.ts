@@ -2,11 +2,10 @@ import * as z from 'zod'
 import {
   HostFactsMessageSchema,
   InventorySchema,
-  ObservedNodeSchema,
   type NotificationChannelResponse,
+  ObservedNodeSchema,
   REQUESTS,
 } from '@drover/protocol'
-import { BackupTargetSchema, DrillResultSchema } from '@drover/protocol/backups'
 import type { Summary } from '@drover/protocol/summary'
 import type { TrackedAlert } from '../../core/notify/alerts.ts'
 import {
@@ -18,9 +17,9 @@ import {
 } from './schema-helpers.ts'
 import {
   STORED_ATTEMPTS,
-  STORED_RESOLVED_CONFIG,
   STORED_ORDER_STATE,
   STORED_PLAN,
+  STORED_RESOLVED_CONFIG,
   STORED_RUN_STATE,
   STORED_SPEC,
 } from './plan-schemas.ts'
@@ -84,8 +83,6 @@ const notice = storedObjectSchema<TrackedAlert>({
   retryAt: number,
 })
 
-const drillResult = lenientSchemaOf(DrillResultSchema, 'required')
-
 /** Every kind of JSON that the database holds, apart from requests and settings. */
 export const JSON_DOCUMENTS = {
   spec: document('spec', STORED_SPEC),
@@ -119,62 +116,3 @@ export const REQUEST_DOCUMENTS: ReadonlyMap<string, JsonDocument<unknown>> = new
     document(`${kind} request`, lenientSchemaOf<unknown>(params, 'filled')),
   ]),
 )
-
-/** The schema of each setting's value, by the part of its key before any slash. */
-const SETTINGS: Readonly<Record<string, z.ZodType>> = {
-  epoch: number,
-  'epoch-seen': number,
-  'api-level': number,
-  'backup-targets': z.array(lenientSchemaOf(BackupTargetSchema, 'filled')),
-  'is-backup': z.boolean(),
-  'copies-have-own-keys': z.boolean(),
-  'copies-reencrypt-after': number,
-  'legacy-backups-until': number,
-  'recovery-keys': z.array(z.looseObject({ recipient: text, addedAt: number, by: text })),
-  'deleted-backups': z.array(z.looseObject({ uid: text, name: text, at: number })),
-  'copies-to-delete': z.array(z.looseObject({ key: text, sha256: text })),
-  boots: z.looseObject({ seen: StringListSchema, at: number }),
-  'join-token-pin': text,
-  foretold: StringListSchema,
-  mutes: storedMapSchema(
-    z.array(z.looseObject({ type: text, host: textOrNull, reason: text, by: text, until: numberOrNull })),
-  ),
-  kubeconfigs: storedMapSchema(
-    z.array(z.looseObject({ id: text, user: text, role: text, token: text, expiresAt: number })),
-  ),
-  drills: storedMapSchema(
-    z.looseObject({
-      last: drillResult,
-      lastProved: drillResult.nullable(),
-      unresolved: drillResult.optional(),
-    }),
-  ),
-  'etcd-defrag': z.looseObject({
-    id: text,
-    uid: text,
-    state: text,
-    members: z.array(z.looseObject({ hostId: text, state: text })),
-    step: z.looseObject({ kind: text, host: text, order: text }).nullable(),
-  }),
-  'free-space': storedMapSchema(z.array(z.tuple([number, number]))),
-  takeover: z.looseObject({
-    at: number,
-    previous: StringListSchema,
-    awaited: storedMapSchema(z.looseObject({ servers: StringListSchema, needed: number })).nullable(),
-  }),
-  superseded: z.looseObject({ epoch: number, endpoints: StringListSchema, at: number }),
-  'holder-urls': StringListSchema,
-  restore: z.looseObject({
-    since: number,
-    detectedBy: textOrNull,
-    epochSeen: number,
-    hosts: storedMapSchema(storedMapSchema(text)),
-    confirmed: z.looseObject({ by: text, at: number }).nullable(),
-  }),
-}
-
-/** Returns the JSON document type for a setting. An unlisted setting may hold any JSON. */
-export const settingDocument = (key: string): JsonDocument<unknown> => {
-  const [name = key] = key.split('/')
-  return document(`setting ${name}`, SETTINGS[name] ?? z.unknown())
-}

@@ -17,7 +17,6 @@ import { promisify } from 'node:util'
 import Database from 'better-sqlite3'
 import { DroverError } from '@drover/protocol'
 import type { Db } from '../db.ts'
-import { IS_BACKUP_SETTING } from '../settings.ts'
 import { sqliteDb } from './dialect.ts'
 import { applyMigrations } from './apply-migrations.ts'
 import { lockFileOf } from './open-lock.ts'
@@ -83,9 +82,9 @@ export type SqliteSource = { readonly raw: Database.Database; readonly nativeBin
 export const nativeBindingOption = (nativeBinding: string | undefined): { nativeBinding?: string } =>
   nativeBinding === undefined ? {} : { nativeBinding }
 
-/** Sets {@link IS_BACKUP_SETTING}, in any schema version. */
+/** Sets `is-backup`, in any schema version. */
 export const markAsBackup = (raw: Database.Database): void =>
-  void raw.prepare("insert or replace into setting (key, value) values (?, 'true')").run(IS_BACKUP_SETTING)
+  void raw.prepare("insert or replace into setting (key, value) values (?, 'true')").run('is-backup')
 
 const PARTIAL_PREFIX = '.drover-backup-'
 const STALE_MS = 3_600_000

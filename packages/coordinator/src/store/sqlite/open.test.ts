@@ -58,7 +58,7 @@ describe('the database file', () => {
   })
 
   it('writes a readable backup before migrating', async () => {
-    await writeSetting(fixture.opened.db, { key: 'colour', value: 'green' })
+    await writeSetting(fixture.opened.db, { key: 'join-token-pin/colour', value: 'green' })
     await fixture.opened.close()
     // Simulate a database from an older version by lowering its schema version.
     raw((database) => {
@@ -72,11 +72,11 @@ describe('the database file', () => {
       database.pragma('user_version = 0')
     })
     fixture.opened = await openSqlite(fixture.file, { now: 77 })
-    expect(await readSetting(fixture.opened.db, 'colour')).toBeNull()
+    expect(await readSetting(fixture.opened.db, 'join-token-pin/colour')).toBeNull()
     const copy = readdirSync(fixture.folder).find((name) => name.includes('.before-'))
     expect(copy).toBe(`drover.db.before-${String(MIGRATIONS.length)}-77`)
     const kept = new Database(join(fixture.folder, copy ?? ''), { readonly: true })
-    expect(kept.prepare("SELECT value FROM old_setting WHERE key = 'colour'").all()).toEqual([
+    expect(kept.prepare("SELECT value FROM old_setting WHERE key = 'join-token-pin/colour'").all()).toEqual([
       { value: '"green"' },
     ])
     kept.close()
@@ -103,11 +103,11 @@ describe('the database file', () => {
   })
 
   it('writes a complete backup while the database is open', async () => {
-    await writeSetting(fixture.opened.db, { key: 'colour', value: 'green' })
+    await writeSetting(fixture.opened.db, { key: 'join-token-pin/colour', value: 'green' })
     const to = join(fixture.folder, 'copy.db')
     await fixture.opened.backup(to)
     const copy = await openSqlite(to, { now: 2 })
-    expect(await readSetting(copy.db, 'colour')).toBe('green')
+    expect(await readSetting(copy.db, 'join-token-pin/colour')).toBe('green')
     await copy.close()
     expect(existsSync(`${to}.before-${String(MIGRATIONS.length)}-2`)).toBe(false)
   })

@@ -13,7 +13,7 @@ import { readForeignTables } from '../../../store/postgres/foreign-tables.ts'
 import { LockHeldError, openPostgres } from '../../../store/postgres/open.ts'
 import { parsePostgresUrl } from '../../../store/postgres/parse-url.ts'
 import { deleteAllSharedFiles } from '../../../store/postgres/shared-file-rows.ts'
-import { IS_BACKUP_SETTING, writeSetting } from '../../../store/settings.ts'
+import { writeSetting } from '../../../store/settings.ts'
 import { openSqlite } from '../../../store/sqlite/open.ts'
 import { type DataDir, readKeys, readSettings } from '../../../system/data-dir.ts'
 import { refuseCommand } from '../arguments.ts'
@@ -91,7 +91,7 @@ const switchDatabase = async (deps: Deps, url: string): Promise<void> => {
   await fsyncPath(dirname(dataDir.database))
   const retired = await openSqlite(retiredFileOf(dataDir), deps)
   try {
-    await writeSetting(retired.db, { key: IS_BACKUP_SETTING, value: true })
+    await writeSetting(retired.db, { key: 'is-backup', value: true })
   } finally {
     await retired.close()
   }

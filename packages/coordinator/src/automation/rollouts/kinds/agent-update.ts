@@ -9,7 +9,6 @@ import { isRunActive } from '../../../core/run/run.ts'
 import { createOrders, sendNewOrders } from '../../../hosts/orders/dispatch.ts'
 import { clusterOfHost, type FleetState } from '../../../fleet/state/fleet-state.ts'
 import { isWaitingForUpgradeWindow } from '../../../fleet/state/upgrade-window.ts'
-import { updateAttemptRow } from '../../../store/agent-updates.ts'
 import type { HostRow } from '../../../store/hosts.ts'
 import { memoizeByIdentity } from '../../../system/memoize.ts'
 import {
@@ -22,6 +21,7 @@ import {
 } from '../../../hosts/agent-updates/host-states.ts'
 import { manifestOf, ownAgentsOf, signatureFault } from '../../../hosts/agent-updates/releases.ts'
 import type { RolloutKind } from './kind.ts'
+import type { Setting } from '../../../store/settings.ts'
 
 const ParamsSchema = z.object({ signed: signedReleaseSchema(), rotations: keyRotationsSchema() })
 /** What a rollout of the kind `agent-update` stores. */
@@ -97,13 +97,14 @@ const sendUpdates = (
       )
     })
     const created = await createOrders(context, { cluster: null, run: null, actions, by: rollout.createdBy })
-    const settings = chosen.map((host, at) =>
-      updateAttemptRow(host.id, {
+    const settings = chosen.map((host, at): Setting => ({
+      key: `agent-update/${host.id}`,
+      value: {
         release: targetAgentOf(host, target)?.id ?? '',
         order: created.orders[at]?.id ?? '',
         turn,
-      }),
-    )
+      },
+    }))
     await commit(context, { ...created, settings })
     await sendNewOrders(context, created)
     return chosen.length

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { API_LEVEL } from '@drover/protocol'
 import Database from 'better-sqlite3'
 import { expect, it, onTestFinished } from 'vitest'
-import { readDefaultApiLevel } from '../../api-level.ts'
+import { readDefaultApiLevel } from '../../settings.ts'
 import { openSqlite } from '../open.ts'
 import { MIGRATIONS } from './index.ts'
 

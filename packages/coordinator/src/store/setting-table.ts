@@ -1,0 +1,186 @@
+import * as z from 'zod'
+import { HostIdSchema } from '@drover/protocol'
+import { keyRotationsSchema, signedReleaseSchema } from '@drover/protocol/agent-update'
+import { BackupTargetSchema, DrillResultSchema, type RecoveryKeyResponse } from '@drover/protocol/backups'
+import type { Defrag } from '../core/etcd/defrag.ts'
+import { lenientSchemaOf } from './json/lenient-schema.ts'
+import { storedMapSchema, storedObjectSchema, StringListSchema } from './json/schema-helpers.ts'
+import type {
+  DatabaseRestoreRecord,
+  DrillRecord,
+  FreeSpaceSample,
+  KubeconfigRecord,
+  Mute,
+  SupersededRecord,
+  TakeoverRecord,
+} from './setting-values.ts'
+
+/**
+ * What a database restore does with one kind of record.
+ *
+ * - `keep`: the backup's records are used as they are, because nothing acts on them unchecked.
+ * - `pause`: open ones come back stopped, and a person continues or cancels each.
+ * - `report`: `drover recovery` lists them before the confirmation. Removed ones stay removed where the file
+ *   `removed` records that.
+ */
+export type RestorePolicy = 'keep' | 'pause' | 'report'
+
+type SettingDefinition<T, P> = { readonly restore: P; readonly schema: z.ZodType<T> }
+
+const defineSetting = <T, P extends RestorePolicy>(
+  restore: P,
+  schema: z.ZodType<T>,
+): SettingDefinition<T, P> => ({ restore, schema })
+
+const listOf = <T>(item: z.ZodType<T>): z.ZodType<readonly T[]> => z.array(item)
+
+/** Checks only these fields of a record, and keeps the others. */
+const recordWith = <T>(fields: { readonly [K in keyof T]?: z.ZodType }): z.ZodType<T> =>
+  z.looseObject(fields as z.ZodRawShape) as z.ZodType<T>
+
+const [text, number] = [z.string(), z.number()]
+const hostIds = z.array(HostIdSchema).readonly()
+const drillResult = lenientSchemaOf(DrillResultSchema, 'required')
+
+/**
+ * Every setting, by the part of its key before any slash. A map by cluster has the cluster's UID as its key,
+ * so that a new cluster of the same name starts empty.
+ */
+export const SETTINGS = {
+  'agent-updates': defineSetting(
+    'report',
+    z.object({
+      /** The public release key that join commands pin. */
+      key: text.nullable().default(null),
+      rotations: keyRotationsSchema().default([]),
+      signed: signedReleaseSchema().nullable().default(null),
+      policy: z.enum(['manual', 'auto']).default('manual'),
+      /** The last rollout since that signature. */
+      rollout: text.nullable().default(null),
+    }),
+  ),
+  /** What an admin has set for the hosts that store copies of backups. */
+  'backup-hosts': defineSetting(
+    'report',
+    z.object({
+      only: hostIds.default([]),
+      exclude: hostIds.default([]),
+      budgetBytes: number.nullable().default(null),
+    }),
+  ),
+  'backup-targets': defineSetting('report', listOf(lenientSchemaOf(BackupTargetSchema, 'filled'))),
+  mutes: defineSetting(
+    'report',
+    storedMapSchema(
+      listOf(
+        recordWith<Mute>({
+          type: text,
+          host: text.nullable(),
+          reason: text,
+          by: text,
+          until: number.nullable(),
+        }),
+      ),
+    ),
+  ),
+  'recovery-keys': defineSetting(
+    'report',
+    listOf(recordWith<RecoveryKeyResponse>({ recipient: text, addedAt: number, by: text })),
+  ),
+
+  /**
+   * For each cluster name: its running or last defragmentation. After a restore, its orders expire, and its
+   * task waits for the confirmation.
+   */
+  'etcd-defrag': defineSetting(
+    'keep',
+    recordWith<Defrag>({
+      id: text,
+      uid: text,
+      state: text,
+      members: z.array(z.looseObject({ hostId: text, state: text })),
+      step: z.looseObject({ kind: text, host: text, order: text }).nullable(),
+    }),
+  ),
+  /** The file `removed` lists the revoked ones. */
+  kubeconfigs: defineSetting(
+    'keep',
+    storedMapSchema(
+      listOf(
+        recordWith<KubeconfigRecord>({ id: text, user: text, role: text, token: text, expiresAt: number }),
+      ),
+    ),
+  ),
+
+  // Deletions wait for the confirmation of a restore. The checksum or time protects a later backup with the same name.
+  'copies-to-delete': defineSetting('keep', listOf(z.looseObject({ key: text, sha256: text }))),
+  'deleted-backups': defineSetting('keep', listOf(z.looseObject({ uid: text, name: text, at: number }))),
+
+  // A restore raises the epoch, and records itself.
+  /** Counts the coordinator's starts. */
+  epoch: defineSetting('keep', number),
+  /** The highest epoch that a host has reported, if it is above this coordinator's own. */
+  'epoch-seen': defineSetting('keep', number),
+  /**
+   * Marks a backup. A coordinator that starts on it pauses runs and automatic changes until an admin
+   * confirms.
+   */
+  'is-backup': defineSetting('keep', z.boolean()),
+  restore: defineSetting(
+    'keep',
+    storedObjectSchema<DatabaseRestoreRecord>({
+      since: number,
+      detectedBy: text.nullable(),
+      epochSeen: number,
+      hosts: storedMapSchema(storedMapSchema(text)),
+      confirmed: z.looseObject({ by: text, at: number }).nullable(),
+    }),
+  ),
+  superseded: defineSetting(
+    'keep',
+    storedObjectSchema<SupersededRecord>({ epoch: number, endpoints: StringListSchema, at: number }),
+  ),
+  takeover: defineSetting(
+    'keep',
+    storedObjectSchema<TakeoverRecord>({
+      at: number,
+      previous: StringListSchema,
+      awaited: storedMapSchema(z.looseObject({ servers: StringListSchema, needed: number })).nullable(),
+    }),
+  ),
+
+  // Observations and bookkeeping, which are renewed after a restore.
+  /**
+   * For each host: the last update that it was sent. It outlives the order, so that a failed one is never
+   * repeated. `turn` names the rollout and its item's attempt.
+   */
+  'agent-update': defineSetting('keep', z.object({ release: text, order: text, turn: text })),
+  /** The API level for requests that don't specify one. Migration 0008 stores the initial value. */
+  'api-level': defineSetting('keep', number),
+  /** The hosts that were chosen for each series. They are stored so that a restart moves no copies. */
+  'backup-holders': defineSetting('keep', storedMapSchema(hostIds)),
+  /** For each host: its recent boot IDs, newest last, and when the newest one took over. */
+  boots: defineSetting('keep', z.looseObject({ seen: listOf(text), at: number })),
+  'copies-have-own-keys': defineSetting('keep', z.boolean()),
+  'copies-reencrypt-after': defineSetting('keep', number),
+  drills: defineSetting(
+    'keep',
+    storedMapSchema(
+      storedObjectSchema<DrillRecord>({
+        last: drillResult,
+        lastProved: drillResult.nullable(),
+        unresolved: drillResult.optional(),
+      }),
+    ),
+  ),
+  /** The early warnings that have an event already. */
+  foretold: defineSetting('keep', listOf(text)),
+  /** By host. One setting holds all samples, because they change only once a day. */
+  'free-space': defineSetting('keep', storedMapSchema(listOf<FreeSpaceSample>(z.tuple([number, number])))),
+  'holder-urls': defineSetting('keep', listOf(text)),
+  'join-token-pin': defineSetting('keep', text),
+  'legacy-backups-until': defineSetting('keep', number),
+} as const
+
+export type SettingName = keyof typeof SETTINGS
+export type SettingValue<N extends SettingName> = z.output<(typeof SETTINGS)[N]['schema']>

@@ -1,0 +1,76 @@
+// The stored records that `setting-table.ts` validates.
+import type { Condition, HostId, Time } from '@drover/protocol'
+import type { DrillResult } from '@drover/protocol/backups'
+import type { PersonalKubeconfig } from '@drover/protocol/kubeconfig'
+import type { EpochStatement } from '@drover/protocol/wire'
+
+/**
+ * The properties of a host that are compared after a database restore, as text by display name. A missing
+ * value means "none".
+ */
+export type HostSummary = Readonly<Record<string, string>>
+
+/** Records the last time that the coordinator found its database to be an older backup. */
+export type DatabaseRestoreRecord = {
+  readonly since: Time
+  /**
+   * The host whose handshake showed that the database is outdated, or null if the database file was marked as
+   * a backup.
+   */
+  readonly detectedBy: string | null
+  /**
+   * The highest coordinator start counter (epoch) that a host has seen, from another coordinator or an
+   * earlier start of this one.
+   */
+  readonly epochSeen: number
+  /** The hosts as the backup has them. Emptied when the restore is confirmed. */
+  readonly hosts: Readonly<Record<string, HostSummary>>
+  readonly confirmed: { readonly by: string; readonly at: Time } | null
+}
+
+/** The servers of a cluster that haven't accepted a recovered coordinator, and how many of them still must. */
+export type AwaitedServers = { readonly servers: readonly HostId[]; readonly needed: number }
+
+/** Records that this coordinator has taken over from another, by a recovery or a promotion. */
+export type TakeoverRecord = {
+  readonly at: Time
+  /** The URLs at which the other coordinator may still be running. */
+  readonly previous: readonly string[]
+  /** The clusters that must not be changed yet, by name. Null until the first start after the takeover. */
+  readonly awaited: Readonly<Record<string, AwaitedServers>> | null
+}
+
+/** The coordinator that has taken over from this one. `endpoints` is empty if its addresses aren't known. */
+export type SupersededRecord = EpochStatement & { readonly at: Time }
+
+export type DrillRecord = {
+  readonly last: DrillResult
+  readonly lastProved: DrillResult | null
+  /** The last drill that failed, until one passes. A skipped drill says nothing about it. */
+  readonly unresolved?: DrillResult
+}
+
+/** A sample's time in milliseconds, and the free space on k3s's data disk in MB. */
+export type FreeSpaceSample = readonly [at: Time, freeMb: number]
+
+/** A personal kubeconfig, from its request until its binding is removed after it has expired. */
+export type KubeconfigRecord = Omit<PersonalKubeconfig, 'cluster' | 'kubernetesUser' | 'state'> & {
+  /** The ID of the API token that it was issued with. */
+  readonly token: string
+  /**
+   * The incarnation of the cluster in which its binding was last seen, and in which it was removed. A restore
+   * starts a new incarnation, in which either may be untrue. `boundIn` is null until the issue has
+   * succeeded.
+   */
+  readonly boundIn: number | null
+  readonly removedIn: number | null
+}
+
+/** An operator's choice not to be alerted about a condition. Without a host, it covers all members. */
+export type Mute = NonNullable<Condition['muted']> & {
+  readonly type: Condition['type']
+  readonly host: HostId | null
+}
+
+export const isMuteInForce = ({ until }: Mute, wallTime: number): boolean =>
+  until === null || until > wallTime
