@@ -5,7 +5,6 @@ import { AGENT_LAYOUT, type HostUpdate } from '@drover/protocol/agent-update'
 import { parseReleaseSecret, signingKeyFromSeed } from '@drover/protocol/node'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { makeAction } from '../../packages/coordinator/src/core/planner/actions/action.ts'
-import { dispatchOrders } from '../../packages/coordinator/src/hosts/orders/dispatch.ts'
 import { createTestClock } from '../kit/coordinator/clock.ts'
 import { startTestCoordinator } from '../kit/coordinator/coordinator.ts'
 import { testReleaseKey, updateParamsOf } from '../kit/release/agent-release.ts'
@@ -14,6 +13,7 @@ import { describeHost, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
+import { submitOrder } from '../../packages/coordinator/src/hosts/orders/submit-order.ts'
 
 const SPEC =
   'cluster: home\nk3s: { version: VERSION }\nservers: { names: [one] }\nnetwork: { node: 10.0.0.0/24 }\n'
@@ -139,10 +139,8 @@ describe.skipIf(skipOrFail())('updates of the Drover agent', () => {
           clock,
         })
         for (const params of Object.values(bad)) {
-          const actions = [makeAction(['agent.update', id], params, createMessage('why.agent.update'))]
-          await context.withLock(() =>
-            dispatchOrders(context, { cluster: null, run: null, actions, by: 'test' }),
-          )
+          const action = makeAction(['agent.update', id], params, createMessage('why.agent.update'))
+          await context.withLock(() => submitOrder(context, action, { cluster: null, by: 'test' }))
           clock.advance(1)
         }
         await stop()

@@ -14,9 +14,9 @@ import { type BackupEncryptor, createBackupEncryptor } from '@drover/protocol/no
 import { deriveBackupKey } from '../../../packages/coordinator/src/hosts/orders/secrets/backup-keys.ts'
 import { createTransferTicket } from '../../../packages/coordinator/src/hosts/orders/secrets/transfer-ticket.ts'
 import { makeAction } from '../../../packages/coordinator/src/core/planner/actions/action.ts'
-import { dispatchOrders } from '../../../packages/coordinator/src/hosts/orders/dispatch.ts'
 import type { TestCoordinator } from './coordinator.ts'
 import type { ScriptedHost } from './scripted-host.ts'
+import { submitOrder } from '../../../packages/coordinator/src/hosts/orders/submit-order.ts'
 
 /** Builds the metadata of a snapshot with the given content. */
 export const snapshotMetadataFor = (
@@ -53,8 +53,7 @@ const send = async (
   snapshot: Snapshot,
 ): Promise<BackupTransferOrder> => {
   const cluster = { name: snapshot.cluster, resolved: { incarnation: 1 } as ResolvedConfig }
-  const { orders } = await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'test' })
-  const id = orders[0]?.id as OrderId
+  const id = (await submitOrder(context, action, { cluster, by: 'test' })) as OrderId
   return {
     id,
     authorization: `Ticket ${createTransferTicket(context.keys.kek, id)}`,

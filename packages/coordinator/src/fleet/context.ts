@@ -87,6 +87,9 @@ export type CommitDeps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'pu
 /** The dependencies for taking the lock, committing a change and waking the reconciler. */
 export type ChangeDeps = CommitDeps & Pick<Context, 'withLock' | 'wake'>
 
+/** The dependencies for signing, committing and sending orders while the caller holds the lock. */
+export type OrderDeps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
+
 /** The dependencies for resolving a spec and planning a cluster. */
 export type PlanningDeps = Pick<
   Context,

@@ -1,24 +1,22 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as pause } from 'node:timers/promises'
 import { createMessage, type ErrorCode, STEPS } from '@drover/protocol'
 import type { DrillResult } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
-import { ABANDON_REASONS, isOrderEnded, type OrderState } from '../../core/run/order.ts'
-import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
+import type { OrderState } from '../../core/run/order.ts'
 import type { ActiveDrill } from '../../fleet/state/drills.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { readOrder } from '../../store/orders.ts'
 import { openBackup } from './open-backup.ts'
 import { canRunDrills, findDrillBinary, isClusterChanging, isEtcdFull, onlineServersOf } from './servers.ts'
+import { awaitOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
+import { submitOrder } from '../../hosts/orders/submit-order.ts'
 
 export type DrillVerdict = Pick<DrillResult, 'outcome' | 'reason' | 'host' | 'objects'>
 
 type Job = { readonly cluster: ClusterRow; readonly drill: ActiveDrill; readonly signal: AbortSignal }
 
-const POLL_INTERVAL_MS = 250
 /** What a downloaded archive must leave free on the coordinator's disk. */
 const RESERVE_BYTES = 268_435_456
 
@@ -30,15 +28,6 @@ const skipped = (reason: string): DrillVerdict => ({ outcome: 'skipped', reason,
 /** Holds the encrypted archives of running drills. */
 export const drillFolderOf = ({ dataDir }: Pick<Context, 'dataDir'>): string => join(dataDir.root, 'drills')
 
-const waitForOrder = async ({ state, db }: Context, id: string, signal: AbortSignal): Promise<OrderState> => {
-  for (;;) {
-    const order = state.orders.get(id) ?? (await readOrder(db, id))
-    if (order === null) return { kind: 'abandoned', at: 0, reason: 'removed' }
-    if (isOrderEnded(order.state)) return order.state
-    await pause(POLL_INTERVAL_MS, undefined, { signal })
-  }
-}
-
 const verdictOf = (state: OrderState, host: string): DrillVerdict => {
   if (state.kind === 'done') {
     const result = STEPS['backup.drill'].result.safeParse(state.result)
@@ -48,8 +37,7 @@ const verdictOf = (state: OrderState, host: string): DrillVerdict => {
   }
   if (state.kind === 'failed' && BACKUP_FAULTS.has(state.code))
     return { outcome: 'failed', reason: state.message, host, objects: null }
-  if (state.kind === 'failed' || state.kind === 'refused') return skipped(state.message)
-  return skipped(state.kind === 'abandoned' ? ABANDON_REASONS[state.reason] : 'the step was withdrawn')
+  return skipped(orderFailureOf(state) ?? 'the step was withdrawn')
 }
 
 const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<DrillVerdict> => {
@@ -66,12 +54,11 @@ const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<D
     const current = context.state.clusters.get(cluster.name)
     if (signal.aborted || current?.uid !== cluster.uid || isClusterChanging(context.state, cluster.name))
       return null
-    const batch = { cluster: current, run: null, actions: [action], by: drill.requestedBy }
-    drill.order = (await dispatchOrders(context, batch)).orders[0]?.id ?? null
+    drill.order = await submitOrder(context, action, { cluster: current, by: drill.requestedBy })
     return drill.order
   })
   if (order === null) return skipped('a run is changing the cluster')
-  return verdictOf(await waitForOrder(context, order, signal), host.name)
+  return verdictOf(await awaitOrder(context, order, signal), host.name)
 }
 
 const runOnAnyServer = async (

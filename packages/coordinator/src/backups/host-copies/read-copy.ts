@@ -7,11 +7,11 @@ import { type BackupManifest, backupPathOf } from '@drover/protocol/backups'
 import { checkArchiveBytes } from '../archives/archive-files.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
-import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
 import type { CopyReceiver } from '../../fleet/state/host-copies.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { failureOf, readEndedOrder, recordFalseCopy } from './record-results.ts'
 import { isReachable } from './update-placement.ts'
+import { submitOrders } from '../../hosts/orders/submit-order.ts'
 
 export type CopyOrderDeps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 
@@ -75,8 +75,8 @@ export async function* readCopyFromHost(
   const stream = new PassThrough({ signal }).on('error', () => undefined)
   state.hostCopies.receivers.set(params.reader, createReceiver(stream, backup.bytes, over.signal))
   try {
-    const { orders } = await context.withLock(() =>
-      dispatchOrders(context, { cluster: null, run: null, actions, by: 'backups' }),
+    const orders = await context.withLock(() =>
+      submitOrders(context, actions, { cluster: null, by: 'backups' }),
     )
     for (const { id } of orders)
       watchOrder(context, { id, stream }, over.signal).catch((error: unknown) =>

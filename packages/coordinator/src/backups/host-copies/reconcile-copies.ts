@@ -6,7 +6,6 @@ import { readIsDeleted } from '../snapshots/deleted-backups.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { SeriesPlacement } from '../../core/host-copies/place-copies.ts'
 import { isRunActive } from '../../core/run/run.ts'
-import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
 import { localArchives } from '../../fleet/state/archives.ts'
 import { isBackgroundOrder, isClusterOrder } from '../../fleet/state/background-orders.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -24,6 +23,7 @@ import { findLocalHosts, isReachable, seriesOfCluster, updatePlacement } from '.
 import { recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
 import { type CacheEntry, validCacheEntry } from '../../fleet/state/cache-entry.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
+import { submitOrder } from '../../hosts/orders/submit-order.ts'
 
 type Deps = CopyOrderDeps & Pick<Context, 'assets'>
 
@@ -124,9 +124,8 @@ const sendOrders = async (context: Deps, pass: CopyPass): Promise<void> => {
     free -= 1
     await context.withLock(async () => {
       if (!isReachable(state, host)) return
-      const batch = { cluster: null, run: null, actions: [work.action], by: 'backups' }
-      for (const { id } of (await dispatchOrders(context, batch)).orders)
-        holder.openOrder = { id, scope: work.scope }
+      const id = await submitOrder(context, work.action, { cluster: null, by: 'backups' })
+      holder.openOrder = { id, scope: work.scope }
     })
     // The host goes to the end of the line.
     state.hostCopies.holders.delete(host)

@@ -1,7 +1,7 @@
 import { type Action, createMessage, ERRORS, STEPS, type Time } from '@drover/protocol'
 import type { EtcdProblem } from '@drover/protocol/etcd'
 import { commit } from '../../fleet/commit.ts'
-import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { CommitDeps, OrderDeps } from '../../fleet/context.ts'
 import {
   type Defrag,
   type DefragStep,
@@ -12,18 +12,18 @@ import {
 } from '../../core/etcd/defrag.ts'
 import { type EtcdCluster, etcdProblem, findDefragRefusal, findServerNotUp } from '../../core/etcd/servers.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
-import { ABANDON_REASONS, isOrderEnded, type OrderState } from '../../core/run/order.ts'
-import { createOrders, sendNewOrders } from '../../hosts/orders/dispatch.ts'
+import type { OrderState } from '../../core/run/order.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { isSuperseded } from '../../fleet/state/recovery.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { Changes } from '../../store/changes.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { readOrder } from '../../store/orders.ts'
 import { newId } from '../../system/ids.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { readEtcdCluster } from './read-cluster.ts'
+import { orderFailureOf, readOrderOutcome } from '../../hosts/orders/await-order.ts'
+import { submitOrder } from '../../hosts/orders/submit-order.ts'
 
 const START_MESSAGES = {
   request: 'etcd.defrag.requested',
@@ -31,8 +31,6 @@ const START_MESSAGES = {
   'near-quota': 'etcd.defrag.near-quota',
   full: 'etcd.defrag.full',
 } as const
-
-type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 
 export const DEFRAG_TASK_NAME = 'defragment-etcd'
 
@@ -56,7 +54,7 @@ const save = async (
 
 /** Stores a new defragmentation, which the background task then carries out. Call it while holding the lock. */
 export const startDefrag = async (
-  context: Deps,
+  context: OrderDeps,
   cluster: ClusterRow,
   about: Pick<Defrag, 'trigger' | 'requestedBy'>,
 ): Promise<Defrag> => {
@@ -69,7 +67,7 @@ export const startDefrag = async (
   return defrag
 }
 
-const end = (context: Deps, cluster: ClusterRow, before: Defrag): Promise<void> => {
+const end = (context: OrderDeps, cluster: ClusterRow, before: Defrag): Promise<void> => {
   const at = context.now()
   const defrag: Defrag = {
     ...before,
@@ -95,16 +93,16 @@ const actionFor = ({ spec }: ClusterRow, defrag: Defrag, { kind, host }: DefragS
 
 /** The order and the record of it are committed together, so that a restart doesn't send a step twice. */
 const send = async (
-  context: Deps,
+  context: OrderDeps,
   cluster: ClusterRow,
-  of: { defrag: Defrag; step: DefragStep },
-): Promise<void> => {
-  const actions = [actionFor(cluster, of.defrag, of.step)]
-  const created = await createOrders(context, { cluster, run: null, actions, by: of.defrag.requestedBy })
-  const step = { ...of.step, order: created.orders[0]?.id ?? '' }
-  await save(context, cluster, { ...created, defrag: { ...of.defrag, step } })
-  await sendNewOrders(context, created)
-}
+  { defrag, step }: { defrag: Defrag; step: DefragStep },
+): Promise<void> =>
+  void (await submitOrder(context, actionFor(cluster, defrag, step), {
+    cluster,
+    by: defrag.requestedBy,
+    save: (changes, order) =>
+      save(context, cluster, { ...changes, defrag: { ...defrag, step: { ...step, order } } }),
+  }))
 
 const withResult = (defrag: Defrag, { kind, host }: DefragStep, result: unknown): Defrag | undefined => {
   if (kind === 'etcd.disarm') return { ...defrag, isDisarmed: true }
@@ -117,14 +115,8 @@ const withResult = (defrag: Defrag, { kind, host }: DefragStep, result: unknown)
 }
 
 const failureOf = (state: OrderState, { cluster, host }: { cluster: string; host: string }): EtcdProblem => {
-  const { code, message } =
-    state.kind === 'failed' || state.kind === 'refused'
-      ? state
-      : {
-          code: 'etcd.member-down' as const,
-          message:
-            state.kind === 'abandoned' ? ABANDON_REASONS[state.reason] : 'the step has no usable result',
-        }
+  const code = 'code' in state ? state.code : 'etcd.member-down'
+  const message = orderFailureOf(state) ?? 'the step has no usable result'
   const remedy = ERRORS[code].remedy
     .replaceAll('drover retry RUN', 'drover etcd defrag CLUSTER')
     .replaceAll('CLUSTER', cluster)
@@ -134,23 +126,22 @@ const failureOf = (state: OrderState, { cluster, host }: { cluster: string; host
 
 /** Applies the result of the step in flight. Returns null while there is none yet. */
 const collectResult = async (
-  { state, db }: Deps,
+  context: OrderDeps,
   cluster: ClusterRow,
   defrag: Defrag,
 ): Promise<Defrag | null> => {
   const { step } = defrag
   if (step === null) return defrag
-  const order = state.orders.get(step.order) ?? (await readOrder(db, step.order))
-  const outcome: OrderState = order?.state ?? { kind: 'abandoned', at: 0, reason: 'removed' }
-  if (!isOrderEnded(outcome)) return null
+  const outcome = await readOrderOutcome(context, step.order)
+  if (outcome === null) return null
   const next = outcome.kind === 'done' ? withResult(defrag, step, outcome.result) : undefined
-  const names = { cluster: cluster.name, host: hostNameOf(state, step.host) }
+  const names = { cluster: cluster.name, host: hostNameOf(context.state, step.host) }
   return { ...(next ?? { ...defrag, failure: failureOf(outcome, names) }), step: null }
 }
 
 /** Keeps the progress so far, and ends the defragmentation with `failure` once it has waited too long. */
 const wait = async (
-  context: Deps,
+  context: OrderDeps,
   cluster: ClusterRow,
   { defrag, failure }: { readonly defrag: Defrag; readonly failure: EtcdProblem | null },
 ): Promise<void> => {
@@ -170,7 +161,11 @@ export const holdOf = (
   isDisarmed ? findServerNotUp(etcd) : refusalOf(state, { ...etcd, isFull: etcd.isFull || wasFull })
 
 /** Takes a running defragmentation one step further, if it can. Call it while holding the lock. */
-export const advanceDefrag = async (context: Deps, cluster: ClusterRow, before: Defrag): Promise<void> => {
+export const advanceDefrag = async (
+  context: OrderDeps,
+  cluster: ClusterRow,
+  before: Defrag,
+): Promise<void> => {
   const collected = await collectResult(context, cluster, before)
   if (collected === null) return
   if (collected.failure !== null) return end(context, cluster, collected)

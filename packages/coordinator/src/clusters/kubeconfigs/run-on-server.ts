@@ -1,18 +1,16 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import { type Action, Capability, DroverError, type Json } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { isOrderEnded, type OrderState } from '../../core/run/order.ts'
+import type { OrderState } from '../../core/run/order.ts'
 import { onlineServersOf } from '../../backups/drills/servers.ts'
-import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { reportedIncarnationOf } from '../../fleet/state/host-incarnation.ts'
 import { isSuperseded } from '../../fleet/state/recovery.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { readOrder } from '../../store/orders.ts'
 import { servedIncarnationOf } from './records.ts'
+import { awaitOrder } from '../../hosts/orders/await-order.ts'
+import { submitOrder } from '../../hosts/orders/submit-order.ts'
 
-const POLL_INTERVAL_MS = 25
 /** Three times the usual wait for hosts still ends before a client's timeout of 30 s. */
 const WAIT_FACTOR = 3
 
@@ -61,38 +59,29 @@ type Job = {
   readonly signal?: AbortSignal | undefined
 }
 
-/** The time that is left for all servers together. */
-type Budget = { leftMs: number; readonly signal: AbortSignal | undefined }
-
-const waitForOrder = async (context: Context, id: string, budget: Budget): Promise<OrderState | null> => {
-  for (; budget.leftMs > 0; budget.leftMs -= POLL_INTERVAL_MS) {
-    await pause(POLL_INTERVAL_MS, undefined, { signal: budget.signal })
-    const order = context.state.orders.get(id) ?? (await readOrder(context.db, id))
-    if (order !== null && isOrderEnded(order.state)) return order.state
-  }
-  return null
-}
-
 const isDenied = (state: OrderState | null): boolean =>
   state !== null && 'code' in state && (state.code === 'order.policy' || state.code === 'order.veto')
 
 /** Runs a step on one server after another until it succeeds. Don't call it while holding the lock. */
 export const runOnAnyServer = async (context: Context, job: Job): Promise<StepOutcome> => {
   const { cluster, by } = job
-  const budget = { leftMs: WAIT_FACTOR * context.hostWaitTimeoutMs, signal: job.signal }
+  // The time limit is for all servers together.
+  const timeout = AbortSignal.timeout(WAIT_FACTOR * context.hostWaitTimeoutMs)
+  const signal = AbortSignal.any([timeout, ...(job.signal === undefined ? [] : [job.signal])])
   const states: (OrderState | null)[] = []
   const reasons: string[] = []
   for (const server of job.servers) {
-    const { orders } = await context.withLock(() =>
-      dispatchOrders(context, { cluster, run: null, actions: [job.action(server)], by }),
-    )
-    const state = await waitForOrder(context, orders[0]?.id ?? '', budget)
+    const id = await context.withLock(() => submitOrder(context, job.action(server), { cluster, by }))
+    const state = await awaitOrder(context, id, signal).catch((error: unknown) => {
+      if (timeout.aborted) return null
+      throw error
+    })
     if (state?.kind === 'done') return { result: state.result }
     states.push(state)
     reasons.push(
       `${server.name}: ${state !== null && 'message' in state ? state.message : 'no answer in time'}`,
     )
-    if (budget.leftMs <= 0) break
+    if (timeout.aborted) break
   }
   const code = states.every(isDenied) ? 'kubeconfig.denied' : 'kubeconfig.unavailable'
   return {

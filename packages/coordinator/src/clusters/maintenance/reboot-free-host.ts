@@ -5,10 +5,11 @@ import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { requireHost } from '../../fleet/require-host.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { agentTooOldFinding } from '../../core/planner/agent-too-old.ts'
-import { createOrders, sendNewOrders } from '../../hosts/orders/dispatch.ts'
 import { clusterOfHost, type FleetState, isCloned, isHostOnline } from '../../fleet/state/fleet-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { type OrderRow, readOrder } from '../../store/orders.ts'
+import type { OrderRow } from '../../store/orders.ts'
+import { findOrder } from '../../hosts/orders/await-order.ts'
+import { submitOrder } from '../../hosts/orders/submit-order.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
 
@@ -94,30 +95,25 @@ export const rebootFreeHost = (
     if (begun !== undefined) return rebootOf(host, begun)
     if (!isNeeded(host, boot, options)) return withoutOrder(host, 'not-needed')
     if (options.dryRun === true) return withoutOrder(host, 'planned')
-    const action = makeAction(
-      ['host.reboot', host.id],
-      { boot },
-      createMessage('why.reboot', { host: host.name }),
-    )
-    const created = await createOrders(context, {
+    const { by } = options
+    const why = createMessage('why.reboot', { host: host.name })
+    const message = createMessage('host.rebooting', { host: host.name, who: by })
+    const id = await submitOrder(context, makeAction(['host.reboot', host.id], { boot }, why), {
       cluster: null,
-      run: null,
-      actions: [action],
-      by: options.by,
+      by,
+      save: (changes) =>
+        commit(context, { ...changes, events: [{ at: context.now(), host: host.name, said: message }] }),
     })
-    const said = createMessage('host.rebooting', { host: host.name, who: options.by })
-    await commit(context, { ...created, events: [{ at: context.now(), host: host.name, said }] })
-    await sendNewOrders(context, created)
-    return readHostReboot(context, host, created.orders[0]?.id ?? '')
+    return readHostReboot(context, host, id)
   })
 
 /** Reads a reboot by the ID of its order. */
 export const readHostReboot = async (
-  { db, state }: Pick<Context, 'db' | 'state'>,
+  context: Pick<Context, 'db' | 'state'>,
   host: HostRow,
   id: string,
 ): Promise<HostReboot> => {
-  const order = state.orders.get(id) ?? (await readOrder(db, id))
+  const order = await findOrder(context, id)
   if (order?.host !== host.id || order.kind !== 'host.reboot')
     throw new DroverError('resource.unknown', `${host.name} has no reboot ${id}`)
   return rebootOf(host, order)

@@ -7,7 +7,6 @@ import type { Changes } from '../../store/changes.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { createOrders, sendNewOrders } from '../../hosts/orders/dispatch.ts'
 import { revokeClusterApiTokens } from '../../fleet/revoke-api-tokens.ts'
 import type { ClosedRequest } from '../../store/requests.ts'
 import {
@@ -17,6 +16,7 @@ import {
   requestsClosedByRun,
 } from './finish-requests.ts'
 import { WAIT_RENEWAL_MS } from '../../core/planner/waits/wait.ts'
+import { submitOrders } from '../../hosts/orders/submit-order.ts'
 
 type Deps = CommitDeps &
   PlanningDeps &
@@ -40,21 +40,20 @@ export const executePlanningRound = async (context: Deps, decided: DecidedPlanni
   const { cluster, run: before, decision } = decided
   const run = before === null ? null : updatedRun(before, decision, context.now())
   const served = decision.end === null ? [] : requestsClosedByRun(context, cluster.name, decision.end)
-  const created = await createOrders(context, {
+  await submitOrders(context, decision.send, {
     cluster,
     run,
-    actions: decision.send,
     by: before?.approvedBy ?? 'request',
+    save: async (changes) =>
+      commit(context, {
+        ...changes,
+        runs: run === null ? [] : [compactRun(run)],
+        requests: served,
+        waits: changedWaits(context, cluster.name, decision),
+        ...(await queueBackupsOfDeletedSnapshots(context, cluster.name, served)),
+        ...(await clusterAfter(context, cluster, decision)),
+      }),
   })
-  await commit(context, {
-    ...created,
-    runs: run === null ? [] : [compactRun(run)],
-    requests: served,
-    waits: changedWaits(context, cluster.name, decision),
-    ...(await queueBackupsOfDeletedSnapshots(context, cluster.name, served)),
-    ...(await clusterAfter(context, cluster, decision)),
-  })
-  await sendNewOrders(context, created)
   if (run !== null && run.state.kind !== before?.state.kind) await emitRunEvents(context, run, served)
 }
 

@@ -20,7 +20,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { countServersWithSnapshot, reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
+import { submitOrder } from '../../hosts/orders/submit-order.ts'
 
 type Deps = CommitDeps &
   PlanningDeps &
@@ -88,7 +88,7 @@ export const reconcileBackups = async (context: Deps, cluster: ClusterRow): Prom
   // backs off.
   const failed = (state.backupAttempts.get(keyOf(next))?.failed ?? 0) + 1
   state.backupAttempts.set(keyOf(next), { failed, at: context.now() })
-  await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'snapshots' })
+  await submitOrder(context, action, { cluster, by: 'snapshots' })
 }
 
 /** Drops the attempt counters of snapshots that are now backed up or no longer available. */

@@ -1,15 +1,13 @@
 import { type Action, type Finding, createMessage } from '@drover/protocol'
-import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import type { RoundDecision } from '../../core/reconciler/decide-round.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { canReportTokens, type TokenHolder, hostsWithClusterTokens } from '../../fleet/state/token-holders.ts'
-import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
 import { awaitServers } from '../../failover/takeover/await-servers.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../../hosts/orders/secrets/missing-tokens.ts'
-
-type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
+import { submitOrder } from '../../hosts/orders/submit-order.ts'
+import type { OrderDeps } from '../../fleet/context.ts'
 
 const RETRY_MS = { first: 15_000, max: 3_600_000 } as const
 const WRITES_TOKENS: readonly Action['kind'][] = ['k3s.config', 'k3s.adopt', 'k3s.rotate']
@@ -21,7 +19,7 @@ const revisions = ({ held }: TokenHolder): number =>
  * Requests the tokens from a running server, starting with the one that has the newest tokens. After a
  * failure, the next server is tried.
  */
-const requestTokens = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+const requestTokens = async (context: OrderDeps, cluster: ClusterRow): Promise<void> => {
   const { state, now } = context
   const servers = hostsWithClusterTokens(state, cluster)
     .filter((holder) => canReportTokens(holder) && holder.isRunning)
@@ -39,15 +37,14 @@ const requestTokens = async (context: Deps, cluster: ClusterRow): Promise<void> 
     params,
     createMessage('why.tokens.read', { host: host.name }),
   )
-  const { orders } = await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'recovery' })
-  for (const { id } of orders)
-    state.recovery.tokenReads.set(cluster.name, {
-      order: id,
-      host: host.id,
-      at: now(),
-      count: count + 1,
-      result: null,
-    })
+  const order = await submitOrder(context, action, { cluster, by: 'recovery' })
+  state.recovery.tokenReads.set(cluster.name, {
+    order,
+    host: host.id,
+    at: now(),
+    count: count + 1,
+    result: null,
+  })
 }
 
 const withFinding = (decision: RoundDecision, message: Finding['said']): RoundDecision => ({
@@ -91,7 +88,7 @@ const restrictDuringTakeover = (decision: RoundDecision, message: Finding['said'
  * wait until they arrive.
  */
 export const restrictStepsAfterDbRestore = async (
-  context: Deps,
+  context: OrderDeps,
   cluster: ClusterRow,
   decided: RoundDecision,
 ): Promise<RoundDecision> => {

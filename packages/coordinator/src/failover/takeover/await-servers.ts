@@ -1,10 +1,9 @@
 // A recovered coordinator changes a cluster only once the old one can no longer reach a majority of its servers.
 import { Capability, createMessage, DroverError, type HostId, type Message } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
-import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { CommitDeps, OrderDeps } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { isOrderStarted } from '../../core/run/order.ts'
-import { dispatchOrders } from '../../hosts/orders/dispatch.ts'
 import { isDeclaredLost } from '../../hosts/orders/expire-orders.ts'
 import { type FleetState, hostByName } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -12,8 +11,7 @@ import type { AwaitedServers, TakeoverRecord } from '../../store/setting-values.
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { NewEvent } from '../../store/events.ts'
 import { readOrder } from '../../store/orders.ts'
-
-type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
+import { submitOrder } from '../../hosts/orders/submit-order.ts'
 
 export const serversOf = ({ resolved: { roles } }: ClusterRow): readonly HostId[] =>
   (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
@@ -52,7 +50,7 @@ const stopAwaiting = async (
  * Older agents refuse an earlier epoch only after they have accepted an order of a later one. This sends one
  * that only reads, once per connection, and returns whether it was accepted.
  */
-const hasAcceptedOrder = async (context: Deps, cluster: ClusterRow, host: HostId): Promise<boolean> => {
+const hasAcceptedOrder = async (context: OrderDeps, cluster: ClusterRow, host: HostId): Promise<boolean> => {
   const { state } = context
   const sent = await readOrder(context.db, state.recovery.epochOrders.get(host) ?? '')
   if (sent !== null) {
@@ -64,8 +62,7 @@ const hasAcceptedOrder = async (context: Deps, cluster: ClusterRow, host: HostId
     { cluster: cluster.spec.cluster, incarnation: cluster.resolved.incarnation },
     createMessage('why.takeover', { host: hostNameOf(state, host) }),
   )
-  const { orders } = await dispatchOrders(context, { cluster, run: null, actions: [action], by: 'recovery' })
-  for (const { id } of orders) state.recovery.epochOrders.set(host, id)
+  state.recovery.epochOrders.set(host, await submitOrder(context, action, { cluster, by: 'recovery' }))
   return false
 }
 
@@ -73,7 +70,7 @@ const hasAcceptedOrder = async (context: Deps, cluster: ClusterRow, host: HostId
  * An agent stores the epoch before it opens its session. For the oldest agents that has to be enough, because
  * they have no step that only reads.
  */
-const hasAcceptedEpoch = async (context: Deps, cluster: ClusterRow, id: HostId): Promise<boolean> => {
+const hasAcceptedEpoch = async (context: OrderDeps, cluster: ClusterRow, id: HostId): Promise<boolean> => {
   const session = context.hub().session(id)
   if (session?.state !== 'active' || session.hello.maxEpochSeen > context.epoch) return false
   const capability = context.state.hosts.get(id)?.capability ?? 0
@@ -89,7 +86,7 @@ const isGivenUp = (state: FleetState, { name, resolved }: ClusterRow, id: HostId
  * Records the servers of a cluster that have accepted this coordinator or are lost. Returns what the cluster
  * still waits for, or null if it may be changed. Call it while holding the lock.
  */
-export const awaitServers = async (context: Deps, cluster: ClusterRow): Promise<Message | null> => {
+export const awaitServers = async (context: OrderDeps, cluster: ClusterRow): Promise<Message | null> => {
   const { state } = context
   const counted: HostId[] = []
   for (const id of awaitedServersOf(state, cluster.name)?.servers ?? [])

@@ -154,6 +154,8 @@ export type FleetState = {
   readonly plans: Map<string, Round>
   /** Callbacks that are called with the id of every host whose row is patched. */
   readonly hostWatchers: Set<(id: HostId) => void>
+  /** Callbacks that are called with every order that is patched. */
+  readonly orderWatchers: Set<(order: OrderRow) => void>
   /** Caches of derived data, each checked against its source on use. */
   readonly cache: StateCaches
 }
@@ -248,6 +250,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   webTls: { served: null, problem: null },
   plans: new Map(),
   hostWatchers: new Set(),
+  orderWatchers: new Set(),
   cache: {
     changes: new Map(),
     shareParts: createPartSharer(),

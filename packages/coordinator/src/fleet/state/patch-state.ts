@@ -126,6 +126,7 @@ const asMutable = (state: FleetState): MutableFleetState => state as MutableFlee
 export const patchState = (state: FleetState, changes: Changes): void => {
   for (const kind of CHANGE_KINDS) patch(asMutable(state), kind, changes[kind] ?? [])
   for (const { id } of changes.hosts ?? []) for (const watcher of state.hostWatchers) watcher(id)
+  for (const order of changes.orders ?? []) for (const watcher of state.orderWatchers) watcher(order)
 }
 
 /** Sets a backup of the cluster with this UID, which may be an earlier cluster of its name. */

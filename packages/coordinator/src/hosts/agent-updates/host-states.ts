@@ -6,14 +6,14 @@ import {
   type KeyRotation,
 } from '@drover/protocol/agent-update'
 import type { Context } from '../../fleet/context.ts'
-import { ABANDON_REASONS } from '../../core/run/order.ts'
 import { isUpdatingAgent, MAX_UPDATE_ABSENCE_MS } from '../../fleet/state/agent-updates.ts'
 import { clusterOfHost, type FleetState, isCloned, isHostOnline } from '../../fleet/state/fleet-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { type OrderRow, readOrder } from '../../store/orders.ts'
+import type { OrderRow } from '../../store/orders.ts'
 import type { OwnAgent } from './releases.ts'
 import { readSettingsById } from '../../store/settings.ts'
 import type { SettingValue } from '../../store/setting-table.ts'
+import { findOrder, orderFailureOf } from '../orders/await-order.ts'
 
 /** What hosts are compared with: a release for each architecture, and the key that signs them. */
 export type UpdateTarget = {
@@ -67,9 +67,7 @@ const lastLineOf = (evidence: string): string =>
 const failureOf = (order: OrderRow | null): string => {
   if (order === null) return 'the details are no longer stored'
   const { state } = order
-  if (state.kind === 'abandoned') return ABANDON_REASONS[state.reason]
-  if (state.kind === 'refused') return state.message
-  if (state.kind !== 'failed') return 'it has returned to another release since'
+  if (state.kind !== 'failed') return orderFailureOf(state) ?? 'it has returned to another release since'
   const [cause, isUndone] = [lastLineOf(state.evidence), state.undone === 'undone']
   return `${state.message}${cause === '' ? '' : ` (${cause})`}${isUndone ? '; it runs its previous release' : ''}`
 }
@@ -81,11 +79,11 @@ export type HostStanding = Pick<HostUpdate, 'state' | 'detail'> & {
 }
 
 const afterAttempt = async (
-  { db, state }: Pick<Context, 'db' | 'state'>,
+  context: Pick<Context, 'db' | 'state'>,
   host: HostRow,
   { order: id }: SettingValue<'agent-update'>,
 ): Promise<Pick<HostStanding, 'state' | 'detail'>> => {
-  const order = state.orders.get(id) ?? (await readOrder(db, id))
+  const order = await findOrder(context, id)
   const isUnreported = order?.state.kind === 'done' && (order.endedAt ?? 0) >= (host.facts?.seenAt ?? 0)
   return isUnreported ? { state: 'current', detail: null } : { state: 'failed', detail: failureOf(order) }
 }

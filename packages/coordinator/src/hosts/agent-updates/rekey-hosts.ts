@@ -1,9 +1,9 @@
 import { createMessage, type HostId, type Time } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
-import { dispatchOrders } from '../orders/dispatch.ts'
 import { agentFactOf, canTakeOrders, newestKeyOf } from './host-states.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
+import { submitOrders } from '../orders/submit-order.ts'
 
 const HOSTS_PER_PASS = 200
 /** A host that refuses, for example because of its VETO file, is asked again after this time. */
@@ -28,8 +28,6 @@ export const createRekeyer = (): ((context: Context) => Promise<void>) => {
       sent.set(host, { key, at: now() })
       return makeAction(['agent.rekey', host], { key, rotations }, createMessage('why.agent.rekey'))
     })
-    await context.withLock(() =>
-      dispatchOrders(context, { cluster: null, run: null, actions, by: 'release key' }),
-    )
+    await context.withLock(() => submitOrders(context, actions, { cluster: null, by: 'release key' }))
   }
 }

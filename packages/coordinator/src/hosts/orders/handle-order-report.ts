@@ -18,7 +18,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { storeReportedTokens } from './secrets/store-reported-tokens.ts'
 import { stringFieldOf } from '../../system/string-field.ts'
 import { readOwningCluster } from '../../store/cluster-identities.ts'
-import { type OrderRow, readOrder } from '../../store/orders.ts'
+import type { OrderRow } from '../../store/orders.ts'
 import { readRun, type RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
@@ -27,6 +27,7 @@ import { HOST_COPIES_TASK } from '../../fleet/state/host-copies.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { retrySnapshotOnOtherServer } from '../sessions/retry-snapshot.ts'
 import { recordScheduledJob } from '../sessions/record-scheduled-job.ts'
+import { findOrder } from './await-order.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'keys' | 'log'>
 
@@ -38,7 +39,7 @@ type Deps = ChangeDeps & Pick<Context, 'keys' | 'log'>
 export const handleOrderReport = (context: Deps, host: HostId, report: OrderReport): Promise<void> =>
   context.withLock(async () => {
     if (parseScheduledJobId(report.order) !== null) return recordScheduledJob(context, host, report)
-    const order = context.state.orders.get(report.order) ?? (await readOrder(context.db, report.order))
+    const order = await findOrder(context, report.order)
     if (order === null || order.host !== host) {
       context.log.warn({ host, order: report.order }, 'report for an unknown order')
       return

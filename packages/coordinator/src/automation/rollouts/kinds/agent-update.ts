@@ -6,7 +6,6 @@ import type { Context } from '../../../fleet/context.ts'
 import { makeAction } from '../../../core/planner/actions/action.ts'
 import type { ItemProgress, Obstacle, Rollout, RolloutItem } from '../../../core/rollouts/rollout.ts'
 import { isRunActive } from '../../../core/run/run.ts'
-import { createOrders, sendNewOrders } from '../../../hosts/orders/dispatch.ts'
 import { clusterOfHost, type FleetState } from '../../../fleet/state/fleet-state.ts'
 import { isWaitingForUpgradeWindow } from '../../../fleet/state/upgrade-window.ts'
 import type { HostRow } from '../../../store/hosts.ts'
@@ -22,6 +21,9 @@ import {
 import { manifestOf, ownAgentsOf, signatureFault } from '../../../hosts/agent-updates/releases.ts'
 import type { RolloutKind } from './kind.ts'
 import type { Setting } from '../../../store/settings.ts'
+import { submitOrders } from '../../../hosts/orders/submit-order.ts'
+import type { Changes } from '../../../store/changes.ts'
+import type { OrderRow } from '../../../store/orders.ts'
 
 const ParamsSchema = z.object({ signed: signedReleaseSchema(), rotations: keyRotationsSchema() })
 /** What a rollout of the kind `agent-update` stores. */
@@ -96,17 +98,14 @@ const sendUpdates = (
         createMessage('why.agent.update'),
       )
     })
-    const created = await createOrders(context, { cluster: null, run: null, actions, by: rollout.createdBy })
-    const settings = chosen.map((host, at): Setting => ({
-      key: `agent-update/${host.id}`,
-      value: {
-        release: targetAgentOf(host, target)?.id ?? '',
-        order: created.orders[at]?.id ?? '',
-        turn,
-      },
-    }))
-    await commit(context, { ...created, settings })
-    await sendNewOrders(context, created)
+    const save = (changes: Changes, orders: readonly OrderRow[]): Promise<void> => {
+      const settings = chosen.map((host, at): Setting => ({
+        key: `agent-update/${host.id}`,
+        value: { release: targetAgentOf(host, target)?.id ?? '', order: orders[at]?.id ?? '', turn },
+      }))
+      return commit(context, { ...changes, settings })
+    }
+    await submitOrders(context, actions, { cluster: null, by: rollout.createdBy, save })
     return chosen.length
   })
 
