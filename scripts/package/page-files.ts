@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { MESSAGES, type Route, ROUTES } from '@drover/protocol'
+import { createMessage, FINDINGS, type MessageCode, MESSAGES, type Route, ROUTES } from '@drover/protocol'
+import { isInformationalFinding } from '@drover/protocol/summary'
 import { build, type Plugin } from 'esbuild'
 import { bundledPackagesOf } from '../bundle/bundled-packages.ts'
 
@@ -24,8 +25,13 @@ const pageMessagesPlugin: Plugin = {
     const included = Object.fromEntries(
       Object.entries(MESSAGES).filter(([code]) => BUNDLED_MESSAGES.test(code)),
     )
+    // Of the findings, the page only has to know which ones have no next step to show.
+    const informational = [...FINDINGS]
+      .filter(([code]) => isInformationalFinding(createMessage(code as MessageCode)))
+      .map(([code, { fix }]) => [code, { fix }])
     bundler.onLoad({ filter: /catalog\/all-messages\.ts$/ }, () => ({
-      contents: `export const MESSAGES = ${JSON.stringify(included)}`,
+      contents: `export const MESSAGES = ${JSON.stringify(included)}
+export const FINDINGS = new Map(${JSON.stringify(informational)})`,
     }))
   },
 }

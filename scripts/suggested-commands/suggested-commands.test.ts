@@ -91,7 +91,6 @@ describe('commands that Drover suggests', () => {
 
   it.each([
     'packages/protocol/src/messages/catalog/',
-    'packages/protocol/src/messages/remedies.ts',
     'packages/protocol/src/errors/',
     'packages/agent/',
     'packages/cli/',

@@ -6,10 +6,7 @@ const root = new URL('../../', import.meta.url)
 const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
   readdirSync(new URL(`packages/${name}/src/`, root), { recursive: true, encoding: 'utf8' })
     .filter(
-      (path) =>
-        path.endsWith('.ts') &&
-        !path.endsWith('.test.ts') &&
-        !/^messages\/(?:catalog\/|(?:remedies|informational-findings)\.ts)/.test(path),
+      (path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !path.startsWith('messages/catalog/'),
     )
     .map((path) => readFileSync(new URL(`packages/${name}/src/${path}`, root), 'utf8')),
 )

@@ -25,15 +25,14 @@ export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors.t
 export { type MessageCode, MessageSchema, type Message } from './message.ts'
 export { isKnownMessageCode, createMessage, formatMessage } from './messages/format-message.ts'
 export { redactSecrets } from './redact-secrets.ts'
-export { FINDING_REMEDIES, remedyFor } from './messages/remedies.ts'
+export { explainCheck, remedyFor } from './messages/remedies.ts'
 export { HOST_CHECKS, type HostCheckCode, type HostCheckText } from './messages/catalog/check-messages.ts'
-export { explainCheck } from './messages/explain-check.ts'
 export { compareNames, formatNameList } from './messages/host-names.ts'
 export { groupSimilar, formatMessageGroup } from './messages/group-similar.ts'
 export { type PlanStepGroup, buildPlanStepGroups } from './summary/step-lines.ts'
 export { latestStepAttempts } from './summary/step-states.ts'
 export { planRiskWarnings } from './summary/step-risks.ts'
-export { MESSAGES } from './messages/catalog/all-messages.ts'
+export { FINDINGS, MESSAGES } from './messages/catalog/all-messages.ts'
 export { type StepClass, type StepDefinition, type StepQueue } from './step.ts'
 export {
   type Fact,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { createMessage } from './format-message.ts'
 import { HOST_CHECKS } from './catalog/check-messages.ts'
-import { FINDING_REMEDIES, remedyFor } from './remedies.ts'
-import { MESSAGES } from './catalog/all-messages.ts'
+import { remedyFor } from './remedies.ts'
+import { FINDINGS } from './catalog/all-messages.ts'
 
 const placeholders = (text: string): readonly string[] =>
   [...text.matchAll(/\{(\w+)[|/}]/g)].map(([, name = '']) => name)
@@ -14,7 +14,7 @@ const WITH_COMPUTED_QUOTA = 'finding.etcd-data'
 describe('finding remedies', () => {
   // Host checks are skipped here, because their own tests verify that their texts use only available
   // arguments.
-  const others = Object.entries(FINDING_REMEDIES).filter(
+  const others = [...FINDINGS].filter(
     ([code]) =>
       !Object.hasOwn(HOST_CHECKS, code) &&
       !COMPUTED_BY_PLANNER.includes(code) &&
@@ -22,10 +22,8 @@ describe('finding remedies', () => {
   )
   it.each(others)(
     "the suggested fix for %s uses only placeholders that the finding's own message has",
-    (code, text) => {
-      expect(placeholders(MESSAGES[code as keyof typeof FINDING_REMEDIES])).toEqual(
-        expect.arrayContaining([...placeholders(text)]),
-      )
+    (_code, { text, fix }) => {
+      expect(placeholders(text)).toEqual(expect.arrayContaining([...placeholders(fix)]))
     },
   )
 

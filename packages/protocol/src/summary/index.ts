@@ -26,7 +26,7 @@ export {
 export { compareNames, formatNameList } from '../messages/host-names.ts'
 export { describeFailureImpact, isApiEndpoint } from './failure-impact.ts'
 export { formatMessage, createMessage } from '../messages/format-message.ts'
-export { isInformationalFinding } from '../messages/informational-findings.ts'
+export { isInformationalFinding } from '../messages/remedies.ts'
 export { type PlanStepGroup, buildPlanStepGroups } from './step-lines.ts'
 export { isStepUnsuccessful } from './step-states.ts'
 export { planRiskWarnings } from './step-risks.ts'

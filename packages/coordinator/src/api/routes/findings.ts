@@ -1,4 +1,4 @@
-import { FINDING_REMEDIES } from '@drover/protocol'
+import { FINDINGS } from '@drover/protocol'
 import { findCoordinatorFindings } from '../../health/findings/coordinator-findings.ts'
 import { findStoppedRollouts } from '../../health/findings/stopped-rollouts.ts'
 import { findingView } from '../../clusters/plans/waits-and-findings.ts'
@@ -16,6 +16,8 @@ export const findingHandlers: Handlers<'finding'> = {
 
   'finding.remedies': async (_context, { query }) => {
     const codes = query.codes.split(',')
-    return Object.fromEntries(Object.entries(FINDING_REMEDIES).filter(([code]) => codes.includes(code)))
+    return Object.fromEntries(
+      [...FINDINGS].filter(([code]) => codes.includes(code)).map(([code, { fix }]) => [code, fix]),
+    )
   },
 }

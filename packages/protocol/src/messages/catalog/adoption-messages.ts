@@ -1,87 +1,154 @@
-/** Messages about the settings of an adopted k3s. */
+import type { Catalog } from './definition.ts'
+
+const ADOPTED_CONFIG_PATH = '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml'
+const ADD_TARGET =
+  'after the adoption, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the keys that k3s uses on {host} (its settings are kept in /etc/rancher/k3s/before-drover), and run: drover backup target add {cluster} {target} --cluster {cluster}'
+
+/** Messages about adopting a running k3s. */
 export const ADOPTION_MESSAGES = {
-  'finding.adopt.differs': 'at the next start of k3s on {host}, {option} changes from {from} to {to}',
-  'finding.adopt.s3':
-    "Drover's backups replace the S3 uploads of k3s on {host} at its next start, and k3s's flags name no bucket for them",
-  'finding.adopt.s3-target':
-    "Drover's backups of {cluster} replace the S3 uploads of k3s on {host} at its next start; to keep using the bucket, add it as a backup target: {target}",
-  'finding.adopt.s3-continues':
-    "k3s on {host} goes on uploading its own snapshots to S3; for Drover's backups of {cluster} to go there too, add a backup target: {target}",
-  'finding.adopt.snapshots':
-    "Drover's snapshots replace those of k3s on {host}: schedule {schedule}, keep {keep}",
-  'finding.adopt.snapshots-differ':
-    "Drover's snapshots replace those of k3s on {host}, and don't follow these settings: {options}",
-  'finding.adopt.unwritable':
-    "k3s on {host} runs with values that Drover can't write to a config file: {options}",
-  'finding.adopt.dual-stack': 'the cluster is dual-stack, but the Node of {host} shows only the address {ip}',
-  'finding.adopt.service-losses':
-    "Drover's unit {unit} on {host} doesn't have these settings of the current one: {settings}",
-  'finding.service-override': 'on {host}, {file} sets {name} for k3s, which overrides the spec',
-  'finding.settings-repairable':
-    "k3s on {host} won't start correctly: an earlier version of Drover wrote wrong values for {options} when it adopted {cluster}",
-  'finding.settings-damaged':
-    "k3s on {host} won't start: an earlier version of Drover wrote wrong values for {options}, and before-drover doesn't have the right ones",
-  'finding.settings-unchecked':
-    'the Drover agent that adopted k3s on {host} may have written settings that k3s fails to start with',
-  'finding.adopt.both-snapshots':
-    'k3s on {host} goes on taking its own snapshots, and Drover takes its backups beside them',
-  'finding.adopt.file-missing':
-    "k3s on {hosts} reads {path}, which isn't in the spec, so new hosts won't get it",
-  'finding.adopt.files-unknown':
-    "the Drover agent on {hosts} is too old to report registries.yaml and k3s's other files, so the spec may lack them",
-  'finding.adopt.secrets':
-    'the hosts send the values of these secrets to the coordinator, encrypted: {names}',
+  'why.adopt': "{host} runs a k3s that Drover hasn't installed; nothing restarts",
+  'finding.adopt.none': {
+    text: "{host} doesn't report a running k3s that Drover could adopt",
+    fix: 'make sure that systemctl status k3s, or k3s-agent, shows it as active on {host}, and that the Drover agent there is up to date; then run drover adopt NAME --from HOSTS again. Drover only adopts k3s that runs under one of these names: if its unit has another one, such as k3s-node, rename that first',
+  },
+  'finding.adopt.role': {
+    text: 'k3s runs on {host} as {role}, and the spec gives it another role',
+    fix: 'move {host} to the other role in the spec',
+  },
+  'finding.adopt.node': {
+    text: 'the Node of {host} is called {node}, and the spec gives it another name',
+    fix: 'set nodes.{host}.nodeName to {node} in the spec',
+  },
+  'finding.adopt.datastore': {
+    text: '{host} keeps the objects of its cluster in an external datastore, which Drover can neither back up nor restore; it manages SQLite and embedded etcd',
+    fix: "k3s can't convert an external datastore: create a new cluster with drover up HOST, and move the workloads to it",
+  },
+  'finding.adopt.version': {
+    text: '{host} runs k3s {have}, and the spec wants {want}',
+    fix: 'bring all hosts to one version first, or set k3s.version to {have}',
+  },
+  'finding.adopt.unfit': {
+    text: "k3s on {host} runs with settings that Drover can't manage: {options}",
+    fix: 'restore the k3s defaults for them on {host} and restart k3s there, then run drover adopt NAME --from HOSTS again',
+  },
+  'finding.adopt.changes': {
+    text: 'the spec would change settings that k3s on {host} runs with: {options}',
+    fix: 'adopt the cluster as it runs: restore the generated spec. Change the spec afterwards, and apply it',
+  },
+  'finding.adopt.manager': {
+    text: 'something else manages the k3s on {host} too: {what}',
+    fix: 'remove the cluster, or the plan, there first: two managers would undo the work of each other',
+  },
+  'finding.adopt.kept': {
+    text: "{host} keeps settings that aren't in the spec: {options}",
+    fix: "they stay in /etc/rancher/k3s/config.yaml.d/60-adopted.yaml on {host}, and new hosts don't get them; add those to the spec that it can hold",
+  },
+  'finding.adopt.pending': {
+    text: "settings in the config files of {host} aren't in effect, and Drover won't adopt them: {options}",
+    fix: 'where you want them, restart k3s on {host} first and run drover adopt NAME --from HOSTS again, or add them to the spec afterwards; the files are kept in /etc/rancher/k3s/before-drover',
+  },
+  'finding.adopt.other-ca': {
+    text: '{host} belongs to another cluster than {other}',
+    fix: 'adopt one cluster at a time',
+  },
+  'finding.adopt.unlike': {
+    text: 'the servers run with different settings where all must have the same, so no other server could join: {options}',
+    fix: 'give all servers the same values, restart k3s on them one at a time, then run drover adopt NAME --from HOSTS again',
+  },
+  'finding.adopt.exposed': {
+    text: 'every user of {host} could read a token of cluster {cluster}, in {files}',
+    fix: 'once the cluster is adopted, replace both tokens, because the agent token may be the same: drover rotate server-token {cluster}, then drover rotate agent-token {cluster}',
+  },
+  'finding.adopt.left-out': {
+    text: "these Nodes belong to the cluster, but their hosts aren't in the spec: {nodes}",
+    fix: 'add them with drover join-command, and include them in drover adopt NAME --from HOSTS; for machines that are gone, delete the Node: kubectl delete node NAME',
+  },
+
+  // Its settings.
+  'finding.adopt.differs': {
+    text: 'at the next start of k3s on {host}, {option} changes from {from} to {to}',
+    fix: `approve if that is fine; to undo it later, set {option} in ${ADOPTED_CONFIG_PATH} on {host}`,
+  },
+  'finding.adopt.s3': {
+    text: "Drover's backups replace the S3 uploads of k3s on {host} at its next start, and k3s's flags name no bucket for them",
+    fix: 'take the settings from the Secret that etcd-s3-config-secret names, and after the adoption run drover backup target add NAME s3://BUCKET/PREFIX --endpoint URL --credentials-file FILE. What is in S3 stays',
+  },
+  'finding.adopt.s3-target': {
+    text: "Drover's backups of {cluster} replace the S3 uploads of k3s on {host} at its next start; to keep using the bucket, add it as a backup target: {target}",
+    fix: ADD_TARGET,
+  },
+  'finding.adopt.s3-continues': {
+    text: "k3s on {host} goes on uploading its own snapshots to S3; for Drover's backups of {cluster} to go there too, add a backup target: {target}",
+    fix: ADD_TARGET,
+  },
+  'finding.adopt.snapshots': {
+    text: "Drover's snapshots replace those of k3s on {host}: schedule {schedule}, keep {keep}",
+    fix: 'nothing to do; to change them, set snapshots in the spec',
+  },
+  'finding.adopt.snapshots-differ': {
+    text: "Drover's snapshots replace those of k3s on {host}, and don't follow these settings: {options}",
+    fix: 'check snapshots in the spec before you approve; the snapshots that k3s has taken stay where they are',
+  },
+  'finding.adopt.unwritable': {
+    text: "k3s on {host} runs with values that Drover can't write to a config file: {options}",
+    fix: 'remove these settings on {host} or give them other values, restart k3s there, then run drover adopt NAME --from HOSTS again',
+  },
+  'finding.adopt.dual-stack': {
+    text: 'the cluster is dual-stack, but the Node of {host} shows only the address {ip}',
+    fix: 'set node-ip to both addresses on {host}, restart k3s there, then run drover adopt NAME --from HOSTS again',
+  },
+  'finding.adopt.service-losses': {
+    text: "Drover's unit {unit} on {host} doesn't have these settings of the current one: {settings}",
+    fix: 'to keep them, first move them to a drop-in, which Drover leaves alone: run systemctl edit {unit} on {host}',
+  },
+  'finding.service-override': {
+    text: 'on {host}, {file} sets {name} for k3s, which overrides the spec',
+    fix: 'on {host}, move the settings that you need to a file in /etc/rancher/k3s/config.yaml.d, remove {name} from {file}, and run systemctl daemon-reload',
+  },
+  'finding.settings-repairable': {
+    text: "k3s on {host} won't start correctly: an earlier version of Drover wrote wrong values for {options} when it adopted {cluster}",
+    fix: "don't restart k3s there; run drover apply -f SPEC for {cluster}, and approve the repair",
+  },
+  'finding.settings-damaged': {
+    text: "k3s on {host} won't start: an earlier version of Drover wrote wrong values for {options}, and before-drover doesn't have the right ones",
+    fix: `before k3s restarts, correct them in ${ADOPTED_CONFIG_PATH} on {host}; a dual-stack host needs both addresses in node-ip`,
+  },
+  'finding.settings-unchecked': {
+    text: 'the Drover agent that adopted k3s on {host} may have written settings that k3s fails to start with',
+    fix: 'before k3s restarts there, update the Drover agent, which checks them: run drover join-command, then run the command that it prints on {host}',
+  },
+  'finding.adopt.both-snapshots': {
+    text: 'k3s on {host} goes on taking its own snapshots, and Drover takes its backups beside them',
+    fix: "nothing to do; to end k3s's own, remove the etcd-snapshot and etcd-s3 options from the spec later",
+  },
+  'finding.adopt.file-missing': {
+    text: "k3s on {hosts} reads {path}, which isn't in the spec, so new hosts won't get it",
+    fix: 'after the adoption, add it to the spec under files, or under registries if it is registries.yaml, and apply the spec. Write each password or key as a reference to a named secret, which you store with drover secret set NAME',
+  },
+  'finding.adopt.files-unknown': {
+    text: "the Drover agent on {hosts} is too old to report registries.yaml and k3s's other files, so the spec may lack them",
+    fix: 'to have them in the spec, update the Drover agent first: run drover join-command, then run the command that it prints on {hosts}. Then delete the spec, and run drover adopt NAME --from HOSTS again',
+  },
+  'finding.adopt.secrets': {
+    text: 'the hosts send the values of these secrets to the coordinator, encrypted: {names}',
+    fix: 'nothing to do; the spec refers to them by name',
+  },
   'adopt.secret-differs':
     '{host} has another value for secret {name} than the stored one, and keeps it until that file is next written; to keep it for good, give {host} a file and a secret of its own in the spec',
-  'finding.kept-settings':
-    "k3s on {hosts} has settings from its adoption that aren't in the spec: {options}; as a spec: {lines}",
-  'finding.kept-not-shared':
-    "{added} will run without these settings of {hosts}, which aren't in the spec: {options}",
-  'finding.kept-unknown':
-    '{added} may run with other settings than {hosts}, whose Drover agent is too old to report what its adoption kept outside the spec',
+  'finding.kept-settings': {
+    text: "k3s on {hosts} has settings from its adoption that aren't in the spec: {options}; as a spec: {lines}",
+    fix: 'add these fields to the spec and run drover apply -f SPEC, so that new hosts get them too',
+  },
+  'finding.kept-not-shared': {
+    text: "{added} will run without these settings of {hosts}, which aren't in the spec: {options}",
+    fix: `add them to the spec, or put those that a spec can't hold into ${ADOPTED_CONFIG_PATH} on {added} before you approve`,
+  },
+  'finding.kept-unknown': {
+    text: '{added} may run with other settings than {hosts}, whose Drover agent is too old to report what its adoption kept outside the spec',
+    fix: `look at ${ADOPTED_CONFIG_PATH} on {hosts}, or update the Drover agent there: run drover join-command, then run the command that it prints`,
+  },
   'step.k3s.merge-settings': "move {options} from 60-adopted.yaml to Drover's k3s settings",
   'why.merge-settings': 'the spec now has what {host} kept outside it; this step restarts nothing',
   'step.k3s.repair-settings': 'repair {options} in 60-adopted.yaml from before-drover',
   'why.repair-settings': 'an earlier version of Drover wrote them wrongly on {host}; nothing restarts',
-} as const
-
-const ADOPTED_CONFIG_PATH = '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml'
-
-const ADD_TARGET =
-  'after the adoption, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the keys that k3s uses on {host} (its settings are kept in /etc/rancher/k3s/before-drover), and run: drover backup target add {cluster} {target} --cluster {cluster}'
-
-/** The remedy for each adoption finding. */
-export const ADOPTION_FIXES = {
-  'finding.adopt.differs': `approve if that is fine; to undo it later, set {option} in ${ADOPTED_CONFIG_PATH} on {host}`,
-  'finding.adopt.s3':
-    'take the settings from the Secret that etcd-s3-config-secret names, and after the adoption run drover backup target add NAME s3://BUCKET/PREFIX --endpoint URL --credentials-file FILE. What is in S3 stays',
-  'finding.adopt.s3-continues': ADD_TARGET,
-  'finding.adopt.s3-target': ADD_TARGET,
-  'finding.adopt.snapshots': 'nothing to do; to change them, set snapshots in the spec',
-  'finding.adopt.snapshots-differ':
-    'check snapshots in the spec before you approve; the snapshots that k3s has taken stay where they are',
-  'finding.adopt.unwritable':
-    'remove these settings on {host} or give them other values, restart k3s there, then run drover adopt NAME --from HOSTS again',
-  'finding.adopt.dual-stack':
-    'set node-ip to both addresses on {host}, restart k3s there, then run drover adopt NAME --from HOSTS again',
-  'finding.adopt.service-losses':
-    'to keep them, first move them to a drop-in, which Drover leaves alone: run systemctl edit {unit} on {host}',
-  'finding.adopt.both-snapshots':
-    "nothing to do; to end k3s's own, remove the etcd-snapshot and etcd-s3 options from the spec later",
-  'finding.adopt.file-missing':
-    'after the adoption, add it to the spec under files, or under registries if it is registries.yaml, and apply the spec. Write each password or key as a reference to a named secret, which you store with drover secret set NAME',
-  'finding.adopt.files-unknown':
-    'to have them in the spec, update the Drover agent first: run drover join-command, then run the command that it prints on {hosts}. Then delete the spec, and run drover adopt NAME --from HOSTS again',
-  'finding.adopt.secrets': 'nothing to do; the spec refers to them by name',
-  'finding.kept-settings':
-    'add these fields to the spec and run drover apply -f SPEC, so that new hosts get them too',
-  'finding.kept-not-shared': `add them to the spec, or put those that a spec can't hold into ${ADOPTED_CONFIG_PATH} on {added} before you approve`,
-  'finding.kept-unknown': `look at ${ADOPTED_CONFIG_PATH} on {hosts}, or update the Drover agent there: run drover join-command, then run the command that it prints`,
-  'finding.service-override':
-    'on {host}, move the settings that you need to a file in /etc/rancher/k3s/config.yaml.d, remove {name} from {file}, and run systemctl daemon-reload',
-  'finding.settings-repairable':
-    "don't restart k3s there; run drover apply -f SPEC for {cluster}, and approve the repair",
-  'finding.settings-damaged': `before k3s restarts, correct them in ${ADOPTED_CONFIG_PATH} on {host}; a dual-stack host needs both addresses in node-ip`,
-  'finding.settings-unchecked':
-    'before k3s restarts there, update the Drover agent, which checks them: run drover join-command, then run the command that it prints on {host}',
-} as const
+} satisfies Catalog

@@ -1,3 +1,5 @@
+import type { FindingCondition, FindingDefinition } from './definition.ts'
+
 /**
  * The texts of one host check. A plan prints `is` followed by `why`. `fix` is printed after "next:" and
  * includes the command if there is one.
@@ -20,6 +22,7 @@ export type HostCheckText = {
    * asks for a host's checks.
    */
   readonly isCommon?: true
+  readonly condition?: FindingCondition
 }
 
 /** The preflight checks for installing k3s on a host, in display order. */
@@ -71,6 +74,7 @@ export const HOST_CHECKS = {
     is: '{host} has {free} MB free for k3s and needs {need} MB',
     why: 'on a full disk pods are evicted',
     fix: "free up space for k3s's data folder on {host}, set data-dir under options to a folder on a larger disk, or choose another host",
+    condition: { type: 'DiskAvailable' },
   },
   'finding.read-only': {
     about: 'folders for k3s',
@@ -107,12 +111,14 @@ export const HOST_CHECKS = {
     is: 'the clock on {host} is off by {offset} ms',
     why: 'certificates of other hosts may not be valid there yet',
     fix: 'turn on NTP: run timedatectl set-ntp true on {host}',
+    condition: { type: 'ClockSynchronized' },
   },
   'finding.clock-apart': {
     about: 'clocks of the servers',
     is: 'the clocks on {host} and {other} are {ms} ms apart',
     why: 'etcd warns above 1000 ms, and leases end too early or too late',
     fix: 'turn on NTP: run timedatectl set-ntp true on both',
+    condition: { type: 'ClockSynchronized' },
   },
   'finding.hostname': {
     about: "the host's own name",
@@ -225,13 +231,13 @@ export const HOST_CHECKS = {
 /** A host check's code, which is also the code of its finding. */
 export type HostCheckCode = keyof typeof HOST_CHECKS
 
-const textsOf = (of: (text: HostCheckText) => string): Readonly<Record<HostCheckCode, string>> =>
-  Object.fromEntries(Object.entries(HOST_CHECKS).map(([code, text]) => [code, of(text)])) as Record<
-    HostCheckCode,
-    string
-  >
+const definitionOf = ({ is, why, fix, condition }: HostCheckText): FindingDefinition => ({
+  text: `${is}; ${why}`,
+  fix,
+  ...(condition === undefined ? {} : { condition }),
+})
 
-/** The message that a plan shows for each failed host check. */
-export const HOST_CHECK_MESSAGES = textsOf(({ is, why }) => `${is}; ${why}`)
-/** The remedy for each failed host check. */
-export const HOST_CHECK_FIXES = textsOf(({ fix }) => fix)
+/** The finding that a plan shows for each failed host check. */
+export const HOST_CHECK_MESSAGES = Object.fromEntries(
+  Object.entries(HOST_CHECKS).map(([code, check]) => [code, definitionOf(check)]),
+) as Readonly<Record<HostCheckCode, FindingDefinition>>

@@ -1,10 +1,62 @@
+import { type Catalog, NO_ACTION } from './definition.ts'
+
 const AGAIN = 'then run drover etcd defrag {cluster}'
 const RAISE_QUOTA = 'in the spec of {cluster}, {change} and apply it, which also clears the alarm'
 const AT_MAX_QUOTA =
   'the quota is at its maximum, so delete objects if the API still answers, or go back to a snapshot with drover restore {cluster} --latest; see docs/guides/etcd.md'
 
-/** Messages about etcd's space. Each `etcd.problem.X` has its next step in `etcd.remedy.X`. */
+/** Messages about etcd. */
 export const ETCD_MESSAGES = {
+  // Its members, its timing, and the move from SQLite.
+  'why.snapshot.to-etcd':
+    'this snapshot lets you recover the data as it was before the move from SQLite to etcd',
+  'why.to-etcd': 'the spec asks for etcd, and {host} still has its data in SQLite',
+  'finding.even': {
+    text: 'with {count} servers the cluster tolerates {tolerates|failure}, no more than with {less}, and {quorum} must agree on every write',
+    fix: 'add or remove one server, or give your reason in servers.accept.even',
+  },
+  'finding.even.meant': {
+    text: 'with {count} servers the cluster tolerates {tolerates|failure}, no more than with {less}, and {quorum} must agree on every write; the reason in the spec: {why}',
+    fix: NO_ACTION,
+  },
+  'finding.to-etcd': {
+    text: "{cluster} moves from SQLite to etcd: its API will be unavailable once, for about 10 s, while {host} moves the data. You can't switch back to SQLite",
+    fix: 'apply when you can do without the API for 10 s; pods keep running',
+  },
+  'finding.to-etcd-unknown': {
+    text: "{cluster} ran on SQLite and its spec asks for etcd, but the Drover agent on {host} doesn't say what is on the disk",
+    fix: "check that its Drover agent is connected and has the coordinator's version, then plan again",
+  },
+  'finding.to-sqlite': {
+    text: "{cluster} runs on etcd and can't switch back to SQLite; etcd works with one server too",
+    fix: 'set datastore to etcd',
+  },
+  'finding.rtt': {
+    text: "the round trip between servers {a} and {b} takes {rtt} ms: every etcd write waits for it, and above {most} ms etcd isn't stable",
+    fix: 'choose servers that are closer together and make distant hosts agents, or give your reason in servers.accept.distance',
+  },
+  'finding.rtt.meant': {
+    text: 'the round trip between servers {a} and {b} takes {rtt} ms, and every etcd write waits for it; the reason in the spec: {why}',
+    fix: NO_ACTION,
+  },
+  'finding.etcd-timing': {
+    text: "etcd keeps the election timeout of {has} ms that it was created with; for the servers' current links and disks it would be {want} ms",
+    fix: 'expect an occasional leader election while a disk or link is slow, or choose faster hosts as servers',
+  },
+  'etcd.timing.measured':
+    'etcd has a heartbeat of {heartbeat} ms and an election timeout of {election} ms: the servers are at most {rtt} ms apart, and the slowest disk has an fsync p99 of {fsync} ms',
+  'etcd.timing.alone':
+    'etcd has a heartbeat of {heartbeat} ms and an election timeout of {election} ms: there is one server, and its disk has an fsync p99 of {fsync} ms',
+  'unmeasured.rtt': 'the round trip between some of the servers',
+  'unmeasured.fsync': "the fsync time of some server's disk",
+  'etcd.timing.unmeasured':
+    "etcd has a heartbeat of {heartbeat} ms and an election timeout of {election} ms, the k3s defaults: {what} hasn't been measured",
+  'etcd.timing.slow':
+    'etcd has a heartbeat of {heartbeat} ms and an election timeout of {election} ms, the k3s defaults, although {rtt} ms between servers and an fsync p99 of {fsync} ms call for more',
+  'etcd.timing.kept':
+    'etcd has a heartbeat of {heartbeat} ms and an election timeout of {election} ms, as when it was created',
+
+  // Its space. Each `etcd.problem.X` has its next step in `etcd.remedy.X`.
   'step.etcd.compact': "discard the history in etcd's database",
   'step.etcd.compact.irreversible': 'the discarded history is gone',
   'step.etcd.defrag': 'defragment the etcd member',
@@ -14,16 +66,26 @@ export const ETCD_MESSAGES = {
   'wait.etcd.quota': 'etcd on {host} is still starting with its larger quota',
   'wait.etcd.quota.ends': 'its database is below the quota that it runs with',
   'agent-too-old.defrag': 'defragmenting etcd',
-
-  'finding.etcd-fills':
-    'etcd of cluster {cluster} uses {used} MB, {percent} % of its {quota} MB quota; once it is full, Kubernetes can no longer change anything',
-  'finding.etcd-full':
-    "etcd of cluster {cluster} is full ({used} MB of data, quota {quota} MB): pods keep running, but Kubernetes can't change anything until there is room",
-  'finding.etcd-data':
-    "etcd of cluster {cluster} is full, and defragmenting doesn't help: its live data takes {used} MB of the {quota} MB quota",
-  'finding.etcd-data-max':
-    "etcd of cluster {cluster} is full, and defragmenting doesn't help: its live data takes {used} MB of the largest quota, {quota} MB",
-
+  'finding.etcd-fills': {
+    text: 'etcd of cluster {cluster} uses {used} MB, {percent} % of its {quota} MB quota; once it is full, Kubernetes can no longer change anything',
+    fix: 'run drover etcd defrag {cluster}; if that frees too little, delete what fills it, or set a larger etcd.quotaGb (at most 8) in the spec and apply it',
+    condition: { type: 'EtcdSpaceAvailable', reason: 'EtcdNearlyFull' },
+  },
+  'finding.etcd-full': {
+    text: "etcd of cluster {cluster} is full ({used} MB of data, quota {quota} MB): pods keep running, but Kubernetes can't change anything until there is room",
+    fix: 'run drover etcd defrag {cluster}',
+    condition: { type: 'EtcdAlarmsClear', reason: 'EtcdFull', command: 'drover etcd defrag {cluster}' },
+  },
+  'finding.etcd-data': {
+    text: "etcd of cluster {cluster} is full, and defragmenting doesn't help: its live data takes {used} MB of the {quota} MB quota",
+    fix: RAISE_QUOTA,
+    condition: { type: 'EtcdAlarmsClear', reason: 'EtcdFull' },
+  },
+  'finding.etcd-data-max': {
+    text: "etcd of cluster {cluster} is full, and defragmenting doesn't help: its live data takes {used} MB of the largest quota, {quota} MB",
+    fix: AT_MAX_QUOTA,
+    condition: { type: 'EtcdAlarmsClear', reason: 'EtcdFull' },
+  },
   'etcd.defrag.requested': '{who} started to defragment etcd of {cluster}',
   'etcd.defrag.fragmented': 'defragmenting etcd of {cluster}, because half of its database is unused',
   'etcd.defrag.near-quota': 'defragmenting etcd of {cluster}, because its database is close to the quota',
@@ -33,11 +95,9 @@ export const ETCD_MESSAGES = {
   'etcd.defrag.no-gain': "etcd of {cluster} wasn't defragmented, because there was nothing to gain",
   'etcd.defrag.cleared': 'etcd of {cluster} accepts writes again: its largest database has {after} MB',
   'etcd.defrag.failed': 'defragmenting etcd of {cluster} failed: {reason}',
-
   'etcd.progress.compact': 'compacting the history, through {host}',
   'etcd.progress.defrag': 'defragmenting {host}',
   'etcd.progress.disarm': 'clearing the NOSPACE alarm',
-
   'etcd.problem.unreachable': '{host} is unreachable, and every etcd member must be up',
   'etcd.remedy.unreachable': `bring {host} back, or if it's permanently lost, run drover replace host {host}; ${AGAIN}`,
   'etcd.problem.stopped': 'k3s is stopped on {host}, and every etcd member must be up',
@@ -62,12 +122,4 @@ export const ETCD_MESSAGES = {
   'etcd.quota.option': 'raise or remove quota-backend-bytes in etcd-arg, which overrides etcd.quotaGb,',
   'etcd.remedy.data': `${RAISE_QUOTA}; or if the API still answers, delete objects that you don't need, ${AGAIN}`,
   'etcd.remedy.data-max': AT_MAX_QUOTA,
-} as const
-
-export const ETCD_FIXES = {
-  'finding.etcd-fills':
-    'run drover etcd defrag {cluster}; if that frees too little, delete what fills it, or set a larger etcd.quotaGb (at most 8) in the spec and apply it',
-  'finding.etcd-full': 'run drover etcd defrag {cluster}',
-  'finding.etcd-data': RAISE_QUOTA,
-  'finding.etcd-data-max': AT_MAX_QUOTA,
-} as const
+} satisfies Catalog

@@ -1,5 +1,8 @@
-/** Messages about drains and reboots. */
+import { type Catalog, NO_ACTION } from './definition.ts'
+
+/** Messages about the maintenance of hosts. */
 export const MAINTENANCE_MESSAGES = {
+  // Drains and reboots.
   'step.host.reboot': 'reboot',
   'step.host.reboot.irreversible': "a reboot can't be undone",
   'step.node.cordon': 'keep {host} cordoned until you run drover uncordon {host}',
@@ -29,75 +32,136 @@ export const MAINTENANCE_MESSAGES = {
   'rebooted.etcd': "its etcd member isn't voting yet",
   'rebooted.api': "the API isn't up yet",
   'rebooted.node': "its Node isn't Ready yet",
-  'finding.reboot.overdue':
-    "{host} hasn't returned from its reboot after {seconds/duration}, so run {run} reboots no further host",
-  'finding.reboot.unhealthy':
-    "{host} isn't healthy {seconds/duration} after its reboot ({what}), so run {run} reboots no further host of {cluster}",
-  'finding.reboot.unreachable':
-    "run {run} can't reboot {host}, because its Drover agent has been unreachable for {seconds/duration}",
-  'finding.reboot.new-version':
-    'rebooting {host} would switch it from k3s {runs} to {installed}, ahead of its turn in the upgrade of {cluster} and without a rollback',
-  'finding.reboot.new-settings':
-    "{host} has settings of {cluster} that k3s hasn't started with yet; the reboot applies them, and can't roll them back",
-  'finding.reboot.quorum':
-    'rebooting {host} would leave {left} of {voters} etcd voters in {cluster}, and quorum needs {quorum}; not voting: {others}',
-  'finding.reboot.offline': "{host} can't be rebooted, because its Drover agent is unreachable",
-  'finding.reboot.skipped': "{host} isn't rebooted, because its Drover agent is unreachable",
-  'finding.reboot.outage.one':
-    '{cluster} has one server, so its API is unavailable while {hosts} reboots; pods on other hosts keep running',
-  'finding.reboot.outage.two':
-    '{cluster} has two servers, and etcd needs both, so its API is unavailable while either reboots; pods on other hosts keep running',
-  'finding.reboot.only-node':
-    "{host} isn't drained, because no other Node can take its pods; they stop during the reboot",
-  'finding.reboot.not-ready': "{host} isn't drained, because its Node isn't Ready or the API is down",
-  'finding.reboot.stays-cordoned': '{host} is cordoned, and stays cordoned after its reboot',
-  'finding.reboot.coordinator':
-    'the coordinator runs on {host}, so the run for {cluster} pauses until it is back or a standby takes over',
-  'finding.reboot.k3s-disabled':
-    "{host} wouldn't rejoin {cluster} after a reboot, because its k3s unit is disabled",
-  'finding.reboot.no-window': 'the spec of {cluster} has no upgrade.window to wait for',
-  'finding.drain.last-node': 'no other Node of {cluster} accepts pods, so the evicted pods stay Pending',
-  'finding.drain.not-ready': "the Node of {host} isn't Ready, so it is cordoned without evicting its pods",
-  'finding.maintenance.no-node': '{host} has no Node in {cluster}',
-  'finding.maintenance.api-down': "the API of {cluster} isn't responding",
-  'finding.maintenance.replaces-run': "this replaces run {run}, which hasn't finished",
-  'finding.maintenance.replaces-waiting':
-    'this replaces run {run}, which is waiting for the upgrade window of {cluster}',
-  'finding.upgrade-unscheduled':
-    "the upgrade of {cluster} to k3s {version} isn't scheduled, because another run replaced the one that waited for the window",
-} as const
+  'finding.reboot.overdue': {
+    text: "{host} hasn't returned from its reboot after {seconds/duration}, so run {run} reboots no further host",
+    fix: "check its console and power, and once it is back, run drover retry {run}; if it's permanently lost, run drover replace host {host}",
+  },
+  'finding.reboot.unhealthy': {
+    text: "{host} isn't healthy {seconds/duration} after its reboot ({what}), so run {run} reboots no further host of {cluster}",
+    fix: 'find the cause with drover doctor {cluster}, fix it, then run drover retry {run}',
+  },
+  'finding.reboot.unreachable': {
+    text: "run {run} can't reboot {host}, because its Drover agent has been unreachable for {seconds/duration}",
+    fix: 'check its power and network, and once it is back, run drover retry {run}; to end the run without it, run drover cancel {run}',
+  },
+  'finding.reboot.new-version': {
+    text: 'rebooting {host} would switch it from k3s {runs} to {installed}, ahead of its turn in the upgrade of {cluster} and without a rollback',
+    fix: 'reboot after the upgrade has finished, which drover status {cluster} shows; to upgrade now, remove any upgrade.window from the spec and apply it',
+  },
+  'finding.reboot.new-settings': {
+    text: "{host} has settings of {cluster} that k3s hasn't started with yet; the reboot applies them, and can't roll them back",
+    fix: 'to restart k3s with them first, run drover apply {cluster}',
+  },
+  'finding.reboot.quorum': {
+    text: 'rebooting {host} would leave {left} of {voters} etcd voters in {cluster}, and quorum needs {quorum}; not voting: {others}',
+    fix: 'bring back {others} first; drover doctor {cluster} shows how, and a server that is failing can itself be rebooted',
+  },
+  'finding.reboot.offline': {
+    text: "{host} can't be rebooted, because its Drover agent is unreachable",
+    fix: 'check its power and network, and run systemctl status drover-agent there',
+  },
+  'finding.reboot.skipped': {
+    text: "{host} isn't rebooted, because its Drover agent is unreachable",
+    fix: 'when it is back, run drover reboot {host}',
+  },
+  'finding.reboot.outage.one': {
+    text: '{cluster} has one server, so its API is unavailable while {hosts} reboots; pods on other hosts keep running',
+    fix: 'approve when you can do without the API for a few minutes',
+  },
+  'finding.reboot.outage.two': {
+    text: '{cluster} has two servers, and etcd needs both, so its API is unavailable while either reboots; pods on other hosts keep running',
+    fix: 'approve when you can do without the API for a few minutes',
+  },
+  'finding.reboot.only-node': {
+    text: "{host} isn't drained, because no other Node can take its pods; they stop during the reboot",
+    fix: 'approve when you can do without these pods for a few minutes',
+  },
+  'finding.reboot.not-ready': {
+    text: "{host} isn't drained, because its Node isn't Ready or the API is down",
+    fix: 'nothing to do; pods that still run there stop during the reboot',
+  },
+  'finding.reboot.stays-cordoned': {
+    text: '{host} is cordoned, and stays cordoned after its reboot',
+    fix: 'to let it accept pods again, run drover uncordon {host}',
+  },
+  'finding.reboot.coordinator': {
+    text: 'the coordinator runs on {host}, so the run for {cluster} pauses until it is back or a standby takes over',
+    fix: 'if this command is interrupted, follow the run with drover status {cluster}',
+  },
+  'finding.reboot.k3s-disabled': {
+    text: "{host} wouldn't rejoin {cluster} after a reboot, because its k3s unit is disabled",
+    fix: 'enable it again with drover apply {cluster}',
+  },
+  'finding.reboot.no-window': {
+    text: 'the spec of {cluster} has no upgrade.window to wait for',
+    fix: 'set upgrade.window in the spec and apply it, or reboot without --in-window',
+  },
+  'finding.drain.last-node': {
+    text: 'no other Node of {cluster} accepts pods, so the evicted pods stay Pending',
+    fix: 'approve only if all workloads may stop; drover uncordon {cluster} starts them again',
+  },
+  'finding.drain.not-ready': {
+    text: "the Node of {host} isn't Ready, so it is cordoned without evicting its pods",
+    fix: 'nothing to do; Kubernetes starts its pods elsewhere after 5 min',
+  },
+  'finding.maintenance.no-node': {
+    text: '{host} has no Node in {cluster}',
+    fix: 'see why with drover doctor {cluster}',
+  },
+  'finding.maintenance.api-down': {
+    text: "the API of {cluster} isn't responding",
+    fix: 'see why with drover doctor {cluster}',
+  },
+  'finding.maintenance.replaces-run': {
+    text: "this replaces run {run}, which hasn't finished",
+    fix: 'to finish that run first, run drover retry {run}; otherwise repeat the command that started it afterwards',
+  },
+  'finding.maintenance.replaces-waiting': {
+    text: 'this replaces run {run}, which is waiting for the upgrade window of {cluster}',
+    fix: 'afterwards, repeat the command that started it, such as drover apply {cluster}',
+  },
+  'finding.upgrade-unscheduled': {
+    text: "the upgrade of {cluster} to k3s {version} isn't scheduled, because another run replaced the one that waited for the window",
+    fix: 'schedule it again with drover apply {cluster}',
+  },
 
-/** The suggested fixes for those findings. */
-export const MAINTENANCE_FIXES = {
-  'finding.reboot.overdue':
-    "check its console and power, and once it is back, run drover retry {run}; if it's permanently lost, run drover replace host {host}",
-  'finding.reboot.unhealthy':
-    'find the cause with drover doctor {cluster}, fix it, then run drover retry {run}',
-  'finding.reboot.unreachable':
-    'check its power and network, and once it is back, run drover retry {run}; to end the run without it, run drover cancel {run}',
-  'finding.reboot.new-version':
-    'reboot after the upgrade has finished, which drover status {cluster} shows; to upgrade now, remove any upgrade.window from the spec and apply it',
-  'finding.reboot.new-settings': 'to restart k3s with them first, run drover apply {cluster}',
-  'finding.reboot.quorum':
-    'bring back {others} first; drover doctor {cluster} shows how, and a server that is failing can itself be rebooted',
-  'finding.reboot.offline': 'check its power and network, and run systemctl status drover-agent there',
-  'finding.reboot.skipped': 'when it is back, run drover reboot {host}',
-  'finding.reboot.outage.one': 'approve when you can do without the API for a few minutes',
-  'finding.reboot.outage.two': 'approve when you can do without the API for a few minutes',
-  'finding.reboot.only-node': 'approve when you can do without these pods for a few minutes',
-  'finding.reboot.not-ready': 'nothing to do; pods that still run there stop during the reboot',
-  'finding.reboot.stays-cordoned': 'to let it accept pods again, run drover uncordon {host}',
-  'finding.reboot.coordinator': 'if this command is interrupted, follow the run with drover status {cluster}',
-  'finding.reboot.k3s-disabled': 'enable it again with drover apply {cluster}',
-  'finding.reboot.no-window': 'set upgrade.window in the spec and apply it, or reboot without --in-window',
-  'finding.drain.last-node':
-    'approve only if all workloads may stop; drover uncordon {cluster} starts them again',
-  'finding.drain.not-ready': 'nothing to do; Kubernetes starts its pods elsewhere after 5 min',
-  'finding.maintenance.no-node': 'see why with drover doctor {cluster}',
-  'finding.maintenance.api-down': 'see why with drover doctor {cluster}',
-  'finding.maintenance.replaces-run':
-    'to finish that run first, run drover retry {run}; otherwise repeat the command that started it afterwards',
-  'finding.maintenance.replaces-waiting':
-    'afterwards, repeat the command that started it, such as drover apply {cluster}',
-  'finding.upgrade-unscheduled': 'schedule it again with drover apply {cluster}',
-} as const
+  // OS updates and pending reboots.
+  'step.packages.upgrade.security': "install the OS's security updates",
+  'step.packages.upgrade.all': 'install all OS updates',
+  'step.packages.upgrade.irreversible': "packages aren't downgraded again",
+  'why.packages.upgrade': 'OS updates were requested by {who}',
+  'outline.os-update.security': 'installs security updates on {count|host}',
+  'outline.os-update.all': 'installs all OS updates on {count|host}',
+  'agent-too-old.os-updates': 'OS updates',
+  'os-updates.begun': 'the window of {cluster} is open: Drover is installing OS updates',
+  'os-updates.rebooting': 'the window of {cluster} is open: Drover is rebooting {hosts}',
+  'os-updates.blocked': "the window of {cluster} is open, but OS updates and reboots can't start: {why}",
+  'os-updates.installed': '{count|package} updated on {host}: {packages}',
+  'os-updates.none': 'no OS updates to install on {host}',
+  'os-updates.window-closed':
+    'the window of {cluster} closed before the OS updates of {hosts}; they follow in the next window, or now with: drover upgrade os {cluster}',
+  'finding.reboot-pending': {
+    text: '{cluster} has a pending reboot on {hosts}',
+    fix: 'when it suits you, run drover reboot {cluster} --if-needed',
+  },
+  'finding.reboot-planned': {
+    text: 'a reboot is pending on {hosts}; it is due in the window {window} ({timeZone})',
+    fix: NO_ACTION,
+  },
+  'finding.os-updates-blocked': {
+    text: "the window of {cluster} is open, but OS updates and reboots can't start: {why}",
+    fix: 'Drover tries again until the window closes; to see what is wrong: drover doctor {cluster}',
+  },
+  'finding.os-updates-offline': {
+    text: "the OS updates of {cluster} leave out {hosts}, which Drover can't reach",
+    fix: 'when it is back, run: drover upgrade os {cluster}',
+  },
+  'finding.os-updates-server': {
+    text: "OS updates can't start in {cluster} while {hosts} is unreachable or not running",
+    fix: 'bring it back first; to see what is wrong: drover doctor {cluster}',
+  },
+  'finding.os-updates-unsupported': {
+    text: 'Drover installs no OS updates on {hosts}: it supports only apt and dnf, and no image-based system',
+    fix: "update it with its own system's tools",
+  },
+} satisfies Catalog

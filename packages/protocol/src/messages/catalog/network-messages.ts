@@ -1,76 +1,143 @@
-/** Messages about network paths between hosts, host addresses, and existing host firewalls. */
-export const NETWORK_MESSAGES = {
-  'finding.port-closed':
-    '{port} ({what}) on {host} is closed to {others}: the host or a firewall rejects the packets',
-  'finding.port-silent': '{port} ({what}) on {host} is unreachable from {others}: the packets are dropped',
-  'finding.path-mtu':
-    "packets above {pathMtu} bytes don't reach {host} from {others} unfragmented, and the pod network sends {mtu} ({podMtu} plus {overhead} of its own): large responses hang or crawl",
-  'finding.path-loss': '{percent} % of the packets from {others} to {host} were lost',
-  'finding.overlay-cut': "the pod network doesn't carry anything from {others} to {host} and back, on {port}",
-  'finding.overlay-mtu':
-    "packets above {podPathMtu} bytes don't get through the pod network from {others} to {host}, and pods send {podMtu}: large responses hang; the path MTU between the hosts is {pathMtu}",
-  'finding.pod-unreached':
-    "the pod network reaches {host} from {others}, but {host} doesn't pass it on to its pods",
-  'finding.tunnel-gone':
-    "{unit} on {host} has lost flannel's interface, so its pods are cut off from those of other hosts; the interface disappears whenever {iface} does",
-  'finding.unprobed.silent': "{host} didn't answer in time, so paths from and to it weren't probed",
-  'finding.unprobed.old': 'the Drover agent on {host} is too old to probe paths',
-  'why.moved':
-    "{host} has {ip} instead of {had} now, and an etcd member can't change its address: it leaves and joins again",
-  'finding.address-gone':
-    '{host} no longer has {ip} on {iface}, where the other nodes look for it; it has {has}',
-  'finding.moved-quorum':
-    'etcd knows {hosts} at {had}, and changes its members only with {quorum} of {voters} votes; servers that still have their address: {left}',
-  'finding.moved-endpoint':
-    'kubeconfigs of {cluster} point to {had}, and the API is at {endpoint} from now on',
-  'firewall.vpn': "{host} is on the nodes' VPN, so its port {port}/udp is open to anyone",
-  'finding.vpn-closed':
-    'the firewall on {host} closes {port}/udp, so peers can no longer open the tunnel {iface} from their side',
-  'finding.vpn-port':
-    "the nodes are on the tunnel {iface}, and Drover can't tell at which port its peers reach {host}: the firewall may close it",
-  'finding.vpn-cgnat':
-    'Tailscale on {host} drops what comes from 100.64.0.0/10 on other interfaces, and the node address {ip} on {iface} is in there',
-  'finding.vpn-same-port': '{iface} on {host} listens at {port}/udp, which the pod network ({backend}) needs',
-  'why.firewall.replace': "Drover's rules are kept on {host}, and firewall.existing says replace",
-  'why.firewall.merge': 'firewall.existing no longer says replace',
-  'finding.front-end.ufw':
-    "ufw stays on at {host} and gets rules with the comment drover; what it allows and the spec doesn't is closed from now on",
-  'finding.front-end.firewalld':
-    "firewalld stays on at {host}, gets the policies drover and drover-pods, and is reloaded once, which drops its runtime-only rules; what it allows and the spec doesn't is closed from now on",
-  'finding.front-end.left':
-    "{frontEnd} on {host} will have only its own rules again, which may close k3s's ports",
-} as const
+import { type Catalog, NO_ACTION } from './definition.ts'
 
 const CHECK_AGAIN = 'then check again'
 
-/** The remedy for each network finding. */
-export const NETWORK_FIXES = {
-  'finding.port-closed': `let the nodes reach {port} on {host}: in its own firewall, and in the security groups or routers between them; ${CHECK_AGAIN}`,
-  'finding.port-silent': `let the nodes reach {port} on {host}: in its own firewall, and in the security groups or routers between them; ${CHECK_AGAIN}`,
-  'finding.path-mtu': `set the MTU of the node interface to {pathMtu} on all hosts, or raise the path MTU between them; ${CHECK_AGAIN}`,
-  'finding.path-loss': `look for a bad cable, a full link or an address that two machines have (ip -s link shows errors); ${CHECK_AGAIN}`,
-  'finding.overlay-cut': `let the nodes reach each other on {port}, and let in traffic from the pods' network on {host}; on VMware, also try ethtool -K flannel.1 tx-checksum-ip-generic off; ${CHECK_AGAIN}`,
-  'finding.overlay-mtu': `set the MTU of the node interface to {pathMtu} on all hosts, restart k3s on one host at a time, and recreate the pods; ${CHECK_AGAIN}`,
-  'finding.pod-unreached': `look on {host} for a rule that drops forwarded packets (nft list ruleset, iptables -S FORWARD); ${CHECK_AGAIN}`,
-  'finding.tunnel-gone': 'run this on {host}: systemctl restart {unit}',
-  'finding.unprobed.silent': 'see whether it is connected: drover describe host {host}',
-  'finding.unprobed.old': 'run drover join-command and paste its output on {host}',
-  'finding.address-gone':
-    'give {host} that address back, or apply the spec again: the plan moves it to its new one',
-  'finding.moved-quorum':
-    'give them their addresses back (a second address on the interface will do), then move one at a time',
-  'finding.moved-endpoint': 'afterwards, get a new one with drover kubeconfig {cluster}',
-  'finding.vpn-closed':
-    'add { ports: [{port}], proto: udp, to: anyone } under firewall.expose, unless {host} always dials out',
-  'finding.vpn-port':
-    "add the tunnel's port under firewall.expose, such as { ports: [wireguard], to: anyone }",
-  'finding.vpn-cgnat': 'set network.node to tailscale0 or to a network outside that range',
-  'finding.vpn-same-port':
-    'give {iface} another port, or put the nodes on it (network.node: {iface}) and leave network.flannel out',
-  'finding.front-end.ufw':
-    'add what has to stay open under firewall.expose (ufw status on {host} lists its rules)',
-  'finding.front-end.firewalld':
-    'add what has to stay open under firewall.expose (firewall-cmd --list-all on {host} lists it), and keep runtime rules with firewall-cmd --runtime-to-permanent',
-  'finding.front-end.left':
-    'first open in {frontEnd} what drover get ports CLUSTER lists for nodes, or keep firewall in the spec',
-} as const
+/** Messages about the network between hosts and pods. */
+export const NETWORK_MESSAGES = {
+  // Paths between hosts, and hosts whose address has changed.
+  'finding.port-closed': {
+    text: '{port} ({what}) on {host} is closed to {others}: the host or a firewall rejects the packets',
+    fix: `let the nodes reach {port} on {host}: in its own firewall, and in the security groups or routers between them; ${CHECK_AGAIN}`,
+    condition: { type: 'PodNetworkAvailable', reason: 'PortBlocked' },
+  },
+  'finding.port-silent': {
+    text: '{port} ({what}) on {host} is unreachable from {others}: the packets are dropped',
+    fix: `let the nodes reach {port} on {host}: in its own firewall, and in the security groups or routers between them; ${CHECK_AGAIN}`,
+    condition: { type: 'PodNetworkAvailable', reason: 'PortBlocked' },
+  },
+  'finding.path-mtu': {
+    text: "packets above {pathMtu} bytes don't reach {host} from {others} unfragmented, and the pod network sends {mtu} ({podMtu} plus {overhead} of its own): large responses hang or crawl",
+    fix: `set the MTU of the node interface to {pathMtu} on all hosts, or raise the path MTU between them; ${CHECK_AGAIN}`,
+    condition: { type: 'PodNetworkAvailable', reason: 'MTUTooLarge' },
+  },
+  'finding.path-loss': {
+    text: '{percent} % of the packets from {others} to {host} were lost',
+    fix: `look for a bad cable, a full link or an address that two machines have (ip -s link shows errors); ${CHECK_AGAIN}`,
+    condition: { type: 'PodNetworkAvailable', reason: 'PacketLoss' },
+  },
+  'finding.overlay-cut': {
+    text: "the pod network doesn't carry anything from {others} to {host} and back, on {port}",
+    fix: `let the nodes reach each other on {port}, and let in traffic from the pods' network on {host}; on VMware, also try ethtool -K flannel.1 tx-checksum-ip-generic off; ${CHECK_AGAIN}`,
+    condition: { type: 'PodNetworkAvailable', reason: 'PodNetworkBlocked' },
+  },
+  'finding.overlay-mtu': {
+    text: "packets above {podPathMtu} bytes don't get through the pod network from {others} to {host}, and pods send {podMtu}: large responses hang; the path MTU between the hosts is {pathMtu}",
+    fix: `set the MTU of the node interface to {pathMtu} on all hosts, restart k3s on one host at a time, and recreate the pods; ${CHECK_AGAIN}`,
+    condition: { type: 'PodNetworkAvailable', reason: 'MTUTooLarge' },
+  },
+  'finding.pod-unreached': {
+    text: "the pod network reaches {host} from {others}, but {host} doesn't pass it on to its pods",
+    fix: `look on {host} for a rule that drops forwarded packets (nft list ruleset, iptables -S FORWARD); ${CHECK_AGAIN}`,
+    condition: { type: 'PodNetworkAvailable', reason: 'PodNetworkBlocked' },
+  },
+  'finding.tunnel-gone': {
+    text: "{unit} on {host} has lost flannel's interface, so its pods are cut off from those of other hosts; the interface disappears whenever {iface} does",
+    fix: 'run this on {host}: systemctl restart {unit}',
+    condition: { type: 'PodNetworkAvailable', reason: 'FlannelInterfaceMissing' },
+  },
+  'finding.unprobed.silent': {
+    text: "{host} didn't answer in time, so paths from and to it weren't probed",
+    fix: 'see whether it is connected: drover describe host {host}',
+  },
+  'finding.unprobed.old': {
+    text: 'the Drover agent on {host} is too old to probe paths',
+    fix: 'run drover join-command and paste its output on {host}',
+  },
+  'why.moved':
+    "{host} has {ip} instead of {had} now, and an etcd member can't change its address: it leaves and joins again",
+  'finding.address-gone': {
+    text: '{host} no longer has {ip} on {iface}, where the other nodes look for it; it has {has}',
+    fix: 'give {host} that address back, or apply the spec again: the plan moves it to its new one',
+    condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
+  },
+  'finding.moved-quorum': {
+    text: 'etcd knows {hosts} at {had}, and changes its members only with {quorum} of {voters} votes; servers that still have their address: {left}',
+    fix: 'give them their addresses back (a second address on the interface will do), then move one at a time',
+  },
+  'finding.moved-endpoint': {
+    text: 'kubeconfigs of {cluster} point to {had}, and the API is at {endpoint} from now on',
+    fix: 'afterwards, get a new one with drover kubeconfig {cluster}',
+  },
+  'finding.vpn-cgnat': {
+    text: 'Tailscale on {host} drops what comes from 100.64.0.0/10 on other interfaces, and the node address {ip} on {iface} is in there',
+    fix: 'set network.node to tailscale0 or to a network outside that range',
+  },
+  'finding.vpn-same-port': {
+    text: '{iface} on {host} listens at {port}/udp, which the pod network ({backend}) needs',
+    fix: 'give {iface} another port, or put the nodes on it (network.node: {iface}) and leave network.flannel out',
+  },
+
+  // Changes of the CNI, and clusters that run another one than flannel.
+  'finding.flannel-backend': {
+    text: 'the flannel backend changes from {was} to {wanted}: pods on different hosts lose their network until k3s has restarted on all of them',
+    fix: 'apply when pods can do without their network for a few minutes',
+  },
+  'finding.cni-needed': {
+    text: 'flannel is off and no add-on installs a CNI, so the Nodes stay NotReady and the run waits until you install one',
+    fix: 'add the CNI as an add-on with bootstrap: true, or install it while the run waits, with the kubeconfig from drover kubeconfig CLUSTER; see docs/guides/cni.md',
+  },
+  'finding.cni-addon': {
+    text: 'flannel is off, so the Nodes stay NotReady until they get a CNI from the add-on {names}',
+    fix: NO_ACTION,
+  },
+  'finding.cni-guess': {
+    text: 'flannel is off, so the Nodes stay NotReady until they get a CNI, presumably from the add-on {names}',
+    fix: "if that add-on isn't a CNI, install one while the run waits, with the kubeconfig from drover kubeconfig CLUSTER",
+  },
+  'finding.cni-network-policy': {
+    text: "k3s's network policy controller is on without flannel: it conflicts with a CNI's own, and makes k3s exit if a Node has no CNI after 15 minutes",
+    fix: 'add disable-network-policy: true under options',
+  },
+  'finding.cni-unknown': {
+    text: "the firewall doesn't know which CNI replaces flannel, so it would block that CNI's tunnels between the nodes",
+    fix: 'set network.cni to cilium or calico; for any other CNI set it to other, and open its ports to nodes under firewall.expose',
+  },
+  'finding.cni-bootstrap': {
+    text: 'the add-on {name} is the CNI, but may never be installed: it waits for a Ready Node, which needs a CNI',
+    fix: 'add bootstrap: true to the add-on {name}',
+  },
+  'finding.cni-kube-proxy': {
+    text: "kube-proxy is off, but the add-on {name} isn't set up to replace it with {values}: Cilium couldn't reach the API, and no Service would work",
+    fix: 'add that to the values of {name}, or remove disable-kube-proxy',
+  },
+  'finding.cni-pool': {
+    text: 'the add-on {name} gives pods addresses from 10.0.0.0/8, not from network.pods {pods}, and those may collide with hosts and Services',
+    fix: 'add ipam: { mode: kubernetes } to the values of {name}',
+  },
+  'finding.cni-replicas': {
+    text: "the add-on {name} can't become ready: Cilium's operator wants {replicas} Nodes, and the cluster has {nodes}",
+    fix: 'add operator: { replicas: 1 } to the values of {name}',
+  },
+  'finding.cni-and-flannel': {
+    text: 'the add-on {name} installs a CNI while flannel is on, and the two conflict',
+    fix: 'set network.flannel to none, unless that CNI is set up to run on top of flannel',
+  },
+  'finding.cni-change': {
+    text: "the CNI changes from {was} to {wanted}: running pods lose their network, and don't get the new one until they are recreated",
+    fix: 'prefer a new cluster; otherwise plan for downtime, and after the run reboot one host at a time; see docs/guides/cni.md',
+  },
+  'finding.cni-removed': {
+    text: "the add-on {name} is the cluster's CNI: once it is removed, no pod has a network until another CNI is installed",
+    fix: 'keep the add-on, or replace it with another CNI in the same change',
+  },
+  'finding.firewall-nat': {
+    text: '{host} reaches the servers from another network, and their firewall knows only its private address {ip}',
+    fix: 'set node-external-ip in the options of {host} under nodes, to the address that its traffic comes from',
+  },
+  'wait.cni': "its Node can't be Ready without a CNI, and flannel is off",
+  'wait.cni.ends':
+    'you have installed one (for a kubeconfig, run drover kubeconfig {cluster}), or applied a spec that has one as an add-on with bootstrap: true',
+  'wait.cni.pods': "its Node isn't Ready yet: flannel is off, and the CNI isn't running there",
+  'wait.cni.pods.ends': "the CNI's pod runs there (kubectl get pods -A -o wide shows its state)",
+  'port.cni': '{cni}: {use}',
+} satisfies Catalog

@@ -1,5 +1,8 @@
-/** Messages about rollouts. Those named `rollout.item.…` explain the state of one item. */
+import type { Catalog } from './definition.ts'
+
+/** Messages about rollouts. */
 export const ROLLOUT_MESSAGES = {
+  // Those named `rollout.item.…` explain the state of one item.
   'rollout.started': '{who} started rollout {id}: {title}',
   'rollout.canary': 'rollout {id} started its canary: {names}',
   'rollout.wave': 'rollout {id} started wave {wave}: {names}',
@@ -36,11 +39,30 @@ export const ROLLOUT_MESSAGES = {
   'rollout.item.deleted': 'the cluster was deleted',
   'rollout.item.skipped': '{who} skipped it',
   'rollout.item.cancelled': 'the rollout was cancelled',
-  'finding.rollout-pending': 'rollout {id} is about to apply another spec to {cluster}',
-  'finding.rollout-stopped': 'rollout {id} has stopped',
-} as const
+  'finding.rollout-pending': {
+    text: 'rollout {id} is about to apply another spec to {cluster}',
+    fix: 'to keep this spec, run drover rollout skip {id} {cluster}',
+  },
+  'finding.rollout-stopped': {
+    text: 'rollout {id} has stopped',
+    fix: 'to see why and how to go on, run drover rollout status {id}',
+  },
 
-export const ROLLOUT_FIXES = {
-  'finding.rollout-stopped': 'to see why and how to go on, run drover rollout status {id}',
-  'finding.rollout-pending': 'to keep this spec, run drover rollout skip {id} {cluster}',
-} as const
+  // Updates of the Drover agent.
+  'step.agent.update': 'update the Drover agent to a signed release',
+  'step.agent.rekey': 'pin the new release key',
+  'step.agent.rekey.irreversible': 'only the new key or root on the host can change it again',
+  'why.agent.update': 'a new release of the Drover agent was signed',
+  'why.agent.rekey': 'the release key was rotated',
+  'agent-update.progress': '{done} of {total|host} updated',
+  'agent-update.busy': '{done} of {total|host} updated; waiting for the steps on {hosts} to end',
+  'agent-update.left':
+    "{done} of {total|host} updated. To see why {hosts} couldn't be: drover upgrade agents --dry-run",
+  'agent-update.offline': 'waiting for {hosts} to connect',
+  'agent-update.newer-rollout': 'rollout {other} updates its hosts instead',
+  'agent-update.failed': "the Drover agent on {host} wasn't updated: {reason}",
+  'agent-update.unusable': '{reason}. To sign again: drover upgrade agents',
+  'agent-update.signed': '{who} signed the Drover agent {release}, until {until}',
+  'agent-update.key': '{who} set the release key to {key}',
+  'agent-update.policy': '{who} set the policy for agent updates to {policy}',
+} satisfies Catalog

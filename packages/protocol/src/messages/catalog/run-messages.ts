@@ -1,5 +1,8 @@
-/** Message templates for events about hosts, and about the execution of a plan and its steps. */
+import type { Catalog } from './definition.ts'
+
+/** Messages about runs, events and logs. */
 export const RUN_MESSAGES = {
+  // Runs and hosts.
   'run.started': 'run started: {who} approved plan {forecast}',
   'run.done': 'run done in {seconds} s (steps: {actions})',
   'run.done.without':
@@ -46,4 +49,46 @@ export const RUN_MESSAGES = {
     '{host} looks like {other} after a reinstall: to keep the name, use drover join-command --replace {other}',
   'host.rolled-back':
     '{host} came back with an older journal: its disk was rolled back. Drover uses what the host reports now; to acknowledge this, run drover approve host {host}',
-} as const
+
+  // Used only in events.
+  'cluster.restored':
+    'cluster {cluster} has been restored from snapshot {snapshot}: {was} objects in the snapshot, {now} now',
+  'cluster.released': 'cluster {cluster} is no longer managed by Drover; k3s keeps running on its hosts',
+  'cluster.rotated': 'Drover has replaced {what} of cluster {cluster}',
+  'cluster.deleted': 'cluster {cluster} has been deleted; its hosts are free',
+  'snapshot.copied':
+    'the coordinator has backed up snapshot {name} of {cluster} ({bytes} bytes) and verified the backup',
+  'snapshot.copy-dropped': 'the backup of snapshot {name} of {cluster} was removed: {why}',
+  'order.sent': '{kind} sent to {host}',
+  'order.done': '{kind} done on {host} in {seconds} s',
+  'order.failed': '{kind} failed on {host}: {message}',
+  'order.refused': '{host} refused {kind}: {message}',
+  'order.abandoned': '{kind} on {host} was abandoned: {why}',
+  'order.overtaken':
+    '{kind} withdrawn before {host} started it: another membership change has to finish first',
+  'schedule.done': 'on {host}, schedule {schedule} took the snapshot planned for {planned}',
+  'schedule.failed':
+    "on {host}, schedule {schedule} didn't take the snapshot planned for {planned}: {message}",
+  'schedule.pruned':
+    'on {host}, schedule {schedule} removed its snapshot of {planned}: there are newer good ones',
+  'schedule.prune-failed':
+    "on {host}, schedule {schedule} couldn't remove its snapshot of {planned}: {message}",
+  'schedule.tidied': 'on {host}, removed old data that Drover had kept from earlier changes: {names}',
+  'schedule.tidy-failed':
+    "on {host}, couldn't remove old data that Drover had kept from earlier changes: {message}",
+  'token.made': '{who} created API token {id} for {name}, with the role {role}',
+  'token.ended': 'API token {id} of {name} no longer works: {why}',
+
+  // Gaps in a component's logs.
+  'log.dropped':
+    'the journal on {host} dropped lines of k3s here, because they came too fast (lines: {count})',
+  'log.begins.boot': 'the journal on {host} begins here: it is lost at each reboot',
+  'log.begins.age': 'the journal on {host} begins here',
+  'log.begins.file':
+    "containerd's log on {host} begins here: older lines are in other files in /var/lib/rancher/k3s/agent/containerd",
+  'log.more': 'there are older lines on {host}, which are left out here',
+  'log.silent': 'its Drover agent is unreachable',
+  'log.late': "its Drover agent didn't answer within {seconds} s",
+  'log.old':
+    'its Drover agent is too old to tell the components apart. To upgrade it, run drover join-command and paste its output on {host}',
+} satisfies Catalog

@@ -1,5 +1,8 @@
-/** Messages that explain how a spec was interpreted. */
+import type { Catalog } from './definition.ts'
+
+/** Messages about a spec. */
 export const SPEC_MESSAGES = {
+  // How it was interpreted.
   'spec.read-as': 'line {line} of the spec: {field} {typed} is read as {read}',
   'spec.left-out': 'line {line} of the spec: {field} is empty, so it counts as left out',
   'spec.release.stable': 'k3s {version}, the release that k3s calls stable now',
@@ -18,4 +21,140 @@ export const SPEC_MESSAGES = {
   'spec.secret-suspected': '{place}: {why}',
   'spec.wildcard':
     "k3s {version} leaves {names} out of the certificate of the API, so kubectl can't connect by such a name: it needs {from} or newer, or each name in tlsSans",
-} as const
+
+  // k3s options. `hint` is empty, or names the nearest known name.
+  'spec.option.unknown-common':
+    "{field}: {name} isn't a k3s option that Drover knows. Servers get it, and skip it if k3s doesn't know it either. That would stop an agent, so agents get it only from agentOptions{hint}",
+  'spec.option.unknown-server':
+    "{field}: {name} isn't a k3s option that Drover knows. It is passed on, and a k3s server skips an option that it doesn't know{hint}",
+  'spec.option.unknown-agent':
+    "{field}: {name} isn't a k3s option that Drover knows. It is passed on, and a k3s agent doesn't start with an option that it doesn't know{hint}",
+  'spec.option.unknown-flag':
+    "{field}: {name} isn't a flag of {component} that Drover knows. It is passed on, and k3s doesn't start if {component} doesn't know it either{hint}",
+  'spec.option.unknown-etcd':
+    "{field}: {name} isn't a setting of {component} that Drover knows. It is passed on, and etcd ignores a setting that it doesn't know{hint}",
+  'spec.option.unknown-gate':
+    "{field}: {name} isn't a feature gate that Drover knows. It is passed on, and k3s doesn't start if Kubernetes doesn't know it either{hint}",
+  'spec.option.unknown-value': "{field}: {name} isn't a value that Drover knows. It is passed on{hint}",
+  'spec.option.unknown-component':
+    "{field}: {name} isn't a component that k3s bundles. It is passed on, and only disables a manifest file of that name{hint}",
+  'spec.option.risky': '{field} is {value}, so {risk}',
+  'spec.option.bad-argument': "{field}: {component} can't parse this value, so k3s won't start: {why}",
+  'spec.option.no-effect': 'these settings have no effect, because {why}: {names}',
+  'spec.option.audit-without-policy':
+    'audit-log-path records nothing without a policy: add audit-policy-file to kube-apiserver-arg, and the policy to files',
+  'spec.option.log-file':
+    "with the option log, k3s writes nothing to the journal, so Drover can't show its log or say why it fails: add alsologtostderr: true",
+  'finding.option.needs-admin': {
+    text: 'only the role admin can approve this plan, because it changes {changes}',
+    fix: "apply it with an admin's token, or send the plan's id to an admin",
+  },
+  'finding.option.denied': {
+    text: 'the policy of {host} denies {denied}',
+    fix: 'remove that from the spec, or change deny_options in /etc/drover/policy.json on {host}',
+  },
+  'finding.option.node-ip': {
+    text: 'kubelet-arg gives {host} node-ip={value}, but its node address is {ip}',
+    fix: 'remove that argument, and choose the address with network.node or nodes.{host}.address',
+  },
+  'finding.option.bind-address': {
+    text: '{host} would listen only on {value} (bind-address), but other hosts reach it at {ip}',
+    fix: 'remove bind-address, or set nodes.{host}.options.bind-address to its node address',
+  },
+  'finding.option.mismatch': {
+    text: "k3s doesn't let a server join unless {option} is the same on all, but it is {value} on {host} and {otherValue} on {other}",
+    fix: 'set {option} in the spec to the value that the running servers have in /etc/rancher/k3s/config.yaml.d/60-adopted.yaml',
+  },
+  'agent-too-old.option': 'the k3s option {option}',
+  'finding.encryption.on': {
+    text: 'the encryption of Secrets is turned on for good, which restarts the server twice',
+    fix: 'apply when the API may be away for a minute',
+  },
+  'finding.encryption.on-several': {
+    text: "the encryption of Secrets is turned on for good, which restarts each server twice; during the second round, servers that haven't restarted yet can't read Secrets",
+    fix: 'apply when no pods need to start for a few minutes',
+  },
+  'finding.encryption.old-k3s': {
+    text: "k3s {have} can't turn on secrets-encryption in a running cluster; that needs {from} or newer",
+    fix: 'upgrade first: apply the spec with k3s.version {from} or newer and without secrets-encryption, then add it',
+  },
+  'finding.encryption.off': {
+    text: "secrets-encryption can't be turned off: k3s could no longer read the cluster's Secrets",
+    fix: 'put secrets-encryption: true back into serverOptions',
+  },
+  'finding.encryption.restored-off': {
+    text: 'the snapshot is from before secrets-encryption was turned on, so the restore turns it off',
+    fix: 'to encrypt the Secrets again, apply your spec after the restore',
+  },
+  'finding.encryption.restored-on': {
+    text: "the snapshot's Secrets are encrypted, so the restore turns secrets-encryption on",
+    fix: 'add secrets-encryption: true to serverOptions in your spec file',
+  },
+  'step.k3s.rotate.encryption-1': 'prepare cluster {cluster} for the encryption of Secrets',
+  'step.k3s.rotate.encryption-2': 'create a key for cluster {cluster}, and encrypt all Secrets with it',
+  'why.k3s.rotate.encryption': 'the spec turns on secrets-encryption',
+  'why.snapshot.encryption':
+    'this snapshot lets you recover the data as it was before its Secrets were encrypted',
+
+  // Files and registries.
+  'why.config.files': "files on {host} don't match the spec: {files}",
+  'why.config.files.same': '{host} already has {files}, which Drover now manages; nothing restarts',
+  'finding.file-unlisted': {
+    text: "{option} names {path}, which the spec doesn't deliver to {hosts}",
+    fix: 'so that new and replaced hosts get it, {fix}',
+  },
+  'finding.file-missing': {
+    text: "{option} names {path}, which is missing on {hosts} and which the spec doesn't deliver",
+    fix: '{fix}',
+  },
+  'finding.file-removed': {
+    text: '{option} still names {path}, which the spec no longer delivers to {hosts}',
+    fix: 'remove that setting too, or {fix}',
+  },
+  'finding.file-overwritten': {
+    text: "{path} on {hosts} wasn't written by Drover, and the spec's content replaces it",
+    fix: 'if you still need the old content, copy it before you approve',
+  },
+  'finding.file-link': {
+    text: "{link} on {hosts} is a symbolic link, so Drover won't write {path}",
+    fix: 'replace the link with what it points to, or choose another path',
+  },
+  'finding.file-destination': {
+    text: '{path} {reason} on {hosts}',
+    fix: 'correct the path, or limit the entry with hosts',
+  },
+  'finding.file-syntax': {
+    text: "{path} isn't valid YAML in its line {line}, so k3s may not start with it",
+    fix: 'correct that line of the file',
+  },
+  'finding.file-host': {
+    text: "{path} is for {name}, which isn't a host of this cluster",
+    fix: 'correct the name under hosts in that entry of files',
+  },
+  'finding.registries-unlisted': {
+    text: "{path} exists on {hosts} but not on {without}, and the spec doesn't deliver it",
+    fix: 'copy its content into the spec, under registries',
+  },
+  'finding.no-mirrors': {
+    text: 'embedded-registry shares only the images of registries that are listed as mirrors, and the spec lists none',
+    fix: 'add this to the spec: registries: { mirrors: { "*": {} } }',
+  },
+  'finding.registry-port': {
+    text: 'registries.configs has {name}, but k3s looks up the settings of {endpoint} with the port',
+    fix: 'rename that entry to "{endpoint}"',
+  },
+
+  // Named secrets.
+  'finding.secret-missing': {
+    text: "cluster {cluster} has no secret called {name}, which the spec uses in {users}; a secret of another cluster can't be used",
+    fix: 'store it with: drover secret set {name} --cluster {cluster}',
+  },
+  'finding.secret-changed': {
+    text: 'the secret {name} has a new value (revision {revision}), for {users}',
+    fix: 'pods that read a secret only when they start need a restart afterwards',
+  },
+  'finding.secrets-too-large': {
+    text: 'the secrets {names} are too large together for one step on {host}',
+    fix: 'split their manifest into several add-ons, or move what is public, such as certificates, from the secrets into the spec',
+  },
+} satisfies Catalog

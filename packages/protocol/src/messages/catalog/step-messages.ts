@@ -1,4 +1,6 @@
-/** Messages that describe each step, for plans, logs and docs. */
+import type { Catalog } from './definition.ts'
+
+/** Messages that describe each step, for plans, logs and docs. A feature's own steps are in its file. */
 export const STEP_MESSAGES = {
   'step.binary.install': 'install k3s {version} (origin: {origin})',
   'step.sysctl.set': 'set {values}, now and at every boot',
@@ -75,4 +77,4 @@ export const STEP_MESSAGES = {
   'step.firewall.replace.off': 'turn {frontEnd} off',
   'step.firewall.replace.on': 'turn {frontEnd} on again',
   'step.firewall.remove': "remove Drover's firewall",
-} as const
+} satisfies Catalog

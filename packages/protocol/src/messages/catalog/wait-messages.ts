@@ -1,7 +1,6 @@
-/**
- * Message templates for what Drover is waiting for while it executes a plan, and for what ends each wait
- * (`*.ends`).
- */
+import type { Catalog } from './definition.ts'
+
+/** Messages about what a run is waiting for, and what ends each wait (`*.ends`). */
 export const WAIT_MESSAGES = {
   'wait.absent':
     "{away} of the {members} old etcd members can't be reached, and a quorum of {quorum} could keep the old cluster running: {host} has to be stopped first",
@@ -65,4 +64,4 @@ export const WAIT_MESSAGES = {
     'enough of these hosts are back. If they are permanently lost, restore the cluster: drover restore {cluster} --latest --without HOST',
   'wait.quorum.ends': 'all other etcd members are voting',
   'wait.finding.ends': "that's fixed: {step}",
-} as const
+} satisfies Catalog

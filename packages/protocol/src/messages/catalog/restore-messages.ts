@@ -1,0 +1,104 @@
+import { type Catalog, NO_ACTION } from './definition.ts'
+
+const APPROVE_IF = 'approve this plan only if you want the older snapshot'
+
+/** Messages about restoring a cluster. */
+export const RESTORE_MESSAGES = {
+  'why.config.snapshot-token': 'the snapshot was taken with another server token than {host} has now',
+  'why.snapshot.after': "it's the first snapshot of the restored cluster",
+  'why.restore': '{who} asked to restore the cluster',
+  'why.set-aside':
+    '{host} still has data from before the restore; the old cluster stops before the restored one starts',
+  'why.set-aside.late': '{host} is back with data from before the restore',
+  'finding.restore-absent': {
+    text: "can't reach {hosts}: {away} of the {members} etcd members, and a quorum of {quorum} could keep the old cluster running. The restore waits for them, so that you never have two clusters side by side",
+    fix: 'turn them back on, or make sure they stay off permanently and name them after --without',
+  },
+  'finding.restore-without': {
+    text: "the restore won't wait for {hosts}: {away} of the {members} etcd members. If they are still running somewhere, a quorum of {quorum} is enough to keep the old cluster going",
+    fix: 'make sure they are off before you approve; any that come back later are stopped, their data is moved to a rollback copy, and they join again',
+  },
+  'finding.restore-late': {
+    text: "can't reach {hosts}: too few of the {members} etcd members to keep the old cluster running (that takes {quorum}). Any that come back are stopped, their data is moved to a rollback copy, and they join again",
+    fix: 'nothing to do; the run waits for them at the end',
+  },
+  'finding.restore-onto': {
+    text: '{host} becomes the only server, in the place of {gone}; from then on the spec of the cluster names {host}',
+    fix: 'name {host} under servers in your own spec file too, with datastore: etcd if there were several servers; keep {gone} off, or run the uninstall script there first',
+  },
+  'finding.restore-k3s': {
+    text: 'all hosts and the spec of the cluster are rolled back from k3s {have} to {want}',
+    fix: 'set k3s.version to {want} in your own spec file too',
+  },
+  'finding.restore-seed': {
+    text: '{host} has the snapshot, so it becomes the first server; {seed}, the first server until now, joins like the others',
+    fix: NO_ACTION,
+  },
+
+  // Which snapshot a restore uses.
+  'finding.restore-age': {
+    text: 'snapshot {snapshot} is {age} old (taken {taken}); later writes are kept only in a rollback copy',
+    fix: NO_ACTION,
+  },
+  'finding.restore-age-unknown': {
+    text: 'the age of snapshot {snapshot} is unknown: a wrong clock dated it {taken}',
+    fix: 'approve this plan only if you know that this is the snapshot you want',
+  },
+  'finding.restore-earlier-cluster': {
+    text: 'snapshot {snapshot} is of an earlier cluster of this name, and only opens with the server token of that cluster',
+    fix: "approve this plan only if you want that cluster's data in this one",
+  },
+  'finding.restore-latest': {
+    text: '--latest takes the newest good snapshot that is available; with several servers, it prefers one that you asked for or that two servers reported',
+    fix: NO_ACTION,
+  },
+  'finding.restore-stale-nodes': {
+    text: 'if the snapshot has Nodes of hosts that have left the cluster, they are deleted',
+    fix: NO_ACTION,
+  },
+  'finding.restore-newer': {
+    text: 'skipped the newer snapshot {snapshot} ({taken}): it {reason}. To restore it, run {command}',
+    fix: APPROVE_IF,
+  },
+  'finding.restore-newer-away': {
+    text: 'skipped the newer snapshot {snapshot} ({taken}): it {reason}. To restore it, bring {server} back and run {command}',
+    fix: APPROVE_IF,
+  },
+  'finding.restore-newer-unusable': {
+    text: "skipped the newer snapshot {snapshot} ({taken}), which can't be restored: it {reason}",
+    fix: APPROVE_IF,
+  },
+  'finding.restore-unlisted': {
+    text: "{location} may have a newer backup: its copies haven't been listed since the coordinator started",
+    fix: 'plan the restore again in a minute, or approve this plan if you know that this is the snapshot you want',
+  },
+  'why.node.stale': "the snapshot brought back the Node of {host}, which isn't a member any more",
+
+  // A cluster that has lost all its servers.
+  'finding.restore-onto.agent': {
+    text: 'once {host} has fetched and checked the backup, its k3s agent and pods are stopped; it keeps its local volumes, images and Node',
+    fix: 'if your own spec file lists {host} under agents.names, remove it there',
+  },
+  'finding.restore-onto.away': {
+    text: "can't reach {host}, so the restore finishes without it; it is connected to the new server when it comes back",
+    fix: 'if it is permanently lost, then after the restore run: drover replace host {host}',
+  },
+  'finding.restore-onto.endpoint': {
+    text: 'the API endpoint stays {endpoint}, but the only server is at {ip}',
+    fix: 'point that name or load balancer at {ip}, or change apiEndpoint in the spec afterwards',
+  },
+  'finding.restore-onto.unfinished': {
+    text: "the restore of {cluster} onto {host} isn't finished, so this plan would start an empty cluster",
+    fix: 'run it again: drover restore {cluster} --latest --onto {host}',
+  },
+  'finding.restore-no-server': {
+    text: 'no server of {cluster} is reachable, so this restore waits for {server}. If all servers are permanently lost, run this instead: {command}',
+    fix: 'approve this plan only if {server} is coming back',
+  },
+  'finding.restore-no-host': {
+    text: 'no server of {cluster} is reachable, so this restore waits for {server}; no connected host can replace it',
+    fix: 'if all servers are permanently lost, add a host with drover join-command, and name it after --onto',
+  },
+  'why.snapshot.fetch.agent': 'the k3s agent on {host} keeps running until the backup is there',
+  'why.restore-onto': '{host} becomes the server, and keeps its local volumes, images and k3s binary',
+} satisfies Catalog

@@ -1,0 +1,88 @@
+import { type Catalog, NO_ACTION } from './definition.ts'
+
+/** Messages about replacing certificates, tokens and keys. */
+export const ROTATION_MESSAGES = {
+  'why.config.held': 'cluster {cluster} has new tokens or keys; {host} uses them from its next start',
+  'why.k3s.rotate.ca':
+    'the old CA signs the new one, so hosts that have either of them trust each other until all have restarted',
+  'why.k3s.rotate.encryption-keys': 'every server needs the new key before any server uses it',
+  'why.k3s.rotate.server-token': 'the datastore needs the new token before any server starts with it',
+  'why.renew': 'k3s on {host} makes new certificates when it restarts',
+  'why.renew.server':
+    'k3s on {host} makes new certificates when it restarts; the API is unavailable meanwhile',
+  'why.renew.member':
+    'k3s on {host} makes new certificates when it restarts; the other servers carry on meanwhile',
+  'rotation.certificates': 'the certificates',
+  'rotation.ca': 'the certificate authority',
+  'rotation.server-token': 'the server token',
+  'rotation.agent-token': 'the agent token',
+  'rotation.encryption-keys': 'the encryption keys',
+  'why.snapshot.rotate': 'this snapshot lets you recover the data as it was before Drover replaced {what}',
+  'finding.rotate-unencrypted': {
+    text: "cluster {cluster} doesn't encrypt its Secrets, so it has no encryption keys",
+    fix: 'nothing to do: k3s only encrypts Secrets if secrets-encryption was true when the cluster was created',
+  },
+  'finding.rotate-secretbox': {
+    text: 'cluster {cluster} encrypts its Secrets with secretbox; Drover replaces only the keys of aescbc',
+    fix: 'run k3s secrets-encrypt rotate-keys on a server, then restart k3s on one server after the other',
+  },
+  'finding.rotate-away': {
+    text: "{what} of {cluster} can't be replaced while a server isn't up and connected: {hosts}",
+    fix: "bring it back first; if it's permanently lost, run drover replace host HOST",
+  },
+  'finding.rotate-changing': {
+    text: "{what} of {cluster} can't be replaced while something else is changing on its hosts: {hosts}",
+    fix: 'see what is left to do with drover status {cluster}, then try again',
+  },
+  'finding.rotate-hostless': {
+    text: "{what} of {cluster} can't be replaced: k3s would wait for servers whose Nodes it still has, but which belong to no host of the cluster: {nodes}",
+    fix: 'if their machines are permanently lost, run kubectl delete node {nodes}, then try again',
+  },
+  'finding.rotate-old-agent': {
+    text: "{what} of {cluster} can't be replaced: the Drover agent is too old for that on {hosts}",
+    fix: 'run drover join-command and paste its output there, then try again',
+  },
+
+  // Certificates that expire or are outdated.
+  'finding.old-issuer': {
+    text: "port 6443 still shows a certificate that the current CA of cluster {cluster} hasn't signed, on {hosts}",
+    fix: 'run drover rotate certificates {cluster}',
+    condition: {
+      type: 'CertificatesValid',
+      reason: 'CertificateOfOldCA',
+      command: 'drover rotate certificates {cluster}',
+    },
+  },
+  'finding.certificates-end': {
+    text: 'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); k3s renews them only when it restarts',
+    fix: 'run drover rotate certificates CLUSTER; drover get certificates shows which hosts need it. With upgrade.window in the spec, Drover does that automatically',
+    condition: {
+      type: 'CertificatesValid',
+      reason: 'CertificateExpiring',
+      command: 'drover rotate certificates {cluster}',
+    },
+  },
+  'finding.certificates-expired': {
+    text: 'a certificate of k3s on {host} in {cluster} expired on {date}; k3s renews it only when it restarts',
+    fix: 'run drover rotate certificates {cluster}',
+    condition: {
+      type: 'CertificatesValid',
+      reason: 'CertificateExpired',
+      command: 'drover rotate certificates {cluster}',
+    },
+  },
+  'finding.certificates-renewed': {
+    text: 'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); Drover renews them the next time the upgrade window is open ({window}, {timeZone})',
+    fix: NO_ACTION,
+  },
+  'finding.renewal-blocked': {
+    text: "certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}), and Drover can't renew those of cluster {cluster} automatically: {why}",
+    fix: 'fix that, and Drover tries again in the upgrade window; or renew them now: drover rotate certificates {cluster}',
+    condition: { type: 'CertificatesValid', reason: 'CertificateExpiring' },
+  },
+  'finding.ca-ends': {
+    text: "a CA of cluster {cluster} expires on {date}; k3s doesn't renew it, and without it no host can connect",
+    fix: 'run drover rotate ca {cluster}',
+    condition: { type: 'CertificatesValid', reason: 'CAExpiring', command: 'drover rotate ca {cluster}' },
+  },
+} satisfies Catalog

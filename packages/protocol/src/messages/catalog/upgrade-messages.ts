@@ -1,0 +1,70 @@
+import { type Catalog, NO_ACTION } from './definition.ts'
+
+/** Messages about k3s upgrades, and about hosts that missed a run. */
+export const UPGRADE_MESSAGES = {
+  'why.snapshot.first':
+    'this snapshot lets you recover the data as it was before the upgrade from k3s {have} to {want}',
+  'finding.drain-held': {
+    text: "{host} can't be drained in run {run}, and accepts pods again: {message}",
+    fix: 'run more replicas elsewhere or relax the budget, then run drover retry {run}; or have its pods deleted anyway: drover retry {run} --force-drain {host}',
+  },
+  'finding.late-pods': {
+    text: "pods that were ready on {host} before its k3s was upgraded aren't now: {pods}",
+    fix: "see why with kubectl describe pod; if the new k3s isn't the reason, fix or delete them",
+  },
+  'finding.line-ends': {
+    text: 'cluster {cluster} runs k3s {line}, which Kubernetes supports until {date}; after that only {next} and later get security fixes',
+    fix: 'set k3s.version to {next} in the spec of {cluster} and apply it',
+  },
+  'finding.downgrade': {
+    text: "k3s can't be downgraded from {have} to {want}",
+    fix: 'set k3s.version to {have} or later, or restore the snapshot from before the upgrade with drover restore CLUSTER --snapshot NAME --with-k3s',
+  },
+  'finding.goes-back': {
+    text: 'k3s on {host} is rolled back from {have} to {want}',
+    fix: NO_ACTION,
+  },
+  'finding.way-back': {
+    text: 'if k3s {want} causes trouble, you can roll back to {have} and keep all data',
+    fix: 'set k3s.version to {have} and apply again',
+  },
+  'finding.no-way-back': {
+    text: "{cluster} can't be downgraded from k3s {want} to {have} later: the only way to roll back is to restore {snapshot}, a snapshot that Drover takes first",
+    fix: 'nothing to do now; later it would be drover restore {cluster} --snapshot {snapshot} --with-k3s',
+  },
+  'finding.other-upgrader': {
+    text: '{what} may upgrade this k3s too, and undo what Drover does',
+    fix: 'if it upgrades k3s, remove it first: kubectl get plans.upgrade.cattle.io -A lists such plans',
+  },
+  'finding.pinned-template': {
+    text: '{file} on {host} names the folder of the k3s that runs now: after the upgrade, pods fail to start there',
+    fix: 'in {file} on {host}, put {{ template "base" . }} in the place of what k3s wrote, and keep only your own settings',
+  },
+  'finding.manifests-undone': {
+    text: 'k3s restarts on {host} and rewrites its own manifests in {folder}, which undoes the manual changes to {files}',
+    fix: 'to keep it, put settings of traefik into a HelmChartConfig and those of coredns into the ConfigMap coredns-custom, both in kube-system; for others, list the file without .yaml under disable in serverOptions, and keep your copy under another name in {folder}',
+  },
+  'finding.not-drained': {
+    text: "{host} isn't drained: no other host could take its pods",
+    fix: 'nothing to do; its pods keep running while k3s restarts',
+  },
+  'finding.missed-turn': {
+    text: '{host} was unreachable during a run, and missed changes to cluster {cluster} (k3s there: {have}; in the spec: {want})',
+    fix: 'turn it on, and Drover catches up there automatically; if it is permanently lost, run drover replace host {host}, or take it out of the spec and apply that',
+  },
+  'finding.catch-up-blocked': {
+    text: "{host} is back, but Drover can't automatically apply the changes that it missed in cluster {cluster}: {why}",
+    fix: 'run drover apply -f SPEC for {cluster}, and approve the plan',
+    condition: { type: 'MatchesSpec', reason: 'CatchUpBlocked', command: 'drover apply {cluster}' },
+  },
+  'finding.etcd-first': {
+    text: 'etcd in k3s {want} can bring back members that were removed under {have}, and the cluster would lose its quorum; {first} cleans them up first',
+    fix: 'set k3s.version to {first} and apply, then to {want} and apply again',
+  },
+  'finding.skips-minor': {
+    text: 'going from k3s {have} to {want} skips a minor version: upgrade to {next} first',
+    fix: 'set k3s.version to {next}, which means its newest release, and apply; then to {want}, and apply again',
+  },
+  'why.drain.upgrade': 'pods of {host} move elsewhere while k3s is upgraded there',
+  'why.uncordon': 'Drover cordoned {host} for an upgrade',
+} satisfies Catalog
