@@ -1,6 +1,6 @@
 import { type ClusterConditions, DroverError } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { currentConditions } from '../../health/conditions/current.ts'
+import { currentConditions } from '../../health/cluster-health.ts'
 import { muteCondition, unmuteCondition } from '../../health/conditions/mute-condition.ts'
 import { runHealthChecks } from '../../hosts/queries/request-checks.ts'
 import { conditionsView } from '../../health/conditions/responses.ts'

@@ -2,7 +2,7 @@ import { compareNames, displayedK3sVersion, type HostId, type VersionResponse } 
 import { minorVersionOf, type NewestByMinorVersion } from '../../hosts/releases/newest-releases.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { hostsSkippedByLastRun } from '../../health/findings/skipped-hosts.ts'
+import { hostsSkippedByLastRun } from '../../health/findings/upgrades.ts'
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import { clusterOfHost, memberHostsOf, type FleetState } from '../../fleet/state/fleet-state.ts'
 

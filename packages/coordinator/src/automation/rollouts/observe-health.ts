@@ -1,6 +1,6 @@
 import type { Condition } from '@drover/protocol'
 import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
-import { type CurrentConditions, currentConditions } from '../../health/conditions/current.ts'
+import { type CurrentConditions, currentConditions } from '../../health/cluster-health.ts'
 import { conditionsView } from '../../health/conditions/responses.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { ItemHealth } from '../../core/rollouts/decide.ts'

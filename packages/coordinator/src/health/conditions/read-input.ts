@@ -25,9 +25,9 @@ import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { blockingUploadRefusal } from '../findings/backups.ts'
 import { newestBackupAt } from '../../fleet/state/backups.ts'
-import { firstSnapshotDueAt } from '../findings/overdue-snapshot.ts'
-import type { ConditionInput, MemberInput } from './input.ts'
-import { CHECKING, failed, PASSED, unknown, type Verdict } from './verdict.ts'
+import { firstSnapshotDueAt } from '../findings/snapshots.ts'
+import type { ConditionInput, MemberInput } from '../../core/health/input.ts'
+import { CHECKING, failed, PASSED, unknown, type Verdict } from '../../core/health/verdict.ts'
 
 /** How long after a restart of k3s its pods may take to return, and the checks to notice. */
 const SETTLE_MS = 120_000

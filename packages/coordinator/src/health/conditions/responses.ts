@@ -10,11 +10,11 @@ import {
 import { type CauseText, describeCause, describePassedCondition } from '@drover/protocol/health'
 import { ensureFullStop, formatNameList } from '@drover/protocol/summary'
 import type { Context } from '../../fleet/context.ts'
-import { SUMMED_UP } from './cluster-verdicts.ts'
-import type { CurrentConditions } from './current.ts'
-import { findingCodesOf } from './finding-sources.ts'
-import type { MemberInput } from './input.ts'
-import { isFalse, isTrue, PASSED, type Verdict } from './verdict.ts'
+import { SUMMED_UP } from '../../core/health/cluster-verdicts.ts'
+import type { CurrentConditions } from '../cluster-health.ts'
+import { findingCodesOf } from '../../core/health/finding-verdicts.ts'
+import type { MemberInput } from '../../core/health/input.ts'
+import { isFalse, isTrue, PASSED, type Verdict } from '../../core/health/verdict.ts'
 import { isMuteInForce, type Mute } from '../../store/setting-values.ts'
 
 type Deps = Pick<Context, 'state' | 'wallTime'>

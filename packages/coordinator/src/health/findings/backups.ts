@@ -7,7 +7,7 @@ import { backupsOfCluster, hasWrongDate, newestBackupAt } from '../../fleet/stat
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
 import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
-import { nextSnapshotAfter } from './overdue-snapshot.ts'
+import { nextSnapshotAfter } from './snapshots.ts'
 
 /**
  * How long a backup may be overdue before it is reported. This allows for an upload's first retries, and for

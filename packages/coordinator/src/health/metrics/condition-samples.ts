@@ -1,8 +1,8 @@
 import { CLUSTER_CONDITIONS } from '@drover/protocol'
 import { CAUSES } from '@drover/protocol/health'
 import type { Context } from '../../fleet/context.ts'
-import type { CurrentConditions } from '../conditions/current.ts'
-import { isRootFault } from '../conditions/verdict.ts'
+import type { CurrentConditions } from '../cluster-health.ts'
+import { isRootFault } from '../../core/health/verdict.ts'
 import { conditionEntriesOf } from '../conditions/responses.ts'
 
 // No series has a host label, so their number doesn't grow with the size of a cluster.

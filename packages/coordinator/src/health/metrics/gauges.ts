@@ -1,6 +1,6 @@
 import type { Overview, ClusterOverview, HostOverview, NotificationChannelResponse } from '@drover/protocol'
 import { hasK3sFailed, isHostDown, isHostUnreachable, clusterFaultTolerance } from '@drover/protocol/summary'
-import type { CurrentConditions } from '../conditions/current.ts'
+import type { CurrentConditions } from '../cluster-health.ts'
 import { BACKUP_GAUGES, type BackupSource } from './backup-gauges.ts'
 import { clusterConditionSamples, failingRootSamples, hostConditionSamples } from './condition-samples.ts'
 import { OS_UPDATE_GAUGES } from './os-update-gauges.ts'

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { Gauge, Registry } from 'prom-client'
 import type { Context } from '../../fleet/context.ts'
-import { currentConditions } from '../conditions/current.ts'
+import { currentConditions } from '../cluster-health.ts'
 import { type OverviewDeps, overviewFeedOf } from '../overview/feed.ts'
 import { readNotificationChannels } from '../../store/notification-channels.ts'
 import { readRecipients } from '../../store/recovery-keys.ts'

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterOverview, ClusterResponse, HostId, HostOverview } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { conditionsOfView } from '../conditions/current.ts'
+import { conditionsOfView } from '../cluster-health.ts'
 import { overviewConditionsOf } from '../conditions/responses.ts'
 import { cachedClusterView } from '../status/cached-clusters.ts'
 import { clusterOfHost, type FleetState } from '../../fleet/state/fleet-state.ts'

@@ -11,7 +11,7 @@ import { findRefusedBackupUploads } from '../findings/backups.ts'
 import { schedulesView } from './schedules.ts'
 import { clusterMembersView } from './members.ts'
 import { findingView, waitView } from '../../clusters/plans/waits-and-findings.ts'
-import { findClusterProblems } from '../findings/cluster-health.ts'
+import { findClusterProblems } from '../findings/cluster-findings.ts'
 import { hasFreshReport } from '../../core/planner/cluster-state/freshness.ts'
 
 /**

@@ -4,7 +4,7 @@ import { useHealth, failing } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { beforeEach, expect, it, vi } from 'vitest'
-import { currentConditions } from '../conditions/current.ts'
+import { currentConditions } from '../cluster-health.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
 
 const fixture = useSite()

@@ -1,5 +1,5 @@
 import type { Action, ClusterResponse, HostId, ReportedFacts, Role } from '@drover/protocol'
-import type { UploadRefusal } from '../findings/backups.ts'
+import type { UploadRefusal } from '../../health/findings/backups.ts'
 import type { StoredClusterObservation } from '../../store/hosts.ts'
 import type { HostVerdicts, Verdict } from './verdict.ts'
 

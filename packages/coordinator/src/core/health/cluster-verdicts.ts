@@ -1,7 +1,7 @@
 import type { ClusterConditionType, HealthCheck, HostConditionType } from '@drover/protocol'
 import { formatNameList, isApiEndpoint } from '@drover/protocol/summary'
 import { ifK3sDown } from './explain-host.ts'
-import { verdictOfFindings } from './finding-sources.ts'
+import { verdictOfFindings } from './finding-verdicts.ts'
 import { verdictOfCheck } from './host-verdicts.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
 import { namesOf, outageOf, quorumVerdict } from './quorum.ts'

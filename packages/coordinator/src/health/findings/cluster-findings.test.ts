@@ -6,7 +6,7 @@ import { backupKey } from '../../store/backups.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { emptyFleetState, type FleetState } from '../../fleet/state/fleet-state.ts'
-import { findClusterProblems } from './cluster-health.ts'
+import { findClusterProblems } from './cluster-findings.ts'
 
 const [HOUR, DAY] = [3_600_000, 86_400_000]
 const NOON = Date.parse('2026-11-21T12:00:00Z')

@@ -9,7 +9,7 @@ import {
 } from '@drover/protocol'
 import { pluralize, formatDuration } from '@drover/protocol/summary'
 import { describeStep } from '../../clusters/plans/plan-view.ts'
-import { verdictOfFindings } from './finding-sources.ts'
+import { verdictOfFindings } from './finding-verdicts.ts'
 import type { ConditionInput, MemberInput } from './input.ts'
 import {
   AGENT_TOO_OLD,

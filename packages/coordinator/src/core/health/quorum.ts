@@ -1,6 +1,6 @@
 import { type CauseFix, quorumOf } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
-import { verdictOfFindings } from './finding-sources.ts'
+import { verdictOfFindings } from './finding-verdicts.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
 import {
   asEffectOf,
