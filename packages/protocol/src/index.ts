@@ -31,7 +31,7 @@ export { compareNames, formatNameList } from './messages/host-names.ts'
 export { groupSimilar, formatMessageGroup } from './messages/group-similar.ts'
 export { type PlanStepGroup, buildPlanStepGroups } from './summary/step-lines.ts'
 export { latestStepAttempts } from './summary/step-states.ts'
-export { planRiskWarnings } from './summary/step-risks.ts'
+export { planRiskWarnings } from './summary/step-lines.ts'
 export { FINDINGS, MESSAGES } from './messages/catalog/all-messages.ts'
 export { type StepClass, type StepDefinition, type StepQueue } from './step.ts'
 export {

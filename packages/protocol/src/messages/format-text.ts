@@ -21,3 +21,11 @@ export const formatList = (parts: readonly string[]): string =>
 
 /** Appends a full stop unless the text already ends with a full stop or question mark. */
 export const ensureFullStop = (text: string): string => (/[.?]$/.test(text) ? text : `${text}.`)
+
+type Packages = { readonly count: number; readonly packages: readonly string[] }
+
+/** Lists the packages of an OS update, such as `curl, libc6 and 30 more`. */
+export const formatPackageList = ({ count, packages }: Packages, max = packages.length): string => {
+  const shown = packages.slice(0, max)
+  return `${shown.join(', ')}${count > shown.length ? ` and ${String(count - shown.length)} more` : ''}`
+}

@@ -4,10 +4,9 @@ import { describe, expect, it } from 'vitest'
 import type { PlanResponse } from '../resources/plan.ts'
 import type { OrderResponse, RunResponse } from '../resources/run.ts'
 import type { Message } from '../message.ts'
-import { formatMessage, createMessage } from '../messages/format-message.ts'
+import { createMessage, formatMessage } from '../messages/format-message.ts'
 import { formatNameList } from '../messages/host-names.ts'
-import { type PlanStepGroup, buildPlanStepGroups } from './step-lines.ts'
-import { planRiskWarnings } from './step-risks.ts'
+import { buildPlanStepGroups, planRiskWarnings, type PlanStepGroup } from './step-lines.ts'
 
 type Planned = PlanResponse['phases'][number]['lines'][number]
 

@@ -3,7 +3,7 @@ import type { OrderResponse, RunResponse } from '../resources/run.ts'
 import type { Message, MessageCode } from '../message.ts'
 import { createMessage } from '../messages/format-message.ts'
 import type { HostChange } from '../step.ts'
-import { type MessageGroup, similarityKey, groupSimilar, mergeMessages } from '../messages/group-similar.ts'
+import { groupSimilar, mergeMessages, type MessageGroup, similarityKey } from '../messages/group-similar.ts'
 import { compareNames, formatNameList } from '../messages/host-names.ts'
 import { type GroupableStep, groupSteps } from './group-steps.ts'
 import { MESSAGES } from '../messages/catalog/all-messages.ts'
@@ -210,3 +210,21 @@ export const buildPlanStepGroups = (
   const afters = quorumAfterEachLine(lines, steps[0]?.planned)
   return [...lines.map((line, at) => lineOf(line, afters[at] ?? null)), ...unplannedLines(others)]
 }
+
+/** Maps a step's reason to a warning, for steps that interrupt the API or can't be undone. */
+const RISK_BY_REASON: Readonly<Partial<Record<MessageCode, MessageCode>>> = {
+  'why.restart.server': 'risk.restart',
+  'why.restart.fault.server': 'risk.restart',
+  'why.renew.server': 'risk.restart',
+  'why.restore': 'risk.restore',
+  'why.delete': 'risk.delete',
+}
+
+/** Returns warnings about a plan's steps that interrupt the API or can't be undone, to show before approval. */
+export const planRiskWarnings = (lines: readonly PlanStepGroup[]): readonly Message[] =>
+  [...new Set(Object.values(RISK_BY_REASON))].flatMap((risk) => {
+    const hosts = lines
+      .filter(({ why }) => why.some(({ said: message }) => RISK_BY_REASON[message.code] === risk))
+      .flatMap((line) => line.hosts)
+    return hosts.length === 0 ? [] : [createMessage(risk, { hosts: formatNameList(hosts) })]
+  })

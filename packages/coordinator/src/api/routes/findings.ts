@@ -1,6 +1,5 @@
 import { FINDINGS } from '@drover/protocol'
-import { findCoordinatorFindings } from '../../health/findings/coordinator-findings.ts'
-import { findStoppedRollouts } from '../../health/findings/stopped-rollouts.ts'
+import { findCoordinatorFindings, findStoppedRollouts } from '../../health/findings/coordinator-findings.ts'
 import { findingView } from '../../clusters/plans/waits-and-findings.ts'
 import type { Handlers } from '../types.ts'
 

@@ -6,7 +6,7 @@ import type { HostRow, StoredFacts } from '../../store/hosts.ts'
 import { confirmedNodeLookup, type NodeLookup } from '../../fleet/state/confirmed-node.ts'
 import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
 import { observedClusterOf, staleSectionsOf } from '../../fleet/state/planner-view.ts'
-import { firewallView } from '../../health/status/firewall.ts'
+import { firewallView } from '../../health/status/ports.ts'
 import { clusterOfHost, type FleetState, type HostConnection } from '../../fleet/state/fleet-state.ts'
 
 /** A host's pending reboot and last OS update. Empty if its Drover agent doesn't report them. */

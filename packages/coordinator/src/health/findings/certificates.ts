@@ -1,10 +1,11 @@
-import { type Finding, type Message, createMessage } from '@drover/protocol'
+import { compareNames, createMessage, type Finding, type Message } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type CertificateExpiry, certificatesNearExpiry } from '../../fleet/state/expiring-certificates.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
+import { isRunActive } from '../../core/run/run.ts'
 
 const DAY_MS = 86_400_000
 const URGENT_LEAF_MS = 30 * DAY_MS
@@ -64,4 +65,25 @@ export const findExpiringCertificates = (state: FleetState, cluster: ClusterRow,
       on: [],
     })
   return found
+}
+
+/**
+ * Reports servers that still serve a certificate from the previous CA. That is normal during a CA rotation,
+ * so it only counts host reports made after the last plan execution ended.
+ */
+export const findOldCaCertificates = (
+  state: FleetState,
+  { name, resolved: { roles } }: Pick<ClusterRow, 'name' | 'resolved'>,
+): readonly Finding[] => {
+  const run = state.runs.get(name)
+  if (run !== undefined && isRunActive(run)) return []
+  const since = run?.endedAt ?? 0
+  const outdated = memberHostsOf(state, roles).filter(
+    ({ inventory: { sections, seenAt } }) =>
+      sections.state?.certificates?.isOfOtherCa === true && (seenAt.state ?? 0) > since,
+  )
+  if (outdated.length === 0) return []
+  const hosts = outdated.map((host) => host.name).toSorted(compareNames)
+  const message = createMessage('finding.old-issuer', { cluster: name, hosts: hosts.join(', ') })
+  return [{ level: 'asks', said: message, on: outdated.map(({ id }) => id) }]
 }

@@ -10,9 +10,30 @@ import { POLICY_TASKS } from '../../core/run/purpose.ts'
 import { COORDINATOR_BACKUP_TASK, MIN_REPORTED_FAILURE_MS } from '../../fleet/state/tasks.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findCoordinatorBackupProblems } from './coordinator-backups.ts'
-import { findStandbyProblems } from './standbys.ts'
 import { findJoinTokenProblems } from './join-tokens.ts'
 import type { ServedWebTls, WebTlsState } from '../../fleet/state/web-tls.ts'
+import type { KnownCoordinator } from '../../fleet/state/coordinators.ts'
+
+/** Longer than a restart of the service takes. */
+const MISSING_AFTER_MS = 15_000
+
+const problemOf = (standby: KnownCoordinator, active: KnownCoordinator): Message | null => {
+  const { id, state, ageMs, urls, version, problem } = standby
+  const args = { id, url: urls[0] ?? '' }
+  if (state === 'offline')
+    return ageMs > MISSING_AFTER_MS ? createMessage('finding.standby-offline', args) : null
+  if (problem !== null) return createMessage('finding.standby-behind', { url: args.url, reason: problem })
+  const isOlder = version.localeCompare(active.version, 'en', { numeric: true }) < 0
+  return isOlder ? createMessage('finding.standby-older', { url: args.url, version }) : null
+}
+
+/** Reports the other coordinators that couldn't take over properly. */
+export const findStandbyProblems = ({ coordinators }: FleetState): Finding[] => {
+  const [active, ...others] = coordinators.values()
+  return others
+    .flatMap((standby) => (active && problemOf(standby, active)) ?? [])
+    .map((said) => ({ level: 'asks', said, on: [] }))
+}
 
 const MAX_WARNING_MS = 30 * 86_400_000
 
@@ -134,3 +155,9 @@ const findFailingTasks = (state: FleetState, now: Time): Finding[] =>
       const message = cluster === null ? failure.message : `${cluster}: ${failure.message}`
       return [{ level: 'asks', said: createMessage('finding.task-failing', { id: name, message }), on: [] }]
     })
+
+/** Warns of each stopped rollout. Its clusters may all be healthy, while most of them still lack the change. */
+export const findStoppedRollouts = ({ rollouts }: FleetState): Finding[] =>
+  [...rollouts.values()]
+    .filter(({ state }) => state === 'stopped')
+    .map(({ id }) => ({ level: 'asks', said: createMessage('finding.rollout-stopped', { id }), on: [] }))

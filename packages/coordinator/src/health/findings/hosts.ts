@@ -1,7 +1,13 @@
-import { type Finding, createMessage, type Time } from '@drover/protocol'
+import { createMessage, type Finding, type HostId, type Time } from '@drover/protocol'
+import { formatNameList } from '@drover/protocol/summary'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { flappingDisconnectTimes } from '../../fleet/state/flapping.ts'
-import { memberHostsOf, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { type FleetState, isHostOnline, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { formatVolumes, isKeptForLocalVolumes, LOCAL_VOLUMES_DIR, volumesReportedSinceLoss } from '../../core/planner/cluster-state/local-volumes.ts'
+import { buildPlannerView } from '../../fleet/state/planner-view.ts'
+import { nodesWithoutHost } from '../../fleet/state/hostless-nodes.ts'
+import { finding } from '../../core/planner/finding.ts'
+import { formatAddresses } from '../../core/planner/resolve/network/choose-address.ts'
 
 const minuteOf = (at: Time): string => new Date(at).toISOString().slice(11, 16)
 
@@ -23,3 +29,93 @@ export const findFlappingHosts = (
         })
         return [{ level: 'asks', said: message, on: [id] }]
       })
+
+/**
+ * Reports an error that a running k3s keeps logging. It is information, because many such errors are
+ * harmless.
+ */
+export const findRepeatedErrors = (state: FleetState, { resolved }: ClusterRow): Finding[] => {
+  const affected = memberHostsOf(state, resolved.roles).filter(
+    (host) => host.facts?.value.facts.health?.k3s?.reason === 'RepeatedError' && isHostOnline(state, host),
+  )
+  const [first] = affected
+  if (first === undefined) return []
+  const error = first.facts?.value.facts.health?.k3s?.evidence ?? ''
+  const others =
+    affected.length === 1
+      ? ''
+      : ` (and errors on ${formatNameList(affected.slice(1).map(({ name }) => name))})`
+  const args = { host: first.name, others, error }
+  return [
+    { level: 'note', said: createMessage('finding.repeated-error', args), on: affected.map(({ id }) => id) },
+  ]
+}
+
+/**
+ * Reports each host that came back after it was automatically replaced, and has volumes that the operator
+ * must decide about.
+ */
+export const findReturnedHostsWithVolumes = (
+  state: FleetState,
+  { name, resolved: { lost } }: ClusterRow,
+  now: number,
+): readonly Finding[] => {
+  if (lost === undefined) return []
+  const { hosts } = buildPlannerView(state, { cluster: name, hosts: 'members', now })
+  return (Object.keys(lost) as HostId[]).flatMap((id) => {
+    const [host, one] = [hosts[id], lost[id]]
+    if (host === undefined || one === undefined || !isKeptForLocalVolumes(host, one)) return []
+    const message = createMessage('finding.spared', {
+      host: host.name,
+      cluster: name,
+      volumes: formatVolumes(volumesReportedSinceLoss(host, one)),
+      folder: LOCAL_VOLUMES_DIR,
+    })
+    return [{ level: 'asks', said: message, on: [id] }]
+  })
+}
+
+/** The finding lists at most this many Nodes. The rest appear once those are deleted. */
+const MAX_LISTED_NODES = 10
+
+/**
+ * Reports Nodes that aren't Ready and belong to no host. Kubernetes keeps them, and their pods, until the
+ * operator deletes them.
+ */
+export const findDeadNodes = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
+  const dead = nodesWithoutHost(state, cluster).filter(({ ready }) => !ready)
+  if (dead.length === 0) return []
+  const nodes = dead.slice(0, MAX_LISTED_NODES).map(({ name }) => name)
+  return [
+    {
+      level: 'note',
+      said: createMessage('finding.dead-nodes', { cluster: cluster.name, nodes: nodes.join(' ') }),
+      on: [],
+    },
+  ]
+}
+
+/** Returns the problems from the last network check as warnings, because none of them blocks Drover. */
+export const findBlockedNetworkPaths = (
+  { networkChecks }: FleetState,
+  { name, createdAt }: ClusterRow,
+): readonly Finding[] => {
+  const { at = 0, findings = [] } = networkChecks.get(name) ?? {}
+  return at < createdAt
+    ? []
+    : findings.filter(({ level }) => level !== 'note').map((found) => ({ ...found, level: 'asks' }))
+}
+
+/** Reports each host that no longer has its node address on the interface that k3s is configured to use. */
+export const findMissingNodeAddresses = (state: FleetState, { resolved }: ClusterRow): readonly Finding[] =>
+  memberHostsOf(state, resolved.roles).flatMap(({ id, name: host, inventory }) => {
+    const [expected, nics] = [resolved.node[id], inventory.sections.network?.nics]
+    if (expected === undefined || nics === undefined) return []
+    const addresses = nics.flatMap((nic) => nic.addresses)
+    const { iface, secondIp } = expected
+    const hasFirst = addresses.some((one) => one.ip === expected.ip && one.iface === iface)
+    const ip = hasFirst ? secondIp : expected.ip
+    if (ip === undefined || (hasFirst && addresses.some((one) => one.ip === ip))) return []
+    const actual = formatAddresses({ addresses, defaultInterface: null })
+    return [finding('asks', createMessage('finding.address-gone', { host, ip, iface, has: actual }), [id])]
+  })

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
-import { findLowRunTmpfsSpace } from './run-directory-space.ts'
+import { findLowRunTmpfsSpace } from './disk-space.ts'
 
 const findingsFor = (run?: HostTraits['run']): readonly string[] => {
   const state = emptyFleetState()

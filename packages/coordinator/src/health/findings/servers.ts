@@ -1,15 +1,11 @@
-import {
-  type EtcdResponse,
-  type Finding,
-  createMessage,
-  desiredServerCount,
-  type Message,
-} from '@drover/protocol'
+import { createMessage, desiredServerCount, type EtcdResponse, type Finding, isK3sRunning, type Message, quorumOf } from '@drover/protocol'
 import { isRunActive } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
-import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { type FleetState, isHostOnline, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
 
 type State = Pick<FleetState, 'runs' | 'plans' | 'hosts' | 'live'>
 
@@ -65,4 +61,35 @@ export const findBlockedRepairs = (state: FleetState, cluster: ClusterRow): read
       said: createMessage('finding.repair-blocked', { host: name, why }),
       on: [id],
     }))
+}
+
+const runsK3s = ({ facts }: HostRow): boolean => isK3sRunning(facts?.value.facts.k3s)
+
+/**
+ * Reports a cluster with too few running servers for an etcd quorum. It counts the servers that run k3s
+ * instead of asking etcd, because k3s exits without a quorum. Reports nothing while a plan is being executed.
+ * It also reports nothing if an online server has a healthy etcd voter, because the unreachable servers may
+ * then still be running.
+ */
+export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: number): readonly Finding[] => {
+  const {
+    name,
+    resolved: { roles },
+  } = cluster
+  const servers = memberHostsOf(state, roles).filter(
+    ({ id, facts }) => roles[id] === 'server' && facts?.value.facts.k3s?.wasActive === true,
+  )
+  const missing = servers.filter((host) => !isHostOnline(state, host) || !runsK3s(host))
+  const [left, quorum] = [servers.length - missing.length, quorumOf(servers.length)]
+  if (left === 0 || left >= quorum || etcdReportsOf(state, cluster, now).some(isCurrentVoter)) return []
+  const run = state.runs.get(name)
+  if (run !== undefined && isRunActive(run)) return []
+  const message = createMessage('finding.no-quorum', {
+    cluster: name,
+    left,
+    servers: servers.length,
+    quorum,
+    hosts: missing.map((host) => host.name).join(', '),
+  })
+  return [{ level: 'asks', said: message, on: missing.map(({ id }) => id) }]
 }

@@ -1,10 +1,12 @@
-import { type Finding, createMessage } from '@drover/protocol'
+import { createMessage, endOfLifeOf, type Finding, type Time } from '@drover/protocol'
+import { formatNameList } from '@drover/protocol/summary'
 import { agentsSkippedBy } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { policyFailure } from '../../fleet/state/tasks.ts'
+import { MIN_REPORTED_FAILURE_MS, policyFailure } from '../../fleet/state/tasks.ts'
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { formatUtcDate } from '../../system/format-date.ts'
 
 /** Returns the hosts that were skipped by the last run that applied a cluster's spec. */
 export const hostsSkippedByLastRun = (
@@ -37,4 +39,75 @@ export const findSkippedHosts = (state: FleetState, { name, spec }: ClusterRow):
     }
     return { level: 'note', said: createMessage('finding.missed-turn', args), on: [host.id] }
   })
+}
+
+/**
+ * Reports an upgrade that waits for its window without a run, because a drain or uncordon has replaced that
+ * run. Agents that a run skipped get a run of their own.
+ */
+export const findUnscheduledUpgrade = (
+  { runs, specRuns, plans }: FleetState,
+  { name, spec }: ClusterRow,
+): Finding[] => {
+  const run = specRuns.get(name)
+  if (run === undefined || runs.get(name)?.state.kind !== 'done' || agentsSkippedBy(run).length > 0) return []
+  const wait = plans.get(name)?.waits.find(({ reason }) => reason.code === 'wait.window')
+  if (wait === undefined) return []
+  const said = createMessage('finding.upgrade-unscheduled', { cluster: name, version: spec.k3s.version })
+  return [{ level: 'asks', said, on: wait.on }]
+}
+
+/**
+ * Reports each host whose pods haven't recovered after its upgrade. This is needed because an upgrade ends
+ * without waiting for the last host's pods.
+ */
+export const findUnrecoveredPods = (
+  state: FleetState,
+  { resolved: { roles } }: ClusterRow,
+): readonly Finding[] =>
+  memberHostsOf(state, roles).flatMap(({ id, name, facts }): Finding[] => {
+    const pods = facts?.value.facts.latePods ?? []
+    const message = createMessage('finding.late-pods', { host: name, pods: pods.join(', ') })
+    return pods.length === 0 ? [] : [{ level: 'asks', said: message, on: [id] }]
+  })
+
+const DAY_MS = 86_400_000
+const NOTICE_MS = 90 * DAY_MS
+const URGENT_MS = 30 * DAY_MS
+
+/** Reports a cluster whose k3s minor version has reached, or will soon reach, its end of life. */
+export const findK3sEndOfLife = ({ name, spec }: ClusterRow, now: Time): readonly Finding[] => {
+  const at = endOfLifeOf(spec.k3s.version)
+  if (at === null || at > now + NOTICE_MS) return []
+  const [line = '', minor = ''] = /^v\d+\.(\d+)/.exec(spec.k3s.version) ?? []
+  const message = createMessage('finding.line-ends', {
+    cluster: name,
+    line,
+    date: formatUtcDate(at),
+    next: `v1.${String(Number(minor) + 1)}`,
+  })
+  return [{ level: at < now + URGENT_MS ? 'asks' : 'note', said: message, on: [] }]
+}
+
+/** Reports the hosts that need a reboot. That is information, not a fault. */
+export const findPendingReboots = (state: FleetState, { name, spec, resolved }: ClusterRow): Finding[] => {
+  const pending = memberHostsOf(state, resolved.roles).filter(
+    ({ facts }) => facts?.value.facts.rebootPending !== undefined,
+  )
+  if (pending.length === 0) return []
+  const hosts = formatNameList(pending.map((host) => host.name))
+  const { window, timeZone = 'UTC' } = spec.upgrade ?? {}
+  const said =
+    spec.osUpdates?.reboot === 'if-needed' && window !== undefined
+      ? createMessage('finding.reboot-planned', { hosts, window, timeZone })
+      : createMessage('finding.reboot-pending', { cluster: name, hosts })
+  return [{ level: 'note', said, on: pending.map(({ id }) => id) }]
+}
+
+/** Reports why the spec's OS updates can't start in the open window. It becomes a warning if that lasts. */
+export const findBlockedOsUpdates = ({ tasks }: FleetState, { name }: ClusterRow, now: number): Finding[] => {
+  const failure = tasks.get('os-updates')?.failures.get(name)
+  if (failure === undefined) return []
+  const said = createMessage('finding.os-updates-blocked', { cluster: name, why: failure.message })
+  return [{ level: now - failure.since < MIN_REPORTED_FAILURE_MS ? 'note' : 'asks', said, on: [] }]
 }

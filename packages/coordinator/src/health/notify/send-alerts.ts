@@ -1,49 +1,41 @@
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
-import {
-  type Finding,
-  formatMessage,
-  type Message,
-  type MessageCode,
-  nextWindowOpening,
-  type NotificationChannelResponse,
-  type Overview,
-  remedyFor,
-  wallClockOf,
-} from '@drover/protocol'
-import {
-  buildSummaries,
-  ensureFullStop,
-  type Summary,
-  UNREACHABLE_AFTER_MS,
-  utcTimeFormatter,
-} from '@drover/protocol/summary'
+import { type Finding, formatMessage, type Message, type MessageCode, nextWindowOpening, type NotificationChannelResponse, type Overview, remedyFor, wallClockOf } from '@drover/protocol'
+import { buildSummaries, ensureFullStop, type Summary, UNREACHABLE_AFTER_MS, utcTimeFormatter } from '@drover/protocol/summary'
 import { nextStepsOf } from '@drover/protocol/rollouts'
 import type { Context } from '../../fleet/context.ts'
 import type { AlertPayload } from '../../core/notify/alert-formats.ts'
-import {
-  afterDeliveryAttempt,
-  isAlertDue,
-  needsAlert,
-  postponeAlerts,
-  type TrackedAlert,
-  updateAlerts,
-} from '../../core/notify/alerts.ts'
+import { afterDeliveryAttempt, isAlertDue, needsAlert, postponeAlerts, type TrackedAlert, updateAlerts } from '../../core/notify/alerts.ts'
 import { findCoordinatorBackupProblems } from '../findings/coordinator-backups.ts'
 import { findJoinTokenProblems } from '../findings/join-tokens.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
-import {
-  type NotificationChannelRow,
-  readNotificationChannels,
-  updateNotificationChannel,
-} from '../../store/notification-channels.ts'
-import { findStandbyProblems } from '../findings/standbys.ts'
+import { type NotificationChannelRow, readNotificationChannels, updateNotificationChannel } from '../../store/notification-channels.ts'
+import { findStandbyProblems } from '../findings/coordinator-findings.ts'
 import { withoutUpdateAlerts } from '../../fleet/state/agent-updates.ts'
 import { supersededAlertCauses } from '../../fleet/leadership/supersede.ts'
-import { coordinatorAlertsOf } from './coordinator-alerts.ts'
 import { deliverAlert } from './deliver.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { COPY_GRACE_MS } from '../findings/missing-copies.ts'
+
+/**
+ * Turns the coordinator's own warnings into causes of alerts. Warnings with the same subject count as one
+ * problem, which keeps its alert.
+ */
+const coordinatorAlertsOf = (
+  findings: readonly Finding[],
+  subjectOf: (message: Message) => string,
+): readonly Summary[] =>
+  findings
+    .filter(({ level }) => level !== 'note')
+    .map(({ said }) => ({
+      kind: 'finding',
+      mark: 'ask',
+      cluster: null,
+      about: [subjectOf(said)],
+      sentence: ensureFullStop(`Drover needs attention: ${formatMessage(said)}`),
+      lines: [ensureFullStop(`Next: ${remedyFor(said) ?? ''}`)],
+      to: null,
+    }))
 
 const TARGET_BEHIND: MessageCode = 'finding.backup-target-behind'
 /** The findings whose grace period starts again with the coordinator. */

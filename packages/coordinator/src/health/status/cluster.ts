@@ -1,18 +1,72 @@
-import { type ClusterResponse, type HostId, type ResolvedConfig, STALE_AFTER_MS } from '@drover/protocol'
+import { type ClusterResponse, displayedK3sVersion, type HostFacts, type HostId, type ResolvedConfig, STALE_AFTER_MS } from '@drover/protocol'
 import { apiUrl } from '../../core/api-url.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { confirmedNodeLookup, newestServerReportAt } from '../../fleet/state/confirmed-node.ts'
+import { confirmedNodeLookup, newestServerReportAt, type NodeLookup } from '../../fleet/state/confirmed-node.ts'
 import { type ObservedCluster, observedClusterOf, plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import { type FleetState, isHostOnline } from '../../fleet/state/fleet-state.ts'
 import { addonsView } from './addons.ts'
 import { etcdView } from './etcd.ts'
 import { findRefusedBackupUploads } from '../findings/backups.ts'
 import { schedulesView } from './schedules.ts'
-import { clusterMembersView } from './members.ts'
 import { findingView, waitView } from '../../clusters/plans/waits-and-findings.ts'
 import { findClusterProblems } from '../findings/cluster-findings.ts'
 import { hasFreshReport } from '../../core/planner/cluster-state/freshness.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { firewallView } from './ports.ts'
+import { serversFirst } from '../../clusters/plans/servers-first.ts'
+
+type Member = ClusterResponse['members'][number]
+type ViewInputs = {
+  readonly state: FleetState
+  readonly cluster: ClusterRow
+  readonly nodeOf: NodeLookup
+  readonly now: number
+}
+
+/** Builds the API view of a cluster's hosts as of `now` (ms), servers first. */
+const clusterMembersView = (inputs: ViewInputs): Member[] =>
+  Object.entries(inputs.cluster.resolved.roles)
+    .map(([id, role]) => memberView(inputs, id as HostId, role))
+    .toSorted(serversFirst)
+
+const memberView = (
+  { state, cluster, nodeOf, now }: ViewInputs,
+  id: HostId,
+  role: Member['role'],
+): Member => {
+  const host = state.hosts.get(id)
+  const { ip = '', name: nodeName, externalIps } = cluster.resolved.node[id] ?? {}
+  if (host === undefined) return { host: hostNameOf(state, id), role, ip, ...UNKNOWN_MEMBER }
+  const { own, seenAt } = plannerFactsOf(host)
+  const [isKnown, online] = [seenAt !== null, isHostOnline(state, host)]
+  return {
+    host: host.name,
+    role,
+    ip,
+    ...(nodeName === undefined ? {} : { nodeName }),
+    ...(externalIps === undefined ? {} : { externalIps: [...externalIps] }),
+    online,
+    node: nodeOf(host) ?? 'unknown',
+    k3s: isKnown && online ? stateOf(own.k3s) : 'unknown',
+    version: displayedK3sVersion(own),
+    firewall: isKnown ? firewallView(own.firewall).state : 'unknown',
+    seenAt,
+    stale: !hasFreshReport({ seenAt }, now),
+  }
+}
+
+const UNKNOWN_MEMBER = {
+  online: false,
+  node: 'unknown',
+  k3s: 'unknown',
+  version: null,
+  firewall: 'unknown',
+  seenAt: null,
+  stale: true,
+} as const satisfies Partial<Member>
+
+const stateOf = (unit: HostFacts['k3s']): string => (unit === null ? 'none' : unit.state)
 
 /**
  * Returns the virtual IP and the online hosts that recently reported holding it, as of `now` (ms). Empty if

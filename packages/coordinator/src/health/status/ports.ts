@@ -1,16 +1,4 @@
-import {
-  canonicalAddress,
-  cidrContains,
-  type HostId,
-  type NetworkPath,
-  parseCidr,
-  type PortsResponse,
-  formatMessage,
-  type Role,
-  type RouteResponse,
-  type FirewallSource,
-  FIREWALL_SOURCES,
-} from '@drover/protocol'
+import { canonicalAddress, cidrContains, FIREWALL_SOURCES, type FirewallFact, type FirewallSource, formatMessage, type HostId, type HostResponse, type NetworkPath, parseCidr, type PortsResponse, type Role, type RouteResponse } from '@drover/protocol'
 import type { PortOpening } from '../../core/planner/firewall/cluster-ports.ts'
 import { hostPortOpenings, portOpeningsOf } from '../../core/planner/firewall/openings.ts'
 import { desiredFirewall, firewallMembersOf } from '../../core/planner/firewall/ruleset.ts'
@@ -162,4 +150,23 @@ export const portsView = (state: FleetState, cluster: ClusterRow, from?: string)
         ...measuredOf(paths, one, new Set(ids.map((id) => hostNameOf(state, id)))),
       })),
   }
+}
+
+/** Converts the firewall state that a host reported to its API response. */
+export const firewallView = (fact: FirewallFact): NonNullable<HostResponse['firewall']> => ({
+  state: stateOf(fact),
+  rules: (fact.staged ?? fact.active)?.rules ?? null,
+  inCharge: fact.inCharge,
+  unread: fact.unread?.why ?? null,
+  repairs: fact.repairs,
+})
+
+const stateOf = ({
+  active,
+  staged,
+  unread,
+}: FirewallFact): NonNullable<HostResponse['firewall']>['state'] => {
+  if (unread !== null) return 'unknown'
+  if (staged !== null) return 'on trial'
+  return active === null ? 'none' : 'on'
 }

@@ -7,7 +7,7 @@ import { type ScheduledJob, scheduledJobOf } from '../../store/scheduled-job.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { emptyFleetState, type FleetState } from '../../fleet/state/fleet-state.ts'
 import { scheduledJobsView } from './scheduled-jobs.ts'
-import { findFailedScheduledJobs } from '../findings/failed-scheduled-jobs.ts'
+import { findFailedScheduledJobs } from '../findings/snapshots.ts'
 import { schedulesView } from './schedules.ts'
 
 const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId

@@ -4,7 +4,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
-import { findOldCaCertificates } from './old-ca-certificates.ts'
+import { findOldCaCertificates } from './certificates.ts'
 
 const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
 const cluster = { name: 'home', resolved: { roles: { [ONE]: 'server' } } } as unknown as ClusterRow

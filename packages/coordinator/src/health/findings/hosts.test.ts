@@ -4,7 +4,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { serverNodesWithoutHost } from '../../fleet/state/hostless-nodes.ts'
 import { emptyFleetState, type FleetState } from '../../fleet/state/fleet-state.ts'
-import { findDeadNodes } from './dead-nodes.ts'
+import { findDeadNodes } from './hosts.ts'
 
 const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
 const cluster = { name: 'home', resolved: { roles: { [ONE]: 'server' }, node: {} } } as unknown as ClusterRow

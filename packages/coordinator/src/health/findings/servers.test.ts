@@ -1,7 +1,7 @@
 import { DEFAULT_REPORTED_FACTS, type HostId, formatMessage } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
-import { findLostQuorum } from './lost-quorum.ts'
+import { findLostQuorum } from './servers.ts'
 
 /** Takes the servers' states, separated by spaces. A starting server has no responding etcd member. */
 const findingsFor = (servers: string): readonly string[] => {

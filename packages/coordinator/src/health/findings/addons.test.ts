@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
-import { findStuckCharts } from './stuck-charts.ts'
+import { findStuckCharts } from './addons.ts'
 
 type Report = { readonly at: number; readonly charts?: readonly string[] }
 
