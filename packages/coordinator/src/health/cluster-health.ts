@@ -1,6 +1,6 @@
 import type { ClusterResponse } from '@drover/protocol'
 import type { Context } from '../fleet/context.ts'
-import { EMPTY_HISTORIES } from '../fleet/state/condition-memory.ts'
+import { EMPTY_HISTORIES } from '../core/health/history.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { pendingPlansOf } from '../fleet/state/pending-plans.ts'
 import { mapYielding } from '../system/map-yielding.ts'
@@ -15,27 +15,28 @@ type Deps = Pick<Context, 'db' | 'state' | 'now'>
 /** Conditions also change with time alone, so an unchanged cluster is evaluated again after this long. */
 const MAX_AGE_MS = 1_000
 
-/** A cluster's conditions, with the view that they were computed from. */
-export type CurrentConditions = EvaluationWithHistory & {
+/** A cluster's view and conditions. The API, the overview, metrics and automation all read this. */
+export type ClusterHealth = EvaluationWithHistory & {
   readonly row: ClusterRow
   readonly view: ClusterResponse
   readonly isHealthy: boolean
   readonly at: number
 }
 
-const cacheOf = memoizeByIdentity((_view: ClusterResponse): { last?: CurrentConditions } => ({}))
+const cacheOf = memoizeByIdentity((_view: ClusterResponse): { last?: ClusterHealth } => ({}))
 
 /** Grace periods apply only to faults, so a healthy, steady cluster's result lasts as long as its view. */
-const isCurrent = (state: Deps['state'], { at, view, isHealthy }: CurrentConditions, now: number): boolean =>
+const isCurrent = (state: Deps['state'], { at, view, isHealthy }: ClusterHealth, now: number): boolean =>
   now - at < MAX_AGE_MS || (isHealthy && isSteadyView(state, view))
 
-/** Evaluates a cluster's conditions from its cached view, and remembers their history. */
-export const conditionsOfView = (
-  context: Deps,
-  row: ClusterRow,
-  view: ClusterResponse,
-): CurrentConditions => {
-  const [{ state }, at, cache] = [context, context.now(), cacheOf(view)]
+/**
+ * Evaluates a cluster unless it is unchanged, and remembers the history of its conditions. `pending` is the
+ * ID of a plan that awaits approval.
+ */
+export const clusterHealthOf = (context: Deps, row: ClusterRow, pending: string | null): ClusterHealth => {
+  const [{ state }, at] = [context, context.now()]
+  const view = cachedClusterView(state, row, { now: at, pending })
+  const cache = cacheOf(view)
   if (cache.last !== undefined && isCurrent(state, cache.last, at)) return cache.last
   const { history = EMPTY_HISTORIES, verifiedRun = null } = state.conditions.get(row.name) ?? {}
   const evaluation = evaluateConditions(readConditionInput(context, row, view), history)
@@ -50,17 +51,15 @@ export const conditionsOfView = (
   return cache.last
 }
 
-/** Returns the current conditions of these clusters, leaving out any that is deleted meanwhile. */
-export const currentConditions = async (
+/** Returns the current health of these clusters, leaving out any that is deleted meanwhile. */
+export const currentHealth = async (
   context: Deps,
   names: readonly string[] = [...context.state.clusters.keys()],
-): Promise<readonly CurrentConditions[]> => {
+): Promise<readonly ClusterHealth[]> => {
   const pending = await pendingPlansOf(context)
   const all = await mapYielding(names, (name) => {
     const row = context.state.clusters.get(name)
-    if (row === undefined) return []
-    const options = { now: context.now(), pending: pending.get(name) ?? null }
-    return [conditionsOfView(context, row, cachedClusterView(context.state, row, options))]
+    return row === undefined ? [] : [clusterHealthOf(context, row, pending.get(name) ?? null)]
   })
   return all.flat()
 }

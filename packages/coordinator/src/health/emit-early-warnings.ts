@@ -4,13 +4,10 @@ import { commit } from '../fleet/commit.ts'
 import type { CommitDeps, Context } from '../fleet/context.ts'
 import { mapYielding } from '../system/map-yielding.ts'
 import { recordHostFreeSpace } from './record-free-space.ts'
-import { etcdView } from './status/etcd.ts'
-import { schedulesView } from './status/schedules.ts'
-import { findClusterProblems } from './findings/cluster-findings.ts'
+import { inspectCluster } from './status/cluster.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { NewEvent } from '../store/events.ts'
 import { readSetting } from '../store/settings.ts'
-import { addonsView } from './status/addons.ts'
 
 type Deps = CommitDeps & Pick<Context, 'keys' | 'dataDir' | 'wallTime' | 'withLock'>
 
@@ -28,14 +25,8 @@ const clusterWarnings = (
   cluster: ClusterRow,
 ): readonly (readonly [string, NewEvent])[] => {
   const at = now()
-  const views = {
-    addons: addonsView(state, cluster),
-    schedules: schedulesView(state, cluster, at),
-    etcd: etcdView(state, cluster, at),
-    now: at,
-  }
-  return findClusterProblems(state, cluster, views)
-    .filter(needsEvent)
+  return inspectCluster(state, cluster, at)
+    .problems.filter(needsEvent)
     .map(({ said: message }) => [
       `${cluster.name} ${message.code}`,
       { at, cluster: cluster.name, said: message },

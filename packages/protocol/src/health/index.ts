@@ -1,2 +1,2 @@
 export { CAUSES, type CauseText, describeCause } from './describe-cause.ts'
-export { describePassedCondition } from './describe-passed.ts'
+export { describePassedCondition } from '../resources/condition.ts'

@@ -1,46 +1,54 @@
 import * as z from 'zod'
 import { NameSchema, TimeSchema } from '../ids.ts'
 
-/** The conditions of each member of a cluster, with likely causes before their effects. */
-export const HOST_CONDITIONS = [
-  'Reachable',
-  'DiskAvailable',
-  'InodesAvailable',
-  'MemoryAvailable',
-  'ClockSynchronized',
-  'CertificatesValid',
-  'K3sRunning',
-  'APIServerAvailable',
-  'EtcdMemberHealthy',
-  'EndpointReachable',
-  'NodeReady',
-  'PodNetworkReachable',
-  'DNSReachable',
-  'MatchesSpec',
-  'StartsAtBoot',
-] as const
-export type HostConditionType = (typeof HOST_CONDITIONS)[number]
+/** The conditions of each member of a cluster, with likely causes before their effects, and what True means. */
+const HOST_CONDITION_MEANINGS = {
+  Reachable: 'The Drover agent is connected and reports.',
+  DiskAvailable: 'There is enough disk space.',
+  InodesAvailable: 'There are enough inodes.',
+  MemoryAvailable: 'There is enough memory.',
+  ClockSynchronized: "The clock agrees with the coordinator's.",
+  CertificatesValid: 'No certificate expires soon.',
+  K3sRunning: 'k3s is running and responds.',
+  APIServerAvailable: 'The API server is ready.',
+  EtcdMemberHealthy: 'The etcd member votes and has a leader.',
+  EndpointReachable: 'The API answers at its endpoint.',
+  NodeReady: 'The Node is Ready and under no pressure.',
+  PodNetworkReachable: 'The pod network reaches other hosts.',
+  DNSReachable: 'Cluster DNS answers.',
+  MatchesSpec: 'The binary and settings match the spec.',
+  StartsAtBoot: 'k3s starts at boot.',
+}
+export type HostConditionType = keyof typeof HOST_CONDITION_MEANINGS
+export const HOST_CONDITIONS = Object.keys(HOST_CONDITION_MEANINGS) as readonly HostConditionType[]
 
-/** The conditions of a cluster, with likely causes before their effects. */
-export const CLUSTER_CONDITIONS = [
-  'HostsHealthy',
-  'EtcdQuorum',
-  'EtcdAlarmsClear',
-  'EtcdSpaceAvailable',
-  'APIAvailable',
-  'APIAcceptsWrites',
-  'PodsAdmitted',
-  'NodesReady',
-  'PodNetworkAvailable',
-  'ComponentsAvailable',
-  'DNSAvailable',
-  'AddonsAvailable',
-  'SnapshotRecent',
-  'BackupRecent',
-  'BackupRedundant',
-  'BackupRestorable',
-] as const
-export type ClusterConditionType = (typeof CLUSTER_CONDITIONS)[number]
+/** The conditions of a cluster, with likely causes before their effects, and what True means. */
+const CLUSTER_CONDITION_MEANINGS = {
+  HostsHealthy: 'All conditions of all hosts are True.',
+  EtcdQuorum: 'All etcd voters are healthy.',
+  EtcdAlarmsClear: 'etcd has no alarm.',
+  EtcdSpaceAvailable: 'etcd uses less than 80% of its quota.',
+  APIAvailable: 'The API answers on each server and at its endpoint.',
+  APIAcceptsWrites: "The Nodes' Leases advance.",
+  PodsAdmitted: 'The API answers a dry-run pod.',
+  NodesReady: 'Every member has a Ready Node.',
+  PodNetworkAvailable: 'The pod network carries traffic between hosts.',
+  ComponentsAvailable: "k3s's packaged components are available.",
+  DNSAvailable: 'Cluster DNS answers on every host.',
+  AddonsAvailable: 'All add-ons are ready.',
+  SnapshotRecent: 'No snapshot is overdue.',
+  BackupRecent: 'No backup is overdue.',
+  BackupRedundant: 'No copy of the newest backup is overdue.',
+  BackupRestorable: 'No restore drill has failed or is overdue.',
+}
+export type ClusterConditionType = keyof typeof CLUSTER_CONDITION_MEANINGS
+export const CLUSTER_CONDITIONS = Object.keys(CLUSTER_CONDITION_MEANINGS) as readonly ClusterConditionType[]
+
+const MEANINGS = { ...HOST_CONDITION_MEANINGS, ...CLUSTER_CONDITION_MEANINGS }
+
+/** Says what it means that a condition is True. */
+export const describePassedCondition = (type: HostConditionType | ClusterConditionType): string =>
+  MEANINGS[type]
 
 /** The name of any condition. */
 export const ConditionTypeSchema = z.enum([...HOST_CONDITIONS, ...CLUSTER_CONDITIONS])

@@ -4,7 +4,13 @@ export { portBounds } from '../firewall/ports.ts'
 export { cidrContains, parseCidr } from '../net/cidr.ts'
 export { isPrivateAddress, isPublicAddress } from '../net/public-address.ts'
 export { groupSimilar, formatMessageGroup } from '../messages/group-similar.ts'
-export { ensureFullStop, pluralize, formatList, formatDuration } from '../messages/format-text.ts'
+export {
+  ensureFullStop,
+  pluralize,
+  formatList,
+  formatPackageList,
+  formatDuration,
+} from '../messages/format-text.ts'
 export { buildSummaries, utcTimeFormatter } from './build-summaries.ts'
 export { applyOverviewChange, parseOverviewChanges } from './apply-overview-change.ts'
 export {
@@ -27,10 +33,7 @@ export { compareNames, formatNameList } from '../messages/host-names.ts'
 export { describeFailureImpact, isApiEndpoint } from './failure-impact.ts'
 export { formatMessage, createMessage } from '../messages/format-message.ts'
 export { isInformationalFinding } from '../messages/remedies.ts'
-export { type PlanStepGroup, buildPlanStepGroups } from './step-lines.ts'
-export { isStepUnsuccessful } from './step-states.ts'
-export { planRiskWarnings } from './step-lines.ts'
-export { countDoneSteps, countTotalSteps } from './step-states.ts'
+export { type PlanStepGroup, buildPlanStepGroups, planRiskWarnings } from './step-lines.ts'
+export { countDoneSteps, countTotalSteps, isStepUnsuccessful } from './step-states.ts'
 export { formatWaitLimit, withoutRunningStepWaits, formatWait } from '../messages/format-wait.ts'
 export { SPEC_SCHEMA_COMMENT } from '../resources/spec-schema-file.ts'
-export { formatPackageList } from '../messages/format-text.ts'

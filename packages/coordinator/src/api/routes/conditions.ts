@@ -1,6 +1,6 @@
 import { type ClusterConditions, DroverError } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { currentConditions } from '../../health/cluster-health.ts'
+import { currentHealth } from '../../health/cluster-health.ts'
 import { muteCondition, unmuteCondition } from '../../health/conditions/mute-condition.ts'
 import { runHealthChecks } from '../../hosts/queries/request-checks.ts'
 import { conditionsView } from '../../health/conditions/responses.ts'
@@ -11,7 +11,7 @@ const respond = async (
   context: Pick<Context, 'db' | 'state' | 'now' | 'wallTime'>,
   name: string,
 ): Promise<ClusterConditions> => {
-  const [current] = await currentConditions(context, [name])
+  const [current] = await currentHealth(context, [name])
   if (current === undefined) throw new DroverError('resource.unknown', `there is no cluster called ${name}`)
   return conditionsView(context, current)
 }

@@ -1,7 +1,7 @@
 import { createMessage, type Message, type Time, wallClockOf } from '@drover/protocol'
 import { type OpenWindow, openWindowAt, wantsOsMaintenance } from '@drover/protocol/maintenance'
 import { formatNameList } from '@drover/protocol/summary'
-import { currentConditions } from '../../health/cluster-health.ts'
+import { currentHealth } from '../../health/cluster-health.ts'
 import { isTrue } from '../../core/health/verdict.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { memberHostsOf } from '../../fleet/state/fleet-state.ts'
@@ -69,7 +69,7 @@ export const isOsMaintenanceDue = (context: Deps, cluster: ClusterRow): boolean 
 
 /** Returns why the cluster isn't healthy, or null if it is. */
 const findUnhealthy = async (context: Deps, { name }: ClusterRow): Promise<string | null> => {
-  const [current] = await currentConditions(context, [name])
+  const [current] = await currentHealth(context, [name])
   const failing = Object.entries(current?.cluster ?? {}).filter(([, verdict]) => !isTrue(verdict))
   return failing.length === 0
     ? null

@@ -1,8 +1,9 @@
 import type { Condition } from '@drover/protocol'
 import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
-import { type CurrentConditions, currentConditions } from '../../health/cluster-health.ts'
-import { conditionsView } from '../../health/conditions/responses.ts'
+import { type ClusterHealth, currentHealth } from '../../health/cluster-health.ts'
+import { conditionEntriesOf, conditionMessageOf } from '../../health/conditions/responses.ts'
 import type { Context } from '../../fleet/context.ts'
+import { isTrue, RECONNECTING, RUN_IN_PROGRESS, UNREACHABLE } from '../../core/health/verdict.ts'
 import type { ItemHealth } from '../../core/rollouts/decide.ts'
 import type { Fault } from '../../core/rollouts/health-gate.ts'
 import type { RolloutItem } from '../../core/rollouts/rollout.ts'
@@ -24,36 +25,34 @@ const BACKUP_CONDITIONS: ReadonlySet<string> = new Set<Condition['type']>([
   'BackupRestorable',
 ])
 
-const faultsIn = (conditions: readonly Condition[], host: string | null): readonly Fault[] =>
-  conditions.flatMap(({ type, status, reason, message, muted, causedBy }) =>
-    status === 'True' || muted !== null || BACKUP_CONDITIONS.has(type)
-      ? []
-      : [{ type, host, status, reason, causedBy, text: message.replace(/\.$/, '') }],
-  )
+/**
+ * Lists the conditions that aren't True and may stop a rollout: each host's, servers first, then the
+ * cluster's.
+ */
+const conditionFaultsOf = (context: Deps, current: ClusterHealth): readonly Fault[] => {
+  if (current.isHealthy) return []
+  const faults = conditionEntriesOf(context, current, (verdict) => !isTrue(verdict))
+    .filter(({ type, mute }) => mute === undefined && !BACKUP_CONDITIONS.has(type))
+    .map((entry): Fault => {
+      const text = conditionMessageOf(entry, current.row.name).replace(/\.$/, '')
+      return { ...entry.verdict, type: entry.type, host: entry.member?.name ?? null, text }
+    })
+  const byHost = Map.groupBy(faults, ({ host }) => host)
+  return [...current.view.members.map(({ host }) => host), null].flatMap((host) => byHost.get(host) ?? [])
+}
 
 /** Hosts repeat their health checks after a run. Until they answer, their results are from before the change. */
-const awaitedChecksOf = ({ state, now }: Deps, { row, hosts }: CurrentConditions): readonly Fault[] =>
+const awaitedChecksOf = ({ state, now }: Deps, { row, hosts }: ClusterHealth): readonly Fault[] =>
   now() - (state.runs.get(row.name)?.endedAt ?? 0) >= CHECK_TIMEOUT_MS
     ? []
     : hosts
         .filter(({ member }) => state.awaitedChecks.has(member.id))
         .map(({ member: { name: host } }) => ({
+          ...RUN_IN_PROGRESS,
           type: 'health checks',
           host,
-          status: 'Unknown',
-          reason: 'RunInProgress',
           text: `${host} hasn't repeated its health checks`,
         }))
-
-const clusterFaultsOf = (context: Deps, current: CurrentConditions): readonly Fault[] => {
-  if (current.isHealthy) return awaitedChecksOf(context, current)
-  const { hosts, conditions } = conditionsView(context, current)
-  return [
-    ...hosts.flatMap((host) => faultsIn(host.conditions, host.name)),
-    ...faultsIn(conditions, null),
-    ...awaitedChecksOf(context, current),
-  ]
-}
 
 const hostFaultsOf = ({ state, now }: Deps, { hosts }: RolloutItem): readonly Fault[] =>
   hosts
@@ -61,10 +60,8 @@ const hostFaultsOf = ({ state, now }: Deps, { hosts }: RolloutItem): readonly Fa
     .map((id) => {
       const host = hostNameOf(state, id)
       const isUnreachable = now() - (state.live.get(id)?.onlineAt ?? 0) >= UNREACHABLE_AFTER_MS
-      const [status, reason] = isUnreachable
-        ? (['False', 'HostUnreachable'] as const)
-        : (['Unknown', 'Reconnecting'] as const)
-      return { type: 'Reachable', host, status, reason, text: `${host} is unreachable` }
+      const verdict = isUnreachable ? UNREACHABLE : RECONNECTING
+      return { ...verdict, type: 'Reachable', host, text: `${host} is unreachable` }
     })
 
 /** While hosts are still reconnecting to a new coordinator, nothing is known about their cluster. */
@@ -80,14 +77,17 @@ export const observeHealth = async (
 ): Promise<ReadonlyMap<string, ItemHealth>> => {
   if (items.length === 0) return new Map()
   const { state, now } = context
-  const evaluated = await currentConditions(
+  const evaluated = await currentHealth(
     context,
     items.flatMap(({ cluster }) => cluster ?? []),
   )
   const clusters = new Map(evaluated.map((current) => [current.row.name, current]))
   const entries = await mapYielding(items, (item) => {
     const current = clusters.get(item.cluster ?? '')
-    const faults = current === undefined ? hostFaultsOf(context, item) : clusterFaultsOf(context, current)
+    const faults =
+      current === undefined
+        ? hostFaultsOf(context, item)
+        : [...conditionFaultsOf(context, current), ...awaitedChecksOf(context, current)]
     const required = requiredHostsOf(state, item)
     const hasJustConnected = required.some(
       (id) => now() - (state.live.get(id)?.onlineAt ?? 0) < JUST_CONNECTED_MS,

@@ -1,7 +1,12 @@
-import type { ClusterConditionType, HealthCheck, HostConditionType } from '@drover/protocol'
-import { formatNameList, isApiEndpoint } from '@drover/protocol/summary'
+import {
+  CLUSTER_CONDITIONS,
+  type ClusterConditionType,
+  type HealthCheck,
+  type HostConditionType,
+} from '@drover/protocol'
+import { formatNameList } from '@drover/protocol/summary'
 import { ifK3sDown } from './explain-host.ts'
-import { verdictOfFindings } from './finding-verdicts.ts'
+import { verdictOfFindings, verdictsOfFindings } from './finding-verdicts.ts'
 import { verdictOfCheck } from './host-verdicts.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
 import { namesOf, outageOf, quorumVerdict } from './quorum.ts'
@@ -73,57 +78,61 @@ const apiFaultOf = ({ verdicts }: EvaluatedMember): Verdict | undefined =>
   outageOf(verdicts) ?? [verdicts.APIServerAvailable].find(isFalse)
 
 /** Judges the API as a whole: some server must answer, and so must the one that kubeconfigs point to. */
-const apiVerdict = (servers: readonly EvaluatedMember[], { view }: ConditionInput): Verdict => {
+const apiVerdict = (servers: readonly EvaluatedMember[], { endpointServer }: ConditionInput): Verdict => {
   const broken = servers.filter((server) => apiFaultOf(server) !== undefined)
   const proven = broken.find(({ verdicts }) => isTrue(verdicts.Reachable))
   if (proven === undefined && broken.length === servers.length) return withoutServers(servers) ?? CHECKING
   if (proven !== undefined && broken.length === servers.length)
     return asEffectOf(failed('APIDown', { hosts: namesOf(broken) }), apiFaultOf(proven))
-  const endpoint = view.members.find(
-    (member) => isApiEndpoint(view, member) && (member.online || member.node !== 'ready'),
-  )
-  const down = broken.find(({ member }) => member.name === endpoint?.host)
+  const down = broken.find(({ member }) => member.name === endpointServer)
   if (down === undefined) return withoutServers(servers) ?? PASSED
   const subject = servers.find((server) => !broken.includes(server))?.member.name
   return asEffectOf(failed('EndpointServerDown', { subject, hosts: [down.member.name] }), apiFaultOf(down))
 }
 
 /** Returns the fault if a server reports etcd's CORRUPT alarm, which applies to all members. */
-const corruptionOf = (servers: readonly EvaluatedMember[], { view }: ConditionInput): Verdict | undefined => {
+const corruptionOf = (servers: readonly EvaluatedMember[], { etcd }: ConditionInput): Verdict | undefined => {
   const alarms = servers.flatMap(({ member: { reachable, facts } }) =>
     isTrue(reachable) && facts.etcd?.corrupt !== undefined ? [facts.etcd.corrupt] : [],
   )
-  if (alarms.length === 0 || view.etcd === null) return undefined
+  if (alarms.length === 0 || etcd === null) return undefined
   const ids = new Set(alarms.flat())
-  const hosts = view.etcd.members.flatMap(({ id, host }) => (ids.has(id) && host !== null ? [host] : []))
+  const hosts = etcd.members.flatMap(({ id, host }) => (ids.has(id) && host !== null ? [host] : []))
   return failed('EtcdCorrupt', { subject: hosts.length === 0 ? 'a member' : formatNameList(hosts), hosts })
 }
 
 /** A member that passes etcd's health check has no alarm. Drover reads NOSPACE and CORRUPT directly. */
 const etcdVerdict = (
   servers: readonly EvaluatedMember[],
-  { view }: ConditionInput,
+  { etcd, findings }: ConditionInput,
   type: 'EtcdAlarmsClear' | 'EtcdSpaceAvailable',
 ): Verdict => {
-  if (view.etcd === null) return NOT_APPLICABLE
+  if (etcd === null) return NOT_APPLICABLE
   const members = servers.map(({ verdicts }) => verdicts.EtcdMemberHealthy)
   const unread = members.some(isTrue) ? PASSED : asEffectOf(CHECKING, members[0])
-  const own = verdictOfFindings(view.findings, type)
-  const alarm = verdictOfFindings(view.findings, 'EtcdAlarmsClear')
+  const own = verdictOfFindings(findings, type)
+  const alarm = verdictOfFindings(findings, 'EtcdAlarmsClear')
   const isFull = type === 'EtcdSpaceAvailable' && isFalse(alarm)
   return worstOf(isFull ? asEffectOf(alarm, alarm) : own, unread)
 }
 
-const addonsVerdict = (servers: readonly EvaluatedMember[], { view }: ConditionInput): Verdict => {
-  const { addons = [], findings } = view
+const addonsVerdict = (
+  servers: readonly EvaluatedMember[],
+  { addons, findings }: ConditionInput,
+): Verdict => {
   if (addons.length === 0) return NOT_APPLICABLE
   const unready = addons.every(({ ready }) => ready) ? PASSED : CHECKING
   return withoutServers(servers) ?? worstOf(verdictOfFindings(findings, 'AddonsAvailable'), unready)
 }
 
-const snapshotVerdict = ({ view, hasRestorePoint, isFirstSnapshotOverdue }: ConditionInput): Verdict => {
-  if (view.spec?.snapshots === false) return NOT_APPLICABLE
-  const verdict = verdictOfFindings(view.findings, 'SnapshotRecent')
+const snapshotVerdict = ({
+  spec,
+  findings,
+  hasRestorePoint,
+  isFirstSnapshotOverdue,
+}: ConditionInput): Verdict => {
+  if (spec.snapshots === false) return NOT_APPLICABLE
+  const verdict = verdictOfFindings(findings, 'SnapshotRecent')
   if (hasRestorePoint) return verdict
   if (!isFirstSnapshotOverdue)
     return isTrue(verdict)
@@ -134,48 +143,45 @@ const snapshotVerdict = ({ view, hasRestorePoint, isFirstSnapshotOverdue }: Cond
 }
 
 const backupVerdict = (input: ConditionInput, snapshot: Verdict): Verdict => {
-  const { view, hasBackup, hasRestorePoint, uploadRefusal: refusal } = input
-  const verdict = verdictOfFindings(view.findings, 'BackupRecent')
+  const { spec, findings, hasBackup, hasRestorePoint, uploadRefusal: refusal } = input
+  const verdict = verdictOfFindings(findings, 'BackupRecent')
   if (!isTrue(verdict)) return verdict
-  if (view.spec?.snapshots === false) return NOT_APPLICABLE
+  if (spec.snapshots === false) return NOT_APPLICABLE
   if (refusal !== null) return failed('BackupsRefused', { hosts: refusal.hosts, evidence: refusal.message })
   if (hasBackup) return PASSED
   if (!hasRestorePoint && isFalse(snapshot)) return asEffectOf(failed('NoBackup'), snapshot)
   return { ...PASSED, evidence: "there is no backup yet; the first one isn't overdue" }
 }
 
-const redundancyVerdict = ({ view, hasBackup }: ConditionInput): Verdict => {
-  const verdict = verdictOfFindings(view.findings, 'BackupRedundant')
-  return isTrue(verdict) && !hasBackup && view.spec?.snapshots === false ? NOT_APPLICABLE : verdict
+const redundancyVerdict = ({ spec, findings, hasBackup }: ConditionInput): Verdict => {
+  const verdict = verdictOfFindings(findings, 'BackupRedundant')
+  return isTrue(verdict) && !hasBackup && spec.snapshots === false ? NOT_APPLICABLE : verdict
 }
 
-const drillVerdict = ({ view: { findings, spec }, hasBackup, hasProvedRestore }: ConditionInput): Verdict => {
+const drillVerdict = ({ spec, findings, hasBackup, hasProvedRestore }: ConditionInput): Verdict => {
   const verdict = verdictOfFindings(findings, 'BackupRestorable')
   if (!isTrue(verdict)) return verdict
-  if (spec?.drills === false || (spec?.snapshots === false && !hasBackup)) return NOT_APPLICABLE
+  if (spec.drills === false || (spec.snapshots === false && !hasBackup)) return NOT_APPLICABLE
   return hasProvedRestore ? PASSED : { ...PASSED, evidence: 'no restore has been proved yet' }
 }
 
-/** Judges the cluster. What only sums up the hosts is True here, and is filled in by {@link sumUpHosts}. */
+/**
+ * Judges the cluster. A condition that isn't named here follows from the findings alone. What only sums up
+ * the hosts is True so far, and is filled in by {@link sumUpHosts}.
+ */
 export const judgeCluster = (hosts: readonly EvaluatedMember[], input: ConditionInput): ClusterVerdicts => {
   const servers = hosts.filter(({ member }) => member.role === 'server')
-  const { findings } = input.view
+  const found = verdictsOfFindings(input.findings, CLUSTER_CONDITIONS)
   const [corruption, snapshot] = [corruptionOf(servers, input), snapshotVerdict(input)]
   return {
-    HostsHealthy: PASSED,
+    ...found,
     EtcdQuorum: asEffectOf(quorumVerdict(servers, input), corruption),
     EtcdAlarmsClear: corruption ?? etcdVerdict(servers, input, 'EtcdAlarmsClear'),
     EtcdSpaceAvailable: etcdVerdict(servers, input, 'EtcdSpaceAvailable'),
     APIAvailable: apiVerdict(servers, input),
     APIAcceptsWrites: combineServers(servers, 'writes'),
     PodsAdmitted: combineServers(servers, 'admission'),
-    NodesReady: PASSED,
-    PodNetworkAvailable: verdictOfFindings(findings, 'PodNetworkAvailable'),
-    ComponentsAvailable: worstOf(
-      combineServers(servers, 'components'),
-      verdictOfFindings(findings, 'ComponentsAvailable'),
-    ),
-    DNSAvailable: PASSED,
+    ComponentsAvailable: worstOf(combineServers(servers, 'components'), found.ComponentsAvailable),
     AddonsAvailable: addonsVerdict(servers, input),
     SnapshotRecent: snapshot,
     BackupRecent: backupVerdict(input, snapshot),

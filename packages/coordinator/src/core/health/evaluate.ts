@@ -1,52 +1,11 @@
-import type {
-  ConditionHistories,
-  ConditionHistory,
-  ConditionRecord,
-} from '../../fleet/state/condition-memory.ts'
 import { judgeCluster, sumUpHosts } from './cluster-verdicts.ts'
 import { excuseOwnChange, excuseRecovery, excuseSideEffects } from './excuse.ts'
 import { type Evaluation, explainAcrossHosts } from './explain-cluster.ts'
 import { explainWithinHost } from './explain-host.ts'
+import { type ConditionHistories, recordVerdicts } from './history.ts'
 import { createHostJudge } from './host-verdicts.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
 import { type HostVerdicts, isFalse, isTrue, mapVerdicts, type Verdict } from './verdict.ts'
-
-/** These causes aren't faults, so their effects need no time to recover. */
-const HARMLESS: ReadonlySet<string> = new Set([
-  'Reconnecting',
-  'Rebooting',
-  'Checking',
-  'RunInProgress',
-  'AgentTooOld',
-])
-
-const isEffectOfFault = ({ causedBy }: Verdict): boolean => causedBy !== undefined && !HARMLESS.has(causedBy)
-
-const isUnchanged = (record: ConditionRecord, { status, reason, causedBy }: Verdict): boolean =>
-  record.status === status && record.reason === reason && record.isEffect === (causedBy !== undefined)
-
-const effectTimeOf = (verdict: Verdict, before: ConditionRecord | undefined, now: number): number | null => {
-  if (isTrue(verdict)) return null
-  return isEffectOfFault(verdict) ? now : (before?.effectAt ?? null)
-}
-
-/** Returns the history of a host's or cluster's conditions after these verdicts. */
-const recordVerdicts = (
-  before: ConditionHistory | undefined,
-  verdicts: Readonly<Record<string, Verdict>>,
-  now: number,
-): ConditionHistory => {
-  let history = before ?? {}
-  for (const [type, verdict] of Object.entries(verdicts)) {
-    const record = history[type]
-    const isSame = record !== undefined && isUnchanged(record, verdict)
-    if (isSame && !isEffectOfFault(verdict)) continue
-    const { status, reason, causedBy } = verdict
-    const [since, effectAt] = [isSame ? record.since : now, effectTimeOf(verdict, record, now)]
-    history = { ...history, [type]: { status, reason, isEffect: causedBy !== undefined, since, effectAt } }
-  }
-  return history
-}
 
 /**
  * Makes each effect name the root of its chain of causes. A verdict may have been marked as the effect of a

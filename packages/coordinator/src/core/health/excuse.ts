@@ -1,5 +1,5 @@
 import type { Condition, HostConditionType } from '@drover/protocol'
-import type { ConditionHistory, ConditionRecord } from '../../fleet/state/condition-memory.ts'
+import type { ConditionHistory, ConditionRecord } from './history.ts'
 import type { ConditionInput, MemberInput } from './input.ts'
 import {
   type HostVerdicts,
@@ -54,8 +54,8 @@ const SHARED: ReadonlySet<string> = new Set<Condition['type']>([
 ])
 
 /**
- * A fault that was known before the run stays one, and so does one that outlasts the excuse. A reboot has its
- * own time limit.
+ * A run doesn't excuse a fault that existed before it, or one that outlasts the excuse. A reboot has its own
+ * time limit.
  */
 const isStanding = (record: ConditionRecord | undefined, { now, isRebooting }: ConditionInput): boolean => {
   if (record === undefined) return false

@@ -1,7 +1,6 @@
-import { type ClusterResponse, type Condition, FINDINGS } from '@drover/protocol'
+import { type Condition, FINDINGS } from '@drover/protocol'
+import type { Findings } from './input.ts'
 import { failed, PASSED, type Verdict } from './verdict.ts'
-
-type Findings = ClusterResponse['findings']
 
 const findingsOf = (findings: Findings, type: Condition['type']): Findings =>
   findings.filter(({ level, said }) => level !== 'note' && FINDINGS.get(said.code)?.condition?.type === type)
@@ -20,3 +19,10 @@ export const verdictOfFindings = (findings: Findings, type: Condition['type']): 
   }
   return PASSED
 }
+
+/** Judges conditions by the findings alone. That is all that a condition without a check of its own needs. */
+export const verdictsOfFindings = <T extends Condition['type']>(
+  findings: Findings,
+  types: readonly T[],
+): Readonly<Record<T, Verdict>> =>
+  Object.fromEntries(types.map((type) => [type, verdictOfFindings(findings, type)])) as Record<T, Verdict>

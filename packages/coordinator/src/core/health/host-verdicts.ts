@@ -1,6 +1,5 @@
 import {
   type Action,
-  type ClusterResponse,
   formatMessage,
   type HealthCheck,
   HOST_CONDITIONS,
@@ -8,8 +7,7 @@ import {
   type ObservedNode,
 } from '@drover/protocol'
 import { pluralize, formatDuration } from '@drover/protocol/summary'
-import { describeStep } from '../../clusters/plans/plan-view.ts'
-import { verdictOfFindings } from './finding-verdicts.ts'
+import { verdictsOfFindings } from './finding-verdicts.ts'
 import type { ConditionInput, MemberInput } from './input.ts'
 import {
   AGENT_TOO_OLD,
@@ -75,8 +73,8 @@ const apiVerdict = (member: MemberInput): Verdict => {
   return member.observation?.ready === true ? PASSED : failed('APIServerNotAnswering')
 }
 
-const etcdVerdict = ({ role, facts: { etcd } }: MemberInput, view: ClusterResponse): Verdict => {
-  if (role === 'agent' || view.etcd === null) return NOT_APPLICABLE
+const etcdVerdict = ({ role, facts: { etcd } }: MemberInput, input: ConditionInput): Verdict => {
+  if (role === 'agent' || input.etcd === null) return NOT_APPLICABLE
   if (etcd === null) return failed('EtcdMemberNotResponding')
   if (etcd.member === 'learner') return unknown('EtcdLearner')
   if (isVotingByOwnReport(etcd)) return PASSED
@@ -98,7 +96,7 @@ const fileDriftReason = (files: string): string => {
   return files.includes('.service') ? 'UnitChanged' : 'ConfigChanged'
 }
 
-const driftReasonOf = ({ kind, why }: Action): string => {
+const driftReasonOf = ({ kind, why }: Pick<Action, 'kind' | 'why'>): string => {
   const code: string = why.code
   if (kind === 'binary.install') return 'BinaryReplaced'
   if (kind === 'k3s.config') return fileDriftReason(String(why.args['files'] ?? ''))
@@ -106,12 +104,10 @@ const driftReasonOf = ({ kind, why }: Action): string => {
   return kind === 'k3s.start' ? 'RestartPending' : 'SpecNotApplied'
 }
 
-const stepsVerdict = ({ steps }: MemberInput): Verdict => {
-  if (steps === null) return CHECKING
-  const [step] = steps
-  if (step === undefined) return PASSED
-  const subject = formatMessage(describeStep(step.kind, step.params))
-  return failed(driftReasonOf(step), { subject, evidence: formatMessage(step.why) })
+const stepsVerdict = ({ nextStep: step }: MemberInput, { isPlanned }: ConditionInput): Verdict => {
+  if (!isPlanned) return CHECKING
+  if (step === null) return PASSED
+  return failed(driftReasonOf(step), { subject: formatMessage(step.does), evidence: formatMessage(step.why) })
 }
 
 const podNetworkVerdict = (member: MemberInput, { members }: ConditionInput): Verdict => {
@@ -127,46 +123,46 @@ const unreachableVerdicts = (reachable: Verdict): HostVerdicts => {
   }
 }
 
+const WITHOUT_FINDINGS = verdictsOfFindings([], HOST_CONDITIONS)
+
 /**
  * Returns a function that judges each member from its own reports. Only the state of its Node comes from
  * other hosts.
  */
 export const createHostJudge = (input: ConditionInput): ((member: MemberInput) => HostVerdicts) => {
-  const { view, members, isRunOpen } = input
+  const { members, isRunOpen } = input
   const nodeLists = members.flatMap(({ reachable, observation }) =>
     isTrue(reachable) && observation?.nodes ? [observation.nodes] : [],
   )
   const findingsByHost = Map.groupBy(
-    view.findings.flatMap((finding) => finding.on.map((host) => ({ host, finding }))),
+    input.findings.flatMap((finding) => finding.on.map((host) => ({ host, finding }))),
     ({ host }) => host,
   )
   // A finding that names no host, such as an expiring CA, concerns the servers.
-  const ofServers = view.findings.filter(({ on }) => on.length === 0)
+  const ofServers = input.findings.filter(({ on }) => on.length === 0)
   return (member) => {
     if (!isTrue(member.reachable)) return unreachableVerdicts(member.reachable)
     const own = findingsByHost.get(member.name)?.map(({ finding }) => finding) ?? []
     const findings = member.role === 'server' ? [...own, ...ofServers] : own
+    const found = findings.length === 0 ? WITHOUT_FINDINGS : verdictsOfFindings(findings, HOST_CONDITIONS)
     const check = (name: HealthCheck): Verdict => verdictOfCheck(member, name)
     return {
-      Reachable: PASSED,
-      DiskAvailable: worstOf(check('disk'), verdictOfFindings(findings, 'DiskAvailable')),
+      ...found,
+      DiskAvailable: worstOf(check('disk'), found.DiskAvailable),
       InodesAvailable: check('inodes'),
       MemoryAvailable: check('memory'),
       ClockSynchronized: clockVerdict(member),
-      CertificatesValid: worstOf(
-        verdictOfFindings(findings, 'CertificatesValid'),
-        certificatesReported(member, input),
-      ),
+      CertificatesValid: worstOf(found.CertificatesValid, certificatesReported(member, input)),
       K3sRunning: k3sVerdict(member),
       APIServerAvailable: apiVerdict(member),
-      EtcdMemberHealthy: etcdVerdict(member, view),
+      EtcdMemberHealthy: etcdVerdict(member, input),
       EndpointReachable: check('endpoint'),
       NodeReady: worstOf(check('node'), nodeVerdict(member, nodeLists)),
       PodNetworkReachable: podNetworkVerdict(member, input),
       DNSReachable: check('dns'),
       MatchesSpec: isRunOpen
         ? RUN_IN_PROGRESS
-        : worstOf(verdictOfFindings(findings, 'MatchesSpec'), check('installation'), stepsVerdict(member)),
+        : worstOf(found.MatchesSpec, check('installation'), stepsVerdict(member, input)),
       StartsAtBoot: check('boot'),
     }
   }

@@ -1,6 +1,14 @@
-import type { Action, ClusterResponse, HostId, ReportedFacts, Role } from '@drover/protocol'
-import type { UploadRefusal } from '../../health/findings/backups.ts'
-import type { StoredClusterObservation } from '../../store/hosts.ts'
+import type {
+  Action,
+  ClusterResponse,
+  ClusterSpec,
+  EtcdResponse,
+  HostId,
+  Message,
+  ObservedNode,
+  ReportedFacts,
+  Role,
+} from '@drover/protocol'
 import type { HostVerdicts, Verdict } from './verdict.ts'
 
 /** What the coordinator knows about one member. */
@@ -15,20 +23,37 @@ export type MemberInput = {
   readonly canCheck: boolean
   readonly facts: ReportedFacts
   /** What a server sees through its own API server. Always null for an agent. */
-  readonly observation: StoredClusterObservation | null
+  readonly observation: {
+    readonly ready: boolean
+    readonly nodes: Readonly<Record<string, ObservedNode>> | null
+  } | null
   readonly clockOffsetMs: number | null
   /** Its inventory has the expiry of at least one k3s certificate. */
   readonly hasCertificates: boolean
-  /** The steps that it needs to match the spec, or null before the planner's first round. */
-  readonly steps: readonly Action[] | null
+  /** The first step that it needs to match the spec. */
+  readonly nextStep: (Pick<Action, 'kind' | 'why'> & { readonly does: Message }) | null
   /** A run is starting, stopping or restarting its k3s, or has just done so. */
   readonly isChanging: boolean
 }
 
+/** A cluster's findings, which name their hosts. */
+export type Findings = ClusterResponse['findings']
+
+/** The servers that refuse to upload snapshots, and the reason that the first one gave. */
+export type UploadRefusal = { readonly hosts: readonly string[]; readonly message: string }
+
 /** Everything that a cluster's conditions are computed from. */
 export type ConditionInput = {
-  readonly view: ClusterResponse
+  readonly spec: Pick<ClusterSpec, 'snapshots' | 'drills'>
   readonly members: readonly MemberInput[]
+  readonly findings: Findings
+  /** Null on SQLite. */
+  readonly etcd: EtcdResponse | null
+  readonly addons: readonly { readonly ready: boolean }[]
+  /** The server whose address kubeconfigs have, unless only its Drover agent is offline. */
+  readonly endpointServer: string | undefined
+  /** False before the planner's first round. */
+  readonly isPlanned: boolean
   readonly hasRestorePoint: boolean
   readonly isFirstSnapshotOverdue: boolean
   readonly hasBackup: boolean

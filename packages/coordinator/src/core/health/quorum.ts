@@ -31,8 +31,8 @@ export const outageOf = ({ Reachable, K3sRunning }: HostVerdicts): Verdict | und
   [Reachable, K3sRunning].find((one) => isFalse(one) || one.reason === 'WaitingForPeers')
 
 /** Returns why a server's etcd member doesn't vote. An unreachable server counts while its peers reach it. */
-const lostVoteOf = ({ member, verdicts }: EvaluatedMember, { view }: ConditionInput): Verdict | undefined => {
-  const listed = view.etcd?.members.find(({ host }) => host === member.name)
+const lostVoteOf = ({ member, verdicts }: EvaluatedMember, { etcd }: ConditionInput): Verdict | undefined => {
+  const listed = etcd?.members.find(({ host }) => host === member.name)
   if (member.facts.k3s?.wasActive !== true && listed?.member !== 'voter') return undefined
   if (isFalse(verdicts.Reachable)) return listed?.healthy === true ? undefined : verdicts.Reachable
   return outageOf(verdicts) ?? [verdicts.EtcdMemberHealthy].find(isFalse)
@@ -73,7 +73,7 @@ const lostQuorum = (
 }
 
 const countVotes = (servers: readonly EvaluatedMember[], input: ConditionInput) => {
-  const { voters: listed = 0, healthy = 0 } = input.view.etcd ?? {}
+  const { voters: listed = 0, healthy = 0 } = input.etcd ?? {}
   const started = servers.filter(({ member }) => member.facts.k3s?.wasActive === true)
   // Servers on which k3s has exited list no members.
   const voters = Math.max(listed, input.isRunOpen ? 0 : started.length)
@@ -93,7 +93,7 @@ const countVotes = (servers: readonly EvaluatedMember[], input: ConditionInput) 
 
 /** Judges etcd's quorum. It is True only if every voter votes. */
 export const quorumVerdict = (servers: readonly EvaluatedMember[], input: ConditionInput): Verdict => {
-  if (input.view.etcd === null) return NOT_APPLICABLE
+  if (input.etcd === null) return NOT_APPLICABLE
   if (!servers.some(({ verdicts }) => isTrue(verdicts.Reachable)))
     return asEffectOf(CHECKING, servers[0]?.verdicts.Reachable)
   const { voters, lost, pending, up } = countVotes(servers, input)
@@ -101,7 +101,7 @@ export const quorumVerdict = (servers: readonly EvaluatedMember[], input: Condit
   if (first === undefined)
     return pending.length > 0 || voters === 0
       ? asEffectOf(CHECKING, pending[0]?.verdicts.EtcdMemberHealthy)
-      : verdictOfFindings(input.view.findings, 'EtcdQuorum')
+      : verdictOfFindings(input.findings, 'EtcdQuorum')
   const spare = up - quorumOf(voters)
   if (spare < 0) return lostQuorum(lost, { voters, input })
   const details = { subject: formatNameList(namesOf(lost)), hosts: namesOf(lost) }
@@ -109,8 +109,8 @@ export const quorumVerdict = (servers: readonly EvaluatedMember[], input: Condit
 }
 
 /** Returns the remedy for a server whose datastore is damaged, which depends on who else has the data. */
-export const damagedDatastoreFix = (quorum: Verdict, { hasRestorePoint, view }: ConditionInput): CauseFix => {
-  if (view.etcd !== null && view.etcd.voters > 1 && quorum.reason !== 'QuorumLost')
+export const damagedDatastoreFix = (quorum: Verdict, { hasRestorePoint, etcd }: ConditionInput): CauseFix => {
+  if (etcd !== null && etcd.voters > 1 && quorum.reason !== 'QuorumLost')
     return {
       advice:
         'copy what you need from its local volumes and run `sudo k3s-uninstall.sh` on {host}, which lets it rejoin with the data of the other servers',

@@ -40,6 +40,8 @@ export const unknown = (reason: string, details?: Details): Verdict => ({
 export const PASSED: Verdict = { status: 'True', reason: 'AsExpected' }
 export const NOT_APPLICABLE: Verdict = { status: 'True', reason: 'NotApplicable' }
 export const CHECKING = unknown('Checking')
+export const UNREACHABLE = failed('HostUnreachable')
+export const RECONNECTING = unknown('Reconnecting')
 export const AGENT_TOO_OLD = unknown('AgentTooOld')
 export const RUN_IN_PROGRESS = unknown('RunInProgress')
 

@@ -1,16 +1,9 @@
 import { createMessage, type Time } from '@drover/protocol'
+import { isFalse, isRootFault, type Verdict } from '../health/verdict.ts'
 import type { RolloutItem } from './rollout.ts'
 
 /** A health condition that isn't True. */
-export type Fault = {
-  readonly type: string
-  readonly host: string | null
-  readonly status: 'False' | 'Unknown'
-  readonly reason: string
-  /** The reason of another fault that explains it. */
-  readonly causedBy?: string | undefined
-  readonly text: string
-}
+export type Fault = Verdict & { readonly type: string; readonly host: string | null; readonly text: string }
 
 /** How long a changed item's health may stay unknown before the item fails. */
 export const UNKNOWN_LIMIT_MS = 600_000
@@ -23,15 +16,13 @@ export const conditionNameOf = ({ type, host }: Fault): string =>
 
 const reasonKeyOf = (fault: Fault): string => `${conditionNameOf(fault)}: ${fault.reason}`
 
-const keyOf = (fault: Fault): string =>
-  fault.status === 'False' ? conditionNameOf(fault) : reasonKeyOf(fault)
+const keyOf = (fault: Fault): string => (isFalse(fault) ? conditionNameOf(fault) : reasonKeyOf(fault))
 
 /** Returns what to remember of the faults that an item has before its change. */
 export const baselineOf = (faults: readonly Fault[]): readonly string[] =>
   faults.filter(({ reason }) => !TRANSIENT_REASONS.has(reason)).map((fault) => keyOf(fault))
 
-export const findRootFault = (faults: readonly Fault[]): Fault | undefined =>
-  faults.find(({ status, causedBy }) => status === 'False' && causedBy === undefined)
+export const findRootFault = (faults: readonly Fault[]): Fault | undefined => faults.find(isRootFault)
 
 /**
  * Returns the faults that the item didn't have before its change, causes first. One that was Unknown for the
@@ -46,11 +37,9 @@ const newFaultsOf = ({ baseline }: RolloutItem, faults: readonly Fault[]): reado
     const own = causes.filter(({ reason }) => reason === causedBy)
     return own.length > 0 && own.every((cause) => !isNew(cause) && (host === null || cause.host !== host))
   }
-  const effects = faults.filter((fault) => fault.status === 'False' && hasOldCause(fault))
+  const effects = faults.filter((fault) => isFalse(fault) && hasOldCause(fault))
   return [...causes, ...effects].filter(isNew)
 }
-
-const isFalse = ({ status }: Fault): boolean => status === 'False'
 
 const unhealthy = (item: RolloutItem, { text }: Fault): RolloutItem => ({
   ...item,

@@ -1,23 +1,6 @@
-import type { Condition, HostId, Time } from '@drover/protocol'
+import type { HostId } from '@drover/protocol'
+import type { ConditionHistories } from '../../core/health/history.ts'
 import type { OrderRow } from '../../store/orders.ts'
-
-/** A condition as it was last evaluated, and since when it has been so. */
-export type ConditionRecord = Pick<Condition, 'status' | 'reason'> & {
-  readonly isEffect: boolean
-  readonly since: Time
-  /** When it was last the effect of another fault. Null if it has been True since. */
-  readonly effectAt: Time | null
-}
-
-/** The records of one host or cluster, by condition type. */
-export type ConditionHistory = Readonly<Record<string, ConditionRecord>>
-
-export type ConditionHistories = {
-  readonly cluster: ConditionHistory
-  readonly hosts: ReadonlyMap<HostId, ConditionHistory>
-}
-
-export const EMPTY_HISTORIES: ConditionHistories = { cluster: {}, hosts: new Map() }
 
 /** What one evaluation of a cluster's conditions leaves for the next. */
 export type ConditionMemory = {

@@ -6,7 +6,8 @@ import {
   STALE_AFTER_MS,
   TIME_LIMITS_MS,
 } from '@drover/protocol'
-import { UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
+import { isApiEndpoint, UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
+import { describeStep } from '../../clusters/plans/plan-view.ts'
 import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
 import type { Context } from '../../fleet/context.ts'
 import { isRunActive } from '../../core/run/run.ts'
@@ -27,7 +28,15 @@ import { blockingUploadRefusal } from '../findings/backups.ts'
 import { newestBackupAt } from '../../fleet/state/backups.ts'
 import { firstSnapshotDueAt } from '../findings/snapshots.ts'
 import type { ConditionInput, MemberInput } from '../../core/health/input.ts'
-import { CHECKING, failed, PASSED, unknown, type Verdict } from '../../core/health/verdict.ts'
+import {
+  CHECKING,
+  failed,
+  PASSED,
+  RECONNECTING,
+  unknown,
+  UNREACHABLE,
+  type Verdict,
+} from '../../core/health/verdict.ts'
 
 /** How long after a restart of k3s its pods may take to return, and the checks to notice. */
 const SETTLE_MS = 120_000
@@ -43,8 +52,6 @@ const STOPPING_STEPS: ReadonlySet<string> = new Set([
   'etcd.leave',
   'etcd.discard',
 ])
-
-const [UNREACHABLE, RECONNECTING] = [failed('HostUnreachable'), unknown('Reconnecting')]
 
 const NEVER_CONNECTED: HostConnection = { online: false, onlineAt: 0, clockOffsetMs: null }
 
@@ -67,6 +74,9 @@ const isDrift = ({ kind, params, authority, class: stepClass }: Action): boolean
   stepClass !== 'observe' &&
   !('request' in params) &&
   !kind.startsWith('snapshot.')
+
+const firstStepOf = ([step]: readonly Action[] = []): MemberInput['nextStep'] =>
+  step === undefined ? null : { kind: step.kind, why: step.why, does: describeStep(step.kind, step.params) }
 
 /** What a cluster's last run means for its conditions. */
 type RunPhase = {
@@ -141,6 +151,10 @@ const reportOf = (
     ? { facts: DEFAULT_REPORTED_FACTS, observation: null }
     : { facts: facts.value.facts, observation: role === 'server' ? facts.value.cluster : null }
 
+const endpointServerOf = (view: ClusterResponse): string | undefined =>
+  view.members.find((member) => isApiEndpoint(view, member) && (member.online || member.node !== 'ready'))
+    ?.host
+
 /** Collects what a cluster's conditions are computed from. */
 export const readConditionInput = (
   context: Pick<Context, 'db' | 'state' | 'now'>,
@@ -149,7 +163,7 @@ export const readConditionInput = (
 ): ConditionInput => {
   const [{ state }, now, { roles, leaving = [] }] = [context, context.now(), cluster.resolved]
   const [round, run] = [state.plans.get(cluster.name), runPhaseOf(state, state.runs.get(cluster.name), now)]
-  const steps = round && Map.groupBy(round.actions.filter(isDrift), ({ host }) => host)
+  const steps = Map.groupBy(round?.actions.filter(isDrift) ?? [], ({ host }) => host)
   const hosts = memberHostsOf(state, roles)
   const memberOf = (host: HostRow): MemberInput => {
     const { id, name } = host
@@ -166,13 +180,18 @@ export const readConditionInput = (
       canCheck: host.capability >= Capability.healthChecks,
       clockOffsetMs: state.live.get(id)?.clockOffsetMs ?? null,
       hasCertificates: hasCertificates(host),
-      steps: steps === undefined ? null : (steps.get(id) ?? []),
+      nextStep: firstStepOf(steps.get(id)),
       isChanging: (run.isOpen && isJoiningOrLeaving) || run.recentChangeOf(host) !== undefined,
     }
   }
   return {
-    view,
+    spec: cluster.spec,
     members: hosts.map(memberOf),
+    findings: view.findings,
+    etcd: view.etcd,
+    addons: view.addons ?? [],
+    endpointServer: endpointServerOf(view),
+    isPlanned: round !== undefined,
     hasRestorePoint: hasRestorePoint(context, cluster),
     isFirstSnapshotOverdue: now >= (firstSnapshotDueAt(cluster) ?? Infinity) + SNAPSHOT_GRACE_MS,
     hasBackup: newestBackupAt(state, cluster, now) !== null,

@@ -11,7 +11,7 @@ import { type CauseText, describeCause, describePassedCondition } from '@drover/
 import { ensureFullStop, formatNameList } from '@drover/protocol/summary'
 import type { Context } from '../../fleet/context.ts'
 import { SUMMED_UP } from '../../core/health/cluster-verdicts.ts'
-import type { CurrentConditions } from '../cluster-health.ts'
+import type { ClusterHealth } from '../cluster-health.ts'
 import { findingCodesOf } from '../../core/health/finding-verdicts.ts'
 import type { MemberInput } from '../../core/health/input.ts'
 import { isFalse, isTrue, PASSED, type Verdict } from '../../core/health/verdict.ts'
@@ -36,7 +36,7 @@ const covers = (mute: Mute, type: Condition['type'], member: MemberInput | null)
 /** Lists a cluster's conditions, those of its hosts first. `include` selects them by their verdict. */
 export const conditionEntriesOf = (
   { state, wallTime }: Deps,
-  { row, cluster, hosts }: CurrentConditions,
+  { row, cluster, hosts }: ClusterHealth,
   include: (verdict: Verdict) => boolean,
 ): readonly ConditionEntry[] => {
   const mutes = (state.mutes.get(row.uid) ?? []).filter((mute) => isMuteInForce(mute, wallTime()))
@@ -75,8 +75,12 @@ const textOf = ({ type, verdict, member }: ConditionEntry, cluster: string): Cau
   return { message, remedy: next === null ? null : `Next: ${ensureFullStop(next)}`, command: null }
 }
 
+/** Says what is wrong with a condition, or what it means that it is True. */
+export const conditionMessageOf = (entry: ConditionEntry, cluster: string): string =>
+  capitalize(textOf(entry, cluster).message)
+
 /** The fields that link a condition to its root cause and to the cluster's findings. */
-const linksOf = ({ type, verdict }: ConditionEntry, { view }: CurrentConditions): Partial<Condition> => {
+const linksOf = ({ type, verdict }: ConditionEntry, { view }: ClusterHealth): Partial<Condition> => {
   const findings = isTrue(verdict) ? [] : findingCodesOf(view.findings, type)
   return {
     ...(verdict.causedBy === undefined ? {} : { causedBy: verdict.causedBy }),
@@ -85,10 +89,10 @@ const linksOf = ({ type, verdict }: ConditionEntry, { view }: CurrentConditions)
   }
 }
 
-const sinceOf = ({ type, member }: ConditionEntry, { history, at }: CurrentConditions): number =>
+const sinceOf = ({ type, member }: ConditionEntry, { history, at }: ClusterHealth): number =>
   (member === null ? history.cluster : history.hosts.get(member.id))?.[type]?.since ?? at
 
-const conditionView = (entry: ConditionEntry, current: CurrentConditions): Condition => {
+const conditionView = (entry: ConditionEntry, current: ClusterHealth): Condition => {
   const { type, verdict, member, mute } = entry
   const { message, ...remedy } = textOf(entry, current.row.name)
   return {
@@ -106,7 +110,7 @@ const conditionView = (entry: ConditionEntry, current: CurrentConditions): Condi
 }
 
 /** Builds the API response with all conditions of a cluster and its members. */
-export const conditionsView = (context: Deps, current: CurrentConditions): ClusterConditions => {
+export const conditionsView = (context: Deps, current: ClusterHealth): ClusterConditions => {
   const byMember = Map.groupBy(
     conditionEntriesOf(context, current, () => true),
     ({ member }) => member?.name ?? null,
@@ -124,7 +128,7 @@ export const conditionsView = (context: Deps, current: CurrentConditions): Clust
 }
 
 /** Describes the first host, so that the command stays complete, and names the others. */
-const mergedView = (entries: readonly ConditionEntry[], current: CurrentConditions): readonly Condition[] => {
+const mergedView = (entries: readonly ConditionEntry[], current: ClusterHealth): readonly Condition[] => {
   const [first, ...others] = entries.toSorted((a, b) =>
     compareNames(a.member?.name ?? '', b.member?.name ?? ''),
   )
@@ -146,7 +150,7 @@ const rankOf = ({ type, status, causedBy }: Condition): number =>
   (type === 'Reachable' || type === 'K3sRunning' ? 0 : 1)
 
 /** Builds the short list for the overview: what isn't True, merged over hosts, root cause first. */
-export const overviewConditionsOf = (context: Deps, current: CurrentConditions): Condition[] => {
+export const overviewConditionsOf = (context: Deps, current: ClusterHealth): Condition[] => {
   if (current.isHealthy) return []
   const hasFindings = new Set(
     CLUSTER_CONDITIONS.filter((type) => findingCodesOf(current.view.findings, type).length > 0),

@@ -1,4 +1,5 @@
 import { type ClusterResponse, createMessage, type Finding, k3sAddonName } from '@drover/protocol'
+import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 
@@ -17,27 +18,16 @@ export const findAddonProblems = (
       const args = { cluster: cluster.name, name }
       if (changedOn.length > 0)
         return [
-          {
-            level: 'asks',
-            said: createMessage('finding.addon-changed', { ...args, hosts: changedOn.join(', ') }),
-            on: [],
-          },
+          finding('asks', createMessage('finding.addon-changed', { ...args, hosts: changedOn.join(', ') })),
         ]
       if (rolledBack)
-        return [
-          {
-            level: 'asks',
-            said: createMessage('finding.addon-rolled-back', { ...args, why: message ?? '' }),
-            on: [],
-          },
-        ]
-      if (ready)
-        return hasUpdate ? [{ level: 'note', said: createMessage('finding.addon-update', args), on: [] }] : []
+        return [finding('asks', createMessage('finding.addon-rolled-back', { ...args, why: message ?? '' }))]
+      if (ready) return hasUpdate ? [finding('note', createMessage('finding.addon-update', args))] : []
       const why =
         message === null
           ? createMessage('finding.addon-late', args)
           : createMessage('finding.addon-late.why', { ...args, why: message })
-      return [{ level: 'asks', said: why, on: [] }]
+      return [finding('asks', why)]
     },
   )
 }
@@ -54,9 +44,7 @@ export const findStuckCharts = (
   const [newest] = reports.toSorted((a, b) => b.at - a.at)
   // Skip the charts of Drover's add-ons, because `findAddonProblems` reports those with a reason.
   const others = (newest?.charts ?? []).filter((chart) => !chart.startsWith(k3sAddonName('')))
-  return others.map((chart) => ({
-    level: 'asks',
-    said: createMessage('finding.chart-stuck', { cluster: name, chart }),
-    on: [],
-  }))
+  return others.map((chart) =>
+    finding('asks', createMessage('finding.chart-stuck', { cluster: name, chart })),
+  )
 }

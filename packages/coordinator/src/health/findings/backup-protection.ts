@@ -1,4 +1,5 @@
 import { createMessage, type Finding, formatMessage, type Time } from '@drover/protocol'
+import { finding } from '../../core/planner/finding.ts'
 import { seriesOfCluster } from '../../backups/host-copies/update-placement.ts'
 import { timeDelays } from '../../fleet/state/backup-delays.ts'
 import { recentBackupIndex, type TargetLocation } from '../../fleet/state/backup-index.ts'
@@ -14,24 +15,24 @@ import { findDrillProblems } from './restore-drills.ts'
 const singleLocationFinding = (state: FleetState, row: ClusterRow, single: SingleLocation): Finding => {
   const cluster = row.name
   if (single.kind === 'no-other-host')
-    return { level: 'note', said: createMessage('finding.backup-no-other-host', { cluster }), on: [] }
+    return finding('note', createMessage('finding.backup-no-other-host', { cluster }))
   const on = single.host !== undefined && Object.hasOwn(row.resolved.roles, single.host) ? [single.host] : []
   const [member] = on
   if (single.kind === 'old-agent') {
     const host = member === undefined ? FOREIGN_HOST : hostNameOf(state, member)
-    return { level: 'note', said: createMessage('finding.backup-old-agent', { cluster, host }), on }
+    return finding('note', createMessage('finding.backup-old-agent', { cluster, host }), on)
   }
   const reason =
     member === undefined
       ? `${FOREIGN_HOST} should store it and doesn't. To see why: drover backup hosts`
       : formatMessage(single.reason)
-  return { level: 'asks', said: createMessage('finding.backup-one-location', { cluster, reason }), on }
+  return finding('asks', createMessage('finding.backup-one-location', { cluster, reason }), on)
 }
 
 const targetFinding = (cluster: string, { name: target, error }: TargetLocation): Finding => {
   const reason = error === null ? "its upload hasn't finished" : 'the target fails'
-  const said = createMessage('finding.backup-target-behind', { cluster, target, reason })
-  return { level: 'asks', said, on: [] }
+  const message = createMessage('finding.backup-target-behind', { cluster, target, reason })
+  return finding('asks', message)
 }
 
 type Protection = Pick<MissingCopies, 'behind'> & { readonly findings: readonly Finding[] }

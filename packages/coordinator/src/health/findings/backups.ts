@@ -1,7 +1,9 @@
 import { type Finding, isRestorableSnapshot, createMessage, type Time } from '@drover/protocol'
 import { pluralize, formatDuration } from '@drover/protocol/summary'
+import { finding } from '../../core/planner/finding.ts'
 import { serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
 import { isSnapshotFutureDated } from '../../core/backups/misdated.ts'
+import type { UploadRefusal } from '../../core/health/input.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { backupsOfCluster, hasWrongDate, newestBackupAt } from '../../fleet/state/backups.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -45,7 +47,7 @@ const findLateBackup = (state: FleetState, cluster: ClusterRow, now: Time): read
     newest === null
       ? createMessage('finding.backup-missing', args)
       : createMessage('finding.backup-late', { ...args, age: formatDuration(now - newest) })
-  return [{ level: 'asks', said: message, on: [] }]
+  return [finding('asks', message)]
 }
 
 /** A damaged backup needs attention unless a newer one is intact. */
@@ -57,29 +59,25 @@ const findDamagedBackups = (state: FleetState, cluster: ClusterRow, now: Time): 
       snapshot: snapshot.name,
       reason: damage,
     })
-    return [
-      {
-        level: snapshot.at < (newestBackupAt(state, cluster, now) ?? 0) ? 'note' : 'asks',
-        said: message,
-        on: [],
-      },
-    ]
+    return [finding(snapshot.at < (newestBackupAt(state, cluster, now) ?? 0) ? 'note' : 'asks', message)]
   })
 
 const findFutureSnapshots = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
   const future = reportedSnapshotsOf(state, cluster).filter(
     ({ snapshot }) => snapshot.cluster === cluster.name && isSnapshotFutureDated(snapshot, now),
   )
-  return [...Map.groupBy(future, ({ host }) => host)].map(([host, snapshots]) => ({
-    level: 'asks',
-    said: createMessage('finding.snapshot-future', {
-      cluster: cluster.name,
-      server: hostNameOf(state, host),
-      snapshots: pluralize(snapshots.length, 'snapshot'),
-      ahead: formatDuration(Math.max(...snapshots.map(({ snapshot }) => snapshot.at)) - now),
-    }),
-    on: [host],
-  }))
+  return [...Map.groupBy(future, ({ host }) => host)].map(([host, snapshots]) =>
+    finding(
+      'asks',
+      createMessage('finding.snapshot-future', {
+        cluster: cluster.name,
+        server: hostNameOf(state, host),
+        snapshots: pluralize(snapshots.length, 'snapshot'),
+        ahead: formatDuration(Math.max(...snapshots.map(({ snapshot }) => snapshot.at)) - now),
+      }),
+      [host],
+    ),
+  )
 }
 
 /** Finds problems with a cluster's backups: overdue, damaged, or dated in the future. */
@@ -95,11 +93,8 @@ export const findRefusedBackupUploads = (state: FleetState, { resolved: { roles 
     const refusal = state.backupRefusals.get(id)
     if (refusal === undefined || roles[id] !== 'server') return []
     const message = createMessage('finding.copies-refused', { host: name, message: refusal.message })
-    return [{ level: 'note', said: message, on: [id] }]
+    return [finding('note', message, [id])]
   })
-
-/** The servers that refuse to upload snapshots, and the reason that the first one gave. */
-export type UploadRefusal = { readonly hosts: readonly string[]; readonly message: string }
 
 /** Returns the refusal if every server refuses uploads and the newest backup is missing or overdue. */
 export const blockingUploadRefusal = (

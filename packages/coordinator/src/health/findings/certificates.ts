@@ -1,4 +1,5 @@
 import { compareNames, createMessage, type Finding, type Message } from '@drover/protocol'
+import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type CertificateExpiry, certificatesNearExpiry } from '../../fleet/state/expiring-certificates.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -59,11 +60,7 @@ export const findExpiringCertificates = (state: FleetState, cluster: ClusterRow,
     })
   }
   if (ca !== undefined)
-    found.push({
-      level: levelOf(ca, URGENT_CA_MS),
-      said: createMessage('finding.ca-ends', argsOf(ca)),
-      on: [],
-    })
+    found.push(finding(levelOf(ca, URGENT_CA_MS), createMessage('finding.ca-ends', argsOf(ca))))
   return found
 }
 
@@ -85,5 +82,6 @@ export const findOldCaCertificates = (
   if (outdated.length === 0) return []
   const hosts = outdated.map((host) => host.name).toSorted(compareNames)
   const message = createMessage('finding.old-issuer', { cluster: name, hosts: hosts.join(', ') })
-  return [{ level: 'asks', said: message, on: outdated.map(({ id }) => id) }]
+  const ids = outdated.map(({ id }) => id)
+  return [finding('asks', message, ids)]
 }

@@ -4,32 +4,31 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findAddonProblems, findStuckCharts } from './addons.ts'
 import { checkBackupProtection } from './backup-protection.ts'
 import { findBackupProblems } from './backups.ts'
-import { findBlockedNetworkPaths, findDeadNodes, findFlappingHosts, findMissingNodeAddresses, findRepeatedErrors, findReturnedHostsWithVolumes } from './hosts.ts'
+import {
+  findBlockedNetworkPaths,
+  findDeadNodes,
+  findFlappingHosts,
+  findMissingNodeAddresses,
+  findRepeatedErrors,
+  findReturnedHostsWithVolumes,
+} from './hosts.ts'
 import { findBlockedRepairs, findLostQuorum, findMissingServers } from './servers.ts'
 import { findExpiringCertificates, findOldCaCertificates } from './certificates.ts'
-import { findFailedScheduledJobs, findOverdueSnapshot } from './snapshots.ts'
-import { findBlockedOsUpdates, findK3sEndOfLife, findPendingReboots, findSkippedHosts, findUnrecoveredPods, findUnscheduledUpgrade } from './upgrades.ts'
+import { findSnapshotProblems } from './snapshots.ts'
+import {
+  findBlockedOsUpdates,
+  findK3sEndOfLife,
+  findPendingReboots,
+  findSkippedHosts,
+  findUnrecoveredPods,
+  findUnscheduledUpgrade,
+} from './upgrades.ts'
 import { findLowEtcdSpace } from './etcd-space.ts'
 import { findFillingDisks, findLowRunTmpfsSpace } from './disk-space.ts'
 
 type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
   readonly now: number
-}
-
-/**
- * Reports failed snapshot jobs, or else an overdue snapshot. A failed job is informational until the
- * cluster's next snapshot is overdue, and then becomes a warning.
- */
-const findSnapshotProblems = (
-  state: FleetState,
-  cluster: ClusterRow,
-  { schedules, now }: Pick<HealthInputs, 'schedules' | 'now'>,
-): Finding[] => {
-  const missed = findFailedScheduledJobs(state, cluster, schedules)
-  const late = findOverdueSnapshot(state, cluster, now)
-  if (missed.length === 0) return late
-  return late.length === 0 ? missed : missed.map((finding) => ({ ...finding, level: 'asks' }))
 }
 
 /**

@@ -1,6 +1,7 @@
-import { createMessage, type Finding, formatMessage, type Message, type Time } from '@drover/protocol'
+import { createMessage, type Finding, formatMessage, type Time } from '@drover/protocol'
 import { COORDINATOR_SERIES } from '@drover/protocol/backups'
 import { formatNameList } from '@drover/protocol/summary'
+import { finding } from '../../core/planner/finding.ts'
 import { isCopyable } from '../../backups/host-copies/copy-status.ts'
 import { type DelayTimer, timeDelays } from '../../fleet/state/backup-delays.ts'
 import { type BackupIndex, newestBackupOf, recentBackupIndex } from '../../fleet/state/backup-index.ts'
@@ -20,14 +21,11 @@ const MAX_BACKUP_AGE_MS = 2 * 3_600_000
 
 type Input = { readonly index: BackupIndex; readonly delayOf: DelayTimer; readonly now: Time }
 
-const warning = (said: Message): Finding => ({ level: 'asks', said, on: [] })
-const note = (said: Message): Finding => ({ level: 'note', said, on: [] })
-
 const findLateBackup = (state: FleetState, { index, delayOf, now }: Input): Finding[] => {
   const task = state.tasks.get(COORDINATOR_BACKUP_TASK)
   if (task === undefined || task.state === 'held') return []
   const late = (reason: string): Finding[] => [
-    warning(createMessage('finding.coordinator-backup-late', { reason })),
+    finding('asks', createMessage('finding.coordinator-backup-late', { reason })),
   ]
   const failure = task.failures.get(null)
   if (failure !== undefined && now - failure.since >= MIN_REPORTED_FAILURE_MS) return late(failure.message)
@@ -38,17 +36,18 @@ const findLateBackup = (state: FleetState, { index, delayOf, now }: Input): Find
 }
 
 const singleLocationFinding = (state: FleetState, single: SingleLocation): Finding => {
-  if (single.kind === 'no-other-host') return note(createMessage('finding.coordinator-no-other-host'))
+  if (single.kind === 'no-other-host')
+    return finding('note', createMessage('finding.coordinator-no-other-host'))
   const { kind, host, reason } = single
   if (kind === 'old-agent' && host !== undefined)
-    return note(createMessage('finding.coordinator-old-agent', { host: hostNameOf(state, host) }))
+    return finding('note', createMessage('finding.coordinator-old-agent', { host: hostNameOf(state, host) }))
   if (reason.code === 'copies.no-recovery-key')
-    return warning(createMessage('finding.coordinator-backup-locked'))
+    return finding('asks', createMessage('finding.coordinator-backup-locked'))
   // A member that is unreachable has its cluster's alert.
   const hasAlert =
     reason.code === 'copies.unreachable' && host !== undefined && clusterOfHost(state, host) !== null
-  const said = createMessage('finding.coordinator-one-location', { reason: formatMessage(reason) })
-  return hasAlert ? note(said) : warning(said)
+  const message = createMessage('finding.coordinator-one-location', { reason: formatMessage(reason) })
+  return finding(hasAlert ? 'note' : 'asks', message)
 }
 
 /** A target takes the coordinator's backups even if no recovery key opens them. */
@@ -56,7 +55,7 @@ const findLockedBackup = ({ index, delayOf }: Input): Finding[] => {
   const copies = newestBackupOf(index.backupsOf(COORDINATOR_SERIES))?.copies ?? []
   const isLocked = copies.some(({ location, signed }) => location !== null && signed && !isCopyable(signed))
   return isLocked && delayOf('key') >= COPY_GRACE_MS
-    ? [warning(createMessage('finding.coordinator-backup-locked'))]
+    ? [finding('asks', createMessage('finding.coordinator-backup-locked'))]
     : []
 }
 
@@ -70,10 +69,10 @@ const findTargetProblems = (state: FleetState, input: Input, own: MissingCopies)
     const { name: id, error: reason } = target
     const lacking = owners.filter(({ behind }) => behind.includes(target)).map(({ name }) => name)
     const isFailing = reason !== null && (delayOf(`error/${id}`) >= COPY_GRACE_MS || lacking.length > 0)
-    if (isFailing) return [warning(createMessage('finding.target-failing', { id, reason }))]
+    if (isFailing) return [finding('asks', createMessage('finding.target-failing', { id, reason }))]
     return lacking.length === 0
       ? []
-      : [warning(createMessage('finding.target-behind', { id, owners: formatNameList(lacking) }))]
+      : [finding('asks', createMessage('finding.target-behind', { id, owners: formatNameList(lacking) }))]
   })
 }
 

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
+import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
 import { type ApiTokenRow, readApiTokens } from '../../store/api-tokens.ts'
 import { findSuperseded, findUnconfirmedDbRestore } from '../../fleet/state/recovery.ts'
@@ -32,7 +33,7 @@ export const findStandbyProblems = ({ coordinators }: FleetState): Finding[] => 
   const [active, ...others] = coordinators.values()
   return others
     .flatMap((standby) => (active && problemOf(standby, active)) ?? [])
-    .map((said) => ({ level: 'asks', said, on: [] }))
+    .map((message) => finding('asks', message))
 }
 
 const MAX_WARNING_MS = 30 * 86_400_000
@@ -53,7 +54,7 @@ const findWebCertificateProblems = ({ served, problem }: WebTlsState, now: Time)
           }),
         ]
       : []),
-  ].map((said) => ({ level: 'asks', said, on: [] }))
+  ].map((message) => finding('asks', message))
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'dataDir' | 'now' | 'wallTime'>
 
@@ -90,36 +91,23 @@ const expiringTokens = (rows: readonly ApiTokenRow[], now: Time): readonly ApiTo
 
 const findExpiringTokens = async ({ db, wallTime }: Deps): Promise<Finding[]> => {
   const now = wallTime()
-  return expiringTokens(await readApiTokens(db), now).map((row) => ({
-    level: row.expires_at < now + TOKEN_URGENT_MS ? 'asks' : 'note',
-    said: tokenExpiryMessage(row),
-    on: [],
-  }))
+  return expiringTokens(await readApiTokens(db), now).map((row) =>
+    finding(row.expires_at < now + TOKEN_URGENT_MS ? 'asks' : 'note', tokenExpiryMessage(row)),
+  )
 }
 
 const findExpiringCertificate = ({ keys, wallTime }: Deps): Finding[] => {
   const at = new X509Certificate(keys.tlsCertificate).validToDate.getTime()
   if (at > wallTime() + CERTIFICATE_WARNING_MS) return []
-  return [
-    {
-      level: 'asks',
-      said: createMessage('finding.own-certificate-ends', { date: formatUtcDate(at) }),
-      on: [],
-    },
-  ]
+  return [finding('asks', createMessage('finding.own-certificate-ends', { date: formatUtcDate(at) }))]
 }
 
 const findMissingRecoveryKey = async ({ db }: Deps): Promise<Finding[]> =>
-  (await readRecipients(db)).length > 0
-    ? []
-    : [{ level: 'asks', said: createMessage('finding.no-recovery-key'), on: [] }]
+  (await readRecipients(db)).length > 0 ? [] : [finding('asks', createMessage('finding.no-recovery-key'))]
 
 const findUnusedSigningKey = ({ dataDir }: Deps): Finding[] => {
-  if (existsSync(dataDir.stagedSigning))
-    return [{ level: 'note', said: createMessage('finding.signing-key-staged'), on: [] }]
-  return existsSync(dataDir.nextSigning)
-    ? [{ level: 'asks', said: createMessage('finding.signing-key-ready'), on: [] }]
-    : []
+  if (existsSync(dataDir.stagedSigning)) return [finding('note', createMessage('finding.signing-key-staged'))]
+  return existsSync(dataDir.nextSigning) ? [finding('asks', createMessage('finding.signing-key-ready'))] : []
 }
 
 /**
@@ -153,11 +141,11 @@ const findFailingTasks = (state: FleetState, now: Time): Finding[] =>
         [...failures].find(([, { since }]) => now - since >= MIN_REPORTED_FAILURE_MS) ?? []
       if (failure === undefined) return []
       const message = cluster === null ? failure.message : `${cluster}: ${failure.message}`
-      return [{ level: 'asks', said: createMessage('finding.task-failing', { id: name, message }), on: [] }]
+      return [finding('asks', createMessage('finding.task-failing', { id: name, message }))]
     })
 
 /** Warns of each stopped rollout. Its clusters may all be healthy, while most of them still lack the change. */
 export const findStoppedRollouts = ({ rollouts }: FleetState): Finding[] =>
   [...rollouts.values()]
     .filter(({ state }) => state === 'stopped')
-    .map(({ id }) => ({ level: 'asks', said: createMessage('finding.rollout-stopped', { id }), on: [] }))
+    .map(({ id }) => finding('asks', createMessage('finding.rollout-stopped', { id })))

@@ -1,4 +1,13 @@
-import { createMessage, type Finding, formatMessage, type HostTraits, K3S_LAYOUT, type Message, type Time } from '@drover/protocol'
+import {
+  createMessage,
+  type Finding,
+  formatMessage,
+  type HostTraits,
+  K3S_LAYOUT,
+  type Message,
+  type Time,
+} from '@drover/protocol'
+import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FreeSpaceSample } from '../../store/setting-values.ts'
 import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
@@ -91,7 +100,7 @@ export const findFillingDisks = (
           old === null
             ? createMessage('finding.disk-fills', args)
             : createMessage('finding.disk-fills-old', { ...args, ...old })
-        return [{ level: at < now + URGENT_MS ? 'asks' : 'note', said: message, on: [id] }]
+        return [finding(at < now + URGENT_MS ? 'asks' : 'note', message, [id])]
       })
 
 type RunFolder = NonNullable<HostTraits['run']>
@@ -120,5 +129,5 @@ export const findLowRunTmpfsSpace = (
     const left = run === undefined ? 1 : freeShareOf(run)
     return run === undefined || left >= NOTICE_SHARE
       ? []
-      : [{ level: left < URGENT_SHARE ? 'asks' : 'note', said: messageOf(name, run), on: [id] }]
+      : [finding(left < URGENT_SHARE ? 'asks' : 'note', messageOf(name, run), [id])]
   })

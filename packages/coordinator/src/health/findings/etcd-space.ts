@@ -1,4 +1,5 @@
 import { etcdQuotaMb, type Finding, createMessage, type Message, STALE_AFTER_MS } from '@drover/protocol'
+import { finding } from '../../core/planner/finding.ts'
 import { describeQuotaChange, overfullMemberOf } from '../../core/etcd/defrag.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { defragOf } from '../../fleet/state/etcd-defrags.ts'
@@ -51,10 +52,9 @@ export const findLowEtcdSpace = (state: FleetState, cluster: ClusterRow, now: nu
   const spaces = spacesOf(state, cluster, now)
   const [fullest] = spaces.toSorted((a, b) => share(b) - share(a))
   if (fullest === undefined) return []
-  if (spaces.some(({ full }) => full))
-    return [{ level: 'asks', said: fullMessage(state, cluster, fullest), on: [] }]
+  if (spaces.some(({ full }) => full)) return [finding('asks', fullMessage(state, cluster, fullest))]
   if (share(fullest) < NOTICE_SHARE) return []
   const args = { cluster: cluster.name, used: fullest.usedMb, quota: fullest.quotaMb }
   const message = createMessage('finding.etcd-fills', { ...args, percent: Math.floor(share(fullest) * 100) })
-  return [{ level: share(fullest) < URGENT_SHARE ? 'note' : 'asks', said: message, on: [] }]
+  return [finding(share(fullest) < URGENT_SHARE ? 'note' : 'asks', message)]
 }

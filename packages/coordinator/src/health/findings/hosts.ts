@@ -3,7 +3,12 @@ import { formatNameList } from '@drover/protocol/summary'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { flappingDisconnectTimes } from '../../fleet/state/flapping.ts'
 import { type FleetState, isHostOnline, memberHostsOf } from '../../fleet/state/fleet-state.ts'
-import { formatVolumes, isKeptForLocalVolumes, LOCAL_VOLUMES_DIR, volumesReportedSinceLoss } from '../../core/planner/cluster-state/local-volumes.ts'
+import {
+  formatVolumes,
+  isKeptForLocalVolumes,
+  LOCAL_VOLUMES_DIR,
+  volumesReportedSinceLoss,
+} from '../../core/planner/cluster-state/local-volumes.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { nodesWithoutHost } from '../../fleet/state/hostless-nodes.ts'
 import { finding } from '../../core/planner/finding.ts'
@@ -27,7 +32,7 @@ export const findFlappingHosts = (
           count: times.length,
           times: times.slice(-5).map(minuteOf).join(', '),
         })
-        return [{ level: 'asks', said: message, on: [id] }]
+        return [finding('asks', message, [id])]
       })
 
 /**
@@ -46,9 +51,8 @@ export const findRepeatedErrors = (state: FleetState, { resolved }: ClusterRow):
       ? ''
       : ` (and errors on ${formatNameList(affected.slice(1).map(({ name }) => name))})`
   const args = { host: first.name, others, error }
-  return [
-    { level: 'note', said: createMessage('finding.repeated-error', args), on: affected.map(({ id }) => id) },
-  ]
+  const ids = affected.map(({ id }) => id)
+  return [finding('note', createMessage('finding.repeated-error', args), ids)]
 }
 
 /**
@@ -71,7 +75,7 @@ export const findReturnedHostsWithVolumes = (
       volumes: formatVolumes(volumesReportedSinceLoss(host, one)),
       folder: LOCAL_VOLUMES_DIR,
     })
-    return [{ level: 'asks', said: message, on: [id] }]
+    return [finding('asks', message, [id])]
   })
 }
 
@@ -87,11 +91,7 @@ export const findDeadNodes = (state: FleetState, cluster: ClusterRow): readonly 
   if (dead.length === 0) return []
   const nodes = dead.slice(0, MAX_LISTED_NODES).map(({ name }) => name)
   return [
-    {
-      level: 'note',
-      said: createMessage('finding.dead-nodes', { cluster: cluster.name, nodes: nodes.join(' ') }),
-      on: [],
-    },
+    finding('note', createMessage('finding.dead-nodes', { cluster: cluster.name, nodes: nodes.join(' ') })),
   ]
 }
 

@@ -1,5 +1,6 @@
-import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
+import { createMessage, type Finding, type Time } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
+import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
 import { readJoinRightExpiry } from '../../store/api-tokens.ts'
 import {
@@ -35,30 +36,24 @@ const replacementCommand = (row: JoinTokenRow): string =>
 export const joinTokenUsableUntil = async ({ db }: Pick<Deps, 'db'>, row: JoinTokenRow): Promise<Time> =>
   Math.min(row.expiresAt, (await readJoinRightExpiry(db, row.createdBy)) ?? row.createdAt)
 
-const finding = (isUrgent: boolean, said: Message): Finding => ({
-  level: isUrgent ? 'asks' : 'note',
-  said,
-  on: [],
-})
-
 const findProblem = async (context: Deps, row: JoinTokenRow): Promise<Finding | null> => {
   const { id, createdBy: name, creatorRole: role = 'operator' } = row
   const command = replacementCommand(row)
   const pin = await readJoinTokenPin(context.db, id)
   if (pin !== null && pin !== context.keys.pin)
-    return finding(true, createMessage('finding.join-token-old-pin', { id, command }))
+    return finding('asks', createMessage('finding.join-token-old-pin', { id, command }))
   const until = await joinTokenUsableUntil(context, row)
   const leftMs = until - context.wallTime()
   if (leftMs > NOTICE_MS) return null
-  if (leftMs <= 0) return finding(true, createMessage('finding.join-token-no-creator', { id, name, role }))
+  if (leftMs <= 0) return finding('asks', createMessage('finding.join-token-no-creator', { id, name, role }))
   const date = formatUtcDate(until)
   // A token for a few days would otherwise cause an alert as soon as it is created.
-  const isUrgent = leftMs <= Math.min(ALERT_MS, (row.expiresAt - row.createdAt) / 2)
+  const level = leftMs <= Math.min(ALERT_MS, (row.expiresAt - row.createdAt) / 2) ? 'asks' : 'note'
   // A new API token that gains less than a day isn't worth suggesting.
   return row.expiresAt - until > DAY_MS
-    ? finding(isUrgent, createMessage('finding.join-token-creator-ends', { id, name, role, date }))
+    ? finding(level, createMessage('finding.join-token-creator-ends', { id, name, role, date }))
     : finding(
-        isUrgent,
+        level,
         createMessage('finding.join-token-ends', { id, date, uses: pluralize(row.usesLeft, 'use'), command }),
       )
 }

@@ -1,4 +1,13 @@
-import { createMessage, desiredServerCount, type EtcdResponse, type Finding, isK3sRunning, type Message, quorumOf } from '@drover/protocol'
+import {
+  createMessage,
+  desiredServerCount,
+  type EtcdResponse,
+  type Finding,
+  isK3sRunning,
+  type Message,
+  quorumOf,
+} from '@drover/protocol'
+import { finding } from '../../core/planner/finding.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
@@ -46,7 +55,7 @@ export const findMissingServers = (
     want,
     tolerates: etcd.tolerates,
   })
-  return messages.map((said) => ({ level: 'asks', said, on: [] }))
+  return messages.map((message) => finding('asks', message))
 }
 
 /** Reports each offline server that automatic repair failed to replace, so that the operator can do it. */
@@ -56,11 +65,9 @@ export const findBlockedRepairs = (state: FleetState, cluster: ClusterRow): read
   const { roles } = cluster.resolved
   return memberHostsOf(state, roles)
     .filter(({ id }) => roles[id] === 'server' && state.live.get(id)?.online !== true)
-    .map(({ id, name }) => ({
-      level: 'asks',
-      said: createMessage('finding.repair-blocked', { host: name, why }),
-      on: [id],
-    }))
+    .map(({ id, name }) =>
+      finding('asks', createMessage('finding.repair-blocked', { host: name, why }), [id]),
+    )
 }
 
 const runsK3s = ({ facts }: HostRow): boolean => isK3sRunning(facts?.value.facts.k3s)
@@ -91,5 +98,6 @@ export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: numb
     quorum,
     hosts: missing.map((host) => host.name).join(', '),
   })
-  return [{ level: 'asks', said: message, on: missing.map(({ id }) => id) }]
+  const ids = missing.map(({ id }) => id)
+  return [finding('asks', message, ids)]
 }

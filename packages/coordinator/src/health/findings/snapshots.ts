@@ -1,4 +1,15 @@
-import { type ClusterResponse, createMessage, type Finding, type HostId, isRestorableSnapshot, nextCronTime, parseCron, parseScheduledJobId, wallClockOf } from '@drover/protocol'
+import {
+  type ClusterResponse,
+  createMessage,
+  type Finding,
+  type HostId,
+  isRestorableSnapshot,
+  nextCronTime,
+  parseCron,
+  parseScheduledJobId,
+  wallClockOf,
+} from '@drover/protocol'
+import { finding } from '../../core/planner/finding.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { hasWrongDate } from '../../fleet/state/backups.ts'
@@ -50,7 +61,7 @@ const minuteOf = (at: number): string => `${new Date(at).toISOString().slice(0, 
  * Reports a scheduled snapshot that is overdue at `now` (ms). Scheduled times before the last plan execution
  * are ignored, because it may have changed the schedule.
  */
-export const findOverdueSnapshot = (state: FleetState, cluster: ClusterRow, now: number): Finding[] => {
+const findOverdueSnapshot = (state: FleetState, cluster: ClusterRow, now: number): Finding[] => {
   const newest = newestSnapshotAt(state, cluster, now)
   const run = state.runs.get(cluster.name)
   const planned = nextSnapshotAfter(
@@ -64,7 +75,7 @@ export const findOverdueSnapshot = (state: FleetState, cluster: ClusterRow, now:
     since,
     planned: minuteOf(planned),
   })
-  return [{ level: 'asks', said: message, on: [] }]
+  return [finding('asks', message)]
 }
 
 /** The length of the timestamp in a scheduled job's ID, such as `20261121t1800z`. */
@@ -120,6 +131,21 @@ export const findFailedScheduledJobs = (
       tries: last.attempt,
       message: last.message ?? '',
     }
-    return [{ level: 'note', said: createMessage('finding.no-snapshot', args), on: [] }]
+    return [finding('note', createMessage('finding.no-snapshot', args))]
   })
+}
+
+/**
+ * Reports failed snapshot jobs, or else an overdue snapshot. A failed job is informational until the
+ * cluster's next snapshot is overdue, and then becomes a warning.
+ */
+export const findSnapshotProblems = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { schedules, now }: Pick<ClusterResponse, 'schedules'> & { readonly now: number },
+): Finding[] => {
+  const missed = findFailedScheduledJobs(state, cluster, schedules)
+  const late = findOverdueSnapshot(state, cluster, now)
+  if (missed.length === 0) return late
+  return late.length === 0 ? missed : missed.map((one) => ({ ...one, level: 'asks' }))
 }

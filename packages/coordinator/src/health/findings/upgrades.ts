@@ -1,5 +1,6 @@
 import { createMessage, endOfLifeOf, type Finding, type Time } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
+import { finding } from '../../core/planner/finding.ts'
 import { agentsSkippedBy } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -25,11 +26,11 @@ export const findSkippedHosts = (state: FleetState, { name, spec }: ClusterRow):
   const blocked = policyFailure(state, 'catch-up', name)
   return hostsSkippedByLastRun(state, name).map((host): Finding => {
     if (blocked !== undefined && state.live.get(host.id)?.online === true)
-      return {
-        level: 'asks',
-        said: createMessage('finding.catch-up-blocked', { host: host.name, cluster: name, why: blocked }),
-        on: [host.id],
-      }
+      return finding(
+        'asks',
+        createMessage('finding.catch-up-blocked', { host: host.name, cluster: name, why: blocked }),
+        [host.id],
+      )
     const { k3s, binary } = plannerFactsOf(host).own
     const args = {
       host: host.name,
@@ -37,7 +38,7 @@ export const findSkippedHosts = (state: FleetState, { name, spec }: ClusterRow):
       have: k3s?.runs ?? binary?.version ?? '?',
       want: spec.k3s.version,
     }
-    return { level: 'note', said: createMessage('finding.missed-turn', args), on: [host.id] }
+    return finding('note', createMessage('finding.missed-turn', args), [host.id])
   })
 }
 
@@ -53,8 +54,8 @@ export const findUnscheduledUpgrade = (
   if (run === undefined || runs.get(name)?.state.kind !== 'done' || agentsSkippedBy(run).length > 0) return []
   const wait = plans.get(name)?.waits.find(({ reason }) => reason.code === 'wait.window')
   if (wait === undefined) return []
-  const said = createMessage('finding.upgrade-unscheduled', { cluster: name, version: spec.k3s.version })
-  return [{ level: 'asks', said, on: wait.on }]
+  const message = createMessage('finding.upgrade-unscheduled', { cluster: name, version: spec.k3s.version })
+  return [finding('asks', message, wait.on)]
 }
 
 /**
@@ -68,7 +69,7 @@ export const findUnrecoveredPods = (
   memberHostsOf(state, roles).flatMap(({ id, name, facts }): Finding[] => {
     const pods = facts?.value.facts.latePods ?? []
     const message = createMessage('finding.late-pods', { host: name, pods: pods.join(', ') })
-    return pods.length === 0 ? [] : [{ level: 'asks', said: message, on: [id] }]
+    return pods.length === 0 ? [] : [finding('asks', message, [id])]
   })
 
 const DAY_MS = 86_400_000
@@ -86,7 +87,7 @@ export const findK3sEndOfLife = ({ name, spec }: ClusterRow, now: Time): readonl
     date: formatUtcDate(at),
     next: `v1.${String(Number(minor) + 1)}`,
   })
-  return [{ level: at < now + URGENT_MS ? 'asks' : 'note', said: message, on: [] }]
+  return [finding(at < now + URGENT_MS ? 'asks' : 'note', message)]
 }
 
 /** Reports the hosts that need a reboot. That is information, not a fault. */
@@ -97,17 +98,18 @@ export const findPendingReboots = (state: FleetState, { name, spec, resolved }: 
   if (pending.length === 0) return []
   const hosts = formatNameList(pending.map((host) => host.name))
   const { window, timeZone = 'UTC' } = spec.upgrade ?? {}
-  const said =
+  const message =
     spec.osUpdates?.reboot === 'if-needed' && window !== undefined
       ? createMessage('finding.reboot-planned', { hosts, window, timeZone })
       : createMessage('finding.reboot-pending', { cluster: name, hosts })
-  return [{ level: 'note', said, on: pending.map(({ id }) => id) }]
+  const ids = pending.map(({ id }) => id)
+  return [finding('note', message, ids)]
 }
 
 /** Reports why the spec's OS updates can't start in the open window. It becomes a warning if that lasts. */
 export const findBlockedOsUpdates = ({ tasks }: FleetState, { name }: ClusterRow, now: number): Finding[] => {
   const failure = tasks.get('os-updates')?.failures.get(name)
   if (failure === undefined) return []
-  const said = createMessage('finding.os-updates-blocked', { cluster: name, why: failure.message })
-  return [{ level: now - failure.since < MIN_REPORTED_FAILURE_MS ? 'note' : 'asks', said, on: [] }]
+  const message = createMessage('finding.os-updates-blocked', { cluster: name, why: failure.message })
+  return [finding(now - failure.since < MIN_REPORTED_FAILURE_MS ? 'note' : 'asks', message)]
 }

@@ -7,7 +7,7 @@ export type BackupSource = {
   readonly backups: readonly BackupStatus[]
   readonly now: number
 }
-type Sample = readonly [Readonly<Record<string, string>>, number]
+export type Sample = readonly [Readonly<Record<string, string>>, number]
 type Measure = (source: BackupSource) => readonly Sample[]
 
 /** Deleted clusters have no samples, and the coordinator's own have an empty `cluster`. */

@@ -1,9 +1,16 @@
-import type { Overview, ClusterOverview, HostOverview, NotificationChannelResponse } from '@drover/protocol'
+import {
+  CLUSTER_CONDITIONS,
+  type ClusterOverview,
+  type HostOverview,
+  type NotificationChannelResponse,
+  type Overview,
+} from '@drover/protocol'
+import { CAUSES } from '@drover/protocol/health'
 import { hasK3sFailed, isHostDown, isHostUnreachable, clusterFaultTolerance } from '@drover/protocol/summary'
-import type { CurrentConditions } from '../cluster-health.ts'
-import { BACKUP_GAUGES, type BackupSource } from './backup-gauges.ts'
-import { clusterConditionSamples, failingRootSamples, hostConditionSamples } from './condition-samples.ts'
-import { OS_UPDATE_GAUGES } from './os-update-gauges.ts'
+import type { ClusterHealth } from '../cluster-health.ts'
+import { BACKUP_GAUGES, type BackupSource, type Sample } from './backup-gauges.ts'
+import { isRootFault } from '../../core/health/verdict.ts'
+import { conditionEntriesOf } from '../conditions/responses.ts'
 import type { Context } from '../../fleet/context.ts'
 import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
 import { certificatesView } from '../status/certificates.ts'
@@ -13,13 +20,12 @@ import { memberHostsOf } from '../../fleet/state/fleet-state.ts'
 
 type Source = BackupSource & {
   readonly context: Pick<Context, 'state' | 'keys' | 'now' | 'wallTime'>
-  readonly conditions: readonly CurrentConditions[]
+  readonly conditions: readonly ClusterHealth[]
   readonly live: Overview
   readonly channels: readonly NotificationChannelResponse[]
   readonly now: number
 }
-type Labels = Readonly<Record<string, string>>
-type Sample = readonly [Labels, number]
+type Labels = Sample[0]
 type Measure = (source: Source) => readonly Sample[]
 type Values = number | null | undefined | readonly Sample[]
 
@@ -101,6 +107,59 @@ const restorePointBytes = perCluster(({ name, restorePoint }, { context }) => {
     listRestoreCandidates(context, row).find(({ snapshot }) => snapshot.at === restorePoint)?.snapshot.bytes
   )
 })
+
+// No series of conditions, reboots or OS updates has a host label, so that large fleets stay cheap.
+
+const VALUES = { True: 1, False: 0, Unknown: -1 } as const
+
+const countEqual = (all: readonly Labels[]): readonly Sample[] =>
+  [...Map.groupBy(all, (labels) => Object.values(labels).join(' ')).values()].map((same) => [
+    same[0] ?? {},
+    same.length,
+  ])
+
+const clusterConditionSamples = ({ row, cluster }: ClusterHealth): readonly Sample[] =>
+  CLUSTER_CONDITIONS.map((condition) => [{ cluster: row.name, condition }, VALUES[cluster[condition].status]])
+
+const hostConditionSamples = ({ row, hosts, isHealthy }: ClusterHealth): readonly Sample[] =>
+  countEqual(
+    (isHealthy ? [] : hosts).flatMap(({ verdicts }) =>
+      Object.entries(verdicts).flatMap(([condition, { status }]) =>
+        status === 'True' ? [] : [{ cluster: row.name, condition, status }],
+      ),
+    ),
+  )
+
+/** Counts what alerts. A host chooses its own reasons, so unknown ones share a label. */
+const failingRootSamples = (
+  context: Pick<Context, 'state' | 'wallTime'>,
+  current: ClusterHealth,
+): readonly Sample[] =>
+  countEqual(
+    conditionEntriesOf(context, current, isRootFault)
+      .filter(({ mute }) => mute === undefined)
+      .map(({ type, verdict: { reason, finding } }) => ({
+        cluster: current.row.name,
+        condition: type,
+        reason: finding !== undefined || Object.hasOwn(CAUSES, reason) ? reason : 'Other',
+      })),
+  )
+
+const pendingReboots: Measure = ({ live }) =>
+  [...Map.groupBy(live.hosts, ({ cluster }) => cluster ?? '')].map(([cluster, hosts]) => [
+    { cluster },
+    hosts.filter(({ rebootPending }) => rebootPending).length,
+  ])
+
+const oldestUpdates: Measure = ({ context: { state } }) =>
+  [...state.clusters.values()].flatMap(({ name, spec, resolved }): readonly Sample[] => {
+    const times = memberHostsOf(state, resolved.roles)
+      .map(({ facts }) => facts?.value.facts.osUpdates)
+      .filter((status) => status?.isUnsupported !== true)
+      .map((status) => status?.last?.at ?? 0)
+    const isUsed = (spec.osUpdates?.install ?? 'none') !== 'none' || times.some((at) => at > 0)
+    return isUsed && times.length > 0 ? [[{ cluster: name }, Math.min(...times) / 1000]] : []
+  })
 
 const perTask =
   (measure: (task: TaskStatus) => Values): Measure =>
@@ -186,7 +245,14 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
     perCluster(({ backupAt, snapshotDueAt }) => scaled(backupAt ?? (snapshotDueAt && 0), 1e-3)),
   ],
   ...BACKUP_GAUGES,
-  ...OS_UPDATE_GAUGES,
+  drover_hosts_reboot_pending: [
+    'Hosts that report a pending reboot. Free hosts have no cluster.',
+    pendingReboots,
+  ],
+  drover_os_update_timestamp_seconds: [
+    "The oldest of the last OS updates of a cluster's hosts; 0: a host has had none. Absent if the cluster doesn't use them.",
+    oldestUpdates,
+  ],
   drover_certificate_expiry_timestamp_seconds: [
     'When the first certificate of each use expires: k3s, api, ca, coordinator.',
     certificates,

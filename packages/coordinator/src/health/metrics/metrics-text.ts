@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { Gauge, Registry } from 'prom-client'
 import type { Context } from '../../fleet/context.ts'
-import { currentConditions } from '../cluster-health.ts'
+import { currentHealth } from '../cluster-health.ts'
 import { type OverviewDeps, overviewFeedOf } from '../overview/feed.ts'
 import { readNotificationChannels } from '../../store/notification-channels.ts'
 import { readRecipients } from '../../store/recovery-keys.ts'
@@ -14,7 +14,7 @@ import { GAUGES } from './gauges.ts'
  */
 export const renderMetrics = async (context: OverviewDeps & Pick<Context, 'keys'>): Promise<string> => {
   const channels = (await readNotificationChannels(context.db)).map(({ shown }) => shown)
-  const [live, conditions] = [await overviewFeedOf(context).current(), await currentConditions(context)]
+  const [live, conditions] = [await overviewFeedOf(context).current(), await currentHealth(context)]
   const [recipients, now] = [await readRecipients(context.db), context.now()]
   const backups = backupStatusView(context.state, { recipients, now })
   const source = { context, live, conditions, channels, backups, now }

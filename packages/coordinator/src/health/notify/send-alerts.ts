@@ -1,15 +1,42 @@
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
-import { type Finding, formatMessage, type Message, type MessageCode, nextWindowOpening, type NotificationChannelResponse, type Overview, remedyFor, wallClockOf } from '@drover/protocol'
-import { buildSummaries, ensureFullStop, type Summary, UNREACHABLE_AFTER_MS, utcTimeFormatter } from '@drover/protocol/summary'
+import {
+  type Finding,
+  formatMessage,
+  type Message,
+  type MessageCode,
+  nextWindowOpening,
+  type NotificationChannelResponse,
+  type Overview,
+  remedyFor,
+  wallClockOf,
+} from '@drover/protocol'
+import {
+  buildSummaries,
+  ensureFullStop,
+  type Summary,
+  UNREACHABLE_AFTER_MS,
+  utcTimeFormatter,
+} from '@drover/protocol/summary'
 import { nextStepsOf } from '@drover/protocol/rollouts'
 import type { Context } from '../../fleet/context.ts'
 import type { AlertPayload } from '../../core/notify/alert-formats.ts'
-import { afterDeliveryAttempt, isAlertDue, needsAlert, postponeAlerts, type TrackedAlert, updateAlerts } from '../../core/notify/alerts.ts'
+import {
+  afterDeliveryAttempt,
+  isAlertDue,
+  needsAlert,
+  postponeAlerts,
+  type TrackedAlert,
+  updateAlerts,
+} from '../../core/notify/alerts.ts'
 import { findCoordinatorBackupProblems } from '../findings/coordinator-backups.ts'
 import { findJoinTokenProblems } from '../findings/join-tokens.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
-import { type NotificationChannelRow, readNotificationChannels, updateNotificationChannel } from '../../store/notification-channels.ts'
+import {
+  type NotificationChannelRow,
+  readNotificationChannels,
+  updateNotificationChannel,
+} from '../../store/notification-channels.ts'
 import { findStandbyProblems } from '../findings/coordinator-findings.ts'
 import { withoutUpdateAlerts } from '../../fleet/state/agent-updates.ts'
 import { supersededAlertCauses } from '../../fleet/leadership/supersede.ts'

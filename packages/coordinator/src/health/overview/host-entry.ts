@@ -58,13 +58,11 @@ const withoutLastState = ({ k3s, version }: ReturnType<typeof k3sOf>): ReturnTyp
  * Every heartbeat remeasures the clock offset. Small offsets are ignored and the rest rounded, so that jitter
  * doesn't cause a change each time.
  */
-const CLOCK_OFFSET_MS = { least: 500, step: 100 } as const
+const CLOCK_OFFSET_MS = { min: 500, step: 100 } as const
 
 const roundedClockOffset = (ms: number | null): number | null => {
   if (ms === null) return null
-  return Math.abs(ms) < CLOCK_OFFSET_MS.least
-    ? 0
-    : Math.round(ms / CLOCK_OFFSET_MS.step) * CLOCK_OFFSET_MS.step
+  return Math.abs(ms) < CLOCK_OFFSET_MS.min ? 0 : Math.round(ms / CLOCK_OFFSET_MS.step) * CLOCK_OFFSET_MS.step
 }
 
 /** Lists everything that {@link buildHostEntry} reads, for comparison by identity. */

@@ -1,9 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterOverview, ClusterResponse, HostId, HostOverview } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { conditionsOfView } from '../cluster-health.ts'
+import { clusterHealthOf } from '../cluster-health.ts'
 import { overviewConditionsOf } from '../conditions/responses.ts'
-import { cachedClusterView } from '../status/cached-clusters.ts'
 import { clusterOfHost, type FleetState } from '../../fleet/state/fleet-state.ts'
 import { pendingPlansOf } from '../../fleet/state/pending-plans.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -73,14 +72,13 @@ const refreshCluster = async (
   row: ClusterRow,
   { cached, pending }: { readonly cached: CachedCluster | undefined; readonly pending: string | null },
 ): Promise<CachedCluster> => {
-  const [{ state }, now] = [context, context.now()]
-  const view = cachedClusterView(state, row, { now, pending })
-  const conditions = overviewConditionsOf(context, conditionsOfView(context, row, view))
+  const health = clusterHealthOf(context, row, pending)
+  const [{ view }, conditions] = [health, overviewConditionsOf(context, health)]
   if (cached?.view === view)
     return isDeepStrictEqual(cached.entry.conditions, conditions)
       ? cached
       : { ...cached, entry: { ...cached.entry, conditions } }
-  const observed = { state, row, view, now }
+  const observed = { state: context.state, row, view, now: context.now() }
   const memberships = new Map(
     [...hostMembershipsOf(observed)].map(([id, one]) => [id, reuse(cached?.memberships.get(id), one)]),
   )

@@ -5,19 +5,19 @@ import type { Context } from '../../fleet/context.ts'
 /** Refreshes everything, or `only` the given hosts. Returns the overview's sequence number. */
 type Refresh = (only?: ReadonlySet<HostId>) => Promise<{ readonly seq: number }>
 
-/** The pause after a full refresh (`whole`), and after a refresh that found a change (`change`). */
-const COOLDOWN_MS = { whole: 25, change: 250 } as const
+/** The pause after a full refresh (`full`), and after a refresh that found a change (`change`). */
+const COOLDOWN_MS = { full: 25, change: 250 } as const
 /**
  * The interval between periodic full refreshes is chosen so that they take 1% (`share`) of the time, within
- * the bounds `least` and `most` (ms).
+ * the bounds `min` and `max` (ms).
  */
-const FULL_REFRESH = { share: 0.01, least: 1_000, most: 5_000 } as const
+const FULL_REFRESH = { share: 0.01, min: 1_000, max: 5_000 } as const
 
 /** A pause also lasts this many times as long as the refresh took, so that a flood of events costs little. */
 const COOLDOWN_FACTOR = 10
 
 const pauseAfter = (tookMs: number): number =>
-  Math.min(FULL_REFRESH.most, Math.max(FULL_REFRESH.least, tookMs / FULL_REFRESH.share))
+  Math.min(FULL_REFRESH.max, Math.max(FULL_REFRESH.min, tookMs / FULL_REFRESH.share))
 
 /**
  * Refreshes a host's overview entry when its record changes, and everything after an event or periodically.
@@ -27,11 +27,11 @@ export const startRefreshLoop = (
   { state: fleet, listen, log }: Pick<Context, 'state' | 'listen' | 'log'>,
   refresh: Refresh,
 ): (() => void) => {
-  const due = { isWhole: true, hosts: new Set<HostId>() }
+  const due = { isFull: true, hosts: new Set<HostId>() }
   const state = { isOn: true, isBusy: false, seq: 0, timer: undefined as NodeJS.Timeout | undefined }
   const refreshOnce = async (): Promise<number> => {
-    const [{ isWhole: isFull, hosts }, began, before] = [due, performance.now(), state.seq]
-    Object.assign(due, { isWhole: false, hosts: new Set() })
+    const [{ isFull, hosts }, began, before] = [due, performance.now(), state.seq]
+    Object.assign(due, { isFull: false, hosts: new Set() })
     try {
       state.seq = (await refresh(isFull ? undefined : hosts)).seq
     } catch (error) {
@@ -41,14 +41,14 @@ export const startRefreshLoop = (
       clearTimeout(state.timer)
       state.timer = setTimeout(requestFullRefresh, pauseAfter(performance.now() - began)).unref()
     }
-    const minMs = Math.min(FULL_REFRESH.most, Math.floor(performance.now() - began) * COOLDOWN_FACTOR)
+    const minMs = Math.min(FULL_REFRESH.max, Math.floor(performance.now() - began) * COOLDOWN_FACTOR)
     if (state.seq !== before) return Math.max(minMs, COOLDOWN_MS.change)
-    return Math.max(minMs, isFull ? COOLDOWN_MS.whole : 0)
+    return Math.max(minMs, isFull ? COOLDOWN_MS.full : 0)
   }
   const work = async (): Promise<void> => {
     if (state.isBusy) return
     state.isBusy = true
-    while (state.isOn && (due.isWhole || due.hosts.size > 0)) {
+    while (state.isOn && (due.isFull || due.hosts.size > 0)) {
       const cooldownMs = await refreshOnce()
       if (cooldownMs > 0) await wait(cooldownMs, null, { ref: false })
     }
@@ -58,7 +58,7 @@ export const startRefreshLoop = (
   // to its callers.
   const wake = (): void => void setImmediate(() => void work())
   const requestFullRefresh = (): void => {
-    due.isWhole = true
+    due.isFull = true
     wake()
   }
   const onHost = (id: HostId): void => {

@@ -14,6 +14,7 @@ import { memoizeByIdentity } from '../../system/memoize.ts'
 
 // A cluster is steady while no run has touched it lately and all its hosts report on time. Its view and
 // conditions then depend on what the hosts report, and not on when.
+
 /** A run excuses faults for up to two minutes after its end. */
 const AFTER_RUN_MS = 180_000
 /** The limit of the condition ClockSynchronized is a multiple of this. */
@@ -43,11 +44,7 @@ const clockStepOf = ({ live }: FleetState, id: HostId): number | null => {
  * Lists what a steady cluster's hosts contribute to its view and conditions, without the times of their
  * reports. Returns null if the cluster isn't steady at `now`, or the fleet is too small to need this.
  */
-const steadySourcesOf = (
-  state: FleetState,
-  cluster: ClusterRow,
-  now: Time,
-): readonly unknown[] | null => {
+const steadySourcesOf = (state: FleetState, cluster: ClusterRow, now: Time): readonly unknown[] | null => {
   if (recheckIntervalOf(state) === 0 || !isAtRest(state, cluster, now)) return null
   const { roles } = cluster.resolved
   const [sources, reports]: [unknown[], StoredFacts[]] = [[], []]

@@ -1,8 +1,20 @@
-import { type ClusterResponse, displayedK3sVersion, type HostFacts, type HostId, type ResolvedConfig, STALE_AFTER_MS } from '@drover/protocol'
+import {
+  type ClusterResponse,
+  displayedK3sVersion,
+  type Finding,
+  type HostFacts,
+  type HostId,
+  type ResolvedConfig,
+  STALE_AFTER_MS,
+} from '@drover/protocol'
 import { apiUrl } from '../../core/api-url.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { confirmedNodeLookup, newestServerReportAt, type NodeLookup } from '../../fleet/state/confirmed-node.ts'
+import {
+  confirmedNodeLookup,
+  newestServerReportAt,
+  type NodeLookup,
+} from '../../fleet/state/confirmed-node.ts'
 import { type ObservedCluster, observedClusterOf, plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import { type FleetState, isHostOnline } from '../../fleet/state/fleet-state.ts'
 import { addonsView } from './addons.ts'
@@ -94,6 +106,21 @@ const reasonsView = memoizeByIdentity((why: ResolvedConfig['why']): ClusterRespo
 const apiStateOf = (api: ObservedCluster['api'], now: number): ClusterResponse['api'] =>
   api !== undefined && now - api.seenAt <= STALE_AFTER_MS.host ? api.value : 'unknown'
 
+type Inspection = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
+  readonly addons: NonNullable<ClusterResponse['addons']>
+  readonly problems: readonly Finding[]
+}
+
+/** Returns the status of a cluster's schedules, etcd and add-ons as of `now` (ms), and its problems. */
+export const inspectCluster = (state: FleetState, cluster: ClusterRow, now: number): Inspection => {
+  const status = {
+    schedules: schedulesView(state, cluster, now),
+    etcd: etcdView(state, cluster, now),
+    addons: addonsView(state, cluster),
+  }
+  return { ...status, problems: findClusterProblems(state, cluster, { ...status, now }) }
+}
+
 /** Builds a cluster's API response as of `now` (ms). `pending` is the ID of a plan that awaits approval. */
 export const clusterView = (
   state: FleetState,
@@ -105,9 +132,7 @@ export const clusterView = (
   const round = state.plans.get(cluster.name)
   const since = state.waiting.get(cluster.name)
   const api = newestServerReportAt(state, cluster) === null ? undefined : observation.api
-  const schedules = schedulesView(state, cluster, now)
-  const etcd = etcdView(state, cluster, now)
-  const addons = addonsView(state, cluster)
+  const { schedules, etcd, addons, problems } = inspectCluster(state, cluster, now)
   return {
     name: cluster.name as ClusterResponse['name'],
     spec: cluster.spec,
@@ -129,11 +154,9 @@ export const clusterView = (
     run: (state.runs.get(cluster.name)?.id ?? null) as ClusterResponse['run'],
     pending: pending as ClusterResponse['pending'],
     waits: (round?.waits ?? []).map((wait) => waitView(state, wait, since?.get(wait.key) ?? null)),
-    findings: [
-      ...(round?.findings ?? []),
-      ...findClusterProblems(state, cluster, { schedules, etcd, addons, now }),
-      ...findRefusedBackupUploads(state, cluster),
-    ].map((finding) => findingView(state, finding)),
+    findings: [...(round?.findings ?? []), ...problems, ...findRefusedBackupUploads(state, cluster)].map(
+      (finding) => findingView(state, finding),
+    ),
     createdAt: cluster.createdAt,
   }
 }

@@ -1,4 +1,18 @@
-import { canonicalAddress, cidrContains, FIREWALL_SOURCES, type FirewallFact, type FirewallSource, formatMessage, type HostId, type HostResponse, type NetworkPath, parseCidr, type PortsResponse, type Role, type RouteResponse } from '@drover/protocol'
+import {
+  canonicalAddress,
+  cidrContains,
+  FIREWALL_SOURCES,
+  type FirewallFact,
+  type FirewallSource,
+  formatMessage,
+  type HostId,
+  type HostResponse,
+  type NetworkPath,
+  parseCidr,
+  type PortsResponse,
+  type Role,
+  type RouteResponse,
+} from '@drover/protocol'
 import type { PortOpening } from '../../core/planner/firewall/cluster-ports.ts'
 import { hostPortOpenings, portOpeningsOf } from '../../core/planner/firewall/openings.ts'
 import { desiredFirewall, firewallMembersOf } from '../../core/planner/firewall/ruleset.ts'

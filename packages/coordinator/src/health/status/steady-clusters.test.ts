@@ -4,14 +4,14 @@ import { useHealth, failing } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { beforeEach, expect, it, vi } from 'vitest'
-import { currentConditions } from '../cluster-health.ts'
+import { currentHealth } from '../cluster-health.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
 
 const fixture = useSite()
 const health = useHealth(fixture)
 
 const evaluate = async () => {
-  const [current] = await currentConditions(fixture.coordinator.context, ['home'])
+  const [current] = await currentHealth(fixture.coordinator.context, ['home'])
   if (current === undefined) throw new Error('no cluster')
   return current
 }

@@ -122,25 +122,25 @@ type Doc = {
 
 const transformObject: SwaggerTransformObject = (document) => {
   const emitted = emit(document) as unknown as Doc
-  const whole = mergeDuplicateSchemas(
+  const merged = mergeDuplicateSchemas(
     JSON.stringify(withExtensibleResponses(emitted, [...ALWAYS_KEPT_SCHEMAS, 'Problem'])),
   )
   return withoutUnused({
-    ...whole,
-    paths: describeRoutes(whole.paths),
+    ...merged,
+    paths: describeRoutes(merged.paths),
   }) as unknown as ReturnType<SwaggerTransformObject>
 }
 
 /** Merges each schema's input and output versions when they are identical. */
-const mergeDuplicateSchemas = (whole: string): Doc => {
-  const { schemas } = (JSON.parse(whole) as Doc).components
+const mergeDuplicateSchemas = (json: string): Doc => {
+  const { schemas } = (JSON.parse(json) as Doc).components
   const text = (name: string): string =>
     JSON.stringify(schemas[name]).replaceAll(/(#\/components\/schemas\/\w+?)Input"/g, '$1"')
   const duplicates = Object.keys(schemas).filter(
     (name) => `${name}Input` in schemas && text(name) === text(`${name}Input`),
   )
   const merged = JSON.parse(
-    duplicates.reduce((all, name) => all.replaceAll(`schemas/${name}Input"`, `schemas/${name}"`), whole),
+    duplicates.reduce((all, name) => all.replaceAll(`schemas/${name}Input"`, `schemas/${name}"`), json),
   ) as Doc
   for (const name of duplicates) delete merged.components.schemas[`${name}Input`]
   return merged
