@@ -9,7 +9,7 @@ import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/script
 import { failing, useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { patchState } from '../fleet/state/patch-state.ts'
 
 type HealthByHost = Readonly<Record<string, ReportedFacts['health']>>
 
