@@ -7,7 +7,7 @@ import { backupPathOf } from '@drover/protocol/backups'
 import { openOwnBackups } from '../../packages/coordinator/src/backups/targets/own-backups.ts'
 import { createS3Client } from '../../packages/coordinator/src/backups/targets/s3/client.ts'
 import { bodyOfText, listUploads } from '../../packages/coordinator/src/backups/targets/s3/put-object.ts'
-import type { S3Options } from '../../packages/coordinator/src/backups/targets/s3/s3-store.ts'
+import { createS3Store, type S3Options } from '../../packages/coordinator/src/backups/targets/s3/s3-store.ts'
 import { testTarget } from '../../packages/coordinator/src/backups/targets/manage-targets.ts'
 import { uploadOfBytes } from '../../packages/coordinator/src/backups/targets/upload.ts'
 import { newManifestKeys, writeTestArchive } from '../kit/coordinator/archives.ts'
@@ -24,8 +24,8 @@ const TWO_PARTS = 6_000_000
 
 const archiveOf = (s3: S3Fixture, bytes: number) =>
   writeTestArchive(s3.folder, keys, { data: randomBytes(bytes) })
-const test = (s3: S3Fixture, change?: Partial<S3Options>) =>
-  testTarget({ kind: 's3', ...s3.options(change) }, signal)
+const test = async (s3: S3Fixture, change?: Partial<S3Options>) =>
+  testTarget(createS3Store(s3.options(change)), signal)
 const unfinished = (s3: S3Fixture) => listUploads(createS3Client(s3.options()), '', signal)
 
 const testUploads = (s3: S3Fixture): void => {

@@ -68,7 +68,7 @@ export const createSimUploads = (host: SimHost): Pick<NetWriter, 'uploaded' | 'u
         from: order.host,
         headers,
         body: Readable.from([sealed]),
-        onWhole: () => undefined,
+        onComplete: () => undefined,
       }),
     )
     sim.note(`${machine.name} has uploaded a snapshot`)

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { type RetentionPolicy, targetKindOf, type TargetResponse } from '@drover/protocol/backups'
+import { type RetentionPolicy, targetLabelOf, type TargetResponse } from '@drover/protocol/backups'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import { addTargetOptions, newTargetOf, targetChangeOf, type TargetOptions } from '../input/target-options.ts'
@@ -67,7 +67,7 @@ const addCommand = (group: Command, io: Io): void =>
         io,
         { target, notes },
         textOf([
-          `Added the ${targetKindOf(url) === 's3' ? 'S3' : 'folder'} target ${name}. ${scopeOf(target)}`,
+          `Added the ${targetLabelOf(url)} target ${name}. ${scopeOf(target)}`,
           ...notes,
           'To follow the uploads: drover backup target list',
         ]),

@@ -159,7 +159,7 @@ export const newTargetOf = async (
   target: { readonly name: string; readonly url: string },
   options: TargetOptions,
 ) => {
-  if (targetKindOf(target.url) === 'folder')
+  if (targetKindOf(target.url) !== 's3')
     return validated(NewTargetSchema, { ...target, ...(await settingsOf(io, options)) })
   const settings = await settingsOf(io, { ...options, credentialsFromEnv: true })
   return validated(NewTargetSchema, { ...target, ...s3AddressFromEnv(process.env), ...settings })

@@ -7,6 +7,7 @@ import { wakeTask } from '../fleet/state/tasks.ts'
 import { supersedeOnNewerBackup } from '../fleet/leadership/supersede.ts'
 import { assertMayPrune, pruneTarget, type PruneTargetDeps } from './targets/prune-targets.ts'
 import { clustersIn, type RetentionScope, retentionView, targetsIn } from './retention-view.ts'
+import { withTimeLimit } from '../system/time-limit.ts'
 
 type Deps = PruneTargetDeps & Pick<Context, 'backups' | 'uploads' | 'dataDir'>
 
@@ -29,17 +30,14 @@ const pruneLocations = async (
   const includes = ({ cluster }: BackupManifest): boolean =>
     scope.cluster === undefined || (cluster !== null && cluster.uid === uid)
   const isAll = scope.cluster === undefined && scope.target === undefined
-  const work = Promise.all([
+  const work: Promise<unknown> = Promise.all([
     ...clustersIn(context, scope).map((cluster) => pruneBackups(context, cluster).catch(record(null))),
     ...(isAll ? [pruneCoordinatorBackups(context).catch(record(null))] : []),
     ...targetsIn(context, scope).map(({ name }) =>
       pruneTarget(context, name, { signal: stop.signal, includes }).catch(record(name)),
     ),
   ])
-  const late = Promise.withResolvers<void>()
-  const timer = setTimeout(late.resolve, TIME_LIMIT_MS)
-  await Promise.race([work, late.promise])
-  clearTimeout(timer)
+  await withTimeLimit(work, TIME_LIMIT_MS, () => undefined)
   stop.abort()
   return errors
 }

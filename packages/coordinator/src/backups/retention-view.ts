@@ -1,24 +1,21 @@
-import { DroverError } from '@drover/protocol'
 import { backupTimeOf, type RetentionEntry, type RetentionPolicy } from '@drover/protocol/backups'
 import { judgeCoordinatorBackups } from './archives/coordinator-backups.ts'
 import { judgeBackups } from './snapshots/prune-backups.ts'
 import type { Context } from '../fleet/context.ts'
 import type { CopyVerdict } from '../core/backups/copy-retention.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { judgeTarget, listTargets, type Target } from './targets/prune-targets.ts'
+import { judgeTarget } from './targets/select-uploads.ts'
+import { listTargets, type TargetLocation } from '../fleet/state/backup-index.ts'
+import { unknownTarget } from './targets/manage-targets.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
 /** Without `target`, it covers all targets and the coordinator's disk. */
 export type RetentionScope = { readonly cluster?: string | undefined; readonly target?: string | undefined }
 
-export const targetsIn = (context: Deps, { target }: RetentionScope): readonly Target[] => {
-  const targets = listTargets(context).filter(({ name }) => (target ?? name) === name)
-  if (target !== undefined && targets.length === 0)
-    throw new DroverError(
-      'resource.unknown',
-      `there is no backup target ${target}: see drover backup target list`,
-    )
+export const targetsIn = (context: Deps, { target }: RetentionScope): readonly TargetLocation[] => {
+  const targets = listTargets(context.state).filter(({ name }) => (target ?? name) === name)
+  if (target !== undefined && targets.length === 0) throw unknownTarget(target)
   return targets
 }
 
@@ -28,7 +25,7 @@ export const clustersIn = ({ state }: Deps, { cluster, target }: RetentionScope)
 const entryOf = (
   { state }: Deps,
   { manifest, isKept, reasons }: CopyVerdict,
-  target?: Target,
+  target?: TargetLocation,
 ): RetentionEntry => {
   const { id, bytes, cluster } = manifest
   const removal = target?.isLocked?.(manifest) === true ? 'locked' : 'remove'

@@ -49,9 +49,12 @@ export {
   NewTargetSchema,
   S3EndpointSchema,
   S3RegionSchema,
+  TARGET_KINDS,
   type TargetChange,
   TargetChangeSchema,
+  type TargetKind,
   targetKindOf,
+  targetLabelOf,
   type TargetResponse,
   TargetUrlSchema,
 } from './target.ts'

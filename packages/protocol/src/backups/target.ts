@@ -6,19 +6,29 @@ import { S3CredentialsSchema } from './s3-credentials.ts'
 export const DEFAULT_TARGET_RETENTION: RetentionPolicy = { last: 8, daily: 7, weekly: 4, monthly: 6 }
 export const MIN_TARGET_BYTES_PER_SECOND = 50_000
 
-const S3_URL = /^s3:\/\/[A-Za-z0-9][\w.-]{1,254}(?:\/[^/\p{Cc}]+)*\/?$/u
-/** The characters that are left out would need escaping in a shell or in a systemd unit. */
-const FOLDER = /^(?:\/[^/\p{Cc}'"\\%]+)+\/?$/u
+/** The kinds of target, furthest from the coordinator first. Each except `folder` is the scheme of its URLs. */
+export const TARGET_KINDS = ['s3', 'folder'] as const
+export type TargetKind = (typeof TARGET_KINDS)[number]
+
+const FORMS: Readonly<Record<TargetKind, { readonly label: string; readonly url: RegExp }>> = {
+  s3: { label: 'S3', url: /^s3:\/\/[A-Za-z0-9][\w.-]{1,254}(?:\/[^/\p{Cc}]+)*\/?$/u },
+  // The characters that are left out would need escaping in a shell or in a systemd unit.
+  folder: { label: 'folder', url: /^(?:\/[^/\p{Cc}'"\\%]+)+\/?$/u },
+}
+
+export const targetKindOf = (url: string): TargetKind =>
+  TARGET_KINDS.find((kind) => kind !== 'folder' && url.startsWith(`${kind}://`)) ?? 'folder'
+
+/** Names a target's kind in messages. */
+export const targetLabelOf = (url: string): string => FORMS[targetKindOf(url)].label
 
 export const TargetUrlSchema = z
   .string()
   .max(700)
   .refine(
-    (url) => (S3_URL.test(url) || FOLDER.test(url)) && !/\/\.\.?(?:\/|$)/.test(url),
+    (url) => FORMS[targetKindOf(url)].url.test(url) && !/\/\.\.?(?:\/|$)/.test(url),
     'must be s3://BUCKET/PREFIX, or the absolute path of a folder',
   )
-
-export const targetKindOf = (url: string): 's3' | 'folder' => (url.startsWith('s3://') ? 's3' : 'folder')
 
 export const S3EndpointSchema = z
   .string()

@@ -40,9 +40,9 @@ export const backupHandlers: Handlers<'copy'> = {
     const { raw, headers, body } = request
     // Once the upload is complete, disable the socket's idle timeout, because no data flows while the
     // coordinator verifies the upload and writes its archive.
-    const onWhole = (): void => void raw.socket.setTimeout(0)
+    const onComplete = (): void => void raw.socket.setTimeout(0)
     return context.uploads.runExclusive(snapshot, raw, () =>
-      receiveBackupUpload(context, snapshot, { from: order.host, headers, body, onWhole }),
+      receiveBackupUpload(context, snapshot, { from: order.host, headers, body, onComplete }),
     )
   },
 

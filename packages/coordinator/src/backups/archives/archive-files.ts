@@ -1,17 +1,11 @@
 import { createHash, randomUUID } from 'node:crypto'
 import { createReadStream, createWriteStream } from 'node:fs'
-import { mkdir, rename, rm } from 'node:fs/promises'
+import { mkdir, rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { identityToRecipient } from 'age-encryption'
 import { DroverError } from '@drover/protocol'
-import {
-  ARCHIVE_SUFFIX,
-  type BackupManifest,
-  backupTimeOf,
-  MANIFEST_SUFFIX,
-  type SignedManifest,
-} from '@drover/protocol/backups'
+import { type BackupManifest, backupTimeOf, type SignedManifest } from '@drover/protocol/backups'
 import { writeFileDurably } from '@drover/protocol/node'
 import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/partial-uploads.ts'
 import type { LocalArchive } from '../../fleet/state/archives.ts'
@@ -19,6 +13,7 @@ import { decryptAge, encryptAge } from './age.ts'
 import { coordinatorAgeIdentity, installationIdOf } from './archive-keys.ts'
 import { type ManifestKeys, signManifest } from './signed-manifest.ts'
 import { type ArchiveFile, readTar, writeTar } from './tar-stream.ts'
+import { filePairAt, manifestPathOf } from '../../core/backups/file-pair.ts'
 
 const MIB = 1_048_576
 
@@ -27,10 +22,15 @@ export async function* streamFile(path: string): AsyncGenerator<Uint8Array> {
   yield* createReadStream(path, { highWaterMark: MIB }) as AsyncIterable<Uint8Array>
 }
 
+export type Checksum = { readonly bytes: number; readonly sha256: string }
+
+export const isDamage = (error: unknown): boolean =>
+  error instanceof DroverError && error.code === 'copy.damaged'
+
 /** Passes an encrypted archive through, and throws `copy.damaged` unless it is the one in the manifest. */
 export async function* checkArchiveBytes(
   source: AsyncIterable<Uint8Array>,
-  { bytes, sha256 }: Pick<BackupManifest, 'bytes' | 'sha256'>,
+  { bytes, sha256 }: Checksum,
 ): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256')
   let seen = 0
@@ -46,6 +46,27 @@ export async function* checkArchiveBytes(
     throw new DroverError('copy.damaged', "the backup doesn't have the checksum in its manifest")
 }
 
+/** Reads a stream to its end, and returns whether it has the expected size and hash. */
+export const hasChecksum = async (
+  source: AsyncIterable<Uint8Array>,
+  expected: Checksum,
+): Promise<boolean> => {
+  try {
+    for await (const chunk of checkArchiveBytes(source, expected)) void chunk
+    return true
+  } catch (error) {
+    if (isDamage(error)) return false
+    throw error
+  }
+}
+
+/** False also if the file can't be examined. */
+export const hasSize = (path: string, bytes: number): Promise<boolean> =>
+  stat(path).then(
+    ({ size }) => size === bytes,
+    () => false,
+  )
+
 /** Writes an archive under a temporary name, then gives it its name, and writes its manifest last. */
 const storeIn = async (
   folder: string,
@@ -57,10 +78,10 @@ const storeIn = async (
   try {
     await pipeline(source, createWriteStream(partial, { mode: 0o600, flush: true, highWaterMark: MIB }))
     const signed = manifestOfWritten()
-    const base = join(folder, signed.manifest.id)
-    await rename(partial, base + ARCHIVE_SUFFIX)
-    writeFileDurably(base + MANIFEST_SUFFIX, signed.text)
-    return { ...signed, path: base + ARCHIVE_SUFFIX }
+    const [path, manifestPath] = filePairAt(join(folder, signed.manifest.id))
+    await rename(partial, path)
+    writeFileDurably(manifestPath, signed.text)
+    return { ...signed, path }
   } finally {
     await rm(partial, { force: true })
   }
@@ -107,9 +128,6 @@ export const writeArchive = async (
   })
 }
 
-export const manifestPathOf = (archive: string): string =>
-  archive.slice(0, -ARCHIVE_SUFFIX.length) + MANIFEST_SUFFIX
-
 /** Deletes a backup's files, the manifest first. */
 export const removeArchive = async ({ path }: Pick<LocalArchive, 'path'>): Promise<void> => {
   await rm(manifestPathOf(path), { force: true })
@@ -125,3 +143,9 @@ export const readArchive = (
   manifest: BackupManifest,
   identities: readonly string[],
 ): AsyncGenerator<ArchiveFile> => readTar(decryptAge(checkArchiveBytes(source, manifest), identities))
+
+/** Like {@link readArchive}, for an archive on this disk and with the coordinator's own key. */
+export const readLocalArchive = (
+  { path, manifest }: LocalArchive,
+  { kek }: Pick<ManifestKeys, 'kek'>,
+): AsyncGenerator<ArchiveFile> => readArchive(streamFile(path), manifest, [coordinatorAgeIdentity(kek)])

@@ -51,8 +51,8 @@ const isDue = async (context: Context, progress: Progress, revision: string): Pr
   if (saved.revision === revision) return false
   const since = unsaved?.since ?? now
   progress.unsaved = { revision, since }
-  const hasSettled = unsaved?.revision === revision || now - since >= MAX_DEBOUNCE_MS
-  return hasSettled && now - saved.at >= MIN_GAP_MS + (await readDatabaseBytes(context)) / 1000
+  const hasPaused = unsaved?.revision === revision || now - since >= MAX_DEBOUNCE_MS
+  return hasPaused && now - saved.at >= MIN_GAP_MS + (await readDatabaseBytes(context)) / 1000
 }
 
 /** Lets the next start use the staged signing key, once a backup that holds it is in another location. */

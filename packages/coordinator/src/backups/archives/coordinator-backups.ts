@@ -1,9 +1,9 @@
-import { mkdir, stat } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import type { Context } from '../../fleet/context.ts'
 import { type CopyVerdict, judgeCopies } from '../../core/backups/copy-retention.ts'
 import type { LocalArchive } from '../../fleet/state/archives.ts'
 import { describeSpaceShortage } from '../../system/free-space.ts'
-import { removeArchive } from './archive-files.ts'
+import { hasSize, removeArchive } from './archive-files.ts'
 import { lastWrittenFirst, listArchives, removeUnfinishedArchives } from './list-archives.ts'
 
 type Deps = Pick<Context, 'state' | 'dataDir'>
@@ -29,11 +29,7 @@ const remove = async ({ state }: Deps, archive: LocalArchive): Promise<void> => 
   state.coordinatorBackups.delete(archive.manifest.id)
 }
 
-const isComplete = ({ path, manifest }: LocalArchive): Promise<boolean> =>
-  stat(path).then(
-    ({ size }) => size === manifest.bytes,
-    () => false,
-  )
+const isComplete = ({ path, manifest }: LocalArchive): Promise<boolean> => hasSize(path, manifest.bytes)
 
 /** Finds the coordinator's own backups at startup. */
 export const loadCoordinatorBackups = async (

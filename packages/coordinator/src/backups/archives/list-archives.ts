@@ -1,9 +1,9 @@
 import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DroverError } from '@drover/protocol'
-import { ARCHIVE_SUFFIX, MANIFEST_SUFFIX } from '@drover/protocol/backups'
 import type { LocalArchive } from '../../fleet/state/archives.ts'
 import { type ManifestKeys, verifyOwnManifest } from './signed-manifest.ts'
+import { archivePathOf } from '../../core/backups/file-pair.ts'
 
 export type ArchiveListDeps = {
   readonly keys: ManifestKeys
@@ -20,11 +20,11 @@ export const listArchives = async (
 ): Promise<readonly LocalArchive[]> => {
   const archives: LocalArchive[] = []
   for (const entry of await readdir(folder, { withFileTypes: true })) {
-    if (entry.isDirectory() || !entry.name.endsWith(MANIFEST_SUFFIX)) continue
     const path = join(folder, entry.name)
+    const archive = archivePathOf(path)
+    if (entry.isDirectory() || archive === null) continue
     try {
-      const signed = verifyOwnManifest(await readFile(path, 'utf8'), keys)
-      archives.push({ ...signed, path: path.slice(0, -MANIFEST_SUFFIX.length) + ARCHIVE_SUFFIX })
+      archives.push({ ...verifyOwnManifest(await readFile(path, 'utf8'), keys), path: archive })
     } catch (error) {
       if (!(error instanceof DroverError)) throw error
       log.warn({}, `ignoring ${path}: ${error.message}`)

@@ -2,10 +2,8 @@ import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { DroverError } from '@drover/protocol'
 import { CLUSTER_ARCHIVE_FILES } from '@drover/protocol/backups'
-import { readArchive, saveArchive, streamFile } from '../archives/archive-files.ts'
-import { coordinatorAgeIdentity } from '../archives/archive-keys.ts'
+import { readLocalArchive, saveArchive } from '../archives/archive-files.ts'
 import { verifyOwnManifest } from '../archives/signed-manifest.ts'
-import type { ArchiveFile } from '../archives/tar-stream.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { LocalArchive } from '../../fleet/state/archives.ts'
 import type { DrillSource, OpenedBackup } from '../../fleet/state/drills.ts'
@@ -13,9 +11,6 @@ import type { DrillSource, OpenedBackup } from '../../fleet/state/drills.ts'
 type Deps = Pick<Context, 'keys'>
 
 const MAX_TOKEN_BYTES = 4096
-
-const filesOf = ({ keys }: Deps, { path, manifest }: LocalArchive): AsyncGenerator<ArchiveFile> =>
-  readArchive(streamFile(path), manifest, [coordinatorAgeIdentity(keys.kek)])
 
 const snapshotFileOf = ({ manifest }: LocalArchive): string =>
   CLUSTER_ARCHIVE_FILES[manifest.cluster?.snapshot.datastore ?? 'sqlite']
@@ -41,7 +36,7 @@ export const openBackup = async (
       ? { ...signed, path: source.backup.path }
       : await saveArchive(folder, signed, source.location.read(signed.manifest, limit))
   let [token, hasSnapshot] = ['', false]
-  for await (const { path, size, data } of filesOf(context, archive)) {
+  for await (const { path, size, data } of readLocalArchive(archive, context.keys)) {
     signal.throwIfAborted()
     if (path === CLUSTER_ARCHIVE_FILES.token && size <= MAX_TOKEN_BYTES)
       token = (await text(Readable.from(data))).trim()
@@ -53,6 +48,6 @@ export const openBackup = async (
 
 /** Decrypts the snapshot in an archive as a stream. The host checks it against the checksum in its order. */
 export async function* streamSnapshot(context: Deps, archive: LocalArchive): AsyncGenerator<Uint8Array> {
-  for await (const { path, data } of filesOf(context, archive))
+  for await (const { path, data } of readLocalArchive(archive, context.keys))
     if (path === snapshotFileOf(archive)) yield* data
 }

@@ -10,7 +10,7 @@ import {
 import { backupSeriesOf, COORDINATOR_SERIES } from '@drover/protocol/backups'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
-import { localArchives } from '../../fleet/state/archives.ts'
+import { hostLocationKey, localArchives } from '../../fleet/state/archives.ts'
 import { type FleetState, hostByName } from '../../fleet/state/fleet-state.ts'
 import { HOST_COPIES_TASK } from '../../fleet/state/host-copies.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -95,7 +95,7 @@ const hostsOf = (state: FleetState): BackupHosts['hosts'] => {
     .filter(([host, { usedBytes }]) => duties.has(host) || usedBytes > 0)
     .map(([host, { usedBytes, release, listedAt }]) => {
       const clusters = (duties.get(host) ?? []).map(({ cluster }) => cluster)
-      const location = state.backupLocations.get(`host/${host}`)
+      const location = state.backupLocations.get(hostLocationKey(host))
       return {
         name: hostNameOf(state, host),
         storesCoordinator: clusters.includes(null),

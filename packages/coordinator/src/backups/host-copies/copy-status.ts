@@ -5,6 +5,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { problemsWithSeries } from '../../fleet/state/host-copies.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { unreachableMessage } from './locations.ts'
+import { hostLocationKey } from '../../fleet/state/archives.ts'
 
 /** Only the recovery key opens the coordinator's own backup on another machine. */
 export const isCopyable = ({ manifest }: SignedManifest): boolean =>
@@ -62,7 +63,8 @@ export const hostCopyStatusOf = (
     return { isPossible, holders: [], missing: blockedMessage(state, blocked) }
   }
   const holders = chosen.filter(
-    (host) => state.backupLocations.get(`host/${host}`)?.copies.has(newest?.manifest.id ?? '') === true,
+    (host) =>
+      state.backupLocations.get(hostLocationKey(host))?.copies.has(newest?.manifest.id ?? '') === true,
   )
   const lacking = chosen.find((host) => !holders.includes(host))
   const missing =

@@ -1,6 +1,6 @@
 import { createMessage, formatMessage, type HostId, type Message } from '@drover/protocol'
 import { COORDINATOR_SERIES } from '@drover/protocol/backups'
-import type { BackupLocation } from '../../fleet/state/archives.ts'
+import { type BackupLocation, hostLocationKey } from '../../fleet/state/archives.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { type CopyHolder, type ProblemScope, standingOf } from '../../fleet/state/host-copies.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -64,7 +64,7 @@ export const publishLocations = (
     const isUsed = pass.duties.get(host)?.some((series) => pass.copyable.has(series)) === true
     if (isUsed || holder.copies.size > 0)
       backupLocations.set(
-        `host/${host}`,
+        hostLocationKey(host),
         locationOf(context, pass, { host, holder, isLocal: local.has(host) }),
       )
   }

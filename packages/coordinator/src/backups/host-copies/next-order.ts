@@ -9,7 +9,7 @@ import {
 import { replacesCopy } from '../../core/backups/copy-retention.ts'
 import { type CopyChange, planCopyChange } from '../../core/host-copies/plan-copy-change.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
-import type { LocalArchive } from '../../fleet/state/archives.ts'
+import { hostLocationKey, type LocalArchive } from '../../fleet/state/archives.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import {
   type CopyHolder,
@@ -132,7 +132,7 @@ const isSafeElsewhere = ({ state }: CopyPass, series: string, copies: readonly H
       ({ manifest }) => backupSeriesOf(manifest) === series && credibleTimeOf(manifest) >= newest,
     )
   return holders.length > 0
-    ? holders.every((host) => isAsNew(`host/${host}`))
+    ? holders.every((host) => isAsNew(hostLocationKey(host)))
     : [...state.backupLocations].some(([key, { kind }]) => kind !== 'host' && isAsNew(key))
 }
 

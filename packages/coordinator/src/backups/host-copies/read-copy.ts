@@ -4,7 +4,7 @@ import { PassThrough } from 'node:stream'
 import { setTimeout as wait } from 'node:timers/promises'
 import { createMessage, DroverError, type HostId } from '@drover/protocol'
 import { type BackupManifest, backupPathOf } from '@drover/protocol/backups'
-import { checkArchiveBytes } from '../archives/archive-files.ts'
+import { checkArchiveBytes, isDamage } from '../archives/archive-files.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { CopyReceiver } from '../../fleet/state/host-copies.ts'
@@ -34,7 +34,7 @@ const createReceiver = (stream: PassThrough, total: number, over: AbortSignal): 
   }
 }
 
-/** Rejects when the order ends before the whole copy has arrived. */
+/** Rejects when the order ends before the complete copy has arrived. */
 const watchOrder = async (
   context: CopyOrderDeps,
   { id, stream }: { readonly id: string; readonly stream: PassThrough },
@@ -84,8 +84,7 @@ export async function* readCopyFromHost(
       )
     yield* checkArchiveBytes(stream as AsyncIterable<Uint8Array>, backup)
   } catch (error) {
-    if (error instanceof DroverError && error.code === 'copy.damaged')
-      recordFalseCopy(context, host, params.path)
+    if (isDamage(error)) recordFalseCopy(context, host, params.path)
     throw error
   } finally {
     state.hostCopies.receivers.delete(params.reader)

@@ -99,9 +99,9 @@ const recordRead = (context: Deps, ended: Ended, result: unknown): boolean => {
   const parsed = STEPS['copies.read'].result.safeParse(result)
   if (!parsed.success) return false
   const { list, manifests, proofs } = parsed.data
-  const asked = stepParamsOf(order) as StepParams<'copies.read'>
+  const params = stepParamsOf(order) as StepParams<'copies.read'>
   // The first manifest always fits in the report, so its absence means that it is unreadable.
-  const answered = list.copies.filter(({ path }) => path in manifests || path === asked.manifests[0])
+  const answered = list.copies.filter(({ path }) => path in manifests || path === params.manifests[0])
   const fresh: SignedManifest[] = []
   for (const { path, manifest: digest } of answered) {
     const signed = verifiedManifest(context, path, manifests[path] ?? '')
@@ -118,8 +118,8 @@ const recordRead = (context: Deps, ended: Ended, result: unknown): boolean => {
   const isProgress = holder.listedAt === null || fresh.length > 0
   recordList(context, ended, { list, fresh })
   holder.nextListAt = context.now() + (isProgress && holder.unread.length > 0 ? 0 : LIST_INTERVAL_MS)
-  holder.answers = asked.challenges.map((one) => ({ ...one, proof: proofs[one.path] ?? null }))
-  if (asked.challenges.length > 0) holder.nextChallengeAt = context.now() + CHALLENGE_INTERVAL_MS
+  holder.answers = params.challenges.map((one) => ({ ...one, proof: proofs[one.path] ?? null }))
+  if (params.challenges.length > 0) holder.nextChallengeAt = context.now() + CHALLENGE_INTERVAL_MS
   return true
 }
 

@@ -1,10 +1,9 @@
 import type { Snapshot, Time } from '@drover/protocol'
-import { serverTokenFingerprint } from '@drover/protocol/node'
 import type { Context } from '../../fleet/context.ts'
 import { type ClusterIdentity, readClusterIdentities } from '../../store/cluster-identities.ts'
 import { type ClusterRow, readClusters } from '../../store/clusters.ts'
 import type { BackupFile } from '../../store/backups.ts'
-import { readSecret, readSecretIds, secretId } from '../../store/secrets.ts'
+import { readServerTokens } from './write-backup.ts'
 
 type AssignContext = Pick<Context, 'db' | 'keys' | 'log' | 'backups'>
 
@@ -13,17 +12,6 @@ type SameNameClusters = {
   readonly name: string
   readonly present: ClusterRow | undefined
   readonly deleted: readonly ClusterIdentity[]
-}
-
-/** Returns the fingerprints of all server tokens that a cluster has had. */
-const readTokenFingerprints = async (
-  { db, keys }: AssignContext,
-  cluster: string,
-): Promise<ReadonlySet<string>> => {
-  const ids = (await readSecretIds(db)).filter((id) => id.startsWith(secretId(cluster, 'server-token')))
-  return new Set(
-    await Promise.all(ids.map(async (id) => serverTokenFingerprint(await readSecret(db, id, keys.kek)))),
-  )
 }
 
 /**
@@ -41,14 +29,14 @@ const deletedOwner = ({ name, deleted }: SameNameClusters, at: Time): string =>
  */
 const ownerAmong = (
   all: SameNameClusters,
-  fingerprints: ReadonlySet<string>,
+  tokens: ReadonlyMap<string, unknown>,
   files: readonly BackupFile[],
 ) => {
   const { present } = all
   const byToken = Map.groupBy(files, ({ snapshot }) => snapshot.token)
   return ({ token }: Snapshot): string => {
     const firstUse = Math.min(...(byToken.get(token) ?? []).map(({ snapshot }) => snapshot.at))
-    const isPresent = present !== undefined && (fingerprints.has(token) || firstUse >= present.createdAt)
+    const isPresent = present !== undefined && (tokens.has(token) || firstUse >= present.createdAt)
     return isPresent ? present.uid : deletedOwner(all, firstUse)
   }
 }
@@ -59,7 +47,7 @@ const assignUnowned = async (
   files: readonly BackupFile[],
 ): Promise<void> => {
   const { name, present } = all
-  const ownerOf = ownerAmong(all, await readTokenFingerprints(context, name), files)
+  const ownerOf = ownerAmong(all, await readServerTokens(context, name), files)
   const unowned = files.filter(({ uid }) => uid === undefined)
   const copies = unowned.map(({ snapshot }) => ({ ...snapshot, uid: ownerOf(snapshot) }))
   const uid = present?.uid ?? deletedOwner(all, Infinity)
@@ -85,8 +73,8 @@ const assignAfterRollback = async (
   const isMigrated = uid === `${name}.${String(createdAt)}`
   const others = files.filter((file) => file.uid !== uid && file.snapshot.at >= createdAt)
   if (!isMigrated || others.length === 0) return
-  const fingerprints = await readTokenFingerprints(context, name)
-  const own = others.filter(({ snapshot }) => fingerprints.has(snapshot.token))
+  const tokens = await readServerTokens(context, name)
+  const own = others.filter(({ snapshot }) => tokens.has(snapshot.token))
   if (own.length === 0) return
   await context.backups.assign(
     { cluster: name, uid },

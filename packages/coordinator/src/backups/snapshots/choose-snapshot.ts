@@ -82,10 +82,10 @@ const chooseEarlier = (
   cluster: ClusterRow,
   {
     earlier,
-    seeds: restoreHosts,
-  }: { readonly earlier: EarlierClusterBackup; readonly seeds: readonly HostId[] },
+    restoreHosts,
+  }: { readonly earlier: EarlierClusterBackup; readonly restoreHosts: readonly HostId[] },
 ): ChosenSnapshot => {
-  const [found] = restoreCandidatesForBackup(context, { cluster, seeds: restoreHosts }, earlier)
+  const [found] = restoreCandidatesForBackup(context, { cluster, restoreHosts }, earlier)
   if (found === undefined)
     throw new DroverError(
       'resource.conflict',
@@ -106,7 +106,7 @@ export const chooseSnapshot = async (
   { name, onto, earlier }: SnapshotSelector,
 ): Promise<ChosenSnapshot> => {
   const restoreHosts = onto === undefined ? restoreHostsOf(context, cluster) : [onto]
-  if (earlier !== undefined) return chooseEarlier(context, cluster, { earlier, seeds: restoreHosts })
+  if (earlier !== undefined) return chooseEarlier(context, cluster, { earlier, restoreHosts })
   const point = name === null ? await restorePointOf(context, cluster, restoreHosts) : null
   const all = listRestoreCandidates(context, cluster, restoreHosts)
   const choice = { cluster, candidates: all, name, chosen: point }

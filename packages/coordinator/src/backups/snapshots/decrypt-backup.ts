@@ -1,14 +1,15 @@
 import { createHash } from 'node:crypto'
 import {
   BACKUP_FRAME_BYTES,
-  MAX_BACKUP_HEADER_BYTES,
   BACKUP_TAG_BYTES,
   backupFrameAt,
   DroverError,
+  MAX_BACKUP_HEADER_BYTES,
   type Snapshot,
 } from '@drover/protocol'
 import { type BackupDecryptor, createBackupDecryptor } from '@drover/protocol/node'
 import type { EncryptedBackup } from '../../fleet/backup-store.ts'
+import { type ByteReader, createByteReader } from '../archives/byte-reader.ts'
 
 const damagedError = (reason: string): DroverError =>
   new DroverError('copy.damaged', `the backup can't be decrypted: ${reason}`)
@@ -21,10 +22,9 @@ async function* decryptBackupFrames(
   { bytes, data }: EncryptedBackup,
   keys: readonly Uint8Array[],
 ): AsyncGenerator<Uint8Array> {
-  const chunks = data[Symbol.asyncIterator]()
-  const fill = createBufferFiller(chunks)
+  const reader = createByteReader(data)
   try {
-    const start = await fill(new Uint8Array(Math.min(MAX_BACKUP_HEADER_BYTES, bytes)))
+    const start = await fill(reader, new Uint8Array(Math.min(MAX_BACKUP_HEADER_BYTES, bytes)))
     const openers = keys.map((key) => createBackupDecryptor(start, key)).filter((opener) => opener !== null)
     const [{ layout } = { layout: null }] = openers
     if (layout === null) throw damagedError('it has no header')
@@ -36,7 +36,7 @@ async function* decryptBackupFrames(
     sealed.set(start.subarray(layout.head))
     for (let index = 0; index < layout.frames; index += 1) {
       const frame = sealed.subarray(0, backupFrameAt(layout, index).plain + BACKUP_TAG_BYTES)
-      await fill(frame.subarray(filled))
+      await fill(reader, frame.subarray(filled))
       filled = 0
       const plain = decryptFrame(openers, index, frame)
       if (plain === null)
@@ -44,7 +44,7 @@ async function* decryptBackupFrames(
       yield plain
     }
   } finally {
-    await chunks.return?.()
+    await reader.close()
   }
 }
 
@@ -59,28 +59,15 @@ const decryptFrame = (openers: BackupDecryptor[], index: number, sealed: Uint8Ar
   return null
 }
 
-/**
- * Returns a function that fills successive buffers from chunks of any length. It throws `copy.damaged` if the
- * chunks end early.
- */
-const createBufferFiller = (
-  chunks: AsyncIterator<Uint8Array>,
-): ((into: Uint8Array) => Promise<Uint8Array>) => {
-  let rest: Uint8Array = new Uint8Array()
-  return async (into) => {
-    for (let filled = 0; filled < into.length;) {
-      if (rest.length === 0) {
-        const next = await chunks.next()
-        if (next.done === true) throw damagedError('it ends early')
-        rest = next.value
-      }
-      const part = rest.subarray(0, into.length - filled)
-      into.set(part, filled)
-      filled += part.length
-      rest = rest.subarray(part.length)
-    }
-    return into
+/** Fills a buffer, and throws `copy.damaged` if the source ends early. */
+const fill = async (reader: ByteReader, into: Uint8Array): Promise<Uint8Array> => {
+  for (let filled = 0; filled < into.length;) {
+    const part = await reader.some(into.length - filled)
+    if (part.length === 0) throw damagedError('it ends early')
+    into.set(part, filled)
+    filled += part.length
   }
+  return into
 }
 
 /**

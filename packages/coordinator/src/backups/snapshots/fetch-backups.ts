@@ -1,7 +1,6 @@
 import { DroverError } from '@drover/protocol'
 import type { SignedManifest } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
-import { isBackupRetryDue } from '../../core/backups/choose-backups.ts'
 import type { BackupLocation } from '../../fleet/state/archives.ts'
 import {
   type BackupFetch,
@@ -16,6 +15,7 @@ import { readIsDeleted } from './deleted-backups.ts'
 import { importArchive } from './import-archive.ts'
 import type { InstallDeps } from './install-backup.ts'
 import { hasLocalBackup, listRemoteBackups, queueFetch, type RemoteBackup } from './remote-backups.ts'
+import { countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 
 type Deps = InstallDeps & Pick<Context, 'keys' | 'dataDir' | 'log'>
 type Source = { readonly location: BackupLocation; readonly copy: SignedManifest }
@@ -23,7 +23,10 @@ type Source = { readonly location: BackupLocation; readonly copy: SignedManifest
 /** Limits only the fetches that nobody is waiting for. */
 const MAX_RUNNING = 4
 const ENTRY_TTL_MS = 86_400_000
-const NEAREST_FIRST = ['folder', 'host', 's3'] as const
+/** Every other kind of location is off site. */
+const DISTANCES: Partial<Record<BackupLocation['kind'], number>> = { folder: 0, host: 1 }
+
+const distanceOf = ({ kind }: BackupLocation): number => DISTANCES[kind] ?? 2
 
 /** Returns the copies of a snapshot: those in working locations first, then the nearest, then the latest. */
 const sourcesOf = ({ state }: Deps, { uid, snapshot }: BackupFetch): readonly Source[] =>
@@ -37,7 +40,7 @@ const sourcesOf = ({ state }: Deps, { uid, snapshot }: BackupFetch): readonly So
     .toSorted(
       (a, b) =>
         Number(a.location.error !== null) - Number(b.location.error !== null) ||
-        NEAREST_FIRST.indexOf(a.location.kind) - NEAREST_FIRST.indexOf(b.location.kind) ||
+        distanceOf(a.location) - distanceOf(b.location) ||
         b.copy.manifest.createdAt - a.copy.manifest.createdAt,
     )
 
@@ -80,7 +83,7 @@ const runFetch = async (context: Deps, fetch: BackupFetch, signal: AbortSignal):
   fetch.progress.state = 'running'
   const error = await fetchFromAny(context, fetch, signal)
   fetch.progress = { ...fetch.progress, state: error === null ? 'done' : 'failed', error }
-  fetch.attempts = { failed: fetch.attempts.failed + 1, at: context.now() }
+  fetch.attempts = countFailure(fetch.attempts, context.now())
   if (error === null) context.log.info({ cluster }, `fetched the backup of snapshot ${name}`)
   else context.log.warn({ cluster }, `the backup of snapshot ${name} couldn't be fetched: ${error}`)
   wakeTask(context.state, FETCH_BACKUPS_TASK)
@@ -101,7 +104,7 @@ const nextToFetch = (
     ...remote.filter(({ snapshot, isMisdated }) => !isMisdated && snapshot.at > newestAt),
     ...remote.filter(({ isMisdated }) => isMisdated && hasNone),
   ].find(({ uid, snapshot }) =>
-    isBackupRetryDue(state.backupFetches.get(fetchKeyOf(uid, snapshot))?.attempts, now()),
+    isRetryDue('coordinator', state.backupFetches.get(fetchKeyOf(uid, snapshot))?.attempts, now()),
   )
 }
 

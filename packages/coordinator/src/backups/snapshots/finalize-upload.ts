@@ -1,10 +1,11 @@
-import { DroverError, type HostId, createMessage, type Snapshot } from '@drover/protocol'
+import { createMessage, type HostId, type Snapshot } from '@drover/protocol'
 import { backupDecryptionKeys } from '../../hosts/orders/secrets/backup-keys.ts'
 import { decryptSnapshot } from './decrypt-backup.ts'
 import { installBackup, type InstallDeps, keptLegacyFile } from './install-backup.ts'
 import { snapshotProvenanceOf } from './provenance.ts'
 import { companionFilesOf, writeBackupArchive, type WriteBackupDeps } from './write-backup.ts'
 import { backupOwnerOf } from '../../fleet/state/backups.ts'
+import { isDamage } from '../archives/archive-files.ts'
 
 export type FinalizeDeps = InstallDeps & WriteBackupDeps
 
@@ -25,8 +26,7 @@ export const finalizeBackupUpload = async (
   const companions = await companionFilesOf(context, snapshot, uid)
   const written = await writeBackupArchive(context, { snapshot, uid, companions, data }).catch(
     async (error: unknown) => {
-      if (error instanceof DroverError && error.code === 'copy.damaged')
-        await context.backups.removeUpload(upload)
+      if (isDamage(error)) await context.backups.removeUpload(upload)
       throw error
     },
   )

@@ -1,7 +1,8 @@
 import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { DroverError, type Snapshot, SnapshotNameSchema } from '@drover/protocol'
-import { manifestPathOf, removeArchive, streamFile } from '../archives/archive-files.ts'
+import { manifestPathOf } from '../../core/backups/file-pair.ts'
+import { removeArchive, streamFile } from '../archives/archive-files.ts'
 import {
   type ArchiveListDeps,
   lastWrittenFirst,

@@ -3,8 +3,7 @@ import { buffer } from 'node:stream/consumers'
 import { Readable } from 'node:stream'
 import { DroverError } from '@drover/protocol'
 import { CLUSTER_ARCHIVE_FILES as FILES } from '@drover/protocol/backups'
-import { readArchive, streamFile } from '../archives/archive-files.ts'
-import { coordinatorAgeIdentity } from '../archives/archive-keys.ts'
+import { readLocalArchive, streamFile } from '../archives/archive-files.ts'
 import { type ArchiveFile, smallArchiveFile } from '../archives/tar-stream.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { LocalArchive } from '../../fleet/state/archives.ts'
@@ -24,9 +23,6 @@ export const checkArchiveSize = async ({ path, manifest }: LocalArchive): Promis
     )
 }
 
-const filesOf = ({ keys }: Deps, { path, manifest }: LocalArchive): AsyncGenerator<ArchiveFile> =>
-  readArchive(streamFile(path), manifest, [coordinatorAgeIdentity(keys.kek)])
-
 const isDatastore = ({ path }: ArchiveFile): boolean => path === FILES.sqlite || path === FILES.etcd
 
 /** Reads the small files that come before the datastore, without reading the rest of the archive. */
@@ -35,7 +31,7 @@ export const readCompanionFiles = async (
   archive: LocalArchive,
 ): Promise<readonly ArchiveFile[]> => {
   const files: ArchiveFile[] = []
-  for await (const file of filesOf(context, archive)) {
+  for await (const file of readLocalArchive(archive, context.keys)) {
     if (isDatastore(file)) break
     files.push(smallArchiveFile(file.path, await buffer(Readable.from(file.data))))
   }
@@ -66,7 +62,7 @@ async function* datastoreOf(
     return
   }
   await checkArchiveSize(archive)
-  for await (const file of filesOf(context, archive)) if (isDatastore(file)) yield* file.data
+  for await (const file of readLocalArchive(archive, context.keys)) if (isDatastore(file)) yield* file.data
 }
 
 /** Streams the datastore in a stored backup of either format, and throws before its end if it is damaged. */

@@ -63,12 +63,15 @@ export const judgeBackups = (
   const retention = backupRetentionOf(context, cluster, preview)
   const checked = retention.backups.filter(({ checkedAt }) => checkedAt !== undefined)
   const retained = retainedBackups(checked, retention)
-  const holdOn = ({ snapshot, checkedAt }: CachedBackup): readonly RetentionReason[] => {
+  const reasonsToHold = ({ snapshot, checkedAt }: CachedBackup): readonly RetentionReason[] => {
     if (needed.includes(snapshot.name)) return ['restore']
     if (state.backupFetches.get(fetchKeyOf(cluster.uid, snapshot))?.isRequested === true) return ['fetched']
     return checkedAt === undefined ? ['unchecked'] : []
   }
-  return retention.backups.map((backup) => ({ backup, reasons: retained.get(backup) ?? holdOn(backup) }))
+  return retention.backups.map((backup) => ({
+    backup,
+    reasons: retained.get(backup) ?? reasonsToHold(backup),
+  }))
 }
 
 export const prunableBackups = (context: Deps, cluster: ClusterRow): readonly CachedBackup[] =>

@@ -49,19 +49,19 @@ const resumeOffsetOf = (
   return range.from
 }
 
-/** A host's upload of the missing bytes of a backup. `onWhole` is called when the last byte has arrived. */
+/** A host's upload of the missing bytes of a backup. `onComplete` is called when the last byte has arrived. */
 export type BackupUpload = {
   readonly from: HostId
   readonly headers: IncomingHttpHeaders
   readonly body: AsyncIterable<Uint8Array>
-  readonly onWhole: () => void
+  readonly onComplete: () => void
 }
 
 /** Appends the rest of an upload, then verifies and stores the backup. */
 export const receiveBackupUpload = async (
   context: Deps,
   snapshot: Snapshot,
-  { from: host, headers, body, onWhole }: BackupUpload,
+  { from: host, headers, body, onComplete }: BackupUpload,
 ): Promise<BackupUploadStatus> => {
   const progress = await uploadProgressOf(context, snapshot)
   const { total } = progress
@@ -69,7 +69,7 @@ export const receiveBackupUpload = async (
   const bytes = await context.backups.append(snapshot, from, limitLength(body, total - from))
   if (bytes < total)
     throw new DroverError('copy.cut', `the body ended after ${String(bytes)} of ${String(total)} bytes`)
-  onWhole()
+  onComplete()
   await finalizeBackupUpload(context, snapshot, host)
   return { bytes, total, whole: true }
 }

@@ -105,15 +105,17 @@ const isUnreachable = ({ state, now }: Deps, host: HostId): boolean => {
 const reachableRestoreHosts = (context: Deps, cluster: ClusterRow): readonly HostId[] =>
   restoreHostsOf(context, cluster).filter((host) => !isUnreachable(context, host))
 
-type Scope = { readonly cluster: ClusterRow; readonly seeds: readonly HostId[] }
+type Scope = { readonly cluster: ClusterRow; readonly restoreHosts: readonly HostId[] }
 
 const candidatesOnHost = (
   context: Deps,
-  { cluster, seeds }: Scope,
+  { cluster, restoreHosts }: Scope,
   host: HostId,
 ): readonly RestoreCandidate[] => {
   const reason = `is only on ${hostNameOf(context.state, host)}, which is unreachable or has no running etcd member`
-  const unavailable: SnapshotFlaw | null = seeds.includes(host) ? null : { kind: 'unavailable', host, reason }
+  const unavailable: SnapshotFlaw | null = restoreHosts.includes(host)
+    ? null
+    : { kind: 'unavailable', host, reason }
   return snapshotsOnHost(context.state, host).map((snapshot) => {
     const source = { snapshot, fetch: null, seed: host }
     return {
@@ -130,14 +132,14 @@ const candidatesOnHost = (
  */
 export const restoreCandidatesForBackup = (
   context: Deps,
-  { cluster, seeds }: Scope,
+  { cluster, restoreHosts }: Scope,
   { snapshot, damage }: CachedBackup,
 ): readonly RestoreCandidate[] => {
   const sameNameOn = (host: HostId): SnapshotFact | undefined =>
     snapshotsOnHost(context.state, host).find(({ name }) => name === snapshot.name)
-  const holder = seeds.find((host) => sameNameOn(host)?.sha256 === snapshot.sha256)
-  const seed = holder ?? seeds.find((host) => sameNameOn(host) === undefined)
-  if (seed === undefined && seeds.length > 0) return []
+  const holder = restoreHosts.find((host) => sameNameOn(host)?.sha256 === snapshot.sha256)
+  const seed = holder ?? restoreHosts.find((host) => sameNameOn(host) === undefined)
+  if (seed === undefined && restoreHosts.length > 0) return []
   const opens = holder === undefined || sameNameOn(holder)?.opens === true
   const source = { snapshot: { ...snapshot, opens }, fetch: snapshot, seed: seed ?? cluster.resolved.seed }
   const damaged = damage === undefined ? null : refused('copy.damaged', `has no intact backup: ${damage}`)
@@ -154,16 +156,16 @@ const FLAW_RANK: readonly (SnapshotFlaw['kind'] | undefined)[] = [
 
 /**
  * Lists each snapshot of a cluster once, newest first. The file on a server is preferred to the coordinator's
- * backup, unless it has a worse flaw. `seeds` are the servers that may run the restore.
+ * backup, unless it has a worse flaw. `restoreHosts` are the servers that may run the restore.
  */
 export const listRestoreCandidates = (
   context: Deps,
   cluster: ClusterRow,
-  seeds: readonly HostId[] = reachableRestoreHosts(context, cluster),
+  restoreHosts: readonly HostId[] = reachableRestoreHosts(context, cluster),
 ): readonly RestoreCandidate[] => {
-  const scope = { cluster, seeds }
+  const scope = { cluster, restoreHosts }
   const all = [
-    ...[...new Set([...seeds, ...serverIdsOf(cluster)])].flatMap((host) =>
+    ...[...new Set([...restoreHosts, ...serverIdsOf(cluster)])].flatMap((host) =>
       candidatesOnHost(context, scope, host),
     ),
     ...backupsOfCluster(context.state, cluster).flatMap((copy) =>

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path'
 import { dataFileError } from '../../system/data-file-error.ts'
 import { fileErrorText } from '../../system/file-error-text.ts'
+import { withTimeLimit } from '../../system/time-limit.ts'
 
 /**
  * How long startup waits for the backup folder. Listing the backups of hundreds of clusters takes only about
@@ -22,21 +23,13 @@ const toStorageError = (folder: string, error: unknown): unknown => {
  * Runs startup work on the backup folder. A storage error or an unresponsive mount throws with the path and a
  * fix, because unreadable backups must never look like no backups.
  */
-export const withStorageErrorHints = async <T>(folder: string, work: () => Promise<T>): Promise<T> => {
-  const timeout = Promise.withResolvers<never>()
-  const why = `hasn't responded for ${String(STORAGE_TIMEOUT_MS / 1000)} s`
-  const timer = setTimeout(
-    () => timeout.reject(dataFileError(folder, why, 'Check its disk or mount.')),
-    STORAGE_TIMEOUT_MS,
-  )
-  try {
-    return await Promise.race([work(), timeout.promise])
-  } catch (error) {
+export const withStorageErrorHints = <T>(folder: string, work: () => Promise<T>): Promise<T> =>
+  withTimeLimit(work(), STORAGE_TIMEOUT_MS, () => {
+    const why = `hasn't responded for ${String(STORAGE_TIMEOUT_MS / 1000)} s`
+    throw dataFileError(folder, why, 'Check its disk or mount.')
+  }).catch((error: unknown) => {
     throw 'errno' in Object(error) ? toStorageError(folder, error) : error
-  } finally {
-    clearTimeout(timer)
-  }
-}
+  })
 
 export const isDiskFullError = (error: unknown): boolean =>
   error instanceof Error && 'code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT')

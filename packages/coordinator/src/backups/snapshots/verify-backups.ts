@@ -1,5 +1,4 @@
-import { stat } from 'node:fs/promises'
-import { DroverError, createMessage } from '@drover/protocol'
+import { createMessage, DroverError } from '@drover/protocol'
 import { CLUSTER_ARCHIVE_FILES } from '@drover/protocol/backups'
 import { commitHostReport } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
@@ -8,6 +7,7 @@ import { currentBackupEntry } from '../../fleet/state/backups.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
 import { readCompanionFiles, verifyBackup } from './open-backup.ts'
 import { encryptedSizeOf } from './receive-upload.ts'
+import { hasSize } from '../archives/archive-files.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'keys'>
 
@@ -60,10 +60,7 @@ export const recordBackupCheck = (
   })
 
 const hasRightSize = ({ snapshot, archive, legacyPath = '' }: CachedBackup): Promise<boolean> =>
-  stat(archive?.path ?? legacyPath).then(
-    ({ size }) => size === (archive?.manifest.bytes ?? encryptedSizeOf(snapshot)),
-    () => false,
-  )
+  hasSize(archive?.path ?? legacyPath, archive?.manifest.bytes ?? encryptedSizeOf(snapshot))
 
 const isDue = async (context: Deps, backup: CachedBackup): Promise<boolean> => {
   const age = context.now() - (backup.checkedAt ?? -Infinity)

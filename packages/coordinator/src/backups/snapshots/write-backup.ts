@@ -15,15 +15,23 @@ import { isDiskFullError } from './storage-errors.ts'
 
 export type WriteBackupDeps = Pick<Context, 'db' | 'state' | 'keys' | 'dataDir' | 'epoch' | 'version' | 'now'>
 
-/** Returns the server token that opens a snapshot, or null if the coordinator doesn't have it. */
-export const findSnapshotToken = async (
-  { db, keys }: Pick<Context, 'db' | 'keys'>,
-  { cluster, token }: Snapshot,
-): Promise<Uint8Array | null> => {
+type TokenDeps = Pick<Context, 'db' | 'keys'>
+
+/** Returns all server tokens that a cluster has had, by fingerprint. */
+export const readServerTokens = async (
+  { db, keys }: TokenDeps,
+  cluster: string,
+): Promise<ReadonlyMap<string, Uint8Array>> => {
   const ids = (await readSecretIds(db)).filter((id) => id.startsWith(secretId(cluster, 'server-token')))
   const tokens = await Promise.all(ids.map((id) => readSecret(db, id, keys.kek)))
-  return tokens.find((one) => serverTokenFingerprint(one) === token) ?? null
+  return new Map(tokens.map((token) => [serverTokenFingerprint(token), token]))
 }
+
+/** Returns the server token that opens a snapshot, or null if the coordinator doesn't have it. */
+export const findSnapshotToken = async (
+  context: TokenDeps,
+  { cluster, token }: Snapshot,
+): Promise<Uint8Array | null> => (await readServerTokens(context, cluster)).get(token) ?? null
 
 /**
  * Returns the files that go before the datastore. A backup without its token or spec is better than none, so

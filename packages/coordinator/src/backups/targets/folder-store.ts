@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { mkdir, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve as resolvePath } from 'node:path'
 import { fsyncPath } from '@drover/protocol/node'
 import { DroverError } from '@drover/protocol'
 import {
@@ -8,11 +8,13 @@ import {
   type StoredFile,
   storedWrongly,
   TargetDownError,
+  type TargetDriver,
   type TargetStore,
   type UnreadableFile,
   unusable,
 } from './target-store.ts'
-import { createThrottle, damagedUpload, hasChecksum, type Throttle, type Upload } from './upload.ts'
+import { createThrottle, damagedUpload, type Throttle, type Upload } from './upload.ts'
+import { hasChecksum } from '../archives/archive-files.ts'
 
 const DROP_INS = '/etc/systemd/system/drover-coordinator.service.d'
 
@@ -99,7 +101,7 @@ const requireMarker = async (folder: Folder): Promise<void> => {
 }
 
 /** Marks an existing folder as a target, and returns the number of the device that it is on. */
-export const markFolder = async (root: string): Promise<number> => {
+const markFolder = async (root: string): Promise<number> => {
   const folder = openFolder(root)
   await requireFolder(folder)
   const text = 'Drover writes backups to this folder only while this file is here.\n'
@@ -201,7 +203,7 @@ const writeVerified = async (folder: Folder, write: Write): Promise<StoredFile> 
   return file
 }
 
-export type FolderOptions = {
+type FolderOptions = {
   readonly url: string
   readonly bandwidth: number | null
   /** Lists a folder without a marker too, such as a copy of a target. */
@@ -237,4 +239,24 @@ export const createFolderStore = ({
         if (path.endsWith(PARTIAL) && !keep.has(path.slice(0, -PARTIAL.length))) await unlink(path)
     },
   }
+}
+
+export const FOLDER_DRIVER: TargetDriver = {
+  settings: [],
+  placeOf: ({ url }) => `${url}/`,
+  open: async (target) => createFolderStore(target),
+  openFromArguments: async ({ url }) =>
+    createFolderStore({ url: resolvePath(url), bandwidth: null, isUnmarked: true }),
+  prepare: async ({ url }, { root }) => {
+    if (`${url}/`.startsWith(`${root}/`))
+      throw new DroverError(
+        'request.invalid',
+        `${url} is in the coordinator's data directory: choose another disk`,
+      )
+    return (await markFolder(url)) === (await stat(root)).dev
+      ? [
+          `${url} is on the same file system as the coordinator's data, and would be lost with it. Is its disk mounted?`,
+        ]
+      : []
+  },
 }

@@ -1,5 +1,4 @@
 import { setTimeout as wait } from 'node:timers/promises'
-import { stat } from 'node:fs/promises'
 import { randomBytes, randomUUID } from 'node:crypto'
 import { DroverError } from '@drover/protocol'
 import {
@@ -8,18 +7,19 @@ import {
   DEFAULT_TARGET_RETENTION,
   type TargetChange,
   targetKindOf,
+  targetLabelOf,
   type TargetResponse,
 } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { deleteBackupTarget, readBackupTargets, writeBackupTarget } from '../../store/backup-targets.ts'
-import { markFolder } from './folder-store.ts'
-import { accessTo, locationKeyOf, openTarget, type TargetAccess } from './open-target.ts'
-import { locateBucket } from './s3/client.ts'
+import { driverOf, openTarget } from './open-target.ts'
 import { selectUploads } from './select-uploads.ts'
 import { RECORD_NAMES } from '../../fleet/revocations.ts'
-import { checkObjectLock } from './s3/s3-store.ts'
-import { storedWrongly } from './target-store.ts'
-import { hasChecksum, uploadOfBytes } from './upload.ts'
+import { CONNECTION_SETTINGS, storedWrongly, type TargetStore } from './target-store.ts'
+import { hasChecksum } from '../archives/archive-files.ts'
+import { uploadOfBytes } from './upload.ts'
+import { withTimeLimit } from '../../system/time-limit.ts'
+import { targetLocationKey } from '../../fleet/state/archives.ts'
 
 const PREFIX = 'drover-test-'
 const HOUR_MS = 3_600_000
@@ -30,11 +30,11 @@ const MAX_LEFTOVERS = 3
  * while the file exists.
  */
 export const testTarget = async (
-  access: TargetAccess,
+  target: TargetStore,
   signal: AbortSignal,
   inspect?: (path: string) => Promise<void>,
 ): Promise<readonly string[]> => {
-  const store = openTarget(access.kind === 's3' ? { ...access, lock: null } : access)
+  const store = target.objectLock?.disabled() ?? target
   // Object lock makes a test leave its file behind.
   const leftovers = (await store.list(PREFIX, signal)).filter(
     ({ path, modifiedAt }) => /^drover-test-[\da-f-]{36}$/.test(path) && modifiedAt < Date.now() - HOUR_MS,
@@ -46,7 +46,7 @@ export const testTarget = async (
   const [inspected] = await Promise.allSettled([inspect?.(path)])
   const isDeleted = await store.remove([path], signal)
   if (inspected.status === 'rejected') throw inspected.reason
-  if (access.kind === 's3') await checkObjectLock(access, PREFIX + randomUUID(), signal)
+  await target.objectLock?.check(PREFIX + randomUUID(), signal)
   return isDeleted ? [] : ["The bucket locks new files by default, so the test's file of 1 kB stays for now."]
 }
 
@@ -60,13 +60,12 @@ type Tested = { target: TargetResponse; notes: string[] }
 const TEST_LIMIT_MS = 25_000
 /** A target that is down mustn't keep another from being added. */
 const OTHER_TARGET_LIMIT_MS = 5_000
-const S3_FIELDS = ['endpoint', 'region', 'addressing', 'ca', 'lock', 'credentials'] as const
 
 export const targetResponseOf = (
   { state, now }: Pick<Deps, 'state' | 'now'>,
   target: BackupTarget,
 ): TargetResponse => {
-  const location = state.backupLocations.get(locationKeyOf(target.name))
+  const location = state.backupLocations.get(targetLocationKey(target.name))
   const { copies = new Map<string, never>(), checkedAt = null, error = null } = location ?? {}
   const manifests = [...copies.values()].map(({ manifest }) => manifest)
   return {
@@ -81,22 +80,24 @@ export const targetResponseOf = (
   }
 }
 
+export const unknownTarget = (name: string): DroverError =>
+  new DroverError('resource.unknown', `there is no backup target ${name}: see drover backup target list`)
+
 const requireTarget = async ({ db }: Deps, name: string): Promise<BackupTarget> => {
   const target = (await readBackupTargets(db)).find((one) => one.name === name)
-  if (target !== undefined) return target
-  throw new DroverError(
-    'resource.unknown',
-    `there is no backup target ${name}: see drover backup target list`,
-  )
+  if (target === undefined) throw unknownTarget(name)
+  return target
 }
 
 const invalid = (message: string): DroverError => new DroverError('request.invalid', message)
 
 const applyChange = ({ state, wallTime }: Deps, before: BackupTarget, change: TargetChange): BackupTarget => {
   const { credentials: _credentials, ...settings } = change
-  const misplaced = S3_FIELDS.find((field) => (change[field] ?? null) !== null)
-  if (targetKindOf(before.url) === 'folder' && misplaced !== undefined)
-    throw invalid(`a folder has no ${misplaced}: that is for s3:// targets`)
+  const misplaced = CONNECTION_SETTINGS.find(
+    (field) => (change[field] ?? null) !== null && !driverOf(before).settings.includes(field),
+  )
+  if (misplaced !== undefined)
+    throw invalid(`a ${targetLabelOf(before.url)} has no ${misplaced}: that is for s3:// targets`)
   const unknown = change.clusters?.find((name) => !state.clusters.has(name))
   if (unknown !== undefined)
     throw new DroverError('resource.unknown', `there is no cluster called ${unknown}`)
@@ -106,11 +107,7 @@ const applyChange = ({ state, wallTime }: Deps, before: BackupTarget, change: Ta
   return { ...before, ...settings, retention, updatedAt } as BackupTarget
 }
 
-const placeOf = (target: BackupTarget): string => {
-  if (targetKindOf(target.url) === 'folder') return `${target.url}/`
-  const { host, bucket, prefix } = locateBucket(target)
-  return `${host}/${bucket}/${prefix}`
-}
+const placeOf = (target: BackupTarget): string => driverOf(target).placeOf(target)
 
 const samePlace = ({ url }: BackupTarget, { name }: BackupTarget): DroverError =>
   new DroverError('resource.conflict', `${url} is already the target ${name}`)
@@ -131,32 +128,11 @@ const rejectDuplicate = async ({ db }: Deps, target: BackupTarget): Promise<void
   rejectSamePlace(others, target)
 }
 
-/** The signal ends requests to S3. A call on a dead mount can't be ended, so it is left behind. */
-const withTimeLimit = async <T>(
-  { url }: BackupTarget,
-  work: (signal: AbortSignal) => Promise<T>,
-): Promise<T> => {
-  const late = Promise.withResolvers<never>()
-  const error = new DroverError('target.unreachable', `${url} doesn't respond`)
-  const timer = setTimeout(() => late.reject(error), TEST_LIMIT_MS + 2000)
-  return Promise.race([work(AbortSignal.timeout(TEST_LIMIT_MS)), late.promise]).finally(() =>
-    clearTimeout(timer),
-  )
-}
-
-const prepareFolder = async (
-  { dataDir: { root } }: Deps,
-  { url }: BackupTarget,
-): Promise<readonly string[]> => {
-  if (targetKindOf(url) !== 'folder') return []
-  if (`${url}/`.startsWith(`${root}/`))
-    throw invalid(`${url} is in the coordinator's data directory: choose another disk`)
-  return (await markFolder(url)) === (await stat(root)).dev
-    ? [
-        `${url} is on the same file system as the coordinator's data, and would be lost with it. Is its disk mounted?`,
-      ]
-    : []
-}
+/** The signal ends requests over the network, and the later limit covers a dead mount. */
+const withTestLimit = <T>({ url }: BackupTarget, work: (signal: AbortSignal) => Promise<T>): Promise<T> =>
+  withTimeLimit(work(AbortSignal.timeout(TEST_LIMIT_MS)), TEST_LIMIT_MS + 2000, () => {
+    throw new DroverError('target.unreachable', `${url} doesn't respond`)
+  })
 
 /**
  * Tests a target, and throws if another target shows the test's file, as through a link or a second host
@@ -171,16 +147,16 @@ const testPlace = async (
   }: { readonly credentials: TargetChange['credentials']; readonly signal: AbortSignal },
 ): Promise<readonly string[]> => {
   const others = (await readBackupTargets(context.db)).filter(({ name }) => name !== target.name)
-  const shows = async (other: BackupTarget, path: string): Promise<boolean> => {
-    const listing = openTarget(await accessTo(context, other)).list(path, signal)
+  const hasFile = async (other: BackupTarget, path: string): Promise<boolean> => {
+    const listing = (await openTarget(context, other)).list(path, signal)
     return Promise.race([
       listing.then(({ length }) => length > 0),
       wait(OTHER_TARGET_LIMIT_MS, false, { ref: false }),
     ])
   }
-  return testTarget(await accessTo(context, target, credentials), signal, async (path) => {
-    const shown = await Promise.all(others.map((other) => shows(other, path).catch(() => false)))
-    const same = others[shown.indexOf(true)]
+  return testTarget(await openTarget(context, target, credentials), signal, async (path) => {
+    const found = await Promise.all(others.map((other) => hasFile(other, path).catch(() => false)))
+    const same = others[found.indexOf(true)]
     if (same !== undefined) throw samePlace(target, same)
   })
 }
@@ -206,12 +182,12 @@ export const addTarget = async (
     updatedAt: context.removals.removedUpTo(RECORD_NAMES.target(name)),
   }
   const target = applyChange(context, defaults, change)
-  const { credentials } = change
-  if (targetKindOf(url) === 's3' && credentials === undefined)
-    throw invalid('an s3:// target needs credentials')
+  const [{ credentials }, driver] = [change, driverOf(target)]
+  if (driver.settings.includes('credentials') && credentials === undefined)
+    throw invalid(`an ${targetKindOf(url)}:// target needs credentials`)
   await rejectDuplicate(context, target)
-  const notes = await withTimeLimit(target, async (signal) => [
-    ...(await prepareFolder(context, target)),
+  const notes = await withTestLimit(target, async (signal) => [
+    ...((await driver.prepare?.(target, context.dataDir)) ?? []),
     ...(await testPlace(context, target, { credentials, signal })),
   ])
   await context.withLock(async () => {
@@ -226,9 +202,9 @@ export const updateTarget = async (context: Deps, name: string, change: TargetCh
   const before = await requireTarget(context, name)
   const target = applyChange(context, before, change)
   const { credentials } = change
-  const isConnectionChanged = S3_FIELDS.some((field) => change[field] !== undefined)
+  const isConnectionChanged = CONNECTION_SETTINGS.some((field) => change[field] !== undefined)
   const notes = isConnectionChanged
-    ? await withTimeLimit(target, (signal) => testPlace(context, target, { credentials, signal }))
+    ? await withTestLimit(target, (signal) => testPlace(context, target, { credentials, signal }))
     : []
   await context.withLock(async () => {
     if ((await requireTarget(context, name)).updatedAt !== before.updatedAt)
@@ -241,7 +217,7 @@ export const updateTarget = async (context: Deps, name: string, change: TargetCh
 
 export const testStoredTarget = async (context: Deps, name: string): Promise<Tested> => {
   const target = await requireTarget(context, name)
-  const notes = await withTimeLimit(target, (signal) =>
+  const notes = await withTestLimit(target, (signal) =>
     testPlace(context, target, { credentials: undefined, signal }),
   )
   return { target: targetResponseOf(context, target), notes: [...notes] }
@@ -253,6 +229,6 @@ export const removeTarget = (context: Deps, name: string): Promise<TargetRespons
     const response = targetResponseOf(context, target)
     await deleteBackupTarget(context.db, name)
     context.removals.addRecord(RECORD_NAMES.target(name), target.updatedAt)
-    context.state.backupLocations.delete(locationKeyOf(name))
+    context.state.backupLocations.delete(targetLocationKey(name))
     return response
   })

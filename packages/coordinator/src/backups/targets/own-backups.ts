@@ -1,12 +1,6 @@
-import {
-  ARCHIVE_SUFFIX,
-  type BackupManifest,
-  backupPathOf,
-  MANIFEST_SUFFIX,
-  type SignedManifest,
-} from '@drover/protocol/backups'
+import { type BackupManifest, backupPathOf, type SignedManifest } from '@drover/protocol/backups'
 import { toVerifyKey } from '@drover/protocol/node'
-import { streamFile } from '../archives/archive-files.ts'
+import { hasChecksum, isDamage, streamFile } from '../archives/archive-files.ts'
 import { installationIdOf } from '../archives/archive-keys.ts'
 import { type ManifestKeys, verifyManifest, verifyOwnManifest } from '../archives/signed-manifest.ts'
 import type { LocalArchive } from '../../fleet/state/archives.ts'
@@ -17,14 +11,9 @@ import {
   readSmallFile,
   type StoredBackup,
 } from './stored-backups.ts'
-import {
-  isDamage,
-  type StoredFile,
-  type TargetStore,
-  skipUnreadable,
-  type UnreadableFile,
-} from './target-store.ts'
-import { damagedUpload, hasChecksum, uploadOfBytes, uploadOfFile } from './upload.ts'
+import { skipUnreadable, type StoredFile, type TargetStore, type UnreadableFile } from './target-store.ts'
+import { damagedUpload, uploadOfBytes, uploadOfFile } from './upload.ts'
+import { filePairAt } from '../../core/backups/file-pair.ts'
 
 /** This installation's backups in one target. */
 export type OwnBackups = {
@@ -39,8 +28,7 @@ export type OwnBackups = {
   readonly discardPartial: (keep: readonly SignedManifest[], signal: AbortSignal) => Promise<void>
 }
 
-const pathsOf = (backup: BackupManifest) =>
-  [backupPathOf(backup) + ARCHIVE_SUFFIX, backupPathOf(backup) + MANIFEST_SUFFIX] as const
+const pathsOf = (backup: BackupManifest) => filePairAt(backupPathOf(backup))
 
 const identityOf = ({ path, version, bytes, modifiedAt, etag }: StoredFile): string =>
   [path, version, bytes, modifiedAt, etag].join(' ')

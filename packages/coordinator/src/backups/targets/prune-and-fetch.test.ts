@@ -25,9 +25,10 @@ import { removeBackup } from '../snapshots/remove-backup.ts'
 import { verifyBackups } from '../snapshots/verify-backups.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import type { OwnBackups } from './own-backups.ts'
-import { listTargets, PRUNE_TARGETS, pruneTarget } from './prune-targets.ts'
+import { listTargets } from '../../fleet/state/backup-index.ts'
+import { PRUNE_TARGETS, pruneTarget } from './prune-targets.ts'
 import { publishTargetLocation } from './target-location.ts'
-import { createUploadTask } from './upload-backups.ts'
+import { createUploadTask } from './target-worker.ts'
 
 const [MINUTE_MS, DAY_MS] = [60_000, 86_400_000]
 const specWith = (rules: string): string => SMALL_SPEC.replace('snapshots: false', `snapshots: { ${rules} }`)
@@ -64,7 +65,7 @@ const onDisk = () => [...context().state.backups.values()].map(({ snapshot }) =>
 const upload = async (): Promise<void> => {
   for (let round = 0; round < 4; round += 1) {
     await own.upload.run(context(), signal)
-    for (const { name } of listTargets(context())) await own.upload.idle(name)
+    for (const { name } of listTargets(context().state)) await own.upload.idle(name)
   }
 }
 const fetch = async (): Promise<void> => {
@@ -191,7 +192,7 @@ describe('pruning', () => {
     await addTarget('nas', 1)
     await backUp(['a', 'b'])
     const [target] = JSON.parse((await api('GET /api/v1/backup-targets')).text) as [never]
-    const copies = listTargets(context()).flatMap((one) => [...one.copies.values()])
+    const copies = listTargets(context().state).flatMap((one) => [...one.copies.values()])
     const remove = vi.fn<OwnBackups['remove']>(async () => false)
     publishTargetLocation(context(), target, {
       unreadable: () => [],

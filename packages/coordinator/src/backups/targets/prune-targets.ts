@@ -1,24 +1,15 @@
 import { DroverError } from '@drover/protocol'
-import { type BackupManifest, backupSeriesOf, type RetentionPolicy } from '@drover/protocol/backups'
-import { PRUNE_TARGETS_TASK, readIsDeleted } from '../snapshots/deleted-backups.ts'
-import { filterRequestedSnapshots } from '../snapshots/provenance.ts'
+import { type BackupManifest, backupSeriesOf } from '@drover/protocol/backups'
+import { PRUNE_TARGETS_TASK } from '../snapshots/deleted-backups.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
-import { type CopyVerdict, judgeCopies } from '../../core/backups/copy-retention.ts'
-import { RECENT_DAYS } from '../../core/backups/retention.ts'
 import { confirmActive } from '../../fleet/leadership/confirm-active.ts'
-import type { BackupLocation } from '../../fleet/state/archives.ts'
-import { fetchKeyOf, isFetchOpen } from '../../fleet/state/backup-fetches.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { assertNotSuperseded, supersedeOnNewerBackup } from '../../fleet/leadership/supersede.ts'
-import { locationKeyOf } from './open-target.ts'
-import { isRequestedLocally } from './select-uploads.ts'
+import { judgeTarget } from './select-uploads.ts'
+import { listTargets, type TargetLocation } from '../../fleet/state/backup-index.ts'
+import { targetLocationKey } from '../../fleet/state/archives.ts'
 
 export type PruneTargetDeps = ChangeDeps & Pick<Context, 'epoch' | 'keys' | 'log' | 'hub'>
-type JudgeDeps = Pick<Context, 'db' | 'state' | 'now'>
-export type Target = Exclude<BackupLocation, { readonly kind: 'host' }>
-
-export const listTargets = ({ state }: Pick<Context, 'state'>): readonly Target[] =>
-  [...state.backupLocations.values()].filter((location) => location.kind !== 'host')
 
 /** Throws unless this coordinator may delete backups now. */
 export const assertMayPrune = ({ state }: Pick<Context, 'state'>): void => {
@@ -28,59 +19,6 @@ export const assertMayPrune = ({ state }: Pick<Context, 'state'>): void => {
       'resource.conflict',
       "nothing is pruned until the restore of the coordinator's database is confirmed: see drover recovery",
     )
-}
-
-const isOfExistingCluster = ({ state }: JudgeDeps, { cluster }: BackupManifest): boolean =>
-  cluster !== null && state.clusters.get(cluster.snapshot.cluster)?.uid === cluster.uid
-
-/** A user's backup may be in the target only, so the requests in the database count too. */
-const readIsRequested = async (context: JudgeDeps, copies: readonly BackupManifest[]) => {
-  const snapshots = copies.flatMap(({ cluster }) => cluster?.snapshot ?? [])
-  const requested = new Set<string>()
-  for (const [cluster, own] of Map.groupBy(snapshots, (snapshot) => snapshot.cluster)) {
-    const names = own.map(({ name }) => name)
-    for (const name of await filterRequestedSnapshots(context, cluster, names))
-      requested.add(`${cluster}/${name}`)
-  }
-  return (copy: BackupManifest): boolean => {
-    if (copy.cluster === null) return false
-    const { cluster, name } = copy.cluster.snapshot
-    // The requests of a deleted cluster expire, and it has no host left that could choose a name.
-    if (!isOfExistingCluster(context, copy) && name.startsWith('manual-')) return true
-    return requested.has(`${cluster}/${name}`) || isRequestedLocally(context.state, copy)
-  }
-}
-
-const isBeingFetched = ({ state }: JudgeDeps, { cluster }: BackupManifest): boolean => {
-  const fetch =
-    cluster === null ? undefined : state.backupFetches.get(fetchKeyOf(cluster.uid, cluster.snapshot))
-  return fetch !== undefined && isFetchOpen(fetch)
-}
-
-/**
- * Decides about each copy from what that target holds, so only copies that are verified there justify a
- * removal. Even the copy of a deleted snapshot stays while an existing cluster has no other.
- */
-export const judgeTarget = async (
-  context: JudgeDeps,
-  target: Target,
-  preview: RetentionPolicy = {},
-): Promise<readonly CopyVerdict[]> => {
-  const all = [...target.copies.values()].map(({ manifest }) => manifest)
-  const [isDeleted, isRequested] = [await readIsDeleted(context), await readIsRequested(context, all)]
-  const live = all.filter((copy) => !isDeleted(copy))
-  const policy = { ...target.retention, ...preview }
-  const verdicts = judgeCopies(live, { policy, recentDays: RECENT_DAYS, now: context.now(), isRequested })
-  const covered = new Set(live.map(backupSeriesOf))
-  const deleted = all.filter(isDeleted).map((manifest): CopyVerdict => {
-    const isKept = isOfExistingCluster(context, manifest) && !covered.has(backupSeriesOf(manifest))
-    return { manifest, isKept, reasons: isKept ? ['last', 'deleted'] : ['deleted'] }
-  })
-  return [...verdicts, ...deleted].map((verdict) =>
-    !verdict.isKept && isBeingFetched(context, verdict.manifest)
-      ? { ...verdict, isKept: true, reasons: ['fetched'] }
-      : verdict,
-  )
 }
 
 type PruneOptions = {
@@ -94,11 +32,11 @@ export const pruneTarget = async (
   name: string,
   { signal, includes = () => true }: PruneOptions,
 ): Promise<void> => {
-  const current = (): Target | undefined => {
-    const location = context.state.backupLocations.get(locationKeyOf(name))
+  const current = (): TargetLocation | undefined => {
+    const location = context.state.backupLocations.get(targetLocationKey(name))
     return location?.kind === 'host' ? undefined : location
   }
-  const due = async (target: Target | undefined): Promise<readonly BackupManifest[]> =>
+  const due = async (target: TargetLocation | undefined): Promise<readonly BackupManifest[]> =>
     (target === undefined ? [] : await judgeTarget(context, target))
       .filter(
         ({ manifest, isKept }) => !isKept && includes(manifest) && target?.isLocked?.(manifest) !== true,
@@ -122,7 +60,7 @@ export const pruneTarget = async (
 
 const pruneTargets = async (context: PruneTargetDeps, signal: AbortSignal): Promise<void> => {
   const errors = await Promise.all(
-    listTargets(context).map(({ name }) =>
+    listTargets(context.state).map(({ name }) =>
       pruneTarget(context, name, { signal }).then(
         () => [],
         (error: unknown) => [`${name}: ${error instanceof Error ? error.message : String(error)}`],

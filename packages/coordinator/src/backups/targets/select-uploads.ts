@@ -2,16 +2,24 @@ import {
   type BackupManifest,
   backupSeriesOf,
   type BackupTarget,
+  type RetentionPolicy,
   type SignedManifest,
 } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
-import { judgeCopies } from '../../core/backups/copy-retention.ts'
+import { type CopyVerdict, judgeCopies } from '../../core/backups/copy-retention.ts'
 import { type LocalArchive, localArchives } from '../../fleet/state/archives.ts'
 import { backupOfClusterUid } from '../../fleet/state/backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { readIsDeleted } from '../snapshots/deleted-backups.ts'
+import { filterRequestedSnapshots } from '../snapshots/provenance.ts'
+import { RECENT_DAYS } from '../../core/backups/retention.ts'
+import { fetchKeyOf, isFetchOpen } from '../../fleet/state/backup-fetches.ts'
+import { isTargetFor, type TargetLocation } from '../../fleet/state/backup-index.ts'
+
+type JudgeDeps = Pick<Context, 'db' | 'state' | 'now'>
 
 /** Whether the coordinator has a backup of this snapshot that a user requested. */
-export const isRequestedLocally = (state: FleetState, { cluster }: BackupManifest): boolean =>
+const isRequestedLocally = (state: FleetState, { cluster }: BackupManifest): boolean =>
   cluster !== null && backupOfClusterUid(state, cluster.uid, cluster.snapshot)?.word === 'asked'
 
 /**
@@ -23,9 +31,8 @@ export const selectUploads = (
   { clusters, retention }: Pick<BackupTarget, 'clusters' | 'retention'>,
   copies: ReadonlyMap<string, SignedManifest>,
 ): readonly LocalArchive[] => {
-  const wanted = localArchives(state).filter(
-    ({ manifest: { cluster } }) =>
-      cluster === null || clusters === null || clusters.some((name) => name === cluster.snapshot.cluster),
+  const wanted = localArchives(state).filter(({ manifest: { cluster } }) =>
+    isTargetFor({ clusters }, cluster?.snapshot.cluster ?? null),
   )
   const missing = [...Map.groupBy(wanted, ({ manifest }) => backupSeriesOf(manifest)).values()]
     .flatMap((series) => series.map((archive, rank) => ({ archive, rank })))
@@ -42,4 +49,57 @@ export const selectUploads = (
   )
   const kept = new Set(verdicts.filter(({ isKept }) => isKept).map(({ manifest }) => manifest))
   return missing.filter(({ manifest }) => kept.has(manifest))
+}
+
+const isOfExistingCluster = ({ state }: JudgeDeps, { cluster }: BackupManifest): boolean =>
+  cluster !== null && state.clusters.get(cluster.snapshot.cluster)?.uid === cluster.uid
+
+/** A user's backup may be in the target only, so the requests in the database count too. */
+const readIsRequested = async (context: JudgeDeps, copies: readonly BackupManifest[]) => {
+  const snapshots = copies.flatMap(({ cluster }) => cluster?.snapshot ?? [])
+  const requested = new Set<string>()
+  for (const [cluster, own] of Map.groupBy(snapshots, (snapshot) => snapshot.cluster)) {
+    const names = own.map(({ name }) => name)
+    for (const name of await filterRequestedSnapshots(context, cluster, names))
+      requested.add(`${cluster}/${name}`)
+  }
+  return (copy: BackupManifest): boolean => {
+    if (copy.cluster === null) return false
+    const { cluster, name } = copy.cluster.snapshot
+    // The requests of a deleted cluster expire, and it has no host left that could choose a name.
+    if (!isOfExistingCluster(context, copy) && name.startsWith('manual-')) return true
+    return requested.has(`${cluster}/${name}`) || isRequestedLocally(context.state, copy)
+  }
+}
+
+const isBeingFetched = ({ state }: JudgeDeps, { cluster }: BackupManifest): boolean => {
+  const fetch =
+    cluster === null ? undefined : state.backupFetches.get(fetchKeyOf(cluster.uid, cluster.snapshot))
+  return fetch !== undefined && isFetchOpen(fetch)
+}
+
+/**
+ * Decides about each copy from what that target holds, so only copies that are verified there justify a
+ * removal. Even the copy of a deleted snapshot stays while an existing cluster has no other.
+ */
+export const judgeTarget = async (
+  context: JudgeDeps,
+  target: TargetLocation,
+  preview: RetentionPolicy = {},
+): Promise<readonly CopyVerdict[]> => {
+  const all = [...target.copies.values()].map(({ manifest }) => manifest)
+  const [isDeleted, isRequested] = [await readIsDeleted(context), await readIsRequested(context, all)]
+  const live = all.filter((copy) => !isDeleted(copy))
+  const policy = { ...target.retention, ...preview }
+  const verdicts = judgeCopies(live, { policy, recentDays: RECENT_DAYS, now: context.now(), isRequested })
+  const covered = new Set(live.map(backupSeriesOf))
+  const deleted = all.filter(isDeleted).map((manifest): CopyVerdict => {
+    const isKept = isOfExistingCluster(context, manifest) && !covered.has(backupSeriesOf(manifest))
+    return { manifest, isKept, reasons: isKept ? ['last', 'deleted'] : ['deleted'] }
+  })
+  return [...verdicts, ...deleted].map((verdict) =>
+    !verdict.isKept && isBeingFetched(context, verdict.manifest)
+      ? { ...verdict, isKept: true, reasons: ['fetched'] }
+      : verdict,
+  )
 }

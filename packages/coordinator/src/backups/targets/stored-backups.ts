@@ -1,8 +1,7 @@
 import { DroverError } from '@drover/protocol'
 import { ARCHIVE_SUFFIX, MANIFEST_SUFFIX, MAX_MANIFEST_BYTES } from '@drover/protocol/backups'
-import { checkArchiveBytes } from '../archives/archive-files.ts'
+import { checkArchiveBytes, type Checksum, hasChecksum } from '../archives/archive-files.ts'
 import type { StoredFile, TargetStore } from './target-store.ts'
-import { type Checksum, hasChecksum } from './upload.ts'
 
 /** One version of a manifest, which isn't verified, and all versions of the archive beside it. */
 export type StoredBackup = {

@@ -1,12 +1,11 @@
 import { type BackupTarget, type SignedManifest, targetKindOf } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
-import type { BackupLocation } from '../../fleet/state/archives.ts'
-import { locationKeyOf } from './open-target.ts'
+import { type BackupLocation, targetLocationKey } from '../../fleet/state/archives.ts'
 import type { OwnBackups } from './own-backups.ts'
-import { isDamage } from './target-store.ts'
+import { isDamage } from '../archives/archive-files.ts'
 
 /** Keeps one target's entry in `state.backupLocations` current. */
-export type TargetLocation = {
+export type TargetLocationWriter = {
   readonly current: () => BackupLocation
   /** Whether the entry is still this one's. It isn't once the target was removed or changed. */
   readonly isPublished: () => boolean
@@ -22,8 +21,8 @@ export const publishTargetLocation = (
   { state: { backupLocations }, now }: Pick<Context, 'state' | 'now'>,
   { name, url, retention, clusters, bandwidth }: BackupTarget,
   backups: OwnBackups,
-): TargetLocation => {
-  const key = locationKeyOf(name)
+): TargetLocationWriter => {
+  const key = targetLocationKey(name)
   /** The changes since a listing began, which it may have missed. Null stands for a copy that is gone. */
   const recent = new Map<string, SignedManifest | null>()
   const isPublished = (): boolean => backupLocations.get(key) === location

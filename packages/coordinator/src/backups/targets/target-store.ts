@@ -1,5 +1,7 @@
-import { DroverError } from '@drover/protocol'
+import { DroverError, type ProxySettings } from '@drover/protocol'
+import type { BackupTarget, S3Credentials } from '@drover/protocol/backups'
 import type { Upload } from './upload.ts'
+import type { DataDir } from '../../system/data-dir.ts'
 
 /** One version of a file in a target. Paths are relative to the target's root. */
 export type StoredFile = {
@@ -13,7 +15,7 @@ export type StoredFile = {
 
 export type UnreadableFile = { readonly path: string; readonly reason: string }
 
-/** The files of an S3 bucket or a folder. A fault of the target is thrown as a `target.*` error. */
+/** The files in a target of any kind. A fault of the target is thrown as a `target.*` error. */
 export type TargetStore = {
   /**
    * Lists every version of the files whose path starts with the prefix, also of deleted files. With
@@ -34,10 +36,43 @@ export type TargetStore = {
   readonly remove: (paths: readonly string[], signal: AbortSignal) => Promise<boolean>
   /** Frees what interrupted writes have left under the prefix, except for the paths that will be continued. */
   readonly discardPartial: (prefix: string, keep: ReadonlySet<string>, signal: AbortSignal) => Promise<void>
+  /** Only for a kind of target that can protect new files against deletion. */
+  readonly objectLock?: {
+    /** Returns a store of the same files that requests no locks. */
+    readonly disabled: () => TargetStore
+    /** Throws if locks are configured and don't work. It leaves a small file at the path. */
+    readonly check: (path: string, signal: AbortSignal) => Promise<void>
+  }
 }
 
-export const isDamage = (error: unknown): boolean =>
-  error instanceof DroverError && error.code === 'copy.damaged'
+/** A target as a command line names it. `env` provides the AWS and proxy variables. */
+export type TargetArguments = {
+  readonly url: string
+  readonly endpoint?: string | undefined
+  readonly region?: string | undefined
+  readonly addressing?: 'path' | 'virtual' | undefined
+  readonly credentialsFile?: string | undefined
+  readonly caFile?: string | undefined
+  readonly env: Readonly<Record<string, string | undefined>>
+}
+
+/** The settings that only some kinds of target have. A change of one is tested before it is stored. */
+export const CONNECTION_SETTINGS = ['endpoint', 'region', 'addressing', 'ca', 'lock', 'credentials'] as const
+
+/** Everything that differs between the kinds of target. Retention, retries and checks work on its store. */
+export type TargetDriver = {
+  readonly settings: readonly (typeof CONNECTION_SETTINGS)[number][]
+  /** Returns a text that is equal for two targets in the same place. */
+  readonly placeOf: (target: BackupTarget) => string
+  readonly open: (
+    target: BackupTarget,
+    access: { readonly proxies: ProxySettings; readonly readCredentials: () => Promise<S3Credentials> },
+  ) => Promise<TargetStore>
+  /** Opens a target for reading, without a database. */
+  readonly openFromArguments: (given: TargetArguments) => Promise<TargetStore>
+  /** Sets up a new target, and returns notes for the user. */
+  readonly prepare?: (target: BackupTarget, dataDir: DataDir) => Promise<readonly string[]>
+}
 
 /** The target doesn't respond at all, which says nothing about its files. */
 export class TargetDownError extends DroverError {

@@ -1,52 +1,20 @@
-import { DroverError, type Time } from '@drover/protocol'
+import { DroverError } from '@drover/protocol'
 import { backupSeriesOf, type BackupTarget } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/confirm-active.ts'
 import { type LocalArchive, localArchives } from '../../fleet/state/archives.ts'
-import type { OwnBackups } from './own-backups.ts'
+import { openOwnBackups, type OwnBackups } from './own-backups.ts'
 import { selectUploads } from './select-uploads.ts'
 import { publishTargetLocation } from './target-location.ts'
-import { isDamage } from './target-store.ts'
+import { isDamage } from '../archives/archive-files.ts'
+import { readBackupTargets } from '../../store/backup-targets.ts'
+import { openTarget } from './open-target.ts'
+import { type BackupFailure, countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 
-type Failure = { readonly count: number; readonly retryAt: Time; readonly message: string }
+type ReplicatorDeps = Pick<Context, 'db' | 'state' | 'now' | 'log' | 'epoch'>
 
-/** Tracks the failing jobs of one target, by key. A job's delay doubles with each failure. */
-type RetrySchedule = {
-  readonly isDue: (key: string) => boolean
-  readonly failuresOf: (key: string) => number
-  /** Records a failure, and returns whether its message is new. */
-  readonly fail: (key: string, message: string) => boolean
-  readonly forget: (isOver: (key: string) => boolean) => void
-  /** The message of the latest failure that isn't over. */
-  readonly error: () => string | null
-}
-
-const [MIN_DELAY_MS, MAX_DELAY_MS] = [5_000, 300_000]
-
-const createRetrySchedule = (now: () => Time): RetrySchedule => {
-  const failures = new Map<string, Failure>()
-  const failuresOf = (key: string): number => failures.get(key)?.count ?? 0
-  return {
-    failuresOf,
-    isDue: (key) => now() >= (failures.get(key)?.retryAt ?? 0),
-    fail: (key, message) => {
-      const [count, isNew] = [failuresOf(key), failures.get(key)?.message !== message]
-      failures.delete(key)
-      const retryAt = now() + Math.min(MAX_DELAY_MS, MIN_DELAY_MS * 2 ** count)
-      failures.set(key, { count: count + 1, retryAt, message })
-      return isNew
-    },
-    forget: (isOver) => {
-      for (const key of failures.keys()) if (isOver(key)) failures.delete(key)
-    },
-    error: () => [...failures.values()].at(-1)?.message ?? null,
-  }
-}
-
-export type WorkerDeps = Pick<Context, 'db' | 'state' | 'now' | 'log' | 'epoch'>
-
-/** Lists one target and uploads to it, in the background. */
-export type TargetWorker = {
+/** Lists one target of any kind, and uploads the backups that it lacks, in the background. */
+type Replicator = {
   readonly isCurrent: (target: BackupTarget) => boolean
   /** Starts the jobs that are due. */
   readonly advance: (signal: AbortSignal) => void
@@ -57,7 +25,7 @@ export type TargetWorker = {
 const LIST_INTERVAL_MS = 900_000
 /** A large backup of one cluster leaves room for those of the others. */
 const MAX_JOBS = 2
-/** Keys in the retry schedule, beside the ids of backups. `TARGET` pauses all jobs. */
+/** Keys of failures, beside the ids of backups. `TARGET` pauses all jobs. */
 const [LIST, TARGET] = ['list', 'target']
 const SUPERSEDED = 'it holds backups of a newer coordinator, so this one uploads nothing'
 
@@ -70,30 +38,35 @@ const describeFailure = (error: unknown, name: string): string => {
   return code === 'target.unusable' ? message : `${message}. To test it: drover backup target test ${name}`
 }
 
-export const createTargetWorker = (
-  context: WorkerDeps,
-  target: BackupTarget,
-  backups: OwnBackups,
-): TargetWorker => {
+const createReplicator = (context: ReplicatorDeps, target: BackupTarget, backups: OwnBackups): Replicator => {
   const { state, now, log } = context
   const location = publishTargetLocation(context, target, backups)
-  const [retries, stopped] = [createRetrySchedule(now), new AbortController()]
+  const stopped = new AbortController()
+  /** The jobs that are failing, by key. The latest failure is last. */
+  const failures = new Map<string, BackupFailure>()
+  const isDue = (key: string): boolean => isRetryDue('target', failures.get(key), now())
   /** The running jobs: the listing, and at most one upload for each series. */
   const jobs = new Map<string, Promise<void>>()
   let listedAt: number | null = null
   const isSuperseded = (): boolean =>
     [...location.current().copies.values()].some(({ manifest }) => manifest.epoch > context.epoch)
-  const publishError = (): void => location.setError(isSuperseded() ? SUPERSEDED : retries.error())
+  const publishError = (): void =>
+    location.setError(isSuperseded() ? SUPERSEDED : ([...failures.values()].at(-1)?.message ?? null))
   const run = async (key: string, signal: AbortSignal, work: (signal: AbortSignal) => Promise<void>) => {
     const either = AbortSignal.any([signal, stopped.signal])
     try {
       await work(either)
-      retries.forget((one) => one === key || one === TARGET)
+      for (const over of [key, TARGET]) failures.delete(over)
     } catch (error) {
       if (either.aborted) return
       const message = `${isDamage(error) ? `${key}: ` : ''}${describeFailure(error, target.name)}`
-      if (!isDamage(error)) retries.fail(TARGET, message)
-      if (retries.fail(key, message)) log.warn({}, `backup target ${target.name} failed: ${message}`)
+      if (failures.get(key)?.message !== message)
+        log.warn({}, `backup target ${target.name} failed: ${message}`)
+      for (const failed of isDamage(error) ? [key] : [TARGET, key]) {
+        const attempts = countFailure(failures.get(failed), now())
+        failures.delete(failed)
+        failures.set(failed, { ...attempts, message })
+      }
     }
     publishError()
   }
@@ -113,10 +86,10 @@ export const createTargetWorker = (
     location.add(archive)
   }
   const startUploads = (missing: readonly LocalArchive[], signal: AbortSignal): void => {
-    const failuresOf = ({ manifest }: LocalArchive): number => retries.failuresOf(manifest.id)
+    const failuresOf = ({ manifest }: LocalArchive): number => failures.get(manifest.id)?.failed ?? 0
     for (const archive of missing.toSorted((a, b) => failuresOf(a) - failuresOf(b))) {
       const [{ id }, series] = [archive.manifest, backupSeriesOf(archive.manifest)]
-      if (jobs.size < MAX_JOBS && !jobs.has(series) && retries.isDue(id))
+      if (jobs.size < MAX_JOBS && !jobs.has(series) && isDue(id))
         start(series, run(id, signal, upload(archive)))
     }
   }
@@ -125,14 +98,54 @@ export const createTargetWorker = (
     advance: (signal) => {
       const missing = selectUploads(context, target, location.current().copies)
       const open = new Set([LIST, TARGET, ...missing.map(({ manifest }) => manifest.id)])
-      retries.forget((key) => !open.has(key))
+      for (const key of failures.keys()) if (!open.has(key)) failures.delete(key)
       publishError()
-      if (!retries.isDue(TARGET)) return
+      if (!isDue(TARGET)) return
       const isListDue = listedAt === null || now() - listedAt >= LIST_INTERVAL_MS
-      if (isListDue && !jobs.has(LIST) && retries.isDue(LIST)) start(LIST, run(LIST, signal, list))
+      if (isListDue && !jobs.has(LIST) && isDue(LIST)) start(LIST, run(LIST, signal, list))
       if (listedAt !== null && !isSuperseded()) startUploads(missing, signal)
     },
     idle: () => Promise.all(jobs.values()),
     stop: () => stopped.abort(),
   }
+}
+
+type Deps = ReplicatorDeps & Pick<Context, 'keys' | 'proxies' | 'withLock'>
+
+/**
+ * The task that uploads backups to targets. A run only starts the jobs that are due and doesn't wait for
+ * them, so that a slow target holds up no other. A target's failure is reported in its location, not thrown.
+ */
+export const createUploadTask = () => {
+  const replicators = new Map<string, Replicator>()
+  const replicatorFor = async (context: Deps, target: BackupTarget): Promise<Replicator> => {
+    const before = replicators.get(target.name)
+    if (before?.isCurrent(target) === true) return before
+    before?.stop()
+    const backups = openOwnBackups(await openTarget(context, target), context.keys)
+    const replicator = createReplicator(context, target, backups)
+    replicators.set(target.name, replicator)
+    return replicator
+  }
+  const run = (context: Deps, signal: AbortSignal): Promise<void> =>
+    // The lock keeps a target that is being removed from getting a location again.
+    context.withLock(async () => {
+      const targets = await readBackupTargets(context.db)
+      for (const [name, replicator] of replicators)
+        if (targets.every((target) => target.name !== name)) {
+          replicator.stop()
+          replicators.delete(name)
+        }
+      for (const target of targets) (await replicatorFor(context, target)).advance(signal)
+    })
+  return {
+    name: 'upload-backups',
+    summary: 'Uploads new backups to the targets, and lists what each holds every 15 minutes',
+    everyMs: 2_000,
+    atStart: true,
+    heldWhenSuperseded: true,
+    run,
+    /** Resolves once the jobs that are running for a target have ended. */
+    idle: (target: string) => replicators.get(target)?.idle() ?? Promise.resolve(),
+  } as const
 }

@@ -27,7 +27,7 @@ import {
 import { findBackupsInTarget } from './find-backups.ts'
 import { createFolderStore, folderErrorOf } from './folder-store.ts'
 import { selectUploads } from './select-uploads.ts'
-import { createUploadTask } from './upload-backups.ts'
+import { createUploadTask } from './target-worker.ts'
 import { createThrottle } from './upload.ts'
 import { openOwnBackups } from './own-backups.ts'
 import { TargetDownError, unusable } from './target-store.ts'

@@ -2,10 +2,8 @@ import { createHash } from 'node:crypto'
 import { open } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { DroverError } from '@drover/protocol'
-import { checkArchiveBytes } from '../archives/archive-files.ts'
 import { fileErrorText } from '../../system/file-error-text.ts'
-
-export type Checksum = { readonly bytes: number; readonly sha256: string }
+import type { Checksum } from '../archives/archive-files.ts'
 
 /** Content that can be read more than once. A chunk is valid only until the next one is requested. */
 export type Upload = Checksum & {
@@ -47,20 +45,6 @@ export const uploadOfFile = (path: string, { bytes, sha256 }: Checksum): Upload 
     }
   }
   return { bytes, sha256, read }
-}
-
-/** Reads a stream to its end, and returns whether it has the expected size and hash. */
-export const hasChecksum = async (
-  source: AsyncIterable<Uint8Array>,
-  expected: Checksum,
-): Promise<boolean> => {
-  try {
-    for await (const chunk of checkArchiveBytes(source, expected)) void chunk
-    return true
-  } catch (error) {
-    if (error instanceof DroverError && error.code === 'copy.damaged') return false
-    throw error
-  }
 }
 
 /** Slows a stream down. All streams that pass through one throttle share its rate. */

@@ -1,26 +1,25 @@
-import { type HostId, createMessage } from '@drover/protocol'
+import { createMessage, type HostId } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import {
   type BackupSelectionInput,
-  type HostSnapshot,
   type CachedBackup,
-  isRefusalRetryDue,
-  isBackupRetryDue,
+  type HostSnapshot,
   snapshotsToBackUp,
 } from '../../core/backups/choose-backups.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { filterRequestedSnapshots } from '../../backups/snapshots/provenance.ts'
 import {
+  backupRetentionOf,
   prunableBackups,
   PRUNE_BACKUPS_TASK,
-  backupRetentionOf,
 } from '../../backups/snapshots/prune-backups.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { countServersWithSnapshot, reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
+import { countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 
 type Deps = CommitDeps &
   PlanningDeps &
@@ -33,7 +32,7 @@ type Deps = CommitDeps &
 const canUpload = ({ state, now }: Deps, host: HostId): boolean =>
   state.hosts.get(host)?.state === 'active' &&
   state.live.get(host)?.online === true &&
-  isRefusalRetryDue(state.backupRefusals.get(host), now())
+  isRetryDue('refused', state.backupRefusals.get(host), now())
 
 const inputOf = async (context: Deps, cluster: ClusterRow): Promise<BackupSelectionInput> => {
   const { state } = context
@@ -80,14 +79,15 @@ export const reconcileBackups = async (context: Deps, cluster: ClusterRow): Prom
     .where('cluster', cluster.name)
     .some((order) => order.kind === 'snapshot.copy' && order.endedAt === null)
   if (isBusy) return
-  const next = missing.find((one) => isBackupRetryDue(state.backupAttempts.get(keyOf(one)), context.now()))
+  const next = missing.find((one) =>
+    isRetryDue('coordinator', state.backupAttempts.get(keyOf(one)), context.now()),
+  )
   if (next === undefined) return
   const { opens: _opens, ...snapshot } = next.snapshot
   const action = makeAction(['snapshot.copy', next.host], { snapshot }, createMessage('why.snapshot.copy'))
   // Count the attempt when it is sent, so that an upload that reports success without a backup arriving also
   // backs off.
-  const failed = (state.backupAttempts.get(keyOf(next))?.failed ?? 0) + 1
-  state.backupAttempts.set(keyOf(next), { failed, at: context.now() })
+  state.backupAttempts.set(keyOf(next), countFailure(state.backupAttempts.get(keyOf(next)), context.now()))
   await submitOrder(context, action, { cluster, by: 'snapshots' })
 }
 

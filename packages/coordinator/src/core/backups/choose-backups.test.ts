@@ -2,11 +2,10 @@ import { type HostId, HostIdSchema, type SnapshotFact, STEPS } from '@drover/pro
 import { describe, expect, it } from 'vitest'
 import {
   type BackupSelectionInput,
-  type HostSnapshot,
   type CachedBackup,
-  isBackupRetryDue,
-  snapshotsToBackUp,
+  type HostSnapshot,
   retainedBackups,
+  snapshotsToBackUp,
 } from './choose-backups.ts'
 
 const [HOST, OTHER, THIRD] = ['a', 'b', 'c'].map((letter) =>
@@ -230,19 +229,5 @@ it('rotates uploads among the servers, and skips a server whose upload failed', 
   expect(from({ backups: backupsFrom(OTHER, A) })).toEqual([HOST])
   expect(from({ backups: backupsFrom(HOST, A), failed: ({ host }) => Number(host === OTHER) })).toEqual([
     HOST,
-  ])
-})
-
-it('retries a failed backup after 1, 5 and 15 minutes, then every hour', () => {
-  const from = (failed: number): number =>
-    [59_999, 60_000, 300_000, 900_000, 3_600_000].find((now) => isBackupRetryDue({ failed, at: 0 }, now)) ??
-    -1
-  expect([isBackupRetryDue(undefined, 0), from(1), from(2), from(3), from(4), from(50)]).toEqual([
-    true,
-    60_000,
-    300_000,
-    900_000,
-    3_600_000,
-    3_600_000,
   ])
 })

@@ -1,7 +1,6 @@
 import {
   type HostId,
   isRestorableSnapshot,
-  type Ms,
   type Snapshot,
   type SnapshotFact,
   type Time,
@@ -155,28 +154,3 @@ export const snapshotsToBackUp = (input: BackupSelectionInput): readonly HostSna
   const retained = retainedBackups([...staying, ...incoming], { ...input, recentDays: 0 })
   return newestFirst([...retained.keys()]).flatMap(({ held }) => (held === null ? [] : [held]))
 }
-
-/** The number of consecutive failures to back up a snapshot, and the time that the retry delay counts from. */
-export type BackupAttempts = { readonly failed: number; readonly at: Time }
-
-const RETRY_DELAYS_MS: readonly Ms[] = [60_000, 300_000, 900_000, 3_600_000]
-
-/** True when a failed backup should be retried: after 1, 5 and 15 minutes, then every hour. */
-export const isBackupRetryDue = (attempts: BackupAttempts | undefined, now: Time): boolean =>
-  attempts === undefined ||
-  now - attempts.at >= (RETRY_DELAYS_MS[Math.min(attempts.failed, RETRY_DELAYS_MS.length) - 1] ?? 0)
-
-/**
- * A host's refusal to upload backups, with its reason and retry state. It applies to all of that host's
- * snapshots.
- */
-export type BackupRefusal = BackupAttempts & { readonly message: string }
-
-const HOUR_MS: Ms = 3_600_000
-const REFUSAL_RETRY_DELAYS_MS: readonly Ms[] = [HOUR_MS, 4 * HOUR_MS, 12 * HOUR_MS, 24 * HOUR_MS]
-
-/** True when a host that refused to upload should be asked again: after 1, 4 and 12 hours, then every day. */
-export const isRefusalRetryDue = (refusal: BackupRefusal | undefined, now: Time): boolean =>
-  refusal === undefined ||
-  now - refusal.at >=
-    (REFUSAL_RETRY_DELAYS_MS[Math.min(refusal.failed, REFUSAL_RETRY_DELAYS_MS.length) - 1] ?? 0)

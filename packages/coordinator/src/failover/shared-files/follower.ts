@@ -13,10 +13,11 @@ import {
   type SharedFileRow,
 } from '../../store/postgres/shared-file-rows.ts'
 import { describeSpaceShortage, freeDiskBytes, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
-import { archiveOf, isSameFile, isSharedPath, manifestsLast, SHARED_FOLDERS } from './large-files.ts'
+import { isSameFile, isSharedPath, SHARED_FOLDERS } from './large-files.ts'
+import { lacksArchive, manifestsLast } from '../../core/backups/file-pair.ts'
+import { type BackupFailure, countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 
 const PAGE_SIZE = 2_000
-const RETRY_MS = 30_000
 
 /** Makes this machine's artifacts and backups follow the database. */
 export type Follower = {
@@ -72,12 +73,7 @@ export async function* sharedFileChanges(db: Db, revision: number): AsyncGenerat
   }
 }
 
-type Pending = { readonly row: SharedFileRow; failure?: { readonly text: string; readonly at: number } }
-
-const awaitsArchive = ({ path, content }: SharedFileRow, held: ReadonlyMap<string, unknown>): boolean => {
-  const archive = archiveOf(path)
-  return content !== null && archive !== null && !held.has(archive)
-}
+type Pending = { readonly row: SharedFileRow; failure?: BackupFailure }
 
 /**
  * It deletes a file only if the database records its deletion. An empty or older database therefore costs no
@@ -110,13 +106,14 @@ export const createFollower = (db: Db, root: string): Follower => {
       for (const path of manifestsLast([...pending.keys()])) {
         signal.throwIfAborted()
         const entry = pending.get(path)
-        if (entry === undefined || awaitsArchive(entry.row, held)) continue
-        if (performance.now() - (entry.failure?.at ?? -Infinity) < RETRY_MS) continue
+        if (entry === undefined || (entry.row.content !== null && lacksArchive(path, held))) continue
+        if (!isRetryDue('standby', entry.failure, performance.now())) continue
         try {
           await apply(entry.row, signal, onCopy)
           pending.delete(path)
         } catch (error) {
-          entry.failure = { text: `${path}: ${(error as Error).message}`, at: performance.now() }
+          const message = `${path}: ${(error as Error).message}`
+          entry.failure = { ...countFailure(entry.failure, performance.now()), message }
         }
       }
       // A file that was deleted or replaced during its copy is no failure.
@@ -124,7 +121,7 @@ export const createFollower = (db: Db, root: string): Follower => {
     },
     status: () => ({
       pendingFiles: pending.size,
-      problem: [...pending.values()].find(({ failure }) => failure !== undefined)?.failure?.text ?? null,
+      problem: [...pending.values()].find(({ failure }) => failure !== undefined)?.failure?.message ?? null,
     }),
     held: () => held.values(),
   }

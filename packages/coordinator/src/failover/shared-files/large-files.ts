@@ -3,7 +3,6 @@
 import type { Stats } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ARCHIVE_SUFFIX, MANIFEST_SUFFIX } from '@drover/protocol/backups'
 import { orIfMissing } from '../../backups/snapshots/backup-folders.ts'
 import type { SharedFileRow } from '../../store/postgres/shared-file-rows.ts'
 
@@ -23,10 +22,6 @@ export const isSameFile = (
   row: Pick<SharedFileRow, 'size' | 'modified_at'>,
 ): boolean => size === row.size && Math.abs(mtimeMs - row.modified_at) <= 1_000
 
-/** A backup counts once its manifest exists, so that is written last and deleted first. */
-export const manifestsLast = (paths: readonly string[]): readonly string[] =>
-  paths.toSorted((a, b) => Number(a.endsWith(MANIFEST_SUFFIX)) - Number(b.endsWith(MANIFEST_SUFFIX)))
-
 /** Within this time, a folder can change again without getting another modification time. */
 const TIMESTAMP_RESOLUTION_MS = 2_000
 
@@ -44,9 +39,9 @@ export const createFolderLister = (root: string): (() => Promise<ReadonlyMap<str
     if (found?.isDirectory() !== true) return null
     const cached = cache.get(folder)
     if (cached?.mtimeMs === found.mtimeMs) return cached.paths
-    const isSettled = Date.now() - found.mtimeMs > TIMESTAMP_RESOLUTION_MS
+    const isStable = Date.now() - found.mtimeMs > TIMESTAMP_RESOLUTION_MS
     const paths = (await readdir(join(root, folder))).map((name) => `${folder}/${name}`)
-    if (isSettled) cache.set(folder, { mtimeMs: found.mtimeMs, paths })
+    if (isStable) cache.set(folder, { mtimeMs: found.mtimeMs, paths })
     return paths
   }
   return async () => {
@@ -61,10 +56,3 @@ export const createFolderLister = (root: string): (() => Promise<ReadonlyMap<str
     return folders
   }
 }
-
-/**
- * Returns the archive that a manifest describes, or null for any other file. A backup counts once its
- * manifest exists.
- */
-export const archiveOf = (path: string): string | null =>
-  path.endsWith(MANIFEST_SUFFIX) ? path.slice(0, -MANIFEST_SUFFIX.length) + ARCHIVE_SUFFIX : null

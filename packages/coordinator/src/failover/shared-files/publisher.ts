@@ -11,7 +11,8 @@ import {
   writeSharedChunk,
   writeSharedFile,
 } from '../../store/postgres/shared-file-rows.ts'
-import { archiveOf, createFolderLister, isSameFile, isSharedPath, manifestsLast } from './large-files.ts'
+import { createFolderLister, isSameFile, isSharedPath } from './large-files.ts'
+import { lacksArchive, manifestsLast } from '../../core/backups/file-pair.ts'
 
 /** Each chunk is a statement of its own, so other queries wait for one chunk at most. */
 const CHUNK_BYTES = 262_144
@@ -114,8 +115,8 @@ export const createPublisher = (db: Db, root: string, held: Iterable<NewSharedFi
   const running = new Map<string, Promise<void>>()
   const publishOne = async (path: string, signal?: AbortSignal): Promise<void> => {
     while (running.has(path)) await running.get(path)?.catch(() => undefined)
-    const [shared, archive] = [sharedIn(publishing, dirname(path)), archiveOf(path)]
-    if (archive !== null && !shared.has(archive) && !shared.has(path)) return
+    const shared = sharedIn(publishing, dirname(path))
+    if (lacksArchive(path, shared) && !shared.has(path)) return
     const job = publishFile(publishing, path, signal).finally(() => running.delete(path))
     running.set(path, job)
     await job

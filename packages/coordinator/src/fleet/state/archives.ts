@@ -4,6 +4,8 @@ import {
   backupTimeOf,
   type RetentionPolicy,
   type SignedManifest,
+  TARGET_KINDS,
+  type TargetKind,
 } from '@drover/protocol/backups'
 import type { FleetState } from './fleet-state.ts'
 
@@ -29,7 +31,7 @@ type LocationBase = {
 export type BackupLocation =
   | (LocationBase & { readonly kind: 'host'; readonly host: HostId })
   | (LocationBase & {
-      readonly kind: 's3' | 'folder'
+      readonly kind: TargetKind
       readonly retention: RetentionPolicy
       /** The clusters whose backups it gets, if not all. */
       readonly clusters?: readonly string[] | null
@@ -43,6 +45,10 @@ export type BackupLocation =
       readonly refresh?: (signal: AbortSignal) => Promise<void>
     })
 
+/** The keys of `backupLocations`. */
+export const hostLocationKey = (host: HostId): string => `host/${host}`
+export const targetLocationKey = (name: string): string => `target/${name}`
+
 /** Returns the intact backups on the coordinator's disk, of all clusters and of itself, newest first. */
 export const localArchives = ({
   backups,
@@ -53,11 +59,11 @@ export const localArchives = ({
     ...coordinatorBackups.values(),
   ].toSorted((a, b) => backupTimeOf(b.manifest) - backupTimeOf(a.manifest))
 
-/** Returns the locations that hold a copy of a backup, furthest first: S3, folders, then hosts. */
+/** Returns the locations that hold a copy of a backup, furthest first: targets, then hosts. */
 export const locationsOfBackup = (
   { backupLocations }: Pick<FleetState, 'backupLocations'>,
   id: string,
 ): readonly BackupLocation[] =>
-  (['s3', 'folder', 'host'] as const).flatMap((kind) =>
+  ([...TARGET_KINDS, 'host'] as const).flatMap((kind) =>
     [...backupLocations.values()].filter((location) => location.kind === kind && location.copies.has(id)),
   )

@@ -1,6 +1,6 @@
 import type { Snapshot } from '@drover/protocol'
 import type { BackupFetchResponse } from '@drover/protocol/backups'
-import type { BackupAttempts } from '../../core/backups/choose-backups.ts'
+import type { BackupAttempts } from '../../core/backups/backoff.ts'
 
 /** The name of the task that fetches backups from targets and hosts. */
 export const FETCH_BACKUPS_TASK = 'fetch-backups'

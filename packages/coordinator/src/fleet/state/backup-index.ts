@@ -15,6 +15,9 @@ import type { FleetState } from './fleet-state.ts'
 
 export type TargetLocation = Exclude<BackupLocation, { readonly kind: 'host' }>
 
+export const listTargets = ({ backupLocations }: FleetState): readonly TargetLocation[] =>
+  [...backupLocations.values()].filter((location) => location.kind !== 'host')
+
 /** One intact copy. `location` is null on the coordinator's disk, and `signed` is missing in the old format. */
 export type BackupCopy = {
   readonly location: BackupLocation | null
@@ -118,7 +121,7 @@ export const indexBackups = (
   return {
     series: [...holdings.keys()],
     backupsOf: (series) => merged(holdings.get(series) ?? []),
-    targets: [...state.backupLocations.values()].filter((location) => location.kind !== 'host'),
+    targets: listTargets(state),
   }
 }
 
@@ -137,5 +140,7 @@ export const newestBackupOf = (
 ): KnownBackup | undefined => backups.find(({ isMisdated, copies }) => !isMisdated && copies.some(isWanted))
 
 /** Whether a target gets the backups of a cluster, or for null those of the coordinator. */
-export const isTargetFor = ({ clusters = null }: TargetLocation, cluster: string | null): boolean =>
-  cluster === null || clusters === null || clusters.includes(cluster)
+export const isTargetFor = (
+  { clusters = null }: Pick<TargetLocation, 'clusters'>,
+  cluster: string | null,
+): boolean => cluster === null || clusters === null || clusters.includes(cluster)

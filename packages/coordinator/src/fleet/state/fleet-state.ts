@@ -15,7 +15,8 @@ import type {
   Time,
   ToCoordinatorBody,
 } from '@drover/protocol'
-import type { BackupAttempts, BackupRefusal, CachedBackup } from '../../core/backups/choose-backups.ts'
+import type { BackupAttempts, BackupFailure } from '../../core/backups/backoff.ts'
+import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import type { PlanChange } from '../../core/planner/outline.ts'
 import type { Rollout } from '../../core/rollouts/rollout.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -124,7 +125,7 @@ export type FleetState = {
   /** Why the last upload of a snapshot failed, by cluster. */
   readonly backupErrors: Map<string, string>
   /** Hosts that refuse backup uploads because of their policy file or /etc/drover/VETO. */
-  readonly backupRefusals: Map<HostId, BackupRefusal>
+  readonly backupRefusals: Map<HostId, BackupFailure>
   /** Each host's disconnect times within the last hour. */
   readonly disconnectTimes: Map<HostId, readonly Time[]>
   /** Each host's daily free disk space samples. */

@@ -2,11 +2,11 @@ import type { HostId, Message, Time } from '@drover/protocol'
 import type { BackupManifest, SignedManifest } from '@drover/protocol/backups'
 import type { SeriesPlacement } from '../../core/host-copies/place-copies.ts'
 import type { CopyStanding } from '../../core/host-copies/plan-copy-change.ts'
+import { type BackupAttempts, countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 
 export const HOST_COPIES_TASK = 'copy-backups-to-hosts'
 
 const DAY_MS = 86_400_000
-const RETRY = { firstMs: 15_000, factor: 4, maxMs: 3_600_000 } as const
 /** After this many failures in a row, another host is preferred. */
 const MAX_FAILURES = 3
 
@@ -23,10 +23,8 @@ export type HeldCopy = SignedManifest & {
 /** The kind of work that failed. `policy` stands for every change, and a series for adding to it. */
 export type ProblemScope = 'policy' | 'read' | 'proof' | 'drop' | 'release' | `series/${string}`
 
-export type CopyProblem = {
+export type CopyProblem = BackupAttempts & {
   readonly message: Message
-  readonly count: number
-  readonly at: Time
   /** Trying again won't help soon. */
   readonly isLasting: boolean
 }
@@ -82,7 +80,7 @@ export const emptyHostCopyState = (): HostCopyState => ({
   releaseFiles: new Map(),
 })
 
-/** After a wrong answer, a host's word isn't enough for a day: each copy counts once it is proved. */
+/** After a wrong answer, a host's report isn't enough for a day: each copy counts once it is proved. */
 export const standingOf = ({ caughtAt }: CopyHolder, copy: HeldCopy, now: Time): CopyStanding => {
   if (copy.isDamaged) return 'damaged'
   const isSuspect = caughtAt !== null && now - caughtAt < DAY_MS
@@ -92,16 +90,14 @@ export const standingOf = ({ caughtAt }: CopyHolder, copy: HeldCopy, now: Time):
 export const recordProblem = (
   { problems }: CopyHolder,
   scope: ProblemScope,
-  problem: Omit<CopyProblem, 'count'>,
-): void => void problems.set(scope, { ...problem, count: (problems.get(scope)?.count ?? 0) + 1 })
+  problem: Omit<CopyProblem, 'failed'>,
+): void => void problems.set(scope, { ...problem, ...countFailure(problems.get(scope), problem.at) })
 
 const problemsIn = ({ problems }: CopyHolder, scopes: readonly ProblemScope[]): readonly CopyProblem[] =>
   scopes.flatMap((scope) => problems.get(scope) ?? [])
 
 export const isBackingOff = (holder: CopyHolder, scopes: readonly ProblemScope[], now: Time): boolean =>
-  problemsIn(holder, scopes).some(
-    ({ at, count }) => now < at + Math.min(RETRY.maxMs, RETRY.firstMs * RETRY.factor ** (count - 1)),
-  )
+  problemsIn(holder, scopes).some((problem) => !isRetryDue('host', problem, now))
 
 /** Returns the problems that keep a host from storing a series. */
 export const problemsWithSeries = (holder: CopyHolder, series: string): readonly CopyProblem[] =>
@@ -111,5 +107,5 @@ export const problemsWithSeries = (holder: CopyHolder, series: string): readonly
 export const isHolderFailing = (holder: CopyHolder | undefined, series: string, now: Time): boolean =>
   holder !== undefined &&
   problemsWithSeries(holder, series).some(
-    ({ at, count, isLasting }) => (isLasting || count >= MAX_FAILURES) && now - at < DAY_MS,
+    ({ at, failed, isLasting }) => (isLasting || failed >= MAX_FAILURES) && now - at < DAY_MS,
   )

@@ -9,7 +9,7 @@ import {
 } from '@drover/protocol/backups'
 import { compareNames } from '@drover/protocol/summary'
 import { seriesOfCluster } from '../../backups/host-copies/update-placement.ts'
-import type { BackupLocation } from '../../fleet/state/archives.ts'
+import { type BackupLocation, hostLocationKey } from '../../fleet/state/archives.ts'
 import {
   indexBackups,
   isTargetFor,
@@ -67,7 +67,7 @@ const expectedLocations = (
   { series, cluster }: Subject,
 ): readonly BackupLocation[] => [
   ...(state.hostCopies.placements?.get(series)?.holders ?? []).flatMap(
-    (host) => state.backupLocations.get(`host/${host}`) ?? [],
+    (host) => state.backupLocations.get(hostLocationKey(host)) ?? [],
   ),
   ...index.targets.filter((target) => isTargetFor(target, cluster)),
 ]
@@ -94,9 +94,9 @@ const drillsOf = (
   { row }: Subject,
 ): Pick<BackupStatus, 'lastDrill' | 'lastProved'> => {
   const record = row && state.drills.records.get(row.uid)
-  const shown = (drill: DrillResult | null = null): DrillResult | null =>
+  const visible = (drill: DrillResult | null = null): DrillResult | null =>
     drill !== null && row !== undefined && isScoped ? withoutForeignHost(state, row, drill) : drill
-  return { lastDrill: shown(record?.last), lastProved: shown(record?.lastProved) }
+  return { lastDrill: visible(record?.last), lastProved: visible(record?.lastProved) }
 }
 
 const isEarlierCluster = (state: FleetState, { series, cluster, row }: Subject): boolean =>

@@ -49,7 +49,7 @@ const describeHostLoss = (loss: HostLoss, { cluster }: Status, now: Time): strin
 
 const describeSiteLoss = (loss: DataLoss, { locations }: Status, now: Time): string => {
   const text = describeLoss('the site', loss, now)
-  return locations.some(({ kind }) => kind === 's3' || kind === 'folder')
+  return locations.some(({ kind }) => kind !== 'coordinator' && kind !== 'host')
     ? text
     : `${text} There is no off-site target. ${ADD_TARGET}`
 }

@@ -1,9 +1,36 @@
-import type { BackupTarget } from '@drover/protocol/backups'
-import { type StoredFile, storedWrongly, type TargetStore, unusable } from '../target-store.ts'
-import { createThrottle, hasChecksum, uploadOfBytes } from '../upload.ts'
-import { createS3Client, isSuccess, readPages, type S3Client, type S3Connection } from './client.ts'
+import { readFile } from 'node:fs/promises'
+import {
+  type BackupTarget,
+  s3AddressFromEnv,
+  s3CredentialsFrom,
+  S3EndpointSchema,
+  S3RegionSchema,
+  TargetUrlSchema,
+} from '@drover/protocol/backups'
+import type * as z from 'zod'
+import { DroverError, proxySettingsFromEnv } from '@drover/protocol'
+import { decodeText } from '@drover/protocol/node'
+import {
+  CONNECTION_SETTINGS,
+  type StoredFile,
+  storedWrongly,
+  type TargetDriver,
+  type TargetStore,
+  unusable,
+} from '../target-store.ts'
+import { createThrottle, uploadOfBytes } from '../upload.ts'
+import { hasChecksum } from '../../archives/archive-files.ts'
+import {
+  createS3Client,
+  isSuccess,
+  locateBucket,
+  readPages,
+  type S3Client,
+  type S3Connection,
+} from './client.ts'
 import { abortUpload, listUploads, putObject } from './put-object.ts'
 import { elementsOf, textOf } from './xml.ts'
+import { fileErrorText } from '../../../system/file-error-text.ts'
 
 export type S3Options = S3Connection &
   Pick<BackupTarget, 'bandwidth' | 'lock'> & { readonly partBytes?: number }
@@ -69,6 +96,31 @@ const lockHeaders = (mode: string, until: number): Readonly<Record<string, strin
   'x-amz-object-lock-retain-until-date': new Date(until).toISOString().replace(/\.\d+/, ''),
 })
 
+/**
+ * Locks a small file for two minutes and tries to delete it, because some servers accept a lock and ignore
+ * it.
+ */
+const checkObjectLock = async (options: S3Options, path: string, signal: AbortSignal): Promise<void> => {
+  if (options.lock === null) return
+  const client = createS3Client(options)
+  const headers = lockHeaders(options.lock.mode, client.now() + TEST_LOCK_MS)
+  const [upload, throttle] = [uploadOfBytes(Buffer.from('locked\n')), createThrottle(null)]
+  const noLock = (reason: string) =>
+    unusable(`object lock doesn't work: ${reason}. Use a bucket with object lock enabled, or --lock-days 0`)
+  const { version } = await putObject({
+    client,
+    path,
+    upload,
+    headers,
+    throttle,
+    partBytes: PART_BYTES,
+    signal,
+  }).catch((error: Error) => {
+    throw noLock(error.message)
+  })
+  if (await deleteVersion(client, { path, version }, signal)) throw noLock('the server deleted a locked file')
+}
+
 export const createS3Store = (options: S3Options): TargetStore => {
   const { lock, partBytes = PART_BYTES } = options
   const [client, throttle] = [createS3Client(options), createThrottle(options.bandwidth)]
@@ -109,34 +161,46 @@ export const createS3Store = (options: S3Options): TargetStore => {
       for (const upload of await listUploads(client, prefix, signal))
         if (!keep.has(upload.path)) await abortUpload({ client, signal, ...upload })
     },
+    objectLock: {
+      disabled: () => createS3Store({ ...options, lock: null }),
+      check: (path, signal) => checkObjectLock(options, path, signal),
+    },
   }
 }
 
-/**
- * Locks a small file for two minutes and tries to delete it, because some servers accept a lock and ignore
- * it.
- */
-export const checkObjectLock = async (
-  options: S3Options,
-  path: string,
-  signal: AbortSignal,
-): Promise<void> => {
-  if (options.lock === null) return
-  const client = createS3Client(options)
-  const headers = lockHeaders(options.lock.mode, client.now() + TEST_LOCK_MS)
-  const [upload, throttle] = [uploadOfBytes(Buffer.from('locked\n')), createThrottle(null)]
-  const noLock = (reason: string) =>
-    unusable(`object lock doesn't work: ${reason}. Use a bucket with object lock enabled, or --lock-days 0`)
-  const { version } = await putObject({
-    client,
-    path,
-    upload,
-    headers,
-    throttle,
-    partBytes: PART_BYTES,
-    signal,
-  }).catch((error: Error) => {
-    throw noLock(error.message)
-  })
-  if (await deleteVersion(client, { path, version }, signal)) throw noLock('the server deleted a locked file')
+const checked = <T extends string | null>(value: T, schema: z.ZodType, what: string): T => {
+  const issue = value === null ? undefined : schema.safeParse(value).error?.issues[0]
+  if (issue !== undefined) throw new DroverError('request.invalid', `the ${what} ${issue.message}`)
+  return value
+}
+
+const readText = async (file: string | undefined): Promise<string | null> =>
+  file === undefined
+    ? null
+    : readFile(file).then(decodeText, (error: unknown) => {
+        throw new DroverError('request.invalid', `can't read ${file}: ${fileErrorText(error)}`)
+      })
+
+export const S3_DRIVER: TargetDriver = {
+  settings: CONNECTION_SETTINGS,
+  placeOf: (target) => {
+    const { host, bucket, prefix } = locateBucket(target)
+    return `${host}/${bucket}/${prefix}`
+  },
+  open: async (target, { proxies, readCredentials }) =>
+    createS3Store({ ...target, proxies, credentials: await readCredentials() }),
+  openFromArguments: async ({ url, env, addressing = null, ...given }) => {
+    const { endpoint, region } = s3AddressFromEnv(env)
+    return createS3Store({
+      url: checked(url, TargetUrlSchema, 'target'),
+      endpoint: checked(given.endpoint ?? endpoint, S3EndpointSchema, 'endpoint'),
+      region: checked(given.region ?? region, S3RegionSchema, 'region'),
+      addressing,
+      ca: await readText(given.caFile),
+      credentials: s3CredentialsFrom(await readText(given.credentialsFile), env),
+      proxies: proxySettingsFromEnv(env),
+      bandwidth: null,
+      lock: null,
+    })
+  },
 }

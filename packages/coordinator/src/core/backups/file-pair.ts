@@ -1,0 +1,25 @@
+// A backup is an archive and a manifest with the same name. It counts once its manifest exists, so every location
+// gets the archive first.
+import { ARCHIVE_SUFFIX, MANIFEST_SUFFIX } from '@drover/protocol/backups'
+
+/** Returns the paths of a backup's files in the order in which they are written. `base` has no suffix. */
+export const filePairAt = (base: string): readonly [archive: string, manifest: string] => [
+  base + ARCHIVE_SUFFIX,
+  base + MANIFEST_SUFFIX,
+]
+
+export const manifestPathOf = (archive: string): string =>
+  archive.slice(0, -ARCHIVE_SUFFIX.length) + MANIFEST_SUFFIX
+
+/** Returns the path of the archive that a manifest describes, or null for any other file. */
+export const archivePathOf = (path: string): string | null =>
+  path.endsWith(MANIFEST_SUFFIX) ? path.slice(0, -MANIFEST_SUFFIX.length) + ARCHIVE_SUFFIX : null
+
+/** Whether a file is a manifest whose archive isn't among the files that are present, by path. */
+export const lacksArchive = (path: string, present: ReadonlyMap<string, unknown>): boolean => {
+  const archive = archivePathOf(path)
+  return archive !== null && !present.has(archive)
+}
+
+export const manifestsLast = (paths: readonly string[]): readonly string[] =>
+  paths.toSorted((a, b) => Number(a.endsWith(MANIFEST_SUFFIX)) - Number(b.endsWith(MANIFEST_SUFFIX)))
