@@ -2,8 +2,8 @@ import { Readable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
 import { DroverError } from '@drover/protocol'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
-import { removeEarlierClusterBackup } from '../../backups/snapshots/remove-earlier-cluster-backup.ts'
-import { readBackup } from '../../backups/snapshots/read-backup.ts'
+import { removeEarlierClusterBackup } from '../../backups/snapshots/remove-backup.ts'
+import { readBackup } from '../../backups/snapshots/verify-backups.ts'
 import { receiveBackupUpload, uploadProgressOf } from '../../backups/snapshots/receive-upload.ts'
 import {
   verifyTransferTicket,

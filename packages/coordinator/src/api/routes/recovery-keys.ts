@@ -1,6 +1,6 @@
 import { DroverError } from '@drover/protocol'
 import { MAX_RECOVERY_KEYS, type RecoveryKeyResponse } from '@drover/protocol/backups'
-import { checkRecipient, generateRecoveryKey } from '../../backups/archives/recovery-key.ts'
+import { checkRecipient, generateRecoveryKey } from '../../backups/archives/archive-keys.ts'
 import { CONVERT_BACKUPS_TASK } from '../../backups/snapshots/convert-backups.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'

@@ -15,7 +15,7 @@ import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/script
 import { planFindingsOf } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { deriveBackupKey } from '../../hosts/orders/secrets/backup-keys.ts'
-import { finalizeBackupUpload } from '../../backups/snapshots/finalize-upload.ts'
+import { finalizeBackupUpload } from '../../backups/snapshots/receive-upload.ts'
 import { readJoinTokens } from '../../store/join-tokens.ts'
 import { BACKUP_TASKS } from '../../backups/snapshots/tasks.ts'
 import { runTask } from '../../fleet/task-runner.ts'

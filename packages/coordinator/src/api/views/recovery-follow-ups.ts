@@ -1,6 +1,6 @@
 import { Capability, compareNames, type CoordinatorRecovery, quorumOf, remedyFor } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { suggestRestoreHost } from '../../backups/snapshots/suggest-restore-host.ts'
+import { suggestRestoreHost } from '../../backups/snapshots/restore-candidates.ts'
 import { isInCache, missingArtifactMessage } from '../../hosts/releases/missing-artifacts.ts'
 import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { parseRecoveryKey } from '../../backups/archives/recovery-key.ts'
+import { parseRecoveryKey } from '../../backups/archives/archive-keys.ts'
 import { dataDirAt, readSettings } from '../../system/data-dir.ts'
 import { runInitCommand } from './init.ts'
 

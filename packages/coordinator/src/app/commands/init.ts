@@ -13,7 +13,7 @@ import { type ApiRole, completeHttpsUrl } from '@drover/protocol'
 import { formatNewRecoveryKey } from '@drover/protocol/backups'
 import { formatToken, generateToken } from '@drover/protocol/node'
 import { tokenDigest } from '../../api/middleware/authenticate.ts'
-import { generateRecoveryKey } from '../../backups/archives/recovery-key.ts'
+import { generateRecoveryKey } from '../../backups/archives/archive-keys.ts'
 import {
   type DataDir,
   initDataDir,

@@ -19,7 +19,7 @@ import { newManifestKeys, writeTestArchive } from '@drover/test/kit/coordinator/
 import { createMemoryLog } from '@drover/test/kit/coordinator/memory-log.ts'
 import { freePort } from '@drover/test/kit/free-port.ts'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { generateRecoveryKey } from '../../backups/archives/recovery-key.ts'
+import { generateRecoveryKey } from '../../backups/archives/archive-keys.ts'
 import { start } from '../start.ts'
 import { openDatabase } from '../startup/open-database.ts'
 import { readSetting, writeSetting } from '../../store/settings.ts'

@@ -6,8 +6,8 @@ import {
   toVerifyKey,
   verifyEpochStatement,
 } from '@drover/protocol/node'
-import type { RecoveryKey } from '../../backups/archives/recovery-key.ts'
-import { archiveFolderOf } from '../../backups/snapshots/archive-folder.ts'
+import type { RecoveryKey } from '../../backups/archives/archive-keys.ts'
+import { archiveFolderOf } from '../../backups/snapshots/backup-folders.ts'
 import { localUrlsOf, type Network, settingsForThisMachine } from './recovery/choose-address.ts'
 import {
   type Candidate,

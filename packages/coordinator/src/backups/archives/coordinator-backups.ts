@@ -3,8 +3,13 @@ import type { Context } from '../../fleet/context.ts'
 import { type CopyVerdict, judgeCopies } from '../../core/backups/copy-retention.ts'
 import type { LocalArchive } from '../../fleet/state/archives.ts'
 import { describeSpaceShortage } from '../../system/free-space.ts'
-import { hasSize, removeArchive } from './archive-files.ts'
-import { lastWrittenFirst, listArchives, removeUnfinishedArchives } from './list-archives.ts'
+import {
+  hasSize,
+  lastWrittenFirst,
+  listArchives,
+  removeArchive,
+  removeUnfinishedArchives,
+} from './archive-files.ts'
 
 type Deps = Pick<Context, 'state' | 'dataDir'>
 

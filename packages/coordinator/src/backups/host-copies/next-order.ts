@@ -6,8 +6,7 @@ import {
   backupTimeOf,
   COORDINATOR_SERIES,
 } from '@drover/protocol/backups'
-import { replacesCopy } from '../../core/backups/copy-retention.ts'
-import { type CopyChange, planCopyChange } from '../../core/host-copies/plan-copy-change.ts'
+import { type CopyChange, planCopyChange, replacesCopy } from '../../core/backups/copy-retention.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { hostLocationKey, type LocalArchive } from '../../fleet/state/archives.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'

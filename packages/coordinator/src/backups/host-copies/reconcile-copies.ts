@@ -9,12 +9,11 @@ import { isRunActive } from '../../core/run/run.ts'
 import { localArchives } from '../../fleet/state/archives.ts'
 import { isBackgroundOrder, isClusterOrder } from '../../fleet/state/background-orders.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import type { CopyHolder } from '../../fleet/state/host-copies.ts'
+import { type CopyHolder, HOST_COPIES_TASK } from '../../fleet/state/host-copies.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { readClusterIdentities } from '../../store/cluster-identities.ts'
 import { readMachineIdHash } from '../../system/machine-id.ts'
-import { isCopyable } from './copy-status.ts'
-import { publishLocations } from './locations.ts'
+import { isCopyable, publishLocations } from './copy-status.ts'
 import { type CopyPass, nextCopyWork } from './next-order.ts'
 import { type OwnRelease, readOwnRelease } from './own-release.ts'
 import type { CopyOrderDeps } from './read-copy.ts'
@@ -24,6 +23,8 @@ import { recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
 import { type CacheEntry, validCacheEntry } from '../../fleet/state/cache-entry.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
+import { checkChallengeAnswers } from './challenges.ts'
+import type { Task } from '../../fleet/task.ts'
 
 type Deps = CopyOrderDeps & Pick<Context, 'assets'>
 
@@ -184,3 +185,20 @@ export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
     await sendOrders(context, pass)
   }
 }
+
+export const createHostCopyTasks = (): readonly Task[] => [
+  {
+    name: HOST_COPIES_TASK,
+    summary: "Stores the newest backups and the coordinator's release on other hosts",
+    everyMs: 5_000,
+    atStart: true,
+    heldWhenSuperseded: true,
+    run: createCopyReconciler(),
+  },
+  {
+    name: 'check-host-copies',
+    summary: "Compares the hosts' proofs that they have their copies with the coordinator's own files",
+    everyMs: 10_000,
+    run: checkChallengeAnswers,
+  },
+]

@@ -2,12 +2,12 @@ import { Capability, type HostId } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import {
+  isSameMachine,
   type Obstacle,
   placeCopies,
   type PlacementHost,
   type SeriesPlacement,
 } from '../../core/host-copies/place-copies.ts'
-import { isSameMachine } from '../../core/host-copies/same-machine.ts'
 import { type FleetState, isCloned } from '../../fleet/state/fleet-state.ts'
 import { isHolderFailing } from '../../fleet/state/host-copies.ts'
 import type { ClusterRow } from '../../store/clusters.ts'

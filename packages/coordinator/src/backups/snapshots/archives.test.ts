@@ -21,9 +21,9 @@ import {
 import { saveArchive, streamFile } from '../archives/archive-files.ts'
 import { commit } from '../../fleet/commit.ts'
 import { encryptSecret, secretId } from '../../store/secrets.ts'
-import { archiveFolderOf } from './archive-folder.ts'
+import { archiveFolderOf } from './backup-folders.ts'
 import { convertBackups } from './convert-backups.ts'
-import { importArchive } from './import-archive.ts'
+import { importArchive } from './install-backup.ts'
 import { removeBackup } from './remove-backup.ts'
 import { verifyBackups } from './verify-backups.ts'
 

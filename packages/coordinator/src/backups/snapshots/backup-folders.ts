@@ -3,6 +3,8 @@ import { mkdir, readdir, readFile, rename, stat, writeFile } from 'node:fs/promi
 import { join } from 'node:path'
 import { NameSchema } from '@drover/protocol'
 import { fsyncPath } from '@drover/protocol/node'
+import type { BackupManifest } from '@drover/protocol/backups'
+import type { DataDir } from '../../system/data-dir.ts'
 
 /** A folder of backups and the cluster that it belongs to. Folders of older releases have no UID yet. */
 export type BackupFolder = { readonly path: string; readonly cluster: string; readonly uid?: string }
@@ -96,3 +98,12 @@ export const listBackupFolders = async (root: string): Promise<readonly BackupFo
   const names = await orIfMissing(readdir(root), [])
   return (await Promise.all(names.map((name) => describeFolder(root, name)))).flat()
 }
+
+/** Returns the folder in which the coordinator keeps an archive, and finds it at startup. */
+export const archiveFolderOf = async (
+  dataDir: DataDir,
+  { cluster }: Pick<BackupManifest, 'cluster'>,
+): Promise<string> =>
+  cluster === null
+    ? dataDir.coordinatorBackups
+    : makeBackupFolder(dataDir.snapshots, cluster.snapshot.cluster, cluster.uid)

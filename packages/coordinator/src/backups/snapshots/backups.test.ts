@@ -29,7 +29,7 @@ import { verifyBackups } from './verify-backups.ts'
 import { deriveBackupKey } from '../../hosts/orders/secrets/backup-keys.ts'
 import { deleteQueuedBackups } from './deletion-queue.ts'
 import { pruneBackups } from './prune-backups.ts'
-import { finalizeBackupUpload } from './finalize-upload.ts'
+import { finalizeBackupUpload } from './receive-upload.ts'
 
 const HOUR_MS = 3_600_000
 const SPEC = SMALL_SPEC.replace('snapshots: false', 'snapshots: { schedule: "0 * * * *", keep: 2 }')

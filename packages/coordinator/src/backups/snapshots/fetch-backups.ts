@@ -1,20 +1,19 @@
 import { DroverError } from '@drover/protocol'
 import type { SignedManifest } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
-import type { BackupLocation } from '../../fleet/state/archives.ts'
 import {
   type BackupFetch,
+  type BackupLocation,
   FETCH_BACKUPS_TASK,
   fetchKeyOf,
   isFetchOpen,
-} from '../../fleet/state/backup-fetches.ts'
-import { backupsOfCluster, newestBackupAt } from '../../fleet/state/backups.ts'
+} from '../../fleet/state/archives.ts'
+import { backupsOfCluster, hasLocalBackup, newestBackupAt } from '../../fleet/state/backups.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readIsDeleted } from './deleted-backups.ts'
-import { importArchive } from './import-archive.ts'
-import type { InstallDeps } from './install-backup.ts'
-import { hasLocalBackup, listRemoteBackups, queueFetch, type RemoteBackup } from './remote-backups.ts'
+import { importArchive, type InstallDeps } from './install-backup.ts'
+import { listRemoteBackups, queueFetch, type RemoteBackup } from './remote-backups.ts'
 import { countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 
 type Deps = InstallDeps & Pick<Context, 'keys' | 'dataDir' | 'log'>

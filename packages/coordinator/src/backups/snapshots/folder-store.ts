@@ -2,13 +2,14 @@ import { type FileHandle, open, readdir, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { DroverError, type Snapshot, SnapshotNameSchema } from '@drover/protocol'
 import { manifestPathOf } from '../../core/backups/file-pair.ts'
-import { removeArchive, streamFile } from '../archives/archive-files.ts'
 import {
   type ArchiveListDeps,
   lastWrittenFirst,
   listArchives,
+  removeArchive,
   removeUnfinishedArchives,
-} from '../archives/list-archives.ts'
+  streamFile,
+} from '../archives/archive-files.ts'
 import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/partial-uploads.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import {
@@ -24,6 +25,7 @@ import { assignLegacyFiles, listLegacyFiles } from './legacy-files.ts'
 import { isDiskFullError, withStorageErrorHints } from './storage-errors.ts'
 import type { LocalArchive } from '../../fleet/state/archives.ts'
 import { type BackupFile, backupKey } from '../../store/backups.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
 
 /** `replaced` are the files that a later backup of the same name supersedes. A crash can leave them behind. */
 type Scan = { readonly backups: readonly BackupFile[]; readonly replaced: readonly BackupFile[] }
@@ -184,4 +186,26 @@ const writeAll = async (file: FileHandle, from: number, body: AsyncIterable<Uint
     at += chunk.length
   }
   return at
+}
+
+/**
+ * Wraps a backup store to fill in missing cluster UIDs. The default is the UID of the most recent cluster
+ * with the snapshot's cluster name.
+ */
+export const withDefaultClusterUid = (
+  store: BackupStore,
+  { backupOwners }: Pick<FleetState, 'backupOwners'>,
+): BackupStore => {
+  const withUid = (backup: BackupRef): BackupRef => ({
+    ...backup,
+    uid: backup.uid ?? backupOwners.get(backup.cluster),
+  })
+  return {
+    ...store,
+    uploadedBytes: (backup) => store.uploadedBytes(withUid(backup)),
+    append: (backup, from, body) => store.append(withUid(backup), from, body),
+    readUpload: (backup) => store.readUpload(withUid(backup)),
+    removeUpload: (backup) => store.removeUpload(withUid(backup)),
+    locationOf: (cluster, uid) => store.locationOf(cluster, uid ?? backupOwners.get(cluster)),
+  }
 }

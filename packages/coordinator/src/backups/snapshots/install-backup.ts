@@ -1,10 +1,15 @@
-import type { Message, Snapshot } from '@drover/protocol'
+import { DroverError, type Message, type Snapshot } from '@drover/protocol'
+import type { SignedManifest } from '@drover/protocol/backups'
 import { commitHostReport } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import type { LocalArchive } from '../../fleet/state/archives.ts'
-import { backupOfClusterUid } from '../../fleet/state/backups.ts'
+import { backupOfClusterUid, hasLocalBackup } from '../../fleet/state/backups.ts'
 import { putBackup } from '../../fleet/state/patch-state.ts'
+import { saveArchive } from '../archives/archive-files.ts'
+import { verifyOwnManifest } from '../archives/signed-manifest.ts'
+import { archiveFolderOf } from './backup-folders.ts'
+import { snapshotProvenanceOf } from './provenance.ts'
 
 export type InstallDeps = ChangeDeps & Pick<Context, 'backups' | 'uploads'>
 
@@ -65,4 +70,39 @@ export const installBackup = async (
     })
     await context.backups.remove(unused)
   })
+}
+
+/**
+ * Stores a copy of one of this coordinator's backups from another location, and returns it. It replaces only
+ * a damaged or older backup of the same name, and throws `resource.conflict` for any other. Call it without
+ * holding the global lock.
+ */
+export const importArchive = async (
+  context: InstallDeps & Pick<Context, 'keys' | 'dataDir'>,
+  { text }: Pick<SignedManifest, 'text'>,
+  source: AsyncIterable<Uint8Array>,
+): Promise<LocalArchive> => {
+  const signed = verifyOwnManifest(text, context.keys)
+  const { id, cluster, bytes, createdAt } = signed.manifest
+  await context.backups.requireSpace(bytes)
+  const archive = await saveArchive(await archiveFolderOf(context.dataDir, signed.manifest), signed, source)
+  if (cluster === null) {
+    context.state.coordinatorBackups.set(id, archive)
+    return archive
+  }
+  const { uid, snapshot } = cluster
+  await installBackup(context, {
+    archive,
+    entryOf: async (current) => {
+      if (hasLocalBackup(context.state, uid, snapshot)) return null
+      const word = await snapshotProvenanceOf(context, snapshot)
+      const from = current?.snapshot.sha256 === snapshot.sha256 ? current.from : null
+      return { snapshot, since: createdAt, from, word, archive, ...keptLegacyFile(current, snapshot) }
+    },
+  })
+  if (backupOfClusterUid(context.state, uid, snapshot)?.archive?.manifest.id === id) return archive
+  throw new DroverError(
+    'resource.conflict',
+    `the coordinator already has an intact backup of snapshot ${snapshot.name} of ${snapshot.cluster}`,
+  )
 }

@@ -7,7 +7,7 @@ import {
   retainedBackups,
 } from '../../core/backups/choose-backups.ts'
 import { RECENT_DAYS } from '../../core/backups/retention.ts'
-import { fetchKeyOf } from '../../fleet/state/backup-fetches.ts'
+import { fetchKeyOf } from '../../fleet/state/archives.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { backupsOfCluster } from '../../fleet/state/backups.ts'
 import { openRequests } from '../../fleet/state/fleet-state.ts'

@@ -1,18 +1,12 @@
 import { DroverError, type Snapshot, type Time } from '@drover/protocol'
 import type { BackupManifest } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
-import { isSnapshotFutureDated } from '../../core/backups/misdated.ts'
-import {
-  type BackupFetch,
-  FETCH_BACKUPS_TASK,
-  fetchKeyOf,
-  isFetchOpen,
-} from '../../fleet/state/backup-fetches.ts'
-import { backupOfClusterUid } from '../../fleet/state/backups.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
+import { type BackupFetch, FETCH_BACKUPS_TASK, fetchKeyOf, isFetchOpen } from '../../fleet/state/archives.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { assertNotSuperseded } from '../../fleet/leadership/supersede.ts'
 import { readIsDeleted } from './deleted-backups.ts'
+import { hasLocalBackup } from '../../fleet/state/backups.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
@@ -22,12 +16,6 @@ export type RemoteBackup = {
   readonly snapshot: Snapshot
   readonly bytes: number
   readonly isMisdated: boolean
-}
-
-/** Whether the coordinator has an intact backup of this snapshot, or of a later one with its name. */
-export const hasLocalBackup = (state: FleetState, uid: string, snapshot: Snapshot): boolean => {
-  const local = backupOfClusterUid(state, uid, snapshot)
-  return local !== undefined && local.damage === undefined && local.snapshot.at >= snapshot.at
 }
 
 const toRemoteBackups = ({ cluster, bytes, createdAt }: BackupManifest, now: Time): readonly RemoteBackup[] =>

@@ -5,7 +5,7 @@ import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import { currentBackupEntry } from '../../fleet/state/backups.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
-import { readCompanionFiles, verifyBackup } from './open-backup.ts'
+import { openBackup, readCompanionFiles, verifyBackup } from './open-backup.ts'
 import { encryptedSizeOf } from './receive-upload.ts'
 import { hasSize } from '../archives/archive-files.ts'
 
@@ -98,4 +98,19 @@ export const verifyBackups = async (context: Deps, signal: AbortSignal): Promise
     }
   }
   if (errors.length > 0) throw errors[0]
+}
+
+/**
+ * Yields the datastore in a stored backup. Damage found while reading is recorded and thrown as
+ * `copy.damaged`.
+ */
+export async function* readBackup(context: Deps, backup: CachedBackup): AsyncGenerator<Uint8Array> {
+  try {
+    yield* openBackup(context, backup)
+  } catch (error) {
+    const damage = damageReasonOf(error)
+    if (damage === null) throw error
+    await recordBackupCheck(context, backup, damage)
+    throw new DroverError('copy.damaged', damage, { cause: error })
+  }
 }

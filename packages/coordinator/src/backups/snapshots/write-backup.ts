@@ -9,7 +9,7 @@ import type { Context } from '../../fleet/context.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import { readRecipients } from '../../store/recovery-keys.ts'
 import { readSecret, readSecretIds, secretId } from '../../store/secrets.ts'
-import { archiveFolderOf } from './archive-folder.ts'
+import { archiveFolderOf } from './backup-folders.ts'
 import { clusterRestoreInstructions } from './restore-instructions.ts'
 import { isDiskFullError } from './storage-errors.ts'
 

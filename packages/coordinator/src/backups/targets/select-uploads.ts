@@ -7,13 +7,12 @@ import {
 } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { type CopyVerdict, judgeCopies } from '../../core/backups/copy-retention.ts'
-import { type LocalArchive, localArchives } from '../../fleet/state/archives.ts'
+import { fetchKeyOf, isFetchOpen, type LocalArchive, localArchives } from '../../fleet/state/archives.ts'
 import { backupOfClusterUid } from '../../fleet/state/backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { readIsDeleted } from '../snapshots/deleted-backups.ts'
 import { filterRequestedSnapshots } from '../snapshots/provenance.ts'
 import { RECENT_DAYS } from '../../core/backups/retention.ts'
-import { fetchKeyOf, isFetchOpen } from '../../fleet/state/backup-fetches.ts'
 import { isTargetFor, type TargetLocation } from '../../fleet/state/backup-index.ts'
 
 type JudgeDeps = Pick<Context, 'db' | 'state' | 'now'>

@@ -20,7 +20,7 @@ import { commit } from '../../fleet/commit.ts'
 import { deriveBackupKey } from '../../hosts/orders/secrets/backup-keys.ts'
 import { deleteQueuedBackups } from '../../backups/snapshots/deletion-queue.ts'
 import { pruneBackups } from '../../backups/snapshots/prune-backups.ts'
-import { finalizeBackupUpload } from '../../backups/snapshots/finalize-upload.ts'
+import { finalizeBackupUpload } from '../../backups/snapshots/receive-upload.ts'
 import { readEvents } from '../../store/events.ts'
 import type { RequestRow } from '../../store/requests.ts'
 

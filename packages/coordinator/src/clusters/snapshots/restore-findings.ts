@@ -6,7 +6,7 @@ import type { EarlierClusterBackup } from '../../store/backups.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { ChosenSnapshot, SkippedSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
-import { hasNoServerOnline, suggestRestoreHost } from '../../backups/snapshots/suggest-restore-host.ts'
+import { hasNoServerOnline, suggestRestoreHost } from '../../backups/snapshots/restore-candidates.ts'
 
 type Deps = Pick<Context, 'state' | 'now'>
 

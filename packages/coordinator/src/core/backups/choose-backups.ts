@@ -6,8 +6,7 @@ import {
   type Time,
 } from '@drover/protocol'
 import type { RetentionReason, SignedManifest } from '@drover/protocol/backups'
-import { isSnapshotFutureDated } from './misdated.ts'
-import { applyRetention, type RetentionInput } from './retention.ts'
+import { applyRetention, isSnapshotFutureDated, type RetentionInput } from './retention.ts'
 
 /** How many automatic backups are kept when the spec has no snapshot schedule. */
 export const DEFAULT_BACKUPS_KEPT = 8

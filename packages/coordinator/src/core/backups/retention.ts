@@ -1,6 +1,15 @@
-import type { Ms, Time } from '@drover/protocol'
+import type { Ms, Snapshot, Time } from '@drover/protocol'
 import type { RetentionPolicy, RetentionReason } from '@drover/protocol/backups'
-import { isSnapshotFutureDated } from './misdated.ts'
+
+/** A server's clock may be this far ahead before the dates of its snapshots are distrusted. */
+const MAX_CLOCK_SKEW_MS: Ms = 3_600_000
+
+/**
+ * True if a snapshot's timestamp is later than `existedAt`, a time when it was known to exist. For a backup,
+ * pass its upload time, so that it stays flagged even after its false date has passed.
+ */
+export const isSnapshotFutureDated = (snapshot: Pick<Snapshot, 'at'>, existedAt: Time): boolean =>
+  snapshot.at > existedAt + MAX_CLOCK_SKEW_MS
 
 const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000]
 /** For this long after a backup is stored, uploads from one other host alone can't cause it to be pruned. */

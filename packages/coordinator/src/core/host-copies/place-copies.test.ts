@@ -1,9 +1,8 @@
 import type { HostId } from '@drover/protocol'
 import { scriptedInventoryOf } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { expect, it } from 'vitest'
-import { placeCopies, type PlacementHost, type PlacementInput } from './place-copies.ts'
-import { planCopyChange } from './plan-copy-change.ts'
-import { isSameMachine } from './same-machine.ts'
+import { isSameMachine, placeCopies, type PlacementHost, type PlacementInput } from './place-copies.ts'
+import { planCopyChange } from '../backups/copy-retention.ts'
 
 const host = (id: string, more: Partial<PlacementHost> = {}): PlacementHost => ({
   id: id as HostId,

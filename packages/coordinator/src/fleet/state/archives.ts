@@ -1,5 +1,6 @@
-import type { HostId, Time } from '@drover/protocol'
+import type { HostId, Snapshot, Time } from '@drover/protocol'
 import {
+  type BackupFetchResponse,
   type BackupManifest,
   backupTimeOf,
   type RetentionPolicy,
@@ -8,6 +9,7 @@ import {
   type TargetKind,
 } from '@drover/protocol/backups'
 import type { FleetState } from './fleet-state.ts'
+import type { BackupAttempts } from '../../core/backups/backoff.ts'
 
 /** A backup on the coordinator's disk. `path` is that of the encrypted archive. */
 export type LocalArchive = SignedManifest & { readonly path: string }
@@ -67,3 +69,22 @@ export const locationsOfBackup = (
   ([...TARGET_KINDS, 'host'] as const).flatMap((kind) =>
     [...backupLocations.values()].filter((location) => location.kind === kind && location.copies.has(id)),
   )
+
+/** The name of the task that fetches backups from targets and hosts. */
+export const FETCH_BACKUPS_TASK = 'fetch-backups'
+
+/** The transfer of a backup from another location to the coordinator's disk. It isn't stored. */
+export type BackupFetch = {
+  readonly uid: string
+  readonly snapshot: Snapshot
+  /** A user needs it, so it is safe from pruning until this entry expires. */
+  isRequested: boolean
+  progress: Omit<BackupFetchResponse, 'cluster' | 'snapshot'>
+  /** Successes count too, so that a disk that damages each file causes no stream of downloads. */
+  attempts: BackupAttempts
+}
+
+export const fetchKeyOf = (uid: string, { name, sha256 }: Snapshot): string => `${uid}/${name} ${sha256}`
+
+export const isFetchOpen = ({ progress: { state } }: BackupFetch): boolean =>
+  state === 'queued' || state === 'running'

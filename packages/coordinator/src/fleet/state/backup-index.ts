@@ -6,7 +6,7 @@ import {
   type SignedManifest,
 } from '@drover/protocol/backups'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
-import { isSnapshotFutureDated } from '../../core/backups/misdated.ts'
+import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { BackupLocation } from './archives.ts'
 import { backupOwnerOf } from './backups.ts'

@@ -1,6 +1,6 @@
 import type { Snapshot, Time } from '@drover/protocol'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
-import { isSnapshotFutureDated } from '../../core/backups/misdated.ts'
+import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { backupKey } from '../../store/backups.ts'
 import type { FleetState } from './fleet-state.ts'
@@ -24,6 +24,12 @@ export const backupOfClusterUid = (
   (backupOwners.get(cluster) ?? uid) === uid
     ? backups.get(backupKey(cluster, name))
     : earlierBackups.get(backupKey(uid, name))
+
+/** Whether the coordinator has an intact backup of this snapshot, or of a later one with its name. */
+export const hasLocalBackup = (state: FleetState, uid: string, snapshot: Snapshot): boolean => {
+  const local = backupOfClusterUid(state, uid, snapshot)
+  return local !== undefined && local.damage === undefined && local.snapshot.at >= snapshot.at
+}
 
 /** Returns a backup's current entry, or undefined if it was removed or replaced meanwhile. */
 export const currentBackupEntry = (

@@ -2,7 +2,7 @@ import { type Finding, isRestorableSnapshot, createMessage, type Time } from '@d
 import { pluralize, formatDuration } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import { serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
-import { isSnapshotFutureDated } from '../../core/backups/misdated.ts'
+import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
 import type { UploadRefusal } from '../../core/health/input.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { backupsOfCluster, hasWrongDate, newestBackupAt } from '../../fleet/state/backups.ts'

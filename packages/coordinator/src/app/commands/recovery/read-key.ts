@@ -6,7 +6,7 @@ import {
   toVerifyKey,
   type VerifyKey,
 } from '@drover/protocol/node'
-import { parseRecoveryKey, type RecoveryKey } from '../../../backups/archives/recovery-key.ts'
+import { parseRecoveryKey, type RecoveryKey } from '../../../backups/archives/archive-keys.ts'
 import { refuseCommand } from '../arguments.ts'
 import type { Terminal } from '../prompt.ts'
 import type { LocalAgent } from './local-agent.ts'
