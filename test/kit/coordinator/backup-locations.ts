@@ -1,6 +1,6 @@
 import type { HostId, Snapshot } from '@drover/protocol'
 import type { DrillResult } from '@drover/protocol/backups'
-import type { SeriesPlacement } from '../../../packages/coordinator/src/core/host-copies/place-copies.ts'
+import type { SeriesPlacement } from '../../../packages/coordinator/src/core/backups/place-copies.ts'
 import { recordDrillResult } from '../../../packages/coordinator/src/backups/drills/drill-task.ts'
 import type { BackupLocation, LocalArchive } from '../../../packages/coordinator/src/fleet/state/archives.ts'
 import { putBackup } from '../../../packages/coordinator/src/fleet/state/patch-state.ts'

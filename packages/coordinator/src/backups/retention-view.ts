@@ -4,7 +4,7 @@ import { judgeBackups } from './snapshots/prune-backups.ts'
 import type { Context } from '../fleet/context.ts'
 import type { CopyVerdict } from '../core/backups/copy-retention.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { judgeTarget } from './targets/select-uploads.ts'
+import { judgeTarget } from './targets/select-copies.ts'
 import { listTargets, type TargetLocation } from '../fleet/state/backup-index.ts'
 import { unknownTarget } from './targets/manage-targets.ts'
 

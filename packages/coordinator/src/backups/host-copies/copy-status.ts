@@ -1,6 +1,6 @@
 import { createMessage, formatMessage, type HostId, type Message } from '@drover/protocol'
 import { COORDINATOR_SERIES, type SignedManifest } from '@drover/protocol/backups'
-import type { SeriesPlacement } from '../../core/host-copies/place-copies.ts'
+import type { SeriesPlacement } from '../../core/backups/place-copies.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import {
   type CopyHolder,

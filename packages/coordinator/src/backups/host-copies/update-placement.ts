@@ -7,7 +7,7 @@ import {
   placeCopies,
   type PlacementHost,
   type SeriesPlacement,
-} from '../../core/host-copies/place-copies.ts'
+} from '../../core/backups/place-copies.ts'
 import { type FleetState, isCloned } from '../../fleet/state/fleet-state.ts'
 import { isHolderFailing } from '../../fleet/state/host-copies.ts'
 import type { ClusterRow } from '../../store/clusters.ts'

@@ -3,7 +3,7 @@ import { BackupManifestSchema } from '@drover/protocol/backups'
 import { parseJsonBytesAs, utf8 } from '@drover/protocol/node'
 import { mapInBatches, pairFiles, readMatchingVersion, readSmallFile } from './stored-backups.ts'
 import { skipUnreadable, type TargetArguments, type UnreadableFile } from './target-store.ts'
-import { driverOf } from './open-target.ts'
+import { driverOf } from './drivers.ts'
 
 export type FoundBackup = {
   /** Its place in the target, without a suffix. */

@@ -28,7 +28,7 @@ import type { OwnBackups } from './own-backups.ts'
 import { listTargets } from '../../fleet/state/backup-index.ts'
 import { PRUNE_TARGETS, pruneTarget } from './prune-targets.ts'
 import { publishTargetLocation } from './target-location.ts'
-import { createUploadTask } from './target-worker.ts'
+import { createUploadTask } from './replicator.ts'
 
 const [MINUTE_MS, DAY_MS] = [60_000, 86_400_000]
 const specWith = (rules: string): string => SMALL_SPEC.replace('snapshots: false', `snapshots: { ${rules} }`)

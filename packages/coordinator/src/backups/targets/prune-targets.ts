@@ -5,7 +5,7 @@ import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/confirm-active.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { assertNotSuperseded, supersedeOnNewerBackup } from '../../fleet/leadership/supersede.ts'
-import { judgeTarget } from './select-uploads.ts'
+import { judgeTarget } from './select-copies.ts'
 import { listTargets, type TargetLocation } from '../../fleet/state/backup-index.ts'
 import { targetLocationKey } from '../../fleet/state/archives.ts'
 

@@ -1,6 +1,6 @@
 import type { HostId, Message, Time } from '@drover/protocol'
 import type { BackupManifest, SignedManifest } from '@drover/protocol/backups'
-import type { SeriesPlacement } from '../../core/host-copies/place-copies.ts'
+import type { SeriesPlacement } from '../../core/backups/place-copies.ts'
 import type { CopyStanding } from '../../core/backups/copy-retention.ts'
 import { type BackupAttempts, countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 

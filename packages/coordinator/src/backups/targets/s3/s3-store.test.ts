@@ -12,7 +12,7 @@ import { useS3 } from '@drover/test/kit/s3/use-s3.ts'
 import { readSecretIds } from '../../../store/secrets.ts'
 import { findBackupsInTarget } from '../find-backups.ts'
 import { openOwnBackups } from '../own-backups.ts'
-import { createUploadTask } from '../target-worker.ts'
+import { createUploadTask } from '../replicator.ts'
 import { uploadOfBytes } from '../upload.ts'
 import { locateBucket } from './client.ts'
 

@@ -2,7 +2,7 @@ import type { HostId } from '@drover/protocol'
 import { scriptedInventoryOf } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { expect, it } from 'vitest'
 import { isSameMachine, placeCopies, type PlacementHost, type PlacementInput } from './place-copies.ts'
-import { planCopyChange } from '../backups/copy-retention.ts'
+import { planCopyChange } from './copy-retention.ts'
 
 const host = (id: string, more: Partial<PlacementHost> = {}): PlacementHost => ({
   id: id as HostId,

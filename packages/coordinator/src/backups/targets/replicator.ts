@@ -4,11 +4,11 @@ import type { Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/confirm-active.ts'
 import { type LocalArchive, localArchives } from '../../fleet/state/archives.ts'
 import { openOwnBackups, type OwnBackups } from './own-backups.ts'
-import { selectUploads } from './select-uploads.ts'
+import { selectUploads } from './select-copies.ts'
 import { publishTargetLocation } from './target-location.ts'
 import { isDamage } from '../archives/archive-files.ts'
 import { readBackupTargets } from '../../store/backup-targets.ts'
-import { openTarget } from './open-target.ts'
+import { openTarget } from './drivers.ts'
 import { type BackupFailure, countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 
 type ReplicatorDeps = Pick<Context, 'db' | 'state' | 'now' | 'log' | 'epoch'>
