@@ -11,7 +11,6 @@ import {
 import { backupPathOf, type SignedManifest } from '@drover/protocol/backups'
 import { verifyOwnManifest } from '../archives/signed-manifest.ts'
 import type { Context } from '../../fleet/context.ts'
-import { ABANDON_REASONS } from '../../core/run/order.ts'
 import {
   type CopyHolder,
   type HeldCopy,
@@ -20,7 +19,9 @@ import {
 } from '../../fleet/state/host-copies.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { stepParamsOf } from '../../fleet/state/order-step-params.ts'
-import { type OrderRow, readOrder } from '../../store/orders.ts'
+import type { OrderRow } from '../../store/orders.ts'
+import { findOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
+import type { OrderState } from '../../core/run/order.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'log' | 'now'>
 
@@ -35,20 +36,9 @@ type Ended = {
   readonly local: ReadonlyMap<string, SignedManifest>
 }
 
-/** Returns an order once it has ended, also if it has left the state since. */
-export const readEndedOrder = async (
-  { db, state }: Pick<Deps, 'db' | 'state'>,
-  id: string,
-): Promise<OrderRow | null> => {
-  const order = state.orders.get(id) ?? (await readOrder(db, id))
-  return order?.endedAt === null ? null : order
-}
-
 /** Returns why an ended order didn't succeed. */
-export const failureOf = ({ state }: OrderRow): string => {
-  if (state.kind === 'failed' || state.kind === 'refused') return state.message
-  return state.kind === 'abandoned' ? ABANDON_REASONS[state.reason] : "its report doesn't match the order"
-}
+export const failureOf = (state: OrderState): string =>
+  orderFailureOf(state) ?? "its report doesn't match the order"
 
 const toHeldCopy = ({ manifest, text }: SignedManifest, now: Time): HeldCopy => ({
   manifest,
@@ -155,7 +145,7 @@ const recordFailure = ({ state, now }: Deps, { holder, order }: Ended, scope: Pr
   recordProblem(holder, isForbidden ? 'policy' : scope, {
     message: createMessage('copies.failed', {
       host: hostNameOf(state, order.host),
-      reason: failureOf(order),
+      reason: failureOf(order.state),
     }),
     at: now(),
     isLasting: isForbidden || code === 'step.space',
@@ -170,8 +160,8 @@ export const recordOrderResult = async (
 ): Promise<void> => {
   if (holder.openOrder === null) return
   const { id, scope } = holder.openOrder
-  const order = await readEndedOrder(context, id)
-  if (order === null) return
+  const order = await findOrder(context, id)
+  if (order === null || order.endedAt === null) return
   holder.openOrder = null
   const ended = { holder, order, local }
   if (order.state.kind !== 'done' || RECORDERS[order.kind]?.(context, ended, order.state.result) !== true)
