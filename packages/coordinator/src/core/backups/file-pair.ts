@@ -21,5 +21,17 @@ export const lacksArchive = (path: string, present: ReadonlyMap<string, unknown>
   return archive !== null && !present.has(archive)
 }
 
-export const manifestsLast = (paths: readonly string[]): readonly string[] =>
-  paths.toSorted((a, b) => Number(a.endsWith(MANIFEST_SUFFIX)) - Number(b.endsWith(MANIFEST_SUFFIX)))
+/** Orders changes so that no manifest is ever without its archive: it is deleted first, and written last. */
+export const inSafeOrder = (
+  paths: readonly string[],
+  isDeleted: (path: string) => boolean,
+): readonly string[] => {
+  const rankOf = (path: string): number => {
+    const manifestRank = path.endsWith(MANIFEST_SUFFIX) ? 2 : 1
+    return isDeleted(path) ? -manifestRank : manifestRank
+  }
+  return paths
+    .map((path) => ({ path, rank: rankOf(path) }))
+    .toSorted((a, b) => a.rank - b.rank)
+    .map(({ path }) => path)
+}

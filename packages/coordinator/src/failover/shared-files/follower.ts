@@ -14,7 +14,7 @@ import {
 } from '../../store/postgres/shared-file-rows.ts'
 import { describeSpaceShortage, freeDiskBytes, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import { isSameFile, isSharedPath, SHARED_FOLDERS } from './large-files.ts'
-import { lacksArchive, manifestsLast } from '../../core/backups/file-pair.ts'
+import { inSafeOrder, lacksArchive } from '../../core/backups/file-pair.ts'
 import { type BackupFailure, countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 
 const PAGE_SIZE = 2_000
@@ -103,7 +103,7 @@ export const createFollower = (db: Db, root: string): Follower => {
   return {
     catchUp: async (signal, onCopy) => {
       await readChanges()
-      for (const path of manifestsLast([...pending.keys()])) {
+      for (const path of inSafeOrder([...pending.keys()], (one) => pending.get(one)?.row.content === null)) {
         signal.throwIfAborted()
         const entry = pending.get(path)
         if (entry === undefined || (entry.row.content !== null && lacksArchive(path, held))) continue

@@ -1,4 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
 import { dirname, join, relative } from 'node:path'
 import { orIfMissing } from '../../backups/snapshots/backup-folders.ts'
@@ -12,7 +13,7 @@ import {
   writeSharedFile,
 } from '../../store/postgres/shared-file-rows.ts'
 import { createFolderLister, isSameFile, isSharedPath } from './large-files.ts'
-import { lacksArchive, manifestsLast } from '../../core/backups/file-pair.ts'
+import { inSafeOrder, lacksArchive } from '../../core/backups/file-pair.ts'
 
 /** Each chunk is a statement of its own, so other queries wait for one chunk at most. */
 const CHUNK_BYTES = 262_144
@@ -20,7 +21,7 @@ const DELETION_TTL_MS = 30 * 86_400_000
 
 /** Makes the database follow the active coordinator's artifacts and backups. */
 export type Publisher = {
-  /** Stores these files, in this order, or their deletion if they don't exist. The paths are absolute. */
+  /** Stores these files, or their deletion if they don't exist. The paths are absolute. */
   readonly publish: (paths: readonly string[]) => Promise<void>
   /** Publishes every file that has appeared or disappeared. */
   readonly publishAll: (signal: AbortSignal, onFile?: (path: string) => void) => Promise<void>
@@ -97,10 +98,9 @@ const changesIn = (
   listed: readonly string[],
 ): readonly string[] => {
   const present = new Set(listed)
-  return [
-    ...manifestsLast([...files.keys()].filter((path) => !present.has(path))).toReversed(),
-    ...manifestsLast(listed.filter((path) => !files.has(path) && isSharedPath(path))),
-  ]
+  const deleted = [...files.keys()].filter((path) => !present.has(path))
+  const added = listed.filter((path) => !files.has(path) && isSharedPath(path))
+  return inSafeOrder([...deleted, ...added], (path) => !present.has(path))
 }
 
 /**
@@ -123,8 +123,8 @@ export const createPublisher = (db: Db, root: string, held: Iterable<NewSharedFi
   }
   return {
     publish: async (paths) => {
-      for (const path of manifestsLast(paths.map((one) => relative(root, one)).filter(isSharedPath)))
-        await publishOne(path)
+      const shared = paths.map((one) => relative(root, one)).filter(isSharedPath)
+      for (const path of inSafeOrder(shared, (one) => !existsSync(join(root, one)))) await publishOne(path)
     },
     publishAll: async (signal, onFile) => {
       const errors: unknown[] = []
