@@ -1,10 +1,10 @@
 import { snapshotNameForRequest } from '@drover/protocol'
 import { buildPlannerInput } from '../../../packages/coordinator/src/clusters/planner-input.ts'
 import { membersToAdopt } from '../../../packages/coordinator/src/core/planner/cluster-state/adoption-state.ts'
-import { requestSnapshot } from '../../../packages/coordinator/src/clusters/snapshots/snapshot-requests.ts'
 import { isApiReady } from './k3s.ts'
 import { isRestoring } from './operator.ts'
 import type { SimEnvironment } from './site.ts'
+import { requestSnapshot } from '../../../packages/coordinator/src/clusters/requests/requests.ts'
 
 /** The snapshot interval. Host schedules aren't simulated, so each period starts with a snapshot request. */
 const PERIOD_MS = 60_000

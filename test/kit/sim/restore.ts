@@ -1,7 +1,4 @@
-import {
-  planSnapshotRestore,
-  requestSnapshot,
-} from '../../../packages/coordinator/src/clusters/snapshots/snapshot-requests.ts'
+import { planSnapshotRestore } from '../../../packages/coordinator/src/clusters/snapshots/snapshot-requests.ts'
 import type { ClusterRow } from '../../../packages/coordinator/src/store/clusters.ts'
 import { openRequests, type FleetState } from '../../../packages/coordinator/src/fleet/state/fleet-state.ts'
 import type { SimCoordinator } from './coordinator.ts'
@@ -9,6 +6,7 @@ import { tryApprove } from './try-approve.ts'
 import type { SimOperator } from './operator.ts'
 import type { SimEnvironment } from './site.ts'
 import type { Simulation } from './simulation.ts'
+import { requestSnapshot } from '../../../packages/coordinator/src/clusters/requests/requests.ts'
 
 /** The key of an object that is created after the snapshot, so a restore must remove it. */
 export const POST_SNAPSHOT_OBJECT = '/registry/configmaps/default/later'

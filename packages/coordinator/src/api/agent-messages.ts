@@ -10,8 +10,6 @@ import {
 import type { ChangeDeps, Context, PlanningDeps } from '../fleet/context.ts'
 import type { MessageArrival, HubHandlers, HubSession } from '../fleet/hub/index.ts'
 import { hostBootIdOf } from '../hosts/orders/dispatch.ts'
-import { handleAddressProbeResult } from '../hosts/sessions/address-probe-result.ts'
-import { handleRoundTripResult } from '../clusters/reconciler/record-round-trips.ts'
 import { handleFirewallProbeResult } from '../clusters/reconciler/firewall/handle-probe-result.ts'
 import type { HostRow, StoredFacts } from '../store/hosts.ts'
 import { bufferHostReport } from '../fleet/host-reports.ts'
@@ -21,10 +19,11 @@ import { handleQueryResponse } from '../hosts/queries/query-host.ts'
 import { createNodeListAssembler, type NodeListAssembler } from '../hosts/sessions/node-list-assembler.ts'
 import { handleOrderReport } from '../hosts/orders/handle-order-report.ts'
 import { isSameFacts } from '../hosts/sessions/same-facts.ts'
+import type { QueryResponseType } from '../fleet/pending-queries.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
-  Pick<Context, 'questions' | 'log' | 'hostWaitTimeoutMs' | 'wallTime' | 'hub' | 'emitEvent'>
+  Pick<Context, 'pendingQueries' | 'log' | 'hostWaitTimeoutMs' | 'wallTime' | 'hub' | 'emitEvent'>
 
 /** The node list that each session has reported. An entry is dropped with its session. */
 type NodeListsBySession = WeakMap<HubSession, NodeListAssembler>
@@ -35,6 +34,10 @@ type NodeListsBySession = WeakMap<HubSession, NodeListAssembler>
  */
 export const createMessageHandlers = (context: Deps): HubHandlers<typeof TO_COORDINATOR_SCHEMAS> => {
   const nodeLists: NodeListsBySession = new WeakMap()
+  const responseHandler =
+    <T extends QueryResponseType>(t: T) =>
+    async (session: HubSession, part: ToCoordinatorBody<T>): Promise<void> =>
+      handleQueryResponse(context, session.nodeId, { t, part })
   return {
     heartbeat: async (session, body, arrival) => handleHeartbeat(context, session, { body, arrival }),
     nodes: async (session, body) => handleNodes(context, nodeLists, { session, body }),
@@ -45,24 +48,16 @@ export const createMessageHandlers = (context: Deps): HubHandlers<typeof TO_COOR
     inventory: (session, body, arrival) =>
       context.withLock(() => handleInventory(context, session, { body, arrival })),
     report: (session, body) => handleOrderReport(context, session.nodeId as HostId, body),
-    probed: (session, body) =>
-      context.withLock(async () => {
-        await handleFirewallProbeResult(context, session.nodeId as HostId, body)
-        await handleRoundTripResult(context, session.nodeId as HostId, body)
-        handleAddressProbeResult(context, session.nodeId as HostId, body)
-      }),
-    'logs.chunk': async (session, part) =>
-      handleQueryResponse(context, session.nodeId, { t: 'logs.chunk', part }),
-    'paths.listening': async (session, part) =>
-      handleQueryResponse(context, session.nodeId, { t: 'paths.listening', part }),
-    'paths.probed': async (session, part) =>
-      handleQueryResponse(context, session.nodeId, { t: 'paths.probed', part }),
-    'audit.heads': async (session, part) =>
-      handleQueryResponse(context, session.nodeId, { t: 'audit.heads', part }),
-    'usage.report': async (session, part) =>
-      handleQueryResponse(context, session.nodeId, { t: 'usage.report', part }),
-    'logs.found': async (session, part) =>
-      handleQueryResponse(context, session.nodeId, { t: 'logs.found', part }),
+    probed: (session, part) => {
+      handleQueryResponse(context, session.nodeId, { t: 'probed', part })
+      return context.withLock(() => handleFirewallProbeResult(context, session.nodeId as HostId, part))
+    },
+    'logs.chunk': responseHandler('logs.chunk'),
+    'paths.listening': responseHandler('paths.listening'),
+    'paths.probed': responseHandler('paths.probed'),
+    'audit.heads': responseHandler('audit.heads'),
+    'usage.report': responseHandler('usage.report'),
+    'logs.found': responseHandler('logs.found'),
   }
 }
 
@@ -83,9 +78,9 @@ const nodesOf = (
   nodeLists: NodeListsBySession,
   session: HubSession,
   { cluster }: ToCoordinatorBody<'facts'>,
-): ReturnType<NodeListAssembler['whole']> => {
+): ReturnType<NodeListAssembler['complete']> => {
   const reading = cluster?.nodes ?? null
-  return reading === null ? null : (nodeLists.get(session)?.whole(reading) ?? null)
+  return reading === null ? null : (nodeLists.get(session)?.complete(reading) ?? null)
 }
 
 /** A message and how long it was queued. Times in the body refer to the moment it was sent. */
@@ -111,7 +106,7 @@ const handleHeartbeat = (
 
 const arrivedAt = (context: Deps, { waitedMs }: MessageArrival): Time => context.now() - Math.round(waitedMs)
 
-type ReceivedFacts = Received<'facts'> & { readonly nodes: ReturnType<NodeListAssembler['whole']> }
+type ReceivedFacts = Received<'facts'> & { readonly nodes: ReturnType<NodeListAssembler['complete']> }
 
 const handleFacts = async (
   context: Deps,

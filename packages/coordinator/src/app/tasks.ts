@@ -25,7 +25,7 @@ import type { Task } from '../fleet/task.ts'
 type Deps = ChangeDeps &
   Pick<
     Context,
-    'keys' | 'dataDir' | 'questions' | 'backups' | 'uploads' | 'freeBytes' | 'log' | 'wallTime' | 'hub'
+    'keys' | 'dataDir' | 'pendingQueries' | 'backups' | 'uploads' | 'freeBytes' | 'log' | 'wallTime' | 'hub'
   >
 
 const [SECOND_MS, MINUTE_MS, HOUR_MS] = [1_000, 60_000, 3_600_000]

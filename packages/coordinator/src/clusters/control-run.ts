@@ -1,4 +1,4 @@
-import { DroverError, type HostId, type Message, createMessage, type Time } from '@drover/protocol'
+import { DroverError, type Message, createMessage, type Time } from '@drover/protocol'
 import { commit } from '../fleet/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../fleet/context.ts'
 import { canRetryRun, isRunActive, isRunOver, transitionRun } from '../core/run/run.ts'
@@ -6,7 +6,7 @@ import type { Changes } from '../store/changes.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { RunRow } from '../store/runs.ts'
 import { clearFirewallTrials } from '../fleet/state/firewall-trial.ts'
-import { hostByName } from '../fleet/state/fleet-state.ts'
+import { hostByName, memberIdsIn } from '../fleet/state/fleet-state.ts'
 import { requestInventoryRefresh } from '../hosts/orders/request-inventory.ts'
 import { supersedeQueuedOrders } from '../hosts/orders/supersede-orders.ts'
 
@@ -26,7 +26,7 @@ export const cancelRun = (context: Deps, found: RunRow, by: string): Promise<Run
     const superseded = supersedeQueuedOrders(context, run, run.id)
     return commitRun(context, cancelled, {
       orders: superseded,
-      said: createMessage('run.cancelled', { who: by }),
+      message: createMessage('run.cancelled', { who: by }),
     })
   })
 
@@ -41,7 +41,10 @@ export const pauseRun = (context: Deps, found: RunRow, by: string): Promise<RunR
     if (!isRunActive(run)) throw new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}`)
     const paused: RunRow = { ...run, ...transitionRun(run, { kind: 'paused', by }) }
     const superseded = supersedeQueuedOrders(context, run, run.id)
-    return commitRun(context, paused, { orders: superseded, said: createMessage('run.paused', { who: by }) })
+    return commitRun(context, paused, {
+      orders: superseded,
+      message: createMessage('run.paused', { who: by }),
+    })
   })
 
 export const resumeRun = async (context: Deps, found: RunRow): Promise<RunRow> => {
@@ -70,14 +73,14 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
     const updated = await commitRun(context, resumed, {
       waits: [{ cluster: run.cluster, since: new Map<string, Time>() }],
       clusters: force === null ? [] : [withForcedDrain(context, cluster, force)],
-      said:
+      message:
         force === null
           ? createMessage('run.resumed', {})
           : createMessage('run.resumed.force', { host: force }),
     })
     clearFirewallTrials(context.state.trials, run.cluster)
     // The operator may have just fixed the cause, so refresh the hosts' inventories.
-    await requestInventoryRefresh(context, Object.keys(cluster.resolved.roles) as HostId[])
+    await requestInventoryRefresh(context, memberIdsIn(cluster.resolved.roles))
     return updated
   })
 
@@ -96,12 +99,12 @@ const currentRun = (context: Deps, found: RunRow): RunRow => {
   return latest?.id === found.id ? latest : found
 }
 
-type RunChanges = Pick<Changes, 'orders' | 'waits' | 'clusters'> & { readonly said: Message }
+type RunChanges = Pick<Changes, 'orders' | 'waits' | 'clusters'> & { readonly message: Message }
 
 const commitRun = async (
   context: Deps,
   run: RunRow,
-  { said: message, ...changes }: RunChanges,
+  { message, ...changes }: RunChanges,
 ): Promise<RunRow> => {
   const events = [{ at: context.now(), cluster: run.cluster, run: run.id, said: message }]
   await commit(context, { ...changes, runs: [run], events })

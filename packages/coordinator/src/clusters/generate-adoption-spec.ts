@@ -12,7 +12,7 @@ import { writeAdoptedSpec } from '../core/adoption/write-spec.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { readArtifacts } from '../store/artifacts.ts'
 import { clusterOfHost, hostByName, type FleetState } from '../fleet/state/fleet-state.ts'
-import { binaryHashFromChecksums } from '../hosts/releases/find-artifacts.ts'
+import { binaryHashFromChecksums, cachedHash } from '../hosts/releases/find-artifacts.ts'
 import { refreshInventories } from './plans/refresh-inventory.ts'
 import { requireHost } from '../fleet/require-host.ts'
 
@@ -55,14 +55,9 @@ type Arch = 'amd64' | 'arm64'
  * Returns the hash of the k3s binary that would be installed for a version, from the cache or the release's
  * checksum list.
  */
-const findBinaryHash = async (context: Deps, version: string, arch: Arch): Promise<string | null> => {
-  const cached = (await readArtifacts(context.db)).find(
-    (one) => one.kind === 'k3s' && one.version === version && one.arch === arch,
-  )
-  return (
-    cached?.sha256 ?? binaryHashFromChecksums((await context.releases.read(version, arch)).text ?? '', arch)
-  )
-}
+const findBinaryHash = async (context: Deps, version: string, arch: Arch): Promise<string | null> =>
+  cachedHash(await readArtifacts(context.db), version, arch) ??
+  binaryHashFromChecksums((await context.releases.read(version, arch)).text ?? '', arch)
 
 /**
  * Generates a spec that describes the k3s cluster currently running on the named hosts. Throws `k3s.adopt` if

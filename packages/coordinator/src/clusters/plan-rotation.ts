@@ -1,17 +1,13 @@
 import type { RotatableCredential, ResolvedConfig } from '@drover/protocol'
-import type { ChangeDeps, Context, PlanningDeps } from '../fleet/context.ts'
 import { checkRotation } from '../core/planner/rotation/check-rotation.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { requireNoRunningOrders } from '../hosts/orders/wait-for-orders.ts'
 import { serverNodesWithoutHost } from '../fleet/state/hostless-nodes.ts'
 import { memberHostsOf, type FleetState } from '../fleet/state/fleet-state.ts'
 import { nextRotationRevision } from '../hosts/orders/secrets/cluster-tokens.ts'
 import type { StoredPlan } from './plans/create-plan.ts'
 import { buildPlannerInput } from './planner-input.ts'
-import { storeAndPlanRequest } from './requests/plan-request.ts'
-import { assertNoActiveRun } from './requests/requests.ts'
-
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
+import { planWhenIdle, storeAndPlanRequest } from './requests/plan-request.ts'
+import type { OperationDeps } from '../fleet/context.ts'
 
 /** What to rotate and who requests it. `inWindow` restricts the rotation to the upgrade window. */
 export type RotationOptions = {
@@ -37,24 +33,16 @@ const withHostCertificates = (state: FleetState, resolved: ResolvedConfig): Reso
 }
 
 /** Stores a rotation request and creates the plan that brings every host to the new revision. */
-export const planRotation = async (
-  context: Deps,
+export const planRotation = (
+  context: OperationDeps,
   cluster: ClusterRow,
   { what, by, inWindow = false }: RotationOptions,
-): Promise<StoredPlan> => {
-  await requireNoRunningOrders(context, cluster.name)
-  return context.withLock(async () => {
-    assertNoActiveRun(context, cluster)
-    const { spec } = cluster
+): Promise<StoredPlan> =>
+  planWhenIdle(context, cluster, async () => {
     const isRenewing = what === 'certificates' || what === 'ca'
     const resolved = isRenewing ? withHostCertificates(context.state, cluster.resolved) : cluster.resolved
     const revision = await nextRotationRevision(context, cluster.name, { what, resolved })
-    const input = buildPlannerInput(context, cluster.name, {
-      spec,
-      resolved,
-      hosts: 'members',
-      requests: [],
-    })
+    const input = buildPlannerInput(context, cluster.name, { spec: cluster.spec, resolved })
     return storeAndPlanRequest(
       context,
       { ...cluster, resolved: { ...resolved, rotated: { ...resolved.rotated, [what]: revision } } },
@@ -66,4 +54,3 @@ export const planRotation = async (
       },
     )
   })
-}

@@ -1,4 +1,4 @@
-import type { ClusterSpec, PlannerInput, Request, ResolvedConfig } from '@drover/protocol'
+import type { PlannerInput, Request } from '@drover/protocol'
 import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
 import { awaitedOrders } from '../core/planner/requests.ts'
 import { openOrders } from '../fleet/state/fleet-state.ts'
@@ -6,24 +6,24 @@ import { withMaintenanceFacts } from '../fleet/state/maintenance-facts.ts'
 import { buildPlannerView } from '../fleet/state/planner-view.ts'
 import type { Context } from '../fleet/context.ts'
 
+type InputOptions = Pick<PlannerInput, 'spec' | 'resolved'> & {
+  readonly hosts?: 'all' | 'members'
+  readonly requests?: readonly Request[]
+}
+
 /** Builds the planner's input from a cluster's spec, its resolved config and the current state. */
 export const buildPlannerInput = (
   { state, now }: Pick<Context, 'state' | 'now'>,
   cluster: string,
-  options: {
-    readonly spec: ClusterSpec
-    readonly resolved: ResolvedConfig
-    readonly hosts: 'all' | 'members'
-    readonly requests: readonly Request[]
-  },
+  { spec, resolved, hosts = 'members', requests = [] }: InputOptions,
 ): PlannerInput => {
   const input = {
     now: now(),
-    spec: options.spec,
-    resolved: options.resolved,
-    view: buildPlannerView(state, { cluster, hosts: options.hosts, now: now() }),
-    requests: options.requests,
-    open: awaitedOrders(openOrders(state, cluster), options.requests),
+    spec,
+    resolved,
+    view: buildPlannerView(state, { cluster, hosts, now: now() }),
+    requests,
+    open: awaitedOrders(openOrders(state, cluster), requests),
     waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
   }
   const maintenance = maintenanceRequestOf(input)

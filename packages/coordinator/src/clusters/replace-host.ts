@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { DroverError, type HostId, type LostHost, createMessage } from '@drover/protocol'
 import { moveHostSettings, replaceHostInSpec } from '@drover/protocol/spec'
-import type { ChangeDeps, Context, PlanningDeps } from '../fleet/context.ts'
+import type { Context, OperationDeps } from '../fleet/context.ts'
 import { finding } from '../core/planner/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
@@ -10,12 +10,10 @@ import { waitForLeftoverOrders } from '../hosts/orders/wait-for-orders.ts'
 import { refreshHostsForSpec } from './plans/refresh-inventory.ts'
 import { type PlanRequest, createPlan, type StoredPlan } from './plans/create-plan.ts'
 import { measureRoundTrips } from './plans/measure-round-trips.ts'
-import { assertNoActiveRun } from './requests/requests.ts'
 import { confirmedNodeLookup, newestServerReportAt } from '../fleet/state/confirmed-node.ts'
 import { observedClusterOf } from '../fleet/state/planner-view.ts'
 import { livenessSeenByCluster } from '../fleet/state/peer-liveness.ts'
-
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs' | 'hub'>
+import { assertNoActiveRun } from './requests/plan-request.ts'
 
 /** Options for replacing a lost host. `other` names the replacement, for specs that list their hosts by name. */
 export type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & {
@@ -28,7 +26,7 @@ export type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & {
  * is really unreachable.
  */
 export const planHostReplacement = async (
-  context: Deps,
+  context: OperationDeps,
   host: HostRow,
   { other, unasked, ...options }: ReplaceHostOptions,
 ): Promise<StoredPlan> => {

@@ -29,7 +29,7 @@ export type Context = {
   readonly startedAt: Time
   /** HTTP proxies for requests to the Internet. */
   readonly proxies: ProxySettings | undefined
-  readonly questions: PendingQueries
+  readonly pendingQueries: PendingQueries
   /** Storage for etcd snapshot backups. */
   readonly backups: BackupStore
   /**
@@ -94,3 +94,12 @@ export type PlanningDeps = Pick<
   Context,
   'db' | 'state' | 'keys' | 'releases' | 'specThread' | 'location' | 'now' | 'dataDir'
 >
+
+/** The dependencies for sending a query to a host and waiting for its response. */
+export type QueryDeps = Pick<Context, 'state' | 'pendingQueries' | 'now' | 'hub'>
+
+/** The dependencies for planning an operation: asking the hosts for reports, storing a request, and its plan. */
+export type OperationDeps = ChangeDeps &
+  PlanningDeps &
+  QueryDeps &
+  Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>

@@ -8,6 +8,7 @@ export const QUERY_RESPONSE_TYPES = {
   'paths.probe': 'paths.probed',
   'audit.read': 'audit.heads',
   'usage.read': 'usage.report',
+  probe: 'probed',
 } as const
 export type HostQueryType = keyof typeof QUERY_RESPONSE_TYPES
 /** The message type with which a host responds to a query. */

@@ -1,6 +1,10 @@
 import { compareNames, createMessage } from '@drover/protocol'
 import { type AgentUpdateSettings, releaseIdOf, toAgentRelease } from '@drover/protocol/agent-update'
-import { activeHostIds, hostUpdateView, readStandings } from '../../hosts/agent-updates/host-states.ts'
+import {
+  activeHostIds,
+  hostUpdateView,
+  readHostUpdateStatuses,
+} from '../../hosts/agent-updates/host-states.ts'
 import { manifestOf, ownAgentsOf } from '../../hosts/agent-updates/releases.ts'
 import { changeAgentUpdates, setReleaseKey } from '../../hosts/agent-updates/settings.ts'
 import type { Context } from '../../fleet/context.ts'
@@ -34,7 +38,7 @@ export const agentUpdateHandlers: Handlers<'agent-update'> = {
   'agent-update.list': async (context, { query }) => {
     const { key, rotations } = await readSettingOrDefault(context.db, 'agent-updates')
     const target = { agents: ownAgentsOf(context.assets), key: query.key ?? key, rotations }
-    return (await readStandings(context, activeHostIds(context.state), target))
+    return (await readHostUpdateStatuses(context, activeHostIds(context.state), target))
       .map((standing) => hostUpdateView(context.state, standing))
       .toSorted((a, b) => compareNames(a.name, b.name))
   },

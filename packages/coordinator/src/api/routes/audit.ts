@@ -8,7 +8,7 @@ import { memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import { approvedPlanText } from '../views/approved-plan-text.ts'
 import type { Handlers } from '../types.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'questions' | 'now' | 'hub'>
+type Deps = Pick<Context, 'db' | 'state' | 'pendingQueries' | 'now' | 'hub'>
 
 const [MAX_LIMIT, PAGE_SIZE, MAX_SEQ] = [1_000, 100, 999_999_999_999_999]
 

@@ -34,7 +34,7 @@ import { findValidKubeconfigs } from '../../clusters/kubeconfigs/records.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
-  Pick<Context, 'questions' | 'backups' | 'channels' | 'log' | 'hostWaitTimeoutMs' | 'hub'>
+  Pick<Context, 'pendingQueries' | 'backups' | 'channels' | 'log' | 'hostWaitTimeoutMs' | 'hub'>
 
 /** Handlers for clusters, and for their versions, certificates and requests. */
 export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | 'request'> = {

@@ -56,7 +56,7 @@ it("a host's log query times out if the host doesn't reply, and returns its line
   stubLogSearch(one, { lines: [], end: null })
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
   const late = get('hosts/node-1/logs/k3s')
-  await vi.waitFor(() => expect(fixture.coordinator.context.questions.size).toBe(1))
+  await vi.waitFor(() => expect(fixture.coordinator.context.pendingQueries.size).toBe(1))
   vi.advanceTimersByTime(10_000)
   vi.useRealTimers()
   expect((await late).json).toMatchObject({ lines: [], missing: [{ said: { code: 'log.late' } }] })

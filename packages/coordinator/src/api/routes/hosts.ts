@@ -22,7 +22,7 @@ import { findingsWithoutCondition } from '../../fleet/state/host-conditions.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
-  Pick<Context, 'epoch' | 'questions' | 'backups' | 'log' | 'hostWaitTimeoutMs' | 'hub'>
+  Pick<Context, 'epoch' | 'pendingQueries' | 'backups' | 'log' | 'hostWaitTimeoutMs' | 'hub'>
 
 /** Handlers for hosts: list, read, approve, remove, replace, checks and logs. */
 export const hostHandlers: Handlers<'host'> = {

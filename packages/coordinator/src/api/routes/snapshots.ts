@@ -1,9 +1,5 @@
-import { toRequestResponse } from '../../clusters/requests/requests.ts'
-import {
-  planSnapshotRestore,
-  requestSnapshot,
-  planSnapshotDeletion,
-} from '../../clusters/snapshots/snapshot-requests.ts'
+import { requestSnapshot, toRequestResponse } from '../../clusters/requests/requests.ts'
+import { planSnapshotRestore, planSnapshotDeletion } from '../../clusters/snapshots/snapshot-requests.ts'
 import { withoutQueuedBackups } from '../../backups/snapshots/deletion-queue.ts'
 import { restorePointsView } from '../views/restore-points.ts'
 import { snapshotsView } from '../views/snapshots.ts'

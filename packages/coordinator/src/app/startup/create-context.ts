@@ -140,7 +140,7 @@ const loadContext = async (
     releases: createReleaseChecksums({ base: settings.releaseBase ?? K3S_RELEASES_URL, proxies }),
     channels: createReleaseChannels({ base: channelServerUrlOf(settings), proxies }),
     specThread: createSpecThread(),
-    questions: new Map(),
+    pendingQueries: new Map(),
     uploads: createUploadTracker(),
     withLock: createLock(),
     wake: loop.wake,

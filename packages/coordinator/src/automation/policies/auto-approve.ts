@@ -1,5 +1,5 @@
 import { type Plan, formatMessage, type Message } from '@drover/protocol'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { Context, OperationDeps } from '../../fleet/context.ts'
 import { appliesSpec, type PolicyTask, type RunKind, specHoldOf } from '../../core/run/purpose.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -9,7 +9,7 @@ import { approvePlan } from '../../clusters/plans/approve-plan.ts'
 import type { StoredPlan } from '../../clusters/plans/create-plan.ts'
 import { findUndoneManualChange } from './manual-changes.ts'
 
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'emitEvent'>
+export type PolicyDeps = OperationDeps & Pick<Context, 'emitEvent'>
 
 /** A change that a policy plans and approves without the operator. */
 export type AutomaticChange = {
@@ -51,7 +51,7 @@ const approvablePlan = async ({ plan, precondition }: AutomaticChange): Promise<
  * off.
  */
 export const planAndAutoApprove = async (
-  context: Deps,
+  context: PolicyDeps,
   { name }: ClusterRow,
   change: AutomaticChange,
 ): Promise<void> => {

@@ -1,5 +1,4 @@
 import { type HostId, createMessage } from '@drover/protocol'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { readRuns } from '../../store/runs.ts'
@@ -7,12 +6,9 @@ import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
 import { flappingDisconnectTimes } from '../../fleet/state/flapping.ts'
 import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
 import { livenessSeenByCluster } from '../../fleet/state/peer-liveness.ts'
-import { planAndAutoApprove } from './auto-approve.ts'
+import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { planHostReplacement } from '../../clusters/replace-host.ts'
-
-type Deps = ChangeDeps &
-  PlanningDeps &
-  Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs' | 'hub' | 'emitEvent'>
+import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
 
 /** The approver recorded for repairs, which the spec's `repair` policy authorizes. */
 const APPROVER = 'repair in the spec'
@@ -32,13 +28,13 @@ type DeadServer = { readonly host: HostRow; readonly minutes: number }
 
 /** Returns the cluster's servers, except those that are leaving. */
 const activeServersOf = ({ resolved: { roles, leaving = [] } }: ClusterRow): readonly HostId[] =>
-  (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server' && !leaving.includes(id))
+  serverIdsIn(roles).filter((id) => !leaving.includes(id))
 
 /**
  * Returns the offline server only if all others are connected. Otherwise the fault could be in the network
  * path to them. A server that Drover is rebooting is expected to be offline.
  */
-const onlyOfflineServer = ({ state, now }: Deps, cluster: ClusterRow): HostRow | null => {
+const onlyOfflineServer = ({ state, now }: PolicyDeps, cluster: ClusterRow): HostRow | null => {
   const servers = activeServersOf(cluster)
   const [offline, ...more] = servers.filter((id) => state.live.get(id)?.online !== true)
   return offline === undefined ||
@@ -49,14 +45,14 @@ const onlyOfflineServer = ({ state, now }: Deps, cluster: ClusterRow): HostRow |
     : (state.hosts.get(offline) ?? null)
 }
 
-const hasBusyRun = ({ state }: Deps, { name }: ClusterRow): boolean =>
+const hasBusyRun = ({ state }: PolicyDeps, { name }: ClusterRow): boolean =>
   state.runs.get(name)?.endedAt === null && !isWaitingForUpgradeWindow(state, name)
 
 /**
  * Returns the server that neither the coordinator nor its cluster has heard from for the spec's
  * `repair.after`.
  */
-const findDeadServer = (context: Deps, cluster: ClusterRow): DeadServer | null => {
+const findDeadServer = (context: PolicyDeps, cluster: ClusterRow): DeadServer | null => {
   const { state, now } = context
   const { repair: policy } = cluster.spec
   if (policy === undefined || hasBusyRun(context, cluster)) return null
@@ -73,17 +69,17 @@ const findDeadServer = (context: Deps, cluster: ClusterRow): DeadServer | null =
   return dead < parseDurationMs(policy.after) ? null : { host, minutes: Math.floor(dead / UNIT_MS.m) }
 }
 
-const hasRepairedRecently = async ({ db, now }: Deps, { name }: ClusterRow): Promise<boolean> => {
+const hasRepairedRecently = async ({ db, now }: PolicyDeps, { name }: ClusterRow): Promise<boolean> => {
   const [last] = await readRuns(db, { cluster: name, origin: 'repair', limit: 1 })
   return last !== undefined && now() - last.startedAt < MIN_REPAIR_INTERVAL_MS
 }
 
 /** Whether a server of the cluster has been unreachable for the time set in the spec's `repair`. */
-export const isRepairDue = (context: Deps, cluster: ClusterRow): boolean =>
+export const isRepairDue = (context: PolicyDeps, cluster: ClusterRow): boolean =>
   findDeadServer(context, cluster) !== null
 
 /** Replaces a cluster's dead server. Throws the reason if the operator has to do it. */
-export const repairCluster = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+export const repairCluster = async (context: PolicyDeps, cluster: ClusterRow): Promise<void> => {
   const dead = findDeadServer(context, cluster)
   if (dead === null) return
   const args = { host: dead.host.name, minutes: dead.minutes }

@@ -1,16 +1,13 @@
 import { type Plan, type HostId, createMessage } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { agentsSkippedBy } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { isHostOnline } from '../../fleet/state/fleet-state.ts'
 import { waitForLeftoverOrders } from '../../hosts/orders/wait-for-orders.ts'
-import { hasUnfinishedRun, planAndAutoApprove } from './auto-approve.ts'
+import { hasUnfinishedRun, planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
-
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'hostWaitTimeoutMs' | 'emitEvent'>
+import { isOffline } from '../../fleet/state/fleet-state.ts'
 
 /**
  * The approver recorded when hosts that were offline during a run are updated later. No person has to approve
@@ -19,11 +16,8 @@ type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'hostWaitTimeoutMs
 const APPROVER = 'catch-up'
 
 /** Returns the hosts that a run skipped and that have since come back online or been removed. */
-const returnedHosts = ({ state }: Deps, run: RunRow): readonly HostId[] =>
-  agentsSkippedBy(run).filter((id) => {
-    const host = state.hosts.get(id)
-    return host === undefined || isHostOnline(state, host)
-  })
+const returnedHosts = ({ state }: PolicyDeps, run: RunRow): readonly HostId[] =>
+  agentsSkippedBy(run).filter((id) => !isOffline(state, id))
 
 const hasNoActions = ({ phases }: Plan): boolean => phases.every(({ lines }) => lines.length === 0)
 
@@ -41,7 +35,7 @@ const checkOnlySkippedHosts =
   }
 
 /** Removes hosts that need no changes from the run's list of skipped hosts. */
-const markCaughtUp = (context: Deps, run: RunRow, back: readonly HostId[]): Promise<void> =>
+const markCaughtUp = (context: PolicyDeps, run: RunRow, back: readonly HostId[]): Promise<void> =>
   context.withLock(async () => {
     const left = agentsSkippedBy(run).filter((id) => !back.includes(id))
     if (context.state.specRuns.get(run.cluster) !== run) return
@@ -51,13 +45,13 @@ const markCaughtUp = (context: Deps, run: RunRow, back: readonly HostId[]): Prom
     context.state.cache.steps.delete(run.id)
   })
 
-const planCatchUp = async (context: Deps, cluster: ClusterRow): Promise<StoredPlan> => {
+const planCatchUp = async (context: PolicyDeps, cluster: ClusterRow): Promise<StoredPlan> => {
   await waitForLeftoverOrders(context, cluster.name)
   return createRequestPlan(context, { cluster, requests: [], by: APPROVER })
 }
 
 /** Whether a host that the cluster's spec run skipped is back online or was removed. */
-export const isCatchUpDue = (context: Deps, { name }: ClusterRow): boolean => {
+export const isCatchUpDue = (context: PolicyDeps, { name }: ClusterRow): boolean => {
   const run = context.state.specRuns.get(name)
   return run !== undefined && !hasUnfinishedRun(context.state, name) && returnedHosts(context, run).length > 0
 }
@@ -66,7 +60,7 @@ export const isCatchUpDue = (context: Deps, { name }: ClusterRow): boolean => {
  * Applies the changes that hosts missed while they were offline. It starts a separate run, which waits for
  * the upgrade window like any other.
  */
-export const catchUpSkippedHosts = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+export const catchUpSkippedHosts = async (context: PolicyDeps, cluster: ClusterRow): Promise<void> => {
   const run = context.state.specRuns.get(cluster.name)
   if (run === undefined) return
   const back = returnedHosts(context, run)
@@ -80,7 +74,7 @@ export const catchUpSkippedHosts = async (context: Deps, cluster: ClusterRow): P
     kind: 'spec',
     by: APPROVER,
     startedMessage: createMessage('run.catches-up', { hosts, run: run.id }),
-    plan: async () => Promise.resolve(stored),
+    plan: async () => stored,
     precondition: checkOnlySkippedHosts(agentsSkippedBy(run)),
   })
 }

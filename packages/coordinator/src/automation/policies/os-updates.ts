@@ -3,15 +3,18 @@ import { type OpenWindow, openWindowAt, wantsOsMaintenance } from '@drover/proto
 import { formatNameList } from '@drover/protocol/summary'
 import { currentHealth } from '../../health/cluster-health.ts'
 import { isTrue } from '../../core/health/verdict.ts'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readRuns, type RunRow } from '../../store/runs.ts'
 import { planReboot } from '../../clusters/maintenance/plan-maintenance.ts'
 import { planOsUpdate } from '../../clusters/maintenance/plan-os-update.ts'
-import { type AutomaticChange, hasUnfinishedRun, planAndAutoApprove } from './auto-approve.ts'
+import {
+  type AutomaticChange,
+  hasUnfinishedRun,
+  planAndAutoApprove,
+  type PolicyDeps,
+} from './auto-approve.ts'
 
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs' | 'emitEvent'>
 type Stage = Pick<AutomaticChange, 'kind' | 'by' | 'startedMessage' | 'plan'>
 
 const UPDATE_APPROVER = 'osUpdates.install in the spec'
@@ -25,7 +28,7 @@ const windowOf = ({ spec: { upgrade } }: ClusterRow, now: Time): OpenWindow | nu
   return clock === null ? null : openWindowAt(upgrade.window, clock, now)
 }
 
-const rebootStage = (context: Deps, cluster: ClusterRow): Stage | null => {
+const rebootStage = (context: PolicyDeps, cluster: ClusterRow): Stage | null => {
   const hosts = memberHostsOf(context.state, cluster.resolved.roles)
     .filter(({ facts }) => facts?.value.facts.rebootPending !== undefined)
     .map(({ name }) => name)
@@ -40,7 +43,7 @@ const rebootStage = (context: Deps, cluster: ClusterRow): Stage | null => {
 }
 
 /** Returns what is left to do in the open window, judging by these runs: the updates, then the reboots. */
-const nextStage = (context: Deps, cluster: ClusterRow, runs: readonly RunRow[]): Stage | null => {
+const nextStage = (context: PolicyDeps, cluster: ClusterRow, runs: readonly RunRow[]): Stage | null => {
   const window = windowOf(cluster, context.now())
   if (window === null) return null
   const runOf = (kind: RunRow['kind']): RunRow | undefined =>
@@ -61,14 +64,14 @@ const nextStage = (context: Deps, cluster: ClusterRow, runs: readonly RunRow[]):
  * Whether the cluster's window is open and may have work left. A run that has failed holds back every later
  * window, until the operator retries or cancels it.
  */
-export const isOsMaintenanceDue = (context: Deps, cluster: ClusterRow): boolean => {
+export const isOsMaintenanceDue = (context: PolicyDeps, cluster: ClusterRow): boolean => {
   if (!wantsOsMaintenance(cluster.spec) || hasUnfinishedRun(context.state, cluster.name)) return false
   const last = context.state.runs.get(cluster.name)
   return nextStage(context, cluster, last === undefined ? [] : [last]) !== null
 }
 
 /** Returns why the cluster isn't healthy, or null if it is. */
-const findUnhealthy = async (context: Deps, { name }: ClusterRow): Promise<string | null> => {
+const findUnhealthy = async (context: PolicyDeps, { name }: ClusterRow): Promise<string | null> => {
   const [current] = await currentHealth(context, [name])
   const failing = Object.entries(current?.cluster ?? {}).filter(([, verdict]) => !isTrue(verdict))
   return failing.length === 0
@@ -77,7 +80,7 @@ const findUnhealthy = async (context: Deps, { name }: ClusterRow): Promise<strin
 }
 
 /** Installs OS updates and then reboots hosts, each once per window, as the spec's `osUpdates` says. */
-export const maintainOs = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+export const maintainOs = async (context: PolicyDeps, cluster: ClusterRow): Promise<void> => {
   const runs = await readRuns(context.db, { cluster: cluster.name, origin: 'os-updates', limit: 2 })
   const stage = nextStage(context, cluster, runs)
   if (stage === null) return

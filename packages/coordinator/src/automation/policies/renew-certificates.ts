@@ -1,15 +1,12 @@
 import { type HostId, createMessage } from '@drover/protocol'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { isMaintenanceWindowOpen } from '../../core/planner/upgrade/maintenance-window.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readCompletedRequests } from '../../store/requests.ts'
 import { certificatesNearExpiry } from '../../fleet/state/expiring-certificates.ts'
 import { isHostOnline } from '../../fleet/state/fleet-state.ts'
-import { hasUnfinishedRun, planAndAutoApprove } from './auto-approve.ts'
+import { hasUnfinishedRun, planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { planRotation } from '../../clusters/plan-rotation.ts'
-
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs' | 'emitEvent'>
 
 /** The approver recorded for automatic renewals, which the spec's upgrade window authorizes. */
 const APPROVER = 'upgrade.window in the spec'
@@ -20,7 +17,7 @@ const APPROVER = 'upgrade.window in the spec'
 const MIN_RENEWAL_INTERVAL_MS = 30 * 86_400_000
 
 /** Returns the earliest certificate expiry among the online hosts if it is soon, otherwise null. */
-const earliestExpiry = ({ state, now }: Deps, cluster: ClusterRow): number | null => {
+const earliestExpiry = ({ state, now }: PolicyDeps, cluster: ClusterRow): number | null => {
   const isOnline = (id: HostId): boolean => {
     const host = state.hosts.get(id)
     return host !== undefined && isHostOnline(state, host)
@@ -29,13 +26,13 @@ const earliestExpiry = ({ state, now }: Deps, cluster: ClusterRow): number | nul
 }
 
 /** Whether the cluster's certificates expire soon, its upgrade window is open, and it has no unfinished run. */
-export const isCertificateRenewalDue = (context: Deps, cluster: ClusterRow): boolean =>
+export const isCertificateRenewalDue = (context: PolicyDeps, cluster: ClusterRow): boolean =>
   isMaintenanceWindowOpen(cluster.spec, context.now()) &&
   !hasUnfinishedRun(context.state, cluster.name) &&
   earliestExpiry(context, cluster) !== null
 
 /** Renews the k3s certificates before they expire, because k3s itself only does so when it starts. */
-export const renewCertificates = async (context: Deps, cluster: ClusterRow): Promise<void> => {
+export const renewCertificates = async (context: PolicyDeps, cluster: ClusterRow): Promise<void> => {
   const { db, now } = context
   const expiresAt = earliestExpiry(context, cluster)
   const recentRotations = await readCompletedRequests(db, {

@@ -89,11 +89,11 @@ export const startItemRun = async (
 
 const approveUnlessFatal = async (
   context: Context,
-  turn: ItemInRollout,
+  subject: ItemInRollout,
   planned: StoredPlan,
 ): Promise<ItemProgress> => {
   const fatal = planned.plan.findings.find(({ level }) => level === 'fatal')
-  if (fatal === undefined) return approveItemPlan(context, turn, planned)
+  if (fatal === undefined) return approveItemPlan(context, subject, planned)
   return {
     state: 'failed',
     message: createMessage('rollout.item.plan-error', { why: formatMessage(fatal.said) }),

@@ -9,7 +9,8 @@ import type { Fault } from '../../core/rollouts/health-gate.ts'
 import type { RolloutItem } from '../../core/rollouts/rollout.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
-import { isOffline, isReconnectingAfterStart, requiredHostsOf } from './obstacles.ts'
+import { isReconnectingAfterStart, requiredHostsOf } from './obstacles.ts'
+import { isOffline } from '../../fleet/state/fleet-state.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime' | 'startedAt'>
 

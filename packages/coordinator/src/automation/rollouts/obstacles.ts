@@ -2,10 +2,9 @@ import { createMessage, type HostId } from '@drover/protocol'
 import { formatNameList, UNREACHABLE_AFTER_MS } from '@drover/protocol/summary'
 import type { Context } from '../../fleet/context.ts'
 import type { Obstacle, RolloutItem } from '../../core/rollouts/rollout.ts'
-import { isRunActive } from '../../core/run/run.ts'
-import { type FleetState, isHostOnline } from '../../fleet/state/fleet-state.ts'
+import { type FleetState, isOffline, serverIdsIn } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
+import { workingRunOf } from '../../fleet/state/upgrade-window.ts'
 
 type Deps = Pick<Context, 'state' | 'now' | 'startedAt'>
 
@@ -15,11 +14,6 @@ const RECONNECT_MS = 180_000
 export const isReconnectingAfterStart = ({ now, startedAt }: Deps): boolean =>
   now() - startedAt < RECONNECT_MS
 
-export const isOffline = (state: FleetState, id: HostId): boolean => {
-  const host = state.hosts.get(id)
-  return host !== undefined && !isHostOnline(state, host)
-}
-
 /** The hosts without which an item can't start: its cluster's servers, or else its own hosts. */
 export const requiredHostsOf = (
   { clusters }: FleetState,
@@ -28,7 +22,7 @@ export const requiredHostsOf = (
   const resolved = clusters.get(cluster ?? '')?.resolved
   if (resolved === undefined) return hosts
   const { roles, lost = {} } = resolved
-  return (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server' && !Object.hasOwn(lost, id))
+  return serverIdsIn(roles).filter((id) => !Object.hasOwn(lost, id))
 }
 
 /**
@@ -54,7 +48,7 @@ const runObstacleOf = (state: FleetState, cluster: string): Obstacle | null => {
   if (run === undefined) return null
   if (run.state.kind === 'paused')
     return { state: 'postponed', message: createMessage('rollout.item.run-paused', { run: run.id }) }
-  return isRunActive(run) && !isWaitingForUpgradeWindow(state, cluster)
+  return workingRunOf(state, cluster) !== null
     ? { state: 'pending', message: createMessage('rollout.item.busy', { run: run.id }) }
     : null
 }

@@ -10,7 +10,7 @@ import {
   activeHostIds,
   newestKeyOf,
   plainStateOf,
-  readStandings,
+  readHostUpdateStatuses,
 } from '../../hosts/agent-updates/host-states.ts'
 import { manifestOf, signatureFault } from '../../hosts/agent-updates/releases.ts'
 import { changeAgentUpdates } from '../../hosts/agent-updates/settings.ts'
@@ -124,8 +124,8 @@ export const startAgentUpdate = async (
   assertCanStart(context, body, settings)
   const params = { signed, rotations: settings.rotations }
   const ids = [...new Set(body.hosts ?? activeHostIds(context.state))]
-  const standings = await readStandings(context, ids, targetOf(context, params))
-  const hosts = standings.filter(isUpdatable).map(({ host }) => host.id)
+  const statuses = await readHostUpdateStatuses(context, ids, targetOf(context, params))
+  const hosts = statuses.filter(isUpdatable).map(({ host }) => host.id)
   const stopped = openUpdates(context.state).filter(({ state }) => state === 'stopped')
   const rollout = hosts.length === 0 ? null : await startRollout(context, params, { hosts, by, strategy })
   for (const { id } of stopped)
@@ -175,7 +175,7 @@ export const applyUpdatePolicy = async (context: Context): Promise<void> => {
   const outdated = [...state.hosts.values()]
     .filter((host) => !waiting.has(host.id) && plainStateOf(state, host, target) === 'ready')
     .map(({ id }) => id)
-  const hosts = (await readStandings(context, outdated, target)).flatMap((one) =>
+  const hosts = (await readHostUpdateStatuses(context, outdated, target)).flatMap((one) =>
     one.state === 'ready' ? [one.host.id] : [],
   )
   if (hosts.length === 0 || (await policyHoldOf(context, settings)) !== null) return

@@ -10,7 +10,7 @@ import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { newId } from '../../system/ids.ts'
 import type { Task } from '../../fleet/task.ts'
-import { drillFolderOf, type DrillVerdict, runDrill } from './run-drill.ts'
+import { drillFolderOf, runDrill, skippedVerdict } from './run-drill.ts'
 import { drillDueAt } from './schedule.ts'
 import { isClusterChanging, isEtcdFull, onlineServersOf } from './servers.ts'
 import { backupsByCluster, findDrillSource, locationNameOf, requireDrillSource } from './sources.ts'
@@ -114,11 +114,6 @@ const enqueueDueDrills = ({ state, now }: Context): void => {
   }
 }
 
-const verdictOfError = (error: unknown): DrillVerdict => {
-  const reason = error instanceof Error ? error.message : String(error)
-  return { outcome: 'skipped', reason, host: null, objects: null }
-}
-
 /** Runs a drill and records its result, unless the coordinator stops or the cluster is deleted first. */
 const complete = async (
   context: Context,
@@ -131,7 +126,9 @@ const complete = async (
   try {
     const cluster = state.clusters.get(drill.cluster)
     if (cluster?.uid !== uid) return
-    const verdict = await runDrill(context, { cluster, drill, signal }).catch(verdictOfError)
+    const verdict = await runDrill(context, { cluster, drill, signal }).catch((error: unknown) =>
+      skippedVerdict(error instanceof Error ? error.message : String(error)),
+    )
     if (signal.aborted) return
     await recordDrillResult(context, cluster, {
       ...drillSubjectOf(drill),

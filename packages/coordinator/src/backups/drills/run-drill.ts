@@ -23,7 +23,12 @@ const RESERVE_BYTES = 268_435_456
 /** The failures that are the backup's. After any other, the next server gets its chance. */
 const BACKUP_FAULTS: ReadonlySet<ErrorCode> = new Set(['drill.failed', 'snapshot.damaged', 'copy.damaged'])
 
-const skipped = (reason: string): DrillVerdict => ({ outcome: 'skipped', reason, host: null, objects: null })
+export const skippedVerdict = (reason: string): DrillVerdict => ({
+  outcome: 'skipped',
+  reason,
+  host: null,
+  objects: null,
+})
 
 /** Holds the encrypted archives of running drills. */
 export const drillFolderOf = ({ dataDir }: Pick<Context, 'dataDir'>): string => join(dataDir.root, 'drills')
@@ -33,11 +38,11 @@ const verdictOf = (state: OrderState, host: string): DrillVerdict => {
     const result = STEPS['backup.drill'].result.safeParse(state.result)
     return result.success
       ? { outcome: 'passed', reason: null, host, objects: result.data.objects }
-      : skipped("its result can't be read")
+      : skippedVerdict("its result can't be read")
   }
   if (state.kind === 'failed' && BACKUP_FAULTS.has(state.code))
     return { outcome: 'failed', reason: state.message, host, objects: null }
-  return skipped(orderFailureOf(state) ?? 'the step was withdrawn')
+  return skippedVerdict(orderFailureOf(state) ?? 'the step was withdrawn')
 }
 
 const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<DrillVerdict> => {
@@ -45,10 +50,10 @@ const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<D
   const { snapshot } = drill.source
   const k3s = await findDrillBinary(context, cluster, { host, snapshot })
   if (k3s === null)
-    return skipped(
+    return skippedVerdict(
       `k3s ${snapshot.version} isn't available: add it with drover artifacts import FILE --version ${snapshot.version}`,
     )
-  if (isEtcdFull(context.state, cluster)) return skipped('etcd is full')
+  if (isEtcdFull(context.state, cluster)) return skippedVerdict('etcd is full')
   const action = makeAction(['backup.drill', host.id], { snapshot, k3s }, createMessage('why.backup.drill'))
   const order = await context.withLock(async () => {
     const current = context.state.clusters.get(cluster.name)
@@ -57,7 +62,7 @@ const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<D
     drill.order = await submitOrder(context, action, { cluster: current, by: drill.requestedBy })
     return drill.order
   })
-  if (order === null) return skipped('a run is changing the cluster')
+  if (order === null) return skippedVerdict('a run is changing the cluster')
   return verdictOf(await awaitOrder(context, order, signal), host.name)
 }
 
@@ -72,7 +77,7 @@ const runOnAnyServer = async (
     if (verdict.outcome !== 'skipped') return verdict
     reasons.push(`${host.name}: ${verdict.reason ?? ''}`)
   }
-  return skipped(`no server could run it (${reasons.join('; ')})`)
+  return skippedVerdict(`no server could run it (${reasons.join('; ')})`)
 }
 
 const isDiskFull = (error: unknown): boolean =>
@@ -88,12 +93,12 @@ const open = async (
 ): Promise<DrillVerdict | null> => {
   const { location, backup } = drill.source
   const free = await context.freeBytes(context.dataDir.root)
-  if (location !== null && free < backup.manifest.bytes + RESERVE_BYTES) return skipped(NO_SPACE)
+  if (location !== null && free < backup.manifest.bytes + RESERVE_BYTES) return skippedVerdict(NO_SPACE)
   try {
     drill.opened = await openBackup(context, drill.source, { folder, signal })
     return null
   } catch (error) {
-    if (isDiskFull(error)) return skipped(NO_SPACE)
+    if (isDiskFull(error)) return skippedVerdict(NO_SPACE)
     const reason = error instanceof Error ? error.message : String(error)
     return { outcome: 'failed', reason, host: null, objects: null }
   }
@@ -102,9 +107,10 @@ const open = async (
 /** Reads and checks a drill's backup, and has one of the cluster's servers restore it. */
 export const runDrill = async (context: Context, job: Job): Promise<DrillVerdict> => {
   const online = onlineServersOf(context.state, job.cluster)
-  if (online.length === 0) return skipped('none of its servers is online')
+  if (online.length === 0) return skippedVerdict('none of its servers is online')
   const servers = online.filter(canRunDrills)
-  if (servers.length === 0) return skipped('its servers need version 0.5.0 or later of the Drover agent')
+  if (servers.length === 0)
+    return skippedVerdict('its servers need version 0.5.0 or later of the Drover agent')
   const folder = join(drillFolderOf(context), job.drill.id)
   try {
     return (await open(context, job, folder)) ?? (await runOnAnyServer(context, job, servers))

@@ -1,16 +1,14 @@
 import { Capability, type Snapshot, type StepParams } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { isRunActive } from '../../core/run/run.ts'
 import { findArtifacts } from '../../hosts/releases/find-artifacts.ts'
-import { type FleetState, isCloned, isHostOnline, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { activeRunOf, type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { isFullByReport } from '../../fleet/state/etcd-reports.ts'
+import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 
-export const isClusterChanging = ({ runs }: FleetState, cluster: string): boolean => {
-  const run = runs.get(cluster)
-  return run !== undefined && isRunActive(run)
-}
+export const isClusterChanging = (state: FleetState, cluster: string): boolean =>
+  activeRunOf(state, cluster) !== null
 
 /** A drill would compete with the rescue of a full etcd for the servers' disks. */
 export const isEtcdFull = (state: FleetState, { resolved: { roles } }: ClusterRow): boolean =>
@@ -27,7 +25,7 @@ const memoryOf = ({ inventory }: HostRow): number => inventory.sections.hardware
 export const onlineServersOf = (state: FleetState, { resolved }: ClusterRow): readonly HostRow[] =>
   memberHostsOf(state, resolved.roles)
     .filter(({ id }) => resolved.roles[id] === 'server' && resolved.leaving?.includes(id) !== true)
-    .filter((host) => host.state === 'active' && isHostOnline(state, host) && !isCloned(host))
+    .filter((host) => canTakeOrders(state, host))
     .toSorted((a, b) => leadsEtcd(a) - leadsEtcd(b) || memoryOf(b) - memoryOf(a))
 
 export const canRunDrills = ({ capability }: HostRow): boolean => capability >= Capability.restoreDrills

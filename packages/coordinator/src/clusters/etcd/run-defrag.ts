@@ -38,7 +38,7 @@ export const DEFRAG_TASK_NAME = 'defragment-etcd'
 const MAX_WAIT_MS = 180_000
 
 /** Since when each defragmentation has been held up. Any progress replaces the key, and ends the wait. */
-const heldSince = memoizeByIdentity((_defrag: Defrag): { at: Time | null } => ({ at: null }))
+const blockedSince = memoizeByIdentity((_defrag: Defrag): { at: Time | null } => ({ at: null }))
 
 export const refusalOf = (state: FleetState, etcd: EtcdCluster): EtcdProblem | null =>
   isSuperseded(state) ? etcdProblem('superseded', { cluster: etcd.name }) : findDefragRefusal(etcd)
@@ -61,8 +61,8 @@ export const startDefrag = async (
   const [{ name, uid, resolved }, at] = [cluster, context.now()]
   const start = { ...about, id: newId('req'), uid, incarnation: resolved.incarnation, startedAt: at }
   const defrag = newDefrag(readEtcdCluster(context.state, cluster, at), start)
-  const said = createMessage(START_MESSAGES[about.trigger], { cluster: name, who: about.requestedBy })
-  await save(context, cluster, { defrag, events: [{ at, cluster: name, said }] })
+  const message = createMessage(START_MESSAGES[about.trigger], { cluster: name, who: about.requestedBy })
+  await save(context, cluster, { defrag, events: [{ at, cluster: name, said: message }] })
   wakeTask(context.state, DEFRAG_TASK_NAME)
   return defrag
 }
@@ -75,8 +75,8 @@ const end = (context: OrderDeps, cluster: ClusterRow, before: Defrag): Promise<v
     endedAt: at,
     step: null,
   }
-  const said = describeDefragOutcome(cluster.name, defrag)
-  return save(context, cluster, { defrag, events: [{ at, cluster: cluster.name, said }] })
+  const message = describeDefragOutcome(cluster.name, defrag)
+  return save(context, cluster, { defrag, events: [{ at, cluster: cluster.name, said: message }] })
 }
 
 const actionFor = ({ spec }: ClusterRow, defrag: Defrag, { kind, host }: DefragStep): Action => {
@@ -146,13 +146,13 @@ const wait = async (
   { defrag, failure }: { readonly defrag: Defrag; readonly failure: EtcdProblem | null },
 ): Promise<void> => {
   if (defrag !== context.state.etcdDefrags.get(cluster.name)) await save(context, cluster, { defrag })
-  const held = heldSince(defrag)
-  held.at ??= context.now()
-  if (context.now() - held.at >= MAX_WAIT_MS) await end(context, cluster, { ...defrag, failure })
+  const since = blockedSince(defrag)
+  since.at ??= context.now()
+  if (context.now() - since.at >= MAX_WAIT_MS) await end(context, cluster, { ...defrag, failure })
 }
 
 /** Returns what a running defragmentation has to wait for between two steps, or null. */
-export const holdOf = (
+export const findDefragBlocker = (
   state: FleetState,
   etcd: EtcdCluster,
   { wasFull, isDisarmed }: Defrag,
@@ -171,9 +171,12 @@ export const advanceDefrag = async (
   if (collected.failure !== null) return end(context, cluster, collected)
   const etcd = readEtcdCluster(context.state, cluster, context.now())
   const defrag = etcd.isFull && !collected.wasFull ? { ...collected, wasFull: true } : collected
-  const [step, hold] = [nextDefragStep(defrag, etcd, cluster.spec), holdOf(context.state, etcd, defrag)]
-  if ('failure' in step && (hold === null || !defrag.isDisarmed))
+  const [step, blocker] = [
+    nextDefragStep(defrag, etcd, cluster.spec),
+    findDefragBlocker(context.state, etcd, defrag),
+  ]
+  if ('failure' in step && (blocker === null || !defrag.isDisarmed))
     return end(context, cluster, { ...defrag, ...step })
-  if ('kind' in step && hold === null) return send(context, cluster, { defrag, step })
-  return wait(context, cluster, { defrag, failure: hold })
+  if ('kind' in step && blocker === null) return send(context, cluster, { defrag, step })
+  return wait(context, cluster, { defrag, failure: blocker })
 }

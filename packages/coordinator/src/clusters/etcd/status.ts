@@ -1,19 +1,19 @@
-import { createMessage, formatMessage, type Time } from '@drover/protocol'
+import { createMessage, formatMessage } from '@drover/protocol'
 import type { EtcdDefrag, EtcdStatusResponse } from '@drover/protocol/etcd'
-import type { Context } from '../../fleet/context.ts'
+import type { Context, QueryDeps } from '../../fleet/context.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
 import type { Defrag } from '../../core/etcd/defrag.ts'
 import type { EtcdCluster } from '../../core/etcd/servers.ts'
-import { isRunActive } from '../../core/run/run.ts'
 import { readUsage } from '../../hosts/queries/read-usage.ts'
 import { defragOf } from '../../fleet/state/etcd-defrags.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readEtcdCluster, usesEtcd } from './read-cluster.ts'
-import { holdOf, refusalOf } from './run-defrag.ts'
+import { findDefragBlocker, refusalOf } from './run-defrag.ts'
+import { activeRunOf } from '../../fleet/state/fleet-state.ts'
+import { requestFacts } from '../../hosts/orders/request-inventory.ts'
 
-type Deps = Pick<Context, 'state' | 'now' | 'hub' | 'questions' | 'hostWaitTimeoutMs'>
+type Deps = QueryDeps & Pick<Context, 'hostWaitTimeoutMs'>
 
 const PROGRESS = {
   'etcd.compact': 'etcd.progress.compact',
@@ -28,8 +28,8 @@ const progressOf = (
 ): string => {
   const { step } = defrag
   if (step === null) {
-    const hold = holdOf(state, readEtcdCluster(state, cluster, now()), defrag)
-    return hold === null ? 'working' : `waiting: ${hold.message}`
+    const blocker = findDefragBlocker(state, readEtcdCluster(state, cluster, now()), defrag)
+    return blocker === null ? 'working' : `waiting: ${blocker.message}`
   }
   const host = hostNameOf(state, step.host)
   const action = formatMessage(createMessage(PROGRESS[step.kind], { host }))
@@ -50,30 +50,22 @@ export const defragView = (
   return { id, trigger, requestedBy, state, startedAt, endedAt, progress, members, wasFull, failure }
 }
 
-const hasReportedSince = (
-  { hosts }: FleetState,
-  id: Defrag['members'][number]['hostId'],
-  at: Time,
-): boolean => (hosts.get(id)?.facts?.seenAt ?? 0) >= at
-
 /** Asks the servers for a new report, and waits briefly for it. During a run they report often anyway. */
 export const refreshEtcdReports = async (context: Deps, cluster: ClusterRow): Promise<void> => {
   const [{ state }, askedAt] = [context, context.now()]
-  const run = state.runs.get(cluster.name)
-  if (run !== undefined && isRunActive(run)) return
-  const asked = readEtcdCluster(state, cluster, askedAt).servers.flatMap(({ hostId }) => {
-    const session = context.hub().session(hostId)
-    if (session?.state !== 'active') return []
-    session.send('observe', { everyMs: 1000, forMs: 10_000 }).catch(() => undefined)
-    return [hostId]
-  })
+  if (activeRunOf(state, cluster.name) !== null) return
+  const asked = readEtcdCluster(state, cluster, askedAt)
+    .servers.map(({ hostId }) => hostId)
+    .filter((id) => context.hub().session(id)?.state === 'active')
+  // The write to a dead server may not end before its session does.
+  void requestFacts(context, asked)
   // A k3s that a full etcd makes exit looks stopped for a moment before systemd restarts it.
   const mayBeExiting = ({ isFull, servers }: EtcdCluster): boolean =>
     isFull && servers.some((one) => one.state === 'down')
   await waitUntil(
     context,
     () =>
-      asked.every((id) => hasReportedSince(state, id, askedAt)) &&
+      asked.every((id) => (state.hosts.get(id)?.facts?.seenAt ?? 0) >= askedAt) &&
       !mayBeExiting(readEtcdCluster(state, cluster, context.now())),
   )
 }

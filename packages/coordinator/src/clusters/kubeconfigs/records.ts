@@ -1,8 +1,8 @@
-import { createMessage, type Finding, formatNameList, type HostId } from '@drover/protocol'
+import { createMessage, type Finding, formatNameList } from '@drover/protocol'
 import { kubernetesUserOf, type PersonalKubeconfig } from '@drover/protocol/kubeconfig'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { type FleetState, serverIdsIn } from '../../fleet/state/fleet-state.ts'
 import { reportedIncarnationOf } from '../../fleet/state/host-incarnation.ts'
 import type { KubeconfigRecord } from '../../store/setting-values.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -30,11 +30,7 @@ export const updateRecords = (
 
 /** The incarnation of the data that a cluster serves now. The approved one rises before a restore has begun. */
 export const servedIncarnationOf = (state: FleetState, { name, resolved }: ClusterRow): number =>
-  Math.max(
-    ...(Object.keys(resolved.roles) as HostId[])
-      .filter((id) => resolved.roles[id] === 'server')
-      .map((id) => reportedIncarnationOf(state, name, id)),
-  )
+  Math.max(...serverIdsIn(resolved.roles).map((id) => reportedIncarnationOf(state, name, id)))
 
 /** A kubeconfig also ends with its API token. `removals` remembers both beyond a restore of the database. */
 export const isRevoked = ({ removals }: Deps, { id, token, revokedAt }: KubeconfigRecord): boolean =>

@@ -7,7 +7,6 @@ import {
   type RequestParams,
 } from '@drover/protocol'
 import type { RebootOptions } from '@drover/protocol/maintenance'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { buildPlannerInput } from '../planner-input.ts'
 import { membersOf } from '../../core/planner/cluster-state/members.ts'
 import { finding } from '../../core/planner/finding.ts'
@@ -17,15 +16,12 @@ import { chooseDrains, chooseUncordons } from '../../core/planner/maintenance/ch
 import { chooseReboots } from '../../core/planner/maintenance/choose-reboots.ts'
 import type { MaintenanceRequest } from '../../core/planner/maintenance/request.ts'
 import { isRunActive, isRunOver } from '../../core/run/run.ts'
-import { requireNoRunningOrders } from '../../hosts/orders/wait-for-orders.ts'
 import { openRequests } from '../../fleet/state/fleet-state.ts'
 import { withMaintenanceFacts } from '../../fleet/state/maintenance-facts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
-import { storeAndPlanRequest } from '../requests/plan-request.ts'
-import { assertNoActiveRun } from '../requests/requests.ts'
-
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
+import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
+import type { OperationDeps } from '../../fleet/context.ts'
 
 /** Who asks, and for which members; without `hosts`, for all. The plan of a dry run awaits no approval. */
 export type MaintenanceOptions = {
@@ -38,7 +34,7 @@ export type MaintenanceOptions = {
  * Warns that the approval would replace an unfinished run. Throws if that is a restore or a deletion, because
  * the cluster would be left halfway.
  */
-const checkUnfinishedRun = ({ state }: Deps, { name: cluster }: ClusterRow): readonly Finding[] => {
+const checkUnfinishedRun = ({ state }: OperationDeps, { name: cluster }: ClusterRow): readonly Finding[] => {
   const run = state.runs.get(cluster)
   if (run === undefined || isRunOver(run) || run.state.kind === 'cancelled') return []
   const isFinal = openRequests(state, cluster).some(
@@ -58,21 +54,18 @@ type Maintenance<K extends MaintenanceRequest['kind']> = MaintenanceOptions & {
   readonly choose: (input: PlannerInput) => Choice<RequestParams<K>>
 }
 
-const planMaintenance = async <K extends MaintenanceRequest['kind']>(
-  context: Deps,
+const planMaintenance = <K extends MaintenanceRequest['kind']>(
+  context: OperationDeps,
   found: ClusterRow,
   { kind, choose, by, dryRun = false }: Maintenance<K>,
-): Promise<StoredPlan> => {
-  await requireNoRunningOrders(context, found.name)
-  return context.withLock(async () => {
+): Promise<StoredPlan> =>
+  planWhenIdle(context, found, async () => {
     const cluster = context.state.clusters.get(found.name)
     if (cluster === undefined)
       throw new DroverError('resource.unknown', `there is no cluster called ${found.name}`)
-    assertNoActiveRun(context, cluster)
     // A drain that was forced in an earlier, unfinished run isn't forced in this one.
     const { forced: _forced, ...resolved } = cluster.resolved
-    const { name, spec } = cluster
-    const input = buildPlannerInput(context, name, { spec, resolved, hosts: 'members', requests: [] })
+    const input = buildPlannerInput(context, cluster.name, { spec: cluster.spec, resolved })
     const { params, findings } = choose(withMaintenanceFacts(context.state, input, context.now()))
     const all = [...findings, ...(params.hosts.length === 0 ? [] : checkUnfinishedRun(context, cluster))]
     return storeAndPlanRequest(
@@ -81,11 +74,10 @@ const planMaintenance = async <K extends MaintenanceRequest['kind']>(
       { kind, params, by, findings: all, isDryRun: dryRun },
     )
   })
-}
 
 /** Stores a request to reboot a cluster's hosts, and creates its plan. */
 export const planReboot = (
-  context: Deps,
+  context: OperationDeps,
   cluster: ClusterRow,
   options: MaintenanceOptions & RebootOptions,
 ): Promise<StoredPlan> =>
@@ -103,7 +95,7 @@ export const planReboot = (
 
 /** Stores a request to drain hosts until they are uncordoned, and creates its plan. */
 export const planDrain = (
-  context: Deps,
+  context: OperationDeps,
   cluster: ClusterRow,
   options: MaintenanceOptions,
 ): Promise<StoredPlan> =>
@@ -115,7 +107,7 @@ export const planDrain = (
 
 /** Stores a request to uncordon hosts, and creates its plan. */
 export const planUncordon = (
-  context: Deps,
+  context: OperationDeps,
   cluster: ClusterRow,
   options: MaintenanceOptions,
 ): Promise<StoredPlan> =>

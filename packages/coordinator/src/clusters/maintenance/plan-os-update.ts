@@ -1,16 +1,12 @@
 import { DroverError, type HostId, type Time } from '@drover/protocol'
 import type { OsUpdateScope } from '@drover/protocol/maintenance'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { buildPlannerInput } from '../planner-input.ts'
 import { chooseHostsToUpdate } from '../../core/planner/os-updates/check-os-updates.ts'
-import { requireNoRunningOrders } from '../../hosts/orders/wait-for-orders.ts'
 import { type FleetState, hostByName } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
-import { storeAndPlanRequest } from '../requests/plan-request.ts'
-import { assertNoActiveRun } from '../requests/requests.ts'
-
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
+import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
+import type { OperationDeps } from '../../fleet/context.ts'
 
 /** Which updates to install on which hosts, by name. With `closesAt`, no host starts after that time. */
 export type OsUpdateOptions = {
@@ -40,18 +36,15 @@ const byLastUpdate = ({ hosts }: FleetState, ids: readonly HostId[]): HostId[] =
 
 /** Stores a request for OS updates, and creates its plan. */
 export const planOsUpdate = async (
-  context: Deps,
+  context: OperationDeps,
   cluster: ClusterRow,
   { install, hosts: names, closesAt, by }: OsUpdateOptions,
 ): Promise<StoredPlan> => {
   const { state } = context
-  const { spec, resolved } = cluster
+  const { spec } = cluster
   const named = names?.map((name) => requireMemberId(state, cluster, name))
-  await requireNoRunningOrders(context, cluster.name)
-  return context.withLock(async () => {
-    assertNoActiveRun(context, cluster)
-    const input = buildPlannerInput(context, cluster.name, { spec, resolved, hosts: 'members', requests: [] })
-    const { hosts, findings } = chooseHostsToUpdate(input, named)
+  return planWhenIdle(context, cluster, async () => {
+    const { hosts, findings } = chooseHostsToUpdate(buildPlannerInput(context, cluster.name, cluster), named)
     const params = {
       install: install ?? (spec.osUpdates?.install === 'security' ? 'security' : 'all'),
       hosts: byLastUpdate(state, hosts),

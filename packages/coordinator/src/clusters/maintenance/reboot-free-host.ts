@@ -1,7 +1,7 @@
 import { Capability, createMessage, DroverError, ERRORS, formatMessage, remedyFor } from '@drover/protocol'
 import type { HostReboot } from '@drover/protocol/maintenance'
 import { commit } from '../../fleet/commit.ts'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { ChangeDeps, Context, OrderDeps } from '../../fleet/context.ts'
 import { requireHost } from '../../fleet/require-host.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { agentTooOldFinding } from '../../core/planner/agent-too-old.ts'
@@ -11,7 +11,7 @@ import type { OrderRow } from '../../store/orders.ts'
 import { findOrder } from '../../hosts/orders/await-order.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
 
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
+type Deps = ChangeDeps & OrderDeps
 
 const withoutOrder = ({ name }: HostRow, state: 'not-needed' | 'planned'): HostReboot => ({
   id: null,
@@ -59,8 +59,8 @@ const requireRebootable = (state: FleetState, host: HostRow): string => {
   if (boot === undefined || !isHostOnline(state, host))
     throw new DroverError('host.offline', `${name} isn't connected, so it can't be rebooted`)
   if (host.capability >= Capability.reboot) return boot
-  const { said } = agentTooOldFinding(host, createMessage('agent-too-old.reboot'))
-  throw new DroverError('resource.conflict', `${formatMessage(said)}: ${String(remedyFor(said))}`)
+  const { said: message } = agentTooOldFinding(host, createMessage('agent-too-old.reboot'))
+  throw new DroverError('resource.conflict', `${formatMessage(message)}: ${String(remedyFor(message))}`)
 }
 
 /** Who asks. With `boot`, the host isn't rebooted if that boot has already ended. */

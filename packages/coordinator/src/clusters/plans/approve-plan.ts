@@ -25,6 +25,8 @@ import { hostsInPlan } from './create-plan.ts'
 import { buildPlannerInput } from '../planner-input.ts'
 import { supersedeQueuedOrders } from '../../hosts/orders/supersede-orders.ts'
 import { generateSecret } from '../../hosts/orders/secrets/order-secret.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { finding } from '../../core/planner/finding.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log'>
 
@@ -199,7 +201,7 @@ const assertHostsAvailable = (context: Deps, plan: Plan): void => {
     if (other !== null && other.name !== plan.cluster) {
       throw new DroverError(
         'forecast.stale',
-        `${context.state.hosts.get(id)?.name ?? id} has been given to cluster ${other.name} in the meantime`,
+        `${hostNameOf(context.state, id)} has been given to cluster ${other.name} in the meantime`,
       )
     }
     if (!context.state.hosts.has(id))
@@ -212,12 +214,7 @@ const assertSameActions = (context: Deps, plan: Plan): void => {
   const requests = openRequests(context.state, plan.cluster).filter((request) =>
     plan.requests.includes(request.id),
   )
-  const input = buildPlannerInput(context, plan.cluster, {
-    spec: plan.spec,
-    resolved: plan.resolved,
-    hosts: 'all',
-    requests,
-  })
+  const input = buildPlannerInput(context, plan.cluster, { ...plan, hosts: 'all', requests })
   if (requests.length < plan.requests.length)
     throw new DroverError('forecast.stale', 'the request behind this plan is no longer open')
   // Include hosts that were declared lost: they have no role, but the plan cleans up any that have come back.

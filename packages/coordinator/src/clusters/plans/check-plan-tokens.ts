@@ -21,8 +21,9 @@ import { requiredTokenNames } from '../../hosts/orders/secrets/cluster-tokens.ts
 import { explainUnknownToken, findHostWithUnknownToken } from '../../hosts/orders/secrets/missing-tokens.ts'
 import { backupsOfCluster } from '../../fleet/state/backups.ts'
 import type { HostRow } from '../../store/hosts.ts'
+import { finding } from '../../core/planner/finding.ts'
 
-const hasRunAsServer = ({ facts }: HostRow): boolean =>
+export const hasRunAsServer = ({ facts }: HostRow): boolean =>
   facts?.value.facts.k3s?.role === 'server' && facts.value.facts.k3s.wasActive
 
 /**
@@ -44,7 +45,7 @@ const findUnfinishedRestore = (state: FleetState, plan: Plan): readonly Finding[
     cluster: cluster.name,
     host: server.name,
   })
-  return isUnfinished ? [{ level: 'fatal', said: message, on: [] }] : []
+  return isUnfinished ? [finding('fatal', message)] : []
 }
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys'>
@@ -79,16 +80,13 @@ const isDeletion = (state: FleetState, { requests }: Plan): boolean =>
 const tokenFinding = async (context: Deps, plan: Plan): Promise<Finding | null> => {
   const { cluster: name, resolved } = plan
   const { state } = context
-  const error = (named: NamedClusterConfig, host: string): Finding => ({
-    level: 'fatal',
-    said: explainUnknownToken(context, named, host),
-    on: [],
-  })
+  const error = (named: NamedClusterConfig, host: string): Finding =>
+    finding('fatal', explainUnknownToken(context, named, host))
   const members = membersOfUnknownCluster(context, { name, resolved })
   const member = members[0]?.host.name
   if (member !== undefined)
     return serverNeedingAgentUpdate(members) === undefined
-      ? { level: 'note', said: createMessage('finding.tokens-kept', { cluster: name, host: member }), on: [] }
+      ? finding('note', createMessage('finding.tokens-kept', { cluster: name, host: member }))
       : error({ name, resolved }, member)
   const cluster = state.clusters.get(name)
   if (cluster === undefined || isDeletion(state, plan)) return null
@@ -113,13 +111,7 @@ const findRestoredLater = ({ state }: Deps, plan: Plan): readonly Finding[] => {
   )
   return host === undefined
     ? []
-    : [
-        {
-          level: 'fatal',
-          said: createMessage('finding.restored-later', { cluster, host: host.name }),
-          on: [],
-        },
-      ]
+    : [finding('fatal', createMessage('finding.restored-later', { cluster, host: host.name }))]
 }
 
 /**

@@ -26,7 +26,7 @@ import { isNoOpPlan } from '../../fleet/state/no-op-plan.ts'
 import { withHostIncarnation } from '../../fleet/state/host-incarnation.ts'
 import { planBaseVersionOf, type ClusterRow } from '../../store/clusters.ts'
 import { DRY_RUN, encodePlan, type PlanRow, insertPlan } from '../../store/plans.ts'
-import { openOrders } from '../../fleet/state/fleet-state.ts'
+import { memberIdsIn, openOrders } from '../../fleet/state/fleet-state.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { withHostReportedCounters, withTokenFindings } from './check-plan-tokens.ts'
@@ -37,8 +37,6 @@ import { forgetPendingPlans } from '../../fleet/state/pending-plans.ts'
 import { secretsRolledBackBy } from '../../fleet/state/secret-revisions.ts'
 import { findRenderingChanges } from '../../core/planner/addons/changed-values.ts'
 import { findUnlistedBinaries, unlistedBinaryFinding } from '../../hosts/releases/unlisted-binaries.ts'
-
-type Deps = PlanningDeps
 
 /** A plan's database row and its parsed content. */
 export type StoredPlan = { readonly row: PlanRow; readonly plan: Plan }
@@ -81,7 +79,7 @@ export type PlanRequest = {
  * the cluster's stored config as the starting point.
  */
 export const resolveSpec = async (
-  context: Deps,
+  context: PlanningDeps,
   options: PlanRequest,
   previous?: ResolvedConfig,
 ): Promise<ResolveResult & { readonly input: Omit<PlannerInput, 'resolved'> }> => {
@@ -127,7 +125,7 @@ export const resolveSpec = async (
  * cluster's servers report.
  */
 const startingPoint = (
-  { state }: Deps,
+  { state }: PlanningDeps,
   cluster: ClusterRow | undefined,
   previous: ResolvedConfig | undefined,
 ): { readonly incarnation: number; readonly previous: ResolvedConfig | null } => {
@@ -150,7 +148,7 @@ const withVersionAlias = (resolved: ResolvedConfig, alias: PlanRequest['versionW
  * overrides the cluster's stored config as the starting point.
  */
 export const createPlan = async (
-  context: Deps,
+  context: PlanningDeps,
   options: PlanRequest,
   previous?: ResolvedConfig,
 ): Promise<StoredPlan> => {
@@ -166,7 +164,7 @@ export const createPlan = async (
 }
 
 const planWithDiffs = (
-  { state }: Deps,
+  { state }: PlanningDeps,
   input: PlannerInput,
   { adminOnly = [], ...outcome }: ResolveOutcome & { readonly adminOnly?: readonly string[] },
 ): Plan => {
@@ -178,7 +176,7 @@ const planWithDiffs = (
   return withAdminOnlyChanges(plan, approved, [...adminOnly, ...rolledBack])
 }
 
-const callersOf = ({ state: fleet }: Deps): readonly HostConnection[] =>
+const callersOf = ({ state: fleet }: PlanningDeps): readonly HostConnection[] =>
   [...fleet.hosts.values()].flatMap(({ id, name, state, address }) => {
     const isAdmitted = state === 'active' || state === 'pending'
     return address === null || !isAdmitted
@@ -201,14 +199,12 @@ export type RequestPlanOptions = {
 }
 
 /** Creates and stores the plan for requests such as deleting or restoring a cluster. */
-export const createRequestPlan = async (context: Deps, options: RequestPlanOptions): Promise<StoredPlan> => {
+export const createRequestPlan = async (
+  context: PlanningDeps,
+  options: RequestPlanOptions,
+): Promise<StoredPlan> => {
   const { cluster, requests, by, hosts = 'members', findings = [], isDryRun = false } = options
-  const approved = buildPlannerInput(context, cluster.name, {
-    spec: cluster.spec,
-    resolved: cluster.resolved,
-    hosts,
-    requests,
-  })
+  const approved = buildPlannerInput(context, cluster.name, { ...cluster, hosts, requests })
   const view = candidates(context, cluster.name, 'all')
   const input = { ...approved, resolved: withCoordinatorLocation({ ...approved, view }, context.location) }
   return storePlan(context, planWithDiffs(context, input, { runnersUp: [], findings }), {
@@ -220,7 +216,7 @@ export const createRequestPlan = async (context: Deps, options: RequestPlanOptio
 
 /** Resolves a spec against the current state without storing anything. */
 export const previewResolvedConfig = (
-  context: Deps,
+  context: PlanningDeps,
   spec: ClusterSpec,
   scope: HostScope = 'all',
 ): ResolvedConfig => {
@@ -235,9 +231,13 @@ export const previewResolvedConfig = (
 }
 
 /** Returns the hosts on which a spec would install k3s: new members, and those that change their role. */
-export const previewNewMembers = (context: Deps, spec: ClusterSpec, scope: HostScope = 'all'): HostId[] => {
+export const previewNewMembers = (
+  context: PlanningDeps,
+  spec: ClusterSpec,
+  scope: HostScope = 'all',
+): HostId[] => {
   const { roles, roleChanges = {} } = previewResolvedConfig(context, spec, scope)
-  return (Object.keys(roles) as HostId[]).filter(
+  return memberIdsIn(roles).filter(
     (id) =>
       Object.hasOwn(roleChanges, id) ||
       (context.state.hosts.get(id)?.facts?.value.facts.k3s ?? null) === null,
@@ -247,7 +247,7 @@ export const previewNewMembers = (context: Deps, spec: ClusterSpec, scope: HostS
 type UnresolvedInput = Omit<PlannerInput, 'resolved'> & { readonly artifacts: ResolvedConfig['artifacts'] }
 
 const inputFor = async (
-  context: Deps,
+  context: PlanningDeps,
   { spec, among: scope = 'all', artifacts: known }: PlanRequest,
 ): Promise<{ readonly input: UnresolvedInput; readonly unread: readonly Finding[] }> => {
   const { hosts } = candidates(context, spec.cluster, scope)
@@ -257,7 +257,7 @@ const inputFor = async (
   return { input: unresolvedInput(context, { spec, among: scope, artifacts }), unread: findings }
 }
 
-const candidates = ({ state, now }: Deps, cluster: string, scope: HostScope): View => {
+const candidates = ({ state, now }: PlanningDeps, cluster: string, scope: HostScope): View => {
   const view = buildPlannerView(state, { cluster, hosts: 'all', now: now() })
   if (scope === 'all') return view
   const members = Object.entries(view.hosts).filter(([, host]) => host.cluster === cluster)
@@ -265,16 +265,12 @@ const candidates = ({ state, now }: Deps, cluster: string, scope: HostScope): Vi
 }
 
 const unresolvedInput = (
-  context: Deps,
-  {
-    spec,
-    among: scope,
-    artifacts,
-  }: Pick<UnresolvedInput, 'spec' | 'artifacts'> & { readonly among: HostScope },
+  context: PlanningDeps,
+  { spec, among, artifacts }: Pick<UnresolvedInput, 'spec' | 'artifacts'> & { readonly among: HostScope },
 ): UnresolvedInput => ({
   now: context.now(),
   spec,
-  view: candidates(context, spec.cluster, scope),
+  view: candidates(context, spec.cluster, among),
   requests: [],
   open: openOrders(context.state, spec.cluster),
   waiting: {},
@@ -282,7 +278,7 @@ const unresolvedInput = (
 })
 
 const storePlan = async (
-  context: Deps,
+  context: PlanningDeps,
   planned: Plan,
   { by, base, isDryRun }: Pick<PlanRequest, 'by' | 'isDryRun'> & { readonly base: ClusterRow | undefined },
 ): Promise<StoredPlan> => {
@@ -307,4 +303,4 @@ const storePlan = async (
 }
 
 /** Returns the hosts that have a role in a plan. */
-export const hostsInPlan = (plan: Plan): HostId[] => Object.keys(plan.resolved.roles) as HostId[]
+export const hostsInPlan = (plan: Plan): HostId[] => memberIdsIn(plan.resolved.roles)

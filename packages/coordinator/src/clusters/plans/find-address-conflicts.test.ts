@@ -52,7 +52,7 @@ it.each<[Outcome, readonly string[]]>([
     expect(sentProbes()).toMatchObject([
       { from: '10.0.0.11', targets: [{ host: fixture.one.id, ip: '10.0.0.50', port: 6443 }] },
     ])
-    expect(fixture.coordinator.context.state.addressProbes.size).toBe(0)
+    expect(fixture.coordinator.context.pendingQueries.size).toBe(0)
   },
 )
 

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto'
 import {
   type ClusterSpec,
   type Finding,
@@ -15,12 +14,12 @@ import {
   type AddressPool,
   parseAddressPool,
 } from '@drover/protocol/spec'
-import type { Context, PlanningDeps } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { type HostScope, previewResolvedConfig } from './create-plan.ts'
-import { waitUntil } from '../../fleet/wait-until.ts'
-
-type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import type { OperationDeps } from '../../fleet/context.ts'
+import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
+import { probePorts } from '../../hosts/queries/query-host.ts'
 
 type Results = ToCoordinatorBody<'probed'>['results']
 /** A connected server, its address, and the subnet in which it can resolve other addresses by ARP. */
@@ -38,11 +37,11 @@ const TARGETS_PER_PROBE = 32
 const MAX_ADDRESSES = 256
 
 const chooseProbingServer = (
-  { hub, state }: Deps,
+  { hub, state }: OperationDeps,
   { roles, node }: ResolvedConfig,
 ): ProbingServer | undefined =>
-  (Object.keys(roles) as HostId[])
-    .filter((host) => roles[host] === 'server' && hub().session(host)?.state === 'active')
+  serverIdsIn(roles)
+    .filter((host) => hub().session(host)?.state === 'active')
     .flatMap((host) => {
       const nics = state.hosts.get(host)?.inventory.sections.network?.nics ?? []
       const own = nics.flatMap(({ addresses }) => addresses).find(({ ip }) => ip === node[host]?.ip)
@@ -54,27 +53,6 @@ const firstAddressesOf = ({ family, first, last }: AddressPool): readonly string
   Array.from({ length: family === 4 ? Math.min(MAX_ADDRESSES, Number(last - first) + 1) : 0 }, (_, at) =>
     formatIpAddress(4, first + BigInt(at)),
   )
-
-/** Has a server probe the addresses. Returns no results if it doesn't respond in time. */
-const probeAddresses = async (
-  context: Deps,
-  { host, from }: ProbingServer,
-  ips: readonly string[],
-): Promise<Results> => {
-  const { addressProbes } = context.state
-  const id = randomUUID()
-  const targets = ips.map((ip) => ({ host, ip, port: API_PORT }))
-  addressProbes.set(id, { host, results: null })
-  try {
-    await context.hub().session(host)?.send('probe', { id, from, targets, tries: TRIES })
-    await waitUntil(context, () => addressProbes.get(id)?.results !== null)
-    return addressProbes.get(id)?.results ?? []
-  } catch {
-    return []
-  } finally {
-    addressProbes.delete(id)
-  }
-}
 
 const findingOf = (
   { what, text, pool }: AnnouncedAddresses,
@@ -100,11 +78,11 @@ const findingOf = (
  * firewall. Waits a few seconds at most.
  */
 export const findAddressConflicts = async (
-  context: Deps,
+  context: OperationDeps,
   spec: ClusterSpec,
   among?: HostScope,
 ): Promise<readonly Finding[]> => {
-  const { clusters, hosts } = context.state
+  const { clusters } = context.state
   const [wanted, before] = [
     announcedAddressesOf(spec),
     announcedAddressesOf(clusters.get(spec.cluster)?.spec ?? {}),
@@ -116,12 +94,10 @@ export const findAddressConflicts = async (
     fresh.length === 0 ? undefined : chooseProbingServer(context, previewResolvedConfig(context, spec, among))
   if (server === undefined) return []
   const ips = fresh.filter((ip) => isInPool(server.network, ip)).slice(0, MAX_ADDRESSES)
-  const batches = ips.flatMap((_, at) =>
-    at % TARGETS_PER_PROBE === 0 ? [ips.slice(at, at + TARGETS_PER_PROBE)] : [],
-  )
-  const results = (await Promise.all(batches.map((batch) => probeAddresses(context, server, batch)))).flat()
-  const name = hosts.get(server.host)?.name ?? server.host
-  return wanted
-    .flatMap((one) => findingOf(one, results, name))
-    .map((found) => ({ ...found, on: [server.host] }))
+  const { host, from } = server
+  const targets = ips.map((ip) => ({ host, ip, port: API_PORT }))
+  const batches = [...Map.groupBy(targets, (_, at) => Math.floor(at / TARGETS_PER_PROBE)).values()]
+  const probes = batches.map((batch) => probePorts(context, host, { from, targets: batch, tries: TRIES }))
+  const [results, name] = [(await Promise.all(probes)).flat(), hostNameOf(context.state, host)]
+  return wanted.flatMap((one) => findingOf(one, results, name)).map((found) => ({ ...found, on: [host] }))
 }

@@ -55,7 +55,7 @@ it('measures round trips between etcd servers from their node addresses, and onl
   expect([one, two, three].map((host) => (host === undefined ? 0 : sentProbes(host).length))).toEqual([
     1, 1, 1,
   ])
-  expect(fixture.coordinator.context.state.roundTrips.size).toBe(0)
+  expect(fixture.coordinator.context.pendingQueries.size).toBe(0)
 })
 
 it('measures no round trips for a SQLite cluster', async () => {

@@ -16,6 +16,7 @@ import { finding } from '../../core/planner/finding.ts'
 import { stepDefinitionOf } from '../../core/planner/step-of.ts'
 import { secretsToAdopt } from '../../hosts/orders/secrets/adopted-secrets.ts'
 import { readClusterSecrets, type StoredSecret } from '../../store/cluster-secrets.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
 
 type Deps = Pick<Context, 'db' | 'state'>
 
@@ -90,7 +91,7 @@ const findOversizedStep = ({ state }: Deps, plan: Plan, secrets: readonly Stored
     )
     if (length <= ORDER_ROOM) continue
     const names = formatNameList(carried.map(({ name }) => name).toSorted())
-    const host = state.hosts.get(action.host)?.name ?? action.host
+    const host = hostNameOf(state, action.host)
     return [finding('fatal', createMessage('finding.secrets-too-large', { names, host }))]
   }
   return []

@@ -1,5 +1,4 @@
 import type { HostId, ResolvedConfig } from '@drover/protocol'
-import type { Context, PlanningDeps } from '../../fleet/context.ts'
 import { waitForLeftoverOrders } from '../../hosts/orders/wait-for-orders.ts'
 import { findBlockedJoins } from '../../hosts/queries/check-network.ts'
 import { type SubmittedSpec, writeSpecText } from '../../store/plan-notes.ts'
@@ -8,6 +7,7 @@ import { findAddressConflicts } from './find-address-conflicts.ts'
 import { measureRoundTrips } from './measure-round-trips.ts'
 import { refreshHostsForSpec } from './refresh-inventory.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import type { OperationDeps } from '../../fleet/context.ts'
 
 /**
  * Returns a cluster's resolved config for a plan that the operator will review, or undefined if there is no
@@ -27,11 +27,9 @@ const configWithReturnedHosts = (
   return { ...resolved, lost: Object.fromEntries(lost) }
 }
 
-type Deps = PlanningDeps & Pick<Context, 'questions' | 'hostWaitTimeoutMs' | 'hub'>
-
 /** Plans a spec that a user applies, after asking its hosts for fresh reports. `written` is the user's text. */
 export const planSpec = async (
-  context: Deps,
+  context: OperationDeps,
   request: PlanRequest,
   written: SubmittedSpec | null,
 ): Promise<StoredPlan> => {

@@ -5,7 +5,8 @@ import type { Context, PlanningDeps } from '../../fleet/context.ts'
 import { type HostScope, previewResolvedConfig, previewNewMembers } from './create-plan.ts'
 import { refreshMemberFacts } from './refresh-member-facts.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
-import { sendInventoryRefresh } from '../../hosts/orders/request-inventory.ts'
+import { memberIdsIn, serverIdsIn } from '../../fleet/state/fleet-state.ts'
+import { requestInventoryRefresh } from '../../hosts/orders/request-inventory.ts'
 
 type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
@@ -16,8 +17,7 @@ type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 export const refreshInventories = async (context: Deps, ids: readonly HostId[]): Promise<void> => {
   const requestedAt = context.now()
   const hosts = ids.filter((id) => seenAt(context, id) < requestedAt)
-  const sent = await Promise.all(hosts.map((id) => sendInventoryRefresh(context, id)))
-  const waiting = hosts.filter((_, index) => sent[index] === true)
+  const waiting = await requestInventoryRefresh(context, hosts)
   await waitUntil(context, () => waiting.every((id) => seenAt(context, id) >= requestedAt))
 }
 
@@ -47,8 +47,7 @@ const replicaReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): 
   const { clusters, hosts } = context.state
   const cluster = clusters.get(spec.cluster)
   if (cluster === undefined) return []
-  const { roles } = cluster.resolved
-  const servers = (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
+  const servers = serverIdsIn(cluster.resolved.roles)
   const hasLonghorn =
     cluster.spec.addons?.some(({ name }) => name === 'longhorn') === true ||
     servers.some((id) => hosts.get(id)?.inventory.sections.state?.traits?.longhornVolumes !== undefined)
@@ -66,7 +65,7 @@ const fileReporters = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] =>
       ...filesNamedBy(k3sOptionsFor(spec, resolved.roles[id] ?? 'agent', state.hosts.get(id)?.name)),
       ...filesNamedByRegistries(spec),
     ].some(({ path }) => spec.files?.some((file) => file.path === path) !== true)
-  return (Object.keys(resolved.roles) as HostId[]).filter((id) => isChanged || needsOwnFile(id))
+  return memberIdsIn(resolved.roles).filter((id) => isChanged || needsOwnFile(id))
 }
 
 const seenAt = ({ state }: Deps, id: HostId): number => state.hosts.get(id)?.inventory.seenAt['state'] ?? 0

@@ -1,12 +1,11 @@
 import type { HostId } from '@drover/protocol'
-import type { Context } from '../../fleet/context.ts'
+import type { Context, PlanningDeps } from '../../fleet/context.ts'
 import { hasStaleEtcdFacts } from '../../hosts/orders/fast-reporting.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
+import { memberIdsIn } from '../../fleet/state/fleet-state.ts'
+import { requestFacts } from '../../hosts/orders/request-inventory.ts'
 
-type Deps = Pick<Context, 'state' | 'hostWaitTimeoutMs' | 'now' | 'hub'>
-
-/** Asks a host to report every second for 10 s, which is long enough for a busy host to report at least once. */
-const OBSERVE_PACE = { everyMs: 1000, forMs: 10_000 } as const
+type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
 /**
  * Requests fresh facts from a cluster's connected members where their age matters, and waits a few seconds at
@@ -21,9 +20,7 @@ export const refreshMemberFacts = async (context: Deps, cluster: string): Promis
   const isOutdated = (id: HostId): boolean =>
     (etcd !== undefined && roles[id] === 'server' && hasStaleEtcdFacts(context, id)) ||
     wasDownBefore(context, id, requestedAt)
-  const outdated = (Object.keys(roles) as HostId[]).filter(isOutdated)
-  const requested = await Promise.all(outdated.map((id) => requestFacts(context, id)))
-  const waiting = outdated.filter((_, index) => requested[index] === true)
+  const waiting = await requestFacts(context, memberIdsIn(roles).filter(isOutdated))
   await waitUntil(context, () => !waiting.some(isOutdated))
 }
 
@@ -31,13 +28,4 @@ const wasDownBefore = ({ state }: Deps, id: HostId, time: number): boolean => {
   const facts = state.hosts.get(id)?.facts ?? null
   const k3s = facts?.value.facts.k3s ?? null
   return facts !== null && k3s !== null && k3s.state !== 'active' && facts.seenAt < time
-}
-
-const requestFacts = async (context: Deps, id: HostId): Promise<boolean> => {
-  const session = context.hub().session(id)
-  if (session?.state !== 'active') return false
-  return session.send('observe', OBSERVE_PACE).then(
-    () => true,
-    () => false,
-  )
 }

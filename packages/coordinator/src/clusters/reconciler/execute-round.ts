@@ -1,6 +1,6 @@
 import { type Message, createMessage, type Time } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
-import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { Context, OrderDeps } from '../../fleet/context.ts'
 import type { RoundDecision } from '../../core/reconciler/decide-round.ts'
 import { compactRun, agentsSkippedBy } from '../../core/run/run.ts'
 import type { Changes } from '../../store/changes.ts'
@@ -18,12 +18,7 @@ import {
 import { WAIT_RENEWAL_MS } from '../../core/planner/waits/wait.ts'
 import { submitOrders } from '../../hosts/orders/submit-order.ts'
 
-type Deps = CommitDeps &
-  PlanningDeps &
-  Pick<
-    Context,
-    'epoch' | 'backups' | 'uploads' | 'log' | 'hostWaitTimeoutMs' | 'hub' | 'withLock' | 'emitEvent'
-  >
+type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'hostWaitTimeoutMs' | 'withLock' | 'emitEvent'>
 
 /** The decisions of one planner pass (round) for a cluster, and the cluster's run as it was before that pass. */
 export type DecidedPlanningRound = {

@@ -1,4 +1,4 @@
-import { type HostId, formatMessage, type Message, createMessage } from '@drover/protocol'
+import { formatMessage, type Message, createMessage } from '@drover/protocol'
 import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { DELETE_BACKUPS_TASK, queueBackupDeletions } from '../../backups/snapshots/deletion-queue.ts'
 import type { RunCompletion } from '../../core/reconciler/decide-round.ts'
@@ -7,7 +7,7 @@ import { ROTATION_KINDS } from '../../core/planner/rotation/index.ts'
 import type { Changes } from '../../store/changes.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
-import { openRequests } from '../../fleet/state/fleet-state.ts'
+import { memberIdsIn, openRequests } from '../../fleet/state/fleet-state.ts'
 import { requestInventoryRefresh } from '../../hosts/orders/request-inventory.ts'
 import { closeRequest, type ClosedRequest } from '../../store/requests.ts'
 import { describeOsUpdateOutcome } from '../maintenance/describe-os-update.ts'
@@ -55,8 +55,7 @@ export const followUpOnRequest = async (
 ): Promise<void> => {
   const { roles = {} } = context.state.clusters.get(cluster)?.resolved ?? {}
   if (kind === 'delete-snapshot') wakeTask(context.state, DELETE_BACKUPS_TASK)
-  if (kind === 'rotate' && state === 'done')
-    await requestInventoryRefresh(context, Object.keys(roles) as HostId[])
+  if (kind === 'rotate' && state === 'done') await requestInventoryRefresh(context, memberIdsIn(roles))
 }
 
 /** Returns the event messages for a completed request. */
@@ -66,13 +65,10 @@ export const requestOutcomeMessages = (context: Deps, request: ClosedRequest): r
   if (request.kind === 'os-update') return describeOsUpdateOutcome(context.state, cluster, request)
   if (kind === 'delete-cluster')
     return [createMessage(params.release === true ? 'cluster.released' : 'cluster.deleted', { cluster })]
-  if (kind === 'rotate')
-    return [
-      createMessage('cluster.rotated', {
-        cluster,
-        what: formatMessage(createMessage(ROTATION_KINDS[params.what].name)),
-      }),
-    ]
+  if (kind === 'rotate') {
+    const what = formatMessage(createMessage(ROTATION_KINDS[params.what].name))
+    return [createMessage('cluster.rotated', { cluster, what })]
+  }
   return kind === 'restore' ? restoreSummary(context, cluster, params.snapshot) : []
 }
 

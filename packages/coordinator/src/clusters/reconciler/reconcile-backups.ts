@@ -1,6 +1,6 @@
 import { createMessage, type HostId } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
-import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { Context, OrderDeps } from '../../fleet/context.ts'
 import {
   type BackupSelectionInput,
   type CachedBackup,
@@ -21,9 +21,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
 import { countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 
-type Deps = CommitDeps &
-  PlanningDeps &
-  Pick<Context, 'epoch' | 'backups' | 'uploads' | 'log' | 'hub' | 'withLock'>
+type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
 /**
  * Whether a host can be asked to upload a backup. One that has refused uploads is skipped until its backoff

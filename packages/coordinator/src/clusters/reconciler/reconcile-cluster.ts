@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ActionHistory, Plan, PlannerInput } from '@drover/protocol'
-import type { ChangeDeps, CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { ChangeDeps, CommitDeps, Context, OrderDeps, PlanningDeps } from '../../fleet/context.ts'
 import { decideRound, type RoundDecision } from '../../core/reconciler/decide-round.ts'
 import { planRound } from '../../core/planner/plan-round.ts'
 import { isWindowWait } from '../../core/planner/upgrade/maintenance-window.ts'
@@ -12,13 +12,12 @@ import {
   needsApproval,
   restoreRequestOf,
 } from '../../core/planner/requests.ts'
-import { isRunActive } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
 import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { isRunStalled } from '../run-stalled.ts'
-import { type FleetState, openRequests } from '../../fleet/state/fleet-state.ts'
+import { activeRunOf, type FleetState, openRequests } from '../../fleet/state/fleet-state.ts'
 import { requestHealthChecks } from '../../hosts/queries/request-checks.ts'
 import { requestFirewallProbes } from './firewall/request-probes.ts'
 import { executePlanningRound } from './execute-round.ts'
@@ -82,10 +81,7 @@ const REQUEST_TIMEOUT_MS = 600_000
  * Withdraws kubeconfig and snapshot requests that no server has answered for 10 minutes, because the
  * requester has given up by then.
  */
-const withdrawUnansweredRequests = async (
-  context: Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'publishEvent'>,
-  cluster: string,
-): Promise<void> => {
+const withdrawUnansweredRequests = async (context: CommitDeps, cluster: string): Promise<void> => {
   const before = context.now() - REQUEST_TIMEOUT_MS
   const { state } = context
   const inFlight = new Set(
@@ -108,11 +104,8 @@ const storeRoleChanges = async (
 ): Promise<ClusterRow | undefined> => {
   const cluster = context.state.clusters.get(name)
   if (cluster?.resolved.roleChanges === undefined) return cluster
-  const { spec, resolved } = cluster
-  const advanced = advanceRoleChanges(
-    buildPlannerInput(context, name, { spec, resolved, hosts: 'members', requests: [] }),
-  )
-  if (advanced !== resolved) await commit(context, { clusters: [{ ...cluster, resolved: advanced }] })
+  const advanced = advanceRoleChanges(buildPlannerInput(context, name, cluster))
+  if (advanced !== cluster.resolved) await commit(context, { clusters: [{ ...cluster, resolved: advanced }] })
   return context.state.clusters.get(name)
 }
 
@@ -130,8 +123,8 @@ const recentAttemptsOf = ({ orders }: FleetState, cluster: string): NonNullable<
 }
 
 type Deps = ChangeDeps &
-  PlanningDeps &
-  Pick<Context, 'epoch' | 'backups' | 'uploads' | 'log' | 'dial' | 'hostWaitTimeoutMs' | 'hub' | 'emitEvent'>
+  OrderDeps &
+  Pick<Context, 'backups' | 'uploads' | 'dial' | 'hostWaitTimeoutMs' | 'emitEvent'>
 
 /**
  * Reconciles a cluster once: reads the state, runs the planner, commits its decisions and sends the steps to
@@ -146,7 +139,7 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   const cluster = await storeRoleChanges(context, name)
   if (cluster === undefined) return
   await withdrawUnansweredRequests(context, name)
-  const run = openRun(context, name)
+  const run = activeRunOf(context.state, name)
   if (run === null) context.state.cache.approved.delete(name)
   const plan = run === null ? null : await approvedPlanOf(context, run)
   const isPaced = plan !== null && needsFastReporting(context, cluster, plan)
@@ -205,12 +198,6 @@ const awaitsServers = (context: Deps, cluster: ClusterRow, plan: Plan): boolean 
   return awaited.length > 0
 }
 
-/** Returns the cluster's run if it may still send steps, otherwise null. */
-const openRun = (context: Deps, cluster: string): RunRow | null => {
-  const run = context.state.runs.get(cluster)
-  return run !== undefined && isRunActive(run) ? run : null
-}
-
 /** Returns a run's approved plan. It is cached for the whole run, because it may be large and never changes. */
 const approvedPlanOf = async ({ db, state: { cache } }: Deps, run: RunRow): Promise<Plan> => {
   const cached = cache.approved.get(run.cluster)
@@ -233,7 +220,7 @@ const inputOf = (
 ): PlannerInput => {
   const { name, spec, resolved } = cluster
   const requests = approvedRequests(openRequests(context.state, name), plan)
-  const input = buildPlannerInput(context, name, { spec, resolved, hosts: 'members', requests })
+  const input = buildPlannerInput(context, name, { spec, resolved, requests })
   return {
     ...input,
     tried: recentAttemptsOf(context.state, name),

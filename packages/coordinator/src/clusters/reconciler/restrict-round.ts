@@ -8,6 +8,7 @@ import { awaitServers } from '../../failover/takeover/await-servers.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../../hosts/orders/secrets/missing-tokens.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
 import type { OrderDeps } from '../../fleet/context.ts'
+import { finding } from '../../core/planner/finding.ts'
 
 const RETRY_MS = { first: 15_000, max: 3_600_000 } as const
 const WRITES_TOKENS: readonly Action['kind'][] = ['k3s.config', 'k3s.adopt', 'k3s.rotate']
@@ -49,10 +50,7 @@ const requestTokens = async (context: OrderDeps, cluster: ClusterRow): Promise<v
 
 const withFinding = (decision: RoundDecision, message: Finding['said']): RoundDecision => ({
   ...decision,
-  round: {
-    ...decision.round,
-    findings: [...decision.round.findings, { level: 'asks', said: message, on: [] }],
-  },
+  round: { ...decision.round, findings: [...decision.round.findings, finding('asks', message)] },
 })
 
 /**

@@ -1,51 +1,108 @@
 import {
   canonicalJson,
-  type Finding,
+  DroverError,
+  type HostId,
   type Json,
   type RequestKind,
   type RequestParams,
 } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
-import type { CommitDeps, PlanningDeps } from '../../fleet/context.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RequestRow } from '../../store/requests.ts'
-import { openRequests } from '../../fleet/state/fleet-state.ts'
-import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
-import { newRequest } from './requests.ts'
+import { hostByName, openRequests } from '../../fleet/state/fleet-state.ts'
+import { createRequestPlan, type RequestPlanOptions, type StoredPlan } from '../plans/create-plan.ts'
+import type { Context, OperationDeps } from '../../fleet/context.ts'
+import { workingRunOf } from '../../fleet/state/upgrade-window.ts'
+import { requireNoRunningOrders } from '../../hosts/orders/wait-for-orders.ts'
+import { newId } from '../../system/ids.ts'
 
-type Deps = CommitDeps & PlanningDeps
-
-/**
- * A one-time operation to plan, who requested it, and the findings to add to its plan. Set `hosts` to `all`
- * if the operation adds a host to the cluster.
- */
-export type RequestToPlan<K extends RequestKind> = {
+/** A one-time operation to plan. */
+export type RequestToPlan<K extends RequestKind> = Omit<RequestPlanOptions, 'cluster' | 'requests'> & {
   readonly kind: K
   readonly params: RequestParams<K>
-  readonly by: string
-  readonly findings?: readonly Finding[]
-  readonly hosts?: 'all' | 'members'
-  readonly isDryRun?: boolean
 }
+
+/** Builds an open request without storing it. */
+export const newRequest = <K extends RequestKind>(
+  kind: K,
+  cluster: ClusterRow,
+  options: { readonly params: RequestParams<K>; readonly by: string; readonly now: number },
+): RequestRow =>
+  ({
+    id: newId('req'),
+    kind,
+    cluster: cluster.name,
+    params: options.params,
+    askedBy: options.by,
+    askedAt: options.now,
+    state: 'open',
+    message: null,
+    answer: null,
+  }) as RequestRow
+
+export const hasParams = (row: RequestRow, params: unknown): boolean =>
+  canonicalJson(row.params as Json) === canonicalJson(params as Json)
 
 /** Stores a request and creates its plan. An identical open request is reused. */
 export const storeAndPlanRequest = async <K extends RequestKind>(
-  context: Deps,
+  context: OperationDeps,
   cluster: ClusterRow,
-  { kind, params, by, findings = [], hosts = 'members', isDryRun = false }: RequestToPlan<K>,
+  { kind, params, ...options }: RequestToPlan<K>,
 ): Promise<StoredPlan> => {
-  const isSame = (row: RequestRow): boolean =>
-    row.kind === kind && canonicalJson(row.params as Json) === canonicalJson(params as Json)
   const row =
-    openRequests(context.state, cluster.name).find(isSame) ??
-    newRequest(kind, cluster, { params, by, now: context.now() })
+    openRequests(context.state, cluster.name).find((open) => open.kind === kind && hasParams(open, params)) ??
+    newRequest(kind, cluster, { params, by: options.by, now: context.now() })
   if (!context.state.requests.has(row.id)) await commit(context, { requests: [row] })
-  return createRequestPlan(context, {
-    cluster,
-    requests: [row],
-    by,
-    findings,
-    hosts,
-    isDryRun,
+  return createRequestPlan(context, { ...options, cluster, requests: [row] })
+}
+
+/**
+ * Throws `resource.conflict` while the cluster has an active run, because cluster-wide operations must wait
+ * for it. A run that is only waiting for its upgrade window doesn't count.
+ */
+export const assertNoActiveRun = ({ state }: Pick<Context, 'state'>, cluster: ClusterRow): void => {
+  const running = workingRunOf(state, cluster.name)
+  if (running === null) return
+  throw new DroverError(
+    'resource.conflict',
+    `run ${running.id} is still in progress on this cluster: stop it first with drover cancel ${running.id}`,
+  )
+}
+
+/**
+ * Calls `plan` under the lock, once the steps that a finished run left running have ended. Throws if they
+ * don't end soon, or a run is active.
+ */
+export const planWhenIdle = async (
+  context: OperationDeps,
+  cluster: ClusterRow,
+  plan: () => Promise<StoredPlan>,
+): Promise<StoredPlan> => {
+  await requireNoRunningOrders(context, cluster.name)
+  return context.withLock(async () => {
+    assertNoActiveRun(context, cluster)
+    return plan()
   })
+}
+
+/**
+ * Returns the id of a member, or with `role` of a server, that the operator has named as lost. `ifConnected`
+ * says why a connected one can't be named.
+ */
+export const requireOfflineMemberId = (
+  { state }: Pick<Context, 'state'>,
+  cluster: ClusterRow,
+  {
+    name,
+    role,
+    ifConnected,
+  }: { readonly name: string; readonly role?: 'server'; readonly ifConnected: string },
+): HostId => {
+  const host = hostByName(state, name)
+  const own = host === null ? undefined : cluster.resolved.roles[host.id]
+  if (host === null || own === undefined || own !== (role ?? own))
+    throw new DroverError('resource.unknown', `${name} isn't a ${role ?? 'host'} in cluster ${cluster.name}`)
+  if (state.live.get(host.id)?.online === true)
+    throw new DroverError('resource.conflict', `${name} is connected, so ${ifConnected}`)
+  return host.id
 }

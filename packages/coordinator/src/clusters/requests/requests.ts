@@ -1,27 +1,18 @@
-import {
-  canonicalJson,
-  DroverError,
-  type Finding,
-  type HostId,
-  type Json,
-  type RequestKind,
-  type RequestParams,
-  type RequestResponse,
-  createMessage,
-} from '@drover/protocol'
+import { DroverError, type Finding, type HostId, type RequestResponse, createMessage } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { Context, OperationDeps } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
-import { isRunActive } from '../../core/run/run.ts'
-import { newId } from '../../system/ids.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
-import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
 import { hostByName, openRequests } from '../../fleet/state/fleet-state.ts'
-import { requireNoRunningOrders } from '../../hosts/orders/wait-for-orders.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
-
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
+import {
+  hasParams,
+  newRequest,
+  planWhenIdle,
+  type RequestToPlan,
+  requireOfflineMemberId,
+} from './plan-request.ts'
 
 /**
  * Who requests a kubeconfig and the public key to seal it to. `server` names the server that it should point
@@ -33,31 +24,42 @@ export type KubeconfigOptions = {
   readonly server?: string | undefined
 }
 
+/** Stores a request that needs no approval, and wakes the reconcile loop, which carries it out. */
+const submitRequest = async <K extends 'kubeconfig' | 'snapshot'>(
+  context: OperationDeps,
+  cluster: ClusterRow,
+  { kind, params, by }: Pick<RequestToPlan<K>, 'kind' | 'params' | 'by'>,
+): Promise<RequestRow> => {
+  const row = newRequest(kind, cluster, { params, by, now: context.now() })
+  await commit(context, { requests: [row] })
+  context.log.info({ cluster: cluster.name, reason: by }, `${kind} requested`)
+  context.wake(cluster.name)
+  return row
+}
+
+export const requestSnapshot = (
+  context: OperationDeps,
+  cluster: ClusterRow,
+  by: string,
+): Promise<RequestRow> =>
+  context.withLock(() => submitRequest(context, cluster, { kind: 'snapshot', params: { failed: [] }, by }))
+
 /**
- * Stores a request for a kubeconfig encrypted to the requester's key, and wakes the reconcile loop to fetch
- * it. Throws `request.invalid` if the named host isn't a server.
+ * Requests a kubeconfig encrypted to the requester's key. Throws `request.invalid` if the named host isn't a
+ * server.
  */
 export const requestKubeconfig = (
-  context: Deps,
+  context: OperationDeps,
   cluster: ClusterRow,
-  options: KubeconfigOptions,
+  { sealTo, by, server }: KubeconfigOptions,
 ): Promise<RequestRow> =>
   context.withLock(async () => {
-    const server =
-      options.server === undefined ? {} : { server: requireServerId(context, cluster, options.server) }
-    const row = newRequest('kubeconfig', cluster, {
-      params: { sealTo: options.sealTo, ...server },
-      by: options.by,
-      now: context.now(),
-    })
-    await commit(context, { requests: [row] })
-    context.log.info({ cluster: cluster.name, reason: options.by }, 'kubeconfig requested')
-    context.wake(cluster.name)
-    return row
+    const named = server === undefined ? {} : { server: requireServerId(context, cluster, server) }
+    return submitRequest(context, cluster, { kind: 'kubeconfig', params: { sealTo, ...named }, by })
   })
 
 export const requireServerId = (
-  { state }: Pick<Deps, 'state'>,
+  { state }: Pick<Context, 'state'>,
   cluster: ClusterRow,
   name: string,
 ): HostId => {
@@ -69,16 +71,32 @@ export const requireServerId = (
 
 /**
  * Stores a request to delete a cluster, reusing an identical open one, and creates the plan for the operator
- * to approve. It waits for steps that a finished run left running, and throws if a run is still active.
+ * to approve.
  */
-export const planClusterDeletion = async (
-  context: Deps,
+export const planClusterDeletion = (
+  context: OperationDeps,
   cluster: ClusterRow,
-  asked: ClusterDeletionOptions,
-): Promise<StoredPlan> => {
-  await requireNoRunningOrders(context, cluster.name)
-  return context.withLock(() => storeDeletion(context, cluster, asked))
-}
+  { by, without, release, findings = [] }: ClusterDeletionOptions,
+): Promise<StoredPlan> =>
+  planWhenIdle(context, cluster, async () => {
+    const ifConnected = 'k3s is uninstalled there like on the others'
+    const params = {
+      without: without
+        .map((name) => requireOfflineMemberId(context, cluster, { name, ifConnected }))
+        .toSorted(),
+      ...(release === true ? { release } : {}),
+    }
+    const openDeletions = (): RequestRow[] =>
+      openRequests(context.state, cluster.name).filter(({ kind }) => kind === 'delete-cluster')
+    const [open] = openDeletions()
+    if (open === undefined || !hasParams(open, params)) {
+      const before = open === undefined ? [] : [withdrawRequest(open, 'replaced by a newer request')]
+      const row = newRequest('delete-cluster', cluster, { params, by, now: context.now() })
+      await commit(context, { requests: [...before, row] })
+    }
+    const all = [...findRemainingBackups(context, cluster.name), ...findings]
+    return createRequestPlan(context, { cluster, requests: openDeletions(), by, findings: all })
+  })
 
 /**
  * Who requests the deletion, and the names of the hosts to skip. With `release`, Drover stops managing the
@@ -92,75 +110,15 @@ export type ClusterDeletionOptions = {
   readonly findings?: readonly Finding[]
 }
 
-const storeDeletion = async (
-  context: Deps,
-  cluster: ClusterRow,
-  { by, without, release, findings = [] }: ClusterDeletionOptions,
-): Promise<StoredPlan> => {
-  const { state } = context
-  assertNoActiveRun(context, cluster)
-  const params = {
-    without: without.map((name) => requireOfflineMemberId(context, cluster, name)).toSorted(),
-    ...(release === true ? { release } : {}),
-  }
-  const asked = openRequests(state, cluster.name).find(({ kind }) => kind === 'delete-cluster')
-  if (asked === undefined || canonicalJson(asked.params as Json) !== canonicalJson(params as Json)) {
-    const before = asked === undefined ? [] : [withdrawRequest(asked, 'replaced by a newer request')]
-    const row = newRequest('delete-cluster', cluster, { params, by, now: context.now() })
-    await commit(context, { requests: [...before, row] })
-  }
-  const requests = openRequests(state, cluster.name).filter((asked) => asked.kind === 'delete-cluster')
-  return createRequestPlan(context, {
-    cluster,
-    requests,
-    by,
-    findings: [...findRemainingBackups(context, cluster.name), ...findings],
-  })
-}
-
 /**
  * Returns a note that the cluster's backups will remain. They outlive the cluster in case it is deleted by
  * mistake.
  */
-const findRemainingBackups = ({ state, backups }: Deps, cluster: string): readonly Finding[] => {
+const findRemainingBackups = ({ state, backups }: OperationDeps, cluster: string): readonly Finding[] => {
   const count = [...state.backups.values()].filter(({ snapshot }) => snapshot.cluster === cluster).length
-  return count === 0
-    ? []
-    : [
-        finding(
-          'note',
-          createMessage('finding.copies-stay', { cluster, count, folder: backups.locationOf(cluster) }),
-        ),
-      ]
-}
-
-/**
- * Throws `resource.conflict` while the cluster has an active run, because cluster-wide operations must wait
- * for it. A run that is only waiting for its upgrade window doesn't count.
- */
-export const assertNoActiveRun = ({ state }: Pick<Context, 'state'>, cluster: ClusterRow): void => {
-  const running = state.runs.get(cluster.name)
-  if (running === undefined || !isRunActive(running) || isWaitingForUpgradeWindow(state, cluster.name)) return
-  throw new DroverError(
-    'resource.conflict',
-    `run ${running.id} is still in progress on this cluster: stop it first with drover cancel ${running.id}`,
-  )
-}
-
-/**
- * Returns the id of an offline member. A connected one can't be skipped, because it is uninstalled with the
- * others.
- */
-const requireOfflineMemberId = ({ state }: Deps, cluster: ClusterRow, name: string): HostId => {
-  const host = hostByName(state, name)
-  if (host === null || cluster.resolved.roles[host.id] === undefined)
-    throw new DroverError('resource.unknown', `${name} isn't a host in cluster ${cluster.name}`)
-  if (state.live.get(host.id)?.online === true)
-    throw new DroverError(
-      'resource.conflict',
-      `${name} is connected, so k3s is uninstalled there like on the others`,
-    )
-  return host.id
+  if (count === 0) return []
+  const folder = backups.locationOf(cluster)
+  return [finding('note', createMessage('finding.copies-stay', { cluster, count, folder }))]
 }
 
 export const toRequestResponse = (row: RequestRow): RequestResponse => ({
@@ -173,21 +131,3 @@ export const toRequestResponse = (row: RequestRow): RequestResponse => ({
   message: row.message,
   answer: row.answer,
 })
-
-/** Builds an open request without storing it. */
-export const newRequest = <K extends RequestKind>(
-  kind: K,
-  cluster: ClusterRow,
-  options: { readonly params: RequestParams<K>; readonly by: string; readonly now: number },
-): RequestRow =>
-  ({
-    id: newId('req'),
-    kind,
-    cluster: cluster.name,
-    params: options.params,
-    askedBy: options.by,
-    askedAt: options.now,
-    state: 'open',
-    message: null,
-    answer: null,
-  }) as RequestRow

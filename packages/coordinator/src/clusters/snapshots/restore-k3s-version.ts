@@ -12,8 +12,6 @@ import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { resolveSpec } from '../plans/create-plan.ts'
 
-type Deps = PlanningDeps
-
 /** A cluster's spec and resolved config for another k3s version. */
 export type K3sVersionChange = {
   readonly spec: ClusterSpec
@@ -26,7 +24,7 @@ export type K3sVersionChange = {
  * an alias such as `stable` are dropped, because they describe the current version.
  */
 export const withSnapshotK3sVersion = async (
-  context: Deps,
+  context: PlanningDeps,
   cluster: ClusterRow,
   { snapshot, by }: { readonly snapshot: Pick<Snapshot, 'name' | 'version'>; readonly by: string },
 ): Promise<K3sVersionChange> => {

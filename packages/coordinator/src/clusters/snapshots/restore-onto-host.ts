@@ -17,18 +17,17 @@ import {
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { intactBackupOf } from '../../fleet/state/backups.ts'
-import { clusterOfHost, hostByName } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { chooseSnapshot, type ChosenSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
-import { withSnapshotToken } from '../../hosts/orders/secrets/cluster-tokens.ts'
-import { hasServerToken } from '../../hosts/orders/secrets/missing-tokens.ts'
+import { hasServerToken, withSnapshotToken } from '../../hosts/orders/secrets/cluster-tokens.ts'
 import { currentDatastoreOf, serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
 import { type PlanRequest, resolveSpec } from '../plans/create-plan.ts'
 import { requireHost } from '../../fleet/require-host.ts'
 import type { RestoreOptions } from './restore-findings.ts'
-
-type Deps = PlanningDeps
+import { hasRunAsServer } from '../plans/check-plan-tokens.ts'
+import { requireOfflineMemberId } from '../requests/plan-request.ts'
 
 /** The spec, config and request for restoring a cluster from a backup onto a host that wasn't a server. */
 export type PreparedRestoreOntoHost = {
@@ -39,10 +38,10 @@ export type PreparedRestoreOntoHost = {
   readonly findings: readonly Finding[]
 }
 
-const isOnline = ({ state }: Deps, id: HostId): boolean => state.live.get(id)?.online === true
+const isOnline = ({ state }: PlanningDeps, id: HostId): boolean => state.live.get(id)?.online === true
 
 /** Returns the target host. Throws unless it is connected, and free or in this cluster. */
-const requireTarget = (context: Deps, cluster: ClusterRow, name: string): HostRow => {
+const requireTarget = (context: PlanningDeps, cluster: ClusterRow, name: string): HostRow => {
   const host = requireHost(context.state, name)
   const owner = clusterOfHost(context.state, host.id)
   if (owner !== null && owner.name !== cluster.name)
@@ -58,9 +57,8 @@ const requireTarget = (context: Deps, cluster: ClusterRow, name: string): HostRo
  * Throws if a server is connected, because the restore then has to happen there. The target of an unfinished
  * restore is listed as a server, but doesn't count until it has the data.
  */
-const requireServersLost = (context: Deps, cluster: ClusterRow, target: HostRow): void => {
-  const k3s = target.facts?.value.facts.k3s
-  const hasData = k3s?.role === 'server' && k3s.wasActive
+const requireServersLost = (context: PlanningDeps, cluster: ClusterRow, target: HostRow): void => {
+  const hasData = hasRunAsServer(target)
   const online = serverIdsOf(cluster).find((id) => isOnline(context, id) && (id !== target.id || hasData))
   if (online !== undefined)
     throw new DroverError(
@@ -69,20 +67,12 @@ const requireServersLost = (context: Deps, cluster: ClusterRow, target: HostRow)
     )
 }
 
-const requireLostMember = (context: Deps, cluster: ClusterRow, name: string): HostId => {
-  const host = hostByName(context.state, name)
-  if (host === null || cluster.resolved.roles[host.id] === undefined)
-    throw new DroverError('resource.unknown', `${name} isn't a host in cluster ${cluster.name}`)
-  if (isOnline(context, host.id))
-    throw new DroverError(
-      'resource.conflict',
-      `${name} is connected, so it isn't lost: leave it out of --without`,
-    )
-  return host.id
-}
-
 /** A k3s agent has no server token, so it would find the wrong one only after it has been taken down. */
-const requireTokenOf = async (context: Deps, { name }: ClusterRow, snapshot: SnapshotFact): Promise<void> => {
+const requireTokenOf = async (
+  context: PlanningDeps,
+  { name }: ClusterRow,
+  snapshot: SnapshotFact,
+): Promise<void> => {
   if (!(await hasServerToken(context, name, snapshot.token)))
     throw new DroverError(
       'snapshot.token',
@@ -99,7 +89,7 @@ const scopeOf = ({ resolved }: ClusterRow, { id }: HostRow): Pick<PlanRequest, '
 
 /** Prepares the restore of a cluster that has lost all its servers onto a host that becomes its only server. */
 export const prepareRestoreOntoHost = async (
-  context: Deps,
+  context: PlanningDeps,
   cluster: ClusterRow,
   options: RestoreOptions & Pick<PlanRequest, 'by' | 'from'> & { readonly onto: string },
 ): Promise<PreparedRestoreOntoHost> => {
@@ -107,13 +97,14 @@ export const prepareRestoreOntoHost = async (
   const target = requireTarget(context, cluster, options.onto)
   requireServersLost(context, cluster, target)
   const [onto, now] = [target.id, context.now()]
+  const ifConnected = "it isn't lost: leave it out of --without"
   const input: OntoInput = {
     spec: cluster.spec,
     resolved: cluster.resolved,
     view: buildPlannerView(context.state, { cluster: cluster.name, hosts: 'all', now }),
     now,
     onto,
-    without: without.map((name) => requireLostMember(context, cluster, name)),
+    without: without.map((name) => requireOfflineMemberId(context, cluster, { name, ifConnected })),
     datastore: currentDatastoreOf(context, cluster),
   }
   const chosen = await chooseSnapshot(context, cluster, { name: options.snapshot, onto, earlier })
@@ -136,7 +127,7 @@ export const prepareRestoreOntoHost = async (
   return {
     chosen,
     spec,
-    resolved: await withSnapshotToken(context, cluster.name, { resolved, print: snapshot.token }),
+    resolved: await withSnapshotToken(context, cluster.name, { resolved, fingerprint: snapshot.token }),
     findings: [...resolution.findings, ...findings],
     params: {
       snapshot: snapshot.name,

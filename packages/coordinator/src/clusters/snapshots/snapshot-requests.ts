@@ -1,6 +1,5 @@
 import { createMessage, DroverError, type Finding, type HostId, type Snapshot } from '@drover/protocol'
-import { commit } from '../../fleet/commit.ts'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { Context, OperationDeps } from '../../fleet/context.ts'
 import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
 import {
   PRE_ENCRYPTION_SNAPSHOT,
@@ -8,21 +7,26 @@ import {
 } from '../../core/planner/encryption/restore-encryption.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import type { RequestRow } from '../../store/requests.ts'
 import { intactBackupOf } from '../../fleet/state/backups.ts'
 import { snapshotsOnHost } from '../../fleet/state/reported-snapshots.ts'
-import { hostByName } from '../../fleet/state/fleet-state.ts'
 import { requireNoRunningOrders } from '../../hosts/orders/wait-for-orders.ts'
 import { chooseSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
 import { withSnapshotToken } from '../../hosts/orders/secrets/cluster-tokens.ts'
 import type { PlanRequest, StoredPlan } from '../plans/create-plan.ts'
 import { prepareRestoreOntoHost } from './restore-onto-host.ts'
-import { type RequestToPlan, storeAndPlanRequest } from '../requests/plan-request.ts'
+import {
+  assertNoActiveRun,
+  planWhenIdle,
+  type RequestToPlan,
+  requireOfflineMemberId,
+  storeAndPlanRequest,
+} from '../requests/plan-request.ts'
 import { findLostServers, restoreFindings, type RestoreOptions } from './restore-findings.ts'
 import { withSnapshotK3sVersion } from './restore-k3s-version.ts'
-import { assertNoActiveRun, newRequest } from '../requests/requests.ts'
 import { wantsEncryption } from '../../core/planner/desired-state/secrets-encryption.ts'
 import { parsePlanRow, readPlanIds, readPlanRow } from '../../store/plans.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { memberIdsIn } from '../../fleet/state/fleet-state.ts'
 
 /**
  * True if a snapshot has encrypted Secrets, by the spec that was approved when it was taken. If that plan is
@@ -39,27 +43,13 @@ const wasEncryptedAt = async (
   return wantsEncryption(row === null ? spec : parsePlanRow(row).spec)
 }
 
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'backups' | 'log' | 'hostWaitTimeoutMs'>
-
-/** Stores a request for a snapshot and wakes the reconcile loop, which takes it without needing approval. */
-export const requestSnapshot = (context: Deps, cluster: ClusterRow, by: string): Promise<RequestRow> =>
-  context.withLock(async () => {
-    const row = newRequest('snapshot', cluster, { params: { failed: [] }, by, now: context.now() })
-    await commit(context, { requests: [row] })
-    context.log.info({ cluster: cluster.name, reason: by }, 'snapshot requested')
-    context.wake(cluster.name)
-    return row
-  })
-
 /** Stores a request to delete a snapshot and creates the plan that must be approved to execute it. */
-export const planSnapshotDeletion = async (
-  context: Deps,
+export const planSnapshotDeletion = (
+  context: OperationDeps,
   cluster: ClusterRow,
   options: { readonly snapshot: string; readonly by: string },
-): Promise<StoredPlan> => {
-  await requireNoRunningOrders(context, cluster.name)
-  return context.withLock(() => {
-    assertNoActiveRun(context, cluster)
+): Promise<StoredPlan> =>
+  planWhenIdle(context, cluster, () => {
     // On etcd, every server takes each scheduled snapshot, so several may have this name.
     const [found, ...others] = snapshotsOnHosts(context, cluster).filter(
       ({ snapshot }) => snapshot.name === options.snapshot,
@@ -69,7 +59,6 @@ export const planSnapshotDeletion = async (
     const params = { snapshot: options.snapshot, ...(others.length === 0 ? { host: found.host } : {}) }
     return storeAndPlanRequest(context, cluster, { kind: 'delete-snapshot', params, by: options.by })
   })
-}
 
 /**
  * The options of a restore and who requests it. `snapshot` is null for the newest good one, and `without`
@@ -82,7 +71,7 @@ export type RestoreRequestOptions = RestoreOptions & Pick<PlanRequest, 'by' | 'f
  * the cluster's restore counter (incarnation).
  */
 export const planSnapshotRestore = async (
-  context: Deps,
+  context: OperationDeps,
   cluster: ClusterRow,
   options: RestoreRequestOptions,
 ): Promise<StoredPlan> => {
@@ -109,7 +98,7 @@ export const planSnapshotRestore = async (
  * Throws snapshot.unknown if the backup was removed during planning. Once the restore request is stored, the
  * backup is safe from pruning.
  */
-const requireBackup = ({ state }: Deps, backup: Snapshot | undefined): void => {
+const requireBackup = ({ state }: OperationDeps, backup: Snapshot | undefined): void => {
   const all = [...state.backups.values(), ...state.earlierBackups.values()]
   if (backup !== undefined && !all.some(({ snapshot }) => snapshot.sha256 === backup.sha256))
     throw new DroverError('snapshot.unknown', `the backup of snapshot ${backup.name} has just been removed`)
@@ -123,15 +112,16 @@ type PreparedRestore = {
 }
 
 const restoreInPlace = async (
-  context: Deps,
+  context: OperationDeps,
   cluster: ClusterRow,
   options: RestoreRequestOptions,
 ): Promise<PreparedRestore> => {
   const chosen = await chooseSnapshot(context, cluster, { name: options.snapshot, earlier: options.earlier })
   const { snapshot, seed } = chosen
   const fetch = chosen.fetch ?? intactBackupOf(context.state, snapshot)
+  const ifConnected = 'it is stopped and joins again like the others'
   const without = (options.without ?? [])
-    .map((name) => requireOfflineServerId(context, cluster, name))
+    .map((name) => requireOfflineMemberId(context, cluster, { name, role: 'server', ifConnected }))
     .toSorted()
   const params = {
     snapshot: snapshot.name,
@@ -145,7 +135,7 @@ const restoreInPlace = async (
       : cluster
   const resolved = await withSnapshotToken(context, cluster.name, {
     resolved: { ...base.resolved, incarnation: cluster.resolved.incarnation + 1, seed },
-    print: snapshot.token,
+    fingerprint: snapshot.token,
   })
   const findings = [
     ...restoreFindings(context, chosen, options),
@@ -162,42 +152,21 @@ const restoreInPlace = async (
 
 /** Returns a note if the restore runs on a server other than the cluster's first server. */
 const findChangedFirstServer = (
-  { state }: Deps,
+  { state }: OperationDeps,
   { resolved }: ClusterRow,
   seed: HostId,
 ): readonly Finding[] => {
-  const nameOf = (id: HostId): string => state.hosts.get(id)?.name ?? id
-  return seed === resolved.seed
-    ? []
-    : [
-        finding(
-          'note',
-          createMessage('finding.restore-seed', { host: nameOf(seed), seed: nameOf(resolved.seed) }),
-          [seed],
-        ),
-      ]
+  const args = { host: hostNameOf(state, seed), seed: hostNameOf(state, resolved.seed) }
+  return seed === resolved.seed ? [] : [finding('note', createMessage('finding.restore-seed', args), [seed])]
 }
 
-/** Returns the id of an offline server. A connected one can't be declared lost. */
-const requireOfflineServerId = ({ state }: Deps, cluster: ClusterRow, name: string): HostId => {
-  const host = hostByName(state, name)
-  if (host === null || cluster.resolved.roles[host.id] !== 'server')
-    throw new DroverError('resource.unknown', `${name} isn't a server in cluster ${cluster.name}`)
-  if (state.live.get(host.id)?.online === true)
-    throw new DroverError(
-      'resource.conflict',
-      `${name} is connected, so it is stopped and joins again like the others`,
-    )
-  return host.id
-}
-
-const snapshotsOnHosts = (context: Deps, cluster: ClusterRow): readonly HostSnapshot[] =>
-  (Object.keys(cluster.resolved.roles) as HostId[])
+const snapshotsOnHosts = (context: OperationDeps, cluster: ClusterRow): readonly HostSnapshot[] =>
+  memberIdsIn(cluster.resolved.roles)
     .flatMap((host) => snapshotsOnHost(context.state, host).map((snapshot) => ({ host, snapshot })))
     .filter(({ snapshot }) => snapshot.cluster === cluster.name)
 
 const restoreOnto = async (
-  context: Deps,
+  context: OperationDeps,
   cluster: ClusterRow,
   options: RestoreRequestOptions & { readonly onto: string },
 ): Promise<PreparedRestore> => {

@@ -13,9 +13,6 @@ import type { NewEvent } from '../../store/events.ts'
 import { readOrder } from '../../store/orders.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
 
-export const serversOf = ({ resolved: { roles } }: ClusterRow): readonly HostId[] =>
-  (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
-
 export const awaitedServersOf = ({ recovery }: FleetState, cluster: string): AwaitedServers | undefined => {
   const awaited = recovery.takeover?.awaited ?? {}
   return Object.hasOwn(awaited, cluster) ? awaited[cluster] : undefined

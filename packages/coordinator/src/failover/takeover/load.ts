@@ -3,8 +3,9 @@ import { isLaterTerm } from '@drover/protocol/wire'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
 import { pauseAfterDatabaseRestore } from '../../fleet/database-restore-hold.ts'
 import { readSetting } from '../../store/settings.ts'
-import { saveTakeoverRecord, serversOf } from './await-servers.ts'
+import { saveTakeoverRecord } from './await-servers.ts'
 import { logSuperseded } from '../../fleet/leadership/supersede.ts'
+import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
 
 /** Loads the records of takeovers at startup, after the epoch was raised. */
 const loadTakeoverState = async (context: CommitDeps & Pick<Context, 'log'>): Promise<void> => {
@@ -21,12 +22,10 @@ const loadTakeoverState = async (context: CommitDeps & Pick<Context, 'log'>): Pr
   logSuperseded(context)
   if (takeover?.awaited !== null) return
   // The servers are fixed now, so that a plan can't make a majority by adding some.
-  const awaited = [...state.clusters.values()]
-    .filter((cluster) => serversOf(cluster).length > 0)
-    .map((cluster) => {
-      const servers = serversOf(cluster)
-      return [cluster.name, { servers, needed: quorumOf(servers.length) }] as const
-    })
+  const awaited = [...state.clusters.values()].flatMap(({ name, resolved }) => {
+    const servers = serverIdsIn(resolved.roles)
+    return servers.length === 0 ? [] : [[name, { servers, needed: quorumOf(servers.length) }] as const]
+  })
   await saveTakeoverRecord(context, { ...takeover, awaited: Object.fromEntries(awaited) })
 }
 

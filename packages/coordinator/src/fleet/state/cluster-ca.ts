@@ -7,7 +7,7 @@ import {
   isK3sRunning,
 } from '@drover/protocol'
 import type { HostRow } from '../../store/hosts.ts'
-import { isCloned, isHostOnline, type FleetState } from './fleet-state.ts'
+import { type FleetState, isCloned, isHostOnline, serverIdsIn } from './fleet-state.ts'
 
 /**
  * The hash of a cluster's CA. It is null until k3s has written the CA and a healthy, connected server has
@@ -59,8 +59,7 @@ export const clusterCaOf = (
   state: FleetState,
   { roles, incarnation }: Pick<ResolvedConfig, 'roles' | 'incarnation'>,
 ): ClusterCa => {
-  const servers = (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
-  const all = servers.flatMap((id) => caReportOf(state, id, incarnation))
+  const all = serverIdsIn(roles).flatMap((id) => caReportOf(state, id, incarnation))
   const serving = all.filter(({ isServing }) => isServing)
   const reports = serving.filter(({ ca }) => ca !== null)
   const [first] = reports

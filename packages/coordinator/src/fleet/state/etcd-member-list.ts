@@ -7,7 +7,7 @@ import {
   isVotingByOwnReport,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { isHostOnline, type FleetState } from './fleet-state.ts'
+import { type FleetState, isHostOnline, serverIdsIn } from './fleet-state.ts'
 
 /** The etcd member list as voters report it, by node address. Null if no voter reports one. */
 export type EtcdMemberList = ReadonlyMap<string, HostFacts['listed']> | null
@@ -63,10 +63,7 @@ export const etcdMemberListOf = (
   state: FleetState,
   resolved: Pick<ResolvedConfig, 'roles' | 'node'>,
 ): EtcdMemberList => {
-  const { roles } = resolved
-  const reports = (Object.keys(roles) as HostId[]).flatMap((id) =>
-    roles[id] === 'server' ? memberListReportOf(state, id) : [],
-  )
+  const reports = serverIdsIn(resolved.roles).flatMap((id) => memberListReportOf(state, id))
   const [newest] = reports.toSorted((a, b) => b.seenAt - a.seenAt)
   if (newest === undefined) return null
   const entries: MemberEntries = newest.members.map(({ peer, learner }) => [

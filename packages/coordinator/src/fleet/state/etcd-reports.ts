@@ -1,13 +1,7 @@
-import {
-  type EtcdFact,
-  type HostId,
-  isVotingByOwnReport,
-  STALE_AFTER_MS,
-  type ReportedFacts,
-} from '@drover/protocol'
+import { type EtcdFact, isVotingByOwnReport, STALE_AFTER_MS, type ReportedFacts } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { isHostOnline, type FleetState } from './fleet-state.ts'
+import { type FleetState, isHostOnline, serverIdsIn } from './fleet-state.ts'
 
 /** A server's report on its etcd member. */
 export type EtcdReport = {
@@ -24,21 +18,14 @@ export const etcdReportsOf = (
   { resolved }: ClusterRow,
   now: number,
 ): readonly EtcdReport[] =>
-  Object.entries(resolved.roles)
-    .flatMap(([id, role]) => {
-      const host = state.hosts.get(id as HostId)
+  serverIdsIn(resolved.roles)
+    .flatMap((id) => {
+      const host = state.hosts.get(id)
       const etcd = host?.facts?.value.facts.etcd ?? null
-      if (role !== 'server' || host === undefined || host.facts === null || etcd === null) return []
+      if (host === undefined || host.facts === null || etcd === null) return []
       const { seenAt, value } = host.facts
-      return [
-        {
-          host,
-          etcd,
-          peers: value.facts.peers,
-          seenAt,
-          isFresh: isHostOnline(state, host) && now - seenAt <= STALE_AFTER_MS.host,
-        },
-      ]
+      const isFresh = isHostOnline(state, host) && now - seenAt <= STALE_AFTER_MS.host
+      return [{ host, etcd, peers: value.facts.peers, seenAt, isFresh }]
     })
     .toSorted((a, b) => b.seenAt - a.seenAt)
 

@@ -13,7 +13,6 @@ import type {
   RunResponse,
   Schedule,
   Time,
-  ToCoordinatorBody,
 } from '@drover/protocol'
 import type { BackupAttempts, BackupFailure } from '../../core/backups/backoff.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
@@ -45,6 +44,7 @@ import { stepParamsOf } from './order-step-params.ts'
 import { hasCondition } from './host-conditions.ts'
 import { IndexedMap, type ReadonlyIndexedMap } from '../../system/indexed-map.ts'
 import { createPartSharer, type PartSharer } from '../../system/share-parts.ts'
+import { isRunActive } from '../../core/run/run.ts'
 
 /** A host's connection state, kept only in memory. `onlineAt` is when `online` last changed. */
 export type HostConnection = {
@@ -110,13 +110,6 @@ export type FleetState = {
   readonly backupDelays: BackupDelays
   /** New firewall rules that are being tested from outside, by host. */
   readonly trials: FirewallTrials
-  /** The host that each open round-trip probe was sent to, by probe id. */
-  readonly roundTrips: Map<string, HostId>
-  /** Open address conflict probes by id, with the probing host and its results (null until they arrive). */
-  readonly addressProbes: Map<
-    string,
-    { readonly host: HostId; readonly results: ToCoordinatorBody<'probed'>['results'] | null }
-  >
   /** Each cluster's latest network check result. */
   readonly networkChecks: Map<string, NetworkCheckResult>
   /** Upload attempts for snapshots that aren't backed up yet. */
@@ -219,8 +212,6 @@ export const emptyFleetState = (): MutableFleetState => ({
   waiting: new Map(),
   scheduledJobs: new Map(),
   trials: new Map(),
-  roundTrips: new Map(),
-  addressProbes: new Map(),
   networkChecks: new Map(),
   backups: new IndexedMap<string, CachedBackup, 'cluster'>({ cluster: ({ snapshot }) => [snapshot.cluster] }),
   backupOwners: new Map(),
@@ -278,9 +269,26 @@ export const isHostOnline = ({ live }: FleetState, { id, facts }: HostRow): bool
   return online === true && (facts?.boot === undefined || boot === undefined || facts.boot === boot)
 }
 
+/** False for a host that has been removed. */
+export const isOffline = (state: FleetState, id: HostId): boolean => {
+  const host = state.hosts.get(id)
+  return host !== undefined && !isHostOnline(state, host)
+}
+
 /** Returns the cluster in which a host has a role, or null. */
 export const clusterOfHost = ({ clusters }: FleetState, host: HostId): ClusterRow | null =>
   clusters.where('host', host)[0] ?? null
+
+export const memberIdsIn = (roles: ResolvedConfig['roles']): HostId[] => Object.keys(roles) as HostId[]
+
+export const serverIdsIn = (roles: ResolvedConfig['roles']): HostId[] =>
+  memberIdsIn(roles).filter((id) => roles[id] === 'server')
+
+/** Returns the cluster's run if it may still send steps, otherwise null. */
+export const activeRunOf = ({ runs }: Pick<FleetState, 'runs'>, cluster: string): RunRow | null => {
+  const run = runs.get(cluster)
+  return run !== undefined && isRunActive(run) ? run : null
+}
 
 const inHostOrder = (
   { hosts, cache: { hostPositions } }: FleetState,
@@ -299,7 +307,7 @@ export const memberHostsOf = (state: FleetState, roles: ResolvedConfig['roles'])
   const { hosts, cache } = state
   let ids = cache.members.get(roles)
   if (ids === undefined) {
-    const all = Object.keys(roles) as HostId[]
+    const all = memberIdsIn(roles)
     ids = inHostOrder(state, all)
     if (ids.length === all.length) cache.members.set(roles, ids)
   }
@@ -362,3 +370,9 @@ export const openOrders = (fleet: FleetState, cluster: string): InFlightOrder[] 
 
 export const openRequests = (state: FleetState, cluster: string): RequestRow[] =>
   [...state.requests.values()].filter((request) => request.cluster === cluster && request.state === 'open')
+
+/** Returns the cluster's open requests that its current run's plan has approved. */
+export const approvedRequestsOf = (state: FleetState, cluster: string): RequestRow[] => {
+  const approved = state.cache.approved.get(cluster)?.content.requests ?? []
+  return openRequests(state, cluster).filter(({ id }) => approved.includes(id))
+}

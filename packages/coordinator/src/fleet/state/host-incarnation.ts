@@ -1,7 +1,7 @@
 import type { HostId, ResolvedConfig } from '@drover/protocol'
 import { deletionRequestOf } from '../../core/planner/requests.ts'
 import type { NamedClusterConfig } from './token-holders.ts'
-import { openRequests, type FleetState } from './fleet-state.ts'
+import { approvedRequestsOf, type FleetState, serverIdsIn } from './fleet-state.ts'
 
 /**
  * Returns a cluster's restore counter (incarnation) as a host reports it, or 0 if the host isn't in that
@@ -20,7 +20,7 @@ export const withHostIncarnation = (
   state: FleetState,
   { name, resolved }: NamedClusterConfig,
 ): ResolvedConfig => {
-  const servers = (Object.keys(resolved.roles) as HostId[]).filter((id) => resolved.roles[id] === 'server')
+  const servers = serverIdsIn(resolved.roles)
   const [incarnation = 0, ...others] = new Set(servers.map((id) => reportedIncarnationOf(state, name, id)))
   return others.length === 0 && incarnation > resolved.incarnation ? { ...resolved, incarnation } : resolved
 }
@@ -34,8 +34,7 @@ export const orderIncarnation = (
   { name, resolved }: NamedClusterConfig,
   host: HostId,
 ): number => {
-  const approved = state.cache.approved.get(name)?.content.requests ?? []
-  const requests = openRequests(state, name).filter(({ id }) => approved.includes(id))
+  const requests = approvedRequestsOf(state, name)
   return Math.max(
     resolved.incarnation,
     deletionRequestOf({ requests }) === undefined ? 0 : reportedIncarnationOf(state, name, host),

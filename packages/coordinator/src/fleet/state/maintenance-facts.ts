@@ -1,18 +1,17 @@
 import type { HostId, HostView, PlannerInput, Time } from '@drover/protocol'
-import { isRunActive } from '../../core/run/run.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import type { FleetState } from './fleet-state.ts'
+import { activeRunOf, type FleetState } from './fleet-state.ts'
 import { nodeNameOfHost } from './node-name.ts'
 import { observedClusterOf } from './planner-view.ts'
 
 /** Returns the hosts that the cluster's active run has drained since a time. */
-const evictedHosts = ({ runs, orders }: FleetState, cluster: string, since: Time): ReadonlySet<unknown> => {
-  const run = runs.get(cluster)
-  if (run === undefined || !isRunActive(run)) return new Set()
-  const drains = [...orders.values()].filter(
+const evictedHosts = (state: FleetState, cluster: string, since: Time): ReadonlySet<unknown> => {
+  const run = activeRunOf(state, cluster)
+  if (run === null) return new Set()
+  const drains = [...state.orders.values()].filter(
     (order) => order.run === run.id && order.kind === 'node.drain' && order.createdAt >= since,
   )
-  return new Set(drains.filter(({ state }) => state.kind === 'done').map(({ change }) => change))
+  return new Set(drains.filter((order) => order.state.kind === 'done').map(({ change }) => change))
 }
 
 /** A Node stays Ready throughout a quick reboot, so only the host's own check proves that its kubelet is back. */

@@ -22,11 +22,12 @@ import { nodeNameOfHost } from './node-name.ts'
 import { hostMeasurementsOf, nodeStateOf } from './measured.ts'
 import {
   clusterOfHost,
+  type FleetState,
   type HostConnection,
   isCloned,
   isHostOnline,
   memberHostsOf,
-  type FleetState,
+  serverIdsIn,
 } from './fleet-state.ts'
 
 type Nodes = Readonly<Record<string, ObservedNode>>
@@ -100,15 +101,11 @@ const lostHostsOf = (state: FleetState, cluster: string): readonly HostRow[] => 
 }
 
 /** Returns the etcd leader, according to the newest server report that names one. */
-const leaderIn = (
-  state: FleetState,
-  roles: Readonly<Record<string, 'server' | 'agent'>>,
-): Pick<View['facts'], 'leader'> => {
-  const servers = Object.keys(roles).filter((key) => roles[key] === 'server')
-  const reports = servers.flatMap((key) => {
-    const facts = state.hosts.get(key as HostId)?.facts ?? null
+const leaderIn = (state: FleetState, roles: ResolvedConfig['roles']): Pick<View['facts'], 'leader'> => {
+  const reports = serverIdsIn(roles).flatMap((id) => {
+    const facts = state.hosts.get(id)?.facts ?? null
     const etcd = facts?.value.facts.etcd ?? null
-    return facts === null || etcd === null ? [] : [{ id: key as HostId, etcd, seenAt: facts.seenAt }]
+    return facts === null || etcd === null ? [] : [{ id, etcd, seenAt: facts.seenAt }]
   })
   const newest = reports.filter(({ etcd }) => etcd.leader !== null).toSorted((a, b) => b.seenAt - a.seenAt)[0]
   if (newest === undefined) return {}
@@ -149,9 +146,8 @@ const observeCluster = (
   state: FleetState,
   { roles, seed, node }: Pick<ResolvedConfig, 'roles' | 'seed' | 'node'>,
 ): ClusterObservation => {
-  const servers = Object.entries(roles).filter(([, role]) => role === 'server')
-  const seen = servers.flatMap(([id]) => {
-    const host = state.hosts.get(id as HostId)
+  const seen = serverIdsIn(roles).flatMap((id) => {
+    const host = state.hosts.get(id)
     return host === undefined || host.facts === null
       ? []
       : [{ ...host.facts, id, capability: host.capability, online: isHostOnline(state, host) }]

@@ -1,7 +1,7 @@
 import type { HostId, Snapshot, SnapshotFact } from '@drover/protocol'
 import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import type { FleetState } from './fleet-state.ts'
+import { type FleetState, serverIdsIn } from './fleet-state.ts'
 
 /** Returns the snapshots that a host has reported. */
 export const snapshotsOnHost = (
@@ -33,6 +33,6 @@ export const reportedSnapshotsOf = (
   state: Pick<FleetState, 'hosts'>,
   { resolved }: Pick<ClusterRow, 'resolved'>,
 ): readonly HostSnapshot[] =>
-  (Object.keys(resolved.roles) as HostId[])
-    .filter((host) => resolved.roles[host] === 'server')
-    .flatMap((host) => snapshotsOnHost(state, host).map((snapshot) => ({ host, snapshot })))
+  serverIdsIn(resolved.roles).flatMap((host) =>
+    snapshotsOnHost(state, host).map((snapshot) => ({ host, snapshot })),
+  )

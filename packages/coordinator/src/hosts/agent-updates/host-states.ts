@@ -72,17 +72,19 @@ const failureOf = (order: OrderRow | null): string => {
   return `${state.message}${cause === '' ? '' : ` (${cause})`}${isUndone ? '; it runs its previous release' : ''}`
 }
 
-/** The turn is that of the host's last update to the target, or null if it was sent none. */
-export type HostStanding = Pick<HostUpdate, 'state' | 'detail'> & {
+type StateAndDetail = Pick<HostUpdate, 'state' | 'detail'>
+
+/** `attemptKey` is that of the host's last update to the target, or null if it was sent none. */
+export type HostUpdateStatus = StateAndDetail & {
   readonly host: HostRow
-  readonly turn: string | null
+  readonly attemptKey: string | null
 }
 
 const afterAttempt = async (
   context: Pick<Context, 'db' | 'state'>,
   host: HostRow,
   { order: id }: SettingValue<'agent-update'>,
-): Promise<Pick<HostStanding, 'state' | 'detail'>> => {
+): Promise<StateAndDetail> => {
   const order = await findOrder(context, id)
   const isUnreported = order?.state.kind === 'done' && (order.endedAt ?? 0) >= (host.facts?.seenAt ?? 0)
   return isUnreported ? { state: 'current', detail: null } : { state: 'failed', detail: failureOf(order) }
@@ -106,7 +108,7 @@ const atRest = async (
     state,
     tried,
   }: { readonly state: HostUpdateState; readonly tried: SettingValue<'agent-update'> | undefined },
-): Promise<Pick<HostStanding, 'state' | 'detail'>> => {
+): Promise<StateAndDetail> => {
   if (tried !== undefined && isDecidedBy(context.state, tried, state))
     return afterAttempt(context, host, tried)
   return { state, detail: state === 'denied' ? (agentFactOf(host)?.denied ?? null) : null }
@@ -116,33 +118,33 @@ const atRest = async (
 const whileUpdating = (
   { state, now, startedAt }: Pick<Context, 'state' | 'now' | 'startedAt'>,
   { id }: HostRow,
-): Pick<HostStanding, 'state' | 'detail'> => {
+): StateAndDetail => {
   const { online = false, onlineAt = startedAt } = state.live.get(id) ?? {}
   return online || now() - onlineAt < MAX_UPDATE_ABSENCE_MS
     ? { state: 'updating', detail: null }
     : { state: 'failed', detail: 'it has been unreachable for over 5 min. Check its power and network' }
 }
 
-export const readStandings = async (
+export const readHostUpdateStatuses = async (
   context: Pick<Context, 'db' | 'state' | 'now' | 'startedAt'>,
   ids: readonly HostId[],
   target: UpdateTarget,
-): Promise<readonly HostStanding[]> => {
+): Promise<readonly HostUpdateStatus[]> => {
   const { state: fleet } = context
   const attempts = await readSettingsById(context.db, 'agent-update', ids)
-  const standings: HostStanding[] = []
+  const statuses: HostUpdateStatus[] = []
   for (const host of ids.flatMap((id) => fleet.hosts.get(id) ?? [])) {
     const attempt = attempts.get(host.id)
     const tried = attempt?.release === targetAgentOf(host, target)?.id ? attempt : undefined
-    const standing = isUpdatingAgent(fleet, host.id)
+    const status = isUpdatingAgent(fleet, host.id)
       ? whileUpdating(context, host)
       : await atRest(context, host, { state: plainStateOf(fleet, host, target), tried })
-    standings.push({ host, turn: tried?.turn ?? null, ...standing })
+    statuses.push({ host, attemptKey: tried?.turn ?? null, ...status })
   }
-  return standings
+  return statuses
 }
 
-export const hostUpdateView = (fleet: FleetState, { host, state, detail }: HostStanding): HostUpdate => ({
+export const hostUpdateView = (fleet: FleetState, { host, state, detail }: HostUpdateStatus): HostUpdate => ({
   id: host.id,
   name: host.name,
   cluster: clusterOfHost(fleet, host.id)?.name ?? null,

@@ -1,6 +1,6 @@
 import { type HostId, createMessage } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { ChangeDeps, OrderDeps } from '../../fleet/context.ts'
 import { isDisruptive } from '../../core/planner/actions/action.ts'
 import { deletionRequestOf, hostsSkippedByDeletion, restoreRequestOf } from '../../core/planner/requests.ts'
 import { hostsSkippedByRestore } from '../../core/planner/cluster-state/old-members.ts'
@@ -9,10 +9,10 @@ import { ABANDON_REASONS, type AbandonReason, transitionOrder } from '../../core
 import type { OrderRow } from '../../store/orders.ts'
 import { isClusterOrder } from '../../fleet/state/background-orders.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { openRequests, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { approvedRequestsOf, type FleetState } from '../../fleet/state/fleet-state.ts'
 import { sendOrder } from './dispatch.ts'
 
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub'>
+type Deps = ChangeDeps & OrderDeps
 
 /**
  * How long a backup upload or a non-disruptive step outside a run waits for an unreachable host. After that,
@@ -24,8 +24,7 @@ const UNREACHABLE_MS = 60_000
 export const isDeclaredLost = (state: FleetState, name: string, host: HostId): boolean => {
   const resolved = state.clusters.get(name)?.resolved
   if (resolved?.roles[host] === undefined || resolved.lost?.[host] !== undefined) return true
-  const approved = state.cache.approved.get(name)?.content.requests ?? []
-  const requests = openRequests(state, name).filter(({ id }) => approved.includes(id))
+  const requests = approvedRequestsOf(state, name)
   return [
     ...hostsSkippedByDeletion(deletionRequestOf({ requests })),
     ...hostsSkippedByRestore(restoreRequestOf({ requests })),

@@ -1,5 +1,6 @@
 import { type Plan, type HostId, etcdStaleAfterMs, type Time } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
+import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
 
 type Deps = Pick<Context, 'state' | 'log' | 'now' | 'hub'>
 
@@ -54,8 +55,8 @@ const renewFastReporting = (context: Deps, host: HostId): Time | null => {
  */
 export const requestFastReporting = (context: Deps, roles: Plan['resolved']['roles']): readonly HostId[] => {
   const awaited: HostId[] = []
-  for (const host of Object.keys(roles) as HostId[]) {
-    const since = roles[host] === 'server' ? renewFastReporting(context, host) : null
+  for (const host of serverIdsIn(roles)) {
+    const since = renewFastReporting(context, host)
     const limitMs = etcdStaleAfterMs(context.state.hosts.get(host)?.facts?.readMs)
     if (since !== null && context.now() - since < limitMs && hasStaleEtcdFacts(context, host))
       awaited.push(host)

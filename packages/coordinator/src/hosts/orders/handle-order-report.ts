@@ -61,7 +61,7 @@ const commitOrderResult = async (context: Deps, order: OrderRow): Promise<void> 
   }
   const message = orderResultMessage(context, order)
   const run = await currentRun(context, order)
-  const updatedRun = run === null ? null : advanceRun(run, { order, said: message, now: context.now() })
+  const updatedRun = run === null ? null : advanceRun(run, { order, message, now: context.now() })
   const retry = retrySnapshotOnOtherServer(context.state, order)
   const answered = retry === null ? closeRequestOf(context, order) : null
   const host = hostNameOf(context.state, order.host)
@@ -72,12 +72,12 @@ const commitOrderResult = async (context: Deps, order: OrderRow): Promise<void> 
     orders: [order],
     runs: updatedRun === null ? [] : [updatedRun],
     requests: [retry, answered].filter((request) => request !== null),
-    events: [message, ...named.messages].map((said) => ({
+    events: [message, ...named.messages].map((one) => ({
       at: context.now(),
       cluster: order.cluster,
       host,
       run: order.run,
-      said,
+      said: one,
     })),
   })
   if (order.run !== null) context.state.cache.steps.delete(order.run) // Even a finished run can get a late result.
@@ -101,9 +101,9 @@ const currentRun = async (context: Deps, order: OrderRow): Promise<RunRow | null
 
 const advanceRun = (
   run: RunRow,
-  options: { readonly order: OrderRow; readonly said: Message; readonly now: number },
+  options: { readonly order: OrderRow; readonly message: Message; readonly now: number },
 ): RunRow => {
-  const { order, said: message, now } = options
+  const { order, message, now } = options
   const { state } = order
   if (state.kind === 'superseded') return run
   const event =

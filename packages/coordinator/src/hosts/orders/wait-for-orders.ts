@@ -1,4 +1,4 @@
-import { DroverError, type HostId } from '@drover/protocol'
+import { DroverError } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -32,7 +32,5 @@ export const requireNoRunningOrders = async (context: Deps, cluster: string): Pr
   )
 }
 
-const isConnected = ({ state }: Deps, id: HostId): boolean => state.live.get(id)?.online === true
-
-const stillOpen = (context: Deps, cluster: string): ReturnType<typeof openOrders> =>
-  openOrders(context.state, cluster).filter(({ host }) => isConnected(context, host))
+const stillOpen = ({ state }: Deps, cluster: string): ReturnType<typeof openOrders> =>
+  openOrders(state, cluster).filter(({ host }) => state.live.get(host)?.online === true)

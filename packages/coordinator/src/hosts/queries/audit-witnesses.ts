@@ -1,12 +1,12 @@
-import { type AuditCheckpoint, type HostAuditCheckpoints, DroverError } from '@drover/protocol'
-import type { Context } from '../../fleet/context.ts'
+import type { AuditCheckpoint, HostAuditCheckpoints } from '@drover/protocol'
+import type { Context, QueryDeps } from '../../fleet/context.ts'
 import type { HubSession } from '../../fleet/hub/index.ts'
 import { readAuditHead } from '../../store/audit.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { queryHost } from './query-host.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
+import { tryQueryHost } from './query-host.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'questions' | 'now' | 'hub'>
+type Deps = QueryDeps & Pick<Context, 'db'>
 
 /** Minimum time between two audit log hashes sent to one host, because each is a write to its disk. */
 const HEAD_INTERVAL_MS = 300_000
@@ -48,13 +48,10 @@ export const createAuditHashSender = (context: Deps): (() => Promise<void>) => {
  * enrolled are dropped, because they belong to another coordinator's log.
  */
 const headsOf = (context: Deps, host: HostRow): Promise<AuditCheckpoint[] | null> =>
-  queryHost(context, host, {
+  tryQueryHost(context, host, {
     t: 'audit.read',
     body: {},
     take: ({ heads }) => heads.filter(({ at }) => at >= host.enrolledAt),
-  }).catch((error: unknown) => {
-    if (error instanceof DroverError) return null
-    throw error
   })
 
 /** Asks a few hosts for the audit log hashes that they have stored. */

@@ -11,7 +11,6 @@ import {
 } from '@drover/protocol'
 import { frontEndOf } from '../../core/planner/firewall/front-end-of.ts'
 import { familyOf, podNetworkOf, splitCommaList } from '@drover/protocol/spec'
-import type { Context } from '../../fleet/context.ts'
 import { type ProbeEndpoint, isProbeSampled } from '../../core/paths/choose-paths.ts'
 import { findNetworkPathProblems } from '../../core/paths/evaluate-paths.ts'
 import { finding } from '../../core/planner/finding.ts'
@@ -20,8 +19,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { memberHostsOf, type NetworkCheckResult } from '../../fleet/state/fleet-state.ts'
 import { probeNetworkPaths, type PathProbeOptions, type PathProbeResults } from './probe-paths.ts'
-
-type Deps = Pick<Context, 'state' | 'questions' | 'now' | 'hub'>
+import type { QueryDeps } from '../../fleet/context.ts'
 
 /**
  * How long hosts may keep starting new probes. A check must finish within the client's 30 s timeout, and a
@@ -40,7 +38,7 @@ const externalOf = ({ inventory }: HostRow, ip: string | undefined): Pick<ProbeE
  * cluster are excluded.
  */
 const endpointsOf = (
-  { state }: Deps,
+  { state }: QueryDeps,
   resolved: ResolvedConfig,
   which: 'ip' | 'secondIp' = 'ip',
 ): readonly ProbeEndpoint[] => {
@@ -58,20 +56,20 @@ const endpointsOf = (
     .toSorted((a, b) => compareNames(b.role, a.role) || compareNames(a.name, b.name))
 }
 
-const canProbe = ({ hub }: Deps, id: HostId): boolean => {
+const canProbe = ({ hub }: QueryDeps, id: HostId): boolean => {
   const session = hub().session(id)
   return session?.state === 'active' && session.hello.takes?.includes('paths.probe') === true
 }
 
-const factsOf = ({ state }: Deps, id: HostId) => state.hosts.get(id)?.facts?.value.facts
+const factsOf = ({ state }: QueryDeps, id: HostId) => state.hosts.get(id)?.facts?.value.facts
 
-const unprobedReason = (context: Deps, { id, name: host }: ProbeEndpoint): Message =>
+const unprobedReason = (context: QueryDeps, { id, name: host }: ProbeEndpoint): Message =>
   context.hub().session(id)?.state === 'active' && !canProbe(context, id)
     ? createMessage('finding.unprobed.old', { host })
     : createMessage('finding.unprobed.silent', { host })
 
 const findingsOfHost = (
-  context: Deps,
+  context: QueryDeps,
   spec: ClusterSpec,
   endpoint: ProbeEndpoint & Pick<PathProbeResults, 'listening'>,
 ): readonly Finding[] => {
@@ -87,7 +85,7 @@ const findingsOfHost = (
 
 /** Probes both IP families of a dual-stack cluster at once. `listening` is that of the first. */
 const probeAllFamilies = async (
-  context: Deps,
+  context: QueryDeps,
   resolved: ResolvedConfig,
   options: PathProbeOptions,
 ): Promise<PathProbeResults> => {
@@ -104,7 +102,7 @@ const probeAllFamilies = async (
 
 /** Has the hosts of a cluster probe each other, and caches the result in the state. */
 export const checkNetwork = async (
-  context: Deps,
+  context: QueryDeps,
   { name, spec, resolved }: ClusterRow,
 ): Promise<NetworkCheckResult> => {
   const all = endpointsOf(context, resolved)
@@ -134,7 +132,7 @@ export const checkNetwork = async (
  * firewall the run will configure, because those are tested when the new rules are applied.
  */
 export const findBlockedJoins = async (
-  context: Deps,
+  context: QueryDeps,
   spec: ClusterSpec,
   resolved: ResolvedConfig,
 ): Promise<readonly Finding[]> => {

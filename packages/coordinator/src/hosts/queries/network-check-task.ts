@@ -1,9 +1,7 @@
 import { addAbortListener } from 'node:events'
-import type { Context } from '../../fleet/context.ts'
+import type { Context, QueryDeps } from '../../fleet/context.ts'
 import { checkNetwork } from './check-network.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-
-type Deps = Pick<Context, 'state' | 'questions' | 'now' | 'hub'>
 
 /**
  * Delays before the next network check. Pod network routes need a moment after a run, and a fault is
@@ -35,7 +33,7 @@ export const isNetworkCheckDue = (
  * wait for it.
  */
 export const checkNetworkUntilAborted = (
-  context: Deps,
+  context: QueryDeps,
   cluster: ClusterRow,
   signal: AbortSignal,
 ): Promise<unknown> =>

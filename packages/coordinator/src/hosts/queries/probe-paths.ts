@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import { type ClusterSpec, DroverError, type HostId } from '@drover/protocol'
+import type { ClusterSpec, HostId } from '@drover/protocol'
 import { familyOf, splitCommaList } from '@drover/protocol/spec'
-import type { Context } from '../../fleet/context.ts'
 import {
   listenAddressOf,
   type ProbeEndpoint,
@@ -17,9 +16,8 @@ import {
   interpretProbe,
   stableListeners,
 } from '../../core/paths/read-path.ts'
-import { queryHost } from './query-host.ts'
-
-type Deps = Pick<Context, 'questions' | 'hub'>
+import { tryQueryHost } from './query-host.ts'
+import type { QueryDeps } from '../../fleet/context.ts'
 
 /** The hosts to probe between, a filter for the paths, and how long hosts may keep starting new probes. */
 export type PathProbeOptions = {
@@ -47,26 +45,24 @@ type ListeningByHost = PathProbeResults['listening']
  */
 const TIMEOUTS_S = { listen: 3, path: 9 } as const
 
-/** Turns a host's offline or timeout error into an empty result, so that the check continues without it. */
-const emptyOnHostError = (error: unknown): readonly never[] => {
-  if (error instanceof DroverError) return []
-  throw error
-}
-
-const listen = async (context: Deps, { spec, ends, key }: Probe, forMs: number): Promise<ListeningByHost> => {
+const listen = async (
+  context: QueryDeps,
+  { spec, ends, key }: Probe,
+  forMs: number,
+): Promise<ListeningByHost> => {
   const responses = ends.map(async (end) => {
     const ports = requiredPortsBetween(spec, 'server', end).map(({ proto, port }) => ({ proto, port }))
     const ranges = splitCommaList(spec.network.pods)
     const pods = ranges.find((range) => familyOf(range) === familyOf(end.ip)) ?? ranges[0] ?? ''
     const body = { key, ip: listenAddressOf(end), ports, pods, forMs }
-    return queryHost(context, end, {
+    return tryQueryHost(context, end, {
       t: 'paths.listen',
       body,
-      take: (answer) => [[end.id, answer] as const],
+      take: (report) => [end.id, report] as const,
       timeoutS: TIMEOUTS_S.listen,
-    }).catch(emptyOnHostError)
+    })
   })
-  return new Map((await Promise.all(responses)).flat())
+  return new Map((await Promise.all(responses)).filter((entry) => entry !== null))
 }
 
 /**
@@ -74,7 +70,7 @@ const listen = async (context: Deps, { spec, ends, key }: Probe, forMs: number):
  * listening afterwards.
  */
 const probeFrom = async (
-  context: Deps,
+  context: QueryDeps,
   { spec, key, withinMs, listeners }: Probe & { readonly listeners: ListeningByHost },
   { from, peers }: { readonly from: ProbeEndpoint; readonly peers: readonly ProbeEndpoint[] },
 ): Promise<(stillListening: ListeningByHost) => readonly ProbedPath[]> => {
@@ -96,14 +92,14 @@ const probeFrom = async (
   const fromOverlay = listeners.get(from.id)?.overlay?.ip ?? null
   const sources = Map.groupBy(to, (_, at) => sourceAddressOf(from, targets[at]?.to ?? from))
   const asked = [...sources].map(([source, some]) =>
-    queryHost(context, from, {
+    tryQueryHost(context, from, {
       t: 'paths.probe',
       body: { key, from: source, fromOverlay, withinMs, to: some },
       take: ({ paths }) => paths,
       timeoutS: withinMs / 1000 + TIMEOUTS_S.path,
-    }).catch(emptyOnHostError),
+    }),
   )
-  const responses = (await Promise.all(asked)).flat()
+  const responses = (await Promise.all(asked)).flatMap((paths) => paths ?? [])
   const family = from.secondFamily === undefined ? {} : { secondFamily: from.secondFamily }
   return (stillListening) =>
     targets.flatMap(({ to: end, ports }) => {
@@ -124,7 +120,7 @@ const probeFrom = async (
  * messages.
  */
 export const probeNetworkPaths = async (
-  context: Deps,
+  context: QueryDeps,
   options: PathProbeOptions,
 ): Promise<PathProbeResults> => {
   const probe = { ...options, key: randomUUID() }

@@ -1,14 +1,13 @@
 import { randomUUID } from 'node:crypto'
-import { DroverError, type ToAgentBody, type ToCoordinatorBody } from '@drover/protocol'
-import type { Context } from '../../fleet/context.ts'
+import { DroverError, type HostId, type ToAgentBody, type ToCoordinatorBody } from '@drover/protocol'
+import type { Context, QueryDeps } from '../../fleet/context.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import {
   QUERY_RESPONSE_TYPES,
   type QueryResponseType,
   type HostQueryType,
 } from '../../fleet/pending-queries.ts'
-
-type Deps = Pick<Context, 'questions' | 'hub'>
+import { hostNameOf } from '../../fleet/state/host-name.ts'
 
 /** Default time that a host has to respond to a query. */
 export const QUERY_TIMEOUT_S = 10
@@ -29,7 +28,7 @@ type QueryOptions<Q extends HostQueryType, Result> = {
  * none arrives.
  */
 export const queryHost = async <Q extends HostQueryType, Result>(
-  context: Deps,
+  context: QueryDeps,
   host: Pick<HostRow, 'id' | 'name'>,
   { t, body, take, timeoutS = QUERY_TIMEOUT_S }: QueryOptions<Q, Result>,
 ): Promise<Result> => {
@@ -42,7 +41,7 @@ export const queryHost = async <Q extends HostQueryType, Result>(
     () => answered.reject(new DroverError('step.timeout', timeoutMessage)),
     timeoutS * 1000,
   )
-  context.questions.set(id, {
+  context.pendingQueries.set(id, {
     host: host.id,
     answer: QUERY_RESPONSE_TYPES[t],
     take: (part) => {
@@ -57,19 +56,45 @@ export const queryHost = async <Q extends HostQueryType, Result>(
     return await answered.promise
   } finally {
     clearTimeout(timer)
-    context.questions.delete(id)
+    context.pendingQueries.delete(id)
   }
 }
+
+/** Like {@link queryHost}, but returns null if no response arrives. */
+export const tryQueryHost = <Q extends HostQueryType, Result>(
+  context: QueryDeps,
+  host: Pick<HostRow, 'id' | 'name'>,
+  options: QueryOptions<Q, Result>,
+): Promise<Result | null> =>
+  queryHost(context, host, options).catch((error: unknown) => {
+    if (error instanceof DroverError) return null
+    throw error
+  })
+
+/** Has a connected host try TCP ports. Returns no results if it doesn't respond within a few seconds. */
+export const probePorts = async (
+  context: QueryDeps & Pick<Context, 'hostWaitTimeoutMs'>,
+  id: HostId,
+  body: Omit<ToAgentBody<'probe'>, 'id'>,
+): Promise<ToCoordinatorBody<'probed'>['results']> => {
+  if (context.hub().session(id)?.state !== 'active') return []
+  const [host, timeoutS] = [{ id, name: hostNameOf(context.state, id) }, context.hostWaitTimeoutMs / 1000]
+  return (
+    (await tryQueryHost(context, host, { t: 'probe', body, take: ({ results }) => results, timeoutS })) ?? []
+  )
+}
+
+const queryIdOf = (part: ToCoordinatorBody<QueryResponseType>): string => ('re' in part ? part.re : part.id)
 
 /**
  * Passes a response part to its pending query. It is dropped if the query is unknown, was sent to another
  * host or expects another message type.
  */
 export const handleQueryResponse = <T extends QueryResponseType>(
-  context: Deps,
+  context: QueryDeps,
   host: string,
   { t, part }: { readonly t: T; readonly part: ToCoordinatorBody<T> },
 ): void => {
-  const pending = context.questions.get(part.re)
+  const pending = context.pendingQueries.get(queryIdOf(part))
   if (pending?.host === host && pending.answer === t) pending.take(part)
 }

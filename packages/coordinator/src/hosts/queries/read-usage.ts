@@ -1,12 +1,11 @@
-import { DroverError, type ResourceUsage } from '@drover/protocol'
-import type { Context } from '../../fleet/context.ts'
+import type { ResourceUsage } from '@drover/protocol'
 import type { HubSession } from '../../fleet/hub/index.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
-import { queryHost } from './query-host.ts'
+import type { QueryDeps } from '../../fleet/context.ts'
+import { tryQueryHost } from './query-host.ts'
 
-type Deps = Pick<Context, 'state' | 'questions' | 'now' | 'hub'>
 type Reading = { readonly at: number; readonly usage: Promise<ResourceUsage | null> }
 
 const TIMEOUT_S = 3
@@ -16,20 +15,14 @@ const MAX_AGE_MS = { min: 10_000, perHost: 120 } as const
 /** A reading is dropped with its session, so a host that has reconnected is queried again. */
 const readingsOf = memoizeByIdentity((_state: FleetState) => new WeakMap<HubSession, Reading>())
 
-const queryUsage = (context: Deps, host: HostRow): Promise<ResourceUsage | null> =>
-  queryHost(context, host, { t: 'usage.read', body: {}, take: (part) => part, timeoutS: TIMEOUT_S }).then(
-    ({ usage }) => usage,
-    (error: unknown) => {
-      if (error instanceof DroverError) return null
-      throw error
-    },
-  )
-
 /**
  * Returns each host's resource usage, or null where it is unknown. Usage changes all the time, so it is no
  * fact: hosts report it only on request, and it never reaches the planner or the database.
  */
-export const readUsage = (context: Deps, hosts: readonly HostRow[]): Promise<(ResourceUsage | null)[]> => {
+export const readUsage = (
+  context: QueryDeps,
+  hosts: readonly HostRow[],
+): Promise<(ResourceUsage | null)[]> => {
   const [readings, now] = [readingsOf(context.state), context.now()]
   const maxAgeMs = Math.max(MAX_AGE_MS.min, hosts.length * MAX_AGE_MS.perHost)
   return Promise.all(
@@ -38,7 +31,12 @@ export const readUsage = (context: Deps, hosts: readonly HostRow[]): Promise<(Re
       if (session?.hello.takes?.includes('usage.read') !== true) return null
       const last = readings.get(session)
       if (last !== undefined && now - last.at < maxAgeMs) return last.usage
-      const usage = queryUsage(context, host)
+      const usage = tryQueryHost(context, host, {
+        t: 'usage.read',
+        body: {},
+        take: (part) => part,
+        timeoutS: TIMEOUT_S,
+      }).then((report) => report?.usage ?? null)
       readings.set(session, { at: now, usage })
       return usage
     }),

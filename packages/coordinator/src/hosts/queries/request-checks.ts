@@ -27,7 +27,7 @@ export const runHealthChecks = async (
 ): Promise<void> => {
   const { awaitedChecks, live } = context.state
   const asked = requestHealthChecks(context, cluster)
-  // Checks wait for their own timeouts, so they get longer than other questions to hosts.
+  // Checks wait for their own timeouts, so they get longer than other queries to hosts.
   await waitUntil({ hostWaitTimeoutMs: Math.min(MAX_WAIT_MS, 4 * context.hostWaitTimeoutMs) }, () =>
     asked.every((id) => !awaitedChecks.has(id) || live.get(id)?.online !== true),
   )

@@ -7,14 +7,12 @@ import {
   type Message,
   createMessage,
 } from '@drover/protocol'
-import type { Context } from '../../fleet/context.ts'
 import { type HostLogs, type LogsQuery, mergeLogs } from '../../core/logs/merge-logs.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import { queryHost, QUERY_TIMEOUT_S } from './query-host.ts'
-
-type Deps = Pick<Context, 'state' | 'questions' | 'now' | 'hub'>
+import type { QueryDeps } from '../../fleet/context.ts'
 
 /**
  * Size limits for all hosts together and for each host, because the responses are held in memory until the
@@ -27,7 +25,7 @@ const [MAX_TOTAL_BYTES, MAX_HOST_BYTES] = [33_554_432, 1_048_576]
  * fail the search.
  */
 export const searchLogs = async (
-  context: Deps,
+  context: QueryDeps,
   hosts: readonly HostRow[],
   query: LogsQuery,
 ): Promise<ComponentLogs> => {
@@ -39,7 +37,7 @@ export const searchLogs = async (
 }
 
 const searchHostLogs = async (
-  context: Deps,
+  context: QueryDeps,
   host: HostRow,
   { component, lines: max, since, bytes }: LogsQuery & { readonly bytes: number },
 ): Promise<HostLogs> => {
@@ -73,7 +71,7 @@ const SERVER_COMPONENTS: readonly LogComponent[] = ['etcd', 'apiserver', 'schedu
 
 /** The hosts of a cluster that run a component. */
 export const hostsRunningComponent = (
-  { state }: Deps,
+  { state }: QueryDeps,
   { resolved: { roles } }: ClusterRow,
   component: LogComponent,
 ): readonly HostRow[] =>
@@ -83,7 +81,7 @@ export const hostsRunningComponent = (
 
 /** Converts the query parameters of an API request into a log query. */
 export const toLogsQuery = (
-  { now }: Deps,
+  { now }: QueryDeps,
   {
     component,
     lines,

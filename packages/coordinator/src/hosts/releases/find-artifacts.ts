@@ -112,7 +112,7 @@ const hashOf = async (
   }
 }
 
-const cachedHash = (cached: readonly Artifact[], version: string, arch: Arch): string | null =>
+export const cachedHash = (cached: readonly Artifact[], version: string, arch: Arch): string | null =>
   cached.find((artifact) => artifact.kind === 'k3s' && artifact.version === version && artifact.arch === arch)
     ?.sha256 ?? null
 

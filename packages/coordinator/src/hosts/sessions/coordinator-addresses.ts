@@ -73,7 +73,7 @@ export const shareHolderUrls = async (
 }
 
 /** Whether a host must look for another coordinator. Its session is then closed as soon as it opens. */
-export const belongsElsewhere = (context: RedirectDeps, hello: HelloBody): boolean =>
+export const shouldRedirectHost = (context: RedirectDeps, hello: HelloBody): boolean =>
   isSuperseded(context.state) || hasSeenLaterTerm(context, hello)
 
 /**
@@ -82,7 +82,7 @@ export const belongsElsewhere = (context: RedirectDeps, hello: HelloBody): boole
  */
 export const isRedirectedRecently = (context: RedirectDeps, host: HostId, hello: HelloBody): boolean => {
   const { redirects } = context.state.recovery
-  if (!belongsElsewhere(context, hello)) return false
+  if (!shouldRedirectHost(context, hello)) return false
   if (context.now() - (redirects.get(host) ?? -Infinity) < REDIRECT_INTERVAL_MS) return true
   redirects.set(host, context.now())
   return false

@@ -1,13 +1,13 @@
 import { createMessage, DroverError, type HostId } from '@drover/protocol'
 import { commit, commitHostReport } from '../../fleet/commit.ts'
-import type { CommitDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { Context, OrderDeps } from '../../fleet/context.ts'
 import { resendOpenOrders } from '../orders/dispatch.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { readSetting } from '../../store/settings.ts'
 import { isCloned } from '../../fleet/state/fleet-state.ts'
 import { findingsWithoutCondition } from '../../fleet/state/host-conditions.ts'
 
-type Deps = CommitDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'hub' | 'wake'>
+type Deps = OrderDeps & Pick<Context, 'wake'>
 
 const MAX_BOOTS = 8
 /**

@@ -20,7 +20,7 @@ const assemble = (...messages: NodeListReport[]): ReturnType<typeof createNodeLi
   return nodes
 }
 const names = (nodes: ReturnType<typeof createNodeListAssembler>, reading: number): string[] | null => {
-  const complete = nodes.whole(reading)
+  const complete = nodes.complete(reading)
   return complete === null ? null : Object.keys(complete).toSorted()
 }
 

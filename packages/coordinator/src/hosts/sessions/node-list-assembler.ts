@@ -10,7 +10,7 @@ export type NodeListAssembler = {
    * Returns the Nodes of the given list version by name, always as the same object, or null unless all its
    * parts have arrived.
    */
-  readonly whole: (reading: number) => Readonly<Record<string, ObservedNode>> | null
+  readonly complete: (reading: number) => Readonly<Record<string, ObservedNode>> | null
 }
 
 type PartialReading = {
@@ -43,6 +43,6 @@ export const createNodeListAssembler = (): NodeListAssembler => {
       }
       pending = null
     },
-    whole: (reading) => (latest?.reading === reading ? latest.nodes : null),
+    complete: (reading) => (latest?.reading === reading ? latest.nodes : null),
   }
 }

@@ -8,13 +8,11 @@ import {
   STEPS,
 } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
-import type { Context } from '../../fleet/context.ts'
 import { isOrderEnded, transitionOrder } from '../../core/run/order.ts'
 import { type OrderRow, readOrder } from '../../store/orders.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
-
-type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'publishEvent'>
+import type { CommitDeps } from '../../fleet/context.ts'
 
 const NO_BYTES = new Uint8Array()
 const STEP_KINDS = {
@@ -28,7 +26,11 @@ const STEP_KINDS = {
  * step orders, although the coordinator sent none. Duplicates and results from hosts without a cluster are
  * dropped.
  */
-export const recordScheduledJob = async (context: Deps, host: HostId, report: OrderReport): Promise<void> => {
+export const recordScheduledJob = async (
+  context: CommitDeps,
+  host: HostId,
+  report: OrderReport,
+): Promise<void> => {
   const job = parseScheduledJobId(report.order)
   const state = transitionOrder(
     { kind: 'sent', at: context.now() },

@@ -1,7 +1,7 @@
 import { type HostId, isVotingByOwnReport } from '@drover/protocol'
 import type { OrderRow } from '../../store/orders.ts'
 import type { RequestRow } from '../../store/requests.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { type FleetState, serverIdsIn } from '../../fleet/state/fleet-state.ts'
 
 /** Whether a host is online and last reported a healthy, voting etcd member. */
 const canTakeSnapshot = ({ hosts, live }: FleetState, host: HostId): boolean => {
@@ -20,9 +20,6 @@ export const retrySnapshotOnOtherServer = (state: FleetState, order: OrderRow): 
     return null
   const failed = [...request.params.failed, order.host]
   const roles = state.clusters.get(order.cluster)?.resolved.roles ?? {}
-  const candidates = Object.entries(roles).filter(
-    ([id, role]) =>
-      role === 'server' && !failed.includes(id as HostId) && canTakeSnapshot(state, id as HostId),
-  )
-  return candidates.length === 0 ? null : { ...request, params: { failed } }
+  const hasCandidate = serverIdsIn(roles).some((id) => !failed.includes(id) && canTakeSnapshot(state, id))
+  return hasCandidate ? { ...request, params: { failed } } : null
 }

@@ -118,7 +118,7 @@ describe.each(['agent', 'free host'] as const)('when a compromised %s sends fals
       } = await observeLie(() => FORGED_MESSAGES[name](coordinator, rogue))
       expect(afterwards).toEqual(before)
       expect(named).toEqual([])
-      const [re = ''] = coordinator.context.questions.keys()
+      const [re = ''] = coordinator.context.pendingQueries.keys()
       const session = coordinator.hub.session(rogue.victim.id)
       if (session === undefined) throw new Error('the victim is gone')
       await coordinator.handlers['logs.chunk'](

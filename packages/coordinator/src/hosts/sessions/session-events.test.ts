@@ -106,9 +106,12 @@ describe('host log queries', () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     const before = vi.getTimerCount()
     const answer = await apiRequest('GET /api/v1/hosts/node-2/logs')
-    expect([answer.status, answer.json['code'], context.questions.size, vi.getTimerCount() - before]).toEqual(
-      [409, 'host.offline', 0, 0],
-    )
+    expect([
+      answer.status,
+      answer.json['code'],
+      context.pendingQueries.size,
+      vi.getTimerCount() - before,
+    ]).toEqual([409, 'host.offline', 0, 0])
   })
 })
 

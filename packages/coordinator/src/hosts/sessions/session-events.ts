@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { type HostId, createMessage } from '@drover/protocol'
 import { CLOSE_CODES } from '@drover/protocol/wire'
 import { commitHostReport } from '../../fleet/commit.ts'
-import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { ChangeDeps, Context, OrderDeps } from '../../fleet/context.ts'
 import { recordNewerEpoch } from '../enrolment/record-newer-epoch.ts'
 import type { HubEvents, HubSession } from '../../fleet/hub/index.ts'
 import { hostBootIdOf, resendOpenOrders } from '../orders/dispatch.ts'
@@ -12,12 +12,12 @@ import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
 import { isUpdatingAgent } from '../../fleet/state/agent-updates.ts'
 import { recordDisconnect } from '../../fleet/state/flapping.ts'
 import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
-import { belongsElsewhere, sendTakeoverInfo } from './coordinator-addresses.ts'
+import { shouldRedirectHost, sendTakeoverInfo } from './coordinator-addresses.ts'
 import { recordBootAndDetectClone } from './detect-clone.ts'
 import type { Changes } from '../../store/changes.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
 
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'epoch' | 'log' | 'wallTime' | 'hub' | 'settings'>
+type Deps = ChangeDeps & OrderDeps & Pick<Context, 'wallTime' | 'settings'>
 
 /** Applies a connect or disconnect to the state, and returns what remains to be stored. */
 type SessionEvent = () => Promise<Pick<Changes, 'hosts' | 'events'> | undefined>
@@ -81,7 +81,7 @@ const handleOpen = async (context: Deps, session: HubSession): ReturnType<Sessio
   if (host === undefined) return turnAway(session, CLOSE_CODES.refused)
   if (host.state === 'active' && session.state === 'pending') return turnAway(session, CLOSE_CODES.superseded)
   await recordNewerEpoch(context, host, session.hello.maxEpochSeen)
-  if (belongsElsewhere(context, session.hello)) return turnAway(session, 1001)
+  if (shouldRedirectHost(context, session.hello)) return turnAway(session, 1001)
   await recordBootAndDetectClone(context, host, boot)
   context.state.live.set(id, {
     online: false,
@@ -121,7 +121,7 @@ const handleClose = (
   const id = session.nodeId as HostId
   const host = context.state.hosts.get(id)
   if (host === undefined || isReplaced(context, session)) return undefined
-  if (belongsElsewhere(context, session.hello) && context.state.live.get(id)?.online !== true)
+  if (shouldRedirectHost(context, session.hello) && context.state.live.get(id)?.online !== true)
     return undefined
   const now = context.now()
   const lastMessageAt = now - Math.round(session.idleMs())

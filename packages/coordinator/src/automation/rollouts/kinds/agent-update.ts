@@ -5,16 +5,14 @@ import { commit } from '../../../fleet/commit.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { makeAction } from '../../../core/planner/actions/action.ts'
 import type { ItemProgress, Obstacle, Rollout, RolloutItem } from '../../../core/rollouts/rollout.ts'
-import { isRunActive } from '../../../core/run/run.ts'
 import { clusterOfHost, type FleetState } from '../../../fleet/state/fleet-state.ts'
-import { isWaitingForUpgradeWindow } from '../../../fleet/state/upgrade-window.ts'
 import type { HostRow } from '../../../store/hosts.ts'
 import { memoizeByIdentity } from '../../../system/memoize.ts'
 import {
   canTakeOrders,
-  type HostStanding,
+  type HostUpdateStatus,
   plainStateOf,
-  readStandings,
+  readHostUpdateStatuses,
   targetAgentOf,
   type UpdateTarget,
 } from '../../../hosts/agent-updates/host-states.ts'
@@ -24,6 +22,7 @@ import type { Setting } from '../../../store/settings.ts'
 import { submitOrders } from '../../../hosts/orders/submit-order.ts'
 import type { Changes } from '../../../store/changes.ts'
 import type { OrderRow } from '../../../store/orders.ts'
+import { workingRunOf } from '../../../fleet/state/upgrade-window.ts'
 
 const ParamsSchema = z.object({ signed: signedReleaseSchema(), rotations: keyRotationsSchema() })
 /** What a rollout of the kind `agent-update` stores. */
@@ -60,7 +59,7 @@ export const outdatedHostsOf = (
     return host !== undefined && isUpdatable({ state: plainStateOf(state, host, target) })
   })
 
-const turnOf = ({ id }: Rollout, { attempt }: RolloutItem): string => `${id}/${String(attempt)}`
+const attemptKeyOf = ({ id }: Rollout, { attempt }: RolloutItem): string => `${id}/${String(attempt)}`
 
 const namesOf = (hosts: readonly { readonly host: HostRow }[]): string =>
   formatNameList(hosts.map(({ host }) => host.name))
@@ -70,19 +69,16 @@ const busyTestOf = (state: FleetState): ((host: HostId) => boolean) => {
   const working = new Set(
     [...state.orders.values()].flatMap(({ host, endedAt }) => (endedAt === null ? [host] : [])),
   )
-  return (host) => {
-    const cluster = clusterOfHost(state, host)?.name ?? ''
-    const run = state.runs.get(cluster)
-    const isChanging = run !== undefined && isRunActive(run) && !isWaitingForUpgradeWindow(state, cluster)
-    return isChanging || working.has(host)
-  }
+  return (host) => workingRunOf(state, clusterOfHost(state, host)?.name ?? '') !== null || working.has(host)
 }
+
+type UpdateBatch = { readonly hosts: readonly HostRow[]; readonly room: number; readonly attemptKey: string }
 
 /** Each attempt is committed with its order, so that a restart neither loses nor repeats one. */
 const sendUpdates = (
   context: Context,
   rollout: Rollout,
-  { hosts, room, turn }: { readonly hosts: readonly HostRow[]; readonly room: number; readonly turn: string },
+  { hosts, room, attemptKey }: UpdateBatch,
 ): Promise<number> =>
   context.withLock(async () => {
     const { state } = context
@@ -101,7 +97,11 @@ const sendUpdates = (
     const save = (changes: Changes, orders: readonly OrderRow[]): Promise<void> => {
       const settings = chosen.map((host, at): Setting => ({
         key: `agent-update/${host.id}`,
-        value: { release: targetAgentOf(host, target)?.id ?? '', order: orders[at]?.id ?? '', turn },
+        value: {
+          release: targetAgentOf(host, target)?.id ?? '',
+          order: orders[at]?.id ?? '',
+          turn: attemptKey,
+        },
       }))
       return commit(context, { ...changes, settings })
     }
@@ -109,7 +109,7 @@ const sendUpdates = (
     return chosen.length
   })
 
-const outcomeOf = (all: readonly HostStanding[]): ItemProgress => {
+const outcomeOf = (all: readonly HostUpdateStatus[]): ItemProgress => {
   const left = all.filter(({ state }) => state !== 'current')
   const args = { done: all.length - left.length, total: all.length, hosts: namesOf(left) }
   if (left.length === 0) return { state: 'done' }
@@ -119,16 +119,16 @@ const outcomeOf = (all: readonly HostStanding[]): ItemProgress => {
     : { state: 'skipped', message: createMessage('agent-update.left', args) }
 }
 
-const roomOf = (all: readonly HostStanding[], turn: string): number => {
-  const isProven = all.some((one) => one.state === 'current' && one.turn === turn)
+const roomOf = (all: readonly HostUpdateStatus[], attemptKey: string): number => {
+  const isProven = all.some((one) => one.state === 'current' && one.attemptKey === attemptKey)
   return Math.max(0, (isProven ? HOSTS_AT_ONCE : 1) - all.filter(({ state }) => state === 'updating').length)
 }
 
 /** Sends the item's next updates, and reports how far it is. A host gets one try in each attempt of the item. */
 const advanceItem = async (context: Context, rollout: Rollout, item: RolloutItem): Promise<ItemProgress> => {
-  const [update, turn] = [updateOf(rollout), turnOf(rollout, item)]
-  const all = await readStandings(context, item.hosts, targetOf(context, update))
-  const failed = all.find((one) => one.state === 'failed' && one.turn === turn)
+  const [update, attemptKey] = [updateOf(rollout), attemptKeyOf(rollout, item)]
+  const all = await readHostUpdateStatuses(context, item.hosts, targetOf(context, update))
+  const failed = all.find((one) => one.state === 'failed' && one.attemptKey === attemptKey)
   if (failed !== undefined) {
     const args = { host: failed.host.name, reason: failed.detail ?? '' }
     return { state: 'failed', message: createMessage('agent-update.failed', args) }
@@ -143,8 +143,8 @@ const advanceItem = async (context: Context, rollout: Rollout, item: RolloutItem
   if (rollout.state !== 'running') return runningOf(all, [])
   const sent = await sendUpdates(context, rollout, {
     hosts: due.map(({ host }) => host),
-    room: roomOf(all, turn),
-    turn,
+    room: roomOf(all, attemptKey),
+    attemptKey,
   })
   return runningOf(all, isUpdating || sent > 0 ? [] : due)
 }
@@ -159,7 +159,7 @@ const endOf = (context: Context, rollout: Rollout): ItemProgress | null => {
     : { state: 'failed', message: createMessage('agent-update.unusable', { reason: fault.message }) }
 }
 
-const runningOf = (all: readonly HostStanding[], busy: readonly HostStanding[]): ItemProgress => {
+const runningOf = (all: readonly HostUpdateStatus[], busy: readonly HostUpdateStatus[]): ItemProgress => {
   const args = { done: all.filter(({ state }) => state === 'current').length, total: all.length }
   return busy.length === 0
     ? { state: 'running', message: createMessage('agent-update.progress', args) }
@@ -190,8 +190,8 @@ const isUnfinished = async (context: Context, rollout: Rollout, item: RolloutIte
   const target = targetOf(context, updateOf(rollout))
   const outdated = outdatedHostsOf(context.state, item, target)
   if (outdated.length === 0) return false
-  const standings = await readStandings(context, outdated, target)
-  return standings.some((one) => isUpdatable(one) && one.turn !== turnOf(rollout, item))
+  const statuses = await readHostUpdateStatuses(context, outdated, target)
+  return statuses.some((one) => isUpdatable(one) && one.attemptKey !== attemptKeyOf(rollout, item))
 }
 
 export const AGENT_UPDATE_KIND: RolloutKind = {

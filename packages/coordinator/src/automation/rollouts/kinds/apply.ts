@@ -64,10 +64,10 @@ const notApproved = (item: RolloutItem, why: string): ItemProgress => ({
  */
 const runApprovedPlan = (
   context: Context,
-  turn: ItemInRollout,
+  subject: ItemInRollout,
   approved: StoredPlan,
 ): Promise<ItemProgress | null> =>
-  approveItemPlan(context, turn, approved).catch((error: unknown) => {
+  approveItemPlan(context, subject, approved).catch((error: unknown) => {
     if (error instanceof DroverError && ['forecast.stale', 'resource.conflict'].includes(error.code))
       return null
     throw error
@@ -80,8 +80,8 @@ const findExcess = ({ state }: Context, comparison: PlanComparison): string | nu
 const hasErrors = ({ findings }: Plan): boolean => findings.some(({ level }) => level === 'fatal')
 
 /** Plans the approved spec again, and returns that plan only if it does no more than the user has seen. */
-const planAgain = async (context: Context, turn: ItemInRollout): Promise<StoredPlan | ItemProgress> => {
-  const [{ state, db }, { rollout, item }] = [context, turn]
+const planAgain = async (context: Context, subject: ItemInRollout): Promise<StoredPlan | ItemProgress> => {
+  const [{ state, db }, { rollout, item }] = [context, subject]
   const approved = await readApprovedPlan(context, item)
   const {
     spec,
@@ -103,7 +103,7 @@ const planAgain = async (context: Context, turn: ItemInRollout): Promise<StoredP
   const [warning, excess] = [findUnseenWarning(comparison), findExcess(context, comparison)]
   if (warning !== null) return notApproved(item, warning)
   if (excess === null) return fresh
-  return (await runApprovedPlan(context, turn, approved)) ?? notApproved(item, excess)
+  return (await runApprovedPlan(context, subject, approved)) ?? notApproved(item, excess)
 }
 
 /** Applies a spec to each cluster. */

@@ -6,11 +6,10 @@ import type { ItemProgress, Obstacle, Rollout, RolloutItem } from '../../../core
 import { isRunOver } from '../../../core/run/run.ts'
 import { planReboot } from '../../../clusters/maintenance/plan-maintenance.ts'
 import { openRebootOf, rebootFreeHost, rebootOf } from '../../../clusters/maintenance/reboot-free-host.ts'
-import { clusterOfHost, memberHostsOf } from '../../../fleet/state/fleet-state.ts'
+import { clusterOfHost, isOffline, memberHostsOf } from '../../../fleet/state/fleet-state.ts'
 import { readLastHostReboot } from '../../../store/host-reboots.ts'
 import type { HostRow } from '../../../store/hosts.ts'
 import { approverOf, itemRunProgress, originOf, startItemRun } from '../item-run.ts'
-import { isOffline } from '../obstacles.ts'
 import type { RolloutKind } from './kind.ts'
 
 const NOT_NEEDED: ItemProgress = { state: 'skipped', message: createMessage('rollout.item.no-reboot') }

@@ -25,8 +25,9 @@ import { isNoOpPlan } from '../../../fleet/state/no-op-plan.ts'
 import type { ClusterRow } from '../../../store/clusters.ts'
 import { planView } from '../../../clusters/plans/plan-view.ts'
 import { observeHealth } from '../observe-health.ts'
-import { isOffline, postponedIfOffline } from '../obstacles.ts'
+import { postponedIfOffline } from '../obstacles.ts'
 import { applyParamsOf, digestOf, specDigestOf, type SpecOutline, type SpecParams } from './params.ts'
+import { isOffline } from '../../../fleet/state/fleet-state.ts'
 
 type Errors = SpecParams['errors']
 
@@ -158,11 +159,11 @@ export const planSpecs = async (
   rollout: Rollout,
   specs: readonly RolloutSpec[],
 ): Promise<readonly RolloutItem[]> => {
-  let turn: Promise<void> = Promise.resolve()
+  let previous: Promise<void> = Promise.resolve()
   return Promise.all(
     specs.map(async (spec) => {
-      turn = turn.then(() => setImmediate())
-      await turn
+      previous = previous.then(() => setImmediate())
+      await previous
       return planOne(context, rollout, spec)
     }),
   )

@@ -20,7 +20,7 @@ import { hasPendingVersionChange } from '../upgrade/is-upgrade.ts'
 import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './choice.ts'
 
 /** Which hosts to reboot, and how. Without `hosts`, all members. */
-export type RebootWish = RebootOptions & {
+export type RebootSelection = RebootOptions & {
   readonly hosts?: readonly HostId[] | undefined
   /** The members on which the coordinator runs. */
   readonly coordinatorHosts: readonly HostId[]
@@ -90,19 +90,19 @@ const checkServers = (input: PlannerInput, targets: readonly Member[]): readonly
 }
 
 /** A host that the user named must be reachable. Of a whole cluster, it is left out. */
-const checkUnreachable = (input: PlannerInput, { hosts }: RebootWish, member: Member): Finding =>
+const checkUnreachable = (input: PlannerInput, { hosts }: RebootSelection, member: Member): Finding =>
   hostFinding(
     input,
     hosts === undefined ? ['asks', 'finding.reboot.skipped'] : ['fatal', 'finding.reboot.offline'],
     member,
   )
 
-const checkWish = (
+const checkSelection = (
   input: PlannerInput,
-  wish: RebootWish,
+  selection: RebootSelection,
   reachable: readonly Member[],
 ): readonly Finding[] => [
-  ...(wish.inWindow === true && input.spec.upgrade?.window === undefined
+  ...(selection.inWindow === true && input.spec.upgrade?.window === undefined
     ? [finding('fatal', createMessage('finding.reboot.no-window', { cluster: input.spec.cluster }))]
     : []),
   ...reachable
@@ -111,12 +111,17 @@ const checkWish = (
 ]
 
 /** Decides which hosts a reboot concerns and which of them are drained, and explains what that means. */
-export const chooseReboots = (input: PlannerInput, wish: RebootWish): Choice<RequestParams<'reboot'>> => {
-  const chosen = chosenMembers(input, wish.hosts)
+export const chooseReboots = (
+  input: PlannerInput,
+  selection: RebootSelection,
+): Choice<RequestParams<'reboot'>> => {
+  const chosen = chosenMembers(input, selection.hosts)
   const reachable = chosen.filter((member) => isReachable(input, member))
-  const targets = reachable.filter(({ own }) => wish.ifNeeded !== true || own.rebootPending !== undefined)
+  const targets = reachable.filter(
+    ({ own }) => selection.ifNeeded !== true || own.rebootPending !== undefined,
+  )
   const undrained = new Map(targets.map((member) => [member, whyNotDrained(input, member, targets)]))
-  const drains = wish.drain !== false
+  const drains = selection.drain !== false
   return {
     params: {
       hosts: targets.map((member) => ({
@@ -125,19 +130,21 @@ export const chooseReboots = (input: PlannerInput, wish: RebootWish): Choice<Req
         evicts: drains && undrained.get(member) === null,
       })),
       voters: votersOf(input),
-      timeoutMinutes: wish.timeoutMinutes ?? DEFAULT_REBOOT_TIMEOUT_MINUTES,
-      ...(wish.inWindow === true ? { inWindow: true } : {}),
+      timeoutMinutes: selection.timeoutMinutes ?? DEFAULT_REBOOT_TIMEOUT_MINUTES,
+      ...(selection.inWindow === true ? { inWindow: true } : {}),
     },
     findings: [
-      ...checkWish(input, wish, reachable),
-      ...chosen.filter((one) => !isReachable(input, one)).map((one) => checkUnreachable(input, wish, one)),
+      ...checkSelection(input, selection, reachable),
+      ...chosen
+        .filter((one) => !isReachable(input, one))
+        .map((one) => checkUnreachable(input, selection, one)),
       ...checkServers(input, targets),
       ...targets.flatMap((member) => checkHost(input, member)),
       ...[...undrained].flatMap(([member, why]) =>
         drains && why !== null ? [hostFinding(input, ['note', why], member)] : [],
       ),
       ...targets
-        .filter(({ id }) => wish.coordinatorHosts.includes(id))
+        .filter(({ id }) => selection.coordinatorHosts.includes(id))
         .map((member) => hostFinding(input, ['note', 'finding.reboot.coordinator'], member)),
     ],
   }

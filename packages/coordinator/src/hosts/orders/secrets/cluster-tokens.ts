@@ -4,6 +4,8 @@ import type { Context } from '../../../fleet/context.ts'
 import { readSecret, readSecretIds, secretId } from '../../../store/secrets.ts'
 import { tokenSecretName } from './order-secret.ts'
 
+type Deps = Pick<Context, 'db' | 'keys'>
+
 const TOKENS = ['server-token', 'agent-token'] as const
 
 /**
@@ -46,21 +48,35 @@ export const nextRotationRevision = async (
 ): Promise<number> =>
   Math.max(resolved.rotated?.[what] ?? 0, ...(await storedTokenRevisions(context, cluster, what))) + 1
 
+/** Returns the revision of the cluster's stored server token that has this fingerprint, or null. */
+const findServerToken = async (
+  context: Deps,
+  cluster: string,
+  fingerprint: string,
+): Promise<number | null> => {
+  for (const revision of await storedTokenRevisions(context, cluster, 'server-token')) {
+    const id = secretId(cluster, tokenSecretName('server-token', revision))
+    if (serverTokenFingerprint(await readSecret(context.db, id, context.keys.kek)) === fingerprint)
+      return revision
+  }
+  return null
+}
+
+export const hasServerToken = async (context: Deps, cluster: string, fingerprint: string): Promise<boolean> =>
+  (await findServerToken(context, cluster, fingerprint)) !== null
+
 /**
  * Returns the resolved config with the server token that decrypts a snapshot, because restoring to before a
  * rotation also restores the old token. Unchanged if no stored token matches.
  */
 export const withSnapshotToken = async (
-  context: Pick<Context, 'db' | 'keys'>,
+  context: Deps,
   cluster: string,
-  { resolved, print: fingerprint }: { readonly resolved: ResolvedConfig; readonly print: string },
+  { resolved, fingerprint }: { readonly resolved: ResolvedConfig; readonly fingerprint: string },
 ): Promise<ResolvedConfig> => {
-  const all = await storedTokenRevisions(context, cluster, 'server-token')
-  if (all.length < 2) return resolved
-  for (const revision of all) {
-    const id = secretId(cluster, tokenSecretName('server-token', revision))
-    if (serverTokenFingerprint(await readSecret(context.db, id, context.keys.kek)) === fingerprint)
-      return { ...resolved, rotated: { ...resolved.rotated, 'server-token': revision } }
-  }
-  return resolved
+  if ((await storedTokenRevisions(context, cluster, 'server-token')).length < 2) return resolved
+  const revision = await findServerToken(context, cluster, fingerprint)
+  return revision === null
+    ? resolved
+    : { ...resolved, rotated: { ...resolved.rotated, 'server-token': revision } }
 }

@@ -1,9 +1,8 @@
 import { type Message, createMessage } from '@drover/protocol'
-import { serverTokenFingerprint } from '@drover/protocol/node'
 import type { Context } from '../../../fleet/context.ts'
 import { memoizeByIdentity } from '../../../system/memoize.ts'
 import type { ClusterRow } from '../../../store/clusters.ts'
-import { hasSecret, readSecret, secretId } from '../../../store/secrets.ts'
+import { hasSecret, secretId } from '../../../store/secrets.ts'
 import {
   type NamedClusterConfig,
   serverNeedingAgentUpdate,
@@ -11,8 +10,9 @@ import {
   hostsWithClusterTokens,
   withReportedRotations,
 } from '../../../fleet/state/token-holders.ts'
-import { storedTokenRevisions } from './cluster-tokens.ts'
 import { tokenSecretName } from './order-secret.ts'
+import { hostNameOf } from '../../../fleet/state/host-name.ts'
+import { hasServerToken } from './cluster-tokens.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys'>
 
@@ -40,20 +40,6 @@ const hasRevisions = async (
   // Check that the host has no newer rotation than the config. The server token is ignored, because a
   // snapshot restore can legitimately take the config back to an older one.
   return withReportedRotations(cluster.resolved, [{ ...held, 'server-token': 0 }]) === cluster.resolved
-}
-
-/** True if one of a cluster's stored server tokens has this fingerprint. */
-export const hasServerToken = async (
-  context: Deps,
-  cluster: string,
-  fingerprint: string,
-): Promise<boolean> => {
-  for (const revision of await storedTokenRevisions(context, cluster, 'server-token')) {
-    const id = secretId(cluster, tokenSecretName('server-token', revision))
-    if (serverTokenFingerprint(await readSecret(context.db, id, context.keys.kek)) === fingerprint)
-      return true
-  }
-  return false
 }
 
 /**
@@ -117,6 +103,6 @@ export const explainUnknownToken = ({ state }: Deps, named: NamedClusterConfig, 
   const read = state.recovery.tokenReads.get(named.name)
   if (read === undefined || read.result === null || read.result === 'taken')
     return createMessage('finding.tokens-unknown', args)
-  const server = state.hosts.get(read.host)?.name ?? read.host
+  const server = hostNameOf(state, read.host)
   return createMessage('finding.tokens-unreadable', { ...args, server, message: read.result.error })
 }

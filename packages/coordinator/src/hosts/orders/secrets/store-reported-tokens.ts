@@ -10,6 +10,7 @@ import { withReportedRotations } from '../../../fleet/state/token-holders.ts'
 import { unsealReportedTokens } from './adopted-tokens.ts'
 import { storedTokenRevisions } from './cluster-tokens.ts'
 import { tokenSecretName } from './order-secret.ts'
+import { hostNameOf } from '../../../fleet/state/host-name.ts'
 
 type Deps = CommitDeps & Pick<Context, 'keys' | 'log'>
 
@@ -45,7 +46,7 @@ const changesFor = async (context: Deps, order: OrderRow): Promise<Changes | nul
   const { held } = result.data
   const rows = (kind: string, value: string): Promise<SecretRow[]> =>
     rowsFor(context, cluster.name, { kind, revision: held[kind] ?? 0, value })
-  const host = context.state.hosts.get(order.host)?.name ?? order.host
+  const host = hostNameOf(context.state, order.host)
   const message = createMessage('recovery.tokens-taken', { cluster: cluster.name, host })
   return {
     replacedSecrets: [
