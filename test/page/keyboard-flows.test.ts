@@ -20,7 +20,7 @@ import {
   waitForEditorText,
 } from '../kit/page/browser.ts'
 import { COMMENTED_SPEC, WebPageFixture, webPageClusterSpec } from '../kit/page/page-site.ts'
-import { startRebootRollout } from '../../packages/coordinator/src/automation/rollouts/start-reboot-rollout.ts'
+import { startRebootRollout } from '../../packages/coordinator/src/automation/rollouts/kinds/reboot.ts'
 
 const THREE = webPageClusterSpec('node-1', 'node-2', 'node-3')
 

@@ -1,5 +1,5 @@
 import { parseSpec } from '@drover/protocol/spec'
-import { refreshInventories } from '../../../packages/coordinator/src/clusters/plans/refresh-inventory.ts'
+import { refreshInventories } from '../../../packages/coordinator/src/clusters/plans/refresh-hosts.ts'
 import { createPlan } from '../../../packages/coordinator/src/clusters/plans/create-plan.ts'
 import { planClusterDeletion } from '../../../packages/coordinator/src/clusters/requests/requests.ts'
 import type { ClusterRow } from '../../../packages/coordinator/src/store/clusters.ts'

@@ -18,7 +18,7 @@ import { clusterOfHost, isHostOnline } from '../fleet/state/fleet-state.ts'
 import { handleQueryResponse } from '../hosts/queries/query-host.ts'
 import { createNodeListAssembler, type NodeListAssembler } from '../hosts/sessions/node-list-assembler.ts'
 import { handleOrderReport } from '../hosts/orders/handle-order-report.ts'
-import { isSameFacts } from '../hosts/sessions/same-facts.ts'
+import { isSameFacts } from '../hosts/sessions/facts-decoder.ts'
 import type { QueryResponseType } from '../fleet/pending-queries.ts'
 
 type Deps = ChangeDeps &

@@ -9,7 +9,7 @@ import { limitConnections } from '../api/middleware/connection-limits.ts'
 import { API_LIMITS, type ApiLimits } from '../api/middleware/limits.ts'
 import type { Api } from '../api/types.ts'
 import { buildApp } from '../api/app.ts'
-import { removePartialUploads } from '../hosts/releases/partial-uploads.ts'
+import { removePartialUploads } from '../hosts/releases/artifact-cache.ts'
 import type { Context } from '../fleet/context.ts'
 import { createContext, type StartOptions } from './startup/create-context.ts'
 import { createHostAdmission } from '../hosts/enrolment/admit-host.ts'
@@ -24,7 +24,7 @@ import { createWebTlsTask } from '../api/web-tls/reload-task.ts'
 import { startTasks } from '../fleet/task-runner.ts'
 import { createWebListener } from '../api/web-tls/listener.ts'
 import { createFactsDecoder } from '../hosts/sessions/facts-decoder.ts'
-import { createNodesDecoder } from '../hosts/sessions/nodes-decoder.ts'
+import { createNodesDecoder } from '../hosts/sessions/node-list-assembler.ts'
 
 /** A running coordinator. `port` is the port that it actually listens on. */
 export type RunningCoordinator = {

@@ -7,8 +7,8 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { RunRow } from '../store/runs.ts'
 import { clearFirewallTrials } from '../fleet/state/firewall-trial.ts'
 import { hostByName, memberIdsIn } from '../fleet/state/fleet-state.ts'
-import { requestInventoryRefresh } from '../hosts/orders/request-inventory.ts'
-import { supersedeQueuedOrders } from '../hosts/orders/supersede-orders.ts'
+import { requestInventoryRefresh } from '../hosts/queries/request-reports.ts'
+import { supersedeQueuedOrders } from '../hosts/orders/dispatch.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 

@@ -13,8 +13,8 @@ import type { HostRow } from '../store/hosts.ts'
 import { readArtifacts } from '../store/artifacts.ts'
 import { clusterOfHost, hostByName, type FleetState } from '../fleet/state/fleet-state.ts'
 import { binaryHashFromChecksums, cachedHash } from '../hosts/releases/find-artifacts.ts'
-import { refreshInventories } from './plans/refresh-inventory.ts'
-import { requireHost } from '../fleet/require-host.ts'
+import { refreshInventories } from './plans/refresh-hosts.ts'
+import { requireHost } from '../fleet/state/host-name.ts'
 
 type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 

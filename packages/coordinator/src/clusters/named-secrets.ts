@@ -1,6 +1,7 @@
 import { type ApiRole, DroverError, formatNameList, hasPermission } from '@drover/protocol'
 import { fromUtf8, utf8 } from '@drover/protocol/node'
 import type { SecretResponse, SetSecretResponse } from '@drover/protocol/secrets'
+import { type SecretUse, secretUsesOf } from '@drover/protocol/spec'
 import { trackDiskFull } from '../fleet/commit.ts'
 import type { Context } from '../fleet/context.ts'
 import { highestReportedRevision } from '../fleet/state/secret-revisions.ts'
@@ -12,8 +13,39 @@ import {
   type StoredSecret,
 } from '../store/cluster-secrets.ts'
 import { encryptSecret, readSecret } from '../store/secrets.ts'
-import { approvedUsesOf, secretView } from './secret-view.ts'
 import { RECORD_NAMES } from '../fleet/revocations.ts'
+import type { FleetState } from '../fleet/state/fleet-state.ts'
+
+type Clusters = Pick<FleetState, 'clusters'>
+
+/** The parts of a cluster's approved spec that refer to a secret. */
+const approvedUsesOf = (
+  { clusters }: Clusters,
+  { cluster, name }: { readonly cluster: string; readonly name: string },
+): readonly SecretUse[] => {
+  const spec = clusters.get(cluster)?.spec
+  return spec === undefined ? [] : secretUsesOf(spec).filter((use) => use.name === name)
+}
+
+const secretView = (state: Clusters, secret: Omit<StoredSecret, 'bytes'>): SecretResponse => {
+  const { cluster, name, revision, setAt } = secret
+  const approved = new Map(Object.entries(state.clusters.get(cluster)?.resolved.secrets ?? {}))
+  return {
+    cluster,
+    name,
+    revision,
+    approvedRevision: approved.get(name) ?? null,
+    setAt,
+    usedBy: approvedUsesOf(state, secret).map(({ by }) => by),
+    clusterExists: state.clusters.has(cluster),
+  }
+}
+
+/** Shows the newest revision of each secret. `stored` has the newest revisions first. */
+export const secretListView = (state: Clusters, stored: readonly StoredSecret[]): SecretResponse[] =>
+  [...new Map(stored.toReversed().map((one) => [`${one.cluster} ${one.name}`, one]))]
+    .toSorted(([a], [b]) => a.localeCompare(b))
+    .map(([, secret]) => secretView(state, secret))
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'now' | 'withLock' | 'removals'>
 type SecretKey = { readonly cluster: string; readonly name: string }

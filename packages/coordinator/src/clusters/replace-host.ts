@@ -1,19 +1,21 @@
 import { isDeepStrictEqual } from 'node:util'
-import { DroverError, type HostId, type LostHost, createMessage } from '@drover/protocol'
+import { createMessage, DroverError, type HostId, type LostHost } from '@drover/protocol'
 import { moveHostSettings, replaceHostInSpec } from '@drover/protocol/spec'
 import type { Context, OperationDeps } from '../fleet/context.ts'
 import { finding } from '../core/planner/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { clusterOfHost } from '../fleet/state/fleet-state.ts'
-import { waitForLeftoverOrders } from '../hosts/orders/wait-for-orders.ts'
-import { refreshHostsForSpec } from './plans/refresh-inventory.ts'
-import { type PlanRequest, createPlan, type StoredPlan } from './plans/create-plan.ts'
+import { assertNoActiveRun, waitForLeftoverOrders } from './requests/plan-request.ts'
+import { refreshHostsForSpec } from './plans/refresh-hosts.ts'
+import { createPlan, type PlanRequest, type StoredPlan } from './plans/create-plan.ts'
 import { measureRoundTrips } from './plans/measure-round-trips.ts'
-import { confirmedNodeLookup, newestServerReportAt } from '../fleet/state/confirmed-node.ts'
+import {
+  confirmedNodeLookup,
+  livenessSeenByCluster,
+  newestServerReportAt,
+} from '../fleet/state/confirmed-node.ts'
 import { observedClusterOf } from '../fleet/state/planner-view.ts'
-import { livenessSeenByCluster } from '../fleet/state/peer-liveness.ts'
-import { assertNoActiveRun } from './requests/plan-request.ts'
 
 /** Options for replacing a lost host. `other` names the replacement, for specs that list their hosts by name. */
 export type ReplaceHostOptions = Omit<PlanRequest, 'spec'> & {

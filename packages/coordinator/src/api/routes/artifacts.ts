@@ -13,11 +13,10 @@ import {
   textDigest,
 } from '@drover/protocol'
 import { openAgentFile } from '../../hosts/agent-updates/releases.ts'
-import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/partial-uploads.ts'
-import { isInCache } from '../../hosts/releases/missing-artifacts.ts'
+import { isInCache, PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/artifact-cache.ts'
 import { desiredManifests } from '../../core/planner/addons/index.ts'
 import { findSpecFile } from '../../core/planner/desired-state/spec-files.ts'
-import { RESERVED_DISK_BYTES, describeSpaceShortage } from '../../system/free-space.ts'
+import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import { deleteArtifact, readArtifacts, writeArtifact } from '../../store/artifacts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'

@@ -4,7 +4,7 @@ import { verifyOrderTicket } from '../../hosts/orders/secrets/transfer-ticket.ts
 import { backupHostsView, setBackupHosts } from '../../backups/host-copies/backup-hosts.ts'
 import { localArchives } from '../../fleet/state/archives.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { stepParamsOf } from '../../fleet/state/order-step-params.ts'
+import { stepParamsOf } from '../../fleet/state/orders.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import type { Handlers } from '../types.ts'
 

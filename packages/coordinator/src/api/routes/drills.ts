@@ -3,7 +3,7 @@ import { DroverError } from '@drover/protocol'
 import { verifyTransferTicket } from '../../hosts/orders/secrets/transfer-ticket.ts'
 import { requestDrill } from '../../backups/drills/drill-task.ts'
 import { streamSnapshot } from '../../backups/drills/open-backup.ts'
-import { createDrillReader, runningDrillView } from '../../backups/drills/status.ts'
+import { createDrillReader, runningDrillView } from '../../backups/drills/schedule.ts'
 import type { Handlers } from '../types.ts'
 import { requireCluster } from './helpers/lookups.ts'
 

@@ -1,6 +1,6 @@
 import { FINDINGS } from '@drover/protocol'
 import { findCoordinatorFindings, findStoppedRollouts } from '../../health/findings/coordinator-findings.ts'
-import { findingView } from '../../clusters/plans/waits-and-findings.ts'
+import { findingView } from '../../clusters/plans/plan-view.ts'
 import type { Handlers } from '../types.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { requireHost } from '../../fleet/require-host.ts'
+import { requireHost } from '../../fleet/state/host-name.ts'
 import { labelHost } from '../../clusters/label-host.ts'
 import type { Handlers } from '../types.ts'
 

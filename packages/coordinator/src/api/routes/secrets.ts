@@ -1,6 +1,5 @@
-import { deleteNamedSecret, setNamedSecret } from '../../clusters/named-secrets.ts'
+import { deleteNamedSecret, secretListView, setNamedSecret } from '../../clusters/named-secrets.ts'
 import { readClusterSecrets } from '../../store/cluster-secrets.ts'
-import { secretListView } from '../../clusters/secret-view.ts'
 import type { Handlers } from '../types.ts'
 
 export const secretHandlers: Handlers<'secret'> = {

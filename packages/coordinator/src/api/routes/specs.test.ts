@@ -2,7 +2,7 @@ import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
-import { findUpgradeChoices } from '../../hosts/releases/upgrade-choices.ts'
+import { findUpgradeChoices } from '../../hosts/releases/newest-releases.ts'
 
 const fixture = useSite()
 

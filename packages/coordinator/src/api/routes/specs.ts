@@ -1,4 +1,4 @@
-import { findUpgradeChoices } from '../../hosts/releases/upgrade-choices.ts'
+import { findUpgradeChoices } from '../../hosts/releases/newest-releases.ts'
 import type { Handlers } from '../types.ts'
 import { requireCluster } from './helpers/lookups.ts'
 

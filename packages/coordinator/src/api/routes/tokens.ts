@@ -13,7 +13,7 @@ import {
 import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
 import { revokeToken } from './helpers/revoke-token.ts'
 import type { Handlers } from '../types.ts'
-import { requireHost } from '../../fleet/require-host.ts'
+import { requireHost } from '../../fleet/state/host-name.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 
 // These patterns match curl's exit code, a comma and its message. `is_temporary` in deploy/install.sh has the

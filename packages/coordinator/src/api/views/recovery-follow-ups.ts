@@ -1,7 +1,7 @@
 import { Capability, compareNames, type CoordinatorRecovery, quorumOf, remedyFor } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { suggestRestoreHost } from '../../backups/snapshots/restore-candidates.ts'
-import { isInCache, missingArtifactMessage } from '../../hosts/releases/missing-artifacts.ts'
+import { isInCache, missingArtifactMessage } from '../../hosts/releases/artifact-cache.ts'
 import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'

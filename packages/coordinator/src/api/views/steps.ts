@@ -8,7 +8,7 @@ import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { describeStep } from '../../clusters/plans/plan-view.ts'
-import { stepParamsOf } from '../../fleet/state/order-step-params.ts'
+import { stepParamsOf } from '../../fleet/state/orders.ts'
 
 type Steps = RunResponse['orders']
 

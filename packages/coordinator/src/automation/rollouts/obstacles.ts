@@ -4,7 +4,7 @@ import type { Context } from '../../fleet/context.ts'
 import type { Obstacle, RolloutItem } from '../../core/rollouts/rollout.ts'
 import { type FleetState, isOffline, serverIdsIn } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { workingRunOf } from '../../fleet/state/upgrade-window.ts'
+import { workingRunOf } from '../../fleet/state/run-progress.ts'
 
 type Deps = Pick<Context, 'state' | 'now' | 'startedAt'>
 

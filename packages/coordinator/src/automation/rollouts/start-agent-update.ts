@@ -24,6 +24,8 @@ import { outdatedHostsOf, targetOf, type UpdateParams } from './kinds/agent-upda
 import { updateRollout } from './save-rollout.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 import type { SettingValue } from '../../store/setting-table.ts'
+import { createRekeyer } from '../../hosts/agent-updates/rekey-hosts.ts'
+import type { Task } from '../../fleet/task.ts'
 
 /** Hosts that are in no cluster form items of this size, so that they have waves too. */
 const UNASSIGNED_PER_ITEM = 50
@@ -182,3 +184,22 @@ export const applyUpdatePolicy = async (context: Context): Promise<void> => {
   const { id } = await startRollout(context, params, { hosts, by: 'policy for agent updates' })
   await changeAgentUpdates(context, () => ({ rollout: id }))
 }
+
+export const createAgentUpdateTasks = (): readonly Task[] => [
+  {
+    name: 'update-agents',
+    summary: 'With the policy auto, rolls the signed Drover agent out to the hosts that lack it',
+    everyMs: 10_000,
+    heldAfterRestore: true,
+    heldWhenSuperseded: true,
+    run: applyUpdatePolicy,
+  },
+  {
+    name: 'rotate-release-key',
+    summary: 'Passes a rotation of the release key on to the hosts',
+    everyMs: 5_000,
+    heldAfterRestore: true,
+    heldWhenSuperseded: true,
+    run: createRekeyer(),
+  },
+]

@@ -1,7 +1,10 @@
 import type { ClusterSpec, Ms, Time } from '@drover/protocol'
-import type { DrillResult, SignedManifest } from '@drover/protocol/backups'
+import type { ClusterDrills, DrillResult, RunningDrill, SignedManifest } from '@drover/protocol/backups'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import type { ActiveDrill } from '../../fleet/state/drills.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { backupsByCluster, locationNameOf } from './sources.ts'
 
 const HOUR_MS = 3_600_000
 const RETRY_MS = { failed: 6 * HOUR_MS, skipped: 24 * HOUR_MS, passed: Infinity } as const
@@ -34,4 +37,44 @@ export const drillDueAt = (
   const first = Math.min(drills.firstBackupAt.get(uid) ?? now, ...made)
   drills.firstBackupAt.set(uid, first)
   return first + HOUR_MS
+}
+
+/** Names a drill, and the copy that it tests. */
+export const drillSubjectOf = ({ id, source }: ActiveDrill): Omit<RunningDrill, 'progress'> => ({
+  id,
+  backup: source.backup.manifest.id,
+  snapshot: source.snapshot.name,
+  takenAt: source.snapshot.at,
+  location: locationNameOf(source),
+})
+
+const progressOf = (state: FleetState, drill: ActiveDrill): string => {
+  if (drill.startedAt === null) return 'waiting to start'
+  const order = state.orders.get(drill.order ?? '')
+  if (order === undefined) return `checking the backup from ${locationNameOf(drill.source)}`
+  const detail = 'detail' in order.state && order.state.detail !== '' ? order.state.detail : 'working'
+  return `${hostNameOf(state, order.host)}: ${detail}`
+}
+
+export const runningDrillView = (state: FleetState, drill: ActiveDrill): RunningDrill => ({
+  ...drillSubjectOf(drill),
+  progress: progressOf(state, drill),
+})
+
+/**
+ * Returns a function that reads the state of a cluster's drills. Create one for a pass over all clusters,
+ * because it indexes the fleet's backups once.
+ */
+export const createDrillReader = (state: FleetState, now: Time): ((cluster: ClusterRow) => ClusterDrills) => {
+  const backups: ReadonlyMap<string, readonly SignedManifest[]> = backupsByCluster(state)
+  return (cluster) => {
+    const [active, record] = [state.drills.active.get(cluster.uid), state.drills.records.get(cluster.uid)]
+    return {
+      cluster: cluster.spec.cluster,
+      running: active === undefined ? null : runningDrillView(state, active),
+      last: record?.last ?? null,
+      lastProved: record?.lastProved ?? null,
+      dueAt: drillDueAt(state, cluster, { backups: backups.get(cluster.uid) ?? [], now }),
+    }
+  }
 }

@@ -18,7 +18,7 @@ import {
   recordProblem,
 } from '../../fleet/state/host-copies.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { stepParamsOf } from '../../fleet/state/order-step-params.ts'
+import { stepParamsOf } from '../../fleet/state/orders.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { findOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
 import type { OrderState } from '../../core/run/order.ts'

@@ -10,7 +10,7 @@ import {
   removeUnfinishedArchives,
   streamFile,
 } from '../archives/archive-files.ts'
-import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/partial-uploads.ts'
+import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/artifact-cache.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import {
   type BackupFolder,

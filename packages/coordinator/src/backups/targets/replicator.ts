@@ -1,7 +1,7 @@
 import { DroverError } from '@drover/protocol'
 import { backupSeriesOf, type BackupTarget } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
-import { confirmActive } from '../../fleet/leadership/confirm-active.ts'
+import { confirmActive } from '../../fleet/leadership/epochs.ts'
 import { type LocalArchive, localArchives } from '../../fleet/state/archives.ts'
 import { openOwnBackups, type OwnBackups } from './own-backups.ts'
 import { selectUploads } from './select-copies.ts'

@@ -13,7 +13,7 @@ import { isDisruptive } from '../../core/planner/actions/action.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import { type FleetState, isCloned, isHostOnline, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import { isFullByReport } from '../../fleet/state/etcd-reports.ts'
-import { isRunStalled } from '../run-stalled.ts'
+import { isRunStalled } from '../../fleet/state/run-progress.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 

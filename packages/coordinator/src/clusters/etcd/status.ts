@@ -11,7 +11,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { readEtcdCluster, usesEtcd } from './read-cluster.ts'
 import { findDefragBlocker, refusalOf } from './run-defrag.ts'
 import { activeRunOf } from '../../fleet/state/fleet-state.ts'
-import { requestFacts } from '../../hosts/orders/request-inventory.ts'
+import { requestFacts } from '../../hosts/queries/request-reports.ts'
 
 type Deps = QueryDeps & Pick<Context, 'hostWaitTimeoutMs'>
 

@@ -8,7 +8,7 @@ import { processOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
 import { runTask } from '../../fleet/task-runner.ts'
-import { KUBECONFIG_TASK } from './remove-bindings.ts'
+import { KUBECONFIG_TASK } from './revoke.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 
 const PATH = '/api/v1/clusters/home/kubeconfigs'

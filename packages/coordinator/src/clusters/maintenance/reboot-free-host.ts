@@ -2,7 +2,7 @@ import { Capability, createMessage, DroverError, ERRORS, formatMessage, remedyFo
 import type { HostReboot } from '@drover/protocol/maintenance'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context, OrderDeps } from '../../fleet/context.ts'
-import { requireHost } from '../../fleet/require-host.ts'
+import { requireHost } from '../../fleet/state/host-name.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { agentTooOldFinding } from '../../core/planner/agent-too-old.ts'
 import { clusterOfHost, type FleetState, isCloned, isHostOnline } from '../../fleet/state/fleet-state.ts'

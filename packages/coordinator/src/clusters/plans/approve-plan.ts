@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { DroverError, type Plan, type HostId, createMessage } from '@drover/protocol'
+import { createMessage, DroverError, type HostId, type Plan } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { approvalKeyOf } from '../../core/reconciler/check-approval.ts'
@@ -9,24 +9,37 @@ import { becomesSpecRun, type RunKind, type RunOrigin } from '../../core/run/pur
 import { compactRun } from '../../core/run/run.ts'
 import { newClusterUid, newId } from '../../system/ids.ts'
 import type { Changes } from '../../store/changes.ts'
-import type { ClusterRow } from '../../store/clusters.ts'
+import { type ClusterRow, planBaseVersionOf } from '../../store/clusters.ts'
 import { readPlanMetadata } from '../../store/plan-notes.ts'
-import { type PlanRow, readRunIdOfPlan, countPlanSteps, parsePlanRow } from '../../store/plans.ts'
+import { countPlanSteps, parsePlanRow, type PlanRow, readRunIdOfPlan } from '../../store/plans.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { secretId } from '../../store/secrets.ts'
-import { isPlanOutOfDate } from './plan-base.ts'
 import { clearFirewallTrials } from '../../fleet/state/firewall-trial.ts'
-import { clusterOfHost, openRequests } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost, type FleetState, openRequests } from '../../fleet/state/fleet-state.ts'
 import { assertNotSuperseded } from '../../fleet/leadership/supersede.ts'
 import { tokensToGenerate } from './check-plan-tokens.ts'
 import { assertSecretsStored } from './plan-secrets.ts'
 import { hostsInPlan } from './create-plan.ts'
 import { buildPlannerInput } from '../planner-input.ts'
-import { supersedeQueuedOrders } from '../../hosts/orders/supersede-orders.ts'
+import { supersedeQueuedOrders } from '../../hosts/orders/dispatch.ts'
 import { generateSecret } from '../../hosts/orders/secrets/order-secret.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { finding } from '../../core/planner/finding.ts'
+
+/**
+ * Whether another plan for the cluster was approved after this one was created. An approval stores the plan's
+ * whole spec and resolved config, so approving this one would undo the other.
+ */
+export const isPlanOutOfDate = ({ clusters, runs }: FleetState, plan: PlanRow): boolean => {
+  const cluster = clusters.get(plan.cluster)
+  if (plan.base !== null && plan.base !== planBaseVersionOf(cluster)) return true
+  // Compare timestamps only if revisions can't be compared: Drover 0.1.0 stored the plan without one, or the
+  // cluster was created and deleted meanwhile.
+  return (
+    (plan.base === null || cluster === undefined) &&
+    (runs.get(plan.cluster)?.startedAt ?? 0) > plan.created_at
+  )
+}
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log'>
 

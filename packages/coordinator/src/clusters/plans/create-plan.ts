@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto'
 import {
   type ClusterSpec,
+  createMessage,
   type Finding,
+  type HostId,
   type Plan,
   type PlanId,
-  type HostId,
   type PlannerInput,
   type Request,
-  createMessage,
   type ResolvedConfig,
   type View,
 } from '@drover/protocol'
@@ -24,19 +24,22 @@ import type { HostConnection } from '../../core/planner/cluster-state/resolve-in
 import { newId } from '../../system/ids.ts'
 import { isNoOpPlan } from '../../fleet/state/no-op-plan.ts'
 import { withHostIncarnation } from '../../fleet/state/host-incarnation.ts'
-import { planBaseVersionOf, type ClusterRow } from '../../store/clusters.ts'
-import { DRY_RUN, encodePlan, type PlanRow, insertPlan } from '../../store/plans.ts'
+import { type ClusterRow, planBaseVersionOf } from '../../store/clusters.ts'
+import { DRY_RUN, encodePlan, insertPlan, type PlanRow } from '../../store/plans.ts'
 import { memberIdsIn, openOrders } from '../../fleet/state/fleet-state.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { withHostReportedCounters, withTokenFindings } from './check-plan-tokens.ts'
 import { withSecretFindings, withSecretRevisions } from './plan-secrets.ts'
-import { findArtifacts } from '../../hosts/releases/find-artifacts.ts'
+import {
+  findArtifacts,
+  findUnlistedBinaries,
+  unlistedBinaryFinding,
+} from '../../hosts/releases/find-artifacts.ts'
 import { buildPlannerInput } from '../planner-input.ts'
 import { forgetPendingPlans } from '../../fleet/state/pending-plans.ts'
 import { secretsRolledBackBy } from '../../fleet/state/secret-revisions.ts'
 import { findRenderingChanges } from '../../core/planner/addons/changed-values.ts'
-import { findUnlistedBinaries, unlistedBinaryFinding } from '../../hosts/releases/unlisted-binaries.ts'
 
 /** A plan's database row and its parsed content. */
 export type StoredPlan = { readonly row: PlanRow; readonly plan: Plan }

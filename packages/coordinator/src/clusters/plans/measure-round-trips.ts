@@ -1,17 +1,42 @@
 import {
   type ClusterSpec,
   datastoreOf,
-  type ToAgentBody,
   type HostId,
   type ResolvedConfig,
+  type ToAgentBody,
+  type ToCoordinatorBody,
 } from '@drover/protocol'
 import { SERVER_RTT_LIMITS_MS } from '../../core/planner/resolve/check-server-set.ts'
 import { type HostScope, previewResolvedConfig } from './create-plan.ts'
 import { withTargetRoles } from '../../core/planner/cluster-state/role-changes.ts'
-import { recordRoundTrips } from '../reconciler/record-round-trips.ts'
-import type { OperationDeps } from '../../fleet/context.ts'
+import type { CommitDeps, OperationDeps } from '../../fleet/context.ts'
 import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
 import { probePorts } from '../../hosts/queries/query-host.ts'
+import { commit } from '../../fleet/commit.ts'
+import type { HostRow } from '../../store/hosts.ts'
+
+type Results = ToCoordinatorBody<'probed'>['results']
+
+/**
+ * Stores in a host's inventory how long its connections to other hosts took. The shortest connect time to a
+ * host is the best estimate of the round-trip time.
+ */
+export const recordRoundTrips = async (
+  context: CommitDeps,
+  from: HostId,
+  results: Results,
+): Promise<void> => {
+  const row = context.state.hosts.get(from)
+  const times = new Map<HostId, number>()
+  for (const { host, connectUs } of results)
+    if (connectUs !== null) times.set(host, Math.min(connectUs, times.get(host) ?? connectUs))
+  if (row === undefined || times.size === 0) return
+  const updated: HostRow = {
+    ...row,
+    inventory: { ...row.inventory, rttUs: { ...row.inventory.rttUs, ...Object.fromEntries(times) } },
+  }
+  await commit(context, { hosts: [updated] })
+}
 
 /**
  * The ports used to time a TCP connect. SSH is open nearly everywhere, and a closed port responds just as

@@ -1,11 +1,11 @@
 import type { HostId, ResolvedConfig } from '@drover/protocol'
-import { waitForLeftoverOrders } from '../../hosts/orders/wait-for-orders.ts'
+import { waitForLeftoverOrders } from '../requests/plan-request.ts'
 import { findBlockedJoins } from '../../hosts/queries/check-network.ts'
 import { type SubmittedSpec, writeSpecText } from '../../store/plan-notes.ts'
 import { createPlan, type PlanRequest, previewResolvedConfig, type StoredPlan } from './create-plan.ts'
 import { findAddressConflicts } from './find-address-conflicts.ts'
 import { measureRoundTrips } from './measure-round-trips.ts'
-import { refreshHostsForSpec } from './refresh-inventory.ts'
+import { refreshHostsForSpec } from './refresh-hosts.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
 

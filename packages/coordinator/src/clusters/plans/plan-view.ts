@@ -1,18 +1,52 @@
 import {
-  type Plan,
-  type PlanResponse,
-  type PlannedAction,
+  compareNames,
+  type Finding,
+  type FindingResponseSchema,
   type Message,
-  STEPS,
+  type Plan,
+  type PlannedAction,
+  type PlanResponse,
   type StepDefinition,
+  STEPS,
+  type Wait,
+  type WaitResponse,
 } from '@drover/protocol'
+import type * as z from 'zod'
 import { targetRolesOf } from '../../core/planner/cluster-state/role-changes.ts'
 import type { PlanRow } from '../../store/plans.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isNoOpPlan } from '../../fleet/state/no-op-plan.ts'
-import { serversFirst } from './servers-first.ts'
-import { findingView, waitView } from './waits-and-findings.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
+
+/** Converts a condition that a run is waiting for to its API response, replacing host IDs with names. */
+export const waitView = (
+  state: FleetState,
+  wait: Omit<Wait, 'kind'>,
+  since: number | null,
+): WaitResponse => ({
+  key: wait.key,
+  reason: { ...wait.reason, args: { ...wait.reason.args } },
+  on: wait.on.map((id) => hostNameOf(state, id)),
+  endsWhen: { ...wait.endsWhen, args: { ...wait.endsWhen.args } },
+  limitMs: wait.limit,
+  atLimit: 'ask',
+  since,
+})
+
+/** Converts a finding to its API response, replacing host IDs with names. */
+export const findingView = (state: FleetState, finding: Finding): z.infer<typeof FindingResponseSchema> => ({
+  level: finding.level,
+  said: { ...finding.said, args: { ...finding.said.args } },
+  on: finding.on.map((id) => hostNameOf(state, id)),
+})
+
+type Member = { readonly host: string; readonly role: 'server' | 'agent' }
+
+const rank = { server: 0, agent: 1 } as const
+
+/** Sorts members for display: servers first, then by name, comparing numbers in names by value. */
+export const serversFirst = (a: Member, b: Member): number =>
+  rank[a.role] - rank[b.role] || compareNames(a.host, b.host)
 
 /** Converts a stored plan to its API response. */
 export const planView = (

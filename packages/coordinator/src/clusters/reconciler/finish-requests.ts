@@ -8,9 +8,9 @@ import type { Changes } from '../../store/changes.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
 import { memberIdsIn, openRequests } from '../../fleet/state/fleet-state.ts'
-import { requestInventoryRefresh } from '../../hosts/orders/request-inventory.ts'
+import { requestInventoryRefresh } from '../../hosts/queries/request-reports.ts'
 import { closeRequest, type ClosedRequest } from '../../store/requests.ts'
-import { describeOsUpdateOutcome } from '../maintenance/describe-os-update.ts'
+import { describeOsUpdateOutcome } from '../maintenance/plan-os-update.ts'
 
 type Deps = CommitDeps &
   PlanningDeps &

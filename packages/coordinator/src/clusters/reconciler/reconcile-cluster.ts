@@ -13,12 +13,11 @@ import {
   restoreRequestOf,
 } from '../../core/planner/requests.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
+import { isRunStalled, isWaitingForUpgradeWindow } from '../../fleet/state/run-progress.ts'
 import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
 import type { RunRow } from '../../store/runs.ts'
-import { isRunStalled } from '../run-stalled.ts'
 import { activeRunOf, type FleetState, openRequests } from '../../fleet/state/fleet-state.ts'
-import { requestHealthChecks } from '../../hosts/queries/request-checks.ts'
+import { requestHealthChecks } from '../../hosts/queries/request-reports.ts'
 import { requestFirewallProbes } from './firewall/request-probes.ts'
 import { executePlanningRound } from './execute-round.ts'
 import { reconcileBackups } from './reconcile-backups.ts'
@@ -33,7 +32,7 @@ import { advanceRoleChanges } from '../../core/planner/membership/advance-role-c
 import { withdrawRequest } from '../../store/requests.ts'
 import { type HostRow, readHosts } from '../../store/hosts.ts'
 import { nodesWithoutHost } from '../../fleet/state/hostless-nodes.ts'
-import { removedHostName } from '../../fleet/state/removed-host-name.ts'
+import { removedHostName } from '../../fleet/state/host-name.ts'
 
 /**
  * A host with a k3s that Drover didn't install may have been joined by hand, so Drover must not delete its

@@ -9,12 +9,44 @@ import {
 import { commit } from '../../fleet/commit.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RequestRow } from '../../store/requests.ts'
-import { hostByName, openRequests } from '../../fleet/state/fleet-state.ts'
+import { hostByName, openOrders, openRequests } from '../../fleet/state/fleet-state.ts'
 import { createRequestPlan, type RequestPlanOptions, type StoredPlan } from '../plans/create-plan.ts'
 import type { Context, OperationDeps } from '../../fleet/context.ts'
-import { workingRunOf } from '../../fleet/state/upgrade-window.ts'
-import { requireNoRunningOrders } from '../../hosts/orders/wait-for-orders.ts'
+import { workingRunOf } from '../../fleet/state/run-progress.ts'
 import { newId } from '../../system/ids.ts'
+import { isRunActive } from '../../core/run/run.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { waitUntil } from '../../fleet/wait-until.ts'
+
+type WaitDeps = Pick<Context, 'state' | 'hostWaitTimeoutMs'>
+
+/**
+ * Waits for the steps that a finished run left running on connected hosts, and for those hosts' next reports,
+ * because a plan made earlier would be wrong. Returns false after a few seconds, and true immediately if the
+ * run is still active.
+ */
+export const waitForLeftoverOrders = async (context: WaitDeps, cluster: string): Promise<boolean> => {
+  const run = context.state.runs.get(cluster)
+  if (run === undefined || isRunActive(run)) return true
+  return waitUntil(context, () => stillOpen(context, cluster).length === 0)
+}
+
+/**
+ * Like {@link waitForLeftoverOrders}, but throws if a step is still running. A deletion needs this, because
+ * the step could still put something on a host.
+ */
+export const requireNoRunningOrders = async (context: WaitDeps, cluster: string): Promise<void> => {
+  if (await waitForLeftoverOrders(context, cluster)) return
+  const [order] = stillOpen(context, cluster).filter(({ endedAt }) => endedAt === null)
+  if (order === undefined) return
+  throw new DroverError(
+    'resource.conflict',
+    `${hostNameOf(context.state, order.host)} is still running ${order.kind} from the last run: try again once that has ended (drover status ${cluster})`,
+  )
+}
+
+const stillOpen = ({ state }: WaitDeps, cluster: string): ReturnType<typeof openOrders> =>
+  openOrders(state, cluster).filter(({ host }) => state.live.get(host)?.online === true)
 
 /** A one-time operation to plan. */
 export type RequestToPlan<K extends RequestKind> = Omit<RequestPlanOptions, 'cluster' | 'requests'> & {

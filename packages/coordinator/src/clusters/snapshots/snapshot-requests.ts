@@ -9,18 +9,18 @@ import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { intactBackupOf } from '../../fleet/state/backups.ts'
 import { snapshotsOnHost } from '../../fleet/state/reported-snapshots.ts'
-import { requireNoRunningOrders } from '../../hosts/orders/wait-for-orders.ts'
-import { chooseSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
-import { withSnapshotToken } from '../../hosts/orders/secrets/cluster-tokens.ts'
-import type { PlanRequest, StoredPlan } from '../plans/create-plan.ts'
-import { prepareRestoreOntoHost } from './restore-onto-host.ts'
 import {
   assertNoActiveRun,
   planWhenIdle,
   type RequestToPlan,
+  requireNoRunningOrders,
   requireOfflineMemberId,
   storeAndPlanRequest,
 } from '../requests/plan-request.ts'
+import { chooseSnapshot } from '../../backups/snapshots/choose-snapshot.ts'
+import { withSnapshotToken } from '../../hosts/orders/secrets/cluster-tokens.ts'
+import type { PlanRequest, StoredPlan } from '../plans/create-plan.ts'
+import { prepareRestoreOntoHost } from './restore-onto-host.ts'
 import { findLostServers, restoreFindings, type RestoreOptions } from './restore-findings.ts'
 import { withSnapshotK3sVersion } from './restore-k3s-version.ts'
 import { wantsEncryption } from '../../core/planner/desired-state/secrets-encryption.ts'

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { fsyncPath } from '@drover/protocol/node'
 import { makePrivateFolder, orIfMissing } from '../../backups/snapshots/backup-folders.ts'
-import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/partial-uploads.ts'
+import { PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/artifact-cache.ts'
 import type { Db } from '../../store/db.ts'
 import {
   readSharedChunk,

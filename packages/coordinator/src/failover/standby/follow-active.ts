@@ -8,7 +8,7 @@ import type { Db } from '../../store/db.ts'
 import { connectAsStandby, readCoordinators, writeCoordinator } from '../../store/postgres/coordinators.ts'
 import { type DataDir, readKeyEncryptionKey } from '../../system/data-dir.ts'
 import type { Log } from '../../system/log.ts'
-import { certifyUrls, coordinatorIdOf, detailsOf, type Machine } from './own-record.ts'
+import { certifyUrls, coordinatorIdOf, detailsOf, type Machine } from './known-coordinators.ts'
 
 export type FollowOptions = Machine & {
   readonly url: string

@@ -10,7 +10,7 @@ import { type DataDir, readKeyEncryptionKey, readSettings } from '../../system/d
 import { dataFileError } from '../../system/data-file-error.ts'
 import type { Log } from '../../system/log.ts'
 import { activateNextSigningKey } from '../../system/next-signing-key.ts'
-import { certifyUrls } from './own-record.ts'
+import { certifyUrls } from './known-coordinators.ts'
 
 /** With its keys on an empty database, a coordinator would turn away all of its hosts. */
 const assertNotEmptied = async (db: Db, home: DataDir): Promise<void> => {

@@ -4,8 +4,7 @@ import type { Publisher } from '../shared-files/publisher.ts'
 import { syncSmallFiles } from '../shared-files/small-files.ts'
 import { sendTakeoverInfo } from '../../hosts/sessions/coordinator-addresses.ts'
 import type { Task } from '../../fleet/task.ts'
-import { refreshCoordinators } from './known-coordinators.ts'
-import type { Machine } from './own-record.ts'
+import { type Machine, refreshCoordinators } from './known-coordinators.ts'
 
 const RECONNECTS_PER_RUN = 50
 

@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto'
 import type { Time } from '@drover/protocol'
 import { EPOCHS_PER_TERM, type HelloBody, isLaterTerm, termOf } from '@drover/protocol/wire'
 import type { Context } from '../context.ts'
+import { readSetting } from '../../store/settings.ts'
 
 type Deps = Pick<Context, 'epoch' | 'wallTime'>
 
@@ -32,3 +33,10 @@ export const isPlausibleEpoch = ({ epoch, wallTime }: Deps, seen: number): boole
 /** Whether a host claims to have accepted a coordinator that took over from this one. It may be lying. */
 export const hasSeenLaterTerm = (context: Deps, { maxEpochSeen }: HelloBody): boolean =>
   isLaterTerm(maxEpochSeen, context.epoch) && isPlausibleEpoch(context, maxEpochSeen)
+
+/**
+ * Call it right before deleting something that a successor also uses. The query runs on the connection that
+ * holds the lock, so it fails if this coordinator was frozen or cut off meanwhile.
+ */
+export const confirmActive = async ({ db }: Pick<Context, 'db'>): Promise<void> =>
+  void (await readSetting(db, 'epoch'))

@@ -3,7 +3,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { etcdReportsOf, isReachableByEtcdPeers } from './etcd-reports.ts'
 import { type FleetState, isHostOnline, memberHostsOf } from './fleet-state.ts'
-import type { ObservedCluster } from './planner-view.ts'
+import { type ObservedCluster, observedClusterOf } from './planner-view.ts'
 
 /**
  * A dead host's Node stays Ready for up to this long: 50 s of grace, which start again if the host also ran
@@ -47,4 +47,19 @@ export const confirmedNodeLookup = (
       ? node
       : undefined
   }
+}
+
+/**
+ * Returns how its cluster can tell that a host is alive, even if its Drover agent is unreachable: its Node is
+ * Ready (`node`), or other members reach its etcd (`member`). Null if neither is true.
+ */
+export const livenessSeenByCluster = (
+  state: FleetState,
+  { cluster, host }: { readonly cluster: ClusterRow; readonly host: HostRow },
+  now: number,
+): 'node' | 'member' | null => {
+  if (observedClusterOf(state, cluster).nodeOf(host) === 'ready') return 'node'
+  const reports = etcdReportsOf(state, cluster, now)
+  const own = reports.find((one) => one.host.id === host.id)
+  return own !== undefined && isReachableByEtcdPeers(reports, own.etcd.id) === true ? 'member' : null
 }

@@ -1,6 +1,6 @@
 import { compareNames, type ObservedNode } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { nodeNameOfHost } from './node-name.ts'
+import { nodeNameOfHost } from './host-name.ts'
 import { observedClusterOf } from './planner-view.ts'
 import { memberHostsOf, type FleetState } from './fleet-state.ts'
 

@@ -1,7 +1,7 @@
 import type { HostId, HostView, PlannerInput, Time } from '@drover/protocol'
 import type { HostRow } from '../../store/hosts.ts'
 import { activeRunOf, type FleetState } from './fleet-state.ts'
-import { nodeNameOfHost } from './node-name.ts'
+import { nodeNameOfHost } from './host-name.ts'
 import { observedClusterOf } from './planner-view.ts'
 
 /** Returns the hosts that the cluster's active run has drained since a time. */

@@ -1,8 +1,7 @@
 import type { Context } from '../context.ts'
 import { readPendingPlans } from '../../store/plans.ts'
-import { validCacheEntry } from './cache-entry.ts'
+import { recheckIntervalOf, validCacheEntry } from './cache-entry.ts'
 import type { FleetState } from './fleet-state.ts'
-import { recheckIntervalOf } from './recheck-interval.ts'
 
 /** Call it after a plan or a cluster has been stored. */
 export const forgetPendingPlans = ({ cache }: Pick<FleetState, 'cache'>): void => {

@@ -18,7 +18,7 @@ import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { HostRow, StoredFacts } from '../../store/hosts.ts'
 import { type ClusterCa, clusterCaOf, hostCaPinStatus } from './cluster-ca.ts'
 import { etcdMembershipAt, etcdMemberListOf } from './etcd-member-list.ts'
-import { nodeNameOfHost } from './node-name.ts'
+import { nodeNameOfHost } from './host-name.ts'
 import { hostMeasurementsOf, nodeStateOf } from './measured.ts'
 import {
   clusterOfHost,

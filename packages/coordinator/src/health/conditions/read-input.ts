@@ -19,8 +19,8 @@ import {
   isHostOnline,
   memberHostsOf,
 } from '../../fleet/state/fleet-state.ts'
-import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
-import { nodeNameOfHost } from '../../fleet/state/node-name.ts'
+import { isWaitingForUpgradeWindow } from '../../fleet/state/run-progress.ts'
+import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'

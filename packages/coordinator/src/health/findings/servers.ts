@@ -10,7 +10,7 @@ import {
 import { finding } from '../../core/planner/finding.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { isWaitingForUpgradeWindow } from '../../fleet/state/upgrade-window.ts'
+import { isWaitingForUpgradeWindow } from '../../fleet/state/run-progress.ts'
 import { type FleetState, isHostOnline, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import type { HostRow } from '../../store/hosts.ts'

@@ -1,13 +1,12 @@
-import type { ClusterResponse, HostId, ClusterOverview, Message } from '@drover/protocol'
+import type { ClusterOverview, ClusterResponse, HostId, Message } from '@drover/protocol'
 import { isRunActive } from '../../core/run/run.ts'
 import { describeStep } from '../../clusters/plans/plan-view.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { isClusterOrder } from '../../fleet/state/background-orders.ts'
-import { isCurrentVoter, etcdReportsOf } from '../../fleet/state/etcd-reports.ts'
+import { isClusterOrder, stepParamsOf } from '../../fleet/state/orders.ts'
+import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
 import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
-import { memberHostsOf, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import type { HostMembership } from './host-entry.ts'
-import { stepParamsOf } from '../../fleet/state/order-step-params.ts'
 
 type Member = ClusterResponse['members'][number]
 

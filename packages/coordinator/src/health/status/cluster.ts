@@ -21,12 +21,11 @@ import { addonsView } from './addons.ts'
 import { etcdView } from './etcd.ts'
 import { findRefusedBackupUploads } from '../findings/backups.ts'
 import { schedulesView } from './schedules.ts'
-import { findingView, waitView } from '../../clusters/plans/waits-and-findings.ts'
+import { findingView, waitView, serversFirst } from '../../clusters/plans/plan-view.ts'
 import { findClusterProblems } from '../findings/cluster-findings.ts'
 import { hasFreshReport } from '../../core/planner/cluster-state/freshness.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { firewallView } from './ports.ts'
-import { serversFirst } from '../../clusters/plans/servers-first.ts'
 
 type Member = ClusterResponse['members'][number]
 type ViewInputs = {

@@ -1,10 +1,10 @@
 import type { HelloBody } from '@drover/protocol/wire'
-import { commitHostReport } from '../../fleet/commit.ts'
+import { commit, commitHostReport } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
 import { pauseAfterDatabaseRestore, saveDatabaseRestoreRecord } from '../../fleet/database-restore-hold.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { type Fence, readFence } from '../../store/settings.ts'
-import { hasSeenLaterTerm } from '../../fleet/leadership/epochs.ts'
+import { type Fence, readFence, readSetting } from '../../store/settings.ts'
+import { hasSeenLaterTerm, isPlausibleEpoch } from '../../fleet/leadership/epochs.ts'
 
 type Deps = CommitDeps & Pick<Context, 'epoch' | 'startedAt' | 'log' | 'wallTime'>
 
@@ -64,4 +64,28 @@ export const detectOlderDatabase = async (context: Deps, host: HostRow, hello: H
   await holdOnEvidence(context, { host, hello, hasUnknownOrders: hasLead && host.journalCount <= signed })
   // Raise the stored step count to the host's, so that a later database restore is detected too.
   if (hasLead) await commitHostReport(context, { fences: [{ resource, value: accepted }] })
+}
+
+/**
+ * Records that an active host has seen a higher coordinator start counter (epoch) than ours. Either this
+ * database was restored from a backup, or a second coordinator is running. Our epoch isn't raised here,
+ * because two coordinators would then keep raising theirs in turn. Nor does this coordinator stop, because a
+ * host can report any number.
+ */
+export const recordNewerEpoch = async (
+  context: Omit<Deps, 'startedAt'>,
+  host: HostRow,
+  seen: number,
+): Promise<void> => {
+  const { epoch, log } = context
+  if (host.state !== 'active' || seen <= epoch) return
+  const logFields = { host: host.name, epoch, epochSeen: seen }
+  if (!isPlausibleEpoch(context, seen))
+    return log.error(logFields, "the host reports an epoch implausibly far above this coordinator's: ignored")
+  if (seen > ((await readSetting(context.db, 'epoch-seen')) ?? 0))
+    await commit(context, { settings: [{ key: 'epoch-seen', value: seen }] })
+  log.error(
+    logFields,
+    'the host has seen a later epoch and refuses orders (order.epoch): stop any second coordinator; if this database was restored from a backup, run `drover-coordinator promote`, then restart the service',
+  )
 }

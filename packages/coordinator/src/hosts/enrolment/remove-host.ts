@@ -1,7 +1,7 @@
 import type { HostId } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { removedHostName } from '../../fleet/state/removed-host-name.ts'
+import { removedHostName } from '../../fleet/state/host-name.ts'
 
 /**
  * Returns the row that is kept permanently for a removed host. Its key is refused from then on, and its name

@@ -1,17 +1,37 @@
-import { type ToAgentBody, createMessage } from '@drover/protocol'
+import { createMessage, type ToAgentBody } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import { isOrderStarted, transitionOrder } from '../../core/run/order.ts'
 import type { HubSession } from '../../fleet/hub/index.ts'
 import type { OrderRow } from '../../store/orders.ts'
-import { isClusterOrder } from '../../fleet/state/background-orders.ts'
+import { isClusterOrder } from '../../fleet/state/orders.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
 import { isCloned } from '../../fleet/state/fleet-state.ts'
 import { isSuperseded } from '../../fleet/state/recovery.ts'
 import { encodeOrder } from './create-order.ts'
 import { isFastReporting } from './fast-reporting.ts'
-import { supersedeOrder } from './supersede-orders.ts'
-import type { OrderDeps } from '../../fleet/context.ts'
+import type { Context, OrderDeps } from '../../fleet/context.ts'
+import type { RunRow } from '../../store/runs.ts'
+
+/**
+ * Returns an unstarted order marked as superseded at `now`. `by` is the id of the run or order that replaces
+ * it.
+ */
+const supersedeOrder = (order: OrderRow, by: string, now: number): OrderRow => ({
+  ...order,
+  state: transitionOrder(order.state, { kind: 'superseded', at: now, by }),
+  endedAt: now,
+})
+
+/** Returns a run's unsent orders, marked as superseded by the run `by`. */
+export const supersedeQueuedOrders = (
+  context: Pick<Context, 'state' | 'now'>,
+  run: RunRow,
+  by: string,
+): OrderRow[] =>
+  [...context.state.orders.values()]
+    .filter((order) => order.run === run.id && order.state.kind === 'queued')
+    .map((order) => supersedeOrder(order, by, context.now()))
 
 /**
  * How often, and for how long, a host reports its facts after it gets an order. Hosts report faster during

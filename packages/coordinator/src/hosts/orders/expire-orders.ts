@@ -7,7 +7,7 @@ import { hostsSkippedByRestore } from '../../core/planner/cluster-state/old-memb
 import { orderDeadline } from '../../core/run/order-deadline.ts'
 import { ABANDON_REASONS, type AbandonReason, transitionOrder } from '../../core/run/order.ts'
 import type { OrderRow } from '../../store/orders.ts'
-import { isClusterOrder } from '../../fleet/state/background-orders.ts'
+import { isClusterOrder } from '../../fleet/state/orders.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { approvedRequestsOf, type FleetState } from '../../fleet/state/fleet-state.ts'
 import { sendOrder } from './dispatch.ts'

@@ -1,10 +1,11 @@
 import {
+  createMessage,
+  formatMessage,
   type HostId,
+  isVotingByOwnReport,
+  type Message,
   type OrderReport,
   parseScheduledJobId,
-  formatMessage,
-  createMessage,
-  type Message,
 } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
@@ -13,8 +14,8 @@ import { isOrderEnded, transitionOrder } from '../../core/run/order.ts'
 import { transitionRun } from '../../core/run/run.ts'
 import { adoptedNamedSecrets } from './secrets/adopted-secrets.ts'
 import { adoptedTokenSecrets } from './secrets/adopted-tokens.ts'
-import { type ClosedRequest, closeRequest } from '../../store/requests.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { type ClosedRequest, closeRequest, type RequestRow } from '../../store/requests.ts'
+import { type FleetState, serverIdsIn } from '../../fleet/state/fleet-state.ts'
 import { storeReportedTokens } from './secrets/store-reported-tokens.ts'
 import { stringFieldOf } from '../../system/string-field.ts'
 import { readOwningCluster } from '../../store/cluster-identities.ts'
@@ -22,12 +23,32 @@ import type { OrderRow } from '../../store/orders.ts'
 import { readRun, type RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
-import { isClusterOrder } from '../../fleet/state/background-orders.ts'
+import { isClusterOrder } from '../../fleet/state/orders.ts'
 import { HOST_COPIES_TASK } from '../../fleet/state/host-copies.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
-import { retrySnapshotOnOtherServer } from '../sessions/retry-snapshot.ts'
 import { recordScheduledJob } from '../sessions/record-scheduled-job.ts'
 import { findOrder } from './await-order.ts'
+
+/** Whether a host is online and last reported a healthy, voting etcd member. */
+const canTakeSnapshot = ({ hosts, live }: FleetState, host: HostId): boolean => {
+  const etcd = hosts.get(host)?.facts?.value.facts.etcd ?? null
+  return live.get(host)?.online === true && isVotingByOwnReport(etcd)
+}
+
+/**
+ * Returns the snapshot request with the failed server recorded, so that another server can try. Returns null
+ * if no server is left or the order isn't a failed snapshot request.
+ */
+const retrySnapshotOnOtherServer = (state: FleetState, order: OrderRow): RequestRow | null => {
+  const request = order.request === null ? undefined : state.requests.get(order.request)
+  const { kind } = order.state
+  if (request === undefined || request.kind !== 'snapshot' || (kind !== 'failed' && kind !== 'refused'))
+    return null
+  const failed = [...request.params.failed, order.host]
+  const roles = state.clusters.get(order.cluster)?.resolved.roles ?? {}
+  const hasCandidate = serverIdsIn(roles).some((id) => !failed.includes(id) && canTakeSnapshot(state, id))
+  return hasCandidate ? { ...request, params: { failed } } : null
+}
 
 type Deps = ChangeDeps & Pick<Context, 'keys' | 'log'>
 

@@ -1,20 +1,19 @@
 import {
-  NetworkCheckSchema,
-  PortsResponseSchema,
   formatMessage,
   type HostId,
   type Message,
+  NetworkCheckSchema,
+  PortsResponseSchema,
 } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { enablePathProbes } from '@drover/test/kit/coordinator/probing-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { isNetworkCheckDue } from './network-check-task.ts'
+import { checkNetwork, findBlockedJoins, isNetworkCheckDue } from './check-network.ts'
 import { previewResolvedConfig } from '../../clusters/plans/create-plan.ts'
 import { requireCluster } from '../../api/routes/helpers/lookups.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
-import { checkNetwork, findBlockedJoins } from './check-network.ts'
 
 /** Simulates a rejecting firewall: k3s reports that it listens, but connections are refused. */
 const REJECTING = { hasK3s: async () => true, openTcpPorts: async () => new Set([6_443, 10_250]) }

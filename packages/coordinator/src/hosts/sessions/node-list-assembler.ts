@@ -1,4 +1,7 @@
-import type { ObservedNode, NodeListReport } from '@drover/protocol'
+import { hash } from 'node:crypto'
+import { type NodeListReport, type ObservedNode, TO_COORDINATOR_SCHEMAS } from '@drover/protocol'
+import { parseJsonBytesAs } from '@drover/protocol/node'
+import type { HubDecoder, HubSession } from '../../fleet/hub/index.ts'
 
 /**
  * Reassembles the list of Kubernetes Nodes that a server sends in several parts. `reading` numbers each
@@ -44,5 +47,17 @@ export const createNodeListAssembler = (): NodeListAssembler => {
       pending = null
     },
     complete: (reading) => (latest?.reading === reading ? latest.nodes : null),
+  }
+}
+
+/** Creates the decoder of `nodes` messages. Servers repeat their list twice a minute, and it is parsed once. */
+export const createNodesDecoder = (): HubDecoder<NodeListReport> => {
+  const previous = new WeakMap<HubSession, { readonly digest: string; readonly body: NodeListReport }>()
+  return (session, bytes) => {
+    const [digest, last] = [hash('sha256', bytes, 'base64'), previous.get(session)]
+    if (digest === last?.digest) return { ok: true, value: last.body }
+    const read = parseJsonBytesAs(TO_COORDINATOR_SCHEMAS.nodes, bytes)
+    if (read.ok) previous.set(session, { digest, body: read.value })
+    return read
   }
 }

@@ -1,7 +1,7 @@
 import { encodeJsonBytes } from '@drover/protocol/node'
 import { expect, it } from 'vitest'
 import type { HubSession } from '../../fleet/hub/index.ts'
-import { createNodesDecoder } from './nodes-decoder.ts'
+import { createNodesDecoder } from './node-list-assembler.ts'
 
 it('a repeated Node list is the same object, and a changed or invalid one is parsed', () => {
   const [decode, session] = [createNodesDecoder(), {} as HubSession]

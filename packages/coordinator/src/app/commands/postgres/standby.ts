@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { writeFileDurably } from '@drover/protocol/node'
 import { checkKek, syncSmallFiles, WrongKekError } from '../../../failover/shared-files/small-files.ts'
-import { coordinatorIdOf } from '../../../failover/standby/own-record.ts'
+import { coordinatorIdOf } from '../../../failover/standby/known-coordinators.ts'
 import { writeDatabaseUrl } from '../../../store/database-url.ts'
 import type { Db } from '../../../store/db.ts'
 import { readCoordinators } from '../../../store/postgres/coordinators.ts'

@@ -22,7 +22,7 @@ import type { Setting } from '../../../store/settings.ts'
 import { submitOrders } from '../../../hosts/orders/submit-order.ts'
 import type { Changes } from '../../../store/changes.ts'
 import type { OrderRow } from '../../../store/orders.ts'
-import { workingRunOf } from '../../../fleet/state/upgrade-window.ts'
+import { workingRunOf } from '../../../fleet/state/run-progress.ts'
 
 const ParamsSchema = z.object({ signed: signedReleaseSchema(), rotations: keyRotationsSchema() })
 /** What a rollout of the kind `agent-update` stores. */

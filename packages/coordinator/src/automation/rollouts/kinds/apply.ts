@@ -16,7 +16,7 @@ import {
 import type { ItemProgress, Obstacle, RolloutItem } from '../../../core/rollouts/rollout.ts'
 import type { StoredPlan } from '../../../clusters/plans/create-plan.ts'
 import { planSpec } from '../../../clusters/plans/plan-spec.ts'
-import { findUndoneManualChange } from '../../policies/manual-changes.ts'
+import { findUndoneManualChange } from '../../policies/auto-approve.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
 import { isNoOpPlan } from '../../../fleet/state/no-op-plan.ts'
 import { readPlanMetadata } from '../../../store/plan-notes.ts'

@@ -1,16 +1,56 @@
-import { DroverError } from '@drover/protocol'
-import type { NewRollout, RolloutSpec } from '@drover/protocol/rollouts'
+import { type ClusterSpec, createMessage, DroverError, type Finding, type HostId } from '@drover/protocol'
+import type { NewRollout, RolloutPlan, RolloutSpec } from '@drover/protocol/rollouts'
 import { formatNameList, pluralize } from '@drover/protocol/summary'
 import type { Context } from '../../../fleet/context.ts'
 import { replacedBy } from '../../../core/rollouts/control.ts'
 import { isWaitingForTurn, type Rollout, type RolloutItem } from '../../../core/rollouts/rollout.ts'
-import type { FleetState } from '../../../fleet/state/fleet-state.ts'
+import { clusterOfHost, type FleetState } from '../../../fleet/state/fleet-state.ts'
 import { assertNotSuperseded } from '../../../fleet/leadership/supersede.ts'
-import { emptyRollout, sortItems, startedRollout } from '../create-rollout.ts'
+import { canaryErrorOf, emptyRollout, sortItems, startedRollout } from '../create-rollout.ts'
 import { requireRollout, saveRollouts, updateRollout } from '../save-rollout.ts'
-import { type ApplyParams, applyParamsOf, digestOf, hasNewerSpec, specParamsOf } from './params.ts'
-import { findPlanErrors } from './plan-errors.ts'
+import {
+  type ApplyParams,
+  applyParamsOf,
+  digestOf,
+  hasNewerSpec,
+  specDigestOf,
+  specParamsOf,
+} from './params.ts'
 import { planSpecs } from './plan-specs.ts'
+import { finding } from '../../../core/planner/finding.ts'
+import { hostNameOf } from '../../../fleet/state/host-name.ts'
+
+type Errors = RolloutPlan['errors']
+
+/** Each plan is made by itself, so two may have chosen the same unassigned host. */
+const findSharedHosts = (state: FleetState, { items }: Rollout): Errors => {
+  const owners = new Map<HostId, string>()
+  return items.flatMap((item) =>
+    item.hosts.flatMap((id) => {
+      const [{ file }, other] = [specParamsOf(item), owners.get(id)]
+      if (other === undefined) owners.set(id, `${item.name} (${file})`)
+      if (other === undefined || clusterOfHost(state, id) !== null) return []
+      const text = `cluster ${other} wants the host ${hostNameOf(state, id)} too: give each cluster its own hosts, by names or labels`
+      return [{ file, line: null, text }]
+    }),
+  )
+}
+
+/** Returns everything that keeps a rollout of specs from being approved. */
+export const findPlanErrors = (state: FleetState, rollout: Rollout): Errors => {
+  const [expected, { length }] = [applyParamsOf(rollout).specs, rollout.items]
+  const general =
+    length < expected
+      ? `only ${String(length)} of its ${String(expected)} specs were planned: plan the folder again`
+      : canaryErrorOf(rollout)
+  return [
+    ...rollout.items
+      .map(specParamsOf)
+      .flatMap(({ file, errors }) => errors.map((error) => ({ file, ...error }))),
+    ...findSharedHosts(state, rollout),
+    ...(general === null ? [] : [{ file: null, line: null, text: general }]),
+  ]
+}
 
 type Creator = { readonly by: string; readonly from: string; readonly scope: string | null }
 
@@ -114,4 +154,18 @@ export const approveDraft = (context: Context, { id, hash, by, check }: Approval
     }))
     await saveRollouts(context, [...replaced, { before, after }], [event])
     return after
+  })
+
+/**
+ * Warns a user who applies the spec that a cluster already has, while a rollout is about to give it another.
+ * Only a changed spec would take the cluster out of that rollout.
+ */
+export const findPendingSpecs = (state: FleetState, spec: ClusterSpec): readonly Finding[] =>
+  openSpecRollouts(state).flatMap(({ id, items }) => {
+    const item = items.find((one) => one.name === spec.cluster && isWaitingForTurn(one))
+    if (item === undefined) return []
+    const { base, target } = specParamsOf(item)
+    return base === specDigestOf(spec) && base !== target
+      ? [finding('asks', createMessage('finding.rollout-pending', { id, cluster: spec.cluster }))]
+      : []
   })

@@ -1,8 +1,63 @@
-import type { ToCoordinatorBody, HostId, FirewallProber } from '@drover/protocol'
+import { createMessage, type FirewallProber, type HostId, type ToCoordinatorBody } from '@drover/protocol'
 import type { CommitDeps, Context } from '../../../fleet/context.ts'
-import type { FirewallTrialProbe, FirewallTrial } from '../../../fleet/state/firewall-trial.ts'
-import { recordRoundTrips } from '../record-round-trips.ts'
-import { concludeFirewallTrial } from './evaluate-trial.ts'
+import {
+  type FirewallTrial,
+  type FirewallTrialProbe,
+  isProbePending,
+} from '../../../fleet/state/firewall-trial.ts'
+import { recordRoundTrips } from '../../plans/measure-round-trips.ts'
+import { evaluateFirewallTrial } from '../../../core/planner/firewall/evaluate-trial.ts'
+import { hostNameOf } from '../../../fleet/state/host-name.ts'
+
+/** Returns the display name of the host, coordinator or CLI that tests a firewall from outside. */
+const firewallProberName = ({ state }: Deps, prober: FirewallProber): string => {
+  if (prober === 'coordinator') return 'the coordinator'
+  return prober === 'operator' ? 'the drover command' : hostNameOf(state, prober)
+}
+
+/**
+ * Decides whether a host's new firewall rules passed their connection tests, once no test is pending, then
+ * stores the verdict and emits an event. Returns the trial unchanged while it is undecided.
+ */
+export const concludeFirewallTrial = async (
+  context: Deps,
+  host: HostId,
+  trial: FirewallTrial,
+): Promise<FirewallTrial> => {
+  const entries = [...trial.asked]
+  if (
+    trial.witnessed ||
+    trial.doubt !== null ||
+    entries.some(([, probe]) => isProbePending(probe, context.now()))
+  )
+    return trial
+  const results = entries.flatMap(([prober, { ports, reached }]) =>
+    reached === null ? [] : [{ witness: prober, asked: ports, reached }],
+  )
+  const verdict = evaluateFirewallTrial(trial.required, results)
+  if (verdict.kind === 'open') return trial
+  const name = hostNameOf(context.state, host)
+  const by = results.map(({ witness: prober }) => firewallProberName(context, prober)).join(', ')
+  const doubt =
+    verdict.kind === 'doubted'
+      ? createMessage('witness.doubt', {
+          witness: firewallProberName(context, verdict.witness),
+          ports: verdict.missed.join(', '),
+        })
+      : null
+  const concluded: FirewallTrial = { ...trial, witnessed: doubt === null, doubt }
+  context.state.trials.set(host, concluded)
+  await context.emitEvent({
+    at: context.now(),
+    cluster: trial.cluster,
+    host: name,
+    said:
+      doubt ??
+      createMessage('witness.reached', { host: name, witnesses: by, ports: trial.required.join(', ') }),
+  })
+  context.wake(trial.cluster)
+  return concluded
+}
 
 type Deps = CommitDeps & Pick<Context, 'wake' | 'emitEvent'>
 

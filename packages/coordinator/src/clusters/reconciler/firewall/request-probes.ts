@@ -1,25 +1,24 @@
 import { randomUUID } from 'node:crypto'
-import { rulesetAllows, type HostId, type PlannerInput, type FirewallProber } from '@drover/protocol'
+import { type FirewallProber, type HostId, type PlannerInput, rulesetAllows } from '@drover/protocol'
 import type { ChangeDeps, Context } from '../../../fleet/context.ts'
 import { portsToProbe } from '../../../core/planner/firewall/ports-to-probe.ts'
 import type { DesiredFirewall } from '../../../core/planner/firewall/ruleset.ts'
 import {
+  desiredFirewallOf,
   isFirewallOnTrial,
   isFirewallUnreadable,
-  desiredFirewallOf,
 } from '../../../core/planner/firewall/firewall-state.ts'
 import { isSshOpenToAll, MAX_PROBERS, probersFor } from '../../../core/planner/firewall/probers.ts'
 import { type Member, membersOf } from '../../../core/planner/cluster-state/members.ts'
 import { areApart, externalAddressOf } from '../../../core/planner/cluster-state/peer-address.ts'
 import {
+  type FirewallTrial,
   type FirewallTrialProbe,
   isProbePending,
-  type FirewallTrial,
 } from '../../../fleet/state/firewall-trial.ts'
 import { isCloned } from '../../../fleet/state/fleet-state.ts'
 import { outsideLock } from '../../../system/lock.ts'
-import { handleFirewallProbeResult } from './handle-probe-result.ts'
-import { concludeFirewallTrial } from './evaluate-trial.ts'
+import { concludeFirewallTrial, handleFirewallProbeResult } from './handle-probe-result.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'log' | 'location' | 'dial' | 'hub' | 'emitEvent'>
 

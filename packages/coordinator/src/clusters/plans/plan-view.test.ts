@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { serversFirst } from './servers-first.ts'
+import { serversFirst } from './plan-view.ts'
 
 it('hosts are sorted with servers first, then by name with numbers in numeric order', () => {
   const members = [

@@ -2,11 +2,34 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ClusterSpec, HostId } from '@drover/protocol'
 import { filesNamedBy, filesNamedByRegistries, k3sOptionsFor } from '@drover/protocol/spec'
 import type { Context, PlanningDeps } from '../../fleet/context.ts'
-import { type HostScope, previewResolvedConfig, previewNewMembers } from './create-plan.ts'
-import { refreshMemberFacts } from './refresh-member-facts.ts'
+import { type HostScope, previewNewMembers, previewResolvedConfig } from './create-plan.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
 import { memberIdsIn, serverIdsIn } from '../../fleet/state/fleet-state.ts'
-import { requestInventoryRefresh } from '../../hosts/orders/request-inventory.ts'
+import { requestFacts, requestInventoryRefresh } from '../../hosts/queries/request-reports.ts'
+import { hasStaleEtcdFacts } from '../../hosts/orders/fast-reporting.ts'
+
+/**
+ * Requests fresh facts from a cluster's connected members where their age matters, and waits a few seconds at
+ * most. Quorum needs recent reports from etcd servers. A host whose k3s isn't up may just have been repaired
+ * by hand, as a remedy asked, so only a report from after this request will do.
+ */
+const refreshMemberFacts = async (context: Deps, cluster: string): Promise<void> => {
+  const resolved = context.state.clusters.get(cluster)?.resolved
+  if (resolved === undefined) return
+  const { roles, etcd } = resolved
+  const requestedAt = context.now()
+  const isOutdated = (id: HostId): boolean =>
+    (etcd !== undefined && roles[id] === 'server' && hasStaleEtcdFacts(context, id)) ||
+    wasDownBefore(context, id, requestedAt)
+  const waiting = await requestFacts(context, memberIdsIn(roles).filter(isOutdated))
+  await waitUntil(context, () => !waiting.some(isOutdated))
+}
+
+const wasDownBefore = ({ state }: Deps, id: HostId, time: number): boolean => {
+  const facts = state.hosts.get(id)?.facts ?? null
+  const k3s = facts?.value.facts.k3s ?? null
+  return facts !== null && k3s !== null && k3s.state !== 'active' && facts.seenAt < time
+}
 
 type Deps = PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 

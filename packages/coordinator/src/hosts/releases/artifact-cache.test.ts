@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { removePartialUploads, PARTIAL_UPLOAD_SUFFIX } from './partial-uploads.ts'
+import { removePartialUploads, PARTIAL_UPLOAD_SUFFIX } from './artifact-cache.ts'
 
 it('removes partial uploads and keeps complete files', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-uploads-'))
