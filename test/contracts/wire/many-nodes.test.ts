@@ -120,12 +120,12 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
           times: { retry: () => 20 },
         },
         hello: async () => DEFAULT_HELLO_FACTS,
-        asked: {
+        queries: {
           usage: async () => null,
           logs: {
             read: async () => ({ code: 0, stdout: '', stderr: '', timedOut: false }),
             list: async () => null,
-            lines: async () => ({ end: 'whole', stderr: '' }),
+            lines: async () => ({ end: 'complete', stderr: '' }),
             tail: async () => null,
             keepsJournal: () => true,
           },

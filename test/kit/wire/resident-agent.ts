@@ -43,7 +43,7 @@ const NO_STEPS = {
 const NO_LOGS = {
   read: async () => ({ code: 0, stdout: '', stderr: '', timedOut: false }),
   list: async () => null,
-  lines: async () => ({ end: 'whole', stderr: '' }) as const,
+  lines: async () => ({ end: 'complete', stderr: '' }) as const,
   tail: async () => null,
   keepsJournal: () => true,
 }
@@ -77,7 +77,7 @@ export const startResidentAgent = async (
       takes,
       maxEpochSeen: Math.max(claimedEpoch, store.epoch()),
     }),
-    asked: {
+    queries: {
       usage: async () => null,
       logs: NO_LOGS,
       paths: createPathProber(loopbackHost()),

@@ -1,10 +1,10 @@
 /** Returns the entry of `words` closest to `word`, or null if none is within an edit distance of two. */
 export const findClosestMatch = (word: string, words: readonly string[]): string | null => {
   const ranked = words
-    .map((one) => ({ one, far: editDistance(word.toLowerCase(), one.toLowerCase()) }))
-    .toSorted((a, b) => a.far - b.far)
+    .map((one) => ({ one, distance: editDistance(word.toLowerCase(), one.toLowerCase()) }))
+    .toSorted((a, b) => a.distance - b.distance)
   const best = ranked[0]
-  return best !== undefined && best.far <= 2 ? best.one : null
+  return best !== undefined && best.distance <= 2 ? best.one : null
 }
 
 /** Levenshtein distance, one row at a time. */

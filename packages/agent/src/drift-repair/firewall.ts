@@ -1,17 +1,20 @@
-import { type RulesetDigests, rulesetDigests, DROVER_LAYOUT, type Ruleset } from '@drover/protocol'
-import { type FirewallState, effectiveRulesets } from '../core/firewall/state.ts'
+import { type Ruleset, type RulesetDigests, rulesetDigests } from '@drover/protocol'
+import { effectiveRulesets, type FirewallState } from '../core/firewall/state.ts'
 import { createFirewallFactReader, type FirewallObservation } from '../facts/read-firewall.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { absolutePath } from '../host/path.ts'
-import { restoreHostPorts, findMissingHostPorts } from './host-ports.ts'
+import { findMissingHostPorts, restoreHostPorts } from './host-ports.ts'
 import type { DriftRepair } from './drift-repair.ts'
+import { isVetoed } from '../host/read/policy.ts'
 
 /**
  * The active rules, the committed rules, and any fault outside Drover's table. Null if the host has no
  * firewall backend.
  */
 type ObservedFirewall =
-  | (FirewallObservation & { readonly kept: RulesetDigests | null; readonly external: ExternalFault | null })
+  | (FirewallObservation & {
+      readonly committed: RulesetDigests | null
+      readonly external: ExternalFault | null
+    })
   | null
 
 type TableFault = 'gone' | 'differs' | 'expired'
@@ -21,12 +24,6 @@ type TableFault = 'gone' | 'differs' | 'expired'
  */
 type ExternalFault = 'lacking' | 'surplus' | 'unmapped'
 type Fault = TableFault | ExternalFault
-
-/**
- * While this file exists, the firewall isn't repaired: an operator who has blocked all changes by Drover may
- * have removed the rules on purpose.
- */
-const VETO = absolutePath(DROVER_LAYOUT.veto)
 
 /** Caches the digests of committed rules, which are checked every few seconds and rarely change. */
 const DIGEST_CACHE = new WeakMap<Ruleset, RulesetDigests>()
@@ -49,9 +46,9 @@ const findExternalFault = async (
 const observe = async (host: HostReader): Promise<ObservedFirewall> => {
   const backend = await host.firewall.backend()
   if (backend === null) return null
-  const [committed, state] = [await host.firewall.kept(), await host.firewall.state()]
+  const [committed, state] = [await host.firewall.saved(), await host.firewall.state()]
   const external = await findExternalFault(host, effectiveRulesets(state, committed))
-  return { backend, kept: committed === null ? null : committedDigests(committed), state, external }
+  return { backend, committed: committed === null ? null : committedDigests(committed), state, external }
 }
 
 const repair = async (host: HostWriter, fault: Fault): Promise<void> => {
@@ -89,7 +86,7 @@ export const firewallDriftRepair: DriftRepair<'firewall', ObservedFirewall, Faul
     createFirewallFactReader({ host, repairs, monotonic: () => performance.now(), observe }),
   observe,
   detect: (observed) =>
-    observed === null ? null : (detectFirewallDrift(observed.state, observed.kept) ?? observed.external),
+    observed === null ? null : (detectFirewallDrift(observed.state, observed.committed) ?? observed.external),
   repair,
   logMessages: {
     gone: 'restored the firewall rules: their table was gone',
@@ -99,13 +96,14 @@ export const firewallDriftRepair: DriftRepair<'firewall', ObservedFirewall, Faul
     surplus: 'took rules that are no longer needed out of ufw or firewalld',
     unmapped: 'restored the host ports of pods: something had flushed iptables',
   },
-  isForbidden: (host) => host.files.has(VETO),
+  // An operator who has blocked all changes by Drover may have removed the rules on purpose.
+  isForbidden: isVetoed,
   repairsDuringOrders: true,
   onlyWhenIdle: ['surplus'],
   transientFaults: ['differs', 'unmapped'],
   monitor: {
     tool: 'nft',
     args: ['monitor', 'tables'],
-    isManaged: (observed) => observed !== null && observed.kept !== null,
+    isManaged: (observed) => observed !== null && observed.committed !== null,
   },
 }

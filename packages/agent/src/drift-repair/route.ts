@@ -6,7 +6,7 @@ import { type DesiredServiceRoute, serviceRouteArgs } from '../core/route/unit.t
 import type { HostWriter } from '../host/host.ts'
 import { readDesiredServiceRoute, readRoutes } from '../host/read/routes.ts'
 import { isUnitStopped } from '../host/units.ts'
-import { checkStepPolicy } from '../runner/policy-gate.ts'
+import { checkStepPolicy } from '../host/read/policy.ts'
 import { poll } from '../host/poll.ts'
 import type { DriftRepair } from './drift-repair.ts'
 
@@ -62,6 +62,7 @@ export const routeDriftRepair: DriftRepair<'route', RouteObservation, DummyRoute
     'not-needed': "removed Drover's default route: the host now has one of its own",
     'service-route-gone': 'restored the route to the service addresses: it was gone',
   },
-  isForbidden: async (host) => (await checkStepPolicy(host, 'route.keep', 'prepare')) !== null,
+  isForbidden: async (host) =>
+    (await checkStepPolicy(host, { kind: 'route.keep', class: 'prepare' })) !== null,
   repairsDuringOrders: false,
 }

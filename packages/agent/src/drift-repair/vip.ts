@@ -2,7 +2,7 @@ import { type ReportedFacts, VIP_SETTINGS } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
 import { readOpenPorts } from '../host/read/open-ports.ts'
 import { readKubeVipAddress, readVip, readVipMarker } from '../host/read/vip.ts'
-import { checkStepPolicy } from '../runner/policy-gate.ts'
+import { checkStepPolicy } from '../host/read/policy.ts'
 import type { DriftRepair } from './drift-repair.ts'
 
 /** `left` is the virtual IP, if the host holds it and nothing is running that would ever release it. */
@@ -36,7 +36,7 @@ export const vipDriftRepair: DriftRepair<'vip', VipObservation, 'left'> = {
     if (left !== null) await host.tools.change('ip', ['-4', 'address', 'flush', 'to', `${left}/32`])
   },
   logMessages: { left: 'removed the shared address from this host: kube-vip has ended and left it behind' },
-  isForbidden: async (host) => (await checkStepPolicy(host, 'vip.set', 'prepare')) !== null,
+  isForbidden: async (host) => (await checkStepPolicy(host, { kind: 'vip.set', class: 'prepare' })) !== null,
   repairsDuringOrders: true,
   transientFaults: ['left'],
 }

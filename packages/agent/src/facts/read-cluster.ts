@@ -71,13 +71,13 @@ export const createKubeApiPoller = (
     const isDue = performance.now() - voters.at >= VOTERS_CACHE_MS
     const nodes = await listNodes((path) => get(path, TABLE_ACCEPT_HEADER), isDue)
     if (isDue) {
-      const answer = await get(VOTERS_PATH, 'application/json')
-      if (answer?.status === 200)
-        voters = { at: performance.now(), conditions: parseVoterConditions(answer.body) }
+      const response = await get(VOTERS_PATH, 'application/json')
+      if (response?.status === 200)
+        voters = { at: performance.now(), conditions: parseVoterConditions(response.body) }
     }
     const getJson = async (path: string): Promise<string | null> => {
-      const answer = await get(path, 'application/json')
-      return answer?.status === 200 ? answer.body : null
+      const response = await get(path, 'application/json')
+      return response?.status === 200 ? response.body : null
     }
     return {
       ready: true,
@@ -89,8 +89,8 @@ export const createKubeApiPoller = (
   }
 }
 
-const nodesFromResponse = (answer: ApiResponse | null): readonly ObservedNode[] | null =>
-  answer?.status === 200 ? parseNodeList(answer.body) : null
+const nodesFromResponse = (response: ApiResponse | null): readonly ObservedNode[] | null =>
+  response?.status === 200 ? parseNodeList(response.body) : null
 
 /** Lists all Nodes and flags those that Drover has drained. Returns null if either query fails. */
 const listNodes = async (

@@ -55,7 +55,7 @@ const createSshSessionReader = ({
  * another firewall blocks Drover's rules. It is short, because the operator may be about to disable that
  * firewall.
  */
-const OTHER_FIREWALL_CACHE_MS = { settled: 300_000, inTheWay: 15_000 } as const
+const OTHER_FIREWALL_CACHE_MS = { stable: 300_000, inTheWay: 15_000 } as const
 
 type OtherFirewall = Pick<FirewallFact, 'inCharge' | 'frontEnd' | 'replaced'>
 
@@ -71,7 +71,7 @@ const cacheDurationMs = (
   const hasFrontEnd = cached.frontEnd !== undefined
   if (cached.replaced !== replaced || (replaced !== undefined && hasFrontEnd)) return 0
   return cached.inCharge === null || (isGuarded && (hasFrontEnd || cached.inCharge === SAVED_IPTABLES))
-    ? OTHER_FIREWALL_CACHE_MS.settled
+    ? OTHER_FIREWALL_CACHE_MS.stable
     : OTHER_FIREWALL_CACHE_MS.inTheWay
 }
 

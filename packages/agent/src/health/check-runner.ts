@@ -1,7 +1,7 @@
 import { type HealthResult, redactSecrets } from '@drover/protocol'
 import { truncateText } from '../core/parse/truncate-text.ts'
 import { type CheckResult, PENDING, unknown } from './check.ts'
-import { ApiUnavailableError } from './kube-api.ts'
+import { ApiUnavailableError } from '../host/kube.ts'
 
 /** Runs one check repeatedly, and decides what to report for it. */
 export type CheckRunner = {

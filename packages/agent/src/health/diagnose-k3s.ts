@@ -1,13 +1,12 @@
-import { type HealthResult, type Role, k3sUnitFileOf, k3sUnitOf, redactSecrets } from '@drover/protocol'
+import { type HealthResult, k3sUnitOf, redactSecrets, type Role } from '@drover/protocol'
 import { isDiagnosticLine } from '../core/k3s/log-lines.ts'
 import { findK3sStartFault, isWaitingForEtcd } from '../core/k3s/start-faults.ts'
 import type { HostReader } from '../host/host.ts'
-import { absolutePath, joinPath } from '../host/path.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
 import { isProcessFrozen } from '../host/read/is-frozen.ts'
 import { isK3sUp } from '../host/read/is-k3s-up.ts'
 import { completeFault, hasEtcdPeers, readK3sLog } from '../host/read/k3s-fault.ts'
-import { readK3sStartRecord } from '../host/read/k3s-markers.ts'
+import { readK3sStartRecord, unitFileOf } from '../host/read/k3s-markers.ts'
 import { isUnitRunning, type UnitState } from '../host/units.ts'
 import { k3sPrograms } from '../host/read/k3s-programs.ts'
 
@@ -45,12 +44,10 @@ const STARTING: HealthResult = { status: 'unknown', reason: 'K3sStarting' }
 /** Finds the faults that need no log, and that systemd's `active` can hide. */
 const checkProcess = async (host: HostReader, role: Role, unit: UnitState): Promise<HealthResult | null> => {
   if (unit.load === 'masked') return failed('K3sMasked')
-  if (!(await host.files.has(absolutePath(k3sUnitFileOf(role))))) return failed('K3sUninstalled')
+  if (!(await host.files.has(unitFileOf(role)))) return failed('K3sUninstalled')
   if (unit.pid !== undefined && (await isProcessFrozen(host, unit.pid))) return failed('K3sFrozen')
   const isRemoved =
-    role === 'server' &&
-    unit.active === 'active' &&
-    (await host.files.has(joinPath(DATASTORE_PATHS.etcd, 'tombstone')))
+    role === 'server' && unit.active === 'active' && (await host.files.has(DATASTORE_PATHS.tombstone))
   return isRemoved ? failed('MemberRemoved') : null
 }
 

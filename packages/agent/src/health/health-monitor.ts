@@ -1,12 +1,9 @@
 import { HEALTH_CHECKS, type HealthCheck, type ReportedFacts, type Role } from '@drover/protocol'
 import { normalizeK3sFlags } from '../core/k3s/settings/flags.ts'
-import { readK3sService, readK3sStartFlags } from '../core/k3s/settings/startup.ts'
-import { readClusterMembership } from '../facts/readers/claim.ts'
 import { readK3sRole } from '../facts/readers/k3s.ts'
 import type { HostReader } from '../host/host.ts'
 import { KUBELET_CERTIFICATE } from '../host/kube.ts'
-import { HOST_PATHS } from '../host/read/k3s-markers.ts'
-import { fileSourceOf } from '../host/read/k3s-settings.ts'
+import { HOST_PATHS, readClaim } from '../host/read/k3s-markers.ts'
 import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
 import { withTimeout } from '../host/with-timeout.ts'
 import { type CheckRunner, createCheckRunner } from './check-runner.ts'
@@ -33,6 +30,7 @@ import { openKubeApi } from './kube-api.ts'
 import type { HealthProbes } from './probes.ts'
 import { createWarmUp, type WarmUp } from './warm-up.ts'
 import { createErrorWatch, type ErrorWatch } from './error-watch.ts'
+import { readServiceFlags } from '../host/read/k3s-settings.ts'
 
 /**
  * In ms. Rounds are `soon` apart while k3s isn't up, and for `watch` after a change or a miss. `request`
@@ -107,15 +105,14 @@ const runsOn = (role: Role, name: HealthCheck): boolean => role === 'server' || 
 
 /** After an uninstall by hand there is no unit, so the role is the last known one. */
 const readRole = async ({ host, role }: State): Promise<Role | null> => {
-  if ((await readClusterMembership(host)) === null) return null
+  if ((await readClaim(host)) === null) return null
   const installed = (await readK3sRole(host)) ?? role
   return installed ?? ((await host.files.has(HOST_PATHS.serverToken)) ? 'server' : 'agent')
 }
 
 const readK3sContext = async (context: HostContext, time: Pick<K3sContext, 'now' | 'upSince'>) => {
   const { host, probes, role } = context
-  const files = fileSourceOf(host)
-  const { flags } = await readK3sStartFlags(files, await readK3sService(files, role))
+  const flags = await readServiceFlags(host, role)
   return {
     ...context,
     ...time,

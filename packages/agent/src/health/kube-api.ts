@@ -7,6 +7,7 @@ import { absolutePath } from '../host/path.ts'
 import { readKubeletApiUrl } from '../host/read/kubelet-api.ts'
 import { type KubeNode, NodeSchema } from './kube-objects.ts'
 import type { HealthProbes } from './probes.ts'
+import { ApiUnavailableError } from '../host/kube.ts'
 
 /** The folder with the files of k3s's agent part, which servers have too. */
 export const AGENT_FOLDER = `${K3S_LAYOUT.data}/agent`
@@ -25,9 +26,6 @@ export const API_CREDENTIALS = {
   server: credentials(`${K3S_LAYOUT.data}/server/tls`, 'client-admin'),
   agent: credentials(AGENT_FOLDER, 'client-k3s-controller'),
 } as const
-
-/** Thrown by a check that can't tell, because the Kubernetes API doesn't give it what it needs. */
-export class ApiUnavailableError extends Error {}
 
 /** The Kubernetes API, as this host's kubelet reaches it. */
 export type KubeApi = {

@@ -139,8 +139,8 @@ const prefixRange = (prefix: string): object => {
 /** Creates a reader that queries this host's etcd member over loopback. */
 export const createEtcdReader = (loopback: LoopbackClient): Omit<EtcdReader, 'canReachPeer'> => {
   const query = async <T>(request: LoopbackRequest, parse: (text: string) => T): Promise<T | null> => {
-    const answer = await loopback(request)
-    return answer?.status === 200 ? parse(answer.body) : null
+    const response = await loopback(request)
+    return response?.status === 200 ? parse(response.body) : null
   }
   const range = (wanted: object): Promise<EtcdRange | null> =>
     query(gatewayRequest('/v3/kv/range', wanted), parseEtcdRange)

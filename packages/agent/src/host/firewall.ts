@@ -21,7 +21,7 @@ export type FirewallReader = {
   /** Returns the rules currently in effect. Throws DroverError firewall.backend if there is no backend. */
   readonly state: () => Promise<FirewallState>
   /** Returns the ruleset saved for the next boot, or null. */
-  readonly kept: () => Promise<Ruleset | null>
+  readonly saved: () => Promise<Ruleset | null>
   /**
    * Detects another firewall that filters inbound traffic, or returns null. Runs several programs and takes
    * about 50 ms.
@@ -105,7 +105,7 @@ export const createHostFirewall = (host: BaseHostWriter): FirewallWriter => {
   return {
     backend: async () => (await findBackend(host))?.name ?? null,
     state: async () => (await requireBackend(host)).read(host),
-    kept: async () => (await findBackend(host))?.readSaved(host) ?? null,
+    saved: async () => (await findBackend(host))?.readSaved(host) ?? null,
     inCharge: () => detectOtherFirewall(host),
     replaced: () => readReplacedFrontEnd(host),
     compare: async (rulesets) => {

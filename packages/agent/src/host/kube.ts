@@ -1,9 +1,11 @@
+import type { ZodType } from 'zod'
 import { DRAINED_LABEL, K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
 import { TABLE_ACCEPT_HEADER } from '../core/parse/kubernetes/table.ts'
-import type { LoopbackClient, LoopbackResponse, LoopbackRequest } from './loopback.ts'
-import { type HostSubsystem } from './subsystem.ts'
+import type { LoopbackClient, LoopbackRequest, LoopbackResponse } from './loopback.ts'
+import type { HostSubsystem } from './subsystem.ts'
 import { absolutePath } from './path.ts'
 import type { RunResult } from './tools.ts'
+import { parseJsonAs } from '../core/parse/json.ts'
 
 /**
  * A Node's cordon state according to this host's API server. `isDrained` means that Drover drained it for an
@@ -17,6 +19,8 @@ export type KubeIdentity = {
   readonly port: number
   readonly address?: string
 }
+
+export const ADMIN_IDENTITY: KubeIdentity = { who: 'admin', port: 6443 }
 
 /** The kubelet's client certificate, which contains the Node name. */
 export const KUBELET_CERTIFICATE = absolutePath(`${K3S_LAYOUT.data}/agent/client-kubelet.crt`)
@@ -119,11 +123,11 @@ const HEALTHZ = { url: 'http://127.0.0.1:10248/healthz', timeoutMs: TIME_LIMITS_
 
 const DRAINED_LABEL_PATTERN = new RegExp(`"${DRAINED_LABEL}"\\s*:`)
 
-const cordonStateOf = (answer: LoopbackResponse | null): NodeCordonState | null => {
-  if (answer?.status === 404) return { is: 'absent', isDrained: false }
-  if (answer?.status !== 200) return null
-  const is = /"unschedulable"\s*:\s*true/.test(answer.body) ? 'cordoned' : 'open'
-  return { is, isDrained: DRAINED_LABEL_PATTERN.test(answer.body) }
+const cordonStateOf = (response: LoopbackResponse | null): NodeCordonState | null => {
+  if (response?.status === 404) return { is: 'absent', isDrained: false }
+  if (response?.status !== 200) return null
+  const is = /"unschedulable"\s*:\s*true/.test(response.body) ? 'cordoned' : 'open'
+  return { is, isDrained: DRAINED_LABEL_PATTERN.test(response.body) }
 }
 
 /**
@@ -144,8 +148,21 @@ export const createKubeReader = (loopback: LoopbackClient, asKubelet = loopback)
       }),
     node: async (name) => cordonStateOf(await getAsAdmin(`/api/v1/nodes/${name}`)),
     isKubeletHealthy: async () => {
-      const answer = await loopback(HEALTHZ)
-      return answer?.status === 200 && answer.body.trim() === 'ok'
+      const response = await loopback(HEALTHZ)
+      return response?.status === 200 && response.body.trim() === 'ok'
     },
   }
 }
+
+/** Reads an object or a list as the cluster admin. Returns null if that fails, for whatever reason. */
+export const tryReadAsAdmin = async <T>(
+  kube: KubeReader,
+  path: `/${string}`,
+  schema: ZodType<T>,
+): Promise<T | null> => {
+  const response = await kube.get(ADMIN_IDENTITY, path)
+  return response?.status === 200 ? parseJsonAs(schema, response.body) : null
+}
+
+/** The API didn't answer as it should, which must not be mistaken for an object that doesn't exist. */
+export class ApiUnavailableError extends Error {}

@@ -3,10 +3,10 @@ import type { AbsolutePath } from './path.ts'
 import type { ReadOnlyTool, ToolsReader } from './tools.ts'
 
 /**
- * Why reading a program's output stopped: the output ended (`whole`), the caller had read enough (`enough`),
- * or it timed out (`late`).
+ * Why reading a program's output stopped: the output ended (`complete`), the caller had read enough
+ * (`enough`), or it timed out (`late`).
  */
-export type LineStreamOutcome = { readonly end: 'whole' | 'enough' | 'late'; readonly stderr: string }
+export type LineStreamOutcome = { readonly end: 'complete' | 'enough' | 'late'; readonly stderr: string }
 
 /** Streaming access to logs of any size. Only one line is held in memory at a time. */
 export type LogSources = Pick<ToolsReader, 'read'> &

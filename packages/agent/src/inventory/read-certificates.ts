@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto'
-import { type HostCertificates, type Role, k3sUnitFileOf, k3sUnitOf, TIME_LIMITS_MS } from '@drover/protocol'
 import { connect } from 'node:tls'
+import { type HostCertificates, k3sUnitOf, type Role, TIME_LIMITS_MS } from '@drover/protocol'
 import { CERTIFICATE_FILES } from '../core/k3s/certificates.ts'
-import { absolutePath } from '../host/path.ts'
 import type { CollectorContext } from './collector.ts'
 import { readText } from './read-text.ts'
+import { unitFileOf } from '../host/read/k3s-markers.ts'
 
 /**
  * Returns the TLS certificate served on a local port, or null. k3s renews it separately from its files, so
@@ -30,7 +30,7 @@ const fetchServedCertificate = (port: number): Promise<X509Certificate | null> =
  */
 const roleOf = async ({ host }: CollectorContext): Promise<Role | null> => {
   const [isServer, isAgent] = await Promise.all(
-    (['server', 'agent'] as const).map((role) => host.files.has(absolutePath(k3sUnitFileOf(role)))),
+    (['server', 'agent'] as const).map((role) => host.files.has(unitFileOf(role))),
   )
   if (isServer === true && isAgent === true)
     return (await host.units.state(k3sUnitOf('agent'))).active === 'active' ? 'agent' : 'server'

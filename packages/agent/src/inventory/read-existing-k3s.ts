@@ -14,7 +14,6 @@ import type { NodeSettings } from '../core/k3s/settings/node-settings.ts'
 import { readAdoptableFiles } from '../host/read/adoptable-files.ts'
 import { fileSourceOf, readRunningK3sSettings } from '../host/read/k3s-settings.ts'
 import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
-import { parseJsonAs } from '../core/parse/json.ts'
 import { parseNodeList } from '../core/parse/kubernetes/node-list.ts'
 import type { CollectorContext } from './collector.ts'
 import { existingPaths } from './existing-paths.ts'
@@ -35,19 +34,13 @@ import {
   readK3sStartFlags,
 } from '../core/k3s/settings/startup.ts'
 import { yamlTopKeys } from '../core/parse/yaml-keys.ts'
+import { ADMIN_IDENTITY, tryReadAsAdmin } from '../host/kube.ts'
 
 /** Lists k3s's config files in the order that it reads them. Some may not exist. */
-const listK3sConfigFiles = async (folder: string): Promise<readonly string[]> => {
-  const dropIns = join(folder, 'config.yaml.d')
-  const names = await readdir(dropIns).catch((): string[] => [])
-  return [
-    join(folder, 'config.yaml'),
-    ...names
-      .filter(isConfigDropIn)
-      .toSorted()
-      .map((name) => join(dropIns, name)),
-  ]
-}
+const listK3sConfigFiles = async (folder: string): Promise<readonly string[]> => [
+  join(folder, 'config.yaml'),
+  ...(await filesIn(join(folder, 'config.yaml.d'))).filter(isConfigDropIn),
+]
 
 /** Matches a token in a command line or environment, but not the path of a token file. */
 const TOKEN_PATTERN = /--(?:agent-)?token\b(?!-)|(?:^|[\s'"])-t(?=[\s'"=])|K3S_(?:AGENT_)?TOKEN=['"]?[^\s'"]/m
@@ -126,8 +119,6 @@ export const readAdoptionImpact = async (
   }
 }
 
-const AS_ADMIN = { who: 'admin', port: 6443 } as const
-
 /** Returns the role whose unit is running, or null. Only the upstream installer's unit names are checked. */
 const runningRole = async ({ host }: CollectorContext): Promise<Role | null> => {
   for (const role of ['server', 'agent'] as const) {
@@ -160,8 +151,7 @@ const PlansSchema = z.object({
 })
 
 const readUpgradePlans = async ({ host }: CollectorContext): Promise<string[]> => {
-  const response = await host.kube.get(AS_ADMIN, '/apis/upgrade.cattle.io/v1/plans')
-  const plans = response?.status === 200 ? parseJsonAs(PlansSchema, response.body) : null
+  const plans = await tryReadAsAdmin(host.kube, '/apis/upgrade.cattle.io/v1/plans', PlansSchema)
   return (plans?.items ?? []).map(({ metadata: { namespace, name } }) =>
     `plan ${namespace}/${name} of the system upgrade controller`.slice(0, 200),
   )
@@ -191,7 +181,7 @@ const readServer = async (
 ): Promise<Pick<ExistingK3s, 'datastore' | 'nodes'>> => {
   const hasEtcd = (await existingPaths([`${data}/server/db/etcd/member/wal`])).size > 0
   const own = hasEtcd ? 'etcd' : 'sqlite'
-  const response = await host.kube.get(AS_ADMIN, '/api/v1/nodes?includeObject=None', true)
+  const response = await host.kube.get(ADMIN_IDENTITY, '/api/v1/nodes?includeObject=None', true)
   const nodes = response?.status === 200 ? parseNodeList(response.body) : null
   return {
     datastore: flags['datastore-endpoint'] === undefined ? own : 'external',

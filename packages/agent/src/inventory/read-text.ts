@@ -23,3 +23,6 @@ export const readText = async (path: string, limit = 1_048_576): Promise<string 
     await file.close()
   }
 }
+
+/** Reads a file with one number, such as a sysctl. Returns NaN if it is missing or unreadable. */
+export const readNumber = async (path: string): Promise<number> => Number((await readText(path, 64)) ?? 'NaN')

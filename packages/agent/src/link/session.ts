@@ -88,7 +88,7 @@ type SessionState<M extends LinkMessageSchemas> = {
   socket: WebSocket
   channel: FrameChannel
   options: LinkOptions<M>
-  pacer: WriteLimiter
+  limiter: WriteLimiter
   /** Sent messages awaiting acknowledgement, by message id. */
   unacknowledged: Map<string, Pending[]>
   inbox: Promise<void>
@@ -107,12 +107,12 @@ export const runSession = <M extends LinkMessageSchemas>(
   const { socket, sessionId } = from
   const { keys, coordinator, reports } = options
   const channel = createFrameChannel({ sends: 'a2c', sessionId, key: keys.node, peer: coordinator.key })
-  const pacer = createWriteLimiter(() => performance.now())
+  const limiter = createWriteLimiter(() => performance.now())
   const running: SessionState<M> = {
     socket,
     channel,
     options,
-    pacer,
+    limiter,
     unacknowledged: new Map(),
     inbox: Promise.resolve(),
   }
@@ -140,7 +140,7 @@ export const runSession = <M extends LinkMessageSchemas>(
     const end = (code: number): void => {
       clearInterval(timer)
       clearTimeout(idleTimer)
-      pacer.stop()
+      limiter.stop()
       for (const { reject } of [...running.unacknowledged.values()].flat())
         reject(new LinkClosed('session ended'))
       running.unacknowledged.clear()
@@ -184,10 +184,10 @@ const write = async <M extends LinkMessageSchemas>(
   running: SessionState<M>,
   frame: FrameContent,
 ): Promise<void> => {
-  const { socket, channel, pacer } = running
+  const { socket, channel, limiter } = running
   await new Promise<void>((resolve, reject) => {
     const dropped = (): void => reject(new LinkClosed('no session'))
-    pacer.add(() => {
+    limiter.add(() => {
       if (socket.readyState !== WebSocket.OPEN) return dropped()
       try {
         socket.send(channel.seal(frame), { binary: true }, (error) => (error ? dropped() : resolve()))

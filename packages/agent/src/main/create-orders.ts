@@ -77,7 +77,7 @@ const schedulerOf = (
     onWarning: log,
   })
 
-const isFinalReport = (report: OrderReport): boolean => report.state === 'done' || report.state === 'failed'
+const hasRunToEnd = (report: OrderReport): boolean => report.state === 'done' || report.state === 'failed'
 
 /**
  * Creates the step executor and the job scheduler, and connects them. Every step, whether from the
@@ -86,7 +86,7 @@ const isFinalReport = (report: OrderReport): boolean => report.state === 'done' 
 export const createOrderService = (options: OrderServiceOptions): OrderService => {
   const onReport = (report: OrderReport): void => {
     options.onReport(report)
-    if (isFinalReport(report)) scheduler.onOrderEnded(report)
+    if (hasRunToEnd(report)) scheduler.onOrderEnded(report)
   }
   const executor = executorOf({ ...options, onReport })
   const scheduler = schedulerOf(options, executor)

@@ -1,6 +1,6 @@
 import process from 'node:process'
 import { HostIdSchema, wallClockOf } from '@drover/protocol'
-import { findDueJobs as decide } from '../core/schedule/due.ts'
+import { findDueJobs } from '../core/schedule/due.ts'
 import { createRealHost } from '../host/real/real-host.ts'
 import { readLastRunTimes } from '../schedule/last-run-file.ts'
 import { readSchedules } from '../schedule/schedule-file.ts'
@@ -15,7 +15,7 @@ export const runDueJobsCommand = async (args: readonly string[]): Promise<number
   const file = await readSchedules(host)
   if (file === 'damaged') return 1
   const { schedules, since } = file ?? { schedules: [], since: 0 }
-  const found = decide({
+  const found = findDueJobs({
     schedules,
     since,
     fired: await readLastRunTimes(host),

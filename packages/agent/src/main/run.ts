@@ -59,7 +59,7 @@ type LoadedState = {
   readonly config: AgentConfig
   readonly keys: NodeKeys
   readonly store: EnrolmentStore
-  readonly followed: CoordinatorIdentityStore
+  readonly identities: CoordinatorIdentityStore
 }
 
 const loadState = (paths: AgentPaths): LoadedState => {
@@ -67,7 +67,7 @@ const loadState = (paths: AgentPaths): LoadedState => {
   const keys = withRecoveryHint(() => openNodeKeys(`${paths.state}/keys`, log), RECOVERY_HINTS.keys)
   if (equalBytes(keys.node.publicKey, config.coordinator.publicKey))
     throw new StateFileError(paths.config, "key: is this host's own key, not the coordinator's")
-  const followed = openCoordinatorIdentity(`${paths.state}/succession.json`, {
+  const identities = openCoordinatorIdentity(`${paths.state}/succession.json`, {
     key: config.coordinator,
     pin: config.pin,
     epoch: () => store.epoch(),
@@ -76,10 +76,10 @@ const loadState = (paths: AgentPaths): LoadedState => {
   const store = openEnrolmentStore({
     record: `${paths.state}/enrolment.json`,
     token: `${paths.state}/join-token`,
-    coordinator: followed.keys(),
+    coordinator: identities.keys(),
     log,
   })
-  return { config, keys, store, followed }
+  return { config, keys, store, identities }
 }
 
 /** Recovery advice for files that the agent needs but can't recreate. */
@@ -100,17 +100,17 @@ const withRecoveryHint = <T>(read: () => T, hint: string): T => {
 
 type ServeOptions = LoadedState & { readonly version: string; readonly paths: AgentPaths }
 
-const serve = async ({ version, paths, config, keys, store, followed }: ServeOptions): Promise<void> => {
+const serve = async ({ version, paths, config, keys, store, identities }: ServeOptions): Promise<void> => {
   const host = createRealHost()
   const identity = {
     name: sanitizeHostname(hostname()),
     hostKey: keyFingerprint(keys.node.publicKey),
-    coordinatorKey: keyFingerprint(followed.current().key.publicKey),
+    coordinatorKey: keyFingerprint(identities.current().key.publicKey),
   }
   const program = process.argv[1] ?? ''
   const children = join(dirname(program), `children${extname(program)}`)
   const journals = `${paths.state}/journal`
-  const repairInput = { book: openJournalStore(journals), coordinator: followed.keys(), log }
+  const repairInput = { store: openJournalStore(journals), coordinator: identities.keys(), log }
   await repairFencesFile(host, { ...repairInput, epoch: store.epoch() })
   await repairClaimFile(host, repairInput)
   const takeover = openTakeoverStore(`${paths.state}/coordinator.json`, { epoch: store.epoch, log })
@@ -119,13 +119,13 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
       coordinator: {
         urls: config.urls,
         get pin() {
-          return followed.current().pin
+          return identities.current().pin
         },
         get key() {
-          return followed.current().key
+          return identities.current().key
         },
         proxies: readHostProxies,
-        applySuccession: followed.applySuccession,
+        applySuccession: identities.applySuccession,
       },
       keys: { node: keys.node, sealPub: keys.seal.publicKey },
       store: { ...store, takeover },
@@ -138,7 +138,7 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
       journalHead: () => readJournalHead(host),
       maxEpochSeen: async () => Math.max(store.epoch(), (await readFences(host)).epoch),
     }),
-    asked: {
+    queries: {
       logs: createRealLogSources(host),
       paths: createPathProber(createHostNetworkInfo(host)),
       heads: openAuditHashStore(`${paths.state}/audit-heads.json`, log),
@@ -148,7 +148,7 @@ const serve = async ({ version, paths, config, keys, store, followed }: ServeOpt
       createOrderService({
         host,
         nodeKey: keys.node.publicKey,
-        coordinator: followed.keys,
+        coordinator: identities.keys,
         journals,
         program: children,
         onReport,

@@ -89,12 +89,12 @@ describe('the agent daemon against a minimal coordinator', () => {
         ...DEFAULT_HELLO_FACTS,
         journalHead: { count: executor.kept.submitted.length, hash: null },
       }),
-      asked: {
+      queries: {
         usage: async () => null,
         logs: {
           read: async () => ({ code: 0, stdout: 'one\ntwo\n', stderr: '', timedOut: false }),
           list: async () => null,
-          lines: async () => ({ end: 'whole', stderr: '' }),
+          lines: async () => ({ end: 'complete', stderr: '' }),
           tail: async () => null,
           keepsJournal: () => true,
         },

@@ -38,7 +38,7 @@ export type AgentDaemonOptions = {
   /** Returns the host details for the handshake's HELLO message. Called for each connection. */
   readonly hello: () => Promise<HelloFacts>
   /** The sources used to answer the coordinator's queries. */
-  readonly asked: {
+  readonly queries: {
     readonly logs: LogSources
     readonly paths: PathProber
     readonly heads: AuditHashStore
@@ -106,7 +106,7 @@ export const startAgentDaemon = async (options: AgentDaemonOptions): Promise<Age
       parts.health.stop()
       parts.inventory.stop()
       parts.orders.stop()
-      options.asked.paths.close()
+      options.queries.paths.close()
       await link.close()
     },
   }
@@ -173,7 +173,7 @@ const assemble = (options: AgentDaemonOptions) => {
     inventory.resend()
   }
   const handlers = createMessageHandlers({
-    ...options.asked,
+    ...options.queries,
     takeover: options.link.store.takeover,
     orders,
     facts,

@@ -45,11 +45,11 @@ const isSafeToRemove = (entry: JournaledAttempt | null): boolean =>
  */
 const sweepRollbackCopies = async (
   host: Pick<HostWriter, 'files'>,
-  book: Pick<JournalStore, 'find'>,
+  store: Pick<JournalStore, 'find'>,
 ): Promise<void> => {
   for (const name of (await host.files.list(UNDO_DIR)) ?? []) {
     const id = parseJournalName(`${name}.jnl`)
-    if (id !== null && isSafeToRemove(book.find(id))) await host.files.removeTree(joinPath(UNDO_DIR, name))
+    if (id !== null && isSafeToRemove(store.find(id))) await host.files.removeTree(joinPath(UNDO_DIR, name))
   }
 }
 
@@ -97,7 +97,7 @@ const RETAINED_JOURNALS = 200
 
 type ExecutorState = {
   readonly options: ExecutorOptions
-  readonly book: JournalStore
+  readonly store: JournalStore
   readonly queues: Readonly<Record<StepQueue, AttemptQueue>>
   /** The promise chain that serializes submissions. */
   submissions: Promise<void>
@@ -110,7 +110,7 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
   let stopped = false
   const supervisor: Supervisor = {
     options,
-    book: openJournalStore(options.dir, options.hook),
+    store: openJournalStore(options.dir, options.hook),
     isStopped: () => stopped,
   }
   const createQueue = (): AttemptQueue =>
@@ -121,7 +121,7 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
   const queues = { main: createQueue(), side: createQueue(), urgent: createQueue() }
   const state: ExecutorState = {
     options,
-    book: supervisor.book,
+    store: supervisor.store,
     queues,
     submissions: Promise.resolve(),
     corrupt: new Set(),
@@ -129,20 +129,20 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
   return {
     start: () => {
       pruneJournals(state)
-      sweepRollbackCopies(options.host, state.book).catch((error: unknown) =>
+      sweepRollbackCopies(options.host, state.store).catch((error: unknown) =>
         options.onWarning(`couldn't remove old rollback copies: ${String(error)}`),
       )
-      for (const entry of state.book.all().toSorted(byArrival)) {
+      for (const entry of state.store.all().toSorted(byArrival)) {
         if (entry.corrupt !== null) reportCorruptJournal(state, entry)
         else if (isAttemptUnfinished(entry)) requeue(state, entry)
       }
     },
     submit: (signed) => serialized(state, () => submit(state, signed)),
     fire: (job) => serialized(state, () => submitScheduledJob(state, job)),
-    tried: (job) => readJobAttempts(state.book, job),
+    tried: (job) => readJobAttempts(state.store, job),
     acknowledge: ({ order, attempt }) => acknowledge(state, { order, attempt }),
     pending: () =>
-      state.book
+      state.store
         .all()
         .flatMap((entry) =>
           entry.state.at === 'ended' && !entry.state.acknowledged ? [finalReportOf(entry)] : [],
@@ -160,7 +160,9 @@ const orderOf = ({ options }: ExecutorState, { records: [first] }: JournaledAtte
   first?.type === 'RECEIVED' ? verifyOrder(first, options.coordinatorKey()) : null
 
 const isDraining = (state: ExecutorState): boolean =>
-  state.book.all().some((entry) => isAttemptUnfinished(entry) && orderOf(state, entry)?.kind === 'node.drain')
+  state.store
+    .all()
+    .some((entry) => isAttemptUnfinished(entry) && orderOf(state, entry)?.kind === 'node.drain')
 
 const queueOf = (state: ExecutorState, order: Order | null): AttemptQueue => {
   if (order === null || !isStepKind(order.kind)) return state.queues.main
@@ -191,16 +193,16 @@ const reportCorruptJournal = (state: ExecutorState, entry: JournaledAttempt): vo
 }
 
 const acknowledge = (state: ExecutorState, id: AttemptId): void => {
-  const entry = state.book.find(id)
+  const entry = state.store.find(id)
   if (entry?.state.at !== 'ended' || entry.state.acknowledged) return
-  state.book.append(id, [{ type: 'ACKED' }])
+  state.store.append(id, [{ type: 'ACKED' }])
   pruneJournals(state)
 }
 
 /** A failure is only logged, because old journals cost disk space and nothing else. */
 const pruneJournals = (state: ExecutorState): void => {
   try {
-    state.book.compact(RETAINED_JOURNALS)
+    state.store.compact(RETAINED_JOURNALS)
   } catch (error) {
     state.options.onWarning(`couldn't remove old journals: ${String(error)}`)
   }
@@ -221,7 +223,7 @@ const submitScheduledJob = async (state: ExecutorState, job: ScheduledJob): Prom
   const id = await journalScheduledJob(job, {
     host,
     hostId,
-    book: state.book,
+    store: state.store,
     at: () => nextArrivalTime(state),
     onReport,
   })
@@ -229,11 +231,11 @@ const submitScheduledJob = async (state: ExecutorState, job: ScheduledJob): Prom
 }
 
 const submit = async (state: ExecutorState, signed: SignedOrderText): Promise<void> => {
-  const { options, book } = state
+  const { options, store } = state
   const order = verifyOrder(signed, options.coordinatorKey())
   if (order === null) return options.onWarning("refused an order: its signature isn't valid")
   const id = { order: order.id, attempt: order.attempt }
-  const existing = book.find(id)
+  const existing = store.find(id)
   if (existing !== null && existing.corrupt !== null) return reportCorruptJournalAgain(state, existing)
   if (existing !== null && existing.state.at !== 'empty') return resumeKnownOrder(state, existing)
   try {
@@ -257,11 +259,11 @@ const resumeKnownOrder = (state: ExecutorState, entry: JournaledAttempt): void =
  * them could turn a refused order into a received one.
  */
 const journalOrder = async (state: ExecutorState, order: Order, signed: SignedOrderText): Promise<void> => {
-  const { options, book } = state
+  const { options, store } = state
   const id = { order: order.id, attempt: order.attempt }
   const accepted = await acceptOrder(order, options)
   if (accepted.ok) {
-    book.append(id, [
+    store.append(id, [
       { type: 'RECEIVED', order: signed.order, signature: signed.signature, at: nextArrivalTime(state) },
     ])
     // Counted afterwards, because the coordinator takes an order that was counted twice for a sign that its
@@ -273,7 +275,7 @@ const journalOrder = async (state: ExecutorState, order: Order, signed: SignedOr
     return queueOf(state, order).push(id)
   }
   const { code, message } = accepted
-  if (code !== 'order.audience') book.append(id, [{ type: 'REFUSED', code, message }])
+  if (code !== 'order.audience') store.append(id, [{ type: 'REFUSED', code, message }])
   options.onReport({ ...id, state: 'refused', code, message: message.slice(0, 2000) })
 }
 
@@ -282,7 +284,7 @@ const journalOrder = async (state: ExecutorState, order: Order, signed: SignedOr
  * arrival order.
  */
 const nextArrivalTime = (state: ExecutorState): number =>
-  Math.max(Date.now(), ...state.book.all().map((entry) => arrivalTimeOf(entry) + 1))
+  Math.max(Date.now(), ...state.store.all().map((entry) => arrivalTimeOf(entry) + 1))
 
 /**
  * Handles a failure to write a step to the journal. The step isn't started, the coordinator is told why, and
@@ -291,7 +293,7 @@ const nextArrivalTime = (state: ExecutorState): number =>
 const handleJournalFailure = (state: ExecutorState, id: AttemptId, error: unknown): void => {
   const message = error instanceof Error ? error.message : String(error)
   state.options.onWarning(`couldn't take over ${attemptKey(id)}: ${message}`)
-  const existing = state.book.find(id)
+  const existing = state.store.find(id)
   if (existing !== null && existing.corrupt === null && existing.state.at !== 'empty')
     return resumeKnownOrder(state, existing)
   state.options.onReport({

@@ -19,17 +19,17 @@ const ACKED = { type: 'ACKED' } as const
 
 describe('openJournalStore', () => {
   it('removes the oldest acknowledged journals and never an unacknowledged one', () => {
-    const book = openJournalStore(fixture.folder)
+    const store = openJournalStore(fixture.folder)
     for (const [index, letter] of ['a', 'b', 'c'].entries()) {
-      book.append(id(letter), [RECEIVED, REFUSED, ACKED])
+      store.append(id(letter), [RECEIVED, REFUSED, ACKED])
       utimesSync(`${fixture.folder}/${journalFileName(id(letter))}`, index + 1, index + 1)
     }
-    book.append(id('d'), [RECEIVED, REFUSED])
-    book.append(id('e'), [RECEIVED])
+    store.append(id('d'), [RECEIVED, REFUSED])
+    store.append(id('e'), [RECEIVED])
     utimesSync(`${fixture.folder}/${journalFileName(id('d'))}`, 0, 0)
     writeFileSync(progressPath(fixture.folder, id('a')), '{}')
     writeFileSync(`${fixture.folder}/notes of somebody`, '')
-    book.compact(1)
+    store.compact(1)
     expect(readdirSync(fixture.folder).toSorted()).toEqual([
       'notes of somebody',
       journalFileName(id('c')),
@@ -37,15 +37,15 @@ describe('openJournalStore', () => {
       journalFileName(id('e')),
     ])
     expect(existsSync(progressPath(fixture.folder, id('a')))).toBe(false)
-    expect(book.all()).toHaveLength(3)
-    expect(book.find(id('a'))).toBeNull()
+    expect(store.all()).toHaveLength(3)
+    expect(store.find(id('a'))).toBeNull()
   })
 
   it('finalReportOf builds a report for a done, failed or refused step, and null for an unfinished one', () => {
-    const book = openJournalStore(fixture.folder)
-    book.append(id('a'), [RECEIVED])
-    book.append(id('b'), [RECEIVED, { type: 'DONE', result: 1, recovered: true, elapsedMs: 5 }])
-    book.append(id('c'), [
+    const store = openJournalStore(fixture.folder)
+    store.append(id('a'), [RECEIVED])
+    store.append(id('b'), [RECEIVED, { type: 'DONE', result: 1, recovered: true, elapsedMs: 5 }])
+    store.append(id('c'), [
       RECEIVED,
       {
         type: 'FAILED',
@@ -56,8 +56,8 @@ describe('openJournalStore', () => {
         elapsedMs: 5,
       },
     ])
-    book.append(id('d'), [RECEIVED, REFUSED])
-    const reports = book.all().map(finalReportOf)
+    store.append(id('d'), [RECEIVED, REFUSED])
+    const reports = store.all().map(finalReportOf)
     expect(reports[0]).toBeNull()
     expect(reports[1]).toEqual({ ...id('b'), state: 'done', result: 1, recovered: true, elapsedMs: 5 })
     expect(reports[2]).toMatchObject({

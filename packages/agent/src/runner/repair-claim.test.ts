@@ -12,11 +12,11 @@ import type { JournalRecord } from '../core/journal-record.ts'
 import { repairClaimFile } from './repair-claim.ts'
 import { openJournalStore, type JournalStore } from './journal-store.ts'
 
-const fixture = {} as { root: string; book: JournalStore; said: string[] }
+const fixture = {} as { root: string; store: JournalStore; logged: string[] }
 const keys = newOrderKeys()
 beforeEach(() => {
   const root = createFakeHostDir()
-  Object.assign(fixture, { root, book: openJournalStore(`${root}/var/lib/drover/journal`), said: [] })
+  Object.assign(fixture, { root, store: openJournalStore(`${root}/var/lib/drover/journal`), logged: [] })
 })
 afterEach(() => removeFakeHostDir(fixture.root))
 
@@ -32,13 +32,13 @@ const journalOrder = async (
 ): Promise<void> => {
   const id = `ord-${String.fromCharCode(96 + at).repeat(16)}` as OrderId
   const signed = await sealAndSign(by, { ...orderForCase('k3s.config'), ...what, id } as Order, {})
-  fixture.book.append({ order: id, attempt: 1 }, [{ type: 'RECEIVED', ...signed, at }, ...end])
+  fixture.store.append({ order: id, attempt: 1 }, [{ type: 'RECEIVED', ...signed, at }, ...end])
 }
 const repair = async (): Promise<unknown> => {
   await repairClaimFile(fakeHostAt(fixture.root), {
-    book: fixture.book,
+    store: fixture.store,
     coordinator: keys.verify,
-    log: (line) => void fixture.said.push(line),
+    log: (line) => void fixture.logged.push(line),
   })
   return existsSync(`${fixture.root}${FILE}`) ? readFileSync(`${fixture.root}${FILE}`, 'utf8') : null
 }
@@ -54,11 +54,11 @@ it('a corrupt cluster membership record is rebuilt from the last successful step
   expect(await repair()).toBeNull()
   writeFileSync(`${fixture.root}${FILE}`, '{"clus')
   expect(JSON.parse(String(await repair()))).toEqual(restored)
-  expect(fixture.said).toEqual([`${FILE} is damaged; rebuilding it from this host's journals`])
+  expect(fixture.logged).toEqual([`${FILE} is damaged; rebuilding it from this host's journals`])
 })
 
 it('a corrupt cluster membership record is logged and left as it is if no step journal has a copy', async () => {
   writeFileSync(`${fixture.root}${FILE}`, '')
   expect(await repair()).toBe('')
-  expect(fixture.said).toEqual([expect.stringContaining('restore it from a backup')])
+  expect(fixture.logged).toEqual([expect.stringContaining('restore it from a backup')])
 })

@@ -21,10 +21,10 @@ const claimSetBy = ({ kind, params }: Order): ClusterClaim | null => {
  */
 export const repairClaimFile = async (
   host: HostWriter,
-  { book, coordinator, log }: Omit<FenceRepairSources, 'epoch'>,
+  { store, coordinator, log }: Omit<FenceRepairSources, 'epoch'>,
 ): Promise<void> => {
   if ((await readClaimFile(host)) !== 'damaged') return
-  const made = book.all().flatMap(({ records }) => {
+  const made = store.all().flatMap(({ records }) => {
     const [first] = records
     if (first?.type !== 'RECEIVED' || !records.some(({ type }) => type === 'DONE')) return []
     const order = verifyOrder(first, coordinator)

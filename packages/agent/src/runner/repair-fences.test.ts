@@ -14,11 +14,11 @@ import { readJournalHead } from './journal-head.ts'
 import { repairFencesFile } from './repair-fences.ts'
 import { openJournalStore, type JournalStore } from './journal-store.ts'
 
-const fixture = {} as { root: string; book: JournalStore; said: string[] }
+const fixture = {} as { root: string; store: JournalStore; logged: string[] }
 const keys = newOrderKeys()
 beforeEach(() => {
   const root = createFakeHostDir()
-  Object.assign(fixture, { root, book: openJournalStore(`${root}/var/lib/drover/journal`), said: [] })
+  Object.assign(fixture, { root, store: openJournalStore(`${root}/var/lib/drover/journal`), logged: [] })
 })
 afterEach(() => removeFakeHostDir(fixture.root))
 
@@ -26,14 +26,14 @@ const FILE = '/var/lib/drover/fences.json'
 const journalOrder = async (id: string, change: Partial<Order>, by = keys): Promise<void> => {
   const order = { ...orderForCase('k3s.config'), ...change, id: id as OrderId } as Order
   const signed = await sealAndSign(by, order, {})
-  fixture.book.append({ order: order.id, attempt: 1 }, [{ type: 'RECEIVED', ...signed, at: 1 }])
+  fixture.store.append({ order: order.id, attempt: 1 }, [{ type: 'RECEIVED', ...signed, at: 1 }])
 }
 const repair = (epoch = 0): Promise<void> =>
   repairFencesFile(fakeHostAt(fixture.root), {
-    book: fixture.book,
+    store: fixture.store,
     coordinator: keys.verify,
     epoch,
-    log: (line) => void fixture.said.push(line),
+    log: (line) => void fixture.logged.push(line),
   })
 
 it.each(['', '{"epoch":4,"fen'])(
@@ -49,9 +49,9 @@ it.each(['', '{"epoch":4,"fen'])(
     writeFileSync(`${fixture.root}${FILE}`, text)
     await repair()
     expect(await readFences(fakeHostAt(fixture.root))).toEqual({ epoch: 4, fences: { 'host/a': 2 } })
-    expect(fixture.said).toEqual([expect.stringContaining(`${FILE} is damaged; rebuilding it`)])
+    expect(fixture.logged).toEqual([expect.stringContaining(`${FILE} is damaged; rebuilding it`)])
     await repair()
-    expect(fixture.said).toHaveLength(1)
+    expect(fixture.logged).toHaveLength(1)
   },
 )
 

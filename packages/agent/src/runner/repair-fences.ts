@@ -9,7 +9,7 @@ import type { JournalStore } from './journal-store.ts'
  * coordinator's start counter (epoch) at the last connection, and a logger.
  */
 export type FenceRepairSources = {
-  readonly book: Pick<JournalStore, 'all'>
+  readonly store: Pick<JournalStore, 'all'>
   readonly coordinator: CoordinatorSigningKeys
   readonly epoch: number
   readonly log: (line: string) => void
@@ -27,7 +27,7 @@ export const repairFencesFile = async (host: HostWriter, sources: FenceRepairSou
     if (!(error instanceof DroverError)) throw error
     sources.log(`${error.message}; rebuilding it from this host's journals`)
   }
-  const orders = sources.book.all().flatMap(({ records: [first] }) => {
+  const orders = sources.store.all().flatMap(({ records: [first] }) => {
     const order = first?.type === 'RECEIVED' ? verifyOrder(first, sources.coordinator) : null
     return order === null ? [] : [order]
   })

@@ -75,7 +75,7 @@ type StepRun = {
   /** The time limit of the step, and later of its undo. */
   timer: ProgressTimer
   phase: StepProgress['phase']
-  said: string
+  lastStatus: string
   /** Masks the named secrets that this host got earlier, which k3s's log may quote. */
   mask: SecretMask
 }
@@ -108,7 +108,7 @@ const begin = async (options: RunStepOptions, recovered: boolean): Promise<StepR
     startedAt,
     recovered,
     phase: 'checking',
-    said: '',
+    lastStatus: '',
     mask: createSecretMask([]),
     context: {
       order,
@@ -125,7 +125,7 @@ const begin = async (options: RunStepOptions, recovered: boolean): Promise<StepR
 }
 
 const reportProgress = (running: StepRun, detail: string): void => {
-  running.said = detail
+  running.lastStatus = detail
   running.timer.advance(detail)
   const { phase, options } = running
   options.progress({ phase, detail: masked(running, detail, 2000), elapsedMs: elapsedOf(running) })
@@ -205,24 +205,29 @@ const runForward = async (running: StepRun, verb: Forward): Promise<JournalRecor
     }
   }
   const notes =
-    verb.notes ?? (await runPhase(running, 'applying', (host, context) => module.note(host, context)))
+    verb.notes ??
+    (await runPhase(
+      running,
+      'applying',
+      async (host, context) => (await module.note?.(host, context)) ?? null,
+    ))
   return { type: 'APPLYING', notes }
 }
 
 const check = async (running: StepRun): Promise<JournalRecord> => {
   await loadSecrets(running)
-  const answer = await running.options.module.check(
+  const result = await running.options.module.check(
     running.options.host(running.context.signal),
     running.context,
   )
-  const message = masked(running, answer.said, 2000)
-  if (answer.is !== 'blocked') return { type: 'CHECKED', outcome: answer.is, said: message }
+  const message = masked(running, result.message, 2000)
+  if (result.is !== 'blocked') return { type: 'CHECKED', outcome: result.is, said: message }
   return {
     type: 'CHECKED',
     outcome: 'blocked',
     said: message,
-    code: answer.code,
-    evidence: masked(running, answer.evidence ?? '', 8000),
+    code: result.code,
+    evidence: masked(running, result.evidence ?? '', 8000),
   }
 }
 
@@ -241,7 +246,7 @@ const guardedHost = (running: StepRun, signal: AbortSignal): HostWriter =>
   })
 
 const timeoutError = (running: StepRun): DroverError =>
-  new DroverError('step.timeout', `timed out; last status: ${running.said}`)
+  new DroverError('step.timeout', `timed out; last status: ${running.lastStatus}`)
 
 /**
  * Runs one phase until it finishes or the step times out. A phase that ignores the abort signal gets ten more

@@ -19,7 +19,7 @@ import type { JournaledAttempt, JournalStore } from './journal-store.ts'
 export type ScheduledJobOptions = {
   readonly host: HostWriter
   readonly hostId: HostId
-  readonly book: JournalStore
+  readonly store: JournalStore
   readonly at: () => number
   readonly onReport: (report: OrderReport) => void
 }
@@ -38,9 +38,9 @@ const hasFailed = ({ state }: JournaledAttempt): boolean =>
 const isUnused = (entry: JournaledAttempt | null): boolean =>
   entry === null || (entry.corrupt === null && entry.state.at === 'empty')
 
-const nextAttempt = (book: JournalStore, job: ScheduledJob, order: AttemptId['order']): AttemptId | null => {
+const nextAttempt = (store: JournalStore, job: ScheduledJob, order: AttemptId['order']): AttemptId | null => {
   for (let attempt = 1; attempt <= MAX_ATTEMPTS[job.what]; attempt += 1) {
-    const entry = book.find({ order, attempt })
+    const entry = store.find({ order, attempt })
     if (entry === null || isUnused(entry)) return { order, attempt }
     const isRefused = entry.state.at === 'ended' && entry.state.end.type === 'REFUSED'
     if (!hasFailed(entry) && !(isRefused && job.what === 'prune')) return null
@@ -49,11 +49,11 @@ const nextAttempt = (book: JournalStore, job: ScheduledJob, order: AttemptId['or
 }
 
 /** Returns the journaled attempts of a scheduled job, or null if there are none. */
-export const readJobAttempts = (book: JournalStore, job: ScheduledJob): JobAttempts | null => {
+export const readJobAttempts = (store: JournalStore, job: ScheduledJob): JobAttempts | null => {
   const order = scheduledJobId(job)
   let last: JournaledAttempt | null = null
   for (let attempt = 1; attempt <= MAX_ATTEMPTS[job.what]; attempt += 1) {
-    const entry = book.find({ order, attempt })
+    const entry = store.find({ order, attempt })
     if (entry === null || isUnused(entry)) break
     last = entry
   }
@@ -76,7 +76,7 @@ export const journalScheduledJob = async (
   job: ScheduledJob,
   options: ScheduledJobOptions,
 ): Promise<AttemptId | null> => {
-  const { host, hostId, book, onReport } = options
+  const { host, hostId, store, onReport } = options
   const claim = await readClaimFile(host)
   if (claim === null || claim === 'damaged')
     throw new DroverError('order.claim', `claim.json is ${claim ?? 'missing'}`)
@@ -86,16 +86,16 @@ export const journalScheduledJob = async (
     host: hostId,
     at: options.at(),
   })
-  const id = nextAttempt(book, job, order)
+  const id = nextAttempt(store, job, order)
   if (id === null) return null
   const typed = orderFromJobRecord(order, record, id.attempt)
   if (typed === null) throw new DroverError('order.kind', `a schedule can't run ${order}`)
   const denial = await checkOrderPolicy(host, typed)
   if (denial === null) {
-    book.append(id, [record])
+    store.append(id, [record])
     return id
   }
-  book.append(id, [{ type: 'REFUSED', ...denial }])
+  store.append(id, [{ type: 'REFUSED', ...denial }])
   onReport({ ...id, state: 'refused', code: denial.code, message: denial.message.slice(0, 2000) })
   return null
 }

@@ -38,7 +38,7 @@ export type SupervisorOptions = {
 /** What is needed to launch and monitor a step's process: options, the journals and the stop flag. */
 export type Supervisor = {
   readonly options: SupervisorOptions
-  readonly book: JournalStore
+  readonly store: JournalStore
   readonly isStopped: () => boolean
 }
 
@@ -83,7 +83,7 @@ export const reportAndBackOff = async (
 export const superviseAttempt = async (supervisor: Supervisor, id: AttemptId): Promise<void> => {
   let [launches, refused, lastError] = [0, 0, '']
   while (!supervisor.isStopped()) {
-    const entry = supervisor.book.find(id)
+    const entry = supervisor.store.find(id)
     if (entry === null || !isAttemptUnfinished(entry)) return reportResult(supervisor, id)
     if (launches >= MAX_LAUNCHES)
       return giveUp(supervisor, id, `the step ended ${String(MAX_LAUNCHES)} times without a result`)
@@ -148,7 +148,7 @@ const pollUntilExit = async (supervisor: Supervisor, id: AttemptId): Promise<voi
     const text = report === null ? '' : JSON.stringify({ ...report, elapsedMs: 0 })
     if (report !== null && text !== lastProgress) onReport(report)
     lastProgress = text
-    if (supervisor.book.find(id)?.state.at === 'ended') return
+    if (supervisor.store.find(id)?.state.at === 'ended') return
     if (polls % POLLS_PER_UNIT_CHECK === 0 && !(await launcher.isRunning(id))) return
     const { pollIntervalMs = POLL_INTERVAL_MS } = supervisor.options
     await pause(supervisor, pacedMs(pollIntervalMs, performance.now() - startedAt))
@@ -156,17 +156,17 @@ const pollUntilExit = async (supervisor: Supervisor, id: AttemptId): Promise<voi
 }
 
 const reportResult = (supervisor: Supervisor, id: AttemptId): void => {
-  const entry = supervisor.book.find(id)
+  const entry = supervisor.store.find(id)
   const report = entry === null ? null : finalReportOf(entry)
   if (report !== null) supervisor.options.onReport(report)
 }
 
 const giveUp = (supervisor: Supervisor, id: AttemptId, message: string): void => {
-  const entry = supervisor.book.find(id)
+  const entry = supervisor.store.find(id)
   if (entry === null || !isAttemptUnfinished(entry)) return reportResult(supervisor, id)
   const begun = entry.records.some((record) => record.type === 'APPLYING')
   const undone = begun ? 'undo-failed' : 'nothing-to-undo'
-  supervisor.book.append(id, [
+  supervisor.store.append(id, [
     { type: 'FAILED', code: 'step.indeterminate', message, evidence: '', undone, elapsedMs: 0 },
   ])
   reportResult(supervisor, id)

@@ -10,7 +10,7 @@ import type { DueJobs } from '../core/schedule/due.ts'
 import type { JobAttempts } from '../core/schedule/retry.ts'
 import { selectPruneJobs } from '../core/schedule/prune-snapshots.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-markers.ts'
+import { readClaim, readClaimFile } from '../host/read/k3s-markers.ts'
 import {
   isSnapshotIntact,
   readAllSnapshots,
@@ -32,8 +32,8 @@ const MINUTE_MS = 60_000
  * enough. The job's time is rounded to the minute, so it runs at most once a minute.
  */
 const nextCleanupJob = async (host: HostReader, now: Time): Promise<ScheduledJob | null> => {
-  const claim = await readClaimFile(host)
-  if (claim === null || claim === 'damaged') return null
+  const claim = await readClaim(host)
+  if (claim === null) return null
   const [snapshots, rollbackCopies] = await Promise.all([
     readAllSnapshots(host),
     readRollbackCopies(host, claim.incarnation),
@@ -256,11 +256,11 @@ const isWaitingForK3s = async ({ host, now }: SchedulerOptions, state: Scheduler
  */
 const removeOldSnapshots = async (
   options: SchedulerOptions,
-  onOrderEnded: ScheduledJob | null,
+  finishedJob: ScheduledJob | null,
 ): Promise<void> => {
-  if (onOrderEnded?.what === 'sched') await prune(options, onOrderEnded)
+  if (finishedJob?.what === 'sched') await prune(options, finishedJob)
   const tidy =
-    onOrderEnded === null || onOrderEnded.what === 'sched'
+    finishedJob === null || finishedJob.what === 'sched'
       ? await nextCleanupJob(options.host, options.now())
       : null
   if (tidy !== null) await options.fire(tidy)

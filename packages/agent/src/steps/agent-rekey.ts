@@ -7,12 +7,11 @@ export const agentRekeyStep: StepModule<'agent.rekey'> = {
   kind: 'agent.rekey',
   check: async (host, { params: { key, rotations } }) => {
     const pinned = await readReleaseKey(host)
-    if (pinned === key) return { is: 'satisfied', said: 'the key is pinned' }
+    if (pinned === key) return { is: 'satisfied', message: 'the key is pinned' }
     return pinned !== null && followKeyRotations(pinned, rotations) === key
-      ? { is: 'needed', said: 'an earlier key is pinned' }
+      ? { is: 'needed', message: 'an earlier key is pinned' }
       : blocked('update.signature', "the new key isn't signed with a key that this host has pinned")
   },
-  note: () => Promise.resolve(null),
   apply: async (host, { params }) => {
     await host.files.write(RELEASE_KEY_PATH, `${params.key}\n`, 0o644)
     return null

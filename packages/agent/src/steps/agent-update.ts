@@ -37,14 +37,14 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (current === null) return blocked('update.release', `${AGENT_LAYOUT.current} isn't a link to a release`)
   if (current === id)
     return (await isTimerArmed(host))
-      ? { is: 'partial', said: `${id} isn't confirmed yet` }
-      : { is: 'satisfied', said: `${id} is installed` }
+      ? { is: 'partial', message: `${id} isn't confirmed yet` }
+      : { is: 'satisfied', message: `${id} is installed` }
   // The host's own clock counts, because the coordinator isn't trusted here. It can only make the time later.
   await assertInstallable(host, context.params, {
     current,
     now: Math.max(Date.now(), context.order.createdAt),
   })
-  return { is: 'needed', said: `${current} is installed` }
+  return { is: 'needed', message: `${current} is installed` }
 }
 
 /** Steps for the cluster share this step's queue. Copies of backups and restore drills don't. */

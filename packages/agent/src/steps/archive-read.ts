@@ -8,14 +8,12 @@ export const archiveReadStep: StepModule<'archive.read'> = {
   kind: 'archive.read',
   check: async (host, { params: { path, bytes } }) =>
     (await host.files.stat(archiveFileOf(path)))?.bytes === bytes
-      ? { is: 'needed', said: 'the coordinator asks for it' }
+      ? { is: 'needed', message: 'the coordinator asks for it' }
       : blocked('copy.damaged', `${archiveFileOf(path)} is missing or has the wrong size`),
-  note: () => Promise.resolve(null),
-  apply: async (host, { params: { path, sha256 }, settings, secrets }) => {
-    await sendTicketRequest(
-      { path: `${HOST_COPY_FILES_PATH}/${sha256}`, settings, ticket: secrets['ticket'] },
-      'copy.unreached',
-      (target) => host.net.send({ ...target, from: archiveFileOf(path) }),
+  apply: async (host, context) => {
+    const { path, sha256 } = context.params
+    await sendTicketRequest(context, { path: `${HOST_COPY_FILES_PATH}/${sha256}` }, (target) =>
+      host.net.send({ ...target, from: archiveFileOf(path) }),
     )
     return null
   },

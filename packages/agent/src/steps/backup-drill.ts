@@ -18,6 +18,7 @@ import { isUnitStopped } from '../host/units.ts'
 import { prepareDrillFiles } from './drill/drill-files.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { DATA_LINK, KUBELET_LINK } from '../host/read/k3s-folders.ts'
+import { meminfoBytes } from '../core/parse/linux/proc-sockets.ts'
 
 type Context = StepContext<'backup.drill'>
 
@@ -39,10 +40,10 @@ const cleanUp = async (host: HostWriter): Promise<void> => {
 }
 
 const describeShortage = async (host: HostReader, { params }: Context): Promise<string | null> => {
-  const kib = /^MemAvailable: +(\d+)/m.exec(await readText(host, '/proc/meminfo'))?.[1]
-  const [available, needed] = [Number(kib ?? 0) * 1024, drillMemoryBytes(params.snapshot)]
-  if (available < needed)
-    return `${String(Math.floor(available / MIB))} MB of memory is available, and the drill needs ${String(Math.ceil(needed / MIB))} MB`
+  const available = meminfoBytes(await readText(host, '/proc/meminfo'), 'MemAvailable') || 0
+  const required = drillMemoryBytes(params.snapshot)
+  if (available < required)
+    return `${String(Math.floor(available / MIB))} MB of memory is available, and the drill needs ${String(Math.ceil(required / MIB))} MB`
   return describeSpaceShortage(HOST_PATHS.state, {
     free: await host.files.freeBytes(HOST_PATHS.state),
     need: drillDiskBytes(params.snapshot),
@@ -51,9 +52,11 @@ const describeShortage = async (host: HostReader, { params }: Context): Promise<
 
 /** An interrupted drill still holds memory and disk, so `apply` measures again once it has removed it. */
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  if (await hasLeftovers(host)) return { is: 'partial', said: 'an earlier drill was interrupted' }
+  if (await hasLeftovers(host)) return { is: 'partial', message: 'an earlier drill was interrupted' }
   const shortage = await describeShortage(host, context)
-  return shortage === null ? { is: 'needed', said: 'a drill always runs' } : blocked('drill.host', shortage)
+  return shortage === null
+    ? { is: 'needed', message: 'a drill always runs' }
+    : blocked('drill.host', shortage)
 }
 
 const runUnit = async (host: HostWriter, { params, reportProgress, signal }: Context): Promise<void> => {

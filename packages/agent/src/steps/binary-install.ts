@@ -1,32 +1,31 @@
-import { DROVER_LAYOUT, DroverError, k3sBinaryAssetName, k3sUnitFileOf } from '@drover/protocol'
+import { DroverError, k3sBinaryAssetName } from '@drover/protocol'
 import { type K3sInstallRecord, renderStateFile } from '../core/k3s/install/markers.ts'
 import { parseK3sVersionOutput } from '../core/k3s/install/version.ts'
-import { hasDroverHeader } from '../core/k3s/install/unit.ts'
-import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
+import { describeSpaceShortage, MIB } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import {
   HOST_PATHS,
   latestBinaryPath,
-  recordedBinaryHash,
   readK3sInstallRecord,
+  recordedBinaryHash,
 } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
 import { fetchReleaseFile } from './download/fetch-release-file.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
-import { K3S_CURRENT_LINK, removePreUnpackedK3s, preUnpackK3s, K3S_UNPACK_DIR } from './k3s/pre-unpack.ts'
+import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
+import { K3S_CURRENT_LINK, K3S_UNPACK_DIR, preUnpackK3s, removePreUnpackedK3s } from './k3s/pre-unpack.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { isDroversInstallation } from '../host/read/changed-files.ts'
 import { isExecutableFile } from '../host/read/k3s-binary.ts'
 import { reconcileStartedBinary } from './drift/start-record.ts'
 import { labelK3sBinary, labelNewDataFolder } from './k3s/selinux-labels.ts'
 import { k3sPrograms } from '../host/read/k3s-programs.ts'
+import { findForeignUnitsAndScripts, hasUnrecordedBinary } from './preconditions/foreign-files.ts'
 
 type Context = StepContext<'binary.install'>
 
 const MAX_DOWNLOAD_BYTES = { binary: 512 * MIB, image: 4096 * MIB } as const
 const REQUIRED_FREE_BYTES = 1024 * MIB
 const UNPACK_TIMEOUT_MS = 900_000
-const PREVIOUS = absolutePath(DROVER_LAYOUT.previousBinary)
 
 const incomingBinary = (host: HostReader): AbsolutePath =>
   absolutePath(`${k3sPrograms(host).binary}-incoming`)
@@ -34,17 +33,11 @@ const imagePath = (name: string): AbsolutePath => joinPath(HOST_PATHS.images, na
 const incomingImage = (name: string): AbsolutePath => joinPath(HOST_PATHS.images, `.${name}.drover-incoming`)
 
 /** Returns the paths of a k3s that Drover didn't install, if any. */
-const findForeignFiles = async (host: HostReader, context: Context): Promise<readonly string[]> => {
-  const found: string[] = []
-  for (const role of ['server', 'agent'] as const) {
-    const text = await host.files.text(absolutePath(k3sUnitFileOf(role)))
-    if (text !== null && !hasDroverHeader(text)) found.push(k3sUnitFileOf(role))
-  }
-  if ((await readK3sInstallRecord(host)) !== null) return found
-  const stat = await host.files.stat(k3sPrograms(host).binary)
-  if (stat === null || (await host.files.sha256(k3sPrograms(host).binary)) === context.params.sha256)
-    return found
-  return [...found, k3sPrograms(host).binary]
+const findForeignFiles = async (host: HostReader, { params }: Context): Promise<readonly string[]> => {
+  const { binary } = k3sPrograms(host)
+  const units = await findForeignUnitsAndScripts(host)
+  const isForeign = (await hasUnrecordedBinary(host)) && (await host.files.sha256(binary)) !== params.sha256
+  return isForeign ? [...units, binary] : units
 }
 
 const missingImages = async (
@@ -88,7 +81,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   const traces = (await isDroversInstallation(host)) ? [] : await findForeignFiles(host, context)
   if (traces.length > 0) return blocked('k3s.foreign', `not installed by Drover: ${traces.join(', ')}`)
   const reason = await findMissingPart(host, context)
-  if (reason === null) return { is: 'satisfied', said: `${context.params.version} is installed` }
+  if (reason === null) return { is: 'satisfied', message: `${context.params.version} is installed` }
   for (const folder of [k3sPrograms(host).binary, HOST_PATHS.images, HOST_PATHS.state]) {
     const space = describeSpaceShortage(folder, {
       free: await host.files.freeBytes(folder),
@@ -96,16 +89,16 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
     })
     if (space !== null) return blocked('step.space', space)
   }
-  return { is: 'needed', said: reason }
+  return { is: 'needed', message: reason }
 }
 
 const note: StepModule<'binary.install'>['note'] = (host, context) =>
-  saveFiles(host, undoDirOf(context.order), [
+  saveFiles(host, context.order, [
     k3sPrograms(host).binary,
     k3sPrograms(host).nextBinary,
     ...k3sPrograms(host).links,
     HOST_PATHS.installed,
-    PREVIOUS,
+    HOST_PATHS.previousBinary,
     K3S_CURRENT_LINK,
     ...context.params.images.map((image) => imagePath(image.name)),
   ])
@@ -209,7 +202,8 @@ const installBinary = async (host: HostWriter, context: Context): Promise<number
     const bytes = await fetchReleaseFile(host, context, { wanted, to: incoming })
     await host.files.setMode(incoming, 0o755)
     await verifyRunnable(host, incoming, params.version)
-    if (isStaged || (await isUnstartedBinary(host))) await host.files.duplicate(binary, PREVIOUS)
+    if (isStaged || (await isUnstartedBinary(host)))
+      await host.files.duplicate(binary, HOST_PATHS.previousBinary)
     if (!isStaged) await host.files.remove(nextBinary)
     // Write the install record before the rename. The host's state may be reported at any moment, and a k3s
     // binary without a record counts as not installed by Drover.

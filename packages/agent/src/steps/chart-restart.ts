@@ -3,7 +3,7 @@ import type { HostReader } from '../host/host.ts'
 import { createClusterApi } from '../host/read/addons/cluster-api.ts'
 import { helmJobPath, readHelmJob } from '../host/read/addons/helm-job.ts'
 import { helmChartNameOf } from '../host/read/addons/removal.ts'
-import { checkClusterClaim } from './charts/check-claim.ts'
+import { checkClusterClaim } from './preconditions/claim.ts'
 import { forgetFailedRevisions } from './charts/failed-revisions.ts'
 import { changeObject } from './kubeconfig/admin-api.ts'
 import type { StepModule } from './shared/step.ts'
@@ -17,9 +17,8 @@ export const chartRestartStep: StepModule<'chart.restart'> = {
   check: async (host, { params }) =>
     (await checkClusterClaim(host, params.cluster)) ??
     ((await hasFailedJob(host, params))
-      ? { is: 'needed', said: 'the failed job is still there' }
-      : { is: 'satisfied', said: 'the failed job is gone' }),
-  note: () => Promise.resolve(null),
+      ? { is: 'needed', message: 'the failed job is still there' }
+      : { is: 'satisfied', message: 'the failed job is gone' }),
   apply: async (host, { params: { name } }) => {
     // First, because k3s tells the new job which revision to expect.
     await forgetFailedRevisions(host, name)

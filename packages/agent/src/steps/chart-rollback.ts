@@ -2,7 +2,7 @@ import { DroverError, type StepParams } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
 import { readWorkingCopyState } from '../host/read/addons/working-copy.ts'
 import { readManifestFiles } from '../host/read/manifests.ts'
-import { checkClusterClaim } from './charts/check-claim.ts'
+import { checkClusterClaim } from './preconditions/claim.ts'
 import { forgetFailedRevisions } from './charts/failed-revisions.ts'
 import { restoreWorkingCopy } from './charts/working-copy.ts'
 import type { StepModule } from './shared/step.ts'
@@ -20,9 +20,8 @@ export const chartRollbackStep: StepModule<'chart.rollback'> = {
   check: async (host, { params }) =>
     (await checkClusterClaim(host, params.cluster)) ??
     ((await hasBadManifest(host, params))
-      ? { is: 'needed', said: 'the changed manifest is in use' }
-      : { is: 'satisfied', said: 'the changed manifest is gone' }),
-  note: () => Promise.resolve(null),
+      ? { is: 'needed', message: 'the changed manifest is in use' }
+      : { is: 'satisfied', message: 'the changed manifest is gone' }),
   apply: async (host, { params }) => {
     await forgetFailedRevisions(host, params.name)
     await restoreWorkingCopy(host, params)

@@ -24,8 +24,7 @@ const readManifests = async (
 
 export const copiesReadStep: StepModule<'copies.read'> = {
   kind: 'copies.read',
-  check: () => Promise.resolve({ is: 'needed', said: 'the coordinator asks for the list' }),
-  note: () => Promise.resolve(null),
+  check: () => Promise.resolve({ is: 'needed', message: 'the coordinator asks for the list' }),
   apply: () => Promise.resolve(null),
   verify: async (host, { params: { installation, manifests, challenges } }) => {
     const proofs: Record<string, string> = {}

@@ -63,16 +63,15 @@ const addCopy = async (host: HostWriter, context: Context, add: NewCopy): Promis
 
 const check = async (host: HostReader, { params: { add, drop } }: Context): Promise<StepCheckResult> => {
   const isStored = add === null || ((await hasManifest(host, add)) && (await hasArchive(host, add)))
-  if (!isStored) return { is: 'needed', said: "the new copy doesn't exist yet" }
+  if (!isStored) return { is: 'needed', message: "the new copy doesn't exist yet" }
   return (await hasAnyOf(host, drop))
-    ? { is: 'needed', said: 'replaced copies still exist' }
-    : { is: 'satisfied', said: 'the copies are current' }
+    ? { is: 'needed', message: 'replaced copies still exist' }
+    : { is: 'satisfied', message: 'the copies are current' }
 }
 
 export const copiesStoreStep: StepModule<'copies.store'> = {
   kind: 'copies.store',
   check,
-  note: () => Promise.resolve(null),
   apply: async (host, context) => {
     const { add, drop } = context.params
     if (add !== null) await addCopy(host, context, add)

@@ -1,13 +1,8 @@
-import { STEPS, type StepResult } from '@drover/protocol'
+import { type StepResult, STEPS } from '@drover/protocol'
 import type { HostWriter } from '../host/host.ts'
-import {
-  checkMaintenanceClaim,
-  sizesOf,
-  tryCompaction,
-  tryMaintenance,
-  whenEtcdResponds,
-} from './etcd/maintenance.ts'
+import { sizesOf, tryCompaction, tryMaintenance, whenEtcdResponds } from './etcd/maintenance.ts'
 import type { StepModule } from './shared/step.ts'
+import { checkExpectedClaim } from './preconditions/claim.ts'
 
 const compactTo = async (
   host: HostWriter,
@@ -28,8 +23,7 @@ const compactTo = async (
 export const etcdCompactStep: StepModule<'etcd.compact'> = {
   kind: 'etcd.compact',
   check: async (host, { params }) =>
-    (await checkMaintenanceClaim(host, params)) ?? { is: 'needed', said: 'there may be history to discard' },
-  note: async () => null,
+    (await checkExpectedClaim(host, params)) ?? { is: 'needed', message: 'there may be history to discard' },
   apply: (host, context) =>
     whenEtcdResponds(host, context, async ({ leader, revision }) =>
       leader === null ? null : compactTo(host, revision, context.params.full),

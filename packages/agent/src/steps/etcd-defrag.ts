@@ -5,14 +5,9 @@ import { describeSpaceShortage, MIB } from '../core/disk-space.ts'
 import type { EtcdStatus } from '../core/parse/etcd/status.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
-import {
-  checkMaintenanceClaim,
-  sizesOf,
-  tryCompaction,
-  tryMaintenance,
-  whenEtcdResponds,
-} from './etcd/maintenance.ts'
+import { sizesOf, tryCompaction, tryMaintenance, whenEtcdResponds } from './etcd/maintenance.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { checkExpectedClaim } from './preconditions/claim.ts'
 
 type Context = StepContext<'etcd.defrag'>
 
@@ -33,8 +28,8 @@ const assess = async (
   const sizes = await sizesOf(host, status)
   // All members hold the same data, but this one may not have counted what the compaction freed.
   const usedMb = Math.min(sizes.usedMb, params.compacted?.usedMb ?? Infinity)
-  const said = `${String(usedMb)} MB of ${String(sizes.sizeMb)} MB are in use`
-  if (!isWorthDefragmenting({ ...sizes, usedMb })) return { is: 'satisfied', said }
+  const message = `${String(usedMb)} MB of ${String(sizes.sizeMb)} MB are in use`
+  if (!isWorthDefragmenting({ ...sizes, usedMb })) return { is: 'satisfied', message }
   const shortage = describeSpaceShortage(DATASTORE_PATHS.etcd, {
     free: await host.files.freeBytes(DATASTORE_PATHS.member),
     need: (usedMb + DEFRAG_DISK_RESERVE_MB) * MIB,
@@ -42,15 +37,17 @@ const assess = async (
   if (shortage !== null) return blocked('etcd.disk-space', shortage)
   const unreachable = params.full ? [] : await findUnreachablePeers(host, status)
   return unreachable.length === 0
-    ? { is: 'needed', said }
+    ? { is: 'needed', message }
     : blocked('etcd.member-down', `its member can't reach ${unreachable.join(', ')}`)
 }
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  const blocker = await checkMaintenanceClaim(host, context.params)
+  const blocker = await checkExpectedClaim(host, context.params)
   if (blocker !== null) return blocker
   const status = await host.etcd.status()
-  return status === null ? { is: 'needed', said: "etcd isn't responding yet" } : assess(host, context, status)
+  return status === null
+    ? { is: 'needed', message: "etcd isn't responding yet" }
+    : assess(host, context, status)
 }
 
 /** k3s also defragments when it starts, so each attempt looks again whether there is anything to gain. */
@@ -60,11 +57,11 @@ const apply = async (host: HostWriter, context: Context): Promise<z.infer<typeof
   await whenEtcdResponds(host, context, async (status) => {
     sizeBeforeMb = Math.max(sizeBeforeMb, (await sizesOf(host, status)).sizeMb)
     const need = await assess(host, context, status)
-    if (need.is === 'blocked') throw new DroverError(need.code, need.said)
+    if (need.is === 'blocked') throw new DroverError(need.code, need.message)
     if (need.is === 'satisfied') return true
     isCompacted ||= status.leader !== null && (await tryCompaction(host, compacted?.revision ?? 0))
     if (!isCompacted) return null
-    context.reportProgress(need.said)
+    context.reportProgress(need.message)
     return (await tryMaintenance(host, { action: 'defragment' })) || null
   })
   return { sizeBeforeMb }
@@ -83,7 +80,6 @@ const verify: StepModule<'etcd.defrag'>['verify'] = (host, context, receipt) =>
 export const etcdDefragStep: StepModule<'etcd.defrag'> = {
   kind: 'etcd.defrag',
   check,
-  note: async () => null,
   apply,
   verify,
   undo: 'irreversible',

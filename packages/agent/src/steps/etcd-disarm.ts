@@ -2,8 +2,9 @@ import { DroverError } from '@drover/protocol'
 import { hasRoomToDisarm } from '@drover/protocol/etcd'
 import type { EtcdStatus } from '../core/parse/etcd/status.ts'
 import type { HostWriter } from '../host/host.ts'
-import { checkMaintenanceClaim, sizesOf, tryMaintenance, whenEtcdResponds } from './etcd/maintenance.ts'
+import { sizesOf, tryMaintenance, whenEtcdResponds } from './etcd/maintenance.ts'
 import type { StepModule } from './shared/step.ts'
+import { checkExpectedClaim } from './preconditions/claim.ts'
 
 /** The write proves that etcd has room: a member that is still over its quota raises the alarm again. */
 const disarm = async (host: HostWriter, status: EtcdStatus, revision: number): Promise<true | null> => {
@@ -22,8 +23,7 @@ const disarm = async (host: HostWriter, status: EtcdStatus, revision: number): P
 export const etcdDisarmStep: StepModule<'etcd.disarm'> = {
   kind: 'etcd.disarm',
   check: async (host, { params }) =>
-    (await checkMaintenanceClaim(host, params)) ?? { is: 'needed', said: 'etcd may be refusing writes' },
-  note: async () => null,
+    (await checkExpectedClaim(host, params)) ?? { is: 'needed', message: 'etcd may be refusing writes' },
   apply: (host, context) =>
     whenEtcdResponds(host, context, async (status) =>
       status.leader === null ? null : disarm(host, status, context.params.revision),

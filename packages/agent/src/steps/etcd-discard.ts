@@ -4,21 +4,21 @@ import { joinPath } from '../host/path.ts'
 import { DATASTORE_PATHS, readDatastoreKind } from '../host/read/datastore.ts'
 import { isUnitStopped } from '../host/units.ts'
 import { killK3s } from './drift/kill-k3s.ts'
-import { matchClaim } from './preconditions/claim.ts'
 import { checkQuorumForRestart } from './preconditions/etcd-quorum.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { checkExpectedClaim } from './preconditions/claim.ts'
 
 const UNIT = k3sUnitOf('server')
 
 const check = async (host: HostReader, { params }: StepContext<'etcd.discard'>): Promise<StepCheckResult> => {
-  const claim = await matchClaim(host, params)
-  if (typeof claim === 'string') return blocked('order.claim', claim)
+  const mismatch = await checkExpectedClaim(host, params)
+  if (mismatch !== null) return mismatch
   if ((await readDatastoreKind(host, params.incarnation)) !== null)
     return blocked('etcd.remove', `this host has its data again: run drover apply ${params.cluster}`)
   const unit = await host.units.state(UNIT)
   if (isUnitStopped(unit) && !unit.enabled && !(await host.files.has(DATASTORE_PATHS.etcd)))
-    return { is: 'satisfied', said: 'k3s is stopped and has no etcd data' }
-  return (await checkQuorumForRestart(host)) ?? { is: 'needed', said: 'its etcd data is gone' }
+    return { is: 'satisfied', message: 'k3s is stopped and has no etcd data' }
+  return (await checkQuorumForRestart(host)) ?? { is: 'needed', message: 'its etcd data is gone' }
 }
 
 /**
@@ -28,7 +28,6 @@ const check = async (host: HostReader, { params }: StepContext<'etcd.discard'>):
 export const etcdDiscardStep: StepModule<'etcd.discard'> = {
   kind: 'etcd.discard',
   check,
-  note: async () => null,
   apply: async (host, { order, reportProgress }) => {
     reportProgress('stopping k3s')
     const unit = await host.units.state(UNIT)
@@ -42,7 +41,7 @@ export const etcdDiscardStep: StepModule<'etcd.discard'> = {
     return null
   },
   verify: async (host, context) => {
-    const { is, said: message } = await check(host, context)
+    const { is, message } = await check(host, context)
     if (is !== 'satisfied') throw new DroverError('step.tool', message)
     return {}
   },

@@ -4,14 +4,14 @@ import type { HostReader } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
 import { HOST_PATHS } from '../host/read/k3s-markers.ts'
-import { matchClaim } from './preconditions/claim.ts'
 import {
-  readServerUndoState,
   applyServerUndoState,
+  readServerUndoState,
   ServerUndoStateSchema,
   stopAndDisableServer,
 } from './restore/server-state.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { checkExpectedClaim } from './preconditions/claim.ts'
 
 const MOVED_DATA_DIR = absolutePath(K3S_LAYOUT.movedData)
 
@@ -22,15 +22,15 @@ const hasAddress = async (host: HostReader, ip: string): Promise<boolean> => {
 }
 
 const check = async (host: HostReader, { params }: StepContext<'etcd.leave'>): Promise<StepCheckResult> => {
-  const claim = await matchClaim(host, params)
-  if (typeof claim === 'string') return blocked('order.claim', claim)
+  const mismatch = await checkExpectedClaim(host, params)
+  if (mismatch !== null) return mismatch
   if (!(await host.files.has(DATASTORE_PATHS.folder)))
     return (await host.files.has(HOST_PATHS.wasActive))
-      ? { is: 'partial', said: 'it was started but not finished' }
-      : { is: 'satisfied', said: 'it has no etcd member' }
+      ? { is: 'partial', message: 'it was started but not finished' }
+      : { is: 'satisfied', message: 'it has no etcd member' }
   return (await hasAddress(host, params.ip))
     ? blocked('etcd.remove', `this host has ${params.ip} again, so its member can stay: apply the spec again`)
-    : { is: 'needed', said: `its etcd member is known at ${params.ip}` }
+    : { is: 'needed', message: `its etcd member is known at ${params.ip}` }
 }
 
 /**
@@ -40,7 +40,7 @@ const check = async (host: HostReader, { params }: StepContext<'etcd.leave'>): P
 export const etcdLeaveStep: StepModule<'etcd.leave'> = {
   kind: 'etcd.leave',
   check,
-  note: async (host) => readServerUndoState(host, await host.files.has(DATASTORE_PATHS.folder)),
+  note: readServerUndoState,
   apply: async (host, { reportProgress }) => {
     reportProgress('stopping k3s')
     await stopAndDisableServer(host)
@@ -52,7 +52,7 @@ export const etcdLeaveStep: StepModule<'etcd.leave'> = {
     return null
   },
   verify: async (host, context) => {
-    const { is, said: message } = await check(host, context)
+    const { is, message } = await check(host, context)
     if (is !== 'satisfied') throw new DroverError('step.tool', message)
     return {}
   },

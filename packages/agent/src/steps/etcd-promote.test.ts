@@ -45,13 +45,13 @@ const applyWith = async (host: HostWriter, params: Partial<StepParams<'etcd.prom
     elapsed: () => now,
   }
   const end = await etcdPromoteStep.apply(clocked, context, null).catch((error: unknown) => error)
-  return { end, said: progress, now }
+  return { end, progress, now }
 }
 
 describe('etcd.promote', () => {
   it('waits for the learner to appear and catch up, then promotes it once', async () => {
     const root = await fresh('etcd.promote')
-    const { end, said: progress } = await applyWith(fakeHostAt(root))
+    const { end, progress } = await applyWith(fakeHostAt(root))
     expect(end).toEqual({ id: JOINING_ETCD_MEMBER.id, promoted: true })
     expect(progress).toEqual([
       'there is no etcd member at 10.0.0.12 yet',
@@ -191,7 +191,7 @@ describe('etcd.promote', () => {
     const promote: HostWriter['etcd']['promote'] = async (id) =>
       answers.length > 0 ? (answers.shift() ?? null) : fakeHostAt(root).etcd.promote(id)
     const host = withHostOverrides(fakeHostAt(root), { etcd: { promote } })
-    const { end, said: progress } = await applyWith(host)
+    const { end, progress } = await applyWith(host)
     expect(end).toMatchObject({ promoted: true })
     expect(progress.slice(0, 2)).toEqual([
       `etcd isn't responding to the request to promote learner ${JOINING_ETCD_MEMBER.id}`,
@@ -205,7 +205,7 @@ describe('etcd.promote', () => {
     const host = fakeHostAt(root, ({ url }) =>
       url.endsWith('/member/list') && (failuresLeft -= 1) > 0 ? null : undefined,
     )
-    const { end, said: progress } = await applyWith(host)
+    const { end, progress } = await applyWith(host)
     expect(end).toMatchObject({ promoted: true })
     expect(progress[0]).toBe("etcd on this host isn't listing its members")
   })

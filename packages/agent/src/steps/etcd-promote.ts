@@ -5,12 +5,12 @@ import { etcdErrorMessage } from '../core/parse/etcd/gateway.ts'
 import { readEtcdMemberFact } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll, skipRepeatedMessages } from '../host/poll.ts'
-import { matchClaim } from './preconditions/claim.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { checkExpectedClaim } from './preconditions/claim.ts'
 
 type Context = StepContext<'etcd.promote'>
 
-const NO_MEMBER_LIST = { is: 'absent', said: "etcd on this host isn't listing its members" } as const
+const NO_MEMBER_LIST = { is: 'absent', message: "etcd on this host isn't listing its members" } as const
 
 const lookUpMember = async (host: HostReader, { params }: Context): Promise<EtcdMemberLookup> => {
   const members = await host.etcd.members()
@@ -18,14 +18,14 @@ const lookUpMember = async (host: HostReader, { params }: Context): Promise<Etcd
 }
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  const claim = await matchClaim(host, context.params)
-  if (typeof claim === 'string') return blocked('order.claim', claim)
+  const mismatch = await checkExpectedClaim(host, context.params)
+  if (mismatch !== null) return mismatch
   const found = await lookUpMember(host, context)
-  if (found.is === 'voter') return { is: 'satisfied', said: `member ${found.id} is a voter` }
-  if (found.is === 'ambiguous') return blocked('etcd.promote', found.said)
+  if (found.is === 'voter') return { is: 'satisfied', message: `member ${found.id} is a voter` }
+  if (found.is === 'ambiguous') return blocked('etcd.promote', found.message)
   const own = notVotingReason(await readEtcdMemberFact(host))
   if (own !== null) return blocked('etcd.promote', `this host can't promote: ${own}`)
-  return { is: 'needed', said: found.is === 'learner' ? `member ${found.id} is a learner` : found.said }
+  return { is: 'needed', message: found.is === 'learner' ? `member ${found.id} is a learner` : found.message }
 }
 
 /** Slightly longer than the time that k3s itself gives a learner to catch up. */
@@ -97,9 +97,9 @@ const apply = async (host: HostWriter, context: Context): Promise<{ id: string; 
       id = found.id
       return true
     }
-    if (found.is === 'ambiguous') throw new DroverError('etcd.promote', found.said)
+    if (found.is === 'ambiguous') throw new DroverError('etcd.promote', found.message)
     const { accepted, waitingFor } =
-      found.is === 'learner' ? await promote(host, found.id) : { accepted: false, waitingFor: found.said }
+      found.is === 'learner' ? await promote(host, found.id) : { accepted: false, waitingFor: found.message }
     promoted ||= accepted
     report(waitingFor)
     const ms = context.elapsed() - began
@@ -130,7 +130,6 @@ const verify: StepModule<'etcd.promote'>['verify'] = async (host, { params }) =>
 export const etcdPromoteStep: StepModule<'etcd.promote'> = {
   kind: 'etcd.promote',
   check,
-  note: async () => null,
   apply,
   verify,
   undo: 'irreversible',

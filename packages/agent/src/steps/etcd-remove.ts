@@ -7,8 +7,8 @@ import type { EtcdListMember } from '../core/parse/etcd/members.ts'
 import { readEtcdMemberFact } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll, skipRepeatedMessages } from '../host/poll.ts'
-import { matchClaim } from './preconditions/claim.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { checkExpectedClaim } from './preconditions/claim.ts'
 
 type Context = StepContext<'etcd.remove'>
 type RemovalLookup = { readonly members: readonly EtcdListMember[]; readonly found: EtcdMemberLookup }
@@ -25,7 +25,7 @@ const removalBlocker = async (
   { members, found }: RemovalLookup,
 ): Promise<string | null> => {
   if (found.is === 'absent') return null
-  if (found.is === 'ambiguous') return found.said
+  if (found.is === 'ambiguous') return found.message
   const own = await host.etcd.status()
   return own === null
     ? "its etcd isn't responding"
@@ -33,16 +33,16 @@ const removalBlocker = async (
 }
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  const claim = await matchClaim(host, context.params)
-  if (typeof claim === 'string') return blocked('order.claim', claim)
+  const mismatch = await checkExpectedClaim(host, context.params)
+  if (mismatch !== null) return mismatch
   const own = notVotingReason(await readEtcdMemberFact(host))
   if (own !== null) return blocked('etcd.remove', `this host can't remove members: ${own}`)
   const lookup = await lookUpMember(host, context)
   if (lookup === null) return blocked('etcd.remove', "etcd on this host isn't listing its members")
-  if (lookup.found.is === 'absent') return { is: 'satisfied', said: lookup.found.said }
+  if (lookup.found.is === 'absent') return { is: 'satisfied', message: lookup.found.message }
   const message = await removalBlocker(host, context, lookup)
   return message === null
-    ? { is: 'needed', said: `${context.params.node} still has an etcd member` }
+    ? { is: 'needed', message: `${context.params.node} still has an etcd member` }
     : blocked('etcd.remove', message)
 }
 
@@ -107,7 +107,6 @@ const verify: StepModule<'etcd.remove'>['verify'] = async (host, context) => {
 export const etcdRemoveStep: StepModule<'etcd.remove'> = {
   kind: 'etcd.remove',
   check,
-  note: async () => null,
   apply,
   verify,
   undo: 'irreversible',

@@ -1,18 +1,17 @@
 import {
-  type RulesetDigests,
   DroverError,
   memberAddressesDigest,
-  type Ruleset,
   rulesDigest,
+  type Ruleset,
+  type RulesetDigests,
 } from '@drover/protocol'
 import {
   isFirewallEnabledAtBoot,
-  saveFirewallBootState,
   restoreFirewallBootState,
+  saveFirewallBootState,
 } from './network/firewall-boot.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
-import { undoDirOf } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'firewall.commit'>
@@ -25,12 +24,12 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
   const { active, staged } = await host.firewall.state()
   if (active?.digests.rules === params.rules && staged === null) {
     const isPersisted =
-      isSame(await host.firewall.kept(), active.digests) && (await isFirewallEnabledAtBoot(host))
+      isSame(await host.firewall.saved(), active.digests) && (await isFirewallEnabledAtBoot(host))
     return isPersisted
-      ? { is: 'satisfied', said: 'these rules are already permanent' }
-      : { is: 'partial', said: 'active, but not permanent yet' }
+      ? { is: 'satisfied', message: 'these rules are already permanent' }
+      : { is: 'partial', message: 'active, but not permanent yet' }
   }
-  if (staged?.digests.rules === params.rules) return { is: 'needed', said: 'these rules are on trial' }
+  if (staged?.digests.rules === params.rules) return { is: 'needed', message: 'these rules are on trial' }
   return blocked(
     'firewall.not-staged',
     staged === null ? 'no rules are on trial' : 'other rules are on trial',
@@ -50,7 +49,7 @@ const MAX_POLLS = 100
 
 const verify: StepModule<'firewall.commit'>['verify'] = async (host, context) => {
   // Poll until the rules are permanent, because systemd starts the firewall unit asynchronously.
-  const { digests, said } = await poll(
+  const { digests, message } = await poll(
     host,
     {
       intervalMs: 50,
@@ -61,11 +60,11 @@ const verify: StepModule<'firewall.commit'>['verify'] = async (host, context) =>
     async () => {
       const result = await check(host, context)
       const { active } = await host.firewall.state()
-      return { said: result.said, digests: result.is === 'satisfied' ? active?.digests : undefined }
+      return { message: result.message, digests: result.is === 'satisfied' ? active?.digests : undefined }
     },
   )
   if (digests === undefined)
-    throw new DroverError('step.tool', `the rules couldn't be made permanent: ${said}`)
+    throw new DroverError('step.tool', `the rules couldn't be made permanent: ${message}`)
   return digests
 }
 
@@ -73,7 +72,7 @@ const verify: StepModule<'firewall.commit'>['verify'] = async (host, context) =>
 export const firewallCommitStep: StepModule<'firewall.commit'> = {
   kind: 'firewall.commit',
   check,
-  note: (host, context) => saveFirewallBootState(host, undoDirOf(context.order)),
+  note: (host, context) => saveFirewallBootState(host, context.order),
   apply,
   verify,
   undo: (host, _context, notes) => restoreFirewallBootState(host, notes),

@@ -1,12 +1,12 @@
 import {
   DroverError,
-  verifiedMemberList,
-  memberAddressesDigest,
   findMemberListProblem,
+  memberAddressesDigest,
+  verifiedMemberList,
 } from '@drover/protocol'
 import { FIREWALL_PATHS } from '../host/firewall/paths.ts'
 import type { HostReader } from '../host/host.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'firewall.members'>
@@ -19,12 +19,12 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
   if (active?.digests.rules !== params.rules)
     return blocked('firewall.other-rules', active === null ? 'no rules are active' : 'other rules are active')
   const wanted = params.members.digest
-  const persisted = await host.firewall.kept()
+  const persisted = await host.firewall.saved()
   const isDone =
     active.digests.members === wanted && persisted !== null && memberAddressesDigest(persisted) === wanted
   return isDone
-    ? { is: 'satisfied', said: 'the rules already let these members in' }
-    : { is: 'needed', said: 'the rules let other members in' }
+    ? { is: 'satisfied', message: 'the rules already let these members in' }
+    : { is: 'needed', message: 'the rules let other members in' }
 }
 
 /**
@@ -34,14 +34,14 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
 export const firewallMembersStep: StepModule<'firewall.members'> = {
   kind: 'firewall.members',
   check,
-  note: (host, context) => saveFiles(host, undoDirOf(context.order), [FIREWALL_PATHS.active]),
+  note: (host, context) => saveFiles(host, context.order, [FIREWALL_PATHS.active]),
   apply: async (host, { params }) => {
     await host.firewall.setMembers(verifiedMemberList(params))
     return null
   },
   verify: async (host, context) => {
     const { active } = await host.firewall.state()
-    const { is, said: message } = await check(host, context)
+    const { is, message } = await check(host, context)
     if (is !== 'satisfied' || active === null)
       throw new DroverError('step.tool', `the members let in aren't the ones ordered: ${message}`)
     return active.digests

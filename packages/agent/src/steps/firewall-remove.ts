@@ -1,9 +1,8 @@
 import { DroverError, FIREWALL_LAYOUT } from '@drover/protocol'
 import { EMPTY_FIREWALL_STATE } from '../core/firewall/state.ts'
 import { FIREWALL_PATHS } from '../host/firewall/paths.ts'
-import { saveFirewallBootState, restoreFirewallBootState } from './network/firewall-boot.ts'
+import { restoreFirewallBootState, saveFirewallBootState } from './network/firewall-boot.ts'
 import type { HostReader } from '../host/host.ts'
-import { undoDirOf } from './shared/rollback-copies.ts'
 import type { StepModule } from './shared/step.ts'
 
 /** Lists the parts of Drover's firewall that are still on the host. */
@@ -30,10 +29,10 @@ export const firewallRemoveStep: StepModule<'firewall.remove'> = {
   check: async (host) => {
     const found = await findLeftovers(host)
     return found.length === 0
-      ? { is: 'satisfied', said: 'there is no firewall from Drover here' }
-      : { is: 'needed', said: `to be removed: ${found.join(', ')}` }
+      ? { is: 'satisfied', message: 'there is no firewall from Drover here' }
+      : { is: 'needed', message: `to be removed: ${found.join(', ')}` }
   },
-  note: (host, context) => saveFirewallBootState(host, undoDirOf(context.order)),
+  note: (host, context) => saveFirewallBootState(host, context.order),
   apply: async (host) => ({ removed: [...(await host.firewall.remove())] }),
   verify: async (host, _context, receipt) => {
     const found = await findLeftovers(host)

@@ -10,15 +10,16 @@ const check = async (
   const isRecorded = (await host.firewall.replaced()) === frontEnd
   if (turn === 'on')
     return isRecorded
-      ? { is: 'needed', said: 'Drover has turned it off' }
-      : { is: 'satisfied', said: "Drover hasn't turned it off" }
-  if ((await host.firewall.kept()) === null)
+      ? { is: 'needed', message: 'Drover has turned it off' }
+      : { is: 'satisfied', message: "Drover hasn't turned it off" }
+  if ((await host.firewall.saved()) === null)
     return blocked(
       'firewall.other-rules',
       'no rules from Drover are permanent, so the host would be left open',
     )
-  if ((await host.firewall.inCharge())?.frontEnd !== frontEnd) return { is: 'satisfied', said: 'it is off' }
-  return { is: isRecorded ? 'partial' : 'needed', said: 'it is on' }
+  if ((await host.firewall.inCharge())?.frontEnd !== frontEnd)
+    return { is: 'satisfied', message: 'it is off' }
+  return { is: isRecorded ? 'partial' : 'needed', message: 'it is on' }
 }
 
 /** Turns ufw or firewalld off once Drover's rules are permanent, or turns it back on. */
@@ -32,7 +33,7 @@ export const firewallReplaceStep: StepModule<'firewall.replace'> = {
     return null
   },
   verify: async (host, context) => {
-    const { is, said: message } = await check(host, context)
+    const { is, message } = await check(host, context)
     if (is !== 'satisfied')
       throw new DroverError('step.tool', `${context.params.frontEnd} isn't as ordered: ${message}`)
     return {}

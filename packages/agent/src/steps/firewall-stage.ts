@@ -1,11 +1,11 @@
 import {
-  type RulesetDigests,
   DroverError,
-  verifiedMemberList,
+  findMemberListProblem,
   rulesDigest,
   type Ruleset,
+  type RulesetDigests,
   type StepParams,
-  findMemberListProblem,
+  verifiedMemberList,
 } from '@drover/protocol'
 import * as z from 'zod'
 import type { FirewallState } from '../core/firewall/state.ts'
@@ -33,12 +33,12 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
   if (mismatch !== null) return blocked('firewall.other-members', mismatch)
   const state = await host.firewall.state()
   if (activeDigests(state, rulesDigest(params.ruleset)) !== null)
-    return { is: 'satisfied', said: 'these rules are active' }
+    return { is: 'satisfied', message: 'these rules are active' }
   const other = await host.firewall.inCharge()
   if (other?.isMergeable === false) return blocked('firewall.other-in-charge', other.evidence)
   const lockout = await findFirewallLockout(host, rulesetOf(params), params.keep)
   if (lockout !== null) return blocked('firewall.cuts-off', lockout)
-  return { is: 'needed', said: state.active === null ? 'no rules are active' : 'other rules are active' }
+  return { is: 'needed', message: state.active === null ? 'no rules are active' : 'other rules are active' }
 }
 
 const UPTIME = absolutePath('/proc/uptime')

@@ -7,13 +7,7 @@ import { DATA_LINK, KUBELET_LINK, readLinkedFolders } from '../host/read/k3s-fol
 import { HOST_PATHS } from '../host/read/k3s-markers.ts'
 import { findFolderObstacle, isStandardPathTaken, resolvePath } from './folders/check-folders.ts'
 import { unlinkFolders } from './folders/unlink-folders.ts'
-import {
-  absentFolders,
-  restoreFiles,
-  SavedFilesSchema,
-  saveFiles,
-  undoDirOf,
-} from './shared/rollback-copies.ts'
+import { absentFolders, restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'folders.link'>
@@ -33,17 +27,17 @@ const isLinked = async (host: HostReader, { params }: Context): Promise<boolean>
 }
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  if (await isLinked(host, context)) return { is: 'satisfied', said: 'the folders are linked' }
+  if (await isLinked(host, context)) return { is: 'satisfied', message: 'the folders are linked' }
   const obstacle = await findFolderObstacle(host, context.params)
   return obstacle === null
-    ? { is: 'needed', said: "the folders aren't linked" }
+    ? { is: 'needed', message: "the folders aren't linked" }
     : blocked('k3s.folder', obstacle)
 }
 
 const note: StepModule<'folders.link'>['note'] = async (host, context) => {
   const isFolder = (await host.files.stat(HOST_PATHS.data))?.kind === 'folder'
   const paths = [...DROP_INS, KUBELET_LINK, DATA_LINK, ...(isFolder ? [] : [HOST_PATHS.data])]
-  const saved = await saveFiles(host, undoDirOf(context.order), paths)
+  const saved = await saveFiles(host, context.order, paths)
   const inside = foldersOf(context).map((folder) => joinPath(folder, 'any'))
   return { ...saved, folders: [...(await absentFolders(host, [...inside, ...paths]))] }
 }

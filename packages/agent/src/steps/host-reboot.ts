@@ -46,17 +46,17 @@ const isShuttingDown = async ({ tools }: HostReader): Promise<boolean> =>
   (await tools.read('systemctl', ['is-system-running'])).stdout.trim() === 'stopping'
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  if (await hasRebooted(host, context)) return { is: 'satisfied', said: 'the host has rebooted' }
+  if (await hasRebooted(host, context)) return { is: 'satisfied', message: 'the host has rebooted' }
   const disabled = await whyNotAtBoot(host, 'drover-agent')
   if (disabled !== null) return blocked('reboot.no-return', disabled)
-  return (await checkQuorumForRestart(host)) ?? { is: 'needed', said: "the host hasn't rebooted yet" }
+  return (await checkQuorumForRestart(host)) ?? { is: 'needed', message: "the host hasn't rebooted yet" }
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   await awaitIdlePackageManager(host, context.reportProgress)
   // That may have taken minutes, in which another server may have failed.
   const refusal = await checkQuorumForRestart(host)
-  if (refusal !== null) throw new DroverError(refusal.code, refusal.said)
+  if (refusal !== null) throw new DroverError(refusal.code, refusal.message)
   const { code, stderr } = await host.tools.change('systemctl', ['reboot'])
   // The shutdown may kill systemctl itself, and systemd refuses a second request after a crash of this step.
   if (code !== 0 && code !== null && !(await isShuttingDown(host)))
@@ -72,7 +72,6 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 export const hostRebootStep: StepModule<'host.reboot'> = {
   kind: 'host.reboot',
   check,
-  note: () => Promise.resolve(null),
   apply,
   verify: async (host, context) => {
     if (await hasRebooted(host, context)) return {}

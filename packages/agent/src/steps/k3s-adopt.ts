@@ -1,6 +1,5 @@
 import {
   canonicalJson,
-  clusterTokensSealContext,
   DroverError,
   K3S_LAYOUT,
   k3sUnitFileOf,
@@ -8,7 +7,6 @@ import {
   renderK3sConfig,
   type StepParams,
 } from '@drover/protocol'
-import { fromBase64Url, sealSecret, toBase64Url, utf8 } from '@drover/protocol/node'
 import { type DesiredFile, desiredK3sFiles } from '../core/k3s/install/config-files.ts'
 import { renderStateFile } from '../core/k3s/install/markers.ts'
 import { toShortToken } from '../core/k3s/install/token.ts'
@@ -32,12 +30,13 @@ import {
   originalBackupPath,
 } from './k3s/adoption-files.ts'
 import { filesForSpecFiles, readReportedSecrets } from './k3s/adopted-files.ts'
-import { restoreFiles, SavedFilesSchema, saveFiles, undoDirOf } from './shared/rollback-copies.ts'
+import { saveFiles, undoUnitFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { withFileHashes } from '../host/read/changed-files.ts'
 import { k3sPrograms } from '../host/read/k3s-programs.ts'
 import { readServiceAfterAdoption, serviceOverrides } from '../core/k3s/settings/service-changes.ts'
 import { fileSourceOf, readRunningK3sSettings } from '../host/read/k3s-settings.ts'
+import { sealForCoordinator } from './shared/seal-result.ts'
 
 /**
  * Checks that k3s still runs with the settings that the approved adoption plan saw, and that nothing in its
@@ -103,7 +102,6 @@ const desiredFiles = async (host: HostReader, context: Context): Promise<readonl
 const ADOPTED_HEADER =
   '# What k3s ran with beside the spec when Drover took it over. This file is yours: k3s reads it after that of Drover.'
 
-const ADOPTED_FILE = absolutePath(K3S_LAYOUT.adopted)
 const MARKER_FILES = [HOST_PATHS.installed, HOST_PATHS.started, HOST_PATHS.wasActive]
 
 const isUpToDate = async (host: HostReader, file: DesiredFile): Promise<boolean> =>
@@ -153,10 +151,10 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
     (await readK3sStartRecord(host)) !== null &&
     (await outdatedFiles(host, context)).length === 0
   )
-    return { is: 'satisfied', said: "its settings are in Drover's files" }
+    return { is: 'satisfied', message: "its settings are in Drover's files" }
   const blocker = await checkRunningK3s(host, context)
   return blocker === null
-    ? { is: 'needed', said: "its settings aren't in Drover's files yet" }
+    ? { is: 'needed', message: "its settings aren't in Drover's files yet" }
     : blocked('k3s.adopt', blocker)
 }
 
@@ -164,7 +162,13 @@ const pathsOf = async (host: HostReader, context: Context): Promise<readonly Abs
   const files = (await desiredFiles(host, context)).map(({ path }) => absolutePath(path))
   const sources = await listOriginalConfigFiles(host, context.params.role)
   return [
-    ...new Set([...files, ...sources, ...sources.map(originalBackupPath), ADOPTED_FILE, ...MARKER_FILES]),
+    ...new Set([
+      ...files,
+      ...sources,
+      ...sources.map(originalBackupPath),
+      HOST_PATHS.adopted,
+      ...MARKER_FILES,
+    ]),
   ]
 }
 
@@ -232,30 +236,23 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
   await renameOldRollbackCopies(host, context)
   // If the spec covers every setting, delete the drop-in for extra settings. One left by an earlier adoption
   // would override the spec.
-  if (Object.keys(kept).length === 0) await host.files.remove(ADOPTED_FILE)
+  if (Object.keys(kept).length === 0) await host.files.remove(HOST_PATHS.adopted)
   await host.units.reload()
   await recordStart(host, context)
   for (const file of claim) await host.files.write(absolutePath(file.path), file.text, file.mode)
   return { changed: files.map(({ path }) => path) }
 }
 
-const seal = async ({ order }: Context, values: object): Promise<string> => {
-  const key = order.answerTo === null ? null : fromBase64Url(order.answerTo)
-  if (key?.length !== 32)
-    throw new DroverError('step.secret', 'the order has no key to encrypt the tokens with')
-  return toBase64Url(await sealSecret(utf8(JSON.stringify(values)), clusterTokensSealContext(order), key))
-}
-
 const sealTokens = async (host: HostReader, context: Context): Promise<{ sealed?: string }> => {
   if (!context.params.tells) return {}
   const { server, agent } = await tokensFor(host, context)
-  return { sealed: await seal(context, { server, agent }) }
+  return { sealed: await sealForCoordinator(context.order, { server, agent }) }
 }
 
 const sealNamedSecrets = async (host: HostReader, context: Context): Promise<{ sealedSecrets?: string }> =>
   context.params.reports === undefined
     ? {}
-    : { sealedSecrets: await seal(context, await readReportedSecrets(host, context)) }
+    : { sealedSecrets: await sealForCoordinator(context.order, await readReportedSecrets(host, context)) }
 
 const verify: StepModule<'k3s.adopt'>['verify'] = async (host, context, receipt) => {
   const [file] = await outdatedFiles(host, context)
@@ -271,11 +268,8 @@ const verify: StepModule<'k3s.adopt'>['verify'] = async (host, context, receipt)
 export const k3sAdoptStep: StepModule<'k3s.adopt'> = {
   kind: 'k3s.adopt',
   check,
-  note: async (host, context) => saveFiles(host, undoDirOf(context.order), await pathsOf(host, context)),
+  note: async (host, context) => saveFiles(host, context.order, await pathsOf(host, context)),
   apply,
   verify,
-  undo: async (host, _context, notes) => {
-    await restoreFiles(host, SavedFilesSchema.parse(notes))
-    await host.units.reload()
-  },
+  undo: undoUnitFiles,
 }

@@ -1,21 +1,20 @@
-import { DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
-import { desiredK3sFiles, type DesiredFile } from '../core/k3s/install/config-files.ts'
+import { DroverError, K3S_LAYOUT, k3sUnitFileOf, k3sUnitOf, type Role } from '@drover/protocol'
+import { type DesiredFile, desiredK3sFiles } from '../core/k3s/install/config-files.ts'
 import { renderStateFile } from '../core/k3s/install/markers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import {
   HOST_PATHS,
-  readClaimFile,
-  readK3sInstallRecord,
-  readK3sStartRecord,
   k3sSettingsDigests,
+  readClaimFile,
+  readK3sStartRecord,
 } from '../host/read/k3s-markers.ts'
 import { readPinnedCaHash } from '../host/read/tokens.ts'
 import { absolutePath } from '../host/path.ts'
 import { renderProxyEnv } from '../core/k3s/install/proxy-env.ts'
 import { hasK3sRun } from './preconditions/first-server.ts'
 import { earlierTokenFingerprints } from './rotation/earlier-tokens.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { saveFiles, undoUnitFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { checkTokenOverwrite } from './preconditions/token-guard.ts'
 import { removeTokenList } from './k3s/token-list.ts'
@@ -33,6 +32,7 @@ import { checkFileDestinations } from './files/check-destinations.ts'
 import { outdatedSpecFiles, prepareSpecFiles, specFilePaths, syncSpecFiles } from './files/sync-files.ts'
 import { kubeletConfigCopyOf } from './files/working-files.ts'
 import { k3sPrograms } from '../host/read/k3s-programs.ts'
+import { findForeignUnitsAndScripts, hasUnrecordedBinary } from './preconditions/foreign-files.ts'
 
 type Context = StepContext<'k3s.config'>
 
@@ -84,19 +84,9 @@ const otherRole = (role: Role): Role => (role === 'server' ? 'agent' : 'server')
 
 /** Returns the paths of a k3s that Drover didn't install, if any. */
 const findForeignFiles = async (host: HostReader): Promise<readonly string[]> => {
-  const found: string[] = []
-  for (const path of [
-    k3sUnitFileOf('server'),
-    k3sUnitFileOf('agent'),
-    k3sPrograms(host).killall,
-    ...Object.values(k3sPrograms(host).uninstall),
-  ]) {
-    const text = await host.files.text(absolutePath(path))
-    if (text !== null && !hasDroverHeader(text)) found.push(path)
-  }
-  if ((await readK3sInstallRecord(host)) === null && (await host.files.has(k3sPrograms(host).binary)))
-    found.push(k3sPrograms(host).binary)
-  return found
+  const { binary, killall, uninstall } = k3sPrograms(host)
+  const found = await findForeignUnitsAndScripts(host, [killall, ...Object.values(uninstall)])
+  return (await hasUnrecordedBinary(host)) ? [...found, binary] : found
 }
 
 /**
@@ -137,11 +127,11 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   const blocker = await findBlocker(host, context)
   if (blocker !== null) return blocker
   const paths = await outdatedPaths(host, context)
-  if (paths.length > 0) return { is: 'needed', said: `to be written: ${paths.slice(0, 12).join(', ')}` }
+  if (paths.length > 0) return { is: 'needed', message: `to be written: ${paths.slice(0, 12).join(', ')}` }
   const unit = await host.units.state(k3sUnitOf(context.params.role))
   if (unit.stale || unit.load !== 'loaded')
-    return { is: 'needed', said: "systemd hasn't read the new service file yet" }
-  return { is: 'satisfied', said: 'all settings are up to date' }
+    return { is: 'needed', message: "systemd hasn't read the new service file yet" }
+  return { is: 'satisfied', message: 'all settings are up to date' }
 }
 
 /**
@@ -216,15 +206,12 @@ export const k3sConfigStep: StepModule<'k3s.config'> = {
   kind: 'k3s.config',
   check,
   note: async (host, context) =>
-    saveFiles(host, undoDirOf(context.order), [
+    saveFiles(host, context.order, [
       ...(await specFilePaths(host, context)),
       FILE_RECORD_PATH,
       ...(await desiredFiles(host, context)).map((file) => absolutePath(file.path)),
     ]),
   apply,
   verify,
-  undo: async (host, _context, notes) => {
-    await restoreFiles(host, SavedFilesSchema.parse(notes))
-    await host.units.reload()
-  },
+  undo: undoUnitFiles,
 }

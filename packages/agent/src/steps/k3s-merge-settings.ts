@@ -3,42 +3,38 @@ import { renderFileHashes } from '../core/k3s/install/file-hashes.ts'
 import { renderStateFile } from '../core/k3s/install/markers.ts'
 import { haveSameSettings, withoutConfigKeys } from '../core/k3s/settings/kept-settings.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { absolutePath } from '../host/path.ts'
 import { FILE_HASHES_PATH, hashOfK3sFile, readFileHashes } from '../host/read/changed-files.ts'
 import {
   HOST_PATHS,
   k3sSettingsDigest,
   k3sSettingsDigests,
-  readClaimFile,
   readK3sStartRecord,
 } from '../host/read/k3s-markers.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { saveFiles, undoFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { checkClusterClaim } from './preconditions/claim.ts'
 
 type Context = StepContext<'k3s.merge-settings'>
 type Texts = readonly [dropIn: string, kept: string]
-
-const ADOPTED = absolutePath(K3S_LAYOUT.adopted)
 
 /** Both files as they are, and as they are to be. A missing file is empty. */
 const readTexts = async (host: HostReader, { params }: Context): Promise<{ now: Texts; next: Texts }> => {
   const now = [
     (await host.files.text(HOST_PATHS.dropIn)) ?? '',
-    (await host.files.text(ADOPTED)) ?? '',
+    (await host.files.text(HOST_PATHS.adopted)) ?? '',
   ] as const
   return { now, next: [renderK3sConfig(params.config), withoutConfigKeys(now[1], params.keys) ?? ''] }
 }
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { cluster, keys } = context.params
-  const claim = await readClaimFile(host)
-  if (claim === null || claim === 'damaged' || claim.cluster !== cluster)
-    return blocked('order.claim', `this host doesn't belong to cluster ${cluster}`)
+  const mismatch = await checkClusterClaim(host, cluster)
+  if (mismatch !== null) return mismatch
   const { now, next } = await readTexts(host, context)
-  if (now.join() === next.join()) return { is: 'satisfied', said: "the settings are in Drover's drop-in" }
+  if (now.join() === next.join()) return { is: 'satisfied', message: "the settings are in Drover's drop-in" }
   // This also keeps the step from setting an option that the host's policy denies.
   return haveSameSettings(now, next)
-    ? { is: 'needed', said: `to be moved: ${keys.join(', ')}` }
+    ? { is: 'needed', message: `to be moved: ${keys.join(', ')}` }
     : blocked('k3s.adopt', `the files in ${K3S_LAYOUT.dropIns} have changed since the plan was made`)
 }
 
@@ -67,7 +63,9 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   }
   await host.files.write(FILE_HASHES_PATH, renderFileHashes(hashes), 0o600)
   await host.files.write(HOST_PATHS.dropIn, dropIn, 0o600)
-  await (kept === '' ? host.files.remove(ADOPTED) : host.files.write(ADOPTED, kept, 0o600))
+  await (kept === ''
+    ? host.files.remove(HOST_PATHS.adopted)
+    : host.files.write(HOST_PATHS.adopted, kept, 0o600))
   return null
 }
 
@@ -76,7 +74,7 @@ export const k3sMergeSettingsStep: StepModule<'k3s.merge-settings'> = {
   kind: 'k3s.merge-settings',
   check,
   note: async (host, { order }) =>
-    saveFiles(host, undoDirOf(order), [HOST_PATHS.started, FILE_HASHES_PATH, HOST_PATHS.dropIn, ADOPTED]),
+    saveFiles(host, order, [HOST_PATHS.started, FILE_HASHES_PATH, HOST_PATHS.dropIn, HOST_PATHS.adopted]),
   apply,
   verify: async (host, context) => {
     const { now, next } = await readTexts(host, context)
@@ -84,5 +82,5 @@ export const k3sMergeSettingsStep: StepModule<'k3s.merge-settings'> = {
       throw new DroverError('step.tool', `the files in ${K3S_LAYOUT.dropIns} aren't what Drover wrote`)
     return {}
   },
-  undo: async (host, _context, notes) => restoreFiles(host, SavedFilesSchema.parse(notes)),
+  undo: undoFiles,
 }

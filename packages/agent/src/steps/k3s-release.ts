@@ -1,4 +1,4 @@
-import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, k3sUnitOf, type Role } from '@drover/protocol'
 import { SECRET_OPTIONS_PATH } from '@drover/protocol/files'
 import type { DesiredFile } from '../core/k3s/install/config-files.ts'
 import { renderUnmanagedConfig, unmanagedK3sServiceFiles } from '../core/k3s/install/released-files.ts'
@@ -6,8 +6,8 @@ import { K3S_MARKER_FILES } from '../core/k3s/install/leftovers.ts'
 import { DROVER_FILE_HEADER } from '../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
-import { HOST_PATHS, readClaimFile } from '../host/read/k3s-markers.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { envFileOf, HOST_PATHS, readClaimFile } from '../host/read/k3s-markers.ts'
+import { saveFiles, undoUnitFiles } from './shared/rollback-copies.ts'
 import { removePreUnpackedK3s } from './k3s/pre-unpack.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { k3sPrograms } from '../host/read/k3s-programs.ts'
@@ -34,11 +34,9 @@ const REMOVED_FILES: readonly string[] = [
 /** Overrides the references to named secrets in the released config with their values. */
 const RELEASED_SECRETS = `${K3S_LAYOUT.dropIns}/51-k3s-secrets.yaml`
 
-const envOf = (role: Role): AbsolutePath => absolutePath(`${k3sUnitFileOf(role)}.env`)
-
 const desiredFiles = async (host: HostReader, role: Role): Promise<readonly DesiredFile[]> => {
   const dropIn = await host.files.text(HOST_PATHS.dropIn)
-  const env = await host.files.text(envOf(role))
+  const env = await host.files.text(envFileOf(role))
   const secrets = await host.files.text(absolutePath(SECRET_OPTIONS_PATH))
   return [
     ...(secrets === null
@@ -48,7 +46,7 @@ const desiredFiles = async (host: HostReader, role: Role): Promise<readonly Desi
       ? []
       : [{ path: K3S_LAYOUT.released, text: renderUnmanagedConfig(dropIn, role), mode: 0o600 }]),
     ...(env?.includes(DROVER_FILE_HEADER) === true
-      ? [{ path: envOf(role), text: env.replace(`${DROVER_FILE_HEADER}\n`, ''), mode: 0o600 }]
+      ? [{ path: envFileOf(role), text: env.replace(`${DROVER_FILE_HEADER}\n`, ''), mode: 0o600 }]
       : []),
     ...unmanagedK3sServiceFiles(role, k3sPrograms(host)),
   ]
@@ -57,9 +55,9 @@ const desiredFiles = async (host: HostReader, role: Role): Promise<readonly Desi
 const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
   const claim = await readClaimFile(host)
   if (claim === 'damaged') return blocked('order.claim', 'claim.json is damaged')
-  if (claim === null) return { is: 'satisfied', said: "no k3s here is Drover's" }
+  if (claim === null) return { is: 'satisfied', message: "no k3s here is Drover's" }
   return claim.cluster === params.cluster
-    ? { is: 'needed', said: `this host belongs to cluster ${claim.cluster}` }
+    ? { is: 'needed', message: `this host belongs to cluster ${claim.cluster}` }
     : blocked('order.claim', `this host belongs to cluster ${claim.cluster}`)
 }
 
@@ -104,12 +102,8 @@ const verify: StepModule<'k3s.release'>['verify'] = async (host, { params }, rec
 export const k3sReleaseStep: StepModule<'k3s.release'> = {
   kind: 'k3s.release',
   check,
-  note: async (host, { order, params }) =>
-    saveFiles(host, undoDirOf(order), await pathsOf(host, params.role)),
+  note: async (host, { order, params }) => saveFiles(host, order, await pathsOf(host, params.role)),
   apply,
   verify,
-  undo: async (host, _context, notes) => {
-    await restoreFiles(host, SavedFilesSchema.parse(notes))
-    await host.units.reload()
-  },
+  undo: undoUnitFiles,
 }

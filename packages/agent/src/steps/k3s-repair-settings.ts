@@ -1,36 +1,33 @@
 import { DroverError, K3S_LAYOUT } from '@drover/protocol'
 import { applyAdoptedConfigFixes } from '../core/k3s/settings/adopted-config-repair.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { absolutePath } from '../host/path.ts'
-import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { fileSourceOf, readAdoptedConfigDamage } from '../host/read/k3s-settings.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { saveFiles, undoFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { HOST_PATHS } from '../host/read/k3s-markers.ts'
+import { checkClusterClaim } from './preconditions/claim.ts'
 
 type Context = StepContext<'k3s.repair-settings'>
-
-const ADOPTED = absolutePath(K3S_LAYOUT.adopted)
 
 const damagedKeys = async (host: HostReader, { params }: Context): Promise<readonly string[]> =>
   Object.keys((await readAdoptedConfigDamage(host, params.role)).fixes)
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { cluster, keys } = context.params
-  const claim = await readClaimFile(host)
-  if (claim === null || claim === 'damaged' || claim.cluster !== cluster)
-    return blocked('order.claim', `this host doesn't belong to cluster ${cluster}`)
+  const mismatch = await checkClusterClaim(host, cluster)
+  if (mismatch !== null) return mismatch
   const damaged = await damagedKeys(host, context)
-  if (damaged.length === 0) return { is: 'satisfied', said: `${K3S_LAYOUT.adopted} needs no repair` }
+  if (damaged.length === 0) return { is: 'satisfied', message: `${K3S_LAYOUT.adopted} needs no repair` }
   return damaged.every((key) => keys.includes(key))
-    ? { is: 'needed', said: `damaged: ${damaged.join(', ')}` }
+    ? { is: 'needed', message: `damaged: ${damaged.join(', ')}` }
     : blocked('k3s.adopt', `${K3S_LAYOUT.adopted} has changed since the plan was made`)
 }
 
 const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
   const { fixes } = await readAdoptedConfigDamage(host, params.role)
   await host.files.write(
-    ADOPTED,
-    applyAdoptedConfigFixes(await fileSourceOf(host).text(ADOPTED), fixes),
+    HOST_PATHS.adopted,
+    applyAdoptedConfigFixes(await fileSourceOf(host).text(HOST_PATHS.adopted), fixes),
     0o600,
   )
   return null
@@ -43,7 +40,7 @@ const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
 export const k3sRepairSettingsStep: StepModule<'k3s.repair-settings'> = {
   kind: 'k3s.repair-settings',
   check,
-  note: async (host, { order }) => saveFiles(host, undoDirOf(order), [ADOPTED]),
+  note: async (host, { order }) => saveFiles(host, order, [HOST_PATHS.adopted]),
   apply,
   verify: async (host, context) => {
     const damaged = await damagedKeys(host, context)
@@ -51,5 +48,5 @@ export const k3sRepairSettingsStep: StepModule<'k3s.repair-settings'> = {
       throw new DroverError('step.tool', `still damaged in ${K3S_LAYOUT.adopted}: ${damaged.join(', ')}`)
     return {}
   },
-  undo: async (host, _context, notes) => restoreFiles(host, SavedFilesSchema.parse(notes)),
+  undo: undoFiles,
 }

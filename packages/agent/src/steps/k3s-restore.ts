@@ -1,27 +1,27 @@
-import { compareK3sVersions, DroverError, type Snapshot, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { compareK3sVersions, DroverError, k3sUnitOf, type Snapshot } from '@drover/protocol'
 import { describeSpaceShortage } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { HOST_PATHS, readK3sInstallRecord } from '../host/read/k3s-markers.ts'
-import { type AbsolutePath, absolutePath } from '../host/path.ts'
+import { HOST_PATHS, readK3sInstallRecord, unitFileOf } from '../host/read/k3s-markers.ts'
+import type { AbsolutePath } from '../host/path.ts'
 import { isUnitStopped } from '../host/units.ts'
 import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
 import { rollbackCopyPath } from '../host/read/rollback-copies.ts'
-import { readSnapshot, snapshotFile, currentTokenFingerprint } from '../host/read/snapshots.ts'
-import { matchClaimOrEarlier, matchClaim } from './preconditions/claim.ts'
+import { currentTokenFingerprint, readSnapshot, snapshotFile } from '../host/read/snapshots.ts'
+import { matchClaim, matchClaimOrEarlier } from './preconditions/claim.ts'
 import { restoreRollbackCopy } from './restore/bootstrap-files.ts'
-import { removeClusterResetUnit, hasClusterResetUnit, restoreEtcdSnapshot } from './restore/restore-etcd.ts'
+import { hasClusterResetUnit, removeClusterResetUnit, restoreEtcdSnapshot } from './restore/restore-etcd.ts'
 import { bytesToRestore } from './restore/restore-space.ts'
 import { isRestoredDbUntouched, restoreSqliteSnapshot, restoreStagingDir } from './restore/restore-sqlite.ts'
 import {
-  type BlockedCheck,
   blocked,
+  type BlockedCheck,
   type StepCheckResult,
   type StepContext,
   type StepModule,
 } from './shared/step.ts'
 import {
-  readServerUndoState,
   applyServerUndoState,
+  readServerUndoState,
   ServerUndoStateSchema,
   stopAndDisableServer,
   writeClaim,
@@ -47,9 +47,9 @@ const checkClaim = async (host: HostReader, context: Context): Promise<StepCheck
   if (claim.incarnation === params.incarnation)
     return {
       is: (await hasClusterResetUnit(host, context)) ? 'partial' : 'satisfied',
-      said: `this host has generation ${String(claim.incarnation)} of the cluster data`,
+      message: `this host has generation ${String(claim.incarnation)} of the cluster data`,
     }
-  const isServer = await host.files.has(absolutePath(k3sUnitFileOf('server')))
+  const isServer = await host.files.has(unitFileOf('server'))
   return isServer ? null : blocked('snapshot.none', "this host isn't a server")
 }
 
@@ -129,8 +129,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   const found = (await checkClaim(host, context)) ?? (await checkPreconditions(host, context))
   if (found !== null) return found
   return (await isBegun(host, context))
-    ? { is: 'partial', said: 'it was started but not finished' }
-    : { is: 'needed', said: 'the snapshot is complete and fits' }
+    ? { is: 'partial', message: 'it was started but not finished' }
+    : { is: 'needed', message: 'the snapshot is complete and fits' }
 }
 
 /**
@@ -184,7 +184,7 @@ const rollBackData = async (host: HostWriter, context: Context, hadData: boolean
 export const k3sRestoreStep: StepModule<'k3s.restore'> = {
   kind: 'k3s.restore',
   check,
-  note: async (host) => readServerUndoState(host, await host.files.has(DATASTORE_PATHS.folder)),
+  note: readServerUndoState,
   apply,
   verify,
   undo: async (host, context, notes) => {

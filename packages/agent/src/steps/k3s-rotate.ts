@@ -1,14 +1,12 @@
-import { DroverError, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { DroverError, k3sUnitOf } from '@drover/protocol'
 import { renderCredentialsMarker } from '../core/k3s/install/markers.ts'
 import { tokenCaHash, toSecureToken } from '../core/k3s/install/token.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { absolutePath, type AbsolutePath, joinPath } from '../host/path.ts'
-import { HOST_PATHS, readCredentialsMarker } from '../host/read/k3s-markers.ts'
-import { matchClaim } from './preconditions/claim.ts'
+import { type AbsolutePath, joinPath } from '../host/path.ts'
+import { HOST_PATHS, readCredentialsMarker, unitFileOf } from '../host/read/k3s-markers.ts'
 import { waitUntilK3sUp } from './k3s/wait-until-up.ts'
 import {
   advanceEncryptionKeyRotation,
-  describeResponse,
   runEncryptionStage,
   type StageContext,
 } from './rotation/encryption-keys.ts'
@@ -16,6 +14,7 @@ import { earlierTokenFingerprints } from './rotation/earlier-tokens.ts'
 import { startK3sIfNeeded } from './k3s/start-k3s.ts'
 import { removeStagedCas, rotateCa } from './rotation/rotate-ca.ts'
 import {
+  describeSupervisorResponse,
   isCredFilesRejectedError,
   readServerToken,
   removeRejectedCredFiles,
@@ -25,6 +24,7 @@ import { blocked, type StepCheckResult, type StepContext, type StepModule } from
 import { renderFileHashes } from '../core/k3s/install/file-hashes.ts'
 import { FILE_HASHES_PATH, hashOfK3sFile, readFileHashes } from '../host/read/changed-files.ts'
 import { K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
+import { checkExpectedClaim } from './preconditions/claim.ts'
 
 const CONFIG = joinPath(K3S_SERVER_FOLDER, 'cred', 'encryption-config.json')
 
@@ -37,14 +37,14 @@ const storeEmptyConfig = async (host: HostWriter): Promise<void> => {
   if (config?.includes('"keys"') === true) return
   if (config !== null) await host.files.remove(CONFIG)
   const token = await readServerToken(host)
-  const answer = await host.kube.changeShared({
+  const response = await host.kube.changeShared({
     path: '/v1-k3s/encrypt/config',
     body: { enable: true },
     token,
   })
-  if (answer?.status !== 200)
+  if (response?.status !== 200)
     throw new DroverError('k3s.keys', "k3s doesn't prepare the encryption of Secrets", {
-      evidence: describeResponse(answer),
+      evidence: describeSupervisorResponse(response),
     })
 }
 
@@ -79,13 +79,12 @@ const hasTargetGeneration = async (host: HostReader, { params: { what, to } }: C
   ((await readCredentialsMarker(host)).held[what] ?? 0) === to
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  const claim = await matchClaim(host, context.params)
-  if (typeof claim === 'string') return blocked('order.claim', claim)
-  if (!(await host.files.has(absolutePath(k3sUnitFileOf('server')))))
-    return blocked('k3s.start', "this host isn't a server")
+  const mismatch = await checkExpectedClaim(host, context.params)
+  if (mismatch !== null) return mismatch
+  if (!(await host.files.has(unitFileOf('server')))) return blocked('k3s.start', "this host isn't a server")
   return (await hasTargetGeneration(host, context))
-    ? { is: 'satisfied', said: 'it has the new one' }
-    : { is: 'needed', said: 'it has the old one' }
+    ? { is: 'satisfied', message: 'it has the new one' }
+    : { is: 'needed', message: 'it has the old one' }
 }
 
 const writeTokenFile = async (host: HostWriter, { secrets }: Context): Promise<void> => {
@@ -156,7 +155,6 @@ const replaceToken = async (host: HostWriter, context: Context): Promise<readonl
 export const k3sRotateStep: StepModule<'k3s.rotate'> = {
   kind: 'k3s.rotate',
   check,
-  note: async () => null,
   apply: async (host, context) => {
     const { what, to } = context.params
     await ensureRunning(host, context)

@@ -4,12 +4,12 @@ import { HOST_PATHS } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, joinPath } from '../host/path.ts'
 import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
 import { rollbackCopyPath } from '../host/read/rollback-copies.ts'
-import { matchClaimOrEarlier, matchClaim } from './preconditions/claim.ts'
-import { stashBootstrapFiles, restoreRollbackCopy } from './restore/bootstrap-files.ts'
+import { matchClaim, matchClaimOrEarlier } from './preconditions/claim.ts'
+import { restoreRollbackCopy, stashBootstrapFiles } from './restore/bootstrap-files.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import {
-  readServerUndoState,
   applyServerUndoState,
+  readServerUndoState,
   ServerUndoStateSchema,
   stopAndDisableServer,
   writeClaim,
@@ -28,11 +28,11 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (claim.incarnation === params.incarnation)
     return {
       is: 'satisfied',
-      said: `this host has generation ${String(claim.incarnation)} of the cluster data`,
+      message: `this host has generation ${String(claim.incarnation)} of the cluster data`,
     }
   return (await host.files.has(rollbackDirOf(context)))
-    ? { is: 'partial', said: 'it was started but not finished' }
-    : { is: 'needed', said: `this host has generation ${String(claim.incarnation)} of the cluster data` }
+    ? { is: 'partial', message: 'it was started but not finished' }
+    : { is: 'needed', message: `this host has generation ${String(claim.incarnation)} of the cluster data` }
 }
 
 /**
@@ -81,7 +81,7 @@ const rollBackData = async (host: HostWriter, context: Context): Promise<void> =
 export const k3sSetAsideStep: StepModule<'k3s.set-aside'> = {
   kind: 'k3s.set-aside',
   check,
-  note: async (host) => readServerUndoState(host, await host.files.has(DATASTORE_PATHS.folder)),
+  note: readServerUndoState,
   apply,
   verify,
   undo: async (host, context, notes) => {

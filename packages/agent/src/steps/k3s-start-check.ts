@@ -1,23 +1,27 @@
-import { type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { k3sUnitFileOf, k3sUnitOf, type Role } from '@drover/protocol'
 import { isRunningK3sUpToDate } from '../core/k3s/install/markers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import { requiredK3sPorts } from '../core/k3s/required-ports.ts'
-import { yamlTopKeys } from '../core/parse/yaml-keys.ts'
 import type { HostReader } from '../host/host.ts'
-import { absolutePath } from '../host/path.ts'
 import { isK3sUp } from '../host/read/is-k3s-up.ts'
-import { HOST_PATHS, readInstalledK3sState, readK3sStartRecord } from '../host/read/k3s-markers.ts'
+import {
+  hasServerToJoin,
+  readDropInKeys,
+  readInstalledK3sState,
+  readK3sStartRecord,
+  unitFileOf,
+} from '../host/read/k3s-markers.ts'
 import { readOpenPorts } from '../host/read/open-ports.ts'
 import { findPortOwner } from '../host/read/port-owner.ts'
-import { type UnitState, isUnitRunning } from '../host/units.ts'
+import { isUnitRunning, type UnitState } from '../host/units.ts'
 import { isTokenListUnsaved } from './k3s/token-list.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { checkUnplannedEtcdMigration } from './preconditions/etcd-migration.ts'
 import { checkQuorumForRestart } from './preconditions/etcd-quorum.ts'
 import { checkEtcdSpaceForRestart } from './preconditions/etcd-space.ts'
-import { checkFirstServerStart, hasServerToJoin } from './preconditions/first-server.ts'
+import { checkFirstServerStart } from './preconditions/first-server.ts'
 import { needsCertificateRenewal } from './rotation/renew-certificates.ts'
-import { type BlockedCheck, blocked, type StepCheckResult, type StepContext } from './shared/step.ts'
+import { blocked, type BlockedCheck, type StepCheckResult, type StepContext } from './shared/step.ts'
 import { k3sPrograms } from '../host/read/k3s-programs.ts'
 
 type Context = StepContext<'k3s.start'>
@@ -43,22 +47,19 @@ const checkClaim = async (host: HostReader, context: Context): Promise<BlockedCh
 }
 
 const checkInstallation = async (host: HostReader, { params }: Context): Promise<BlockedCheck | null> => {
-  const unit = await host.files.text(absolutePath(k3sUnitFileOf(params.role)))
+  const unit = await host.files.text(unitFileOf(params.role))
   if (unit === null) return blocked('k3s.start', `${k3sUnitFileOf(params.role)} is missing`)
   if (!hasDroverHeader(unit))
     return blocked('k3s.foreign', `${k3sUnitFileOf(params.role)} wasn't written by Drover`)
   if (!(await host.files.has(k3sPrograms(host).binary)))
     return blocked('k3s.start', `${k3sPrograms(host).binary} is missing`)
-  const backupBlocker = await checkUnplannedEtcdMigration(
-    host,
-    yamlTopKeys((await host.files.text(HOST_PATHS.dropIn)) ?? ''),
-  )
+  const backupBlocker = await checkUnplannedEtcdMigration(host, await readDropInKeys(host))
   return backupBlocker === null ? null : blocked('k3s.uncopied', backupBlocker)
 }
 
 const portsInUse = async (host: HostReader, { params }: Context): Promise<readonly number[]> => {
   const open = await readOpenPorts(host)
-  const keys = yamlTopKeys((await host.files.text(HOST_PATHS.dropIn)) ?? '')
+  const keys = await readDropInKeys(host)
   return requiredK3sPorts(params.role, keys).filter((port) => open.has(port))
 }
 
@@ -73,7 +74,7 @@ const isUpAndEnabled = async (host: HostReader, role: Role, unit: UnitState): Pr
 
 const checkRestart = async (host: HostReader, context: Context): Promise<StepCheckResult> =>
   (await checkEtcdSpaceForRestart(host)) ??
-  (await checkQuorumForRestart(host)) ?? { is: 'needed', said: await restartReason(host, context) }
+  (await checkQuorumForRestart(host)) ?? { is: 'needed', message: await restartReason(host, context) }
 
 const portInUse = async (host: HostReader, port: string): Promise<BlockedCheck> => {
   const owner = await findPortOwner(host, port)
@@ -93,12 +94,14 @@ export const checkK3sStart = async (host: HostReader, context: Context): Promise
   )
   if (isUnitRunning(unit) && current)
     return (await isUpAndEnabled(host, role, unit))
-      ? { is: 'satisfied', said: 'it is running with these settings' }
-      : { is: 'partial', said: `it is ${unit.active}` }
+      ? { is: 'satisfied', message: 'it is running with these settings' }
+      : { is: 'partial', message: `it is ${unit.active}` }
   if (isUnitRunning(unit)) return checkRestart(host, context)
   // Skip the port check while k3s is stopping, as after an interrupted restart: k3s itself still holds the
   // ports.
-  if (unit.active === 'deactivating') return { is: 'needed', said: 'it is stopping' }
+  if (unit.active === 'deactivating') return { is: 'needed', message: 'it is stopping' }
   const [port] = await portsInUse(host, context)
-  return port === undefined ? { is: 'needed', said: `it is ${unit.active}` } : portInUse(host, String(port))
+  return port === undefined
+    ? { is: 'needed', message: `it is ${unit.active}` }
+    : portInUse(host, String(port))
 }

@@ -5,12 +5,11 @@ import type { UndoReport } from '../core/step-machine.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
-import { HOST_PATHS } from '../host/read/k3s-markers.ts'
+import { hasServerToJoin, HOST_PATHS } from '../host/read/k3s-markers.ts'
 import { readPinnedCaHash } from '../host/read/tokens.ts'
 import { isUnitRunning } from '../host/units.ts'
 import { pinTokens } from './k3s/pin-tokens.ts'
 import { rollBackChange } from './k3s/roll-back.ts'
-import { hasServerToJoin } from './preconditions/first-server.ts'
 import type { StepContext } from './shared/step.ts'
 
 type Context = StepContext<'k3s.start'>

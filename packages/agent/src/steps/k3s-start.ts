@@ -2,26 +2,24 @@ import { DroverError, k3sUnitOf } from '@drover/protocol'
 import * as z from 'zod'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
-import { HOST_PATHS, readK3sStartRecord } from '../host/read/k3s-markers.ts'
-import { joinPath } from '../host/path.ts'
+import { hasServerToJoin, HOST_PATHS, readK3sStartRecord } from '../host/read/k3s-markers.ts'
 import { poll } from '../host/poll.ts'
 import { checkK3sStart } from './k3s-start-check.ts'
 import { noteK3sStart, undoK3sStart } from './k3s-start-undo.ts'
-import { hasServerToJoin } from './preconditions/first-server.ts'
 import { POLLS_AFTER_RESTART, waitUntilK3sStable } from './k3s/wait-until-stable.ts'
 import { waitUntilK3sUp } from './k3s/wait-until-up.ts'
 import { cleanUpOldFlannelBackend, mayChangeFlannelBackend } from './k3s/flannel-cleanup.ts'
 import {
-  resetFirstStart,
-  wasFirstStartResetInterrupted,
   canResetFirstStart,
+  resetFirstStart,
   wasFirstStartReset,
+  wasFirstStartResetInterrupted,
 } from './k3s/first-start-recovery.ts'
 import { pinTokens } from './k3s/pin-tokens.ts'
 import { needsCertificateRenewal, renewCertificates } from './rotation/renew-certificates.ts'
 import { type K3sStartOptions, logCursorOfOrder, startK3sIfNeeded } from './k3s/start-k3s.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
-import { removeRejectedCredFiles, isCredFilesRejectedError, saveTokenList } from './k3s/token-list.ts'
+import { isCredFilesRejectedError, removeRejectedCredFiles, saveTokenList } from './k3s/token-list.ts'
 
 type Context = StepContext<'k3s.start'>
 
@@ -52,8 +50,6 @@ const MAX_POLLS = 120
 const mayRejoin = async (host: HostReader, error: unknown): Promise<boolean> =>
   error instanceof DroverError && error.code === 'k3s.removed' && (await hasServerToJoin(host))
 
-const TOMBSTONE = joinPath(DATASTORE_PATHS.etcd, 'tombstone')
-
 /**
  * Prepares a server to rejoin after its etcd member was removed. Waits for k3s's tombstone file, which makes
  * the next start move the old data away instead of failing again. Then stops k3s, which would otherwise keep
@@ -64,7 +60,7 @@ const prepareRejoin = async (host: HostWriter, context: Context): Promise<void> 
     'its etcd member has been removed in the meantime; restarting k3s so that it joins again',
   )
   await poll(host, { intervalMs: 500, retries: MAX_POLLS, signal: context.signal }, () =>
-    host.files.has(TOMBSTONE),
+    host.files.has(DATASTORE_PATHS.tombstone),
   )
   await host.units.stop(k3sUnitOf(context.params.role))
 }

@@ -1,41 +1,46 @@
 import {
-  sqliteRollbackPath,
   DroverError,
   ETCD_PORTS,
-  renderK3sConfig,
   k3sUnitFileOf,
   k3sUnitOf,
+  renderK3sConfig,
+  sqliteRollbackPath,
 } from '@drover/protocol'
 import * as z from 'zod'
 import { isRunningK3sUpToDate } from '../core/k3s/install/markers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
-import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
+import { describeSpaceShortage, MIB } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { DATASTORE_PATHS, readDatastoresOnDisk, sqliteBytes } from '../host/read/datastore.ts'
-import { HOST_PATHS, readInstalledK3sState, readK3sStartRecord } from '../host/read/k3s-markers.ts'
+import {
+  HOST_PATHS,
+  readInstalledK3sState,
+  readK3sStartRecord,
+  unitFileOf,
+} from '../host/read/k3s-markers.ts'
 import { readOpenPorts } from '../host/read/open-ports.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
-import { isUnitStopped, isUnitRunning } from '../host/units.ts'
+import { isUnitRunning, isUnitStopped } from '../host/units.ts'
 import { poll } from '../host/poll.ts'
 import { matchClaim } from './preconditions/claim.ts'
 import { waitForEtcdMigration } from './k3s/wait-for-etcd-migration.ts'
 import {
   beginMigrationBackup,
-  migrationBackupDbPath,
-  removeMigrationBackup,
   finishMigrationBackup,
-  restoreMigrationBackup,
   hasMigrationBackup,
   isMigrationBackupStarted,
+  migrationBackupDbPath,
+  removeMigrationBackup,
+  restoreMigrationBackup,
 } from './k3s/migration-backup.ts'
 import { type MigrationCounts, verifyMigratedObjects } from './k3s/verify-etcd-migration.ts'
 import { k3sNotReadyReason } from './k3s/readiness.ts'
 import { disableAutoStart, isAutoStartDisabled, restoreAutoStart } from './k3s/auto-restart.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { startK3sIfNeeded } from './k3s/start-k3s.ts'
 import {
-  type BlockedCheck,
   blocked,
+  type BlockedCheck,
   type StepCheckResult,
   type StepContext,
   type StepModule,
@@ -56,7 +61,7 @@ const checkHost = async (host: HostReader, { params, order }: Context): Promise<
   if (claim.seed !== order.audience) return blocked('k3s.seed', `the first server is ${claim.seed}`)
   if (params.config['cluster-init'] !== true)
     return blocked('k3s.to-etcd', "these aren't the settings of a server that starts an etcd cluster")
-  const unit = await host.files.text(absolutePath(k3sUnitFileOf('server')))
+  const unit = await host.files.text(unitFileOf('server'))
   if (unit === null) return blocked('k3s.to-etcd', "this host isn't a server")
   return hasDroverHeader(unit)
     ? null
@@ -106,9 +111,9 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   const blocker = await checkHost(host, context)
   if (blocker !== null) return blocker
   if (await isDone(host, context))
-    return { is: 'satisfied', said: 'its data is in etcd, and it is running with these settings' }
+    return { is: 'satisfied', message: 'its data is in etcd, and it is running with these settings' }
   if ((await isMigrationBackupStarted(host, backupDirOf(context))) || (await isMigrated(host)))
-    return { is: 'partial', said: 'it was started but not finished' }
+    return { is: 'partial', message: 'it was started but not finished' }
   const { sqlite, etcd } = await readDatastoresOnDisk(host)
   if (etcd)
     return blocked(
@@ -118,7 +123,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
         : 'its datastore is etcd and has never been SQLite',
     )
   if (!sqlite) return blocked('k3s.to-etcd', `there is no ${DATASTORE_PATHS.sqlite}`)
-  return (await checkSpaceAndPorts(host)) ?? { is: 'needed', said: 'its data is in SQLite' }
+  return (await checkSpaceAndPorts(host)) ?? { is: 'needed', message: 'its data is in SQLite' }
 }
 
 const stop = async (host: HostWriter): Promise<void> => {
@@ -248,7 +253,7 @@ export const k3sToEtcdStep: StepModule<'k3s.to-etcd'> = {
   check,
   note: async (host, context) => {
     const unit = await host.units.state(UNIT)
-    const settings = await saveFiles(host, undoDirOf(context.order), [HOST_PATHS.dropIn])
+    const settings = await saveFiles(host, context.order, [HOST_PATHS.dropIn])
     return {
       active: isUnitRunning(unit),
       enabled: unit.enabled,

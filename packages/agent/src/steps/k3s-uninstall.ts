@@ -1,4 +1,4 @@
-import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, k3sUnitFileOf, type Role } from '@drover/protocol'
+import { DROVER_LAYOUT, DroverError, K3S_LAYOUT } from '@drover/protocol'
 import {
   FOLDERS_KEPT_FOR_REJOIN,
   FOLDERS_REMOVED_IF_EMPTY,
@@ -43,6 +43,7 @@ import {
   CILIUM_BPF_LINKS,
   isCniLink,
 } from '../core/k3s/install/cni-leftovers.ts'
+import { findForeignUnitsAndScripts, hasUnrecordedBinary } from './preconditions/foreign-files.ts'
 
 /**
  * Takes Cilium and Calico out of the host's packet path, and returns what was removed. Their rules can cut
@@ -59,7 +60,6 @@ const removeCniFromNetwork = async (host: HostWriter): Promise<readonly string[]
 }
 
 type Context = StepContext<'k3s.uninstall'>
-const ROLES: readonly Role[] = ['server', 'agent']
 
 const keptPathsOf = (host: HostReader, { params }: Context): readonly string[] => [
   ...(params.rejoins === true ? FOLDERS_KEPT_FOR_REJOIN : []),
@@ -78,24 +78,17 @@ const removeSnapshotsBeforeRejoin = async (host: HostWriter, { params }: Context
   }
 }
 
-const foreignUnits = async (host: HostReader): Promise<readonly string[]> => {
-  const texts = await Promise.all(ROLES.map((role) => host.files.text(absolutePath(k3sUnitFileOf(role)))))
-  return ROLES.map(k3sUnitFileOf).filter(
-    (_, index) => texts[index] !== null && !hasDroverHeader(texts[index] ?? ''),
-  )
-}
-
 const checkOwnership = async (host: HostReader, { params }: Context): Promise<BlockedCheck | null> => {
   const claim = await readClaimFile(host)
   if (claim === 'damaged') return blocked('order.claim', 'claim.json is damaged')
   if (claim !== null && claim.cluster !== params.cluster) {
     return blocked('order.claim', `this host belongs to cluster ${claim.cluster}`)
   }
-  const isUnmarked =
-    claim === null &&
-    (await readK3sInstallRecord(host)) === null &&
-    (await host.files.has(k3sPrograms(host).binary))
-  const foreign = [...(await foreignUnits(host)), ...(isUnmarked ? [k3sPrograms(host).binary] : [])]
+  const isUnmarked = claim === null && (await hasUnrecordedBinary(host))
+  const foreign = [
+    ...(await findForeignUnitsAndScripts(host)),
+    ...(isUnmarked ? [k3sPrograms(host).binary] : []),
+  ]
   return foreign.length === 0
     ? null
     : blocked('k3s.foreign', `not installed by Drover: ${foreign.join(', ')}`)
@@ -108,8 +101,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (unsafeLinks.length > 0) return blocked('k3s.mounts', unsafeLinks.join('; '))
   const left = await findK3sLeftovers(host, keptPathsOf(host, context))
   return left.length === 0
-    ? { is: 'satisfied', said: 'there is no k3s here' }
-    : { is: 'needed', said: `still here: ${left.slice(0, 8).join(', ')}` }
+    ? { is: 'satisfied', message: 'there is no k3s here' }
+    : { is: 'needed', message: `still here: ${left.slice(0, 8).join(', ')}` }
 }
 
 const stopUnits = async (host: HostWriter, context: Context): Promise<void> => {
@@ -251,7 +244,6 @@ const verify: StepModule<'k3s.uninstall'>['verify'] = async (host, context, rece
 export const k3sUninstallStep: StepModule<'k3s.uninstall'> = {
   kind: 'k3s.uninstall',
   check,
-  note: () => Promise.resolve(null),
   apply,
   verify,
   undo: 'irreversible',

@@ -11,8 +11,8 @@ import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
 import { readAdminKubeconfig } from './kubeconfig-read.ts'
 import { changeObject, readObject } from './kubeconfig/admin-api.ts'
-import { matchClaim } from './preconditions/claim.ts'
-import { blocked, type StepModule } from './shared/step.ts'
+import type { StepModule } from './shared/step.ts'
+import { checkExpectedClaim } from './preconditions/claim.ts'
 
 type Step = StepModule<'kubeconfig.issue'>
 type Objects = { readonly request: WantedObject; readonly rbac: readonly WantedObject[] }
@@ -62,11 +62,11 @@ const findCertificate = async (host: HostReader, { request, rbac }: Objects): Pr
 }
 
 const check: Step['check'] = async (host, { params }) => {
-  const claim = await matchClaim(host, params)
-  if (typeof claim === 'string') return blocked('order.claim', claim)
+  const mismatch = await checkExpectedClaim(host, params)
+  if (mismatch !== null) return mismatch
   return (await findCertificate(host, objectsOf(params))) === undefined
-    ? { is: 'needed', said: 'it was requested' }
-    : { is: 'satisfied', said: 'the certificate is signed' }
+    ? { is: 'needed', message: 'it was requested' }
+    : { is: 'satisfied', message: 'the certificate is signed' }
 }
 
 const apply: Step['apply'] = async (host, { params }) => {
@@ -97,7 +97,6 @@ const verify: Step['verify'] = async (host, { params }) => {
 export const kubeconfigIssueStep: Step = {
   kind: 'kubeconfig.issue',
   check,
-  note: () => Promise.resolve(null),
   apply,
   verify,
   undo: 'nothing-to-undo',

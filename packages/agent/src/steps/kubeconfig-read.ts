@@ -1,11 +1,12 @@
-import { userSecretSealContext, DroverError } from '@drover/protocol'
+import { DroverError, userSecretSealContext } from '@drover/protocol'
 import { type KubeconfigCredentials, renderKubeconfig } from '@drover/protocol/kubeconfig'
-import { fromBase64Url, sealSecret, toBase64Url } from '@drover/protocol/node'
+import { sealSecret, toBase64Url } from '@drover/protocol/node'
 import { parseAdminKubeconfig } from '../core/k3s/kubeconfig.ts'
 import type { HostReader } from '../host/host.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
 import { HOST_PATHS } from '../host/read/k3s-markers.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
+import { recipientKeyOf } from './shared/seal-result.ts'
 
 type Context = StepContext<'kubeconfig.read'>
 
@@ -30,12 +31,7 @@ export const readAdminKubeconfig = async (host: HostReader): Promise<KubeconfigC
   return admin
 }
 
-const recipientKey = ({ order }: Context): Uint8Array => {
-  const key = order.answerTo === null ? null : fromBase64Url(order.answerTo)
-  if (key?.length !== 32)
-    throw new DroverError('step.secret', 'the order has no key to encrypt the answer with')
-  return key
-}
+const recipientKey = ({ order }: Context): Uint8Array => recipientKeyOf(order, 'the answer')
 
 /**
  * Reads the admin kubeconfig, sets the server address that users connect to, and encrypts it with the
@@ -46,18 +42,19 @@ export const kubeconfigReadStep: StepModule<'kubeconfig.read'> = {
   check: async (host, context) => {
     await readAdminKubeconfig(host)
     recipientKey(context)
-    return { is: 'needed', said: 'it was requested' }
+    return { is: 'needed', message: 'it was requested' }
   },
-  note: () => Promise.resolve(null),
   apply: () => Promise.resolve(null),
   verify: async (host, context) => {
     const text = renderKubeconfig(await readAdminKubeconfig(host), {
       server: context.params.server,
       cluster: context.params.context,
     })
-    const answer = userSecretSealContext(context.order.cluster, context.params.request)
+    const sealContext = userSecretSealContext(context.order.cluster, context.params.request)
     return {
-      sealed: toBase64Url(await sealSecret(new TextEncoder().encode(text), answer, recipientKey(context))),
+      sealed: toBase64Url(
+        await sealSecret(new TextEncoder().encode(text), sealContext, recipientKey(context)),
+      ),
     }
   },
   undo: 'nothing-to-undo',

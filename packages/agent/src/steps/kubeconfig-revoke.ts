@@ -3,8 +3,8 @@ import * as z from 'zod'
 import { BINDINGS_PATH, EXPIRES_ANNOTATION, KUBECONFIG_LABEL } from '../core/k3s/kubeconfig-objects.ts'
 import type { HostReader } from '../host/host.ts'
 import { changeObject, readObject } from './kubeconfig/admin-api.ts'
-import { matchClaim } from './preconditions/claim.ts'
-import { blocked, type StepModule } from './shared/step.ts'
+import type { StepModule } from './shared/step.ts'
+import { checkExpectedClaim } from './preconditions/claim.ts'
 
 type Binding = { readonly name: string; readonly id: string; readonly expiresAt: number }
 
@@ -38,13 +38,12 @@ const endedOf = (
 export const kubeconfigRevokeStep: StepModule<'kubeconfig.revoke'> = {
   kind: 'kubeconfig.revoke',
   check: async (host, { params }) => {
-    const claim = await matchClaim(host, params)
-    if (typeof claim === 'string') return blocked('order.claim', claim)
+    const mismatch = await checkExpectedClaim(host, params)
+    if (mismatch !== null) return mismatch
     return endedOf(await listBindings(host), params).length === 0
-      ? { is: 'satisfied', said: 'no such binding exists' }
-      : { is: 'needed', said: 'bindings are left' }
+      ? { is: 'satisfied', message: 'no such binding exists' }
+      : { is: 'needed', message: 'bindings are left' }
   },
-  note: () => Promise.resolve(null),
   apply: async (host, { params }) => {
     for (const { name } of endedOf(await listBindings(host), params))
       await changeObject(host, { method: 'DELETE', path: `${BINDINGS_PATH}/${encodeURIComponent(name)}` })

@@ -1,23 +1,23 @@
 import {
-  k3sAddonName,
+  chartFileName,
   DroverError,
   K3S_LAYOUT,
-  MANIFESTS_DIR,
-  manifestPath,
+  k3sAddonName,
   k3sUnitOf,
-  chartFileName,
+  manifestPath,
+  MANIFESTS_DIR,
   STATIC_CHARTS_DIR,
 } from '@drover/protocol'
 import { namedSecretValues, pickRevisions, substituteSecrets } from '@drover/protocol/secrets'
 import { renderSecretManifest } from '../core/k3s/secret-manifest.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { readManifestFile } from '../host/read/manifests.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
-import { keepWorkingCopy } from './charts/working-copy.ts'
+import { saveWorkingCopy } from './charts/working-copy.ts'
 import { coordinatorSources, downloadVerified } from './download/download-verified.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { saveFiles, undoDirOf, undoFiles } from './shared/rollback-copies.ts'
+import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
+import { checkClusterClaim } from './preconditions/claim.ts'
 
 type Context = StepContext<'manifests.set'>
 type ManifestFile = Context['params']['files'][number]
@@ -54,14 +54,12 @@ const withSecrets = ({ params, secrets }: Context, template: string, names: read
   )
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  const { cluster } = context.params
-  const claim = await readClaimFile(host)
-  if (claim === null || claim === 'damaged' || claim.cluster !== cluster)
-    return blocked('order.claim', `this host doesn't belong to cluster ${cluster}`)
+  const mismatch = await checkClusterClaim(host, context.params.cluster)
+  if (mismatch !== null) return mismatch
   const files = await outdatedFiles(host, context)
   return files.length === 0
-    ? { is: 'satisfied', said: 'the manifests are up to date' }
-    : { is: 'needed', said: `to be changed: ${files.map(({ name }) => name).join(', ')}` }
+    ? { is: 'satisfied', message: 'the manifests are up to date' }
+    : { is: 'needed', message: `to be changed: ${files.map(({ name }) => name).join(', ')}` }
 }
 
 /** Downloads to another directory first and then writes atomically, so that k3s never sees a partial file. */
@@ -99,7 +97,7 @@ const setChart = async (host: HostWriter, context: Context, file: ManifestFile):
 const note: StepModule<'manifests.set'>['note'] = async (host, { order, params: { files } }) => {
   const older = await Promise.all(files.map((file) => olderCharts(host, file)))
   const charts = files.flatMap((file) => chartPath(file) ?? [])
-  return saveFiles(host, undoDirOf(order), [...files.map(pathOf), ...charts, ...older.flat()])
+  return saveFiles(host, order, [...files.map(pathOf), ...charts, ...older.flat()])
 }
 
 /**
@@ -125,7 +123,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
       await host.files.makeFolder(absolutePath(folder), 0o700)
   for (const file of files) {
     const { sha256, secrets } = file
-    await keepWorkingCopy(host, file)
+    await saveWorkingCopy(host, file)
     await setChart(host, context, file)
     if (sha256 !== null) await installFile(host, context, { path: pathOf(file), sha256, secrets })
     else {
@@ -148,5 +146,5 @@ export const manifestsSetStep: StepModule<'manifests.set'> = {
       throw new DroverError('step.tool', `manifest ${file.name} isn't what Drover wrote`)
     return { changed: (receipt as { changed?: string[] } | null)?.changed ?? [] }
   },
-  undo: (host, _context, notes) => restoreFiles(host, SavedFilesSchema.parse(notes)),
+  undo: undoFiles,
 }

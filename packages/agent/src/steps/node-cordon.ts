@@ -15,10 +15,9 @@ export const nodeCordonStep: StepModule<'node.cordon'> = {
   check: async (host, context) => {
     const found = await checkNodeStepTarget(host, context.params)
     return found.is === 'needed' && (await staysCordoned(host, context))
-      ? { is: 'satisfied', said: `Node ${context.params.node} is cordoned` }
+      ? { is: 'satisfied', message: `Node ${context.params.node} is cordoned` }
       : found
   },
-  note: () => Promise.resolve(null),
   apply: async (host, { params }) => {
     await cordonAndUnlabel(host, params.node)
     return null

@@ -40,8 +40,8 @@ const TerminatingNodeSchema = z.object({
 
 /** The finalizers that block a Node's deletion. Empty if there are none or the API doesn't respond. */
 const finalizersOf = async (host: HostReader, node: string): Promise<readonly string[]> => {
-  const answer = await host.kube.getAsAdmin(`/api/v1/nodes/${node}`)
-  return parseJsonAs(TerminatingNodeSchema, answer?.body ?? '')?.metadata.finalizers ?? []
+  const response = await host.kube.getAsAdmin(`/api/v1/nodes/${node}`)
+  return parseJsonAs(TerminatingNodeSchema, response?.body ?? '')?.metadata.finalizers ?? []
 }
 
 const deleteNode = async (host: HostWriter, node: string): Promise<void> => {
@@ -104,7 +104,6 @@ const verify: StepModule<'node.delete'>['verify'] = async (host, { params }, rec
 export const nodeDeleteStep: StepModule<'node.delete'> = {
   kind: 'node.delete',
   check,
-  note: async () => null,
   apply,
   verify,
   undo: 'irreversible',

@@ -1,9 +1,9 @@
 import { DroverError } from '@drover/protocol'
 import {
+  buildLabelsPatch,
   hasDesiredLabels,
   type LabelledNode,
   LabelledNodeSchema,
-  buildLabelsPatch,
 } from '../core/k3s/nodes/managed-labels.ts'
 import { parseJsonAs } from '../core/parse/json.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
@@ -29,7 +29,7 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
   if (found.is !== 'needed') return found
   const node = await readNode(host, params.node)
   return node !== null && hasDesiredLabels(node, params)
-    ? { is: 'satisfied', said: `Node ${params.node} has the labels and taints of the spec` }
+    ? { is: 'satisfied', message: `Node ${params.node} has the labels and taints of the spec` }
     : found
 }
 
@@ -62,7 +62,6 @@ const verify: StepModule<'node.label'>['verify'] = async (host, { params }) => {
 export const nodeLabelStep: StepModule<'node.label'> = {
   kind: 'node.label',
   check,
-  note: () => Promise.resolve(null),
   apply,
   verify,
   undo: 'nothing-to-undo',

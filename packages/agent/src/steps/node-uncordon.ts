@@ -15,7 +15,7 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
   const found = await checkNodeStepTarget(host, params)
   if (found.is !== 'needed') return found
   return (await isDone(host, params))
-    ? { is: 'satisfied', said: `Drover hasn't cordoned Node ${params.node}` }
+    ? { is: 'satisfied', message: `Drover hasn't cordoned Node ${params.node}` }
     : found
 }
 
@@ -29,7 +29,6 @@ const verify: StepModule<'node.uncordon'>['verify'] = async (host, { params }) =
 export const nodeUncordonStep: StepModule<'node.uncordon'> = {
   kind: 'node.uncordon',
   check,
-  note: () => Promise.resolve(null),
   apply: async (host, { params }) => {
     await uncordonAndUnlabel(host, params.node)
     return null

@@ -1,6 +1,6 @@
 import {
-  DroverError,
   ADDON_OS_PACKAGES,
+  DroverError,
   type PackageManager,
   packagesMarkerPath,
   textDigest,
@@ -82,9 +82,8 @@ export const packagesInstallStep: StepModule<'packages.install'> = {
   kind: 'packages.install',
   check: async (host, { params: { addon } }) =>
     (await isPreparedForAddon(host, addon))
-      ? { is: 'satisfied', said: `it has what ${addon} needs` }
-      : { is: 'needed', said: `it isn't prepared for ${addon}` },
-  note: () => Promise.resolve(null),
+      ? { is: 'satisfied', message: `it has what ${addon} needs` }
+      : { is: 'needed', message: `it isn't prepared for ${addon}` },
   apply,
   verify: async (host, { params: { addon } }) => {
     if (await isPreparedForAddon(host, addon)) return { programs: [...ADDON_OS_PACKAGES[addon].programs] }

@@ -70,12 +70,11 @@ export const packagesUpgradeStep: StepModule<'packages.upgrade'> = {
   kind: 'packages.upgrade',
   check: async (host, { params: { request } }) => {
     if ((await readLastOsUpdate(host))?.request === request)
-      return { is: 'satisfied', said: 'the updates are installed' }
+      return { is: 'satisfied', message: 'the updates are installed' }
     return (await readUpdatingManager(host)) === null
       ? blocked('packages.unsupported', UNSUPPORTED)
-      : { is: 'needed', said: "the updates aren't installed yet" }
+      : { is: 'needed', message: "the updates aren't installed yet" }
   },
-  note: () => Promise.resolve(null),
   apply,
   verify: async (host, { params: { request } }) => {
     const last = await readLastOsUpdate(host)

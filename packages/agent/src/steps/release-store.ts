@@ -55,8 +55,8 @@ const isCurrent = async (host: HostReader, id: string | null): Promise<boolean> 
 
 const check = async (host: HostReader, { params: { files } }: Context): Promise<StepCheckResult> =>
   (await isCurrent(host, idOf(files))) && (files.length === 0 || (await isStoredReleaseIntact(host)))
-    ? { is: 'satisfied', said: 'the release is current' }
-    : { is: 'needed', said: "the release isn't current" }
+    ? { is: 'satisfied', message: 'the release is current' }
+    : { is: 'needed', message: "the release isn't current" }
 
 /** The previous release stays until the new one is complete. Only the new one counts against the budget. */
 const storeRelease = async (host: HostWriter, context: Context, id: string): Promise<void> => {
@@ -92,7 +92,6 @@ const removeRelease = async (host: HostWriter): Promise<void> => {
 export const releaseStoreStep: StepModule<'release.store'> = {
   kind: 'release.store',
   check,
-  note: () => Promise.resolve(null),
   apply: async (host, context) => {
     const id = idOf(context.params.files)
     await (id === null ? removeRelease(host) : storeRelease(host, context, id))

@@ -1,12 +1,12 @@
 import { DroverError, FALLBACK_ROUTE } from '@drover/protocol'
 import * as z from 'zod'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
-import { isDummyDefaultRoute, defaultRouteState, findConflictingRoute } from '../core/route/state.ts'
+import { defaultRouteState, findConflictingRoute, isDummyDefaultRoute } from '../core/route/state.ts'
 import { renderRouteUnit } from '../core/route/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { readRoutes, ROUTE_UNIT_FILE } from '../host/read/routes.ts'
 import { poll } from '../host/poll.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'route.keep'>
@@ -30,13 +30,13 @@ const isPersisted = async (host: HostReader, { params }: Context): Promise<boole
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const state = defaultRouteState(await readRoutes(host))
-  if (state === 'real') return { is: 'satisfied', said: 'this host has a default route of its own' }
+  if (state === 'real') return { is: 'satisfied', message: 'this host has a default route of its own' }
   const message = await findConflict(host)
   if (message !== null) return blocked('route.taken', message)
-  if (state === 'none') return { is: 'needed', said: 'there is no default route in /proc/net/route' }
+  if (state === 'none') return { is: 'needed', message: 'there is no default route in /proc/net/route' }
   return (await isPersisted(host, context))
-    ? { is: 'satisfied', said: "Drover's routes are in place, now and at every boot" }
-    : { is: 'partial', said: "Drover's routes are in place, but their service isn't set up as ordered" }
+    ? { is: 'satisfied', message: "Drover's routes are in place, now and at every boot" }
+    : { is: 'partial', message: "Drover's routes are in place, but their service isn't set up as ordered" }
 }
 
 const NotesSchema = z.strictObject({ active: z.boolean(), enabled: z.boolean(), aside: SavedFilesSchema })
@@ -46,7 +46,7 @@ const note: StepModule<'route.keep'>['note'] = async (host, { order }) => {
   return {
     active: active === 'active',
     enabled,
-    aside: await saveFiles(host, undoDirOf(order), [ROUTE_UNIT_FILE]),
+    aside: await saveFiles(host, order, [ROUTE_UNIT_FILE]),
   }
 }
 

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
 import { DroverError, type Schedule, serializeSchedules, wallClockOf } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { LAST_RUN_FILE } from '../schedule/last-run-file.ts'
 import { readSchedules, renderSchedules, SCHEDULES_FILE } from '../schedule/schedule-file.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { saveFiles, undoFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { checkClusterClaim } from './preconditions/claim.ts'
 
 type Context = StepContext<'schedule.set'>
 
@@ -35,14 +35,13 @@ const isSet = async (host: HostReader, { params }: Context): Promise<boolean> =>
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { cluster, schedules } = context.params
-  const claim = await readClaimFile(host)
-  if (claim === null || claim === 'damaged' || claim.cluster !== cluster)
-    return blocked('order.claim', `this host doesn't belong to cluster ${cluster}`)
+  const mismatch = await checkClusterClaim(host, cluster)
+  if (mismatch !== null) return mismatch
   const fault = await findUnsupported(schedules)
   if (fault !== null) return blocked('schedule.unknown', fault)
   return (await isSet(host, context))
-    ? { is: 'satisfied', said: 'the schedules are up to date' }
-    : { is: 'needed', said: 'the schedules are different' }
+    ? { is: 'satisfied', message: 'the schedules are up to date' }
+    : { is: 'needed', message: 'the schedules are different' }
 }
 
 /**
@@ -67,7 +66,7 @@ const apply = async (host: HostWriter, { params: { cluster, schedules }, order }
 export const scheduleSetStep: StepModule<'schedule.set'> = {
   kind: 'schedule.set',
   check,
-  note: (host, context) => saveFiles(host, undoDirOf(context.order), [SCHEDULES_FILE, LAST_RUN_FILE]),
+  note: (host, context) => saveFiles(host, context.order, [SCHEDULES_FILE, LAST_RUN_FILE]),
   apply,
   verify: async (host, context) => {
     if (!(await isSet(host, context)))
@@ -75,5 +74,5 @@ export const scheduleSetStep: StepModule<'schedule.set'> = {
     const text = serializeSchedules(context.params.schedules)
     return { digest: text === null ? null : createHash('sha256').update(text).digest('hex') }
   },
-  undo: (host, _context, notes) => restoreFiles(host, SavedFilesSchema.parse(notes)),
+  undo: undoFiles,
 }

@@ -1,20 +1,17 @@
 import { canonicalJson, DroverError, type Json } from '@drover/protocol'
-import { createBackupEncryptor, type BackupEncryptor, fromBase64Url } from '@drover/protocol/node'
+import { type BackupEncryptor, createBackupEncryptor, fromBase64Url } from '@drover/protocol/node'
 import { MIB } from '../core/disk-space.ts'
 import { throttleProgress } from './shared/throttle-progress.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import type { UploadTarget } from '../host/net.ts'
-import { snapshotMetaFile, readSnapshot, snapshotFile } from '../host/read/snapshots.ts'
-import { sendBackupRequest } from './snapshots/backup-request.ts'
+import { readSnapshot, snapshotFile, snapshotMetaFile } from '../host/read/snapshots.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { backupPathOf, sendTicketRequest } from './snapshots/backup-request.ts'
 
 type Context = StepContext<'snapshot.copy'>
 
-const callCoordinator = <T>(
-  { params: { snapshot }, secrets, settings }: Context,
-  request: (target: UploadTarget) => Promise<T>,
-): Promise<T> =>
-  sendBackupRequest({ snapshot, settings, ticket: secrets['ticket'] }, 'copy.unreached', request)
+const callCoordinator = <T>(context: Context, request: (target: UploadTarget) => Promise<T>): Promise<T> =>
+  sendTicketRequest(context, { path: backupPathOf(context.params.snapshot) }, request)
 
 const sealerOf = ({ params, secrets }: Context): BackupEncryptor => {
   const key = fromBase64Url(secrets['snapshot-key'] ?? '')
@@ -30,10 +27,10 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (canonicalJson(local as Json) !== canonicalJson(snapshot as Json))
     return blocked('snapshot.exists', `snapshot ${snapshot.name} on this host is a different one`)
   const { bytes, total, whole } = await callCoordinator(context, (target) => host.net.uploaded(target))
-  if (whole) return { is: 'satisfied', said: 'the coordinator already has it' }
+  if (whole) return { is: 'satisfied', message: 'the coordinator already has it' }
   return bytes === 0
-    ? { is: 'needed', said: 'the coordinator has none of it yet' }
-    : { is: 'partial', said: `the coordinator has ${String(bytes)} of ${String(total)} bytes` }
+    ? { is: 'needed', message: 'the coordinator has none of it yet' }
+    : { is: 'partial', message: `the coordinator has ${String(bytes)} of ${String(total)} bytes` }
 }
 
 /**
@@ -71,7 +68,6 @@ const verify: StepModule<'snapshot.copy'>['verify'] = async (host, context, rece
 export const snapshotCopyStep: StepModule<'snapshot.copy'> = {
   kind: 'snapshot.copy',
   check,
-  note: () => Promise.resolve(null),
   apply,
   verify,
   undo: 'nothing-to-undo',

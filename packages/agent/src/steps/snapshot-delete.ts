@@ -18,14 +18,14 @@ const isLastGood = async (host: HostReader, snapshot: Snapshot): Promise<boolean
 
 const check = async (host: HostReader, { params }: Context): Promise<StepCheckResult> => {
   const { name, cluster } = params
-  if (!(await host.files.has(snapshotFolder(name)))) return { is: 'satisfied', said: "it doesn't exist" }
+  if (!(await host.files.has(snapshotFolder(name)))) return { is: 'satisfied', message: "it doesn't exist" }
   const snapshot = await readSnapshot(host, name)
-  if (snapshot === null) return { is: 'partial', said: 'it is incomplete' }
+  if (snapshot === null) return { is: 'partial', message: 'it is incomplete' }
   if (snapshot.cluster !== cluster)
     return blocked('snapshot.cluster', `snapshot ${name} belongs to cluster ${snapshot.cluster}`)
   if (await isLastGood(host, snapshot))
     return blocked('snapshot.last', `${name} is the last good snapshot of ${cluster}`)
-  return { is: 'needed', said: 'it exists' }
+  return { is: 'needed', message: 'it exists' }
 }
 
 const apply = async (host: HostWriter, { params }: Context): Promise<{ bytes: number }> => ({
@@ -36,7 +36,6 @@ const apply = async (host: HostWriter, { params }: Context): Promise<{ bytes: nu
 export const snapshotDeleteStep: StepModule<'snapshot.delete'> = {
   kind: 'snapshot.delete',
   check,
-  note: () => Promise.resolve(null),
   apply,
   verify: async (host, { params }, receipt) => {
     if (await host.files.has(snapshotFolder(params.name)))

@@ -1,27 +1,28 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
 import { renderSnapshotMeta } from '../core/snapshots/meta.ts'
-import { MIB, describeSpaceShortage } from '../core/disk-space.ts'
+import { describeSpaceShortage, MIB } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { HOST_PATHS, readClaimFile } from '../host/read/k3s-markers.ts'
 import {
-  snapshotDamageMarker,
+  currentTokenFingerprint,
   isSnapshotIntact,
-  snapshotMetaFile,
   readCompleteSnapshot,
+  snapshotDamageMarker,
   snapshotFile,
   snapshotFolder,
-  currentTokenFingerprint,
+  snapshotMetaFile,
 } from '../host/read/snapshots.ts'
 import { bytesToRestore } from './restore/restore-space.ts'
-import { sendBackupRequest } from './snapshots/backup-request.ts'
 import {
-  type BlockedCheck,
   blocked,
+  type BlockedCheck,
   type StepCheckResult,
   type StepContext,
   type StepModule,
 } from './shared/step.ts'
+import { backupPathOf, downloadWithTicket } from './snapshots/backup-request.ts'
+import { removeSnapshot } from './snapshots/remove-snapshot.ts'
 
 type Context = StepContext<'snapshot.fetch'>
 
@@ -58,45 +59,31 @@ const checkPreconditions = async (
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   const { name, sha256 } = context.params.snapshot
-  if (await hasIntactSnapshot(host, context)) return { is: 'satisfied', said: 'it already exists' }
+  if (await hasIntactSnapshot(host, context)) return { is: 'satisfied', message: 'it already exists' }
   const other = await readCompleteSnapshot(host, name)
   if (other !== null && other.sha256 !== sha256)
     return blocked('snapshot.exists', `this host has a different snapshot ${name}`)
   const fault = await checkPreconditions(host, context)
   if (fault !== null) return fault
   return (await host.files.has(snapshotFolder(name)))
-    ? { is: 'partial', said: 'it is incomplete' }
-    : { is: 'needed', said: "it doesn't exist yet" }
+    ? { is: 'partial', message: 'it is incomplete' }
+    : { is: 'needed', message: "it doesn't exist yet" }
 }
 
 /** meta.json marks the snapshot as complete, so it is written last, after the hash is verified. */
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
-  const {
-    params: { snapshot },
-    settings,
-    secrets,
-    reportProgress,
-  } = context
-  const file = snapshotFile(snapshot)
+  const { snapshot } = context.params
   await host.files.remove(snapshotMetaFile(snapshot.name))
   await host.files.remove(snapshotDamageMarker(snapshot.name))
   await host.files.makeFolder(HOST_PATHS.snapshots, 0o700)
   await host.files.makeFolder(snapshotFolder(snapshot.name), 0o700)
-  reportProgress('downloading the backup')
-  const got = await sendBackupRequest(
-    { snapshot, settings, ticket: secrets['ticket'] },
-    'binary.origin',
-    ({ url, pin, authorization }) =>
-      host.net.download({
-        url: `${url}/file`,
-        to: file,
-        maxBytes: snapshot.bytes,
-        pin,
-        authorization,
-        onBytes: () => undefined,
-        onBusy: reportProgress,
-      }),
-  )
+  context.reportProgress('downloading the backup')
+  const path = `${backupPathOf(snapshot)}/file`
+  const got = await downloadWithTicket(host, context, {
+    path,
+    to: snapshotFile(snapshot),
+    maxBytes: snapshot.bytes,
+  })
   if (got.sha256 !== snapshot.sha256)
     throw new DroverError('copy.damaged', `the download isn't snapshot ${snapshot.name}`, {
       evidence: `wanted ${snapshot.sha256}\ngot    ${got.sha256}`,
@@ -127,8 +114,7 @@ export const snapshotFetchStep: StepModule<'snapshot.fetch'> = {
   // nothing usable.
   undo: async (host, { params }, notes) => {
     const { root } = NotesSchema.parse(notes)
-    await host.files.remove(snapshotMetaFile(params.snapshot.name))
-    await host.files.removeTree(snapshotFolder(params.snapshot.name))
+    await removeSnapshot(host, params.snapshot.name)
     if (!root) await host.files.removeEmpty(HOST_PATHS.snapshots)
   },
 }

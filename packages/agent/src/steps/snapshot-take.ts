@@ -1,10 +1,9 @@
-import { type Datastore, DroverError, k3sUnitFileOf, type Snapshot } from '@drover/protocol'
+import { type Datastore, DroverError, type Snapshot } from '@drover/protocol'
 import * as z from 'zod'
-import { COUNT_KINE_OBJECTS_SQL, renderSnapshotMeta } from '../core/snapshots/meta.ts'
+import { renderSnapshotMeta } from '../core/snapshots/meta.ts'
 import { describeSpaceShortage, MIB } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { HOST_PATHS, readK3sInstallRecord } from '../host/read/k3s-markers.ts'
-import { absolutePath } from '../host/path.ts'
+import { HOST_PATHS, readK3sInstallRecord, unitFileOf } from '../host/read/k3s-markers.ts'
 import {
   currentTokenFingerprint,
   readCompleteSnapshot,
@@ -23,40 +22,10 @@ import {
   type StepContext,
   type StepModule,
 } from './shared/step.ts'
-import { matchClaim } from './preconditions/claim.ts'
 import { etcdSnapshotter } from './snapshots/etcd-snapshotter.ts'
-import type { SnapshotDetails, Snapshotter } from './snapshots/snapshotter.ts'
-import { DATASTORE_PATHS, sqliteBytes } from '../host/read/datastore.ts'
-
-const isApiReady = async (host: HostReader): Promise<boolean> => {
-  const response = await host.kube.getAsAdmin('/readyz')
-  return response?.status === 200 && response.body.trim() === 'ok'
-}
-
-/** A scheduled snapshot of a server without etcd data gets here too, so the reason doesn't assume SQLite. */
-const unavailableReason = async (host: HostReader): Promise<string | null> => {
-  if (await host.files.has(DATASTORE_PATHS.sqlite)) return null
-  return (await host.files.has(DATASTORE_PATHS.member))
-    ? 'this server has moved its data to etcd'
-    : `this server has no datastore in ${DATASTORE_PATHS.folder}`
-}
-
-/**
- * Copies k3s's SQLite file with SQLite's backup API. The snapshot is graded consistent if the API server is
- * ready.
- */
-const sqliteSnapshotter: Snapshotter = {
-  unavailableReason,
-  bytes: sqliteBytes,
-  copy: async (host, to) => {
-    const objects = await host.sqlite.copy({
-      from: DATASTORE_PATHS.sqlite,
-      to,
-      count: COUNT_KINE_OBJECTS_SQL,
-    })
-    return { objects, grade: (await isApiReady(host)) ? 'consistent' : 'degraded' }
-  },
-}
+import { type SnapshotDetails, type Snapshotter, sqliteSnapshotter } from './snapshots/snapshotter.ts'
+import { checkExpectedClaim } from './preconditions/claim.ts'
+import { removeSnapshot } from './snapshots/remove-snapshot.ts'
 
 type Context = StepContext<'snapshot.take'>
 
@@ -68,9 +37,9 @@ const SNAPSHOTTERS: Readonly<Record<Datastore, Snapshotter>> = {
 const RESERVE_BYTES = 64 * MIB
 
 const checkHost = async (host: HostReader, { params }: Context): Promise<BlockedCheck | null> => {
-  const claim = await matchClaim(host, params)
-  if (typeof claim === 'string') return blocked('order.claim', claim)
-  if (!(await host.files.has(absolutePath(k3sUnitFileOf('server')))))
+  const mismatch = await checkExpectedClaim(host, params)
+  if (mismatch !== null) return mismatch
+  if (!(await host.files.has(unitFileOf('server'))))
     return blocked('snapshot.none', "this host isn't a server")
   const lacking = await SNAPSHOTTERS[params.datastore].unavailableReason(host)
   return lacking === null ? null : blocked('snapshot.none', lacking)
@@ -97,14 +66,14 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (existing !== null) {
     const existsMessage = `snapshot ${name} of cluster ${existing.cluster} (generation ${String(existing.incarnation)}) already exists`
     return isOurs(existing, context, await currentTokenFingerprint(host))
-      ? { is: 'satisfied', said: existsMessage }
+      ? { is: 'satisfied', message: existsMessage }
       : blocked('snapshot.exists', existsMessage)
   }
   const blocker = (await checkHost(host, context)) ?? (await checkSpace(host, context))
   if (blocker !== null) return blocker
   return (await host.files.has(snapshotFolder(name)))
-    ? { is: 'partial', said: 'it is incomplete' }
-    : { is: 'needed', said: "it hasn't been taken yet" }
+    ? { is: 'partial', message: 'it is incomplete' }
+    : { is: 'needed', message: "it hasn't been taken yet" }
 }
 
 /** Removes directories without a meta.json, which a crash or power cut left behind. */
@@ -120,9 +89,9 @@ const versionIn = (body: string): string | null => parseJsonAs(VersionSchema, bo
 
 /** The version of the k3s that is writing the datastore: from its API, or else the installed one. */
 const runningVersion = async (host: HostReader): Promise<string> => {
-  const answer = await host.kube.getAsAdmin('/version')
+  const response = await host.kube.getAsAdmin('/version')
   return (
-    (answer?.status === 200 ? versionIn(answer.body) : null) ??
+    (response?.status === 200 ? versionIn(response.body) : null) ??
     (await readK3sInstallRecord(host))?.version ??
     ''
   )
@@ -184,8 +153,7 @@ export const snapshotTakeStep: StepModule<'snapshot.take'> = {
   apply,
   verify,
   undo: async (host, { params }, notes) => {
-    await host.files.remove(snapshotMetaFile(params.name))
-    await host.files.removeTree(snapshotFolder(params.name))
+    await removeSnapshot(host, params.name)
     if (!NotesSchema.parse(notes).folder) await host.files.removeEmpty(HOST_PATHS.snapshots)
   },
 }

@@ -3,14 +3,15 @@ import * as z from 'zod'
 import { isInsideFolder } from '../core/k3s/install/leftovers.ts'
 import { type CleanupSelection, selectCleanup } from '../core/snapshots/select-cleanup.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, joinPath } from '../host/path.ts'
 import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
 import { readRollbackCopies } from '../host/read/rollback-copies.ts'
 import { readAllSnapshots, snapshotBytes, snapshotFolder } from '../host/read/snapshots.ts'
 import { removeK3sFiles } from './k3s/k3s-files.ts'
 import { removeSnapshot } from './snapshots/remove-snapshot.ts'
-import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
+import { checkClusterClaim } from './preconditions/claim.ts'
+import { readClaim } from '../host/read/k3s-markers.ts'
 
 type Context = StepContext<'snapshot.tidy'>
 
@@ -34,16 +35,16 @@ const findExpired = async (
   return selectCleanup({ ...params, snapshots, rollbackCopies, now: Date.now() })
 }
 
+const readIncarnation = async (host: HostReader): Promise<number> => (await readClaim(host))?.incarnation ?? 0
+
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  const { cluster } = context.params
-  const claim = await readClaimFile(host)
-  if (claim === null || claim === 'damaged' || claim.cluster !== cluster)
-    return blocked('order.claim', `this host doesn't belong to cluster ${cluster}`)
-  const { snapshots, folders } = await findExpired(host, context, claim.incarnation)
+  const mismatch = await checkClusterClaim(host, context.params.cluster)
+  if (mismatch !== null) return mismatch
+  const { snapshots, folders } = await findExpired(host, context, await readIncarnation(host))
   const all = [...snapshots, ...folders]
   return all.length === 0
-    ? { is: 'satisfied', said: 'nothing is old enough' }
-    : { is: 'needed', said: `old: ${all.join(', ')}` }
+    ? { is: 'satisfied', message: 'nothing is old enough' }
+    : { is: 'needed', message: `old: ${all.join(', ')}` }
 }
 
 const bytesOf = async (
@@ -63,8 +64,7 @@ const bytesOf = async (
  * reports all of them.
  */
 const note = async (host: HostReader, context: Context): Promise<Notes> => {
-  const claim = await readClaimFile(host)
-  const incarnation = claim === null || claim === 'damaged' ? 0 : claim.incarnation
+  const incarnation = await readIncarnation(host)
   const { snapshots, folders } = await findExpired(host, context, incarnation)
   return {
     snapshots: [...snapshots],

@@ -1,18 +1,18 @@
 import {
+  differingSysctls,
   DROVER_LAYOUT,
   DroverError,
-  sysctlEntries,
   originalSysctls,
-  differingSysctls,
+  sysctlEntries,
   SysctlValuesSchema,
 } from '@drover/protocol'
 import * as z from 'zod'
 import { renderSysctlFile } from '../core/sysctl/sysctl-file.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { readSysctls, readCurrentSysctls } from '../host/read/sysctls.ts'
+import { readCurrentSysctls, readSysctls } from '../host/read/sysctls.ts'
 import { setSysctls } from './shared/set-sysctls.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'sysctl.set'>
@@ -35,8 +35,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (absent !== undefined) return blocked('sysctl.refused', `the kernel has no ${absent[0]}`)
   const reason = await findMismatch(host, context)
   return reason === null
-    ? { is: 'satisfied', said: 'all kernel values are up to date' }
-    : { is: 'needed', said: reason }
+    ? { is: 'satisfied', message: 'all kernel values are up to date' }
+    : { is: 'needed', message: reason }
 }
 
 /** The original values are saved first, or a changed value couldn't be restored when k3s is uninstalled. */
@@ -58,7 +58,7 @@ export const sysctlSetStep: StepModule<'sysctl.set'> = {
   kind: 'sysctl.set',
   check,
   note: async (host, context) => ({
-    files: await saveFiles(host, undoDirOf(context.order), [ORIGINAL_VALUES_FILE, SYSCTL_FILE]),
+    files: await saveFiles(host, context.order, [ORIGINAL_VALUES_FILE, SYSCTL_FILE]),
     now: await readCurrentSysctls(host),
   }),
   apply,

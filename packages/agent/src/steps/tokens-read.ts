@@ -1,13 +1,13 @@
-import { DroverError, K3S_LAYOUT, clusterTokensSealContext, k3sUnitOf } from '@drover/protocol'
-import { fromBase64Url, sealSecret, toBase64Url, utf8 } from '@drover/protocol/node'
+import { DroverError, K3S_LAYOUT, k3sUnitOf } from '@drover/protocol'
 import { toShortToken } from '../core/k3s/install/token.ts'
 import type { HostReader } from '../host/host.ts'
 import { HOST_PATHS, readCredentialsMarker } from '../host/read/k3s-markers.ts'
 import { readClusterTokens } from '../host/read/tokens.ts'
-import { matchClaim } from './preconditions/claim.ts'
 import { readServerToken } from './k3s/token-list.ts'
-import { blocked, type StepModule } from './shared/step.ts'
+import type { StepModule } from './shared/step.ts'
 import { readChangedFiles } from '../host/read/changed-files.ts'
+import { checkExpectedClaim } from './preconditions/claim.ts'
+import { sealForCoordinator } from './shared/seal-result.ts'
 
 /**
  * Returns this server's tokens, or throws unless they are known to work. k3s writes server/token only after
@@ -31,20 +31,15 @@ const workingTokens = async (host: HostReader): Promise<{ server: string; agent:
 export const tokensReadStep: StepModule<'tokens.read'> = {
   kind: 'tokens.read',
   check: async (host, { params }) => {
-    const claim = await matchClaim(host, params)
-    if (typeof claim === 'string') return blocked('order.claim', claim)
+    const mismatch = await checkExpectedClaim(host, params)
+    if (mismatch !== null) return mismatch
     await workingTokens(host)
-    return { is: 'needed', said: 'the coordinator requested them' }
+    return { is: 'needed', message: 'the coordinator requested them' }
   },
-  note: () => Promise.resolve(null),
   apply: () => Promise.resolve(null),
   verify: async (host, { order }) => {
-    const key = order.answerTo === null ? null : fromBase64Url(order.answerTo)
-    if (key?.length !== 32)
-      throw new DroverError('step.secret', 'the order has no key to encrypt the tokens with')
-    const text = utf8(JSON.stringify(await workingTokens(host)))
-    const { held } = await readCredentialsMarker(host)
-    return { sealed: toBase64Url(await sealSecret(text, clusterTokensSealContext(order), key)), held }
+    const sealed = await sealForCoordinator(order, await workingTokens(host))
+    return { sealed, held: (await readCredentialsMarker(host)).held }
   },
   undo: 'nothing-to-undo',
 }

@@ -1,24 +1,24 @@
-import { DroverError, VIP_SETTINGS, type VipConfig, serializeVipConfig } from '@drover/protocol'
+import { DroverError, serializeVipConfig, VIP_SETTINGS, type VipConfig } from '@drover/protocol'
 import * as z from 'zod'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import { renderKeepalivedConfig, renderVipUnit } from '../core/vip/keepalived.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { isVipConfigured, missingVipTools, readVipMarker, VIP_PATHS } from '../host/read/vip.ts'
 import { isUnitStopped } from '../host/units.ts'
-import { SavedFilesSchema, undoDirOf, restoreFiles, saveFiles } from './shared/rollback-copies.ts'
+import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
+import { checkClusterClaim } from './preconditions/claim.ts'
 
 type Context = StepContext<'vip.set'>
 
 /** A keepalived that can't read its config exits within this time. */
 const STARTUP_WAIT_MS = 1_000
 
-const isSet = async (host: HostReader, part: VipConfig | null): Promise<boolean> => {
-  if (part !== null)
+const isSet = async (host: HostReader, vip: VipConfig | null): Promise<boolean> => {
+  if (vip !== null)
     return (
-      serializeVipConfig(await readVipMarker(host)) === serializeVipConfig(part) &&
-      (await isVipConfigured(host, part))
+      serializeVipConfig(await readVipMarker(host)) === serializeVipConfig(vip) &&
+      (await isVipConfigured(host, vip))
     )
   const left = await Promise.all(Object.values(VIP_PATHS).map((path) => host.files.has(path)))
   const unit = await host.units.state(VIP_SETTINGS.unit)
@@ -26,17 +26,16 @@ const isSet = async (host: HostReader, part: VipConfig | null): Promise<boolean>
 }
 
 const check = async (host: HostReader, { params: { cluster, vip } }: Context): Promise<StepCheckResult> => {
-  const claim = await readClaimFile(host)
-  if (claim === null || claim === 'damaged' || claim.cluster !== cluster)
-    return blocked('order.claim', `this host doesn't belong to cluster ${cluster}`)
+  const mismatch = await checkClusterClaim(host, cluster)
+  if (mismatch !== null) return mismatch
   const unit = await host.files.text(VIP_PATHS.unitFile)
   if (unit !== null && !hasDroverHeader(unit))
     return blocked('vip.taken', `${VIP_SETTINGS.unitFile} wasn't written by Drover`)
   const missing = vip === null ? null : await missingVipTools(host)
   if (missing !== null) return blocked('vip.tools', `not installed on this host: ${missing}`)
   return (await isSet(host, vip))
-    ? { is: 'satisfied', said: 'its part in the shared address is up to date' }
-    : { is: 'needed', said: 'its part in the shared address is another one' }
+    ? { is: 'satisfied', message: 'its part in the shared address is up to date' }
+    : { is: 'needed', message: 'its part in the shared address is another one' }
 }
 
 const NotesSchema = z.strictObject({ active: z.boolean(), enabled: z.boolean(), aside: SavedFilesSchema })
@@ -46,7 +45,7 @@ const note: StepModule<'vip.set'>['note'] = async (host, { order }) => {
   return {
     active: !isUnitStopped(unit),
     enabled: unit.enabled,
-    aside: await saveFiles(host, undoDirOf(order), Object.values(VIP_PATHS)),
+    aside: await saveFiles(host, order, Object.values(VIP_PATHS)),
   }
 }
 
@@ -59,12 +58,12 @@ const stopKeepalived = async (host: HostWriter): Promise<void> => {
 }
 
 /** If only the peers changed, a running keepalived is just reloaded, so the virtual IP doesn't move. */
-const startKeepalived = async (host: HostWriter, part: VipConfig): Promise<void> => {
+const startKeepalived = async (host: HostWriter, vip: VipConfig): Promise<void> => {
   const unit = await host.units.state(VIP_SETTINGS.unit)
-  const isSame = !isUnitStopped(unit) && (await host.files.text(VIP_PATHS.unitFile)) === renderVipUnit(part)
+  const isSame = !isUnitStopped(unit) && (await host.files.text(VIP_PATHS.unitFile)) === renderVipUnit(vip)
   if (!isSame) await stopKeepalived(host)
-  await host.files.write(VIP_PATHS.config, renderKeepalivedConfig(part), 0o644)
-  await host.files.write(VIP_PATHS.unitFile, renderVipUnit(part), 0o644)
+  await host.files.write(VIP_PATHS.config, renderKeepalivedConfig(vip), 0o644)
+  await host.files.write(VIP_PATHS.unitFile, renderVipUnit(vip), 0o644)
   await host.units.reload()
   await host.units.enable(VIP_SETTINGS.unit)
   if (isSame) await host.tools.change('systemctl', ['reload', VIP_SETTINGS.unit])

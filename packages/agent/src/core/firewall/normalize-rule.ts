@@ -13,6 +13,9 @@ export const jsonField = (value: Json | undefined, ...path: readonly string[]): 
 export const jsonArray = (value: Json | undefined): readonly Json[] =>
   Array.isArray(value) ? (value as readonly Json[]) : []
 
+/** Returns the value if it is a string, and an empty string otherwise. */
+export const jsonString = (value: Json | undefined): string => (typeof value === 'string' ? value : '')
+
 const networkOf = (value: Json): readonly string[] => {
   const [addr, len] = [jsonField(value, 'prefix', 'addr'), jsonField(value, 'prefix', 'len')]
   if (typeof addr === 'string' && typeof len === 'number') return [`${addr}/${String(len)}`]

@@ -1,5 +1,6 @@
 import { FIREWALL_LAYOUT, type Json } from '@drover/protocol'
-import { jsonField, jsonArray } from './normalize-rule.ts'
+import { jsonArray, jsonField, jsonString } from './normalize-rule.ts'
+import { parseJson } from '../parse/json.ts'
 
 /** An nftables base chain that filters inbound traffic and doesn't belong to Drover. */
 export type ForeignChain = {
@@ -11,21 +12,14 @@ export type ForeignChain = {
 
 const FAMILIES: readonly unknown[] = ['ip', 'ip6', 'inet']
 const HOOKS: readonly unknown[] = ['input', 'prerouting']
-const textOf = (value: Json | undefined): string => (typeof value === 'string' ? value : '')
 
-const objectsOf = (text: string): readonly Json[] => {
-  try {
-    return jsonArray(jsonField(JSON.parse(text) as Json, 'nftables'))
-  } catch {
-    return []
-  }
-}
+const objectsOf = (text: string): readonly Json[] => jsonArray(jsonField(parseJson(text) as Json, 'nftables'))
 
 /** Parses the input and prerouting base chains from `nft -j list chains` output, excluding Drover's own. */
 export const parseForeignChains = (text: string): readonly ForeignChain[] =>
   objectsOf(text).flatMap((object) => {
     const chain = jsonField(object, 'chain')
-    const [family, table] = [textOf(jsonField(chain, 'family')), textOf(jsonField(chain, 'table'))]
+    const [family, table] = [jsonString(jsonField(chain, 'family')), jsonString(jsonField(chain, 'table'))]
     if (
       !FAMILIES.includes(family) ||
       !HOOKS.includes(jsonField(chain, 'hook')) ||
@@ -33,7 +27,12 @@ export const parseForeignChains = (text: string): readonly ForeignChain[] =>
     )
       return []
     return [
-      { family, table, name: textOf(jsonField(chain, 'name')), policy: textOf(jsonField(chain, 'policy')) },
+      {
+        family,
+        table,
+        name: jsonString(jsonField(chain, 'name')),
+        policy: jsonString(jsonField(chain, 'policy')),
+      },
     ]
   })
 

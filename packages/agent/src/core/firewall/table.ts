@@ -1,6 +1,6 @@
 import type { Json } from '@drover/protocol'
 import type { NftExpr } from './nft.ts'
-import { jsonField, jsonArray } from './normalize-rule.ts'
+import { jsonArray, jsonField, jsonString } from './normalize-rule.ts'
 
 /** An nftables table, parsed from the kernel's listing or from a command file. */
 export type NftTable = {
@@ -16,8 +16,6 @@ const objectsIn = (text: string): readonly Json[] => {
   return all.map((one) => jsonField(one, 'add') ?? one)
 }
 
-const textOf = (value: Json | undefined): string => (typeof value === 'string' ? value : '')
-
 /** Parses `nft -j list table` output or a file of `add` commands. Throws SyntaxError on invalid JSON. */
 export const parseNftTable = (text: string): NftTable => {
   const chains = new Map<string, Json>()
@@ -27,14 +25,14 @@ export const parseNftTable = (text: string): NftTable => {
     const [chain, rule, set, element] = ['chain', 'rule', 'set', 'element'].map((kind) =>
       jsonField(object, kind),
     )
-    if (chain !== undefined) chains.set(textOf(jsonField(chain, 'name')), chain)
+    if (chain !== undefined) chains.set(jsonString(jsonField(chain, 'name')), chain)
     if (rule !== undefined) {
-      const name = textOf(jsonField(rule, 'chain'))
+      const name = jsonString(jsonField(rule, 'chain'))
       rules.set(name, [...(rules.get(name) ?? []), jsonArray(jsonField(rule, 'expr'))])
     }
     for (const one of [set, element]) {
       if (one === undefined) continue
-      const name = textOf(jsonField(one, 'name'))
+      const name = jsonString(jsonField(one, 'name'))
       sets.set(name, [...(sets.get(name) ?? []), ...jsonArray(jsonField(one, 'elem'))])
     }
   }

@@ -39,7 +39,7 @@ export const kernelModuleStates = (sources: KernelModuleSources): HostStateSecti
   const loaded = new Set((sources.loaded ?? '').split('\n').map((line) => line.split(' ')[0] ?? ''))
   const found: HostStateSection['modules'] = {}
   for (const [name, indicatorPath] of Object.entries(K3S_KERNEL_MODULES)) {
-    const state = moduleState({ name, sign: indicatorPath, loaded, sources })
+    const state = moduleState({ name, indicatorPath, loaded, sources })
     if (state !== null) found[name] = state
   }
   return found
@@ -47,14 +47,14 @@ export const kernelModuleStates = (sources: KernelModuleSources): HostStateSecti
 
 type ModuleQuery = {
   readonly name: string
-  readonly sign: string
+  readonly indicatorPath: string
   readonly loaded: ReadonlySet<string>
   readonly sources: KernelModuleSources
 }
 
 const moduleState = ({
   name,
-  sign: indicatorPath,
+  indicatorPath,
   loaded,
   sources,
 }: ModuleQuery): HostStateSection['modules'][string] | null => {

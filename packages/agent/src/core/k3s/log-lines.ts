@@ -44,7 +44,7 @@ export const splitByProcess = (lines: readonly string[]): readonly (readonly str
   return [...earlier, current]
 }
 
-/** True if the newest k3s process in a log has said that it exits. */
+/** True if the newest k3s process in a log has logged that it is exiting. */
 export const isExiting = (lines: readonly string[]): boolean =>
   splitByProcess(lines).at(-1)?.some(isExitLine) === true
 

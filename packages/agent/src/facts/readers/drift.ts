@@ -3,8 +3,7 @@ import type { HostReader } from '../../host/host.ts'
 import { readChangedFiles } from '../../host/read/changed-files.ts'
 import { DATASTORE_PATHS, readDatastoreKind } from '../../host/read/datastore.ts'
 import { type BinaryInspector, mayHaveRunBinary, readBinaryOnDisk } from '../../host/read/k3s-binary.ts'
-import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
-import { readClusterMembership } from './claim.ts'
+import { HOST_PATHS, readClaim } from '../../host/read/k3s-markers.ts'
 import { readMemberRole } from './k3s.ts'
 import type { FactReader } from './reader.ts'
 
@@ -37,7 +36,7 @@ const readStartAge = async (host: HostReader, now: number): Promise<Pick<HostDri
 export const createDriftReader =
   (inspect: BinaryInspector, now?: () => number): FactReader<'drift'> =>
   async (host) => {
-    const claim = await readClusterMembership(host)
+    const claim = await readClaim(host)
     if (claim === null) return {}
     const [role, { isChanged }] = await Promise.all([readMemberRole(host), readBinaryOnDisk(host, inspect)])
     const files = role === null ? [HOST_PATHS.dropIn] : await readChangedFiles(host, role)

@@ -2,15 +2,13 @@ import type { SelfReportedFactName } from '@drover/protocol'
 import { readAgentFact } from './agent.ts'
 import { readBackupCopies } from './backup-copies.ts'
 import { createK3sBinaryReader, readK3sBinaryFact } from './binary.ts'
-import { readClusterMembership } from './claim.ts'
 import { readK3sConfigFact } from './config.ts'
 import { readDeniedOptions } from './denied-options.ts'
 import { createDriftReader } from './drift.ts'
 import { readEtcdMemberFact } from './etcd.ts'
 import { readFirewall } from './firewall.ts'
-import { readImageArchives } from './images.ts'
 import { createK3sReader, readK3sFact } from './k3s.ts'
-import { readUnrecoveredPods, createUnrecoveredPodsReader } from './late-pods.ts'
+import { createUnrecoveredPodsReader, readUnrecoveredPods } from './late-pods.ts'
 import { createCachingBinaryInspector, inspectBinary } from '../../host/read/k3s-binary.ts'
 import { readFullEtcd } from '../../host/read/etcd-quota.ts'
 import { readLinkedFolders } from '../../host/read/k3s-folders.ts'
@@ -19,15 +17,16 @@ import { readInstallablePackages } from '../../host/read/packages.ts'
 import { readSnapshots } from '../../host/read/snapshots.ts'
 import { readSysctls } from '../../host/read/sysctls.ts'
 import { readClusterCaHashes } from '../../host/read/tokens.ts'
-import { readManifests, createManifestsReader } from './manifests.ts'
+import { createManifestsReader, readManifests } from './manifests.ts'
 import { readVip } from '../../host/read/vip.ts'
 import { readOsUpdates } from './os-updates.ts'
 import { readReachableEtcdPeers } from './peers.ts'
-import { readCanUpdateNodeLabels } from './relabels.ts'
 import { readRebootPending } from './reboot-pending.ts'
-import { readDefaultRouteState } from './route.ts'
 import { readSchedule } from './schedule.ts'
 import type { FactReader } from './reader.ts'
+import { defaultRouteState } from '../../core/route/state.ts'
+import { readClaim, readK3sInstallRecord } from '../../host/read/k3s-markers.ts'
+import { readRoutes } from '../../host/read/routes.ts'
 
 /** A reader for each host fact in the protocol. */
 export type FactReaders = { readonly [K in SelfReportedFactName]: FactReader<K> }
@@ -36,12 +35,12 @@ export type FactReaders = { readonly [K in SelfReportedFactName]: FactReader<K> 
 export const FACT_READERS: FactReaders = {
   folders: readLinkedFolders,
   binary: readK3sBinaryFact,
-  images: readImageArchives,
+  images: async (host) => (await readK3sInstallRecord(host))?.images ?? {},
   config: readK3sConfigFact,
-  claim: readClusterMembership,
+  claim: readClaim,
   k3s: readK3sFact,
   sysctls: readSysctls,
-  route: readDefaultRouteState,
+  route: async (host) => defaultRouteState(await readRoutes(host)),
   snapshots: readSnapshots,
   schedule: readSchedule,
   manifests: readManifests,
@@ -50,7 +49,8 @@ export const FACT_READERS: FactReaders = {
   etcdFull: readFullEtcd,
   peers: readReachableEtcdPeers,
   trust: readClusterCaHashes,
-  relabels: readCanUpdateNodeLabels,
+  // Drover agents that can't update a Node's labels don't send this field.
+  relabels: async () => true,
   vip: readVip,
   latePods: readUnrecoveredPods,
   installable: readInstallablePackages,

@@ -1,22 +1,20 @@
-import {
-  K3S_LAYOUT,
-  type ReportedFacts,
-  type Role,
-  k3sUnitFileOf,
-  k3sUnitOf,
-  redactSecrets,
-} from '@drover/protocol'
+import { K3S_LAYOUT, k3sUnitOf, redactSecrets, type ReportedFacts, type Role } from '@drover/protocol'
 import { isRunningK3sUpToDate, type K3sStartRecord } from '../../core/k3s/install/markers.ts'
 import { isNewerThanDatastoreError } from '../../core/k3s/start-faults.ts'
 import { lastFatalLine } from '../../core/parse/fatal-line.ts'
 import type { HostReader } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
 import { DATASTORE_PATHS, readDatastoreKind } from '../../host/read/datastore.ts'
-import { HOST_PATHS, readK3sStartRecord, k3sSettingsDigests } from '../../host/read/k3s-markers.ts'
+import {
+  HOST_PATHS,
+  k3sSettingsDigests,
+  readClaim,
+  readK3sStartRecord,
+  unitFileOf,
+} from '../../host/read/k3s-markers.ts'
 import { absolutePath } from '../../host/path.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
 import { readK3sBinaryFact } from './binary.ts'
-import { readClusterMembership } from './claim.ts'
 import type { FactReader } from './reader.ts'
 
 type K3sFact = NonNullable<ReportedFacts['k3s']>
@@ -24,7 +22,7 @@ type K3sFact = NonNullable<ReportedFacts['k3s']>
 /** Returns the k3s role whose unit file exists, or null if there is none. */
 export const readK3sRole = async (host: HostReader): Promise<Role | null> => {
   for (const role of ['server', 'agent'] as const) {
-    if (await host.files.has(absolutePath(k3sUnitFileOf(role)))) return role
+    if (await host.files.has(unitFileOf(role))) return role
   }
   return null
 }
@@ -88,7 +86,7 @@ const hasExited = (state: K3sFact['state'], { restarts }: UnitState): boolean =>
 export const createK3sReader =
   (readBinary: FactReader<'binary'>): FactReader<'k3s'> =>
   async (host) => {
-    const [claim, role] = await Promise.all([readClusterMembership(host), readMemberRole(host)])
+    const [claim, role] = await Promise.all([readClaim(host), readMemberRole(host)])
     if (claim === null || role === null) return null
     const binary = (await readBinary(host))?.sha256 ?? null
     const [unit, started, settings] = await Promise.all([

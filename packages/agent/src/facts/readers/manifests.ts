@@ -3,7 +3,8 @@ import { truncateText } from '../../core/parse/truncate-text.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import type { ChartStatus, HelmErrorCache } from '../../host/read/addons/chart-status.ts'
-import { ApiUnavailableError, type ClusterApi, createClusterApi } from '../../host/read/addons/cluster-api.ts'
+import { ApiUnavailableError } from '../../host/kube.ts'
+import { type ClusterApi, createClusterApi } from '../../host/read/addons/cluster-api.ts'
 import {
   isChartManifest,
   type ManifestStatus,

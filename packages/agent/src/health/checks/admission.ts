@@ -1,7 +1,8 @@
 import { DRAINED_LABEL } from '@drover/protocol'
 import { parseJsonAs } from '../../core/parse/json.ts'
 import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED } from '../check.ts'
-import { ApiUnavailableError, describeResponse } from '../kube-api.ts'
+import { ApiUnavailableError } from '../../host/kube.ts'
+import { describeResponse } from '../kube-api.ts'
 import { type KubeNode, NodeListSchema, StatusSchema } from '../kube-objects.ts'
 import { readOwnNode } from './node.ts'
 

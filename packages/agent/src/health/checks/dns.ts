@@ -1,6 +1,5 @@
 import { parseCidr } from '@drover/protocol'
 import { kubeletArgOf } from '@drover/protocol/systems'
-import { parseProcRoute } from '../../core/parse/linux/proc-route.ts'
 import { absolutePath } from '../../host/path.ts'
 import { type CheckResult, failed, type K3sCheck, type K3sContext, notApplicable, PASSED } from '../check.ts'
 import { EndpointSliceListSchema, EndpointsSchema } from '../kube-objects.ts'
@@ -9,6 +8,7 @@ import { readPolicyEffect } from './dns-policies.ts'
 import { readPodNetworks } from './flannel.ts'
 import { AGENT_FOLDER } from '../kube-api.ts'
 import type { ReadOnlyTool, RunResult } from '../../host/tools.ts'
+import { readRoutes } from '../../host/read/routes.ts'
 
 const PROXY_MODE_URL = 'http://127.0.0.1:10249/proxyMode'
 
@@ -125,7 +125,7 @@ const lacksRoute = async ({ host }: K3sContext, { server }: DnsQuery): Promise<b
   const address = parseCidr(`${server}/32`)
   // Another CNI may replace kube-proxy, and need no route.
   if (address?.family !== 4 || (await readPodNetworks(host)) === null) return false
-  const routes = parseProcRoute((await host.files.text(absolutePath('/proc/net/route'))) ?? '')
+  const routes = await readRoutes(host)
   return !routes.some(({ base, mask }) => (address.base & BigInt(mask)) === BigInt(base))
 }
 

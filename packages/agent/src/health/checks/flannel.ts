@@ -1,15 +1,17 @@
 import { type Cidr, cidrsOverlap, parseCidr } from '@drover/protocol'
-import { parseFlannelBackend, parseFlannelPodCidrs } from '../../core/k3s/flannel.ts'
+import { parseFlannelPodCidrs } from '../../core/k3s/flannel.ts'
 import { parseProcRoute, parseProcRoute6 } from '../../core/parse/linux/proc-route.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
-import { isFlannelOff } from '../../host/read/flannel-off.ts'
+import {
+  FLANNEL_NET_CONF,
+  FLANNEL_SUBNET_ENV,
+  isFlannelOff,
+  readFlannelBackend,
+} from '../../host/read/flannel-off.ts'
 import { type CheckResult, failed } from '../check.ts'
 import { KUBELET_KUBECONFIG } from '../../host/read/kubelet-api.ts'
-import { AGENT_FOLDER } from '../kube-api.ts'
-
-const NET_CONF = absolutePath(`${AGENT_FOLDER}/etc/flannel/net-conf.json`)
-const SUBNET_ENV = absolutePath('/run/flannel/subnet.env')
+import { sysctlPath } from '../../core/inventory/kernel-defaults.ts'
 
 /** The interface that carries a backend's traffic, and the UDP port between hosts. */
 export type Tunnel = { readonly link: string; readonly port: number }
@@ -41,10 +43,10 @@ export const flannelPartMissing = (subject: string): CheckResult =>
 export const readPodNetworks = async (host: HostReader): Promise<readonly PodNetwork[] | null> => {
   if (await isFlannelOff(host)) return null
   const { files } = host
-  const [conf, kubeconfig] = await Promise.all([files.stat(NET_CONF), files.stat(KUBELET_KUBECONFIG)])
-  const subnets = await files.text(SUBNET_ENV)
+  const [conf, kubeconfig] = await Promise.all([files.stat(FLANNEL_NET_CONF), files.stat(KUBELET_KUBECONFIG)])
+  const subnets = await files.text(FLANNEL_SUBNET_ENV)
   if (conf === null ? subnets === null : conf.modifiedMs < (kubeconfig?.modifiedMs ?? 0) - 60_000) return null
-  const backend = conf === null ? 'vxlan' : parseFlannelBackend((await files.text(NET_CONF)) ?? '')
+  const backend = conf === null ? 'vxlan' : await readFlannelBackend(host)
   return parseFlannelPodCidrs(subnets ?? '').map(({ family }) => ({
     family,
     tunnel: TUNNELS[backend ?? '']?.[family] ?? null,
@@ -56,7 +58,7 @@ const checkNetworkOnHost = async (
   { family, tunnel }: PodNetwork,
 ): Promise<CheckResult | null> => {
   const read = async (name: string): Promise<string | undefined> =>
-    (await files.text(absolutePath(`/proc/sys/${name.replaceAll('.', '/')}`)))?.trim()
+    (await files.text(absolutePath(sysctlPath(name))))?.trim()
   const { forwarding, bridge } = SYSCTLS[family]
   if ((await read(forwarding)) === '0')
     return failed('IPForwardingDisabled', { subject: forwarding, evidence: `${forwarding} = 0` })
@@ -76,7 +78,7 @@ export const checkFlannelOnHost = async (
   host: HostReader,
   networks: readonly PodNetwork[],
 ): Promise<CheckResult | null> => {
-  if (networks.length === 0) return flannelPartMissing(SUBNET_ENV)
+  if (networks.length === 0) return flannelPartMissing(FLANNEL_SUBNET_ENV)
   const results = await Promise.all(networks.map((network) => checkNetworkOnHost(host, network)))
   return results.find((result) => result !== null) ?? null
 }

@@ -1,7 +1,7 @@
 import { absolutePath } from '../../host/path.ts'
 import { isFlannelOff } from '../../host/read/flannel-off.ts'
 import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED } from '../check.ts'
-import { ApiUnavailableError } from '../kube-api.ts'
+import { ApiUnavailableError } from '../../host/kube.ts'
 import type { KubeNode } from '../kube-objects.ts'
 
 const PRESSURES = ['DiskPressure', 'MemoryPressure', 'PIDPressure']

@@ -6,6 +6,7 @@ import { type AbsolutePath, absolutePath } from '../../host/path.ts'
 import { type CheckResult, failed, type HostContext, PASSED, unknown } from '../check.ts'
 import type { Capacity } from '../probes.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
+import { meminfoBytes } from '../../core/parse/linux/proc-sockets.ts'
 
 /** The folders that k3s writes to. Each of them may be on a file system of its own. */
 const FOLDERS = [
@@ -89,8 +90,7 @@ export const checkInodes = async (context: HostContext): Promise<CheckResult> =>
 
 export const checkMemory = async ({ host }: HostContext): Promise<CheckResult> => {
   const text = (await host.files.text(absolutePath('/proc/meminfo'))) ?? ''
-  const read = (name: string): number => Number(new RegExp(`^${name}: +(\\d+)`, 'm').exec(text)?.[1]) * 1024
-  const memory = { total: read('MemTotal'), free: read('MemAvailable') }
+  const memory = { total: meminfoBytes(text, 'MemTotal'), free: meminfoBytes(text, 'MemAvailable') }
   if (Number.isNaN(memory.total + memory.free))
     return unknown('CheckError', { evidence: '/proc/meminfo has no MemAvailable' })
   const evidence = describeShortage(memory, ENOUGH.memory)

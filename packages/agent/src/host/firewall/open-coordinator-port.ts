@@ -1,6 +1,6 @@
-import { canonicalRuleset, DROVER_LAYOUT, rulesDigest } from '@drover/protocol'
+import { canonicalRuleset, rulesDigest } from '@drover/protocol'
 import type { HostWriter } from '../host.ts'
-import { absolutePath } from '../path.ts'
+import { isVetoed } from '../read/policy.ts'
 
 /**
  * Opens a TCP port to the nodes and admin networks, for a coordinator that has moved to this host. The saved
@@ -11,7 +11,7 @@ export const openCoordinatorPort = async (
   host: HostWriter,
   port: number,
 ): Promise<'opened' | 'no-firewall' | 'vetoed'> => {
-  const saved = await host.firewall.kept()
+  const saved = await host.firewall.saved()
   if (saved === null) return 'no-firewall'
   const openings = (['nodes', 'admins'] as const).map((from) => ({
     from,
@@ -19,8 +19,7 @@ export const openCoordinatorPort = async (
     ports: [port],
   }))
   const ruleset = canonicalRuleset({ ...saved, admit: [...saved.admit, ...openings] })
-  if (await host.files.has(absolutePath(DROVER_LAYOUT.veto)))
-    return rulesDigest(ruleset) === rulesDigest(saved) ? 'opened' : 'vetoed'
+  if (await isVetoed(host)) return rulesDigest(ruleset) === rulesDigest(saved) ? 'opened' : 'vetoed'
   await host.firewall.commit(ruleset)
   return 'opened'
 }

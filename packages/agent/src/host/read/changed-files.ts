@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { DROVER_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
+import { DROVER_LAYOUT, k3sUnitFileOf, type Role } from '@drover/protocol'
 import type { DesiredFile } from '../../core/k3s/install/config-files.ts'
 import {
   type FileHashes,
@@ -11,7 +11,14 @@ import { toShortToken } from '../../core/k3s/install/token.ts'
 import { renderK3sUnit, toFirstReleaseUnitText } from '../../core/k3s/install/unit.ts'
 import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
-import { HOST_PATHS, k3sSettingsDigests, readClaimFile, readK3sStartRecord } from './k3s-markers.ts'
+import {
+  envFileOf,
+  HOST_PATHS,
+  k3sSettingsDigests,
+  readClaimFile,
+  readK3sStartRecord,
+  unitFileOf,
+} from './k3s-markers.ts'
 import { readChangedSpecFiles } from './spec-files.ts'
 import { tokenFiles } from './tokens.ts'
 import { k3sPrograms } from './k3s-programs.ts'
@@ -83,8 +90,8 @@ const wasStartedWithTheseFiles = async (host: HostReader, role: Role): Promise<b
 export const readChangedFiles = async (host: HostReader, role: Role): Promise<readonly AbsolutePath[]> => {
   if ((await readClaimFile(host)) === null) return []
   const hashes = await readFileHashes(host)
-  const unit = absolutePath(k3sUnitFileOf(role))
-  const env = absolutePath(`${unit}.env`)
+  const unit = unitFileOf(role)
+  const env = envFileOf(role)
   const paths = [
     HOST_PATHS.dropIn,
     ...tokenFiles(role).map(({ path }) => path),

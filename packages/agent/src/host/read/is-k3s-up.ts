@@ -1,10 +1,7 @@
 import type { Role } from '@drover/protocol'
 import type { HostReader } from '../host.ts'
 import type { UnitState } from '../units.ts'
-import { isFlannelOff } from './flannel-off.ts'
-import { absolutePath } from '../path.ts'
-
-const FLANNEL = absolutePath('/run/flannel/subnet.env')
+import { FLANNEL_SUBNET_ENV, isFlannelOff } from './flannel-off.ts'
 
 /**
  * Returns true if a host's k3s is up. A k3s agent also counts as up once its kubelet is healthy and flannel
@@ -14,6 +11,6 @@ const FLANNEL = absolutePath('/run/flannel/subnet.env')
 export const isK3sUp = async (host: HostReader, role: Role, unit: UnitState): Promise<boolean> => {
   if (unit.active === 'active') return true
   if (role === 'server' || unit.active !== 'activating' || unit.sub !== 'start') return false
-  if (!(await host.files.has(FLANNEL)) && !(await isFlannelOff(host))) return false
+  if (!(await host.files.has(FLANNEL_SUBNET_ENV)) && !(await isFlannelOff(host))) return false
   return host.kube.isKubeletHealthy()
 }

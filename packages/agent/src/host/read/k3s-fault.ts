@@ -1,12 +1,11 @@
-import { K3S_LAYOUT, type Role, k3sUnitOf } from '@drover/protocol'
+import { K3S_LAYOUT, k3sUnitOf, type Role } from '@drover/protocol'
 import { findBrokenConfigFile } from '../../core/k3s/settings/broken-config.ts'
 import type { K3sStartFault } from '../../core/k3s/start-faults.ts'
-import { yamlTopKeys } from '../../core/parse/yaml-keys.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 import type { LogLines } from '../units.ts'
-import { HOST_PATHS } from './k3s-markers.ts'
 import { findPortOwner } from './port-owner.ts'
+import { hasServerToJoin } from './k3s-markers.ts'
 
 /** A read of a unit's log that returns this many lines may have been cut short. */
 const FULL_PAGE_LINES = 300
@@ -34,7 +33,7 @@ export const readK3sLog = async (
 
 /** True for a server that shares its etcd with other servers. */
 export const hasEtcdPeers = async (host: HostReader, role: Role): Promise<boolean> =>
-  role === 'server' && yamlTopKeys((await host.files.text(HOST_PATHS.dropIn)) ?? '').includes('server')
+  role === 'server' && (await hasServerToJoin(host))
 
 const nameBrokenConfig = async ({ files }: HostReader, fault: K3sStartFault): Promise<K3sStartFault> => {
   const names = ((await files.list(absolutePath(K3S_LAYOUT.dropIns))) ?? []).filter((name) =>

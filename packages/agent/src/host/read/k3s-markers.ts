@@ -3,21 +3,21 @@ import {
   type ClusterClaim,
   DROVER_LAYOUT,
   K3S_LAYOUT,
+  k3sUnitFileOf,
+  k3sUnitOf,
   restartRelevantConfig,
   type Role,
   withoutJoinSettings,
-  k3sUnitFileOf,
-  k3sUnitOf,
 } from '@drover/protocol'
 import {
-  type K3sInstallRecord,
+  type CredentialsMarker,
   type InstalledK3sState,
+  type K3sInstallRecord,
+  type K3sStartRecord,
   parseClaim,
+  parseCredentialsMarker,
   parseK3sInstallRecord,
   parseK3sStartRecord,
-  type CredentialsMarker,
-  parseCredentialsMarker,
-  type K3sStartRecord,
 } from '../../core/k3s/install/markers.ts'
 import { toFirstReleaseUnitText } from '../../core/k3s/install/unit.ts'
 import type { FileStat } from '../files.ts'
@@ -26,10 +26,12 @@ import { type AbsolutePath, absolutePath } from '../path.ts'
 import { readFileRecord } from './spec-files.ts'
 import { tokenHash } from './tokens.ts'
 import { k3sPrograms } from './k3s-programs.ts'
+import { yamlTopKeys } from '../../core/parse/yaml-keys.ts'
 
 /** The paths of k3s's and Drover's files, as AbsolutePath values. */
 export const HOST_PATHS = {
   dropIn: absolutePath(K3S_LAYOUT.dropIn),
+  adopted: absolutePath(K3S_LAYOUT.adopted),
   serverToken: absolutePath(K3S_LAYOUT.serverToken),
   agentToken: absolutePath(K3S_LAYOUT.agentToken),
   data: absolutePath(K3S_LAYOUT.data),
@@ -41,8 +43,23 @@ export const HOST_PATHS = {
   started: absolutePath(DROVER_LAYOUT.started),
   held: absolutePath(DROVER_LAYOUT.held),
   wasActive: absolutePath(DROVER_LAYOUT.wasActive),
+  previousBinary: absolutePath(DROVER_LAYOUT.previousBinary),
   state: absolutePath(DROVER_LAYOUT.state),
 } as const
+
+export const unitFileOf = (role: Role): AbsolutePath => absolutePath(k3sUnitFileOf(role))
+export const envFileOf = (role: Role): AbsolutePath => absolutePath(`${k3sUnitFileOf(role)}.env`)
+
+/** Lists the k3s options that Drover's drop-in sets. */
+export const readDropInKeys = async (host: HostReader): Promise<readonly string[]> =>
+  yamlTopKeys((await host.files.text(HOST_PATHS.dropIn)) ?? '')
+
+/**
+ * True if the config drop-in names a server. Without local data, k3s then joins that server instead of
+ * creating a cluster.
+ */
+export const hasServerToJoin = async (host: HostReader): Promise<boolean> =>
+  (await readDropInKeys(host)).includes('server')
 
 /**
  * Reads the host's record of which cluster it belongs to (claim.json). Returns `damaged` if the file exists
@@ -51,6 +68,12 @@ export const HOST_PATHS = {
 export const readClaimFile = async (host: HostReader): Promise<ClusterClaim | null | 'damaged'> => {
   const text = await host.files.text(HOST_PATHS.claim)
   return text === null ? null : (parseClaim(text) ?? 'damaged')
+}
+
+/** Like `readClaimFile`, but treats a corrupt file as missing. */
+export const readClaim = async (host: HostReader): Promise<ClusterClaim | null> => {
+  const claim = await readClaimFile(host)
+  return claim === 'damaged' ? null : claim
 }
 
 /** Reads the record of the k3s that Drover installed, or returns null. */
@@ -119,7 +142,7 @@ export const k3sSettingsDigests = async (
   host: HostReader,
   role: Role,
 ): Promise<Pick<InstalledK3sState, 'settings' | 'earlier'>> => {
-  const unit = absolutePath(k3sUnitFileOf(role))
+  const unit = unitFileOf(role)
   const paths = [HOST_PATHS.dropIn, HOST_PATHS.serverToken, HOST_PATHS.agentToken, unit, HOST_PATHS.claim]
   const hashOf = (path: AbsolutePath): Promise<string | null> => {
     if (path === unit) return unitHash(host, path)

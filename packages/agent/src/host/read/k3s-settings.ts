@@ -1,14 +1,14 @@
-import { K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
+import { K3S_LAYOUT, k3sUnitFileOf, type Role } from '@drover/protocol'
 import { type NodeSettings, parseNodeSettings } from '../../core/k3s/settings/node-settings.ts'
 import {
   type AdoptedConfigDamage,
   findAdoptedConfigDamage,
   mayBeDamagedConfig,
 } from '../../core/k3s/settings/adopted-config-repair.ts'
-import { parseK3sCommand } from '../../core/k3s/settings/flags.ts'
+import { type K3sFlag, parseK3sCommand } from '../../core/k3s/settings/flags.ts'
 import {
-  k3sArgumentsOf,
   type FileSource,
+  k3sArgumentsOf,
   readK3sService,
   readK3sStartFlags,
 } from '../../core/k3s/settings/startup.ts'
@@ -84,4 +84,13 @@ export const readAdoptedConfigDamage = async (
     adopted,
     flags.filter(([name]) => !unreadable.includes(name)),
   )
+}
+
+/** Reads the flags that a role's k3s service would start with. */
+export const readServiceFlags = async (
+  host: Pick<HostReader, 'files'>,
+  role: Role,
+): Promise<readonly K3sFlag[]> => {
+  const files = fileSourceOf(host)
+  return (await readK3sStartFlags(files, await readK3sService(files, role))).flags
 }

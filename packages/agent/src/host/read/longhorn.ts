@@ -6,7 +6,7 @@ import {
   LonghornVolumeSchema,
 } from '../../core/k3s/nodes/longhorn.ts'
 import { parseJsonAs } from '../../core/parse/json.ts'
-import type { KubeReader } from '../kube.ts'
+import { ADMIN_IDENTITY, type KubeReader } from '../kube.ts'
 
 /** Where Longhorn's objects are in the Kubernetes API. */
 export const LONGHORN_API = '/apis/longhorn.io/v1beta2'
@@ -24,7 +24,7 @@ const list = async <T>(kube: KubeReader, path: `/${string}`, item: z.ZodType<T>)
   let next = ''
   do {
     const query = `limit=${String(PAGE_SIZE)}${next === '' ? '' : `&continue=${encodeURIComponent(next)}`}`
-    const response = await kube.get({ who: 'admin', port: 6443 }, `${path}?${query}`)
+    const response = await kube.get(ADMIN_IDENTITY, `${path}?${query}`)
     if (response?.status === 404) return []
     const page = response?.status === 200 ? parseJsonAs(schema, response.body) : null
     if (page === null) return null

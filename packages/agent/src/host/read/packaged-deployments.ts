@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import { parseJsonAs } from '../../core/parse/json.ts'
 import type { HostReader } from '../host.ts'
+import { ADMIN_IDENTITY } from '../kube.ts'
 
 /** The Deployments in kube-system that k3s replaces when it is upgraded. */
 const PACKAGED = ['coredns', 'local-path-provisioner', 'metrics-server', 'traefik'] as const
@@ -38,7 +39,7 @@ export const readPackagedDeployments = async (
   const found: PackagedDeployment[] = []
   for (const name of PACKAGED) {
     const path = `/apis/apps/v1/namespaces/kube-system/deployments/${name}` as const
-    const response = await host.kube.get({ who: 'admin', port: 6443 }, path)
+    const response = await host.kube.get(ADMIN_IDENTITY, path)
     if (response?.status !== 200 && response?.status !== 404) return null
     const deployment = parseJsonAs(DeploymentSchema, response.body)
     if (deployment !== null) found.push({ name, problem: problemOf(deployment) })

@@ -1,6 +1,12 @@
-import { DROVER_LAYOUT, normalizePastedJson, parseStrictJson } from '@drover/protocol'
+import { DROVER_LAYOUT, normalizePastedJson, parseStrictJson, type StepKind } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
-import { type PolicyFile, parseHostPolicy } from '../../core/policy.ts'
+import {
+  evaluatePolicy,
+  parseHostPolicy,
+  type PolicyDenial,
+  type PolicyFile,
+  type PolicyRequest,
+} from '../../core/policy.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 
@@ -22,3 +28,15 @@ export const readHostPolicy = async (host: HostReader): Promise<PolicyFile> => {
     why: `line ${String(text.slice(0, parsed.at).split('\n').length)}: ${parsed.reason}`,
   }
 }
+
+const VETO = absolutePath(DROVER_LAYOUT.veto)
+
+/** True if the operator has forbidden all changes to this host. */
+export const isVetoed = (host: HostReader): Promise<boolean> => host.files.has(VETO)
+
+/** Re-reads the host's policy and VETO files. Returns why a step is denied, or null if it is allowed. */
+export const checkStepPolicy = async (
+  host: HostReader,
+  step: Pick<PolicyRequest, 'class' | 'settings'> & { readonly kind: StepKind },
+): Promise<PolicyDenial | null> =>
+  evaluatePolicy({ ...step, file: await readHostPolicy(host), veto: await isVetoed(host) })

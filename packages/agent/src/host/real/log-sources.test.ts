@@ -27,7 +27,7 @@ describe("streaming a program's output", () => {
 
   it("streaming a failing program's output reads to the end and returns its stderr", async () => {
     const read = await sources.lines('systemctl', ['--no-such-flag'], () => true)
-    expect(read).toEqual({ end: 'whole', stderr: expect.stringContaining('no-such-flag') as string })
+    expect(read).toEqual({ end: 'complete', stderr: expect.stringContaining('no-such-flag') as string })
   })
 })
 

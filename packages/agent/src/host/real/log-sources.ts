@@ -27,7 +27,7 @@ const readLines: LogSources['lines'] = async (tool, args, take) => {
   const child = spawn(file, [...args], { cwd: '/', env: { LANG: 'C' }, stdio: ['ignore', 'pipe', 'pipe'] })
   let stderr = ''
   child.stderr.on('data', (chunk: Buffer) => void (stderr = `${stderr}${chunk.toString()}`.slice(0, 2_000)))
-  const state: { end: 'whole' | 'enough' | 'late' } = { end: 'whole' }
+  const state: { end: 'complete' | 'enough' | 'late' } = { end: 'complete' }
   const stop = (end: 'enough' | 'late'): void => {
     state.end = end
     child.kill('SIGKILL')
@@ -41,7 +41,8 @@ const readLines: LogSources['lines'] = async (tool, args, take) => {
     child.once('close', () => resolve())
   })
   try {
-    for await (const line of linesOf(child.stdout)) if (state.end === 'whole' && !take(line)) stop('enough')
+    for await (const line of linesOf(child.stdout))
+      if (state.end === 'complete' && !take(line)) stop('enough')
     await closed
   } finally {
     clearTimeout(timer)

@@ -17,14 +17,14 @@ export const ipv6FallbackUrl = (url: URL, { code }: NodeJS.ErrnoException): URL 
 type PreparedRequest = {
   readonly url: URL
   readonly options: RequestOptions
-  readonly asked: LoopbackRequest
+  readonly request: LoopbackRequest
 }
 
 /**
  * The server may have just closed a kept-alive connection, so a request that fails on one is retried on a new
  * connection.
  */
-const send = ({ url, options, asked: request }: PreparedRequest): Promise<LoopbackResponse | null> =>
+const send = ({ url, options, request }: PreparedRequest): Promise<LoopbackResponse | null> =>
   new Promise((resolve) => {
     const onResponse = (response: IncomingMessage): void => resolve(readBody(response, request.maxBytes))
     const sent =
@@ -33,10 +33,10 @@ const send = ({ url, options, asked: request }: PreparedRequest): Promise<Loopba
         : httpRequest(url, options, onResponse)
     sent.on('error', (error: NodeJS.ErrnoException) => {
       const other = ipv6FallbackUrl(url, error)
-      if (other !== null) return resolve(send({ url: other, options, asked: request }))
+      if (other !== null) return resolve(send({ url: other, options, request }))
       resolve(
         sent.reusedSocket && options.signal?.aborted !== true
-          ? send({ url, options: { ...options, agent: false }, asked: request })
+          ? send({ url, options: { ...options, agent: false }, request })
           : null,
       )
     })
@@ -77,7 +77,7 @@ export const createHttpClient = (idleMs: number): LoopbackClient => {
         ...files,
         ...(request.accept === undefined ? {} : { headers: { accept: request.accept } }),
       },
-      asked: request,
+      request,
     })
   }
 }

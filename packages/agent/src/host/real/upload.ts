@@ -221,8 +221,8 @@ export const uploadFile = async (
   try {
     for (let left = MAX_ATTEMPTS_WITHOUT_PROGRESS; ; left -= 1) {
       try {
-        const { bytes: offset, whole } = await getUploadStatus(upload, signal)
-        if (whole) return { sent }
+        const { bytes: offset, whole: isComplete } = await getUploadStatus(upload, signal)
+        if (isComplete) return { sent }
         if (offset > furthest) left = MAX_ATTEMPTS_WITHOUT_PROGRESS
         furthest = Math.max(furthest, offset)
         upload.onBytes(offset, total)

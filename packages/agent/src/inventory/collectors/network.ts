@@ -1,4 +1,4 @@
-import { access, readdir } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import type { NetworkSection } from '@drover/protocol'
 import { buildNetworkSection } from '../../core/inventory/network-section.ts'
 import { parseIpAddr } from '../../core/parse/linux/ip-addr.ts'
@@ -6,6 +6,7 @@ import { parseIpRoute, parseRouteGet } from '../../core/parse/linux/ip-route.ts'
 import { parseVpnPorts } from '../../core/parse/linux/vpn-ports.ts'
 import { absolutePath } from '../../host/path.ts'
 import type { CollectorContext } from '../collector.ts'
+import { existingPaths } from '../existing-paths.ts'
 
 /** External addresses for `ip route get`, which sends no packets. */
 const EXTERNAL_ADDRESSES = { 4: '1.1.1.1', 6: '2606:4700:4700::1111' } as const
@@ -46,14 +47,7 @@ const runIp = async ({ host }: CollectorContext, args: readonly string[]): Promi
 
 const physicalLinks = async (): Promise<ReadonlySet<string>> => {
   const names = await readdir('/sys/class/net').catch(() => [])
-  const found = await Promise.all(
-    names.map(async (name) => ((await exists(`/sys/class/net/${name}/device`)) ? [name] : [])),
-  )
-  return new Set(found.flat())
+  const deviceOf = (name: string): string => `/sys/class/net/${name}/device`
+  const devices = await existingPaths(names.map(deviceOf))
+  return new Set(names.filter((name) => devices.has(deviceOf(name))))
 }
-
-const exists = (path: string): Promise<boolean> =>
-  access(path).then(
-    () => true,
-    () => false,
-  )

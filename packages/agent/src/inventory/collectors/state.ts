@@ -12,7 +12,7 @@ import { withTimeoutOrNull } from '../with-timeout.ts'
 import { readK3sCertificates } from '../read-certificates.ts'
 import { readDataDisk } from '../read-data-disk.ts'
 import { readExistingK3s } from '../read-existing-k3s.ts'
-import { readText } from '../read-text.ts'
+import { readNumber, readText } from '../read-text.ts'
 import { findSocketOwners } from '../socket-owners.ts'
 import { readHostTraits } from '../traits/index.ts'
 import {
@@ -65,7 +65,7 @@ const readAcceptRa = async (): Promise<readonly (readonly [sysctl: string, value
       .filter((name) => !IGNORED.test(name))
       .slice(0, MAX_INTERFACES)
       .map((name) => `${FOLDER}/${name}/accept_ra`)
-      .map(async (sysctl) => [sysctl, Number((await readText(`/proc/sys/${sysctl}`, 64)) ?? 'NaN')] as const),
+      .map(async (sysctl) => [sysctl, await readNumber(`/proc/sys/${sysctl}`)] as const),
   )
 }
 
@@ -152,9 +152,7 @@ const ourK3sRuns = async (tools: CollectorContext): Promise<boolean> => {
 
 const readKernel = async (): Promise<Record<string, number>> => {
   const pairs = await Promise.all(
-    Object.keys(REQUIRED_SYSCTLS).map(
-      async (name) => [name, Number((await readText(sysctlPath(name), 64)) ?? 'NaN')] as const,
-    ),
+    Object.keys(REQUIRED_SYSCTLS).map(async (name) => [name, await readNumber(sysctlPath(name))] as const),
   )
   return Object.fromEntries(
     [...pairs, ...(await readAcceptRa())].filter(([, value]) => Number.isSafeInteger(value)),

@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { parseJsonAs } from '../../core/parse/json.ts'
 import type { CollectorContext } from '../collector.ts'
+import { tryReadAsAdmin } from '../../host/kube.ts'
 
 /** The jobs that k3s uses to install Helm charts, including its bundled ones. */
 const HELM_JOBS_PATH =
@@ -22,8 +22,7 @@ const JobsSchema = z.object({
 
 /** Lists the Helm charts that k3s keeps failing to install or upgrade. Returns null if no API server responds. */
 export const readStuckCharts = async ({ host, now }: CollectorContext): Promise<string[] | null> => {
-  const response = await host.kube.get({ who: 'admin', port: 6443 }, HELM_JOBS_PATH)
-  const jobs = response?.status === 200 ? parseJsonAs(JobsSchema, response.body) : null
+  const jobs = await tryReadAsAdmin(host.kube, HELM_JOBS_PATH, JobsSchema)
   return (
     jobs?.items
       .filter(({ metadata: { name }, status: { startTime, succeeded } }) => {

@@ -1,7 +1,7 @@
 import { k3sAddonName } from '@drover/protocol'
 import * as z from 'zod'
-import { parseJsonAs } from '../../core/parse/json.ts'
 import type { CollectorContext } from '../collector.ts'
+import { tryReadAsAdmin } from '../../host/kube.ts'
 
 const PATH = '/apis/networking.k8s.io/v1/ingressclasses/traefik'
 const OWN_RELEASES = new Set(['traefik', k3sAddonName('traefik')])
@@ -15,8 +15,7 @@ const IngressClassSchema = z.object({
  * Returns null if there is none, or if no API server responds.
  */
 export const readForeignIngressClass = async ({ host }: CollectorContext): Promise<true | null> => {
-  const response = await host.kube.get({ who: 'admin', port: 6443 }, PATH)
-  const found = response?.status === 200 ? parseJsonAs(IngressClassSchema, response.body) : null
+  const found = await tryReadAsAdmin(host.kube, PATH, IngressClassSchema)
   if (found === null) return null
   return OWN_RELEASES.has(found.metadata.annotations['meta.helm.sh/release-name'] ?? '') ? null : true
 }

@@ -1,4 +1,4 @@
-import { type K3sConfig, k3sUnitFileOf } from '@drover/protocol'
+import type { K3sConfig } from '@drover/protocol'
 import {
   comparableDigest,
   componentConfigFolderOf,
@@ -8,11 +8,11 @@ import {
   SECRET_OPTIONS_PATH,
   standardPathOf,
 } from '@drover/protocol/files'
-import { readK3sService, readK3sStartFlags } from '../../core/k3s/settings/startup.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
-import { fileSourceOf } from '../../host/read/k3s-settings.ts'
 import { isNewerThanK3sStart, readSmallFile } from '../../host/read/spec-files.ts'
 import type { CollectorContext } from '../collector.ts'
+import { readServiceFlags } from '../../host/read/k3s-settings.ts'
+import { unitFileOf } from '../../host/read/k3s-markers.ts'
 
 type Host = CollectorContext['host']
 type Entry = FoundFiles['files'][string]
@@ -46,10 +46,8 @@ const describe = async (host: Host, path: AbsolutePath, config: K3sConfig): Prom
 
 /** The standard data folder isn't a link to an existing k3s's `data-dir` until that k3s is adopted. */
 const readDataFolder = async ({ host, data }: CollectorContext): Promise<string> => {
-  const source = fileSourceOf(host)
-  const role = (await host.files.has(absolutePath(k3sUnitFileOf('agent')))) ? 'agent' : 'server'
-  const service = await readK3sService(source, role)
-  const { flags } = await readK3sStartFlags(source, service)
+  const role = (await host.files.has(unitFileOf('agent'))) ? 'agent' : 'server'
+  const flags = await readServiceFlags(host, role)
   return flags.findLast(([name, value]) => name === 'data-dir' && value.startsWith('/'))?.[1] ?? data
 }
 

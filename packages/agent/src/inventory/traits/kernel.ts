@@ -5,7 +5,7 @@ import {
 } from '../../core/inventory/cgroup-controllers.ts'
 import { parseSwapMb } from '../../core/inventory/swap.ts'
 import { existingPaths } from '../existing-paths.ts'
-import { readText } from '../read-text.ts'
+import { readNumber, readText } from '../read-text.ts'
 
 export const readCgroupControllers = async (): Promise<string[] | null> => {
   const v2 = await readText('/sys/fs/cgroup/cgroup.controllers')
@@ -25,9 +25,7 @@ export const findKernelCmdlineFile = async (): Promise<string | null> =>
 
 export const readInotifyLimits = async (): Promise<NonNullable<HostTraits['inotify']> | null> => {
   const [instances, watches] = await Promise.all(
-    ['max_user_instances', 'max_user_watches'].map(async (name) =>
-      Number((await readText(`/proc/sys/fs/inotify/${name}`, 64)) ?? 'NaN'),
-    ),
+    ['max_user_instances', 'max_user_watches'].map((name) => readNumber(`/proc/sys/fs/inotify/${name}`)),
   )
   return Number.isSafeInteger(instances) && Number.isSafeInteger(watches)
     ? { instances: instances ?? 0, watches: watches ?? 0 }

@@ -26,11 +26,15 @@ const bytesIn = async (folder: string): Promise<number> => {
   return sizes.reduce((sum, size) => sum + size, 0)
 }
 
+const totalMb = async (folder: string, names: readonly string[]): Promise<number> => {
+  const sizes = await Promise.all(names.map((name) => bytesIn(join(folder, name))))
+  return Math.floor(sizes.reduce((sum, size) => sum + size, 0) / MIB)
+}
+
 /** Returns the total size in MB of the subfolders whose name matches. */
 const mbOf = async (folder: string, name: RegExp): Promise<number> => {
   const found = (await namesIn(folder)).filter((one) => name.test(one))
-  const sizes = await Promise.all(found.map((one) => bytesIn(join(folder, one))))
-  return Math.floor(sizes.reduce((sum, size) => sum + size, 0) / MIB)
+  return totalMb(folder, found)
 }
 
 /**
@@ -57,8 +61,7 @@ const readUnusedReleases = async (data: string): Promise<OldData['releases']> =>
     (name) => !settings.includes(name) && !running.some((program) => program.includes(`/${name}/`)),
   )
   const named = unused.toSorted().slice(0, MAX_RELEASES)
-  const sizes = await Promise.all(named.map((name) => bytesIn(join(folder, name))))
-  return { mb: Math.floor(sizes.reduce((sum, size) => sum + size, 0) / MIB), folders: named }
+  return { mb: await totalMb(folder, named), folders: named }
 }
 
 /** Measures the disk space that k3s uses for old releases, old etcd data, old certificates and image blobs. */

@@ -1,7 +1,7 @@
 import { TO_COORDINATOR_SCHEMAS } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { createSecretMask } from '../../core/secret-mask.ts'
-import { readLogs } from '../message-handlers.ts'
+import { readLogs } from './search-logs.ts'
 
 const hostWithOutput = (stdout: string, code = 0, stderr = '') => {
   const asked: (readonly string[])[] = []

@@ -28,8 +28,8 @@ const hostWith = (
         .map(([ago, text]) => ({ at: NOW - ago * 1000, text }))
         .filter(({ at }) => at >= since * 1000)
         .map(({ at, text }) => JSON.stringify({ __REALTIME_TIMESTAMP: String(at * 1000), MESSAGE: text }))
-      const isWhole = (args.includes('-r') ? lines.toReversed() : lines).every(take)
-      return { end: isWhole ? 'whole' : 'enough', stderr: '' }
+      const isComplete = (args.includes('-r') ? lines.toReversed() : lines).every(take)
+      return { end: isComplete ? 'complete' : 'enough', stderr: '' }
     },
     ...more,
   }
@@ -108,7 +108,7 @@ describe('searchLogs', () => {
   })
 
   it("returns journalctl's error output as a log line", async () => {
-    const broken = hostWith([], { lines: async () => ({ end: 'whole', stderr: 'No journal files\n' }) })
+    const broken = hostWith([], { lines: async () => ({ end: 'complete', stderr: 'No journal files\n' }) })
     expect((await search(broken)).lines).toMatchObject([{ text: 'No journal files' }])
   })
 })

@@ -13,6 +13,8 @@ import { splitIntoChunks } from '../shared/split-into-chunks.ts'
 import { readLogMask } from './log-mask.ts'
 import { parseContainerdLog } from '../../core/logs/containerd-lines.ts'
 import { absolutePath, joinPath } from '../../host/path.ts'
+import type { SecretMask } from '../../core/secret-mask.ts'
+import type { ToolsReader } from '../../host/tools.ts'
 
 /** Matching log lines, oldest first. See the `logs.found` message. */
 type LogSearchResult = {
@@ -110,7 +112,7 @@ const searchJournal = async (
   since: number,
 ): Promise<LogSearchResult> => {
   const newest = createLogLineCollector(request)
-  const sift = createComponentFilter(request.component)
+  const filter = createComponentFilter(request.component)
   const units = ['-u', 'k3s.service', '-u', 'k3s-agent.service']
   const from = since === 0 ? [] : [`--since=@${String(Math.floor(since / 1000))}`]
   const { end, stderr } = await sources.lines(
@@ -118,11 +120,11 @@ const searchJournal = async (
     [...JOURNALCTL_ARGS, ...units, '-r', ...from],
     (line) => {
       const entry = parseJournalEntry(line)
-      return entry === null || sift(entry).every(newest.add)
+      return entry === null || filter(entry).every(newest.add)
     },
   )
   if (stderr !== '' && newest.oldestFirst().length === 0) newest.add(stderrLine(stderr))
-  const more = end !== 'whole'
+  const more = end !== 'complete'
   return { lines: newest.oldestFirst(), more, begins: more ? null : await findJournalStart(sources, since) }
 }
 
@@ -143,4 +145,36 @@ const findJournalStart = async (sources: LogSources, since: number): Promise<Log
   })
   const at = first[0]?.at ?? 0
   return at > since ? { at, why: isPersistent ? 'age' : 'boot' } : null
+}
+
+/**
+ * Returns the last lines of a unit's journal, with secrets masked, in chunks that each fit in a frame. The
+ * last chunk has `end` set.
+ */
+export const readLogs = async (
+  tools: Pick<ToolsReader, 'read'>,
+  request: ToAgentBody<'logs.read'>,
+  mask: SecretMask = (text) => text,
+): Promise<readonly ToCoordinatorBody<'logs.chunk'>[]> => {
+  const args = [
+    '-u',
+    `${request.unit}.service`,
+    '-n',
+    String(request.lines),
+    '-o',
+    'short-iso',
+    '--no-pager',
+    '-q',
+  ]
+  const { stdout, stderr, code } = await tools.read('journalctl', args)
+  const text = redactSecrets(mask(code === 0 ? stdout : stderr), [])
+  const lines = text
+    .split('\n')
+    .filter((line) => line !== '')
+    .slice(-request.lines)
+  return splitIntoChunks(lines.map((line) => line.slice(0, MAX_LINE_LENGTH))).map((part, index, all) => ({
+    re: request.id,
+    lines: [...part],
+    end: index === all.length - 1,
+  }))
 }

@@ -1,9 +1,9 @@
 import { networkInterfaces } from 'node:os'
-import { canonicalAddress, k3sUnitFileOf } from '@drover/protocol'
+import { canonicalAddress } from '@drover/protocol'
 import { parseCachedPathMtus } from '../../core/parse/linux/path-mtus.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
-import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
+import { HOST_PATHS, unitFileOf } from '../../host/read/k3s-markers.ts'
 import { readOpenPorts } from '../../host/read/open-ports.ts'
 import { readLocalPods } from '../../host/read/local-pods.ts'
 import type { HostNetworkInfo } from './path-prober.ts'
@@ -32,7 +32,7 @@ export const createHostNetworkInfo = (host: HostReader): HostNetworkInfo => ({
   hasK3s: () => host.files.has(HOST_PATHS.started),
   openTcpPorts: () => readOpenPorts(host),
   podAddresses: async () => {
-    const isServer = await host.files.has(absolutePath(k3sUnitFileOf('server')))
+    const isServer = await host.files.has(unitFileOf('server'))
     const pods = (await readLocalPods(host, isServer ? 'server' : 'agent')) ?? []
     return pods.flatMap(({ isReady, ip }) => (isReady ? [ip] : []))
   },

@@ -2,6 +2,7 @@ import { K3S_LAYOUT, type ResourceUsage } from '@drover/protocol'
 import { MIB } from '../../core/disk-space.ts'
 import type { FilesReader } from '../../host/files.ts'
 import { absolutePath } from '../../host/path.ts'
+import { meminfoBytes } from '../../core/parse/linux/proc-sockets.ts'
 
 /** Resolves to null if the kernel doesn't provide the figures. */
 export type UsageReader = () => Promise<ResourceUsage | null>
@@ -28,8 +29,8 @@ const busyPercent = (from: CpuSample, to: CpuSample): number => {
 
 const readMemoryAndDisk = async (files: Files): Promise<Omit<ResourceUsage, 'cpuPercent'>> => {
   const meminfo = (await files.text(absolutePath('/proc/meminfo'))) ?? ''
-  const memoryMb = (name: string): number =>
-    Math.round(Number(new RegExp(`^${name}: +(\\d+)`, 'm').exec(meminfo)?.[1]) / 1024)
+  const memoryMb = (name: 'MemTotal' | 'MemAvailable'): number =>
+    Math.round(meminfoBytes(meminfo, name) / MIB)
   const data = absolutePath(K3S_LAYOUT.data)
   const [size, free] = [await files.diskBytes(data), await files.freeBytes(data)]
   return {

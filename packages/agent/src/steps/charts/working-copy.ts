@@ -1,7 +1,8 @@
 import { EMPTY_MANIFEST, k3sAddonName, manifestPath, STATIC_CHARTS_DIR, textDigest } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
-import { ApiUnavailableError, createClusterApi } from '../../host/read/addons/cluster-api.ts'
+import { ApiUnavailableError } from '../../host/kube.ts'
+import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
 import { isChartManifest, readManifestStatus } from '../../host/read/addons/manifest-status.ts'
 import {
   readWorkingCopyState,
@@ -36,7 +37,7 @@ const isWorking = async (host: HostReader, file: ManifestFile): Promise<boolean>
 }
 
 /** Call this before a manifest is replaced by the one with `sha256`. Keeps a copy of a chart that works. */
-export const keepWorkingCopy = async (
+export const saveWorkingCopy = async (
   host: HostWriter,
   { name, sha256 }: { readonly name: string; readonly sha256: string | null },
 ): Promise<void> => {

@@ -1,14 +1,7 @@
 import { DroverError, HOST_COPY_FILES_PATH } from '@drover/protocol'
-import type { AgentSettings } from '../../core/agent-settings.ts'
 import type { HostWriter } from '../../host/host.ts'
 import type { AbsolutePath } from '../../host/path.ts'
-import { sendTicketRequest } from '../snapshots/backup-request.ts'
-
-type Context = {
-  readonly settings: AgentSettings
-  readonly secrets: Readonly<Record<string, string>>
-  readonly reportProgress: (detail: string) => void
-}
+import { downloadWithTicket, type TicketContext } from '../snapshots/backup-request.ts'
 
 type Wanted = {
   readonly bytes: number
@@ -21,21 +14,11 @@ type Wanted = {
 /** Downloads a file from the coordinator, and gives it its name only if it is the wanted one. */
 export const fetchFile = async (
   host: HostWriter,
-  { settings, secrets, reportProgress }: Context,
+  context: TicketContext,
   { bytes, sha256, to, partial }: Wanted,
 ): Promise<void> => {
-  const got = await sendTicketRequest(
-    { path: `${HOST_COPY_FILES_PATH}/${sha256}`, settings, ticket: secrets['ticket'] },
-    'binary.origin',
-    (target) =>
-      host.net.download({
-        ...target,
-        to: partial,
-        maxBytes: bytes,
-        onBytes: () => undefined,
-        onBusy: reportProgress,
-      }),
-  )
+  const path = `${HOST_COPY_FILES_PATH}/${sha256}`
+  const got = await downloadWithTicket(host, context, { path, to: partial, maxBytes: bytes })
   if (got.bytes === bytes && got.sha256 === sha256) return host.files.rename(partial, to)
   await host.files.remove(partial)
   throw new DroverError('copy.damaged', `the coordinator sent a damaged file for ${to}`, {

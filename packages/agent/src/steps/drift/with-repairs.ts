@@ -33,10 +33,10 @@ const checkRepairs = async (host: HostReader, context: Context): Promise<StepChe
       (await checkEtcdSpaceForRestart(host)) ??
       (await checkQuorumForRestart(host)) ?? {
         is: 'needed',
-        said: `it needs a restart (${context.params.restartFor ?? ''})`,
+        message: `it needs a restart (${context.params.restartFor ?? ''})`,
       }
     )
-  return (await isPasswordLost(host, context)) ? { is: 'needed', said: 'its node password is lost' } : null
+  return (await isPasswordLost(host, context)) ? { is: 'needed', message: 'its node password is lost' } : null
 }
 
 const applyRepairs = async (host: HostWriter, context: Context): Promise<void> => {

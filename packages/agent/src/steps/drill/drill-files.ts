@@ -1,4 +1,4 @@
-import { DROVER_LAYOUT, DroverError, k3sBinaryAssetName } from '@drover/protocol'
+import { DroverError, k3sBinaryAssetName } from '@drover/protocol'
 import { MIB } from '../../core/disk-space.ts'
 import {
   DRILL_LAYOUT,
@@ -6,14 +6,14 @@ import {
   renderDrillConfig,
   renderDrillScript,
 } from '../../core/drill/drill-unit.ts'
-import { readK3sService, readK3sStartFlags } from '../../core/k3s/settings/startup.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { absolutePath, parentFolderOf } from '../../host/path.ts'
-import { fileSourceOf } from '../../host/read/k3s-settings.ts'
 import { fetchReleaseFile } from '../download/fetch-release-file.ts'
 import type { StepContext } from '../shared/step.ts'
-import { sendBackupRequest } from '../snapshots/backup-request.ts'
 import { k3sPrograms } from '../../host/read/k3s-programs.ts'
+import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
+import { backupPathOf, downloadWithTicket } from '../snapshots/backup-request.ts'
+import { readServiceFlags } from '../../host/read/k3s-settings.ts'
 
 type Context = StepContext<'backup.drill'>
 
@@ -21,7 +21,7 @@ const BINARY = absolutePath(DRILL_LAYOUT.binary)
 
 /** Hashes the copy too, because an upgrade may replace the original meanwhile. */
 const copyLocalBinary = async (host: HostWriter, sha256: string): Promise<boolean> => {
-  for (const path of [k3sPrograms(host).binary, absolutePath(DROVER_LAYOUT.previousBinary)]) {
+  for (const path of [k3sPrograms(host).binary, HOST_PATHS.previousBinary]) {
     if ((await host.files.sha256(path)) !== sha256) continue
     await host.files.copy(path, BINARY)
     if ((await host.files.sha256(BINARY)) === sha256) return true
@@ -41,24 +41,12 @@ const provideBinary = async (host: HostWriter, context: Context): Promise<void> 
 }
 
 const downloadSnapshot = async (host: HostWriter, context: Context): Promise<void> => {
-  const { params, settings, secrets, reportProgress } = context
-  const { snapshot } = params
+  const { snapshot } = context.params
   const to = absolutePath(DRILL_LAYOUT[snapshot.datastore])
   await host.files.makeFolder(parentFolderOf(absolutePath(DRILL_LAYOUT.sqlite)), 0o700)
-  reportProgress('downloading the backup')
-  const got = await sendBackupRequest(
-    { snapshot, settings, ticket: secrets['ticket'] },
-    'binary.origin',
-    ({ url, ...access }) =>
-      host.net.download({
-        ...access,
-        url: `${url}/drill`,
-        to,
-        maxBytes: snapshot.bytes,
-        onBytes: () => undefined,
-        onBusy: reportProgress,
-      }),
-  )
+  context.reportProgress('downloading the backup')
+  const path = `${backupPathOf(snapshot)}/drill`
+  const got = await downloadWithTicket(host, context, { path, to, maxBytes: snapshot.bytes })
   if (got.sha256 !== snapshot.sha256)
     throw new DroverError('copy.damaged', `the download isn't snapshot ${snapshot.name}`)
 }
@@ -68,8 +56,7 @@ export const prepareDrillFiles = async (host: HostWriter, context: Context): Pro
   await host.files.makeFolder(absolutePath(DRILL_LAYOUT.folder), 0o700)
   await downloadSnapshot(host, context)
   await provideBinary(host, context)
-  const source = fileSourceOf(host)
-  const { flags } = await readK3sStartFlags(source, await readK3sService(source, 'server'))
+  const flags = await readServiceFlags(host, 'server')
   for (const [path, text] of [
     [DRILL_LAYOUT.token, `${context.secrets['backup-token'] ?? ''}\n`],
     [DRILL_LAYOUT.config, renderDrillConfig(flags)],

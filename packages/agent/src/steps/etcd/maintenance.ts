@@ -1,4 +1,4 @@
-import { DroverError, type StepParams } from '@drover/protocol'
+import { DroverError } from '@drover/protocol'
 import type { EtcdSizes } from '@drover/protocol/etcd'
 import { MIB } from '../../core/disk-space.ts'
 import { etcdErrorMessage } from '../../core/parse/etcd/gateway.ts'
@@ -7,8 +7,7 @@ import type { EtcdMaintenance } from '../../host/etcd.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
 import { readEtcdQuotaMb } from '../../host/read/etcd-quota.ts'
-import { matchClaim } from '../preconditions/claim.ts'
-import { type BlockedCheck, blocked, type StepContext } from '../shared/step.ts'
+import type { StepContext } from '../shared/step.ts'
 
 type Context = StepContext<'etcd.compact' | 'etcd.defrag' | 'etcd.disarm'>
 
@@ -19,14 +18,6 @@ const WAIT_MS = { full: 240_000, otherwise: 30_000 } as const
 /** etcd's errors while it has no quorum, is busy or shuts down. */
 const TEMPORARY_ERROR =
   /timed out|leader|stopped|too many requests|cancel|deadline|connect|closing|EOF|transport/i
-
-export const checkMaintenanceClaim = async (
-  host: HostReader,
-  params: StepParams<'etcd.compact'>,
-): Promise<BlockedCheck | null> => {
-  const claim = await matchClaim(host, params)
-  return typeof claim === 'string' ? blocked('order.claim', claim) : null
-}
 
 export const sizesOf = async (host: HostReader, { space }: EtcdStatus): Promise<EtcdSizes> => ({
   sizeMb: Math.round(space.disk / MIB),

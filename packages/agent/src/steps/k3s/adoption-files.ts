@@ -1,10 +1,11 @@
-import { K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
+import { K3S_LAYOUT, type Role } from '@drover/protocol'
 import { SECRET_OPTIONS_PATH } from '@drover/protocol/files'
 import { stripK3sFlagVariables } from '../../core/k3s/settings/adopted-env.ts'
 import { isConfigDropIn } from '../../core/k3s/settings/startup.ts'
 import { hasDroverHeader } from '../../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
+import { envFileOf, unitFileOf } from '../../host/read/k3s-markers.ts'
 
 /** The directory that keeps the original files of an adopted k3s. */
 const ORIGINALS_DIR = absolutePath(K3S_LAYOUT.beforeDrover)
@@ -18,18 +19,16 @@ const configFiles = async (host: HostReader): Promise<readonly AbsolutePath[]> =
   )
 }
 
-const envOf = (role: Role): AbsolutePath => absolutePath(`${k3sUnitFileOf(role)}.env`)
-
 /** Lists the k3s settings files that Drover didn't write: the unit, the environment file and config files. */
 export const listOriginalConfigFiles = async (
   host: HostReader,
   role: Role,
 ): Promise<readonly AbsolutePath[]> => {
-  const unit = absolutePath(k3sUnitFileOf(role))
+  const unit = unitFileOf(role)
   const text = await host.files.text(unit)
   const all = [
     ...(text === null || hasDroverHeader(text) ? [] : [unit]),
-    envOf(role),
+    envFileOf(role),
     ...(await configFiles(host)),
   ]
   const exists = await Promise.all(all.map((path) => host.files.has(path)))
@@ -45,10 +44,10 @@ export const originalBackupPath = (path: AbsolutePath): AbsolutePath =>
  * contain tokens.
  */
 export const backUpOriginalConfig = async (host: HostWriter, role: Role): Promise<void> => {
-  const text = (await host.files.text(envOf(role))) ?? ''
+  const text = (await host.files.text(envFileOf(role))) ?? ''
   const isCleared = stripK3sFlagVariables(text) === text
   for (const path of await listOriginalConfigFiles(host, role)) {
-    if (path === envOf(role) && isCleared && (await host.files.has(originalBackupPath(path)))) continue
+    if (path === envFileOf(role) && isCleared && (await host.files.has(originalBackupPath(path)))) continue
     await host.files.makeFolder(ORIGINALS_DIR, 0o700)
     await host.files.copy(path, originalBackupPath(path))
   }
@@ -57,9 +56,9 @@ export const backUpOriginalConfig = async (host: HostWriter, role: Role): Promis
 /** Removes the original config files, and strips k3s's own settings from the environment file. */
 export const clearOriginalConfig = async (host: HostWriter, role: Role): Promise<void> => {
   for (const path of await configFiles(host)) await host.files.remove(path)
-  const text = await host.files.text(envOf(role))
+  const text = await host.files.text(envFileOf(role))
   if (text === null) return
   const left = stripK3sFlagVariables(text)
-  if (left === null) await host.files.remove(envOf(role))
-  else if (left !== text) await host.files.write(envOf(role), left, 0o600)
+  if (left === null) await host.files.remove(envFileOf(role))
+  else if (left !== text) await host.files.write(envFileOf(role), left, 0o600)
 }

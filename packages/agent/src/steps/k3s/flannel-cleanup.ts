@@ -1,24 +1,27 @@
-import { K3S_LAYOUT, type Role } from '@drover/protocol'
-import { parseFlannelBackend, configuredFlannelBackend, staleFlannelLinks } from '../../core/k3s/flannel.ts'
+import type { Role } from '@drover/protocol'
+import { configuredFlannelBackend, staleFlannelLinks } from '../../core/k3s/flannel.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { HOST_PATHS, readK3sStartRecord } from '../../host/read/k3s-markers.ts'
-import { absolutePath } from '../../host/path.ts'
 import { listNetworkLinks } from './k3s-leftovers.ts'
-import { CONTAINERD_CONFIG, isFlannelOff } from '../../host/read/flannel-off.ts'
-import { removePodRoutes, SUBNET_ENV_FILE } from '../network/pod-routes.ts'
+import {
+  CONTAINERD_CONFIG,
+  FLANNEL_NET_CONF,
+  FLANNEL_SUBNET_ENV,
+  isFlannelOff,
+  readFlannelBackend,
+} from '../../host/read/flannel-off.ts'
+import { removePodRoutes } from '../network/pod-routes.ts'
 import { poll } from '../../host/poll.ts'
-
-const NET_CONF_FILE = absolutePath(`${K3S_LAYOUT.data}/agent/etc/flannel/net-conf.json`)
 
 /** The backend that flannel has used since k3s's last start, or `none`. Null until k3s has got that far. */
 const readActiveBackend = async (host: HostReader): Promise<string | null> => {
   const isOff = await isFlannelOff(host)
   const [settings, started] = await Promise.all([
-    host.files.stat(isOff ? CONTAINERD_CONFIG : NET_CONF_FILE),
+    host.files.stat(isOff ? CONTAINERD_CONFIG : FLANNEL_NET_CONF),
     host.files.stat(HOST_PATHS.started),
   ])
   if (settings === null || started === null || settings.modifiedMs < started.modifiedMs) return null
-  return isOff ? 'none' : parseFlannelBackend((await host.files.text(NET_CONF_FILE)) ?? '')
+  return isOff ? 'none' : readFlannelBackend(host)
 }
 
 /**
@@ -29,7 +32,7 @@ export const mayChangeFlannelBackend = async (
   host: HostReader,
   { role, shared = 0 }: { readonly role: Role; readonly shared?: number | undefined },
 ): Promise<boolean> => {
-  const before = parseFlannelBackend((await host.files.text(NET_CONF_FILE)) ?? '')
+  const before = await readFlannelBackend(host)
   if (before === null || (await isFlannelOff(host))) return false
   if (role === 'agent') return ((await readK3sStartRecord(host))?.shared ?? 0) < shared
   return before !== configuredFlannelBackend((await host.files.text(HOST_PATHS.dropIn)) ?? '')
@@ -53,5 +56,6 @@ export const cleanUpOldFlannelBackend = async (
   for (const name of staleFlannelLinks(backend, await listNetworkLinks(host)))
     await host.tools.change('ip', ['link', 'delete', name])
   if (backend !== 'host-gw') await removePodRoutes(host)
-  if (backend === 'none') for (const file of [SUBNET_ENV_FILE, NET_CONF_FILE]) await host.files.remove(file)
+  if (backend === 'none')
+    for (const file of [FLANNEL_SUBNET_ENV, FLANNEL_NET_CONF]) await host.files.remove(file)
 }

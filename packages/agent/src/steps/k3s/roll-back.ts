@@ -1,4 +1,4 @@
-import { canDowngradeInPlace, DROVER_LAYOUT, DroverError, type ErrorCode, k3sUnitOf } from '@drover/protocol'
+import { canDowngradeInPlace, DroverError, type ErrorCode, k3sUnitOf } from '@drover/protocol'
 import { type K3sStartRecord, renderStateFile } from '../../core/k3s/install/markers.ts'
 import { parseK3sVersionOutput } from '../../core/k3s/install/version.ts'
 import { findK3sStartFault } from '../../core/k3s/start-faults.ts'
@@ -6,7 +6,6 @@ import { notVotingReason } from '../../core/k3s/etcd/not-voting-reason.ts'
 import type { UndoReport } from '../../core/step-machine.ts'
 import { readEtcdMemberFact } from '../../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import { absolutePath } from '../../host/path.ts'
 import { hasEtcdPeers } from '../../host/read/k3s-fault.ts'
 import {
   HOST_PATHS,
@@ -31,8 +30,6 @@ import { k3sPrograms } from '../../host/read/k3s-programs.ts'
 import { type ProgressTimer, startProgressTimer } from '../../host/progress-timer.ts'
 
 type Context = StepContext<'k3s.start'>
-
-const PREVIOUS_BINARY = absolutePath(DROVER_LAYOUT.previousBinary)
 
 /** What a rollback restores. Each part is null if it hasn't changed. */
 type Rollback = {
@@ -84,10 +81,12 @@ const planBinary = async (
   { params: { role, cluster, datastore } }: Context,
   { before, failed }: Starts,
 ): Promise<NonNullable<Rollback['binary']> | Refusal> => {
-  if ((await host.files.sha256(PREVIOUS_BINARY)) !== before.binary)
+  if ((await host.files.sha256(HOST_PATHS.previousBinary)) !== before.binary)
     return { why: 'it has no copy of the previous k3s binary' }
   const version =
-    before.version ?? parseK3sVersionOutput((await host.tools.runVersion(PREVIOUS_BINARY)).stdout) ?? ''
+    before.version ??
+    parseK3sVersionOutput((await host.tools.runVersion(HOST_PATHS.previousBinary)).stdout) ??
+    ''
   const from = failed.version ?? ''
   if (role === 'agent' || canDowngradeInPlace({ from, to: version }, datastore === 'etcd'))
     return { sha256: before.binary, version }
@@ -117,7 +116,7 @@ const planRollback = async (
 }
 
 const restoreBinary = async (host: HostWriter, binary: NonNullable<Rollback['binary']>): Promise<void> => {
-  await host.files.duplicate(PREVIOUS_BINARY, k3sPrograms(host).binary)
+  await host.files.duplicate(HOST_PATHS.previousBinary, k3sPrograms(host).binary)
   const [record, stat] = await Promise.all([
     readK3sInstallRecord(host),
     host.files.stat(k3sPrograms(host).binary),

@@ -49,7 +49,7 @@ export const saveServerToken = async (host: HostWriter, newToken: string): Promi
   )
   if (response?.status === 200) return
   throw new DroverError('k3s.token', "k3s doesn't save its tokens in the datastore", {
-    evidence: response === null ? 'no answer' : `${String(response.status)} ${response.body}`,
+    evidence: describeSupervisorResponse(response),
   })
 }
 
@@ -97,3 +97,6 @@ export const removeRejectedCredFiles = async (host: HostWriter, error: unknown):
 
 /** Deletes the token list, so that k3s loads it from the datastore at its next start. */
 export const removeTokenList = (host: HostWriter): Promise<void> => host.files.remove(TOKEN_LIST_FILE)
+
+export const describeSupervisorResponse = (response: LoopbackResponse | null): string =>
+  response === null ? 'no answer' : `${String(response.status)} ${response.body}`

@@ -1,14 +1,14 @@
-import { DroverError, pacedMs, type Role, type StepKind, k3sUnitOf } from '@drover/protocol'
+import { DroverError, k3sUnitOf, pacedMs, type Role, type StepKind } from '@drover/protocol'
 import { describeCause } from '@drover/protocol/health'
 import { isDiagnosticLine } from '../../core/k3s/log-lines.ts'
 import { parseK3sConfigFile } from '../../core/k3s/settings/config-file.ts'
-import { type K3sStartFault, findK3sStartFault } from '../../core/k3s/start-faults.ts'
+import { findK3sStartFault, type K3sStartFault } from '../../core/k3s/start-faults.ts'
 import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
 import { completeFault, hasEtcdPeers, readK3sLog } from '../../host/read/k3s-fault.ts'
-import { HOST_PATHS, readClaimFile } from '../../host/read/k3s-markers.ts'
+import { HOST_PATHS, readClaim } from '../../host/read/k3s-markers.ts'
 import type { StepContext } from '../shared/step.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
 import { createPauseUntilReady } from './pause-until-ready.ts'
@@ -35,11 +35,11 @@ const append = (lines: string[], more: readonly string[]): void => {
 
 /** Reads the names of this host and its cluster. A host is named after its Node, up to the first dot. */
 const readNames = async (host: HostReader): Promise<{ cluster: string; host: string; node: string }> => {
-  const claim = await readClaimFile(host)
+  const claim = await readClaim(host)
   const settings = parseK3sConfigFile((await host.files.text(HOST_PATHS.dropIn)) ?? '')
   const node = settings.find(({ key }) => key === 'node-name')?.values?.[0] ?? 'HOST'
   return {
-    cluster: claim === null || claim === 'damaged' ? 'CLUSTER' : claim.cluster,
+    cluster: claim?.cluster ?? 'CLUSTER',
     host: node.replace(/\..*/, ''),
     node,
   }

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto'
-import { DROVER_LAYOUT, nodeIpFromConfig, type Role, k3sUnitFileOf, k3sUnitOf } from '@drover/protocol'
+import { DROVER_LAYOUT, k3sUnitOf, nodeIpFromConfig, type Role } from '@drover/protocol'
 import * as z from 'zod'
-import { parseClaim } from '../../core/k3s/install/markers.ts'
 import { hasDroverHeader } from '../../core/k3s/install/unit.ts'
 import { parseJsonAs } from '../../core/parse/json.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
@@ -9,10 +8,13 @@ import { type AbsolutePath, absolutePath } from '../../host/path.ts'
 import { readDatastoresOnDisk } from '../../host/read/datastore.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
 import {
+  envFileOf,
   HOST_PATHS,
   k3sSettingsDigest,
+  readClaim,
   readCredentialsMarker,
   readK3sStartRecord,
+  unitFileOf,
 } from '../../host/read/k3s-markers.ts'
 import { tokenFiles, tokenHash } from '../../host/read/tokens.ts'
 import { readWorkingFiles, restoreWorkingFiles, WorkingFilesSchema } from '../files/working-files.ts'
@@ -43,14 +45,11 @@ const WorkingSettingsSchema = z.object({
  */
 export type WorkingSettings = z.infer<typeof WorkingSettingsSchema>
 
-const unitFileOf = (role: Role): AbsolutePath => absolutePath(k3sUnitFileOf(role))
-const envFileOf = (role: Role): AbsolutePath => absolutePath(`${k3sUnitFileOf(role)}.env`)
-
 export const readK3sIdentity = async (host: HostReader, role: Role): Promise<K3sIdentity> => {
   const tokens = await Promise.all(tokenFiles(role).map(({ path }) => tokenHash(host, path)))
   const { held } = await readCredentialsMarker(host)
   return {
-    incarnation: parseClaim((await host.files.text(HOST_PATHS.claim)) ?? '')?.incarnation ?? 0,
+    incarnation: (await readClaim(host))?.incarnation ?? 0,
     address: nodeIpFromConfig((await host.files.text(HOST_PATHS.dropIn)) ?? ''),
     etcd: (await readDatastoresOnDisk(host)).etcd,
     credentials: createHash('sha256')

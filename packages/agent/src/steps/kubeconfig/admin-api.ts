@@ -2,7 +2,7 @@ import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
 import { parseJsonAs } from '../../core/parse/json.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import type { KubeChange } from '../../host/kube.ts'
+import { ADMIN_IDENTITY, type KubeChange } from '../../host/kube.ts'
 import type { LoopbackResponse } from '../../host/loopback.ts'
 
 const StatusSchema = z.object({ message: z.string() })
@@ -19,7 +19,7 @@ export const readObject = async <T>(
   path: `/${string}`,
   schema: z.ZodType<T>,
 ): Promise<T | null> => {
-  const response = await host.kube.get({ who: 'admin', port: 6443 }, path)
+  const response = await host.kube.get(ADMIN_IDENTITY, path)
   if (response?.status === 404) return null
   const value = response?.status === 200 ? parseJsonAs(schema, response.body) : null
   if (value === null) throw apiError(`GET ${path}`, response)

@@ -1,8 +1,7 @@
 import { FIREWALL_LAYOUT } from '@drover/protocol'
 import * as z from 'zod'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import type { AbsolutePath } from '../../host/path.ts'
-import { SavedFilesSchema, restoreFiles, saveFiles } from '../shared/rollback-copies.ts'
+import { type Attempt, restoreFiles, SavedFilesSchema, saveFiles } from '../shared/rollback-copies.ts'
 import { FIREWALL_PATHS } from '../../host/firewall/paths.ts'
 
 /** The firewall's boot configuration before a step: its files and the state of its unit. */
@@ -12,13 +11,13 @@ const FirewallBootStateSchema = z.strictObject({
   active: z.boolean(),
 })
 
-/** Records the firewall's boot configuration, with rollback copies of its files in `folder`. */
+/** Records the firewall's boot configuration, with rollback copies of its files . */
 export const saveFirewallBootState = async (
   host: HostWriter,
-  folder: AbsolutePath,
+  order: Attempt,
 ): Promise<z.infer<typeof FirewallBootStateSchema>> => {
   const unit = await host.units.state(FIREWALL_LAYOUT.unit)
-  const files = await saveFiles(host, folder, [FIREWALL_PATHS.active, FIREWALL_PATHS.unitFile])
+  const files = await saveFiles(host, order, [FIREWALL_PATHS.active, FIREWALL_PATHS.unitFile])
   return { files, enabled: unit.enabled, active: unit.active === 'active' }
 }
 

@@ -4,8 +4,8 @@ import { routeCidr } from '../../core/route/state.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { readRoutes } from '../../host/read/routes.ts'
+import { FLANNEL_SUBNET_ENV } from '../../host/read/flannel-off.ts'
 
-export const SUBNET_ENV_FILE = absolutePath('/run/flannel/subnet.env')
 const IPV6_ROUTE_FILE = absolutePath('/proc/net/ipv6_route')
 
 /** Routes on these links disappear along with the link. */
@@ -16,7 +16,7 @@ const isOfK3s = ({ iface }: ProcRoute6): boolean => /^(?:cni|flannel|lo$)/.test(
  * host-gw, and never removes them.
  */
 export const findPodRoutes = async (host: HostReader): Promise<readonly ProcRoute6[]> => {
-  const pods = parseFlannelPodCidrs((await host.files.text(SUBNET_ENV_FILE)) ?? '')
+  const pods = parseFlannelPodCidrs((await host.files.text(FLANNEL_SUBNET_ENV)) ?? '')
   if (pods.length === 0) return []
   const four = (await readRoutes(host)).map((route) => ({ iface: route.iface, to: routeCidr(route) }))
   const six = parseProcRoute6((await host.files.text(IPV6_ROUTE_FILE)) ?? '')

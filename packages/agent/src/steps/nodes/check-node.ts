@@ -1,5 +1,5 @@
 import type { HostReader } from '../../host/host.ts'
-import { matchClaim, type ExpectedClaim } from '../preconditions/claim.ts'
+import { checkExpectedClaim, type ExpectedClaim } from '../preconditions/claim.ts'
 import { blocked, type StepCheckResult } from '../shared/step.ts'
 
 /**
@@ -10,11 +10,11 @@ export const checkNodeStepTarget = async (
   host: HostReader,
   params: ExpectedClaim & { readonly node: string },
 ): Promise<StepCheckResult> => {
-  const claim = await matchClaim(host, params)
-  if (typeof claim === 'string') return blocked('order.claim', claim)
+  const mismatch = await checkExpectedClaim(host, params)
+  if (mismatch !== null) return mismatch
   const node = await host.kube.node(params.node)
   if (node === null) return blocked('step.tool', "the API server on this host isn't listing its Nodes")
   return node.is === 'absent'
-    ? { is: 'satisfied', said: `there is no Node ${params.node}` }
-    : { is: 'needed', said: `Node ${params.node} exists` }
+    ? { is: 'satisfied', message: `there is no Node ${params.node}` }
+    : { is: 'needed', message: `Node ${params.node} exists` }
 }

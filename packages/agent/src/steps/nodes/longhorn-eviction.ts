@@ -2,15 +2,15 @@ import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
 import { formatNameList } from '../../core/k3s/nodes/drain-blockers.ts'
 import {
-  volumesWithLastReplicaOn,
   type LonghornLists,
   longhornVolumes,
+  volumesWithLastReplicaOn,
 } from '../../core/k3s/nodes/longhorn.ts'
-import { parseJsonAs } from '../../core/parse/json.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { LONGHORN_API, readLonghornObjects } from '../../host/read/longhorn.ts'
 import type { StepContext } from '../shared/step.ts'
 import { poll } from '../../host/poll.ts'
+import { tryReadAsAdmin } from '../../host/kube.ts'
 
 const POLL_MS = 5_000
 
@@ -30,8 +30,7 @@ type Target = { readonly namespace: string; readonly node: string }
 
 const readNode = async (host: HostWriter, { namespace, node }: Target) => {
   const path = `${LONGHORN_API}/namespaces/${namespace}/nodes/${node}` as const
-  const answer = await host.kube.get({ who: 'admin', port: 6443 }, path)
-  return answer?.status === 200 ? parseJsonAs(LonghornNodeSchema, answer.body) : null
+  return tryReadAsAdmin(host.kube, path, LonghornNodeSchema)
 }
 
 const patchArgs = ({ namespace, node }: Target, patch: object): readonly string[] => [

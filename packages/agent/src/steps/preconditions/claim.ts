@@ -1,6 +1,7 @@
 import type { ClusterClaim, ClusterName } from '@drover/protocol'
 import type { HostReader } from '../../host/host.ts'
-import { readClaimFile } from '../../host/read/k3s-markers.ts'
+import { readClaim, readClaimFile } from '../../host/read/k3s-markers.ts'
+import { blocked, type BlockedCheck } from '../shared/step.ts'
 
 /** The cluster that a step is meant for, and that cluster's restore generation (incarnation). */
 export type ExpectedClaim = { readonly cluster: ClusterName; readonly incarnation: number }
@@ -39,3 +40,18 @@ export const matchClaimOrEarlier = async (
     ? `this host has generation ${String(claim.incarnation)} of the cluster data, which is newer than generation ${String(incarnation)}`
     : claim
 }
+
+/** Blocks a step unless the host has the expected cluster and restore generation. */
+export const checkExpectedClaim = async (
+  host: HostReader,
+  expected: ExpectedClaim,
+): Promise<BlockedCheck | null> => {
+  const claim = await matchClaim(host, expected)
+  return typeof claim === 'string' ? blocked('order.claim', claim) : null
+}
+
+/** Blocks a step on a host that doesn't belong to the cluster. */
+export const checkClusterClaim = async (host: HostReader, cluster: string): Promise<BlockedCheck | null> =>
+  (await readClaim(host))?.cluster === cluster
+    ? null
+    : blocked('order.claim', `this host doesn't belong to cluster ${cluster}`)

@@ -14,7 +14,7 @@ const refusalFor = async (members: string, leader: string | null = '0'): Promise
     canReachPeer: async (peer: string) => peer !== 'down',
   } as unknown as EtcdReader
   const files = { stat: async () => null } as unknown as HostReader['files']
-  return (await checkQuorumForRestart({ etcd, files }))?.said ?? null
+  return (await checkQuorumForRestart({ etcd, files }))?.message ?? null
 }
 
 it.each(['up', 'up up', 'up up up', 'up up up up down'])(

@@ -1,19 +1,11 @@
-import { yamlTopKeys } from '../../core/parse/yaml-keys.ts'
 import type { HostReader } from '../../host/host.ts'
 import { joinPath } from '../../host/path.ts'
 import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../../host/read/datastore.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
-import { type BlockedCheck, blocked } from '../shared/step.ts'
+import { blocked, type BlockedCheck } from '../shared/step.ts'
 
 const TLS = joinPath(K3S_SERVER_FOLDER, 'tls')
 const DATASTORES = [DATASTORE_PATHS.sqlite, DATASTORE_PATHS.member]
-
-/**
- * True if the config drop-in names a server. Without local data, k3s then joins that server instead of
- * creating a cluster.
- */
-export const hasServerToJoin = async (host: HostReader): Promise<boolean> =>
-  yamlTopKeys((await host.files.text(HOST_PATHS.dropIn)) ?? '').includes('server')
 
 const hasData = async (host: HostReader): Promise<boolean> =>
   (await Promise.all(DATASTORES.map((path) => host.files.has(path)))).includes(true)

@@ -1,12 +1,12 @@
-import { type Role, k3sUnitOf } from '@drover/protocol'
+import { k3sUnitOf, type Role } from '@drover/protocol'
 import { toShortToken } from '../../core/k3s/install/token.ts'
 import type { HostReader } from '../../host/host.ts'
 import {
   HOST_PATHS,
-  readClaimFile,
+  k3sSettingsDigest,
+  readClaim,
   readCredentialsMarker,
   readK3sStartRecord,
-  k3sSettingsDigest,
 } from '../../host/read/k3s-markers.ts'
 import { readClusterTokens } from '../../host/read/tokens.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
@@ -58,8 +58,8 @@ const checkToken = async (
  * token may only be replaced by a token rotation or a snapshot restore.
  */
 export const checkTokenOverwrite = async (host: HostReader, context: Context): Promise<string | null> => {
-  const claim = await readClaimFile(host)
-  if (claim === null || claim === 'damaged' || context.order.incarnation > claim.incarnation) return null
+  const claim = await readClaim(host)
+  if (claim === null || context.order.incarnation > claim.incarnation) return null
   // Allow any token if k3s hasn't run on the current data. A server whose data was moved away for a restore
   // needs the snapshot's token, which may be older.
   if (!(await host.files.has(HOST_PATHS.wasActive))) return null

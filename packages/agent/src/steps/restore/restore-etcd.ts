@@ -11,7 +11,7 @@ import { rollbackCopyPath } from '../../host/read/rollback-copies.ts'
 import { snapshotFile } from '../../host/read/snapshots.ts'
 import type { StepContext } from '../shared/step.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
-import { stopAndDisableServer } from './server-state.ts'
+import { clearDatastore, stopAndDisableServer } from './server-state.ts'
 
 type Context = StepContext<'k3s.restore'>
 
@@ -89,18 +89,6 @@ const launch = async (host: HostWriter, context: Context): Promise<void> => {
   })
 }
 
-/**
- * Moves the datastore to its rollback copy. If that copy already exists, the current data is from an
- * interrupted cluster reset and is deleted instead.
- */
-const clearDatastore = async (host: HostWriter, context: Context): Promise<void> => {
-  const rollbackDir = rollbackCopyPath(context.params.incarnation)
-  await removeClusterResetUnit(host, context)
-  if (await host.files.has(rollbackDir)) await host.files.removeTree(DATASTORE_PATHS.folder)
-  else if (await host.files.has(DATASTORE_PATHS.folder))
-    await host.files.rename(DATASTORE_PATHS.folder, rollbackDir)
-}
-
 const POLL_INTERVAL_MS = 500
 
 const failure = (lines: readonly string[]): DroverError => {
@@ -136,7 +124,8 @@ export const restoreEtcdSnapshot = async (host: HostWriter, context: Context): P
   if (reset === 'none' || reset === 'failed') {
     context.reportProgress('stopping k3s')
     await stopAndDisableServer(host)
-    await clearDatastore(host, context)
+    await removeClusterResetUnit(host, context)
+    await clearDatastore(host, rollbackCopyPath(context.params.incarnation))
     await launch(host, context)
   }
   await waitForReset(host, context)

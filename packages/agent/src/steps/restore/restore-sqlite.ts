@@ -6,7 +6,7 @@ import { rollbackCopyPath } from '../../host/read/rollback-copies.ts'
 import { snapshotFile } from '../../host/read/snapshots.ts'
 import type { StepContext } from '../shared/step.ts'
 import { stashBootstrapFiles } from './bootstrap-files.ts'
-import { stopAndDisableServer } from './server-state.ts'
+import { clearDatastore, stopAndDisableServer } from './server-state.ts'
 
 type Context = StepContext<'k3s.restore'>
 
@@ -36,9 +36,7 @@ const swapInSnapshot = async (host: HostWriter, context: Context): Promise<void>
     throw new DroverError('snapshot.damaged', `${copy} doesn't match what was read`)
   context.reportProgress('stopping k3s')
   await stopAndDisableServer(host)
-  if (await host.files.has(rollbackDir)) await host.files.removeTree(DATASTORE_PATHS.folder)
-  else if (await host.files.has(DATASTORE_PATHS.folder))
-    await host.files.rename(DATASTORE_PATHS.folder, rollbackDir)
+  await clearDatastore(host, rollbackDir)
   await host.files.rename(staging, DATASTORE_PATHS.folder)
 }
 

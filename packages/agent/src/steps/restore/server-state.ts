@@ -1,11 +1,12 @@
-import { k3sUnitOf } from '@drover/protocol'
+import { type ClusterClaim, k3sUnitOf } from '@drover/protocol'
 import * as z from 'zod'
 import { renderStateFile } from '../../core/k3s/install/markers.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 import { isUnitStopped } from '../../host/units.ts'
-import type { ClusterClaim } from '@drover/protocol'
 import { poll } from '../../host/poll.ts'
+import type { AbsolutePath } from '../../host/path.ts'
+import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 
 const UNIT = k3sUnitOf('server')
 
@@ -38,13 +39,13 @@ type CompleteServerState = {
  * Captures the state of the k3s unit and the host's cluster membership record (claim), for undo. `db` says
  * whether a datastore exists.
  */
-export const readServerUndoState = async (host: HostReader, db: boolean): Promise<CompleteServerState> => {
+export const readServerUndoState = async (host: HostReader): Promise<CompleteServerState> => {
   const unit = await host.units.state(UNIT)
   return {
     active: !isUnitStopped(unit),
     enabled: unit.enabled,
     claim: await host.files.text(HOST_PATHS.claim),
-    db,
+    db: await host.files.has(DATASTORE_PATHS.folder),
     wasActive: await host.files.has(HOST_PATHS.wasActive),
   }
 }
@@ -86,4 +87,14 @@ export const applyServerUndoState = async (
     { intervalMs: 1000, retries: MAX_POLLS },
     async () => (await host.units.state(UNIT)).active === 'active',
   )
+}
+
+/**
+ * Moves the datastore to its rollback copy. If that copy already exists, the current data is from an
+ * interrupted restore and is deleted instead.
+ */
+export const clearDatastore = async (host: HostWriter, rollbackDir: AbsolutePath): Promise<void> => {
+  if (await host.files.has(rollbackDir)) await host.files.removeTree(DATASTORE_PATHS.folder)
+  else if (await host.files.has(DATASTORE_PATHS.folder))
+    await host.files.rename(DATASTORE_PATHS.folder, rollbackDir)
 }

@@ -2,15 +2,14 @@ import { DroverError, k3sUnitOf, KEY_ROTATION_STAGES } from '@drover/protocol'
 import * as z from 'zod'
 import { parseJsonAs } from '../../core/parse/json.ts'
 import type { HostWriter } from '../../host/host.ts'
-import type { LoopbackResponse } from '../../host/loopback.ts'
 import type { StepContext } from '../shared/step.ts'
-import { readServerToken } from '../k3s/token-list.ts'
+import { describeSupervisorResponse, readServerToken } from '../k3s/token-list.ts'
 import { poll } from '../../host/poll.ts'
 import { readK3sLog } from '../../host/read/k3s-fault.ts'
 import { waitUntilK3sUp } from '../k3s/wait-until-up.ts'
 import { checkQuorumForRestart } from '../preconditions/etcd-quorum.ts'
 
-type Context = Pick<StepContext<'k3s.rotate'>, 'elapsed' | 'signal' | 'reportProgress'>
+export type StageContext = Pick<StepContext<'k3s.rotate'>, 'elapsed' | 'signal' | 'reportProgress'>
 
 const UNIT = k3sUnitOf('server')
 
@@ -20,9 +19,9 @@ const MAX_SILENT_POLLS = 60
 const isEvent = (line: string): boolean => /Secrets(?:Progress|UpdateError)/.test(line)
 
 /** Only a restart returns k3s to the stage before. Forcing the request instead could remove two keys. */
-const restart = async (host: HostWriter, context: Context, cursor: string): Promise<void> => {
+const restart = async (host: HostWriter, context: StageContext, cursor: string): Promise<void> => {
   const blocker = await checkQuorumForRestart(host)
-  if (blocker !== null) throw new DroverError(blocker.code, blocker.said)
+  if (blocker !== null) throw new DroverError(blocker.code, blocker.message)
   context.reportProgress('re-encryption has stopped; restarting k3s to begin it again')
   await host.units.restart(UNIT)
   await waitUntilK3sUp(host, context, { role: 'server', cursor, restarts: 0 })
@@ -33,7 +32,7 @@ const restart = async (host: HostWriter, context: Context, cursor: string): Prom
  * that stage for ever after an error, and only logs an event. The function throws that error, and restarts a
  * k3s that makes no progress, once.
  */
-const watchReencryption = async (host: HostWriter, context: Context): Promise<() => Promise<void>> => {
+const watchReencryption = async (host: HostWriter, context: StageContext): Promise<() => Promise<void>> => {
   let { cursor } = await host.units.log(UNIT, '')
   let [silentPolls, hasRestarted] = [0, false]
   return async () => {
@@ -66,11 +65,6 @@ const UNKNOWN_STATUS = { stage: 'no stage', hashmatch: false }
 
 const POLL_INTERVAL_MS = 2000
 
-export type StageContext = Pick<StepContext<'k3s.rotate'>, 'elapsed' | 'signal' | 'reportProgress'>
-
-export const describeResponse = (answer: LoopbackResponse | null): string =>
-  answer === null ? 'no answer' : `${String(answer.status)} ${answer.body}`
-
 /**
  * Runs one stage of k3s's secrets encryption key rotation. k3s refuses until all servers have picked up the
  * previous stage, and re-encrypts in the background, so progress is taken from the stage it reports.
@@ -88,12 +82,12 @@ export const runEncryptionStage = async (
       throw new DroverError('k3s.keys', `k3s doesn't change its encryption keys: ${stage}`, {
         evidence: last,
       })
-    const answer = await host.kube.changeShared({ path: '/v1-k3s/encrypt/status', token })
-    const status = parseJsonAs(StatusSchema, answer?.body ?? '') ?? UNKNOWN_STATUS
+    const response = await host.kube.changeShared({ path: '/v1-k3s/encrypt/status', token })
+    const status = parseJsonAs(StatusSchema, response?.body ?? '') ?? UNKNOWN_STATUS
     if (done.includes(status.stage)) return true
     if (status.stage === 'reencrypt_active') await watch()
     else if (status.hashmatch)
-      last = describeResponse(
+      last = describeSupervisorResponse(
         await host.kube.changeShared({ path: '/v1-k3s/encrypt/config', body: { stage }, token }),
       )
     reportProgress(`k3s is at ${status.stage}`)

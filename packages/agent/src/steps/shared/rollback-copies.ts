@@ -18,8 +18,10 @@ export const SavedFilesSchema = z.strictObject({
 export type SavedFiles = z.infer<typeof SavedFilesSchema>
 type Entry = z.infer<typeof EntrySchema>
 
+export type Attempt = { readonly id: string; readonly attempt: number }
+
 /** The directory in which an attempt keeps its rollback copies. */
-export const undoDirOf = (order: { readonly id: string; readonly attempt: number }): AbsolutePath =>
+export const undoDirOf = (order: Attempt): AbsolutePath =>
   absolutePath(`/var/lib/drover/undo/${order.id}-${String(order.attempt)}`)
 
 /** Lists the parent folders of these paths that don't exist, deepest first. */
@@ -45,9 +47,10 @@ export const absentFolders = async (
  */
 export const saveFiles = async (
   host: HostWriter,
-  folder: AbsolutePath,
+  order: Attempt,
   paths: readonly AbsolutePath[],
 ): Promise<SavedFiles> => {
+  const folder = undoDirOf(order)
   const entries: Entry[] = []
   const folders = [...(await absentFolders(host, paths))]
   await host.files.makeFolder(folder, 0o700)
@@ -78,4 +81,14 @@ const restoreEntry = async (host: HostWriter, entry: Entry): Promise<void> => {
 export const restoreFiles = async (host: HostWriter, saved: SavedFiles): Promise<void> => {
   for (const entry of saved.entries) await restoreEntry(host, entry)
   for (const folder of saved.folders) await host.files.removeEmpty(absolutePath(folder))
+}
+
+/** The undo of a step whose notes are the result of `saveFiles`. */
+export const undoFiles = (host: HostWriter, _context: unknown, notes: unknown): Promise<void> =>
+  restoreFiles(host, SavedFilesSchema.parse(notes))
+
+/** Like `undoFiles`, for files that include a unit. */
+export const undoUnitFiles: typeof undoFiles = async (host, context, notes) => {
+  await undoFiles(host, context, notes)
+  await host.units.reload()
 }

@@ -5,18 +5,14 @@ import type { UndoReport } from '../../core/step-machine.ts'
 
 /** The result of a step's check phase. `partial` means that the work was started but not finished. */
 export type StepCheckResult =
-  | { readonly is: 'satisfied' | 'needed' | 'partial'; readonly said: string }
-  | { readonly is: 'blocked'; readonly code: ErrorCode; readonly said: string; readonly evidence?: string }
+  | { readonly is: 'satisfied' | 'needed' | 'partial'; readonly message: string }
+  | { readonly is: 'blocked'; readonly code: ErrorCode; readonly message: string; readonly evidence?: string }
 
 /** A check result that prevents the step from starting. */
 export type BlockedCheck = Extract<StepCheckResult, { is: 'blocked' }>
 
 /** Creates a blocked check result with an error code and a message. */
-export const blocked = (code: ErrorCode, message: string): BlockedCheck => ({
-  is: 'blocked',
-  code,
-  said: message,
-})
+export const blocked = (code: ErrorCode, message: string): BlockedCheck => ({ is: 'blocked', code, message })
 
 /** Everything a step phase receives besides the host. */
 export type StepContext<K extends StepKind> = {
@@ -41,8 +37,11 @@ export type StepModule<K extends StepKind> = {
   readonly kind: K
   /** Determines whether there is anything to do, without changing the host. */
   readonly check: (host: HostReader, context: StepContext<K>) => Promise<StepCheckResult>
-  /** Records the state before the first change, and makes rollback copies. Called once per attempt. */
-  readonly note: (host: HostWriter, context: StepContext<K>) => Promise<Json>
+  /**
+   * Records the state before the first change, and makes rollback copies. Called once per attempt. Without it
+   * the notes are null, and `undo` isn't called.
+   */
+  readonly note?: (host: HostWriter, context: StepContext<K>) => Promise<Json>
   /**
    * Changes the host. Returns data for `verify` (the receipt), which is written to the journal and must
    * contain no secrets.

@@ -1,17 +1,21 @@
-import { DroverError, type ErrorCode, type Snapshot } from '@drover/protocol'
-import type { UploadTarget } from '../../host/net.ts'
-import type { AgentSettings } from '../../core/agent-settings.ts'
+import { DroverError, type ErrorCode, type Snapshot, type StepKind } from '@drover/protocol'
+import type { DownloadRequest, UploadTarget } from '../../host/net.ts'
+import type { HostWriter } from '../../host/host.ts'
+import type { StepContext } from '../shared/step.ts'
 
-/** The coordinator's addresses, and the ticket that came with the order. */
-type TicketAccess = { readonly settings: AgentSettings; readonly ticket: string | undefined }
+/** Has the coordinator's addresses, and the ticket that came with the order. */
+export type TicketContext = Pick<StepContext<StepKind>, 'settings' | 'secrets' | 'reportProgress'>
 
 /**
  * Sends a request for a path to each coordinator address in turn, until one responds. Only an error with
  * `unreachableCode` moves on to the next address. Throws copy.unreached if none responds.
  */
 export const sendTicketRequest = async <T>(
-  { path, settings, ticket = '' }: TicketAccess & { readonly path: string },
-  unreachableCode: ErrorCode,
+  { settings, secrets }: TicketContext,
+  {
+    path,
+    unreachableCode = 'copy.unreached',
+  }: { readonly path: string; readonly unreachableCode?: ErrorCode },
   request: (target: UploadTarget) => Promise<T>,
 ): Promise<T> => {
   const failures: string[] = []
@@ -20,7 +24,7 @@ export const sendTicketRequest = async <T>(
       return await request({
         url: `${base.replace(/\/+$/, '')}${path}`,
         pin: settings.pin,
-        authorization: `Ticket ${ticket}`,
+        authorization: `Ticket ${secrets['ticket'] ?? ''}`,
       })
     } catch (error) {
       if (!(error instanceof DroverError) || error.code !== unreachableCode) throw error
@@ -33,14 +37,16 @@ export const sendTicketRequest = async <T>(
   )
 }
 
-/** Like {@link sendTicketRequest}, for the backup of a snapshot. */
-export const sendBackupRequest = <T>(
-  { snapshot, ...access }: TicketAccess & { readonly snapshot: Pick<Snapshot, 'cluster' | 'name'> },
-  unreachableCode: ErrorCode,
-  request: (target: UploadTarget) => Promise<T>,
-): Promise<T> =>
-  sendTicketRequest(
-    { ...access, path: `/snapshots/copies/${snapshot.cluster}/${snapshot.name}` },
-    unreachableCode,
-    request,
+/** Downloads a file from the first coordinator address that responds. The caller checks its hash. */
+export const downloadWithTicket = (
+  host: HostWriter,
+  context: TicketContext,
+  { path, ...file }: Pick<DownloadRequest, 'to' | 'maxBytes'> & { readonly path: string },
+): ReturnType<HostWriter['net']['download']> =>
+  sendTicketRequest(context, { path, unreachableCode: 'binary.origin' }, (target) =>
+    host.net.download({ ...target, ...file, onBytes: () => undefined, onBusy: context.reportProgress }),
   )
+
+/** Where the coordinator has the backup of a snapshot. */
+export const backupPathOf = ({ cluster, name }: Pick<Snapshot, 'cluster' | 'name'>): string =>
+  `/snapshots/copies/${cluster}/${name}`

@@ -1,15 +1,13 @@
 import { DroverError, type EtcdFact, isVotingByOwnReport } from '@drover/protocol'
 import type { EtcdCount } from '../../core/parse/etcd/count.ts'
-import { gradeEtcdSnapshot, type EtcdMemberObservation } from '../../core/snapshots/grade-etcd.ts'
+import { type EtcdMemberObservation, gradeEtcdSnapshot } from '../../core/snapshots/grade-etcd.ts'
 import { readEtcdMemberFact } from '../../facts/readers/etcd.ts'
 import { MIB } from '../../core/disk-space.ts'
 import { throttleProgress } from '../shared/throttle-progress.ts'
 import type { HostReader } from '../../host/host.ts'
-import { joinPath } from '../../host/path.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import type { SnapshotDetails, Snapshotter } from './snapshotter.ts'
-
-const ETCD_DB_FILE = joinPath(DATASTORE_PATHS.member, 'snap', 'db')
+import { ETCD_DATABASE } from '../../host/read/etcd-quota.ts'
 
 const toMemberStatus = (fact: EtcdFact | null): EtcdMemberObservation =>
   fact === null
@@ -64,7 +62,7 @@ const describeSnapshot = async (
  */
 export const etcdSnapshotter: Snapshotter = {
   unavailableReason,
-  bytes: async (host) => (await host.files.stat(ETCD_DB_FILE))?.bytes ?? 0,
+  bytes: async (host) => (await host.files.stat(ETCD_DATABASE))?.bytes ?? 0,
   copy: async (host, to, reportProgress) => {
     const before = await readStateBefore(host)
     const onBytes = throttleProgress((bytes) =>

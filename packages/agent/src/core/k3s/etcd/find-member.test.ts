@@ -64,13 +64,13 @@ it.each([
     'there is no etcd member at 10.0.0.12 yet',
   ],
 ] as const)('reports the etcd member as absent when %s', (_name, members, message) => {
-  expect(findEtcdMember(members, TWO)).toEqual({ is: 'absent', said: message })
+  expect(findEtcdMember(members, TWO)).toEqual({ is: 'absent', message })
 })
 
 it('reports two matching etcd members as ambiguous', () => {
   const both = [voter('2', 'two-f4edddc2', '10.0.0.12'), member('3', '', '10.0.0.12')]
   expect(findEtcdMember(both, TWO)).toEqual({
     is: 'ambiguous',
-    said: 'two etcd members have the address 10.0.0.12: 2 (two-f4edddc2), 3 ()',
+    message: 'two etcd members have the address 10.0.0.12: 2 (two-f4edddc2), 3 ()',
   })
 })

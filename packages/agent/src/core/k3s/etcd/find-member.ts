@@ -6,8 +6,8 @@ export type EtcdServerIdentity = { readonly node: string; readonly ip: string }
 
 /** The result of looking up a server's etcd member. It is `ambiguous` if more than one member matches. */
 export type EtcdMemberLookup =
-  | { readonly is: 'absent'; readonly said: string }
-  | { readonly is: 'ambiguous'; readonly said: string }
+  | { readonly is: 'absent'; readonly message: string }
+  | { readonly is: 'ambiguous'; readonly message: string }
   | { readonly is: 'learner'; readonly id: string; readonly peer: string }
   | { readonly is: 'voter'; readonly id: string }
 
@@ -36,14 +36,14 @@ export const findEtcdMember = (
   if (another !== undefined)
     return {
       is: 'ambiguous',
-      said: `two etcd members have the address ${ip}: ${atAddress.map(({ id, name }) => `${id} (${name})`).join(', ')}`,
+      message: `two etcd members have the address ${ip}: ${atAddress.map(({ id, name }) => `${id} (${name})`).join(', ')}`,
     }
   if (found?.learner === true) return { is: 'learner', id: found.id, peer: found.peer }
   if (found !== undefined) return { is: 'voter', id: found.id }
   const [other] = atAddress
   return {
     is: 'absent',
-    said:
+    message:
       other === undefined
         ? `there is no etcd member at ${ip} yet`
         : `the etcd member at ${ip} is ${other.name}, which doesn't belong to ${node}`,

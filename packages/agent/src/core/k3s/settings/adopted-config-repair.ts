@@ -1,7 +1,7 @@
 import { type K3sConfig, renderK3sConfig } from '@drover/protocol'
-import { type ConfigEntry, parseK3sConfigFile } from './config-file.ts'
+import { type ConfigEntry, parseK3sConfigFile, rewriteConfigEntries } from './config-file.ts'
 import { FLAG_KINDS } from './flag-table.ts'
-import { type K3sFlag, isComponentArg, normalizeK3sFlags } from './flags.ts'
+import { isComponentArg, type K3sFlag, normalizeK3sFlags } from './flags.ts'
 
 /*
  * Repairs mistakes that Drover 0.1.0 made in 60-adopted.yaml when it took over a running k3s. It read
@@ -108,11 +108,8 @@ export const findAdoptedConfigDamage = (
 }
 
 /** Applies fixes to the text of 60-adopted.yaml, preserving other keys and comments. */
-export const applyAdoptedConfigFixes = (adopted: string, fixes: AdoptedConfigDamage['fixes']): string => {
-  const entries = parseK3sConfigFile(adopted)
-  const all = adopted.split('\n')
-  const head = all.slice(0, all.length - entries.flatMap(({ lines }) => lines).length)
-  const body = entries.flatMap(({ key, lines }) => {
+export const applyAdoptedConfigFixes = (adopted: string, fixes: AdoptedConfigDamage['fixes']): string =>
+  rewriteConfigEntries(adopted, ({ key, lines }) => {
     const values = fixes[key]
     if (values === undefined) return lines
     const fixed = renderK3sConfig(asConfig({ [key]: values }), '')
@@ -120,5 +117,3 @@ export const applyAdoptedConfigFixes = (adopted: string, fixes: AdoptedConfigDam
       .slice(1, -1)
     return [...fixed, ...lines.filter((line) => /^\s*(?:#|$)/.test(line))]
   })
-  return [...head, ...body].join('\n')
-}

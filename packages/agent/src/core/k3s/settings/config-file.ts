@@ -90,3 +90,13 @@ export const mergeK3sConfigFiles = (texts: readonly string[]): ConfigFileFlags =
     unreadable: [...merged].flatMap(([key, values]) => (values === null ? [key] : [])),
   }
 }
+
+/** Replaces the lines of each key in a config file. What comes before the first key stays. */
+export const rewriteConfigEntries = (
+  text: string,
+  linesOf: (entry: ConfigEntry) => readonly string[],
+): string => {
+  const [all, entries] = [text.split('\n'), parseK3sConfigFile(text)]
+  const head = all.slice(0, all.length - entries.flatMap(({ lines }) => lines).length)
+  return [...head, ...entries.flatMap(linesOf)].join('\n')
+}

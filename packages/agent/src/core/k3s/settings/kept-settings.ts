@@ -1,5 +1,5 @@
 // 60-adopted.yaml holds the settings that an adoption kept outside the spec.
-import { mergeK3sConfigFiles, parseK3sConfigFile } from './config-file.ts'
+import { mergeK3sConfigFiles, parseK3sConfigFile, rewriteConfigEntries } from './config-file.ts'
 import { isComponentArg, type K3sSettings, longName, normalizeK3sFlags } from './flags.ts'
 
 /** The settings that the file replaces in Drover's drop-in. A `key+` only adds to them, so it is left out. */
@@ -12,15 +12,11 @@ export const parseKeptSettings = (text: string): K3sSettings =>
 
 /** Removes keys from the file, and keeps its comments. Returns null if no key remains. */
 export const withoutConfigKeys = (text: string, keys: readonly string[]): string | null => {
-  const entries = parseK3sConfigFile(text)
   const isRemoved = (key: string): boolean => keys.includes(longName(key))
-  if (entries.every(({ key }) => isRemoved(key))) return null
-  const all = text.split('\n')
-  const head = all.slice(0, all.length - entries.flatMap(({ lines }) => lines).length)
-  const body = entries.flatMap(({ key, lines }) =>
+  if (parseK3sConfigFile(text).every(({ key }) => isRemoved(key))) return null
+  return rewriteConfigEntries(text, ({ key, lines }) =>
     isRemoved(key) ? lines.filter((line) => /^(?:#|$)/.test(line)) : lines,
   )
-  return [...head, ...body].join('\n')
 }
 
 const canonicalValues = (name: string, values: readonly string[]): readonly string[] => {

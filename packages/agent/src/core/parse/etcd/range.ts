@@ -1,12 +1,13 @@
 import * as z from 'zod'
-import { EtcdIdSchema } from './gateway.ts'
+import { EtcdIdSchema, EtcdNumberSchema } from './gateway.ts'
 import { parseJsonAs } from '../json.ts'
-
-const number = () => EtcdIdSchema.transform(Number).pipe(z.int())
 
 /** etcd's range response. Fields have defaults, because etcd's gRPC gateway omits zero and empty values. */
 const RangeSchema = z.lazy(() =>
-  z.object({ count: number().default(0), kvs: z.array(z.object({ create_revision: number() })).default([]) }),
+  z.object({
+    count: EtcdNumberSchema,
+    kvs: z.array(z.object({ create_revision: EtcdIdSchema.transform(Number).pipe(z.int()) })).default([]),
+  }),
 )
 
 /**

@@ -11,3 +11,7 @@ export const parseProcSockets = (proto: 'tcp' | 'udp', text: string): readonly L
     const port = Number.parseInt(local.split(':')[1] ?? '', 16)
     return state === LISTENING_STATE[proto] && Number.isInteger(port) ? [{ proto, port, inode }] : []
   })
+
+/** Returns a figure of /proc/meminfo in bytes, or NaN if it isn't there. */
+export const meminfoBytes = (meminfo: string, name: 'MemTotal' | 'MemAvailable'): number =>
+  Number(new RegExp(`^${name}: +(\\d+)`, 'm').exec(meminfo)?.[1]) * 1024

@@ -38,7 +38,7 @@ const COUNTS = /"(?:packets|bytes)": ?\d+/g
  */
 const PARSE_CACHE = {
   kernel: new WeakMap<BaseHostReader, Parsed>(),
-  kept: new WeakMap<BaseHostReader, Parsed>(),
+  saved: new WeakMap<BaseHostReader, Parsed>(),
 } as const
 type Parsed = { readonly text: string; readonly state: FirewallState }
 
@@ -59,7 +59,7 @@ const read = async (host: BaseHostReader): Promise<FirewallState> => {
 
 const readSaved = async (host: BaseHostReader): Promise<Ruleset | null> => {
   const text = await host.files.text(FIREWALL_PATHS.active)
-  return text === null ? null : (parseCached(host, 'kept', text).active?.ruleset ?? null)
+  return text === null ? null : (parseCached(host, 'saved', text).active?.ruleset ?? null)
 }
 
 const load = async (host: BaseHostWriter, path: string): Promise<void> => {

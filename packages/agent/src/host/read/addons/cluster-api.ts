@@ -3,11 +3,9 @@ import { parseJson, parseJsonAs } from '../../../core/parse/json.ts'
 import { type KubeTableRow, parseKubeTableRows } from '../../../core/parse/kubernetes/table.ts'
 import { type Metadata, MetadataSchema } from '../../../core/parse/kubernetes/workload.ts'
 import type { HostReader } from '../../host.ts'
+import { ADMIN_IDENTITY, ApiUnavailableError } from '../../kube.ts'
 
 type Path = `/${string}`
-
-/** The API didn't answer, which must not be mistaken for an object that doesn't exist. */
-export class ApiUnavailableError extends Error {}
 
 /** Reads this server's Kubernetes API. What doesn't exist reads as empty. */
 export type ClusterApi = {
@@ -38,7 +36,7 @@ export const labelQuery = (selector: string): string => `labelSelector=${encodeU
 export const createClusterApi = (host: HostReader): ClusterApi => {
   const requests = new Map<string, Promise<string>>()
   const send = async (path: Path, isTable: boolean): Promise<string> => {
-    const response = await host.kube.get({ who: 'admin', port: 6443 }, path, isTable)
+    const response = await host.kube.get(ADMIN_IDENTITY, path, isTable)
     if (response?.status === 200) return response.body
     // The API answers 400 for the log of a container that hasn't run.
     if (response?.status === 404 || response?.status === 400) return ''

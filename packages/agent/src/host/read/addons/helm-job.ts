@@ -1,7 +1,8 @@
 import * as z from 'zod'
 import { parseHelmError } from '../../../core/parse/kubernetes/helm-error.ts'
 import { ConditionsSchema, MetadataSchema, SelectorSchema } from '../../../core/parse/kubernetes/workload.ts'
-import { ApiUnavailableError, type ClusterApi } from './cluster-api.ts'
+import { ApiUnavailableError } from '../../kube.ts'
+import type { ClusterApi } from './cluster-api.ts'
 import { describeUnreadyPod, isPodReady, listPodsOf, type Pod, podPathOf } from './pods.ts'
 import type { ObjectName } from './workloads.ts'
 
