@@ -1,6 +1,6 @@
 import { NODE_LIST_LIMITS, type ObservedNode } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { chunkNodes } from './chunk-nodes.ts'
+import { chunkNodes } from './parse/kubernetes/node-list.ts'
 
 const node = (name: string): ObservedNode => ({
   name,

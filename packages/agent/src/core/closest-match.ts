@@ -20,3 +20,10 @@ const editDistance = (a: string, b: string): number => {
   }
   return row[b.length] ?? 0
 }
+
+/**
+ * Truncates text from another program to `max` characters. Lone UTF-16 surrogates are replaced, because the
+ * coordinator would reject a report that contains one.
+ */
+export const truncateText = (text: string, max: number): string =>
+  text.slice(0, max).replaceAll(/\p{Surrogate}/gu, '\uFFFD')

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { describeCopySpaceShortage } from './copy-budget.ts'
+import { describeCopySpaceShortage } from './disk-space.ts'
 
 const GB = 1e9
 

@@ -1,3 +1,6 @@
+import * as z from 'zod'
+import { parseJsonAs } from './parse/json.ts'
+
 /**
  * The number of packet sizes probed in parallel. A lost packet is only detected by a timeout, so fewer rounds
  * matter more than fewer packets.
@@ -21,3 +24,13 @@ export const findLargestPacketSize = async (
   if (at === 0) return max
   return findLargestPacketSize(passes, sizes[at] ?? min, (sizes.at(at === -1 ? -1 : at - 1) ?? max) - 1)
 }
+
+const CacheSchema = z.lazy(() =>
+  z.array(z.object({ dst: z.string(), metrics: z.array(z.object({ mtu: z.int().optional() })).optional() })),
+)
+
+/** Parses the destinations with a learned path MTU from `ip -j route show cache` output. */
+export const parseCachedPathMtus = (text: string): readonly (readonly [ip: string, mtu: number])[] =>
+  (parseJsonAs(CacheSchema, text) ?? []).flatMap(({ dst, metrics = [] }) =>
+    metrics.flatMap(({ mtu }) => (mtu === undefined ? [] : [[dst, mtu] as const])),
+  )

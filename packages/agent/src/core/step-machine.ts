@@ -1,4 +1,4 @@
-import type { ErrorCode, Json } from '@drover/protocol'
+import type { ErrorCode, Json, OrderReport } from '@drover/protocol'
 import type { JournalRecord, JournalRecordType, UndoOutcome } from './journal-record.ts'
 
 export type StepFailure = { readonly code: ErrorCode; readonly message: string; readonly evidence: string }
@@ -188,3 +188,10 @@ export const nextStepPhase = (state: StepState, resumed: boolean): StepPhase => 
       return { verb: 'stop', end: state.end }
   }
 }
+
+/**
+ * Returns true if the report says that a step has ended (done, failed or refused). The agent resends such a
+ * report until the coordinator has stored it.
+ */
+export const isFinalReport = ({ state }: OrderReport): boolean =>
+  state === 'done' || state === 'failed' || state === 'refused'

@@ -2,7 +2,7 @@ import type { ReportedFacts } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
 import { KUBELET_CERTIFICATE } from '../host/kube.ts'
 import { HOST_PATHS } from '../host/read/k3s-markers.ts'
-import { NODE_PASSWORD, NODE_PASSWORD_COPY, readNodePassword } from '../host/read/node-password.ts'
+import { NODE_PASSWORD, NODE_PASSWORD_COPY, readNodePassword } from '../host/read/tokens.ts'
 import type { DriftRepair } from './drift-repair.ts'
 
 type Observation = { readonly fact: ReportedFacts['nodePassword']; readonly isUnsaved: boolean }

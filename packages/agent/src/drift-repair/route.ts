@@ -1,8 +1,12 @@
 import { FALLBACK_ROUTE } from '@drover/protocol'
 import type { ProcRoute } from '../core/parse/linux/proc-route.ts'
-import { type DummyRouteFault, findDummyRouteFault } from '../core/route/fault.ts'
-import { defaultRouteState } from '../core/route/state.ts'
-import { type DesiredServiceRoute, serviceRouteArgs } from '../core/route/unit.ts'
+import {
+  defaultRouteState,
+  type DesiredServiceRoute,
+  type DummyRouteFault,
+  findDummyRouteFault,
+  serviceRouteArgs,
+} from '../core/route/state.ts'
 import type { HostWriter } from '../host/host.ts'
 import { readDesiredServiceRoute, readRoutes } from '../host/read/routes.ts'
 import { isUnitStopped } from '../host/units.ts'

@@ -8,8 +8,9 @@ import {
 import type { FirewallState } from '../core/firewall/state.ts'
 import { FIREWALL_PATHS } from '../host/firewall/paths.ts'
 import type { OtherFirewallInfo } from '../host/firewall/detect-other-firewall.ts'
-import { readSshPorts, readSshSessions } from '../host/read/ssh-sessions.ts'
+import { readSshPorts, readSshSessions } from '../host/read/routes.ts'
 import type { HostReader } from '../host/host.ts'
+import type { FactReader } from './readers/reader.ts'
 
 export type ReadFirewall = () => Promise<FirewallFact>
 
@@ -167,3 +168,10 @@ export const createFirewallFactReader = (tools: ReadFirewallOptions): ReadFirewa
       repairs: repairs(),
     }))
 }
+
+/**
+ * Reads the firewall state once. The long-running agent service uses another reader, which also counts how
+ * often it repaired the rules.
+ */
+export const readFirewall: FactReader<'firewall'> = (host) =>
+  createFirewallFactReader({ host, repairs: () => 0, monotonic: () => 0 })()

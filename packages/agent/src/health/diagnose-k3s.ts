@@ -3,12 +3,10 @@ import { isDiagnosticLine } from '../core/k3s/log-lines.ts'
 import { findK3sStartFault, isWaitingForEtcd } from '../core/k3s/start-faults.ts'
 import type { HostReader } from '../host/host.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
-import { isProcessFrozen } from '../host/read/is-frozen.ts'
-import { isK3sUp } from '../host/read/is-k3s-up.ts'
+import { isK3sUp, isProcessFrozen } from '../host/read/is-k3s-up.ts'
 import { completeFault, hasEtcdPeers, readK3sLog } from '../host/read/k3s-fault.ts'
-import { readK3sStartRecord, unitFileOf } from '../host/read/k3s-markers.ts'
+import { k3sPrograms, readK3sStartRecord, unitFileOf } from '../host/read/k3s-markers.ts'
 import { isUnitRunning, type UnitState } from '../host/units.ts'
-import { k3sPrograms } from '../host/read/k3s-programs.ts'
 
 /**
  * Checks that k3s is up, and otherwise works out why not. It remembers earlier calls to recognise a crash

@@ -1,14 +1,15 @@
-import { HEALTH_CHECKS, type HealthCheck, type ReportedFacts, type Role } from '@drover/protocol'
+import { HEALTH_CHECKS, type HealthCheck, k3sUnitOf, type ReportedFacts, type Role } from '@drover/protocol'
 import { normalizeK3sFlags } from '../core/k3s/settings/flags.ts'
 import { readK3sRole } from '../facts/readers/k3s.ts'
 import type { HostReader } from '../host/host.ts'
 import { KUBELET_CERTIFICATE } from '../host/kube.ts'
 import { HOST_PATHS, readClaim } from '../host/read/k3s-markers.ts'
-import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
-import { withTimeout } from '../host/with-timeout.ts'
+import { nodeNameFromCertificate } from '../host/read/kubelet-api.ts'
+import { withTimeout } from '../host/poll.ts'
 import { type CheckRunner, createCheckRunner } from './check-runner.ts'
 import {
   type CheckResult,
+  type HealthProbes,
   type HostContext,
   type K3sCheck,
   type K3sContext,
@@ -16,21 +17,37 @@ import {
   worstOf,
 } from './check.ts'
 import { createAdmissionCheck } from './checks/admission.ts'
-import { checkApi, createEndpointCheck } from './checks/api.ts'
-import { checkBoot } from './checks/boot.ts'
+import { checkApi, createEndpointCheck, createWritesCheck } from './checks/api.ts'
+import { checkBoot, createInstallationCheck } from './checks/installation.ts'
 import { createComponentsCheck } from './checks/components.ts'
 import { createDnsCheck } from './checks/dns.ts'
-import { createInstallationCheck } from './checks/installation.ts'
 import { checkNode } from './checks/node.ts'
 import { createPodNetworkCheck } from './checks/pod-network.ts'
 import { checkDisk, checkInodes, checkMemory, checkSqlite } from './checks/resources.ts'
-import { createWritesCheck } from './checks/writes.ts'
 import type { DiagnoseK3s } from './diagnose-k3s.ts'
 import { openKubeApi } from './kube-api.ts'
-import type { HealthProbes } from './probes.ts'
 import { createWarmUp, type WarmUp } from './warm-up.ts'
-import { createErrorWatch, type ErrorWatch } from './error-watch.ts'
 import { readServiceFlags } from '../host/read/k3s-settings.ts'
+import { type ErrorHistory, repeatedErrorsOf, withErrorsIn } from '../core/k3s/repeated-errors.ts'
+
+/** Each read starts journalctl, so reads are rare. */
+const READ_INTERVAL_MS = 300_000
+
+/** Returns the errors that k3s keeps logging. */
+type ErrorWatch = (context: HostContext) => Promise<readonly string[]>
+
+const createErrorWatch = (monotonic: () => number): ErrorWatch => {
+  let [cursor, readAt] = ['', monotonic()]
+  let history: ErrorHistory = new Map()
+  return async ({ host, role }) => {
+    if (monotonic() - readAt >= READ_INTERVAL_MS) {
+      readAt = monotonic()
+      const read = await host.units.log(k3sUnitOf(role), cursor).catch(() => ({ cursor, lines: [] }))
+      ;[cursor, history] = [read.cursor, withErrorsIn(history, read.lines, readAt)]
+    }
+    return repeatedErrorsOf(history)
+  }
+}
 
 /**
  * In ms. Rounds are `soon` apart while k3s isn't up, and for `watch` after a change or a miss. `request`

@@ -1,11 +1,17 @@
 import { ETCD_PORTS, K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
-import { type EtcdCount, parseEtcdCount } from '../core/parse/etcd/count.ts'
-import { parseEtcdHealth } from '../core/parse/etcd/gateway.ts'
-import { type EtcdListMember, parseEtcdMembers } from '../core/parse/etcd/members.ts'
-import { type EtcdRange, parseEtcdRange } from '../core/parse/etcd/range.ts'
-import { type EtcdStatus, parseEtcdStatus } from '../core/parse/etcd/status.ts'
-import type { LoopbackClient, LoopbackResponse, LoopbackRequest } from './loopback.ts'
-import { targetFromFirstArg, type HostSubsystem } from './subsystem.ts'
+import {
+  type EtcdCount,
+  type EtcdListMember,
+  type EtcdRange,
+  type EtcdStatus,
+  parseEtcdCount,
+  parseEtcdHealth,
+  parseEtcdMembers,
+  parseEtcdRange,
+  parseEtcdStatus,
+} from '../core/parse/etcd/gateway.ts'
+import type { LoopbackClient, LoopbackRequest, LoopbackResponse } from './loopback.ts'
+import { type HostSubsystem, targetFromFirstArg } from './subsystem.ts'
 import { type AbsolutePath, absolutePath } from './path.ts'
 
 /** A request to save a snapshot of this host's etcd member to a new file. `onBytes` reports progress. */

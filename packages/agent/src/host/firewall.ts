@@ -1,18 +1,21 @@
-import { DroverError, type DistroFirewall, type FirewallMembers, type Ruleset } from '@drover/protocol'
-import { type FirewallState, effectiveRulesets } from '../core/firewall/state.ts'
+import { type DistroFirewall, DroverError, type FirewallMembers, type Ruleset } from '@drover/protocol'
+import { effectiveRulesets, type FirewallState } from '../core/firewall/state.ts'
 import type { FirewallBackend, FirewallTrialRequest } from './firewall/backend.ts'
-import { FIREWALL_BACKENDS } from './firewall/backends/index.ts'
 import { disarmRollbackTimer } from './firewall/rollback-timer.ts'
 import {
-  syncFrontEnds,
-  compareFrontEnds,
-  cleanUpFrontEnds,
   allowInFrontEnds,
+  cleanUpFrontEnds,
+  compareFrontEnds,
   readReplacedFrontEnd,
   setFrontEndState,
+  syncFrontEnds,
 } from './firewall/sync-front-ends.ts'
-import { type OtherFirewallInfo, detectOtherFirewall } from './firewall/detect-other-firewall.ts'
+import { detectOtherFirewall, type OtherFirewallInfo } from './firewall/detect-other-firewall.ts'
 import type { BaseHostReader, BaseHostWriter } from './subsystems.ts'
+import { nftablesBackend } from './firewall/backends/nftables.ts'
+
+/** All firewall backends, in order of preference. */
+export const FIREWALL_BACKENDS: readonly FirewallBackend[] = [nftablesBackend]
 
 /** Read-only access to Drover's firewall rules on this host, independent of the backend. */
 export type FirewallReader = {

@@ -1,7 +1,26 @@
-import { INVENTORY_SECTIONS, type InventorySectionName } from '@drover/protocol'
-import { INVENTORY_COLLECTORS } from './collectors/index.ts'
-import type { CollectorContext } from './collector.ts'
-import { type InventoryOutput, InventoryOutputSchema } from './inventory-output.ts'
+import { INVENTORY_SECTIONS, InventorySchema, type InventorySectionName } from '@drover/protocol'
+import * as z from 'zod'
+import type { CollectorContext, InventoryCollector } from './collector.ts'
+import { collectHardware } from './collectors/hardware.ts'
+import { collectNetwork } from './collectors/network.ts'
+import { collectHostState } from './collectors/state.ts'
+
+/**
+ * The single JSON line that the inventory child process prints: the collected sections, and the errors of
+ * those that failed.
+ */
+const InventoryOutputSchema = z.strictObject({
+  sections: InventorySchema,
+  failed: z.record(z.string().max(32), z.string().max(400)),
+})
+export type InventoryOutput = z.infer<typeof InventoryOutputSchema>
+
+/** One collector for each section of the inventory. */
+const INVENTORY_COLLECTORS = {
+  hardware: collectHardware,
+  network: collectNetwork,
+  state: collectHostState,
+} as const satisfies { readonly [S in InventorySectionName]: InventoryCollector<S> }
 
 export const isSectionName = (name: string): name is InventorySectionName =>
   Object.hasOwn(INVENTORY_SECTIONS, name)

@@ -1,3 +1,4 @@
+import { setTimeout as wait } from 'node:timers/promises'
 import type { Inventory, InventorySectionName } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
 
@@ -24,3 +25,19 @@ export type CollectorContext = {
 export type InventoryCollector<S extends InventorySectionName> = (
   tools: CollectorContext,
 ) => Promise<NonNullable<Inventory[S]>>
+
+/**
+ * Returns the result of `run`, or null if it throws or takes longer than `ms`. The call isn't cancelled,
+ * because the process exits soon anyway.
+ */
+export const withTimeoutOrNull = async <T>(run: () => Promise<T>, ms = 30_000): Promise<T | null> => {
+  const stop = new AbortController()
+  const timeout = wait(ms, null, { signal: stop.signal, ref: false }).catch(() => null)
+  try {
+    return await Promise.race([run(), timeout])
+  } catch {
+    return null
+  } finally {
+    stop.abort()
+  }
+}

@@ -13,18 +13,17 @@ import * as z from 'zod'
 import type { NodeSettings } from '../core/k3s/settings/node-settings.ts'
 import { readAdoptableFiles } from '../host/read/adoptable-files.ts'
 import { fileSourceOf, readRunningK3sSettings } from '../host/read/k3s-settings.ts'
-import { nodeNameFromCertificate } from '../host/read/local-pods.ts'
+import { nodeNameFromCertificate } from '../host/read/kubelet-api.ts'
 import { parseNodeList } from '../core/parse/kubernetes/node-list.ts'
 import type { CollectorContext } from './collector.ts'
-import { existingPaths } from './existing-paths.ts'
-import { readText } from './read-text.ts'
-import { k3sPrograms } from '../host/read/k3s-programs.ts'
+import { existingPaths, readText } from './read-text.ts'
+import { k3sPrograms } from '../host/read/k3s-markers.ts'
 import { type K3sSettings, parseK3sCommand } from '../core/k3s/settings/flags.ts'
-import { unappliedK3sSettings } from '../core/k3s/settings/pending.ts'
 import {
   lostServiceSettings,
   readServiceAfterAdoption,
   serviceOverrides,
+  unappliedK3sSettings,
 } from '../core/k3s/settings/service-changes.ts'
 import {
   type FileSource,
@@ -33,7 +32,7 @@ import {
   readK3sService,
   readK3sStartFlags,
 } from '../core/k3s/settings/startup.ts'
-import { yamlTopKeys } from '../core/parse/yaml-keys.ts'
+import { yamlTopKeys } from '../core/k3s/settings/config-file.ts'
 import { ADMIN_IDENTITY, tryReadAsAdmin } from '../host/kube.ts'
 
 /** Lists k3s's config files in the order that it reads them. Some may not exist. */

@@ -1,4 +1,4 @@
-import { open } from 'node:fs/promises'
+import { access, open } from 'node:fs/promises'
 
 /**
  * Reads up to `limit` bytes of a file in /proc, /sys or a config folder. Returns null if it is missing or
@@ -26,3 +26,16 @@ export const readText = async (path: string, limit = 1_048_576): Promise<string 
 
 /** Reads a file with one number, such as a sysctl. Returns NaN if it is missing or unreadable. */
 export const readNumber = async (path: string): Promise<number> => Number((await readText(path, 64)) ?? 'NaN')
+
+/** Returns the given paths that exist, in the same order. */
+export const existingPaths = async (paths: readonly string[]): Promise<ReadonlySet<string>> => {
+  const found = await Promise.all(
+    paths.map((path) =>
+      access(path).then(
+        () => [path],
+        () => [],
+      ),
+    ),
+  )
+  return new Set(found.flat())
+}

@@ -3,7 +3,7 @@ import process from 'node:process'
 import { fetchKeyRotationRecords, listCoordinatorIdentities, openPinnedSocket } from '@drover/protocol/node'
 import { coordinatorUrlSchema, SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
 import { readAgentConfig } from '../config.ts'
-import { readHostProxies } from '../host/real/host-proxies.ts'
+import { readHostProxies } from '../host/real/pinned-tls.ts'
 import { readTakeoverFile, writeTakeoverFile } from '../resident/state/takeover-store.ts'
 import { AGENT_PATHS, type AgentPaths } from './paths.ts'
 

@@ -2,8 +2,7 @@ import process from 'node:process'
 import { HostIdSchema, wallClockOf } from '@drover/protocol'
 import { findDueJobs } from '../core/schedule/due.ts'
 import { createRealHost } from '../host/real/real-host.ts'
-import { readLastRunTimes } from '../schedule/last-run-file.ts'
-import { readSchedules } from '../schedule/schedule-file.ts'
+import { readLastRunTimes, readSchedules } from '../schedule/schedule-file.ts'
 
 /**
  * The `due HOST-ID` command: prints the scheduled jobs that are due now as one line of JSON. Exits with 1 if

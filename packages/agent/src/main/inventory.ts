@@ -3,7 +3,7 @@ import process from 'node:process'
 import { DROVER_LAYOUT, K3S_LAYOUT, type InventorySectionName } from '@drover/protocol'
 import { createRealHost } from '../host/real/real-host.ts'
 import { collectInventory, isSectionName } from '../inventory/collect.ts'
-import { findDataFolder } from '../host/read/configured-flags.ts'
+import { findDataFolder } from '../host/read/k3s-settings.ts'
 
 /**
  * Prints the named inventory sections (all by default) as one line of JSON. Exits with 2 for an unknown

@@ -6,8 +6,8 @@ import { parseJsonBytesAs, utf8 } from '@drover/protocol/node'
 import { YIELD_TO_K3S } from '../core/unit-properties.ts'
 import { runProgram } from '../host/real/exec.ts'
 import type { UnitsWriter } from '../host/units.ts'
-import type { InventoryOutput } from '../inventory/inventory-output.ts'
-import { childInvocation } from '../runner/child-process.ts'
+import type { InventoryOutput } from '../inventory/collect.ts'
+import { childInvocation } from '../runner/launcher.ts'
 
 const TIMEOUT_SECONDS = TIME_LIMITS_MS.program / 1000
 

@@ -10,8 +10,7 @@ import type { startInventoryReporter } from './reporting/inventory-reporter.ts'
 import type { UsageReader } from './reporting/usage-reader.ts'
 import type { PathProber } from './probing/path-prober.ts'
 import { probeTcpTargets } from './probing/tcp-probe.ts'
-import { readLogMask } from './logs/log-mask.ts'
-import { readLogs, searchLogs } from './logs/search-logs.ts'
+import { readLogMask, readLogs, searchLogs } from './logs/search-logs.ts'
 
 /** One handler per coordinator message type. A handler resolves once the message can be acknowledged. */
 export type MessageHandlers = { readonly [T in ToAgentName]: (body: ToAgentBody<T>) => Promise<void> }

@@ -7,11 +7,11 @@ import {
   type ToCoordinatorName,
 } from '@drover/protocol'
 import type { HelloFacts } from '@drover/protocol/wire'
-import { isFinalReport } from '../core/is-final-report.ts'
+import { isFinalReport } from '../core/step-machine.ts'
 import type { ReadFacts } from '../facts/read-facts.ts'
 import type { HealthMonitor, HealthMonitorOptions } from '../health/health-monitor.ts'
 import type { LogSources } from '../host/log-sources.ts'
-import type { InventoryOutput } from '../inventory/inventory-output.ts'
+import type { InventoryOutput } from '../inventory/collect.ts'
 import type { OrderService } from '../runner/executor.ts'
 import {
   connectToCoordinator,

@@ -1,19 +1,38 @@
 import {
+  DroverError,
   type ErrorCode,
   type HostId,
   NO_CLUSTER,
   type Order,
   OrderSchema,
+  type StepClass,
   STEPS,
-  type TypedOrder,
   toTypedOrder,
+  type TypedOrder,
 } from '@drover/protocol'
 import type { SignedOrderText } from '@drover/protocol/wire'
-import { verifySignedOrder, type VerifyKey } from '@drover/protocol/node'
-import type { HostWriter } from '../host/host.ts'
+import { type VerifyKey, verifySignedOrder } from '@drover/protocol/node'
+import { stepSettingsOf } from '@drover/protocol/options'
+import type { HostReader, HostWriter } from '../host/host.ts'
 import { readClaimFile } from '../host/read/k3s-markers.ts'
-import { staleOrderError, raiseFences, readFences } from './fences.ts'
-import { checkOrderPolicy } from './policy-gate.ts'
+import { raiseFences, readFences, staleOrderError } from './fences.ts'
+import type { JournalRecord } from '../core/journal-record.ts'
+import { orderFromJobRecord } from '../core/schedule/job-order.ts'
+import type { AttemptId } from './journal.ts'
+import type { PolicyDenial } from '../core/policy.ts'
+import { checkStepPolicy } from '../host/read/policy.ts'
+
+const stepClassOf = (order: TypedOrder): StepClass => {
+  const definition = STEPS[order.kind] as { readonly class: (params: unknown) => StepClass }
+  return definition.class(order.params)
+}
+
+/**
+ * Returns why the host's policy or VETO file denies the order's step or its options, or null if it is
+ * allowed.
+ */
+export const checkOrderPolicy = (host: HostReader, order: TypedOrder): Promise<PolicyDenial | null> =>
+  checkStepPolicy(host, { kind: order.kind, class: stepClassOf(order), settings: stepSettingsOf(order) })
 
 /**
  * The coordinator's signing key, or all keys that it has had, because a step sent before a key rotation
@@ -98,4 +117,30 @@ export const acceptOrder = async (order: Order, options: AcceptOrderOptions): Pr
   if (claim !== null) return refuse('order.claim', claim)
   await raiseFences(host, order)
   return { ok: true, order: typed }
+}
+
+/**
+ * Returns the typed order in a journal's first record: either an order from the coordinator, whose signature
+ * is verified again, or a job from this host's own schedule. Throws DroverError if it is neither.
+ */
+export const readJournaledOrder = (
+  id: AttemptId,
+  first: JournalRecord | undefined,
+  keys: CoordinatorSigningKeys,
+): TypedOrder => {
+  if (first?.type === 'FIRED') {
+    const fired = orderFromJobRecord(id.order, first, id.attempt)
+    if (fired === null)
+      throw new DroverError('order.kind', `a schedule can't run ${first.kind} with these parameters`)
+    return fired
+  }
+  if (first?.type !== 'RECEIVED')
+    throw new DroverError('step.journal', `the journal of ${id.order} doesn't start with an order`)
+  const order = verifyOrder(first, keys)
+  if (order === null)
+    throw new DroverError('order.signature', "the signature of the order in the journal isn't valid")
+  const typed = toTypedOrder(order)
+  if (typed === null)
+    throw new DroverError('order.kind', `this version doesn't know ${order.kind} with these parameters`)
+  return typed
 }

@@ -1,12 +1,12 @@
 import {
+  DROVER_LAYOUT,
   DroverError,
   type ErrorCode,
-  type ScheduledJob,
-  type Order,
-  type OrderReport,
-  DROVER_LAYOUT,
   isStepKind,
   NO_CLUSTER,
+  type Order,
+  type OrderReport,
+  type ScheduledJob,
   type StepDefinition,
   type StepQueue,
   STEPS,
@@ -17,16 +17,24 @@ import type { HostWriter } from '../host/host.ts'
 import { absolutePath, joinPath } from '../host/path.ts'
 import { acceptOrder, type AcceptOrderOptions, verifyOrder } from './accept-order.ts'
 import {
-  type Supervisor,
-  superviseAttempt,
-  type SupervisorOptions,
   reportAndBackOff,
+  superviseAttempt,
+  type Supervisor,
+  type SupervisorOptions,
 } from './supervise-attempt.ts'
-import { arrivalTimeOf, byArrival, isAttemptUnfinished, attemptKey } from './entry-helpers.ts'
+import {
+  arrivalTimeOf,
+  attemptKey,
+  byArrival,
+  finalReportOf,
+  isAttemptUnfinished,
+  type JournaledAttempt,
+  type JournalStore,
+  openJournalStore,
+} from './journal-store.ts'
 import { journalScheduledJob, readJobAttempts } from './scheduled-jobs.ts'
 import { advanceJournalHead } from './journal-head.ts'
 import { type AttemptId, parseJournalName } from './journal.ts'
-import { finalReportOf, type JournaledAttempt, openJournalStore, type JournalStore } from './journal-store.ts'
 import { type AttemptQueue, createAttemptQueue } from './queue.ts'
 
 const UNDO_DIR = absolutePath(`${DROVER_LAYOUT.state}/undo`)

@@ -3,7 +3,12 @@ import * as z from 'zod'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { parseJsonAs } from '../core/parse/json.ts'
-import { restartedCounterValue } from './counter-restart.ts'
+
+/**
+ * The value from which a lost counter restarts, higher than any earlier one. A decreasing counter would look
+ * like a host that was rolled back.
+ */
+export const restartedCounterValue = (): number => Math.floor(Date.now() / 1000)
 
 const HEAD_FILE = absolutePath('/var/lib/drover/journal-head.json')
 const HeadSchema = z.strictObject({ count: z.int().min(0), hash: z.string().nullable() })

@@ -3,7 +3,7 @@ import { STEP_TEST_HOST_ID, orderForCase } from '@drover/test/contracts/step/ste
 import { newOrderKeys, sealAndSign } from '@drover/test/kit/orders/sign-order.ts'
 import { describe, expect, it } from 'vitest'
 import type { ScheduledJobRecord } from '../core/schedule/job-order.ts'
-import { readJournaledOrder } from './journaled-order.ts'
+import { readJournaledOrder } from './accept-order.ts'
 
 const keys = newOrderKeys()
 const id = { order: orderForCase('k3s.config').id, attempt: 1 }

@@ -1,4 +1,4 @@
-import { attemptKey } from './entry-helpers.ts'
+import { attemptKey } from './journal-store.ts'
 import type { AttemptId } from './journal.ts'
 
 /** Callbacks that the queue runs for each attempt. */

@@ -9,8 +9,12 @@ import type { PolicyDenial } from '../core/policy.ts'
 import { stepModuleOf } from '../steps/index.ts'
 import type { StepModule } from '../steps/shared/step.ts'
 import { openJournal } from './journal.ts'
-import { recordSecretMasks } from './record-secret-masks.ts'
-import { type StepProgress, runStepPhases, type RunStepOptions } from './run-step-phases.ts'
+import {
+  recordSecretMasks,
+  type RunStepOptions,
+  runStepPhases,
+  type StepProgress,
+} from './run-step-phases.ts'
 
 const fresh = createPreparedHostFactory()
 const order = orderForCase('k3s.config')

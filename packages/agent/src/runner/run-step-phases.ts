@@ -2,22 +2,23 @@ import { setTimeout as wait } from 'node:timers/promises'
 import {
   DroverError,
   type Json,
+  redactSecrets,
   type StepKind,
   STEPS,
   type TypedOrder,
-  redactSecrets,
 } from '@drover/protocol'
+import { namedSecretValues, type SecretValues } from '@drover/protocol/secrets'
 import type { AgentSettings } from '../core/agent-settings.ts'
 import type { JournalRecord } from '../core/journal-record.ts'
 import type { PolicyDenial } from '../core/policy.ts'
 import {
   advanceStepState,
   type FinalRecord,
-  type StepFailure,
   nextStepPhase,
-  stepStateOf,
-  type StepState,
+  type StepFailure,
   type StepPhase,
+  type StepState,
+  stepStateOf,
 } from '../core/step-machine.ts'
 import { createSecretMask, type SecretMask } from '../core/secret-mask.ts'
 import type { HostWriter } from '../host/host.ts'
@@ -28,10 +29,24 @@ import {
   startProgressTimer,
   type TimerClock,
 } from '../host/progress-timer.ts'
-import { readSecretMask } from '../host/read/secret-mask.ts'
+import { parseMaskedValues, readSecretMask, SECRET_MASKS_FILE } from '../host/read/secret-mask.ts'
 import type { StepContext, StepModule } from '../steps/shared/step.ts'
 import type { Journal } from './journal.ts'
-import { recordSecretMasks } from './record-secret-masks.ts'
+
+/** Earlier values stay in k3s's log, so they are retained too, up to this many characters in all. */
+const MAX_MASKED_VALUES_LENGTH = 65_536
+
+/** Records the named secrets of a step before it writes them, so that reports and logs can mask them. */
+export const recordSecretMasks = async (host: HostWriter, secrets: SecretValues): Promise<void> => {
+  const values = Object.values(namedSecretValues(secrets))
+  if (values.length === 0) return
+  const earlier = parseMaskedValues(await host.files.text(SECRET_MASKS_FILE))
+  let length = 0
+  const lines = [...new Set([...values, ...earlier])]
+    .filter((value) => (length += value.length) <= MAX_MASKED_VALUES_LENGTH)
+    .map((value) => `${Buffer.from(value).toString('base64')}\n`)
+  await host.files.write(SECRET_MASKS_FILE, lines.join(''), 0o600)
+}
 
 export type StepProgress = {
   readonly phase: 'checking' | 'applying' | 'verifying' | 'undoing'

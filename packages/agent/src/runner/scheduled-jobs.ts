@@ -11,7 +11,7 @@ import { MAX_JOB_ATTEMPTS, type JobAttempts } from '../core/schedule/retry.ts'
 import type { HostWriter } from '../host/host.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
 import { readClaimFile } from '../host/read/k3s-markers.ts'
-import { checkOrderPolicy } from './policy-gate.ts'
+import { checkOrderPolicy } from './accept-order.ts'
 import type { AttemptId } from './journal.ts'
 import type { JournaledAttempt, JournalStore } from './journal-store.ts'
 

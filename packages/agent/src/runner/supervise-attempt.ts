@@ -1,17 +1,22 @@
 import {
   DroverError,
-  type OrderReport,
-  STEPS,
   maxDurationMs,
+  type OrderReport,
   pacedMs,
+  STEPS,
   TIME_LIMITS_MS,
 } from '@drover/protocol'
-import type { CoordinatorSigningKeys } from './accept-order.ts'
-import { isAttemptUnfinished, attemptKey } from './entry-helpers.ts'
-import type { JournalAppendHook, AttemptId } from './journal.ts'
+import { type CoordinatorSigningKeys, readJournaledOrder } from './accept-order.ts'
+import {
+  attemptKey,
+  finalReportOf,
+  isAttemptUnfinished,
+  type JournaledAttempt,
+  type JournalStore,
+  readProgress,
+} from './journal-store.ts'
+import type { AttemptId, JournalAppendHook } from './journal.ts'
 import type { Launcher } from './launcher.ts'
-import { finalReportOf, type JournaledAttempt, type JournalStore, readProgress } from './journal-store.ts'
-import { readJournaledOrder } from './journaled-order.ts'
 import { UNDO_TIMEOUT_MS } from './run-step-phases.ts'
 
 /** Dependencies for launching and monitoring the child processes that execute orders. */

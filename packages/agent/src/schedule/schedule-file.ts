@@ -1,6 +1,13 @@
-import { ClusterNameSchema, DROVER_LAYOUT, ScheduleSchema, TimeSchema } from '@drover/protocol'
+import {
+  ClusterNameSchema,
+  DROVER_LAYOUT,
+  ScheduleNameSchema,
+  ScheduleSchema,
+  type Time,
+  TimeSchema,
+} from '@drover/protocol'
 import * as z from 'zod'
-import type { HostReader } from '../host/host.ts'
+import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { parseJsonAs } from '../core/parse/json.ts'
 
@@ -23,3 +30,24 @@ export const readSchedules = async (host: HostReader): Promise<ScheduleFile | nu
   const text = await host.files.text(SCHEDULES_FILE)
   return text === null ? null : (parseJsonAs(FileSchema, text) ?? 'damaged')
 }
+
+/** The file that records when each schedule last ran. */
+export const LAST_RUN_FILE = absolutePath(DROVER_LAYOUT.fired)
+
+const LastRunSchema = z.record(ScheduleNameSchema, TimeSchema)
+
+/**
+ * Returns the scheduled time of each schedule's last job. An unreadable file counts as empty: the newest job
+ * is then due again, and the journal prevents it from running twice.
+ */
+export const readLastRunTimes = async (host: HostReader): Promise<Readonly<Record<string, Time>>> => {
+  try {
+    return LastRunSchema.parse(JSON.parse((await host.files.text(LAST_RUN_FILE)) ?? '{}'))
+  } catch {
+    return {}
+  }
+}
+
+/** Durably records the scheduled time of each schedule's last job. */
+export const writeLastRunTimes = (host: HostWriter, fired: Readonly<Record<string, Time>>): Promise<void> =>
+  host.files.write(LAST_RUN_FILE, `${JSON.stringify(fired)}\n`, 0o600)

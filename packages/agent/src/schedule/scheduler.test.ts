@@ -2,24 +2,23 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import {
   DROVER_LAYOUT,
-  type ScheduledJob,
-  type OrderReport,
   OrderIdSchema,
+  type OrderReport,
   type Schedule,
+  type ScheduledJob,
   wallClockOf,
 } from '@drover/protocol'
 import {
+  createFakeHostDir,
+  fakeHostAt,
   removeFakeHostDir,
   STEP_TEST_HOST_ID,
-  fakeHostAt,
-  createFakeHostDir,
 } from '@drover/test/contracts/step/step-case.ts'
-import { updateHostState, ensureSimUnit } from '@drover/test/kit/fake-host/host-state.ts'
+import { ensureSimUnit, updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { type DueJobs, findDueJobs } from '../core/schedule/due.ts'
 import type { JobAttempts } from '../core/schedule/retry.ts'
-import { readLastRunTimes, writeLastRunTimes } from './last-run-file.ts'
-import { readSchedules, renderSchedules } from './schedule-file.ts'
+import { readLastRunTimes, readSchedules, renderSchedules, writeLastRunTimes } from './schedule-file.ts'
 import { createScheduler, type Scheduler } from './scheduler.ts'
 
 const SIX: Schedule = {

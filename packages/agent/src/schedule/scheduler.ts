@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import type { DueJobs } from '../core/schedule/due.ts'
 import type { JobAttempts } from '../core/schedule/retry.ts'
-import { selectPruneJobs } from '../core/schedule/prune-snapshots.ts'
+import { selectCleanup, selectPruneJobs } from '../core/snapshots/select-cleanup.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { readClaim, readClaimFile } from '../host/read/k3s-markers.ts'
 import {
@@ -18,12 +18,16 @@ import {
   readSnapshots,
   snapshotDamageMarker,
 } from '../host/read/snapshots.ts'
-import { readLastRunTimes, writeLastRunTimes } from './last-run-file.ts'
+import {
+  readLastRunTimes,
+  readSchedules,
+  type ScheduleFile,
+  SCHEDULES_FILE,
+  writeLastRunTimes,
+} from './schedule-file.ts'
 import { createJobRetries, type JobRetries } from './retries.ts'
-import { readSchedules, type ScheduleFile, SCHEDULES_FILE } from './schedule-file.ts'
 import { AUTO_SNAPSHOT_RETENTION } from '../core/schedule/job-order.ts'
-import { selectCleanup } from '../core/snapshots/select-cleanup.ts'
-import { readRollbackCopies } from '../host/read/rollback-copies.ts'
+import { readRollbackCopies } from '../host/read/datastore.ts'
 
 const MINUTE_MS = 60_000
 

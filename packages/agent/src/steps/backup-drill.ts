@@ -8,7 +8,7 @@ import {
   drillMemoryBytes,
   drillUnitProperties,
 } from '../core/drill/drill-unit.ts'
-import { parseEtcdCount } from '../core/parse/etcd/count.ts'
+import { parseEtcdCount } from '../core/parse/etcd/gateway.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { poll, skipRepeatedMessages } from '../host/poll.ts'
@@ -18,7 +18,7 @@ import { isUnitStopped } from '../host/units.ts'
 import { prepareDrillFiles } from './drill/drill-files.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { DATA_LINK, KUBELET_LINK } from '../host/read/k3s-folders.ts'
-import { meminfoBytes } from '../core/parse/linux/proc-sockets.ts'
+import { meminfoBytes } from '../core/parse/linux/proc-route.ts'
 
 type Context = StepContext<'backup.drill'>
 

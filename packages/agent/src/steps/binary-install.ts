@@ -1,24 +1,24 @@
 import { DroverError, k3sBinaryAssetName } from '@drover/protocol'
 import { type K3sInstallRecord, renderStateFile } from '../core/k3s/install/markers.ts'
-import { parseK3sVersionOutput } from '../core/k3s/install/version.ts'
+import { parseK3sVersionOutput } from '../core/k3s/install/programs.ts'
 import { describeSpaceShortage, MIB } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import {
   HOST_PATHS,
+  k3sPrograms,
   latestBinaryPath,
   readK3sInstallRecord,
   recordedBinaryHash,
 } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
-import { fetchReleaseFile } from './download/fetch-release-file.ts'
+import { fetchReleaseFile } from './download/download-verified.ts'
 import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { K3S_CURRENT_LINK, K3S_UNPACK_DIR, preUnpackK3s, removePreUnpackedK3s } from './k3s/pre-unpack.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { isDroversInstallation } from '../host/read/changed-files.ts'
 import { isExecutableFile } from '../host/read/k3s-binary.ts'
-import { reconcileStartedBinary } from './drift/start-record.ts'
+import { reconcileStartedBinary } from './k3s/start-k3s.ts'
 import { labelK3sBinary, labelNewDataFolder } from './k3s/selinux-labels.ts'
-import { k3sPrograms } from '../host/read/k3s-programs.ts'
 import { findForeignUnitsAndScripts, hasUnrecordedBinary } from './preconditions/foreign-files.ts'
 
 type Context = StepContext<'binary.install'>

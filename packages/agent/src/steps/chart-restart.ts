@@ -4,7 +4,7 @@ import { createClusterApi } from '../host/read/addons/cluster-api.ts'
 import { helmJobPath, readHelmJob } from '../host/read/addons/helm-job.ts'
 import { helmChartNameOf } from '../host/read/addons/removal.ts'
 import { checkClusterClaim } from './preconditions/claim.ts'
-import { forgetFailedRevisions } from './charts/failed-revisions.ts'
+import { forgetFailedRevisions } from './charts/working-copy.ts'
 import { changeObject } from './kubeconfig/admin-api.ts'
 import type { StepModule } from './shared/step.ts'
 

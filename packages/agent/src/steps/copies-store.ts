@@ -1,10 +1,15 @@
 import { DroverError, MAX_HOST_COPIES, type StepParams, textDigest } from '@drover/protocol'
-import { describeCopySpaceShortage } from '../core/copy-budget.ts'
+import { describeCopySpaceShortage } from '../core/disk-space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { joinPath, parentFolderOf } from '../host/path.ts'
 import { COPY_PATHS } from '../host/read/backup-copies.ts'
-import { fetchFile } from './copies/fetch-file.ts'
-import { archiveFileOf, listCopies, manifestFileOf, readCopySpace } from './copies/stored-copies.ts'
+import {
+  archiveFileOf,
+  fetchFile,
+  listCopies,
+  manifestFileOf,
+  readCopySpace,
+} from './copies/stored-copies.ts'
 import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'copies.store'>

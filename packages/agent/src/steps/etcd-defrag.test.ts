@@ -7,8 +7,8 @@ import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { setSimEtcdSpace } from '@drover/test/kit/fake-host/sim-etcd-space.ts'
 import { expect, it } from 'vitest'
 import type { HostWriter } from '../host/host.ts'
-import { ETCD_DATABASE, readFullEtcd } from '../host/read/etcd-quota.ts'
-import { checkEtcdSpaceForRestart } from './preconditions/etcd-space.ts'
+import { ETCD_DATABASE, readFullEtcd } from '../host/read/datastore.ts'
+import { checkEtcdSpaceForRestart } from './preconditions/etcd-quorum.ts'
 
 const fresh = createPreparedHostFactory()
 

@@ -1,6 +1,5 @@
 import { DroverError } from '@drover/protocol'
-import { type EtcdMemberLookup, findEtcdMember } from '../core/k3s/etcd/find-member.ts'
-import { notVotingReason } from '../core/k3s/etcd/not-voting-reason.ts'
+import { type EtcdMemberLookup, findEtcdMember, notVotingReason } from '../core/k3s/etcd/find-member.ts'
 import { etcdErrorMessage } from '../core/parse/etcd/gateway.ts'
 import { readEtcdMemberFact } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'

@@ -1,9 +1,11 @@
 import { DroverError } from '@drover/protocol'
-import { type EtcdMemberLookup, findEtcdMember } from '../core/k3s/etcd/find-member.ts'
-import { checkMemberRemoval } from '../core/k3s/etcd/check-member-removal.ts'
-import { notVotingReason } from '../core/k3s/etcd/not-voting-reason.ts'
-import { etcdErrorMessage } from '../core/parse/etcd/gateway.ts'
-import type { EtcdListMember } from '../core/parse/etcd/members.ts'
+import {
+  checkMemberRemoval,
+  type EtcdMemberLookup,
+  findEtcdMember,
+  notVotingReason,
+} from '../core/k3s/etcd/find-member.ts'
+import { etcdErrorMessage, type EtcdListMember } from '../core/parse/etcd/gateway.ts'
 import { readEtcdMemberFact } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll, skipRepeatedMessages } from '../host/poll.ts'

@@ -6,7 +6,7 @@ import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
 import { DATA_LINK, KUBELET_LINK, readLinkedFolders } from '../host/read/k3s-folders.ts'
 import { HOST_PATHS } from '../host/read/k3s-markers.ts'
 import { findFolderObstacle, isStandardPathTaken, resolvePath } from './folders/check-folders.ts'
-import { unlinkFolders } from './folders/unlink-folders.ts'
+import { unlinkFolders } from './files/remove-files.ts'
 import { absentFolders, restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 

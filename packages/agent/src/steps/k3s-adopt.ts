@@ -12,10 +12,10 @@ import { renderStateFile } from '../core/k3s/install/markers.ts'
 import { toShortToken } from '../core/k3s/install/token.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
-import { readRollbackCopies } from '../host/read/rollback-copies.ts'
-import { K3S_SERVER_FOLDER, readDatastoresOnDisk } from '../host/read/datastore.ts'
+import { K3S_SERVER_FOLDER, readDatastoresOnDisk, readRollbackCopies } from '../host/read/datastore.ts'
 import {
   HOST_PATHS,
+  k3sPrograms,
   k3sSettingsDigest,
   readClaimFile,
   readK3sInstallRecord,
@@ -26,14 +26,14 @@ import { isK3sUp } from '../host/read/is-k3s-up.ts'
 import {
   backUpOriginalConfig,
   clearOriginalConfig,
+  filesForSpecFiles,
   listOriginalConfigFiles,
   originalBackupPath,
+  readReportedSecrets,
 } from './k3s/adoption-files.ts'
-import { filesForSpecFiles, readReportedSecrets } from './k3s/adopted-files.ts'
 import { saveFiles, undoUnitFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { withFileHashes } from '../host/read/changed-files.ts'
-import { k3sPrograms } from '../host/read/k3s-programs.ts'
 import { readServiceAfterAdoption, serviceOverrides } from '../core/k3s/settings/service-changes.ts'
 import { fileSourceOf, readRunningK3sSettings } from '../host/read/k3s-settings.ts'
 import { sealForCoordinator } from './shared/seal-result.ts'

@@ -1,37 +1,34 @@
 import { DroverError, K3S_LAYOUT, k3sUnitFileOf, k3sUnitOf, type Role } from '@drover/protocol'
-import { type DesiredFile, desiredK3sFiles } from '../core/k3s/install/config-files.ts'
+import { type DesiredFile, desiredK3sFiles, renderProxyEnv } from '../core/k3s/install/config-files.ts'
 import { renderStateFile } from '../core/k3s/install/markers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import {
   HOST_PATHS,
+  k3sPrograms,
   k3sSettingsDigests,
   readClaimFile,
   readK3sStartRecord,
 } from '../host/read/k3s-markers.ts'
 import { readPinnedCaHash } from '../host/read/tokens.ts'
 import { absolutePath } from '../host/path.ts'
-import { renderProxyEnv } from '../core/k3s/install/proxy-env.ts'
-import { hasK3sRun } from './preconditions/first-server.ts'
-import { earlierTokenFingerprints } from './rotation/earlier-tokens.ts'
+import { checkUnplannedEtcdMigration, hasK3sRun } from './preconditions/first-server.ts'
+import { earlierTokenFingerprints, removeTokenList } from './k3s/token-list.ts'
 import { saveFiles, undoUnitFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { checkTokenOverwrite } from './preconditions/token-guard.ts'
-import { removeTokenList } from './k3s/token-list.ts'
 import { saveWorkingSettings } from './k3s/working-settings.ts'
-import { checkUnplannedEtcdMigration } from './preconditions/etcd-migration.ts'
 import {
   isDroversInstallation,
   readChangedFiles,
   readFileHashes,
   withFileHashes,
 } from '../host/read/changed-files.ts'
-import { markSettingsUnknown } from './drift/start-record.ts'
+import { markSettingsUnknown } from './k3s/start-k3s.ts'
 import { FILE_RECORD_PATH } from '../host/read/spec-files.ts'
 import { checkFileDestinations } from './files/check-destinations.ts'
 import { outdatedSpecFiles, prepareSpecFiles, specFilePaths, syncSpecFiles } from './files/sync-files.ts'
 import { kubeletConfigCopyOf } from './files/working-files.ts'
-import { k3sPrograms } from '../host/read/k3s-programs.ts'
 import { findForeignUnitsAndScripts, hasUnrecordedBinary } from './preconditions/foreign-files.ts'
 
 type Context = StepContext<'k3s.config'>

@@ -1,6 +1,5 @@
 import { DroverError, K3S_LAYOUT, renderK3sConfig } from '@drover/protocol'
-import { renderFileHashes } from '../core/k3s/install/file-hashes.ts'
-import { renderStateFile } from '../core/k3s/install/markers.ts'
+import { renderFileHashes, renderStateFile } from '../core/k3s/install/markers.ts'
 import { haveSameSettings, withoutConfigKeys } from '../core/k3s/settings/kept-settings.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { FILE_HASHES_PATH, hashOfK3sFile, readFileHashes } from '../host/read/changed-files.ts'

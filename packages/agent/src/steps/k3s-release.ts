@@ -1,16 +1,18 @@
 import { DROVER_LAYOUT, DroverError, K3S_LAYOUT, k3sUnitOf, type Role } from '@drover/protocol'
 import { SECRET_OPTIONS_PATH } from '@drover/protocol/files'
-import type { DesiredFile } from '../core/k3s/install/config-files.ts'
-import { renderUnmanagedConfig, unmanagedK3sServiceFiles } from '../core/k3s/install/released-files.ts'
+import {
+  type DesiredFile,
+  renderUnmanagedConfig,
+  unmanagedK3sServiceFiles,
+} from '../core/k3s/install/config-files.ts'
 import { K3S_MARKER_FILES } from '../core/k3s/install/leftovers.ts'
 import { DROVER_FILE_HEADER } from '../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
-import { envFileOf, HOST_PATHS, readClaimFile } from '../host/read/k3s-markers.ts'
+import { envFileOf, HOST_PATHS, k3sPrograms, readClaimFile } from '../host/read/k3s-markers.ts'
 import { saveFiles, undoUnitFiles } from './shared/rollback-copies.ts'
 import { removePreUnpackedK3s } from './k3s/pre-unpack.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
-import { k3sPrograms } from '../host/read/k3s-programs.ts'
 
 type Context = StepContext<'k3s.release'>
 

@@ -4,13 +4,19 @@ import type { HostReader, HostWriter } from '../host/host.ts'
 import { HOST_PATHS, readK3sInstallRecord, unitFileOf } from '../host/read/k3s-markers.ts'
 import type { AbsolutePath } from '../host/path.ts'
 import { isUnitStopped } from '../host/units.ts'
-import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
-import { rollbackCopyPath } from '../host/read/rollback-copies.ts'
+import { DATASTORE_PATHS, K3S_SERVER_FOLDER, rollbackCopyPath } from '../host/read/datastore.ts'
 import { currentTokenFingerprint, readSnapshot, snapshotFile } from '../host/read/snapshots.ts'
 import { matchClaim, matchClaimOrEarlier } from './preconditions/claim.ts'
 import { restoreRollbackCopy } from './restore/bootstrap-files.ts'
 import { hasClusterResetUnit, removeClusterResetUnit, restoreEtcdSnapshot } from './restore/restore-etcd.ts'
-import { bytesToRestore } from './restore/restore-space.ts'
+import {
+  applyServerUndoState,
+  bytesToRestore,
+  readServerUndoState,
+  ServerUndoStateSchema,
+  stopAndDisableServer,
+  writeClaim,
+} from './restore/server-state.ts'
 import { isRestoredDbUntouched, restoreSqliteSnapshot, restoreStagingDir } from './restore/restore-sqlite.ts'
 import {
   blocked,
@@ -19,13 +25,6 @@ import {
   type StepContext,
   type StepModule,
 } from './shared/step.ts'
-import {
-  applyServerUndoState,
-  readServerUndoState,
-  ServerUndoStateSchema,
-  stopAndDisableServer,
-  writeClaim,
-} from './restore/server-state.ts'
 
 type Context = StepContext<'k3s.restore'>
 

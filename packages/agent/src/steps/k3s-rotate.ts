@@ -1,5 +1,5 @@
 import { DroverError, k3sUnitOf } from '@drover/protocol'
-import { renderCredentialsMarker } from '../core/k3s/install/markers.ts'
+import { renderCredentialsMarker, renderFileHashes } from '../core/k3s/install/markers.ts'
 import { tokenCaHash, toSecureToken } from '../core/k3s/install/token.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { type AbsolutePath, joinPath } from '../host/path.ts'
@@ -10,18 +10,17 @@ import {
   runEncryptionStage,
   type StageContext,
 } from './rotation/encryption-keys.ts'
-import { earlierTokenFingerprints } from './rotation/earlier-tokens.ts'
-import { startK3sIfNeeded } from './k3s/start-k3s.ts'
-import { removeStagedCas, rotateCa } from './rotation/rotate-ca.ts'
 import {
   describeSupervisorResponse,
+  earlierTokenFingerprints,
   isCredFilesRejectedError,
   readServerToken,
   removeRejectedCredFiles,
   saveServerToken,
 } from './k3s/token-list.ts'
+import { startK3sIfNeeded } from './k3s/start-k3s.ts'
+import { removeStagedCas, rotateCa } from './rotation/rotate-ca.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
-import { renderFileHashes } from '../core/k3s/install/file-hashes.ts'
 import { FILE_HASHES_PATH, hashOfK3sFile, readFileHashes } from '../host/read/changed-files.ts'
 import { K3S_SERVER_FOLDER } from '../host/read/datastore.ts'
 import { checkExpectedClaim } from './preconditions/claim.ts'

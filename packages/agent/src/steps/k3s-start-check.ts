@@ -6,23 +6,20 @@ import type { HostReader } from '../host/host.ts'
 import { isK3sUp } from '../host/read/is-k3s-up.ts'
 import {
   hasServerToJoin,
+  k3sPrograms,
   readDropInKeys,
   readInstalledK3sState,
   readK3sStartRecord,
   unitFileOf,
 } from '../host/read/k3s-markers.ts'
-import { readOpenPorts } from '../host/read/open-ports.ts'
-import { findPortOwner } from '../host/read/port-owner.ts'
+import { findPortOwner, readOpenPorts } from '../host/read/routes.ts'
 import { isUnitRunning, type UnitState } from '../host/units.ts'
 import { isTokenListUnsaved } from './k3s/token-list.ts'
 import { matchClaim } from './preconditions/claim.ts'
-import { checkUnplannedEtcdMigration } from './preconditions/etcd-migration.ts'
-import { checkQuorumForRestart } from './preconditions/etcd-quorum.ts'
-import { checkEtcdSpaceForRestart } from './preconditions/etcd-space.ts'
-import { checkFirstServerStart } from './preconditions/first-server.ts'
+import { checkFirstServerStart, checkUnplannedEtcdMigration } from './preconditions/first-server.ts'
+import { checkEtcdSpaceForRestart, checkQuorumForRestart } from './preconditions/etcd-quorum.ts'
 import { needsCertificateRenewal } from './rotation/renew-certificates.ts'
 import { blocked, type BlockedCheck, type StepCheckResult, type StepContext } from './shared/step.ts'
-import { k3sPrograms } from '../host/read/k3s-programs.ts'
 
 type Context = StepContext<'k3s.start'>
 

@@ -8,7 +8,7 @@ import { DATASTORE_PATHS } from '../host/read/datastore.ts'
 import { hasServerToJoin, HOST_PATHS } from '../host/read/k3s-markers.ts'
 import { readPinnedCaHash } from '../host/read/tokens.ts'
 import { isUnitRunning } from '../host/units.ts'
-import { pinTokens } from './k3s/pin-tokens.ts'
+import { pinTokens } from './k3s/token-list.ts'
 import { rollBackChange } from './k3s/roll-back.ts'
 import type { StepContext } from './shared/step.ts'
 

@@ -15,11 +15,15 @@ import {
   wasFirstStartReset,
   wasFirstStartResetInterrupted,
 } from './k3s/first-start-recovery.ts'
-import { pinTokens } from './k3s/pin-tokens.ts'
+import {
+  isCredFilesRejectedError,
+  pinTokens,
+  removeRejectedCredFiles,
+  saveTokenList,
+} from './k3s/token-list.ts'
 import { needsCertificateRenewal, renewCertificates } from './rotation/renew-certificates.ts'
 import { type K3sStartOptions, logCursorOfOrder, startK3sIfNeeded } from './k3s/start-k3s.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
-import { isCredFilesRejectedError, removeRejectedCredFiles, saveTokenList } from './k3s/token-list.ts'
 
 type Context = StepContext<'k3s.start'>
 

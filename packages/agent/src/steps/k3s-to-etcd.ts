@@ -18,12 +18,19 @@ import {
   readK3sStartRecord,
   unitFileOf,
 } from '../host/read/k3s-markers.ts'
-import { readOpenPorts } from '../host/read/open-ports.ts'
+import { readOpenPorts } from '../host/read/routes.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
 import { isUnitRunning, isUnitStopped } from '../host/units.ts'
 import { poll } from '../host/poll.ts'
 import { matchClaim } from './preconditions/claim.ts'
-import { waitForEtcdMigration } from './k3s/wait-for-etcd-migration.ts'
+import {
+  disableAutoStart,
+  isAutoStartDisabled,
+  type MigrationCounts,
+  restoreAutoStart,
+  verifyMigratedObjects,
+  waitForEtcdMigration,
+} from './k3s/wait-for-etcd-migration.ts'
 import {
   beginMigrationBackup,
   finishMigrationBackup,
@@ -33,9 +40,7 @@ import {
   removeMigrationBackup,
   restoreMigrationBackup,
 } from './k3s/migration-backup.ts'
-import { type MigrationCounts, verifyMigratedObjects } from './k3s/verify-etcd-migration.ts'
-import { k3sNotReadyReason } from './k3s/readiness.ts'
-import { disableAutoStart, isAutoStartDisabled, restoreAutoStart } from './k3s/auto-restart.ts'
+import { k3sNotReadyReason } from './k3s/wait-until-stable.ts'
 import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { startK3sIfNeeded } from './k3s/start-k3s.ts'
 import {

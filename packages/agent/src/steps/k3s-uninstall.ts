@@ -1,7 +1,11 @@
 import { DROVER_LAYOUT, DroverError, K3S_LAYOUT } from '@drover/protocol'
 import {
+  CALICO_FOLDER,
+  CALICO_ROUTE_FLUSHES,
+  CILIUM_BPF_LINKS,
   FOLDERS_KEPT_FOR_REJOIN,
   FOLDERS_REMOVED_IF_EMPTY,
+  isCniLink,
   isK3sLink,
   K3S_FILES,
   K3S_FOLDERS,
@@ -11,7 +15,7 @@ import {
 } from '../core/k3s/install/leftovers.ts'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readClaimFile, readK3sInstallRecord } from '../host/read/k3s-markers.ts'
+import { k3sPrograms, onHost, readClaimFile, readK3sInstallRecord } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
 import { readKubeVipAddress } from '../host/read/vip.ts'
 import { readSnapshot, snapshotNames } from '../host/read/snapshots.ts'
@@ -23,10 +27,10 @@ import {
   listNetworkLinks,
   MANAGED_UNITS,
 } from './k3s/k3s-leftovers.ts'
-import { removeSpecFiles } from './files/remove-files.ts'
+import { removeLinkedFolders, removeSpecFiles } from './files/remove-files.ts'
 import { removeCniPacketRules, removeK3sPacketRules } from './network/packet-rules.ts'
 import { removePodRoutes } from './network/pod-routes.ts'
-import { removeSnapshot } from './snapshots/remove-snapshot.ts'
+import { removeSnapshot } from './snapshots/snapshotter.ts'
 import { restoreSysctls } from './shared/restore-sysctls.ts'
 import {
   blocked,
@@ -35,14 +39,6 @@ import {
   type StepContext,
   type StepModule,
 } from './shared/step.ts'
-import { removeLinkedFolders } from './folders/unlink-folders.ts'
-import { k3sPrograms, onHost } from '../host/read/k3s-programs.ts'
-import {
-  CALICO_FOLDER,
-  CALICO_ROUTE_FLUSHES,
-  CILIUM_BPF_LINKS,
-  isCniLink,
-} from '../core/k3s/install/cni-leftovers.ts'
 import { findForeignUnitsAndScripts, hasUnrecordedBinary } from './preconditions/foreign-files.ts'
 
 /**

@@ -1,12 +1,7 @@
 import { DroverError, type StepParams } from '@drover/protocol'
 import { readKubeconfigId } from '@drover/protocol/kubeconfig'
 import * as z from 'zod'
-import {
-  hasFields,
-  rbacObjectsOf,
-  signingRequestOf,
-  type WantedObject,
-} from '../core/k3s/kubeconfig-objects.ts'
+import { hasFields, rbacObjectsOf, signingRequestOf, type WantedObject } from '../core/k3s/kubeconfig.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
 import { readAdminKubeconfig } from './kubeconfig-read.ts'

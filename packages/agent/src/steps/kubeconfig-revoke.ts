@@ -1,6 +1,6 @@
 import { DroverError, type StepParams } from '@drover/protocol'
 import * as z from 'zod'
-import { BINDINGS_PATH, EXPIRES_ANNOTATION, KUBECONFIG_LABEL } from '../core/k3s/kubeconfig-objects.ts'
+import { BINDINGS_PATH, EXPIRES_ANNOTATION, KUBECONFIG_LABEL } from '../core/k3s/kubeconfig.ts'
 import type { HostReader } from '../host/host.ts'
 import { changeObject, readObject } from './kubeconfig/admin-api.ts'
 import type { StepModule } from './shared/step.ts'

@@ -1,23 +1,22 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
-import { parseDrainOutput } from '../core/k3s/nodes/drain-output.ts'
 import {
-  DRAIN_QUERIES,
-  parseExhaustedBudgets,
-  parseEvictedPods,
-  describeForcedDrain,
   describeBlockedPods,
+  describeForcedDrain,
+  DRAIN_QUERIES,
+  parseDrainOutput,
+  parseEvictedPods,
+  parseExhaustedBudgets,
 } from '../core/k3s/nodes/drain-blockers.ts'
 import type { HostWriter } from '../host/host.ts'
 import type { RunResult } from '../host/tools.ts'
 import { poll } from '../host/poll.ts'
-import { checkNodeStepTarget } from './nodes/check-node.ts'
+import { addDrainLabel, checkNodeStepTarget, uncordonAndUnlabel } from './nodes/check-node.ts'
 import {
   endLonghornEviction,
   evictLonghornReplicas,
   readLastReplicaVolumes,
 } from './nodes/longhorn-eviction.ts'
-import { addDrainLabel, uncordonAndUnlabel } from './nodes/drain-label.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.drain'>

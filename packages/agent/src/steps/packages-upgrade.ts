@@ -16,7 +16,7 @@ import {
   REBOOT_MARKER,
   REBOOT_MARKER_PACKAGES,
 } from '../host/read/packages.ts'
-import { runUnconfined } from '../host/run-unconfined.ts'
+import { runUnconfined } from '../host/run-as-unit.ts'
 import { INSTALL_UPDATES } from './packages/install-updates.ts'
 import { blocked, type StepContext, type StepModule } from './shared/step.ts'
 

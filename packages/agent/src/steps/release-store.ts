@@ -1,5 +1,5 @@
 import { DroverError, type ReleaseFile, renderReleaseChecksums, textDigest } from '@drover/protocol'
-import { describeCopySpaceShortage } from '../core/copy-budget.ts'
+import { describeCopySpaceShortage } from '../core/disk-space.ts'
 import { RECOVERY_COMMAND, RECOVERY_COMMAND_MARK } from '../core/recovery-command.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { joinPath } from '../host/path.ts'
@@ -9,9 +9,14 @@ import {
   readStoredReleaseId,
   recoveryCommandPath,
 } from '../host/read/backup-copies.ts'
-import { fetchFile } from './copies/fetch-file.ts'
-import { bytesBelow, listCopies, readCopySpace } from './copies/stored-copies.ts'
-import { isStoredReleaseIntact, RELEASE_CHECKSUMS_FILE } from './copies/stored-release.ts'
+import {
+  bytesBelow,
+  fetchFile,
+  isStoredReleaseIntact,
+  listCopies,
+  readCopySpace,
+  RELEASE_CHECKSUMS_FILE,
+} from './copies/stored-copies.ts'
 import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'release.store'>

@@ -1,8 +1,12 @@
 import { DroverError, FALLBACK_ROUTE } from '@drover/protocol'
 import * as z from 'zod'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
-import { defaultRouteState, findConflictingRoute, isDummyDefaultRoute } from '../core/route/state.ts'
-import { renderRouteUnit } from '../core/route/unit.ts'
+import {
+  defaultRouteState,
+  findConflictingRoute,
+  isDummyDefaultRoute,
+  renderRouteUnit,
+} from '../core/route/state.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { readRoutes, ROUTE_UNIT_FILE } from '../host/read/routes.ts'
 import { poll } from '../host/poll.ts'

@@ -4,7 +4,7 @@ import { executeStepOnFakeHost, captureHostState } from '@drover/test/contracts/
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { describe, expect, it } from 'vitest'
-import { readSchedule } from '../facts/readers/schedule.ts'
+import { readSchedule } from '../facts/readers/agent.ts'
 import { readSchedules } from '../schedule/schedule-file.ts'
 
 const fresh = createPreparedHostFactory()

@@ -1,7 +1,7 @@
 import { canonicalJson, DroverError, type Json } from '@drover/protocol'
 import { type BackupEncryptor, createBackupEncryptor, fromBase64Url } from '@drover/protocol/node'
 import { MIB } from '../core/disk-space.ts'
-import { throttleProgress } from './shared/throttle-progress.ts'
+import { throttleProgress } from './download/download-verified.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import type { UploadTarget } from '../host/net.ts'
 import { readSnapshot, snapshotFile, snapshotMetaFile } from '../host/read/snapshots.ts'

@@ -13,7 +13,7 @@ import {
   snapshotFolder,
   snapshotMetaFile,
 } from '../host/read/snapshots.ts'
-import { bytesToRestore } from './restore/restore-space.ts'
+import { bytesToRestore } from './restore/server-state.ts'
 import {
   blocked,
   type BlockedCheck,
@@ -22,7 +22,7 @@ import {
   type StepModule,
 } from './shared/step.ts'
 import { backupPathOf, downloadWithTicket } from './snapshots/backup-request.ts'
-import { removeSnapshot } from './snapshots/remove-snapshot.ts'
+import { removeSnapshot } from './snapshots/snapshotter.ts'
 
 type Context = StepContext<'snapshot.fetch'>
 

@@ -22,10 +22,14 @@ import {
   type StepContext,
   type StepModule,
 } from './shared/step.ts'
-import { etcdSnapshotter } from './snapshots/etcd-snapshotter.ts'
-import { type SnapshotDetails, type Snapshotter, sqliteSnapshotter } from './snapshots/snapshotter.ts'
+import {
+  etcdSnapshotter,
+  removeSnapshot,
+  type SnapshotDetails,
+  type Snapshotter,
+  sqliteSnapshotter,
+} from './snapshots/snapshotter.ts'
 import { checkExpectedClaim } from './preconditions/claim.ts'
-import { removeSnapshot } from './snapshots/remove-snapshot.ts'
 
 type Context = StepContext<'snapshot.take'>
 

@@ -11,7 +11,7 @@ import { renderSysctlFile } from '../core/sysctl/sysctl-file.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { readCurrentSysctls, readSysctls } from '../host/read/sysctls.ts'
-import { setSysctls } from './shared/set-sysctls.ts'
+import { setSysctls } from './shared/restore-sysctls.ts'
 import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 

@@ -1,15 +1,15 @@
 import { expect } from 'vitest'
-import { parseDrainOutput } from '../../../../packages/agent/src/core/k3s/nodes/drain-output.ts'
 import {
-  DRAIN_QUERIES,
-  parseExhaustedBudgets,
-  parseEvictedPods,
-  describeForcedDrain,
   describeBlockedPods,
+  describeForcedDrain,
+  DRAIN_QUERIES,
+  parseDrainOutput,
+  parseEvictedPods,
+  parseExhaustedBudgets,
 } from '../../../../packages/agent/src/core/k3s/nodes/drain-blockers.ts'
 import { podWithDisruptionBudget } from '../../../kit/builders/pod-with-budget.ts'
 import type { Host } from '../../../lab/host.ts'
-import type { K3sCheckGroup, K3sCheck, K3sTestHosts } from '../site.ts'
+import type { K3sCheck, K3sCheckGroup, K3sTestHosts } from '../site.ts'
 import { pollUntil } from '../poll.ts'
 
 const kubectl = (server: Host, args: readonly string[], stdin?: string): ReturnType<Host['exec']> =>

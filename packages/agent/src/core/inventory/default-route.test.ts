@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { parseIpAddr, type IpLink } from '../parse/linux/ip-addr.ts'
-import { parseIpRoute, type IpRoute } from '../parse/linux/ip-route.ts'
-import { chooseDefaultRoute } from './default-route.ts'
+import { type IpLink, type IpRoute, parseIpAddr, parseIpRoute } from '../parse/linux/ip-addr.ts'
+import { chooseDefaultRoute } from './network-section.ts'
 
 const fixture = (name: string): string =>
   readFileSync(new URL(`../../../../../test/fixtures/hosts/${name}`, import.meta.url), 'utf8')

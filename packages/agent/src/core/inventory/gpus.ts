@@ -1,5 +1,5 @@
 /** PCI IDs of vendors whose GPUs support compute. Server console and virtual machine display adapters don't. */
-const VENDORS: Readonly<Record<string, 'nvidia' | 'amd' | 'intel'>> = {
+const GPU_VENDORS: Readonly<Record<string, 'nvidia' | 'amd' | 'intel'>> = {
   '0x10de': 'nvidia',
   '0x1002': 'amd',
   '0x8086': 'intel',
@@ -17,7 +17,7 @@ export const gpuVendors = (
   compatible: string,
 ): ('nvidia' | 'amd' | 'intel')[] => {
   const found = new Set(
-    devices.flatMap((device) => (device.class.startsWith('0x03') ? (VENDORS[device.vendor] ?? []) : [])),
+    devices.flatMap((device) => (device.class.startsWith('0x03') ? (GPU_VENDORS[device.vendor] ?? []) : [])),
   )
   if (compatible.includes('nvidia,tegra')) found.add('nvidia')
   return (['nvidia', 'amd', 'intel'] as const).filter((vendor) => found.has(vendor))
@@ -34,3 +34,10 @@ export const parsePageSizeKb = (vector: Uint8Array): number | null => {
   return null
 }
 const AT_PAGESZ = 6n
+
+/** Returns the nearest-rank percentile, rounded up, or null if there are no samples. */
+export const percentile = (samples: readonly number[], fraction: number): number | null => {
+  const rank = Math.max(1, Math.ceil(samples.length * fraction))
+  const value = samples.toSorted((a, b) => a - b)[rank - 1]
+  return value === undefined ? null : Math.ceil(value)
+}

@@ -73,3 +73,27 @@ const isListed = (text: string | null, name: string): boolean => {
   const pattern = name.replaceAll('_', '[_-]')
   return new RegExp(`(?:^|/)${pattern}\\.ko(?:\\.(?:xz|gz|zst))?(?::|$)`, 'm').test(text)
 }
+
+/** Parses the root `cgroup.controllers` file of cgroup v2, which lists the controllers on one line. */
+export const parseCgroupV2Controllers = (text: string): string[] =>
+  text.split(/\s+/).filter((name) => name !== '')
+
+/**
+ * Parses the enabled cgroup v1 controllers from /proc/cgroups. The columns are name, hierarchy, count and
+ * enabled.
+ */
+export const parseCgroupV1Controllers = (text: string): string[] =>
+  text.split('\n').flatMap((line) => {
+    const [name = '', , , enabled] = line.split(/\s+/)
+    return !name.startsWith('#') && enabled === '1' ? [name] : []
+  })
+
+/** Returns the active swap in MB from /proc/swaps, excluding zram. */
+export const parseSwapMb = (text: string): number =>
+  text
+    .split('\n')
+    .slice(1)
+    .reduce((sum, line) => {
+      const [device = '', , kib = '0'] = line.split(/\s+/)
+      return device === '' || device.startsWith('/dev/zram') ? sum : sum + Math.floor(Number(kib) / 1024)
+    }, 0)

@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { NetworkSectionSchema } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { parseIpAddr } from '../parse/linux/ip-addr.ts'
-import { parseIpRoute } from '../parse/linux/ip-route.ts'
+import { parseIpAddr, parseIpRoute } from '../parse/linux/ip-addr.ts'
 import { buildNetworkSection } from './network-section.ts'
 
 const fixture = (name: string): string =>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { percentile } from './percentile.ts'
+import { percentile } from './gpus.ts'
 
 it.each([
   [[], 0.99, null],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { ListeningSocket } from '../parse/linux/proc-sockets.ts'
+import type { ListeningSocket } from '../parse/linux/proc-route.ts'
 import { socketsOnK3sPorts, findPortConflicts } from './port-conflicts.ts'
 
 const tcp = (port: number, inode: string): ListeningSocket => ({ proto: 'tcp', port, inode })

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseIpAddr } from '../parse/linux/ip-addr.ts'
-import { parseIpRoute } from '../parse/linux/ip-route.ts'
+import { parseIpAddr, parseIpRoute } from '../parse/linux/ip-addr.ts'
 import { buildNetworkSection } from './network-section.ts'
 
 /** `ip -j -d addr` output of a host with a DHCP address, a keepalived address and IPv6 privacy extensions. */

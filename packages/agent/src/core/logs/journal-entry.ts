@@ -1,3 +1,4 @@
+import type { LogLine } from '@drover/protocol'
 import { parseJson } from '../parse/json.ts'
 
 /** The source of a line in k3s's systemd journal: a k3s server or agent, systemd, or journald itself. */
@@ -11,13 +12,13 @@ export const JOURNAL_ENTRY_FIELDS = 'MESSAGE,_SYSTEMD_UNIT,SYSLOG_IDENTIFIER'
 
 /** Parses one line of `journalctl -o json` output. Returns null if it isn't a valid entry. */
 export const parseJournalEntry = (line: string): JournalEntry | null => {
-  const fields = parse(line)
+  const fields = parseFields(line)
   const at = Math.floor(Number(fields['__REALTIME_TIMESTAMP']) / 1000)
   const text = textOf(fields['MESSAGE'])
   return Number.isSafeInteger(at) && text !== null ? { at, writer: writerOf(fields), text } : null
 }
 
-const parse = (line: string): Readonly<Record<string, unknown>> => {
+const parseFields = (line: string): Readonly<Record<string, unknown>> => {
   const value = parseJson(line)
   return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {}
 }
@@ -41,4 +42,15 @@ const writerOf = (fields: Readonly<Record<string, unknown>>): JournalWriter => {
   if (name === 'systemd-journald') return 'journal'
   if (name === 'systemd') return 'systemd'
   return fields['_SYSTEMD_UNIT'] === 'k3s-agent.service' ? 'agent' : 'server'
+}
+
+/** Parses containerd's log file. A line without a timestamp inherits the previous line's. */
+export const parseContainerdLog = (text: string): readonly LogLine[] => {
+  let at = 0
+  return text.split('\n').flatMap((line) => {
+    if (line === '') return []
+    const timestamp = Date.parse(/^time="([^"]+)"/.exec(line)?.[1] ?? '')
+    at = Number.isNaN(timestamp) ? at : timestamp
+    return [{ at, text: line, kind: 'sure' as const }]
+  })
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { lastFatalLine } from './fatal-line.ts'
+import { lastFatalLine } from '../k3s/log-lines.ts'
 
 it.each([
   ['', null],

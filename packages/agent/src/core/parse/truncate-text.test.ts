@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { truncateText } from './truncate-text.ts'
+import { truncateText } from '../closest-match.ts'
 
 it('truncates text and replaces a split surrogate pair', () => {
   expect([

@@ -1,6 +1,6 @@
 import { renderK3sConfig } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { yamlTopKeys } from './yaml-keys.ts'
+import { yamlTopKeys } from '../k3s/settings/config-file.ts'
 
 it('finds plain, quoted and appending top-level YAML keys', () => {
   const text = `# node-ip: commented

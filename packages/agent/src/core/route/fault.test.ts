@@ -1,7 +1,7 @@
 import { FALLBACK_ROUTE } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import type { ProcRoute } from '../parse/linux/proc-route.ts'
-import { findDummyRouteFault } from './fault.ts'
+import { findDummyRouteFault } from './state.ts'
 
 const desired = { services: '10.43.0.0/16', iface: 'eth0' }
 const ours: ProcRoute = { iface: FALLBACK_ROUTE.link, base: 0, mask: 0, metric: FALLBACK_ROUTE.metric }

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { hasDroverHeader } from '../k3s/install/unit.ts'
-import { parseRouteUnit, renderRouteUnit } from './unit.ts'
+import { parseRouteUnit, renderRouteUnit } from './state.ts'
 
 const wanted = { services: '10.43.0.0/16', iface: 'eth0' }
 const text = renderRouteUnit(wanted)

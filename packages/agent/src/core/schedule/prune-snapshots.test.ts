@@ -1,6 +1,6 @@
 import type { SnapshotFact } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { selectPruneJobs } from './prune-snapshots.ts'
+import { selectPruneJobs } from '../snapshots/select-cleanup.ts'
 
 const snapshot = (name: string, good = true, cluster = 'home'): SnapshotFact =>
   ({ name, cluster, grade: good ? 'consistent' : 'degraded', opens: true }) as SnapshotFact

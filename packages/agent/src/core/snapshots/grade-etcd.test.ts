@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type EtcdStatusAroundSnapshot, gradeEtcdSnapshot } from './grade-etcd.ts'
+import { type EtcdStatusAroundSnapshot, gradeEtcdSnapshot } from './meta.ts'
 
 const HEALTHY = { votes: true, leader: '7', healthy: true }
 const OBSERVATIONS: EtcdStatusAroundSnapshot = { agreed: true, before: HEALTHY, after: HEALTHY }

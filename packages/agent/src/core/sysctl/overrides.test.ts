@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { laterSysctlFiles, findSysctlOverrides } from './overrides.ts'
+import { laterSysctlFiles, findSysctlOverrides } from './sysctl-file.ts'
 
 describe('laterSysctlFiles', () => {
   it("laterSysctlFiles lists the sysctl.d files that sort after Drover's, each name only once", () => {

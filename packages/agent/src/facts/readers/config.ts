@@ -1,6 +1,6 @@
 import { K3S_LAYOUT, type Role, type ReportedFacts } from '@drover/protocol'
 import { parseKeptSettings } from '../../core/k3s/settings/kept-settings.ts'
-import { overriddenConfigKeys, type DropIn } from '../../core/k3s/settings/overridden-keys.ts'
+import { overriddenConfigKeys, type DropIn } from '../../core/k3s/settings/config-file.ts'
 import { serviceOverrides } from '../../core/k3s/settings/service-changes.ts'
 import { isConfigDropIn, readK3sService } from '../../core/k3s/settings/startup.ts'
 import type { HostReader } from '../../host/host.ts'

@@ -1,5 +1,5 @@
 import type { EtcdFact } from '@drover/protocol'
-import type { EtcdDatabaseSpace } from '../../core/parse/etcd/status.ts'
+import type { EtcdDatabaseSpace } from '../../core/parse/etcd/gateway.ts'
 import { MIB } from '../../core/disk-space.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import type { FactReader } from './reader.ts'
@@ -36,4 +36,15 @@ export const readEtcdMemberFact: FactReader<'etcd'> = async (host) => {
     space: spaceOf(space),
     ...(corrupt === undefined ? {} : { corrupt }),
   }
+}
+
+/**
+ * Returns the IDs of the etcd members whose peer URL responds to this host, including its own. Returns null
+ * if the host has no member.
+ */
+export const readReachableEtcdPeers: FactReader<'peers'> = async (host) => {
+  const members = (await host.files.has(DATASTORE_PATHS.member)) ? await host.etcd.members() : null
+  if (members === null) return null
+  const reachable = await Promise.all(members.map(({ peer }) => host.etcd.canReachPeer(peer)))
+  return members.filter((_, index) => reachable[index]).map(({ id }) => id)
 }

@@ -1,7 +1,7 @@
 import { K3S_LAYOUT, k3sUnitOf, redactSecrets, type ReportedFacts, type Role } from '@drover/protocol'
 import { isRunningK3sUpToDate, type K3sStartRecord } from '../../core/k3s/install/markers.ts'
 import { isNewerThanDatastoreError } from '../../core/k3s/start-faults.ts'
-import { lastFatalLine } from '../../core/parse/fatal-line.ts'
+import { lastFatalLine } from '../../core/k3s/log-lines.ts'
 import type { HostReader } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
 import { DATASTORE_PATHS, readDatastoreKind } from '../../host/read/datastore.ts'
@@ -14,8 +14,16 @@ import {
 } from '../../host/read/k3s-markers.ts'
 import { absolutePath } from '../../host/path.ts'
 import { isK3sUp } from '../../host/read/is-k3s-up.ts'
-import { readK3sBinaryFact } from './binary.ts'
 import type { FactReader } from './reader.ts'
+import { type BinaryInspector, inspectBinary, readBinaryOnDisk } from '../../host/read/k3s-binary.ts'
+
+/** Creates the reader of the k3s binary's real version and hash, which is null where Drover installed none. */
+export const createK3sBinaryReader =
+  (inspect: BinaryInspector): FactReader<'binary'> =>
+  async (host) =>
+    (await readBinaryOnDisk(host, inspect)).binary
+
+export const readK3sBinaryFact: FactReader<'binary'> = createK3sBinaryReader(inspectBinary)
 
 type K3sFact = NonNullable<ReportedFacts['k3s']>
 

@@ -2,7 +2,7 @@ import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { expect, it } from 'vitest'
-import { readReachableEtcdPeers } from './peers.ts'
+import { readReachableEtcdPeers } from './etcd.ts'
 
 const fresh = createPreparedHostFactory()
 

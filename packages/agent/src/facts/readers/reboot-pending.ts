@@ -1,9 +1,14 @@
 import { MAX_REBOOT_REASON_LENGTH, MAX_REBOOT_REASONS } from '@drover/protocol/maintenance'
-import { truncateText } from '../../core/parse/truncate-text.ts'
+import { truncateText } from '../../core/closest-match.ts'
 import { hasReplacedLibc, kernelRebootReason, markerRebootReasons } from '../../core/reboot-reasons.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
-import { REBOOT_MARKER, REBOOT_MARKER_PACKAGES } from '../../host/read/packages.ts'
+import {
+  readLastOsUpdate,
+  readUpdatingManager,
+  REBOOT_MARKER,
+  REBOOT_MARKER_PACKAGES,
+} from '../../host/read/packages.ts'
 import type { FactReader } from './reader.ts'
 
 type Reasons = Promise<readonly string[]>
@@ -62,4 +67,11 @@ export const readRebootPending: FactReader<'rebootPending'> = async (host) => {
     .slice(0, MAX_REBOOT_REASONS)
     .map((reason) => truncateText(reason, MAX_REBOOT_REASON_LENGTH))
   return reasons.length === 0 ? undefined : { reasons }
+}
+
+/** Reads whether Drover can update the host's packages, and the result of its last update. */
+export const readOsUpdates: FactReader<'osUpdates'> = async (host) => {
+  if ((await readUpdatingManager(host)) === null) return { isUnsupported: true }
+  const last = await readLastOsUpdate(host)
+  return last === null ? {} : { last }
 }

@@ -3,9 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { createHealthHost } from '../../../../../test/kit/resident/health-host.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import { createAdmissionCheck } from './admission.ts'
-import { checkApi, createEndpointCheck } from './api.ts'
+import { checkApi, createEndpointCheck, createWritesCheck } from './api.ts'
 import { createComponentsCheck } from './components.ts'
-import { createWritesCheck } from './writes.ts'
 
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces'
 

@@ -6,14 +6,17 @@ import { absolutePath } from '../../host/path.ts'
 import { readKubeVipAddress, readVipMarker } from '../../host/read/vip.ts'
 import {
   type CheckResult,
+  createChangeWatch,
   failed,
   type K3sCheck,
   type K3sContext,
   notApplicable,
   PASSED,
+  PENDING,
   unknown,
 } from '../check.ts'
 import { API_CREDENTIALS, describeResponse } from '../kube-api.ts'
+import { LeaseListSchema, LeaseSchema } from '../kube-objects.ts'
 
 /** Explains a request that was rejected or got no response, if this host's client certificate is the cause. */
 const checkCredentials = async (
@@ -104,5 +107,35 @@ export const createEndpointCheck = (): K3sCheck => {
       results[0] ??
       notApplicable("this host's config names no endpoint")
     )
+  }
+}
+
+const LEASE_NAMESPACES = '/apis/coordination.k8s.io/v1/namespaces'
+const NODE_LEASES = `${LEASE_NAMESPACES}/kube-node-lease/leases`
+const API_SERVER_LEASES = `${LEASE_NAMESPACES}/kube-system/leases?labelSelector=apiserver.kubernetes.io%2Fidentity`
+
+/** Kubelets and API servers renew their Leases every 10 s. */
+const WRITES_STALLED_MS = 25_000
+
+/** This host's kubelet writes the time with this host's clock, which spares waiting for a second renewal. */
+const isRecent = (ownRenewTime = ''): boolean =>
+  Math.abs(Date.now() - Date.parse(ownRenewTime)) < WRITES_STALLED_MS
+
+/**
+ * Checks that the API accepts writes, by watching a few Nodes' Leases advance. While this host's kubelet is
+ * down it watches the API servers' own Leases, so that this isn't mistaken for a read-only datastore.
+ */
+export const createWritesCheck = (): K3sCheck => {
+  const watch = createChangeWatch()
+  return async (context) => {
+    const { api, host, nodeName } = context
+    const own = await api.get(`${NODE_LEASES}/${nodeName ?? '-'}`, LeaseSchema)
+    const isRenewing = own !== null && (await host.kube.isKubeletHealthy())
+    const path = isRenewing ? `${NODE_LEASES}?limit=5` : API_SERVER_LEASES
+    const others = (await api.get(path, LeaseListSchema))?.items ?? []
+    const { unchangedMs, hasChanged } = watch(JSON.stringify([own, others]), context)
+    if (unchangedMs >= WRITES_STALLED_MS)
+      return failed('WritesStalled', { evidence: 'no Lease has been renewed for more than 25 s' })
+    return hasChanged || isRecent(own?.spec.renewTime) ? PASSED : PENDING
   }
 }

@@ -1,10 +1,18 @@
 import { K3S_LAYOUT } from '@drover/protocol'
-import { podNotReadyReason } from '../../core/parse/kubernetes/pod-reason.ts'
-import { yamlTopKeys } from '../../core/parse/yaml-keys.ts'
+import { podNotReadyReason } from '../../core/parse/kubernetes/pod-list.ts'
+import { yamlTopKeys } from '../../core/k3s/settings/config-file.ts'
 import { absolutePath } from '../../host/path.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
-import { type ChangeWatch, createChangeWatch } from '../change-watch.ts'
-import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED, worstOf } from '../check.ts'
+import {
+  type ChangeWatch,
+  type CheckResult,
+  createChangeWatch,
+  failed,
+  type K3sCheck,
+  type K3sContext,
+  PASSED,
+  worstOf,
+} from '../check.ts'
 import {
   ApiServiceListSchema,
   LeaseSchema,

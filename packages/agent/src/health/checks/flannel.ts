@@ -11,7 +11,7 @@ import {
 } from '../../host/read/flannel-off.ts'
 import { type CheckResult, failed } from '../check.ts'
 import { KUBELET_KUBECONFIG } from '../../host/read/kubelet-api.ts'
-import { sysctlPath } from '../../core/inventory/kernel-defaults.ts'
+import { sysctlPath } from '../../core/sysctl/sysctl-file.ts'
 
 /** The interface that carries a backend's traffic, and the UDP port between hosts. */
 export type Tunnel = { readonly link: string; readonly port: number }

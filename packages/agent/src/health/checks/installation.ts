@@ -1,10 +1,11 @@
-import { parseK3sVersionOutput } from '../../core/k3s/install/version.ts'
+import { k3sUnitOf } from '@drover/protocol'
+import { parseK3sVersionOutput } from '../../core/k3s/install/programs.ts'
 import type { FileStat } from '../../host/files.ts'
 import type { HostReader } from '../../host/host.ts'
-import { readK3sInstallRecord, recordedBinaryHash } from '../../host/read/k3s-markers.ts'
-import { failed, type K3sCheck, PASSED, unknown } from '../check.ts'
+import { k3sPrograms, readK3sInstallRecord, recordedBinaryHash } from '../../host/read/k3s-markers.ts'
+import { type CheckResult, failed, type HostContext, type K3sCheck, PASSED, unknown } from '../check.ts'
 import { readOwnNode } from './node.ts'
-import { k3sPrograms } from '../../host/read/k3s-programs.ts'
+import { whyNotAtBoot } from '../../host/read/is-k3s-up.ts'
 
 const readVersion = async (host: HostReader, file: FileStat): Promise<string | null> => {
   const record = await readK3sInstallRecord(host)
@@ -35,4 +36,12 @@ export const createInstallationCheck = (): K3sCheck => {
     // After an upgrade, the kubelet takes some seconds to report its new version.
     return running === version ? PASSED : failed('BinaryReplaced', { subject, evidence, graceMs: 30_000 })
   }
+}
+
+/** Checks that k3s and the Drover agent start when the host boots. */
+export const checkBoot = async ({ host, role }: HostContext): Promise<CheckResult> => {
+  const k3s = await whyNotAtBoot(host, k3sUnitOf(role))
+  if (k3s !== null) return failed(k3s.endsWith('masked') ? 'K3sMasked' : 'K3sDisabled', { evidence: k3s })
+  const agent = await whyNotAtBoot(host, 'drover-agent')
+  return agent === null ? PASSED : failed('DroverAgentDisabled', { evidence: agent })
 }

@@ -1,12 +1,10 @@
 import { K3S_LAYOUT } from '@drover/protocol'
 import { FOLDER_LINKS } from '@drover/protocol/systems'
 import { MIB } from '../../core/disk-space.ts'
-import { findMountOfPath } from '../../core/parse/linux/mount-info.ts'
+import { findMountOfPath, meminfoBytes } from '../../core/parse/linux/proc-route.ts'
 import { type AbsolutePath, absolutePath } from '../../host/path.ts'
-import { type CheckResult, failed, type HostContext, PASSED, unknown } from '../check.ts'
-import type { Capacity } from '../probes.ts'
+import { type Capacity, type CheckResult, failed, type HostContext, PASSED, unknown } from '../check.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
-import { meminfoBytes } from '../../core/parse/linux/proc-sockets.ts'
 
 /** The folders that k3s writes to. Each of them may be on a file system of its own. */
 const FOLDERS = [

@@ -6,7 +6,7 @@ import {
   parseFileHashes,
   renderFileHashes,
   withoutEtcdKeys,
-} from '../../core/k3s/install/file-hashes.ts'
+} from '../../core/k3s/install/markers.ts'
 import { toShortToken } from '../../core/k3s/install/token.ts'
 import { renderK3sUnit, toFirstReleaseUnitText } from '../../core/k3s/install/unit.ts'
 import type { HostReader } from '../host.ts'
@@ -14,6 +14,7 @@ import { type AbsolutePath, absolutePath } from '../path.ts'
 import {
   envFileOf,
   HOST_PATHS,
+  k3sPrograms,
   k3sSettingsDigests,
   readClaimFile,
   readK3sStartRecord,
@@ -21,7 +22,6 @@ import {
 } from './k3s-markers.ts'
 import { readChangedSpecFiles } from './spec-files.ts'
 import { tokenFiles } from './tokens.ts'
-import { k3sPrograms } from './k3s-programs.ts'
 
 export const FILE_HASHES_PATH = absolutePath(DROVER_LAYOUT.fileHashes)
 const TOKEN_PATHS: readonly string[] = [HOST_PATHS.serverToken, HOST_PATHS.agentToken]

@@ -1,7 +1,11 @@
 import { sqliteRollbackPath } from '@drover/protocol'
+import { parseEtcdQuotaMb } from '@drover/protocol/etcd'
 import type { HostReader } from '../host.ts'
 import { HOST_PATHS } from './k3s-markers.ts'
-import { absolutePath, joinPath } from '../path.ts'
+import { absolutePath, type AbsolutePath, joinPath } from '../path.ts'
+import { MIB } from '../../core/disk-space.ts'
+import type { EtcdStatus } from '../../core/parse/etcd/gateway.ts'
+import type { RollbackCopy } from '../../core/snapshots/select-cleanup.ts'
 
 export const K3S_SERVER_FOLDER = joinPath(HOST_PATHS.data, 'server')
 
@@ -60,4 +64,99 @@ export const readDatastoreKind = async (
   if (sqlite) return 'sqlite'
   if (etcd) return 'etcd'
   return !migrated && (await host.files.has(absolutePath(sqliteRollbackPath(incarnation)))) ? 'sqlite' : null
+}
+
+type Host = Pick<HostReader, 'files' | 'etcd'>
+
+/** k3s writes this file each time that it starts etcd. */
+const ETCD_CONFIG = joinPath(DATASTORE_PATHS.etcd, 'config')
+export const ETCD_DATABASE = joinPath(DATASTORE_PATHS.member, 'snap', 'db')
+
+/** etcd raises its alarm when a request would pass the quota, and a request may have 1.5 MB. */
+const MAX_REQUEST_MB = 2
+
+/** Reads the quota that etcd was last started with. Before 3.6, its status doesn't have it. */
+export const readEtcdQuotaMb = async ({ files }: Host): Promise<number> =>
+  parseEtcdQuotaMb((await files.text(ETCD_CONFIG)) ?? '')
+
+const acceptsWrites = (status: EtcdStatus | null, quotaMb: number): boolean =>
+  status !== null &&
+  status.leader !== null &&
+  status.space.full.length === 0 &&
+  status.space.disk < quotaMb * MIB
+
+/**
+ * Returns the member's size and quota if it has reached that quota, and otherwise null. The file is up to 16
+ * MB larger than the size that counts, so etcd's own figure is used when it responds.
+ */
+export const readFullEtcd = async (host: Host): Promise<{ sizeMb: number; quotaMb: number } | null> => {
+  const file = await host.files.stat(ETCD_DATABASE)
+  if (file === null) return null
+  const quotaMb = await readEtcdQuotaMb(host)
+  const isAtQuota = (bytes: number): boolean => bytes / MIB >= quotaMb - MAX_REQUEST_MB
+  if (!isAtQuota(file.bytes)) return null
+  const status = await host.etcd.status()
+  const bytes = status?.space.disk ?? file.bytes
+  return isAtQuota(bytes) && !acceptsWrites(status, quotaMb)
+    ? { sizeMb: Math.round(bytes / MIB), quotaMb }
+    : null
+}
+
+const DATASTORE_FILES = [
+  ['state.db'],
+  ['state.db-wal'],
+  ['state.db-shm'],
+  ['etcd', 'member', 'snap', 'db'],
+] as const
+const WAL = ['etcd', 'member', 'wal'] as const
+
+/**
+ * Returns the folder that holds the datastore as it was before a restore. `incarnation` is the cluster's
+ * restore counter after that restore.
+ */
+export const rollbackCopyPath = (incarnation: number): AbsolutePath =>
+  joinPath(K3S_SERVER_FOLDER, `db.before-${String(incarnation)}`)
+
+/** Returns the paths of the SQLite and etcd files that k3s writes to in a datastore folder. */
+const datastoreFilesOf = async (host: HostReader, folder: AbsolutePath): Promise<readonly AbsolutePath[]> => {
+  const wal = (await host.files.list(joinPath(folder, ...WAL))) ?? []
+  return [
+    ...DATASTORE_FILES.map((names) => joinPath(folder, ...names)),
+    ...wal.map((name) => joinPath(folder, ...WAL, name)),
+  ]
+}
+
+const readRollbackCopy = async (
+  host: HostReader,
+  incarnation: number,
+): Promise<RollbackCopy & { readonly bytes: number }> => {
+  const folder = rollbackCopyPath(incarnation)
+  const paths = await datastoreFilesOf(host, folder)
+  const stats = await Promise.all([...paths, folder].map((path) => host.files.stat(path)))
+  const files = stats.slice(0, paths.length).flatMap((stat) => stat ?? [])
+  const known = files.length > 0 ? files : stats.flatMap((stat) => stat ?? [])
+  return {
+    name: `db.before-${String(incarnation)}`,
+    at: Math.max(0, ...known.map(({ modifiedMs }) => modifiedMs)),
+    bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
+  }
+}
+
+/**
+ * Lists the old datastore folders that restores kept for rollback. `incarnation` is the cluster's restore
+ * counter: a folder with a higher number belongs to a restore in progress and is skipped. Each folder is
+ * dated by k3s's last write to it, because a rename leaves no timestamp.
+ */
+export const readRollbackCopies = async (
+  host: HostReader,
+  incarnation: number,
+): Promise<readonly (RollbackCopy & { readonly bytes: number })[]> => {
+  const incarnations = ((await host.files.list(K3S_SERVER_FOLDER)) ?? [])
+    .flatMap((name) => /^db\.before-([1-9]\d{0,8})$/.exec(name)?.[1] ?? [])
+    .map(Number)
+  return Promise.all(
+    incarnations
+      .filter((copyIncarnation) => copyIncarnation <= incarnation)
+      .map((copyIncarnation) => readRollbackCopy(host, copyIncarnation)),
+  )
 }

@@ -1,15 +1,15 @@
-import { K3sVersionSchema, k3sUnitOf, type ReportedFacts } from '@drover/protocol'
-import { parseK3sVersionOutput } from '../../core/k3s/install/version.ts'
+import { k3sUnitOf, K3sVersionSchema, type ReportedFacts } from '@drover/protocol'
+import { parseK3sVersionOutput } from '../../core/k3s/install/programs.ts'
 import type { FileStat } from '../files.ts'
 import type { HostReader } from '../host.ts'
 import {
   HOST_PATHS,
+  k3sPrograms,
   latestBinaryPath,
   readK3sInstallRecord,
   readK3sStartRecord,
   recordedBinaryHash,
 } from './k3s-markers.ts'
-import { k3sPrograms } from './k3s-programs.ts'
 
 /** What the k3s binary really is. `version` is null if it doesn't run as k3s. */
 type InspectedBinary = { readonly sha256: string | null; readonly version: string | null }

@@ -1,10 +1,10 @@
 import { K3S_LAYOUT, k3sUnitOf, type Role } from '@drover/protocol'
-import { findBrokenConfigFile } from '../../core/k3s/settings/broken-config.ts'
+import { findBrokenConfigFile } from '../../core/k3s/settings/config-file.ts'
 import type { K3sStartFault } from '../../core/k3s/start-faults.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 import type { LogLines } from '../units.ts'
-import { findPortOwner } from './port-owner.ts'
+import { findPortOwner } from './routes.ts'
 import { hasServerToJoin } from './k3s-markers.ts'
 
 /** A read of a unit's log that returns this many lines may have been cut short. */

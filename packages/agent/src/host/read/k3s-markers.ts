@@ -9,6 +9,7 @@ import {
   type Role,
   withoutJoinSettings,
 } from '@drover/protocol'
+import { inBinFolder } from '@drover/protocol/systems'
 import {
   type CredentialsMarker,
   type InstalledK3sState,
@@ -25,8 +26,18 @@ import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 import { readFileRecord } from './spec-files.ts'
 import { tokenHash } from './tokens.ts'
-import { k3sPrograms } from './k3s-programs.ts'
-import { yamlTopKeys } from '../../core/parse/yaml-keys.ts'
+import { yamlTopKeys } from '../../core/k3s/settings/config-file.ts'
+import { type K3sPrograms, k3sProgramsIn } from '../../core/k3s/install/programs.ts'
+
+/** Returns where this host has k3s's programs, or would get them. The script decides if the binary is gone. */
+export const k3sPrograms = ({ files }: Pick<HostReader, 'files'>): K3sPrograms<AbsolutePath> =>
+  k3sProgramsIn(files.binFolder(['k3s', 'k3s-killall.sh'])) as K3sPrograms<AbsolutePath>
+
+/** Converts standard paths, among them those of k3s's programs, to this host's. */
+export const onHost = (host: Pick<HostReader, 'files'>, paths: readonly string[]): readonly string[] => {
+  const { folder } = k3sPrograms(host)
+  return paths.map((path) => inBinFolder(path, folder))
+}
 
 /** The paths of k3s's and Drover's files, as AbsolutePath values. */
 export const HOST_PATHS = {

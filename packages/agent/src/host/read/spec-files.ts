@@ -1,5 +1,5 @@
 import { DROVER_LAYOUT } from '@drover/protocol'
-import { type FileRecord, parseFileRecord } from '../../core/k3s/install/file-record.ts'
+import { type FileRecord, parseFileRecord } from '../../core/k3s/install/markers.ts'
 import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 

@@ -6,9 +6,13 @@ import {
   type SysctlValues,
   SysctlValuesSchema,
 } from '@drover/protocol'
-import { sysctlPath } from '../../core/inventory/kernel-defaults.ts'
-import { laterSysctlFiles, findSysctlOverrides, SYSCTL_FOLDERS } from '../../core/sysctl/overrides.ts'
-import { parseSysctlFile } from '../../core/sysctl/sysctl-file.ts'
+import {
+  findSysctlOverrides,
+  laterSysctlFiles,
+  parseSysctlFile,
+  SYSCTL_FOLDERS,
+  sysctlPath,
+} from '../../core/sysctl/sysctl-file.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 

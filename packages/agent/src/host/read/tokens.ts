@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import { K3S_LAYOUT, type Role, type ReportedFacts } from '@drover/protocol'
-import { toShortToken, tokenCaHash, type TokenUser } from '../../core/k3s/install/token.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT, type ReportedFacts, type Role } from '@drover/protocol'
+import { tokenCaHash, type TokenUser, toShortToken } from '../../core/k3s/install/token.ts'
 import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 
@@ -66,4 +66,18 @@ export const readClusterCaHashes = async (host: HostReader): Promise<ReportedFac
   const role = (await host.files.has(SERVER.path)) ? 'server' : 'agent'
   const own = role === 'server' ? await host.files.text(K3S_SERVER_TOKEN) : null
   return { ca: tokenCaHash(own ?? ''), pinned: await readPinnedCaHash(host, role) }
+}
+
+export const NODE_PASSWORD = absolutePath(K3S_LAYOUT.nodePassword)
+/** The last node password that a server accepted from this host. */
+export const NODE_PASSWORD_COPY = absolutePath(DROVER_LAYOUT.nodePassword)
+
+/** Compares the node password with Drover's copy of it. */
+export const readNodePassword = async (host: HostReader): Promise<ReportedFacts['nodePassword']> => {
+  const [password, copy] = await Promise.all([
+    host.files.text(NODE_PASSWORD),
+    host.files.text(NODE_PASSWORD_COPY),
+  ])
+  if (copy === null || password === copy) return null
+  return password === null ? 'missing' : 'changed'
 }

@@ -1,21 +1,20 @@
 import { createHash } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { open, unlink } from 'node:fs/promises'
-import { request as httpRequest, type IncomingMessage } from 'node:http'
+import { type IncomingMessage, request as httpRequest } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
 import { DroverError } from '@drover/protocol'
 import { sendHttpRequest } from '@drover/protocol/node'
 import type { DownloadRequest } from '../net.ts'
 import { nullIfMissing } from './errno.ts'
-import { readHostProxies } from './host-proxies.ts'
+import { connectPinned, readHostProxies } from './pinned-tls.ts'
 import {
   busyRetryDelayMs,
-  isPermanentDownloadError,
   DownloadStatusError,
+  isPermanentDownloadError,
   parseRetryAfter,
   PermanentDownloadError,
 } from './download-errors.ts'
-import { connectPinned } from './pinned-tls.ts'
 
 const MAX_REDIRECTS = 5
 const MAX_ATTEMPTS = 3

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { K3S_TOOLS_FOLDER, type RunResult, TOOL_FOLDERS } from '../tools.ts'
+import { K3S_TOOLS_FOLDER, type ReadOnlyTool, type RunResult, TOOL_FOLDERS } from '../tools.ts'
 
 const MAX_OUTPUT_BYTES = 262_144
 /** How long to wait for a killed program to exit. */
@@ -116,4 +116,28 @@ const killGroup = (pid: number): void => {
   } catch {
     // The process has already exited.
   }
+}
+
+/** Callbacks for a long-running program's output and exit. */
+type ToolOutputCallbacks = { readonly onOutput: () => void; readonly onEnd: () => void }
+
+/**
+ * Starts a long-running, read-only program and returns a function that stops it. Calls `onEnd` immediately if
+ * the program isn't installed.
+ */
+export const streamToolOutput = (
+  tool: ReadOnlyTool,
+  args: readonly string[],
+  { onOutput, onEnd }: ToolOutputCallbacks,
+): (() => void) => {
+  const file = toolPath(tool)
+  if (file === null) {
+    setImmediate(onEnd)
+    return () => undefined
+  }
+  const child = spawn(file, [...args], { cwd: '/', env: { LANG: 'C' }, stdio: ['ignore', 'pipe', 'ignore'] })
+  child.stdout.on('data', () => onOutput())
+  child.once('error', onEnd)
+  child.once('close', onEnd)
+  return () => void child.kill('SIGKILL')
 }

@@ -1,8 +1,23 @@
 import type { TLSSocket } from 'node:tls'
-import { DroverError } from '@drover/protocol'
+import { readFileSync } from 'node:fs'
+import { DroverError, type ProxySettings } from '@drover/protocol'
 import { openPinnedSocket } from '@drover/protocol/node'
-import { readHostProxies } from './host-proxies.ts'
 import { PermanentDownloadError } from './download-errors.ts'
+import { parseProxyFile, PROXY_FILE } from '../../core/proxy-file.ts'
+import { errnoOf } from './errno.ts'
+
+/**
+ * Reads the proxy settings of the host under `root`. They are read on every call, so a change needs no
+ * restart.
+ */
+export const readHostProxies = (root = ''): ProxySettings => {
+  try {
+    return parseProxyFile(readFileSync(`${root}${PROXY_FILE}`, 'utf8'))
+  } catch (error) {
+    if (errnoOf(error) === 'ENOENT') return parseProxyFile('')
+    throw error
+  }
+}
 
 /**
  * Opens a TLS connection to the coordinator for a download or upload, through the proxy of the host under

@@ -1,7 +1,10 @@
-import { readdir, readFile, readlink } from 'node:fs/promises'
+import { readdir, readFile, readlink, writeFile } from 'node:fs/promises'
 import process from 'node:process'
+import { constants } from 'node:fs'
+import { DroverError, type SysctlName } from '@drover/protocol'
 import type { HostProcess } from '../kernel.ts'
-import { unescapeOctal } from '../../core/parse/linux/mount-info.ts'
+import { unescapeOctal } from '../../core/parse/linux/proc-route.ts'
+import { sysctlPath } from '../../core/sysctl/sysctl-file.ts'
 
 const orEmpty = async (promise: Promise<string>): Promise<string> => {
   try {
@@ -54,4 +57,21 @@ export const readMounts = async (): Promise<readonly string[]> => {
     const point = line.split(' ')[4]
     return point === undefined ? [] : [unescapeOctal(point)]
   })
+}
+
+/**
+ * Sets a sysctl with one in-place write, because files in /proc/sys can't be replaced. `root` is prefixed to
+ * the path.
+ */
+export const setSysctl = async (root: string, name: SysctlName, value: number): Promise<void> => {
+  try {
+    await writeFile(`${root}${sysctlPath(name)}`, `${String(value)}\n`, {
+      flag: constants.O_WRONLY | constants.O_TRUNC,
+    })
+  } catch (error) {
+    throw new DroverError('sysctl.refused', `the kernel rejects ${name} = ${String(value)}`, {
+      evidence: String(error),
+      cause: error,
+    })
+  }
 }

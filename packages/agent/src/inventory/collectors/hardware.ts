@@ -11,7 +11,7 @@ import {
   system,
   type Systeminformation,
 } from 'systeminformation'
-import { withTimeoutOrNull } from '../with-timeout.ts'
+import { withTimeoutOrNull } from '../collector.ts'
 import { MIB } from '../../core/disk-space.ts'
 
 type Disk = HardwareSection['disks'][number]

@@ -2,24 +2,23 @@ import { release } from 'node:os'
 import { readdir } from 'node:fs/promises'
 import { DROVER_LAYOUT, type HostStateSection } from '@drover/protocol'
 import { REQUIRED_SYSCTLS } from '@drover/protocol/systems'
-import { findUnmanagedK3sFiles, K3S_INSTALL_INDICATORS } from '../../core/inventory/unmanaged-k3s.ts'
-import { sysctlPath } from '../../core/inventory/kernel-defaults.ts'
-import { K3S_KERNEL_MODULES, kernelModuleStates } from '../../core/inventory/kernel-modules.ts'
-import { type ListeningSocket, parseProcSockets } from '../../core/parse/linux/proc-sockets.ts'
-import type { CollectorContext } from '../collector.ts'
-import { existingPaths } from '../existing-paths.ts'
-import { withTimeoutOrNull } from '../with-timeout.ts'
-import { readK3sCertificates } from '../read-certificates.ts'
-import { readDataDisk } from '../read-data-disk.ts'
-import { readExistingK3s } from '../read-existing-k3s.ts'
-import { readNumber, readText } from '../read-text.ts'
-import { findSocketOwners } from '../socket-owners.ts'
-import { readHostTraits } from '../traits/index.ts'
 import {
   findPortConflicts,
+  findUnmanagedK3sFiles,
+  K3S_INSTALL_INDICATORS,
   type SocketOwner,
   socketsOnK3sPorts,
 } from '../../core/inventory/port-conflicts.ts'
+import { sysctlPath } from '../../core/sysctl/sysctl-file.ts'
+import { K3S_KERNEL_MODULES, kernelModuleStates } from '../../core/inventory/kernel-modules.ts'
+import { type ListeningSocket, parseProcSockets } from '../../core/parse/linux/proc-route.ts'
+import { type CollectorContext, withTimeoutOrNull } from '../collector.ts'
+import { existingPaths, readNumber, readText } from '../read-text.ts'
+import { readK3sCertificates } from '../read-certificates.ts'
+import { readDataDisk } from '../read-data-disk.ts'
+import { readExistingK3s } from '../read-existing-k3s.ts'
+import { findSocketOwners } from '../socket-owners.ts'
+import { readHostTraits } from '../traits/index.ts'
 
 /** The host queries needed to find out which process uses a port. */
 type PortQueries = {

@@ -1,6 +1,6 @@
 import { createCollectorTools } from '@drover/test/kit/fake-host/collector-tools.ts'
 import { expect, it } from 'vitest'
-import { detectCloudProvider } from './cloud.ts'
+import { detectCloudProvider } from './gpu.ts'
 
 it.each([
   ['Hetzner', 'vServer', 'Hetzner Cloud'],

@@ -1,6 +1,6 @@
 import { createCollectorTools } from '@drover/test/kit/fake-host/collector-tools.ts'
 import { expect, it } from 'vitest'
-import { readDhcpRanges } from './dhcp.ts'
+import { readDhcpRanges } from './software.ts'
 
 it.each([
   [

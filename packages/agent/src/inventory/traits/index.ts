@@ -1,12 +1,17 @@
 import type { HostTraits } from '@drover/protocol'
-import type { CollectorContext } from '../collector.ts'
-import { withTimeoutOrNull } from '../with-timeout.ts'
+import { type CollectorContext, withTimeoutOrNull } from '../collector.ts'
 import { readOtherK3sManagers } from '../read-existing-k3s.ts'
-import { readStuckCharts } from './charts.ts'
-import { detectCloudProvider } from './cloud.ts'
-import { readDhcpRanges } from './dhcp.ts'
-import { readGpus, readNvidiaRuntime, readPageSizeKb } from './gpu.ts'
-import { readForeignIngressClass } from './ingress-class.ts'
+import { readForeignIngressClass, readLonghornVolumes, readStuckCharts } from './charts.ts'
+import { detectCloudProvider, readGpus, readNvidiaRuntime, readPageSizeKb } from './gpu.ts'
+import {
+  findOtherKubernetesInstalls,
+  readDhcpRanges,
+  readFapolicyd,
+  readHostname,
+  readLonghornPrerequisites,
+  readNmCloudSetupUnits,
+  readSelinux,
+} from './software.ts'
 import {
   findKernelCmdlineFile,
   readCgroupControllers,
@@ -15,18 +20,16 @@ import {
   readZfsVersion,
 } from './kernel.ts'
 import { readFoundFiles } from './k3s-files.ts'
-import { readLonghornVolumes } from './longhorn.ts'
-import { readEditedManifests } from './manifests.ts'
+import {
+  findReleasePinnedTemplates,
+  readEditedManifests,
+  readLocalPathVolumes,
+  readOldK3sData,
+} from './old-data.ts'
 import { findCgroupV1Consent } from './kubelet-settings.ts'
 import { readContainerLimits } from './container.ts'
-import { readFapolicyd } from './fapolicyd.ts'
-import { readBinFolder, readDataMount, readDiskMounts, findReadOnlyInstallFolders } from './mounts.ts'
-import { readOldK3sData } from './old-data.ts'
+import { findReadOnlyInstallFolders, readBinFolder, readDataMount, readDiskMounts } from './mounts.ts'
 import { readRunTmpfsUsage } from './run-folder.ts'
-import { readNmCloudSetupUnits, readHostname, findOtherKubernetesInstalls, readSelinux } from './software.ts'
-import { findReleasePinnedTemplates } from './templates.ts'
-import { readLonghornPrerequisites } from './volume-tools.ts'
-import { readLocalPathVolumes } from './volumes.ts'
 
 /**
  * Reads one optional detail (trait) of a host's inventory, such as its swap size. The detail is omitted if

@@ -2,10 +2,9 @@ import type { HostTraits } from '@drover/protocol'
 import {
   parseCgroupV1Controllers,
   parseCgroupV2Controllers,
-} from '../../core/inventory/cgroup-controllers.ts'
-import { parseSwapMb } from '../../core/inventory/swap.ts'
-import { existingPaths } from '../existing-paths.ts'
-import { readNumber, readText } from '../read-text.ts'
+  parseSwapMb,
+} from '../../core/inventory/kernel-modules.ts'
+import { existingPaths, readNumber, readText } from '../read-text.ts'
 
 export const readCgroupControllers = async (): Promise<string[] | null> => {
   const v2 = await readText('/sys/fs/cgroup/cgroup.controllers')

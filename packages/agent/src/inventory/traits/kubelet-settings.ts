@@ -1,8 +1,7 @@
 import { K3S_LAYOUT } from '@drover/protocol'
 import { kubeletArgOf, mentionsCgroupV1Consent } from '@drover/protocol/systems'
 import { type FileSource, isConfigDropIn, readK3sService } from '../../core/k3s/settings/startup.ts'
-import { readConfiguredFlags } from '../../host/read/configured-flags.ts'
-import { fileSourceOf } from '../../host/read/k3s-settings.ts'
+import { fileSourceOf, readConfiguredFlags } from '../../host/read/k3s-settings.ts'
 import type { CollectorContext } from '../collector.ts'
 
 const filesIn = async (files: FileSource, folder: string): Promise<readonly string[]> =>

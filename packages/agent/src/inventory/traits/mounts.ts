@@ -1,11 +1,11 @@
 import { realpath } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type HostTraits, k3sUnitFileOf } from '@drover/protocol'
-import { findMountOfPath, unescapeOctal } from '../../core/parse/linux/mount-info.ts'
+import { findMountOfPath, unescapeOctal } from '../../core/parse/linux/proc-route.ts'
 import type { CollectorContext } from '../collector.ts'
 import { nearestExistingPath } from '../read-data-disk.ts'
 import { readText } from '../read-text.ts'
-import { k3sPrograms } from '../../host/read/k3s-programs.ts'
+import { k3sPrograms } from '../../host/read/k3s-markers.ts'
 import { absolutePath } from '../../host/path.ts'
 import { MIB } from '../../core/disk-space.ts'
 

@@ -1,6 +1,6 @@
 import { createCollectorTools } from '@drover/test/kit/fake-host/collector-tools.ts'
 import { expect, it } from 'vitest'
-import { readLonghornPrerequisites } from './volume-tools.ts'
+import { readLonghornPrerequisites } from './software.ts'
 
 it('reports whether iscsid and multipathd are running, and the free space for Longhorn', async () => {
   expect(await readLonghornPrerequisites(await createCollectorTools({}, 'iscsid.service'))).toMatchObject({

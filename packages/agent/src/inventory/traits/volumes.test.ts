@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import type { CollectorContext } from '../collector.ts'
-import { readLocalPathVolumes } from './volumes.ts'
+import { readLocalPathVolumes } from './old-data.ts'
 
 const data = mkdtempSync(join(tmpdir(), 'drover-volumes-'))
 afterAll(() => rmSync(data, { recursive: true }))

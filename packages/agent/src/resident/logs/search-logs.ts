@@ -6,15 +6,44 @@ import {
   type ToAgentBody,
   type ToCoordinatorBody,
 } from '@drover/protocol'
-import { JOURNAL_ENTRY_FIELDS, type JournalEntry, parseJournalEntry } from '../../core/logs/journal-entry.ts'
+import {
+  JOURNAL_ENTRY_FIELDS,
+  type JournalEntry,
+  parseContainerdLog,
+  parseJournalEntry,
+} from '../../core/logs/journal-entry.ts'
 import { createComponentFilter } from '../../core/logs/component-filter.ts'
 import type { LogSources } from '../../host/log-sources.ts'
-import { splitIntoChunks } from '../shared/split-into-chunks.ts'
-import { readLogMask } from './log-mask.ts'
-import { parseContainerdLog } from '../../core/logs/containerd-lines.ts'
 import { absolutePath, joinPath } from '../../host/path.ts'
-import type { SecretMask } from '../../core/secret-mask.ts'
+import { createSecretMask, type SecretMask } from '../../core/secret-mask.ts'
 import type { ToolsReader } from '../../host/tools.ts'
+import { parseMaskedValues, SECRET_MASKS_FILE } from '../../host/read/secret-mask.ts'
+
+/** The budget of one chunk in bytes of JSON and in items. The protocol allows 32 KiB and 1000 items. */
+const [MAX_CHUNK_BYTES, MAX_CHUNK_ITEMS] = [24_000, 1_000]
+
+/** Splits items into chunks that each fit in a frame. An empty list gives one empty chunk. */
+const splitIntoChunks = <T>(items: readonly T[]): readonly (readonly T[])[] => {
+  const chunks: T[][] = [[]]
+  let [size, count] = [0, 0]
+  for (const item of items) {
+    const bytes = Buffer.byteLength(JSON.stringify(item)) + 1
+    if (count === MAX_CHUNK_ITEMS || (size + bytes > MAX_CHUNK_BYTES && size > 0)) {
+      chunks.push([])
+      ;[size, count] = [0, 0]
+    }
+    chunks.at(-1)?.push(item)
+    size += bytes
+    count += 1
+  }
+  return chunks
+}
+
+const MAX_FILE_BYTES = 1_048_576
+
+/** Returns the mask for the named secrets that log lines may quote. */
+export const readLogMask = async (sources: Pick<LogSources, 'tail'>): Promise<SecretMask> =>
+  createSecretMask(parseMaskedValues((await sources.tail(SECRET_MASKS_FILE, MAX_FILE_BYTES))?.text))
 
 /** Matching log lines, oldest first. See the `logs.found` message. */
 type LogSearchResult = {

@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol'
 import type { HostPollResult } from '../../facts/read-facts.ts'
 import { createNodesReporter, type NodesReporter } from './nodes-reporter.ts'
-import { withTimeout } from '../../host/with-timeout.ts'
+import { withTimeout } from '../../host/poll.ts'
 
 /**
  * In ms: the idle polling interval, the age at which unchanged facts are sent again, and the timeout of one

@@ -1,6 +1,6 @@
 import type { ToCoordinatorBody, InventorySectionName } from '@drover/protocol'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { InventoryOutput } from '../../inventory/inventory-output.ts'
+import type { InventoryOutput } from '../../inventory/collect.ts'
 import { type InventoryReporter, startInventoryReporter } from './inventory-reporter.ts'
 
 const all = ['hardware', 'network', 'state'] as const

@@ -5,8 +5,8 @@ import {
   TIME_LIMITS_MS,
 } from '@drover/protocol'
 import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
-import type { InventoryOutput } from '../../inventory/inventory-output.ts'
-import { withTimeout } from '../../host/with-timeout.ts'
+import type { InventoryOutput } from '../../inventory/collect.ts'
+import { withTimeout } from '../../host/poll.ts'
 
 export type InventoryReporterOptions = {
   /**

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { readMachineHashes } from './machine-hashes.ts'
+import { readMachineHashes } from './hello-facts.ts'
 
 describe('readMachineHashes', () => {
   let root: string

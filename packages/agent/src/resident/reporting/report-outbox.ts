@@ -1,5 +1,5 @@
 import type { OrderReport } from '@drover/protocol'
-import { isFinalReport } from '../../core/is-final-report.ts'
+import { isFinalReport } from '../../core/step-machine.ts'
 import type { OrderService } from '../../runner/executor.ts'
 
 /**

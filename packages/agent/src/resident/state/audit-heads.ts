@@ -1,8 +1,7 @@
 import * as z from 'zod'
-import { type AuditCheckpoint, AuditCheckpointSchema, AUDIT_CHECKPOINT_RETENTION } from '@drover/protocol'
+import { AUDIT_CHECKPOINT_RETENTION, type AuditCheckpoint, AuditCheckpointSchema } from '@drover/protocol'
 import { writeFileDurably } from '@drover/protocol/node'
-import { readJsonFile } from './read-json-file.ts'
-import { readOrQuarantine } from './quarantine.ts'
+import { readJsonFile, readOrQuarantine } from './read-json-file.ts'
 
 const DAY_MS = 86_400_000
 

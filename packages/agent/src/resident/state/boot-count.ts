@@ -1,10 +1,9 @@
-import { existsSync, readFileSync, writeFileSync, mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import * as z from 'zod'
 import { writeFileDurably } from '@drover/protocol/node'
-import { restartedCounterValue } from '../../runner/counter-restart.ts'
-import { readJsonFile } from './read-json-file.ts'
-import { isQuarantined, readOrQuarantine } from './quarantine.ts'
+import { restartedCounterValue } from '../../runner/journal-head.ts'
+import { isQuarantined, readJsonFile, readOrQuarantine } from './read-json-file.ts'
 
 const BootSchema = z.strictObject({ bootId: z.string().max(64), count: z.int().min(1) })
 /**

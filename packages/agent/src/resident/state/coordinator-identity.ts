@@ -1,17 +1,15 @@
 import { rmSync } from 'node:fs'
 import { base64UrlUpTo, tlsPinSchema } from '@drover/protocol/wire'
 import {
-  listCoordinatorIdentities,
   equalBytes,
   latestCoordinatorIdentity,
+  listCoordinatorIdentities,
   type PinnedIdentity,
   type VerifyKey,
   writeFileDurably,
 } from '@drover/protocol/node'
 import * as z from 'zod'
-import { readJsonFile } from './read-json-file.ts'
-import { readOrQuarantine } from './quarantine.ts'
-import { StateFileError } from './state-file-error.ts'
+import { readJsonFile, readOrQuarantine, StateFileError } from './read-json-file.ts'
 
 /**
  * The coordinator's signed key changes. The resulting TLS `pin` is stored too, so that steps can read it

@@ -1,13 +1,16 @@
 import { existsSync, rmSync } from 'node:fs'
 import * as z from 'zod'
-import { signedEnrolmentSchema, type SignedEnrolment } from '@drover/protocol/wire'
-import { verifyEnrolment, parseToken, type TokenParts, writeFileDurably } from '@drover/protocol/node'
+import { type SignedEnrolment, signedEnrolmentSchema } from '@drover/protocol/wire'
+import { parseToken, type TokenParts, verifyEnrolment, writeFileDurably } from '@drover/protocol/node'
 import type { AcceptedEnrolment, LinkStore } from '../../link/index.ts'
 import type { CoordinatorSigningKeys } from '../../runner/accept-order.ts'
-import { readTrustedFile } from './read-trusted-file.ts'
-import { readJsonFile } from './read-json-file.ts'
-import { isQuarantined, readOrQuarantine } from './quarantine.ts'
-import { StateFileError } from './state-file-error.ts'
+import {
+  isQuarantined,
+  readJsonFile,
+  readOrQuarantine,
+  readTrustedFile,
+  StateFileError,
+} from './read-json-file.ts'
 
 const StoredSchema = z.strictObject({
   nodeId: z.string().max(64),

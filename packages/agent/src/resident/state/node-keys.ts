@@ -1,22 +1,21 @@
-import { chmodSync, readdirSync, rmSync, statSync, mkdirSync } from 'node:fs'
+import { chmodSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import * as z from 'zod'
 import { base64UrlOfLength } from '@drover/protocol/wire'
 import {
+  createFileDurably,
   equalBytes,
   fromBase64Url,
   generateEncryptionKeyPair,
   generateSigningPair,
   privateKeyObject,
+  type RawKeyPair,
   rawPublicKey,
-  validateEncryptionKey,
+  type SigningKey,
   signingKeyFromSeed,
   toBase64Url,
-  type RawKeyPair,
-  type SigningKey,
-  createFileDurably,
+  validateEncryptionKey,
 } from '@drover/protocol/node'
-import { readJsonFile } from './read-json-file.ts'
-import { StateFileError } from './state-file-error.ts'
+import { readJsonFile, StateFileError } from './read-json-file.ts'
 
 /**
  * A host's two keys: the signing key, which is its identity, and the key that the coordinator encrypts its

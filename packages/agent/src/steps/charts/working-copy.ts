@@ -11,6 +11,9 @@ import {
   workingManifestPath,
 } from '../../host/read/addons/working-copy.ts'
 import { type ManifestFile, readManifestFiles } from '../../host/read/manifests.ts'
+import { readHelmChart, releaseOf, revisionsPath } from '../../host/read/addons/helm-job.ts'
+import { helmChartNameOf } from '../../host/read/addons/removal.ts'
+import { changeObject } from '../kubeconfig/admin-api.ts'
 
 const copyCharts = async (
   host: HostWriter,
@@ -68,4 +71,17 @@ export const restoreWorkingCopy = async (
   await copyCharts(host, name, [workingCopyFolder(name), absolutePath(STATIC_CHARTS_DIR)])
   await host.files.write(rollbackNotePath(name), JSON.stringify({ sha256, said: why }), 0o600)
   await host.files.write(absolutePath(manifestPath(name)), manifest, 0o600)
+}
+
+/**
+ * Deletes Helm's records of an add-on's failed and interrupted revisions, because k3s's job refuses to
+ * continue from one. Helm then takes over the objects that they created.
+ */
+export const forgetFailedRevisions = async (host: HostWriter, addon: string): Promise<void> => {
+  const chart = await readHelmChart(createClusterApi(host), helmChartNameOf(addon))
+  if (chart === null) return
+  await changeObject(host, {
+    method: 'DELETE',
+    path: revisionsPath(releaseOf(chart), 'status notin (deployed,superseded)'),
+  })
 }

@@ -1,7 +1,14 @@
-import { copyPathSchema, type HostCopyList, MAX_HOST_COPIES } from '@drover/protocol'
+import {
+  copyPathSchema,
+  DroverError,
+  HOST_COPY_FILES_PATH,
+  type HostCopyList,
+  MAX_HOST_COPIES,
+  textDigest,
+} from '@drover/protocol'
 import { ARCHIVE_SUFFIX, MANIFEST_SUFFIX } from '@drover/protocol/backups'
-import type { CopySpace } from '../../core/copy-budget.ts'
-import type { HostReader } from '../../host/host.ts'
+import type { CopySpace } from '../../core/disk-space.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, joinPath } from '../../host/path.ts'
 import {
   COPY_PATHS,
@@ -9,6 +16,7 @@ import {
   readCopiesFingerprint,
   readStoredReleaseId,
 } from '../../host/read/backup-copies.ts'
+import { downloadWithTicket, type TicketContext } from '../snapshots/backup-request.ts'
 
 export const archiveFileOf = (copy: string): AbsolutePath =>
   joinPath(COPY_PATHS.copies, copy + ARCHIVE_SUFFIX)
@@ -49,4 +57,42 @@ export const listCopies = async (host: HostReader, installation: string): Promis
     release: await readStoredReleaseId(host),
     usedBytes: await readUsedBytes(host),
   }
+}
+
+export const RELEASE_CHECKSUMS_FILE = 'SHA256SUMS'
+
+/** Checks every file of the stored release. Returns false if there is none. */
+export const isStoredReleaseIntact = async (host: HostReader): Promise<boolean> => {
+  const id = await readStoredReleaseId(host)
+  if (id === null) return false
+  const checksums = await host.files.text(joinPath(COPY_PATHS.releases, id, RELEASE_CHECKSUMS_FILE))
+  if (checksums === null || textDigest(checksums) !== id) return false
+  for (const line of checksums.trimEnd().split('\n')) {
+    const [sha256, name = ''] = line.split('  ')
+    if ((await host.files.sha256(joinPath(COPY_PATHS.releases, id, name))) !== sha256) return false
+  }
+  return true
+}
+
+type Wanted = {
+  readonly bytes: number
+  readonly sha256: string
+  readonly to: AbsolutePath
+  /** The name during the download. It is the same each time, so that a crash leaves at most one such file. */
+  readonly partial: AbsolutePath
+}
+
+/** Downloads a file from the coordinator, and gives it its name only if it is the wanted one. */
+export const fetchFile = async (
+  host: HostWriter,
+  context: TicketContext,
+  { bytes, sha256, to, partial }: Wanted,
+): Promise<void> => {
+  const path = `${HOST_COPY_FILES_PATH}/${sha256}`
+  const got = await downloadWithTicket(host, context, { path, to: partial, maxBytes: bytes })
+  if (got.bytes === bytes && got.sha256 === sha256) return host.files.rename(partial, to)
+  await host.files.remove(partial)
+  throw new DroverError('copy.damaged', `the coordinator sent a damaged file for ${to}`, {
+    evidence: `wanted ${sha256}\ngot    ${got.sha256}`,
+  })
 }

@@ -2,13 +2,11 @@ import { DroverError, k3sUnitOf } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { poll } from '../../host/poll.ts'
 import { readK3sStartRecord } from '../../host/read/k3s-markers.ts'
-import { NODE_PASSWORD, NODE_PASSWORD_COPY, readNodePassword } from '../../host/read/node-password.ts'
+import { NODE_PASSWORD, NODE_PASSWORD_COPY, readNodePassword } from '../../host/read/tokens.ts'
 import { isUnitRunning, type UnitState } from '../../host/units.ts'
-import { startK3sIfNeeded } from '../k3s/start-k3s.ts'
-import { checkEtcdSpaceForRestart } from '../preconditions/etcd-space.ts'
-import { checkQuorumForRestart } from '../preconditions/etcd-quorum.ts'
+import { killK3s, startK3sIfNeeded } from '../k3s/start-k3s.ts'
+import { checkEtcdSpaceForRestart, checkQuorumForRestart } from '../preconditions/etcd-quorum.ts'
 import type { StepCheckResult, StepContext, StepModule } from '../shared/step.ts'
-import { killK3s } from './kill-k3s.ts'
 
 type Context = StepContext<'k3s.start'>
 type StartStep = StepModule<'k3s.start'>

@@ -8,10 +8,9 @@ import {
 } from '../../core/drill/drill-unit.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { absolutePath, parentFolderOf } from '../../host/path.ts'
-import { fetchReleaseFile } from '../download/fetch-release-file.ts'
+import { fetchReleaseFile } from '../download/download-verified.ts'
 import type { StepContext } from '../shared/step.ts'
-import { k3sPrograms } from '../../host/read/k3s-programs.ts'
-import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
+import { HOST_PATHS, k3sPrograms } from '../../host/read/k3s-markers.ts'
 import { backupPathOf, downloadWithTicket } from '../snapshots/backup-request.ts'
 import { readServiceFlags } from '../../host/read/k3s-settings.ts'
 

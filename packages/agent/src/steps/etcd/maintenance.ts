@@ -1,12 +1,11 @@
 import { DroverError } from '@drover/protocol'
 import type { EtcdSizes } from '@drover/protocol/etcd'
 import { MIB } from '../../core/disk-space.ts'
-import { etcdErrorMessage } from '../../core/parse/etcd/gateway.ts'
-import type { EtcdStatus } from '../../core/parse/etcd/status.ts'
+import { etcdErrorMessage, type EtcdStatus } from '../../core/parse/etcd/gateway.ts'
 import type { EtcdMaintenance } from '../../host/etcd.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
-import { readEtcdQuotaMb } from '../../host/read/etcd-quota.ts'
+import { readEtcdQuotaMb } from '../../host/read/datastore.ts'
 import type { StepContext } from '../shared/step.ts'
 
 type Context = StepContext<'etcd.compact' | 'etcd.defrag' | 'etcd.disarm'>

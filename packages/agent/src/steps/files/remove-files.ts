@@ -1,6 +1,9 @@
+import { MOUNT_DROP_INS } from '@drover/protocol/systems'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import { type AbsolutePath, parentFolderOf } from '../../host/path.ts'
+import { type AbsolutePath, absolutePath, parentFolderOf } from '../../host/path.ts'
 import { readFileRecord, recordedPathsOf } from '../../host/read/spec-files.ts'
+import { DATA_LINK, KUBELET_LINK } from '../../host/read/k3s-folders.ts'
+import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 
 /** The folders between a file and the allowed folder that contains it, deepest first. */
 const innerFoldersOf = (path: AbsolutePath): readonly AbsolutePath[] => {
@@ -29,4 +32,22 @@ export const removeSpecFiles = async (host: HostWriter): Promise<readonly string
   for (const path of recordedPathsOf(await readFileRecord(host)))
     if (await removeSpecFile(host, path)) removed.push(path)
   return removed
+}
+
+/** Removes the links and drop-ins of `folders.link`. The folders stay, with whatever is in them. */
+export const unlinkFolders = async ({ files }: HostWriter): Promise<void> => {
+  const data = await files.readLink(DATA_LINK)
+  if (data !== null && (await files.readLink(HOST_PATHS.data)) === data) await files.remove(HOST_PATHS.data)
+  for (const path of [...MOUNT_DROP_INS.map(absolutePath), KUBELET_LINK, DATA_LINK]) {
+    if (!(await files.has(path))) continue
+    await files.remove(path)
+    if (path.endsWith('.conf')) await files.removeEmpty(parentFolderOf(path))
+  }
+}
+
+/** Unlinks the folders after a wipe, and removes those that it left empty. The inner one goes first. */
+export const removeLinkedFolders = async (host: HostWriter): Promise<void> => {
+  const targets = await Promise.all([KUBELET_LINK, DATA_LINK].map((link) => host.files.readLink(link)))
+  for (const folder of targets) if (folder !== null) await host.files.removeEmpty(absolutePath(folder))
+  await unlinkFolders(host)
 }

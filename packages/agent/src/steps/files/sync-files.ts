@@ -10,7 +10,7 @@ import {
 } from '@drover/protocol/files'
 import { namedSecretValues, substituteSecrets } from '@drover/protocol/secrets'
 import { MIB } from '../../core/disk-space.ts'
-import { type FileRecord, renderFileRecord } from '../../core/k3s/install/file-record.ts'
+import { type FileRecord, renderFileRecord } from '../../core/k3s/install/markers.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath, parentFolderOf } from '../../host/path.ts'
 import {

@@ -2,7 +2,7 @@
 import type { K3sConfig } from '@drover/protocol'
 import { componentConfigFolderOf, filesNamedBy } from '@drover/protocol/files'
 import * as z from 'zod'
-import { parseFileRecord } from '../../core/k3s/install/file-record.ts'
+import { parseFileRecord } from '../../core/k3s/install/markers.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath } from '../../host/path.ts'
 import { FILE_RECORD_PATH, readFileRecord, recordedPathsOf } from '../../host/read/spec-files.ts'

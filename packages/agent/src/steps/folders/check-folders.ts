@@ -5,7 +5,7 @@ import { isInsideFolder } from '../../core/k3s/install/leftovers.ts'
 import { findMissingMount } from '../../core/k3s/install/mount-drop-in.ts'
 import type { HostReader } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath, parentFolderOf } from '../../host/path.ts'
-import { readConfiguredFlags } from '../../host/read/configured-flags.ts'
+import { readConfiguredFlags } from '../../host/read/k3s-settings.ts'
 import { DATA_LINK } from '../../host/read/k3s-folders.ts'
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 

@@ -1,11 +1,19 @@
-import { K3S_LAYOUT, type Role } from '@drover/protocol'
-import { SECRET_OPTIONS_PATH } from '@drover/protocol/files'
-import { stripK3sFlagVariables } from '../../core/k3s/settings/adopted-env.ts'
+// The part of the k3s.adopt step that backs up k3s's original files, takes over the spec's files and reports
+// their secrets.
+import { DroverError, K3S_LAYOUT, type Role, textDigest } from '@drover/protocol'
+import { renderSecretOptions, SECRET_OPTIONS_PATH } from '@drover/protocol/files'
+import { namedSecretValues, type SecretValues, substituteSecrets } from '@drover/protocol/secrets'
+import { stripK3sFlagVariables } from '../../core/k3s/settings/service-changes.ts'
 import { isConfigDropIn } from '../../core/k3s/settings/startup.ts'
 import { hasDroverHeader } from '../../core/k3s/install/unit.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { envFileOf, unitFileOf } from '../../host/read/k3s-markers.ts'
+import type { DesiredFile } from '../../core/k3s/install/config-files.ts'
+import { renderFileRecord } from '../../core/k3s/install/markers.ts'
+import { readAdoptableFiles } from '../../host/read/adoptable-files.ts'
+import { FILE_RECORD_PATH, hashOfRegularFile } from '../../host/read/spec-files.ts'
+import type { StepContext } from '../shared/step.ts'
 
 /** The directory that keeps the original files of an adopted k3s. */
 const ORIGINALS_DIR = absolutePath(K3S_LAYOUT.beforeDrover)
@@ -61,4 +69,50 @@ export const clearOriginalConfig = async (host: HostWriter, role: Role): Promise
   const left = stripK3sFlagVariables(text)
   if (left === null) await host.files.remove(envFileOf(role))
   else if (left !== text) await host.files.write(envFileOf(role), left, 0o600)
+}
+
+type Context = StepContext<'k3s.adopt'>
+
+/** The values of the secrets that the host is to report. Throws if it no longer has one. */
+export const readReportedSecrets = async (host: HostReader, { params }: Context): Promise<SecretValues> => {
+  const names = Object.keys(params.reports ?? {})
+  if (names.length === 0) return {}
+  const { secrets } = await readAdoptableFiles(host, params.role, params.running ?? {})
+  return Object.fromEntries(
+    names.map((name) => {
+      const value = secrets[name]
+      if (value === undefined)
+        throw new DroverError(
+          'k3s.adopt',
+          `the value for secret ${name} was removed from k3s's files since the plan was made`,
+        )
+      return [name, value]
+    }),
+  )
+}
+
+/** The drop-in with the secret options, and the record of the spec's files, which stay as they are. */
+export const filesForSpecFiles = async (
+  host: HostReader,
+  context: Context,
+): Promise<readonly DesiredFile[]> => {
+  const { config, files = [] } = context.params
+  if (files.length === 0) return []
+  const template = renderSecretOptions(config)
+  const values = { ...(await readReportedSecrets(host, context)), ...namedSecretValues(context.secrets) }
+  const text = template === null ? null : substituteSecrets(template, values, 'yaml')
+  const entries = await Promise.all(
+    files.map(async ({ path, sha256, secrets }) => {
+      const onDisk =
+        path === SECRET_OPTIONS_PATH
+          ? textDigest(text ?? '')
+          : await hashOfRegularFile(host, absolutePath(path))
+      if (onDisk === null) throw new DroverError('k3s.adopt', `${path} was removed since the plan was made`)
+      return [path, { sha256, ...(secrets === undefined ? {} : { secrets }), onDisk }] as const
+    }),
+  )
+  return [
+    ...(text === null ? [] : [{ path: SECRET_OPTIONS_PATH, text, mode: 0o600 }]),
+    { path: FILE_RECORD_PATH, text: renderFileRecord({ files: Object.fromEntries(entries) }), mode: 0o600 },
+  ]
 }

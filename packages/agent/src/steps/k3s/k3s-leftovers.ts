@@ -18,7 +18,7 @@ import { scanK3sFiles, readK3sDirLocations } from './k3s-files.ts'
 import { findPodRoutes } from '../network/pod-routes.ts'
 import { findK3sPacketRules } from '../network/packet-rules.ts'
 import { SYSCTL_STEP_FILES } from '../shared/restore-sysctls.ts'
-import { onHost } from '../../host/read/k3s-programs.ts'
+import { onHost } from '../../host/read/k3s-markers.ts'
 
 /**
  * The units that Drover writes for k3s, in stop order. keepalived stops first, so that the virtual IP moves

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { createPauseUntilReady } from './pause-until-ready.ts'
+import { createPauseUntilReady } from './wait-until-up.ts'
 
 it("pauses in full until k3s's unit touches its marker, then briefly while the unit becomes active", async () => {
   let now = 0

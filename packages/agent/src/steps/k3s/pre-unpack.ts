@@ -3,9 +3,8 @@ import { firstReleaseWith } from '@drover/protocol/systems'
 import { YIELD_TO_K3S } from '../../core/unit-properties.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
-import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
+import { HOST_PATHS, k3sPrograms } from '../../host/read/k3s-markers.ts'
 import { readSelinuxMode } from '../../host/read/selinux.ts'
-import { k3sPrograms } from '../../host/read/k3s-programs.ts'
 
 /** The directory into which k3s unpacks itself on first use. */
 export const K3S_UNPACK_DIR = joinPath(HOST_PATHS.data, 'data')

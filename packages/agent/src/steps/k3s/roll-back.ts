@@ -1,23 +1,23 @@
 import { canDowngradeInPlace, DroverError, type ErrorCode, k3sUnitOf } from '@drover/protocol'
 import { type K3sStartRecord, renderStateFile } from '../../core/k3s/install/markers.ts'
-import { parseK3sVersionOutput } from '../../core/k3s/install/version.ts'
+import { parseK3sVersionOutput } from '../../core/k3s/install/programs.ts'
 import { findK3sStartFault } from '../../core/k3s/start-faults.ts'
-import { notVotingReason } from '../../core/k3s/etcd/not-voting-reason.ts'
+import { notVotingReason } from '../../core/k3s/etcd/find-member.ts'
 import type { UndoReport } from '../../core/step-machine.ts'
 import { readEtcdMemberFact } from '../../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { hasEtcdPeers } from '../../host/read/k3s-fault.ts'
 import {
   HOST_PATHS,
+  k3sPrograms,
   readInstalledK3sState,
   readK3sInstallRecord,
   readK3sStartRecord,
 } from '../../host/read/k3s-markers.ts'
 import type { StepContext } from '../shared/step.ts'
 import { cleanUpOldFlannelBackend } from './flannel-cleanup.ts'
-import { k3sNotReadyReason } from './readiness.ts'
+import { k3sNotReadyReason, POLLS_AFTER_RESTART, waitUntilK3sStable } from './wait-until-stable.ts'
 import { startK3sIfNeeded } from './start-k3s.ts'
-import { POLLS_AFTER_RESTART, waitUntilK3sStable } from './wait-until-stable.ts'
 import { openStartLog, waitUntilK3sUp } from './wait-until-up.ts'
 import {
   type K3sIdentity,
@@ -26,7 +26,6 @@ import {
   restoreWorkingSettings,
   type WorkingSettings,
 } from './working-settings.ts'
-import { k3sPrograms } from '../../host/read/k3s-programs.ts'
 import { type ProgressTimer, startProgressTimer } from '../../host/progress-timer.ts'
 
 type Context = StepContext<'k3s.start'>

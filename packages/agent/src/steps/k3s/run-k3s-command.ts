@@ -2,7 +2,7 @@ import { DroverError, type ErrorCode, TIME_LIMITS_MS } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
 import { isUnitStopped } from '../../host/units.ts'
 import { poll } from '../../host/poll.ts'
-import { k3sPrograms } from '../../host/read/k3s-programs.ts'
+import { k3sPrograms } from '../../host/read/k3s-markers.ts'
 
 const TIMEOUT_SECONDS = TIME_LIMITS_MS.program / 1000
 const MAX_POLLS = 240

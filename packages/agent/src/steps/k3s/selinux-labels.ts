@@ -1,8 +1,7 @@
 import { DroverError, k3sUnitFileOf, type Role } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
 import type { AbsolutePath } from '../../host/path.ts'
-import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
-import { k3sPrograms } from '../../host/read/k3s-programs.ts'
+import { HOST_PATHS, k3sPrograms } from '../../host/read/k3s-markers.ts'
 import { hasK3sSelinuxPolicy, readSelinuxMode } from '../../host/read/selinux.ts'
 
 const RUNTIME_LABEL = ['-u', 'system_u', '-r', 'object_r', '-t', 'container_runtime_exec_t']

@@ -1,25 +1,27 @@
-import { type Role, k3sUnitOf } from '@drover/protocol'
+import { k3sUnitOf, type Role } from '@drover/protocol'
 import {
-  isRunningK3sUpToDate,
   type InstalledK3sState,
+  isRunningK3sUpToDate,
+  type K3sStartRecord,
   renderStateFile,
   type RequiredK3sRevisions,
-  type K3sStartRecord,
 } from '../../core/k3s/install/markers.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { isUnitRunning } from '../../host/units.ts'
 import {
   HOST_PATHS,
+  k3sPrograms,
   latestBinaryPath,
-  readK3sInstallRecord,
   readInstalledK3sState,
+  readK3sInstallRecord,
   readK3sStartRecord,
+  recordedBinaryHash,
 } from '../../host/read/k3s-markers.ts'
-import { readLocalPods } from '../../host/read/local-pods.ts'
+import { readLocalPods } from '../../host/read/kubelet-api.ts'
 import { readPackagedDeployments } from '../../host/read/packaged-deployments.ts'
 import { activatePreUnpackedK3s } from './pre-unpack.ts'
 import { labelK3sService } from './selinux-labels.ts'
-import { k3sPrograms } from '../../host/read/k3s-programs.ts'
+import { mayHaveRunBinary } from '../../host/read/k3s-binary.ts'
 
 /**
  * The k3s role to start and the id of the step order. The revision numbers force a restart for changes that
@@ -111,4 +113,56 @@ export const startK3sIfNeeded = async (host: HostWriter, start: K3sStartOptions)
   // systemd refuses to start a unit that has hit its start limit.
   if (unit.active === 'failed') await host.units.resetFailed(name)
   await host.units[isUnitRunning(unit) ? 'restart' : 'start'](name)
+}
+
+/** Matches no binary and no settings, so k3s counts as outdated until Drover starts it again. */
+const UNKNOWN_HASH = '0'.repeat(64)
+
+const writeStartRecord = (host: HostWriter, record: K3sStartRecord): Promise<void> =>
+  host.files.write(HOST_PATHS.started, renderStateFile(record), 0o644)
+
+/** Records that k3s may be running with files that Drover didn't write, before those are overwritten. */
+export const markSettingsUnknown = async (host: HostWriter): Promise<void> => {
+  const started = await readK3sStartRecord(host)
+  if (started !== null && started.settings !== UNKNOWN_HASH)
+    await writeStartRecord(host, { ...started, settings: UNKNOWN_HASH })
+}
+
+const readActiveBinaryHash = async (host: HostReader): Promise<string | null> =>
+  recordedBinaryHash(await readK3sInstallRecord(host), await host.files.stat(k3sPrograms(host).binary)) ??
+  host.files.sha256(k3sPrograms(host).binary)
+
+/**
+ * Returns true if the k3s binary is the one that Drover last started. If it was deleted or replaced, records
+ * that k3s may be running another one. If it was replaced with the wanted release, k3s has been upgraded by
+ * hand, and that version is recorded.
+ */
+export const reconcileStartedBinary = async (
+  host: HostWriter,
+  wanted: { readonly version: string; readonly sha256: string },
+): Promise<boolean> => {
+  const started = await readK3sStartRecord(host)
+  if (started === null || started.binary === UNKNOWN_HASH) return false
+  const hash = await readActiveBinaryHash(host)
+  if (hash === started.binary) return true
+  const hasRun = hash === wanted.sha256 && (await mayHaveRunBinary(host))
+  await writeStartRecord(host, {
+    ...started,
+    binary: UNKNOWN_HASH,
+    ...(hasRun ? { version: wanted.version } : {}),
+  })
+  return false
+}
+
+/**
+ * Stops a k3s unit without waiting for its stop timeout, which a frozen k3s would use up. Only k3s itself is
+ * killed; containers keep running, and are resumed if they were frozen with it. The signals fail harmlessly
+ * if k3s has already exited, as does `thaw` on an older systemd.
+ */
+export const killK3s = async (host: HostWriter, unit: string): Promise<void> => {
+  const service = `${unit}.service`
+  await host.tools.change('systemctl', ['thaw', service])
+  await host.tools.change('systemctl', ['kill', '--kill-who=main', '--signal=SIGKILL', service])
+  await host.tools.change('systemctl', ['kill', '--signal=SIGCONT', service])
+  await host.units.stop(unit)
 }

@@ -1,11 +1,14 @@
-import { DroverError, type ErrorCode, K3S_LAYOUT } from '@drover/protocol'
+import { DroverError, type ErrorCode, K3S_LAYOUT, type Role } from '@drover/protocol'
+import { serverTokenFingerprint } from '@drover/protocol/node'
 import { parseFilesNewerThanDatastore } from '../../core/k3s/start-faults.ts'
-import { toShortToken, withServerToken } from '../../core/k3s/install/token.ts'
+import { toSecureToken, toShortToken, withServerToken } from '../../core/k3s/install/token.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import type { LoopbackResponse } from '../../host/loopback.ts'
 import { absolutePath } from '../../host/path.ts'
-import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
+import { HOST_PATHS, readCredentialsMarker } from '../../host/read/k3s-markers.ts'
 import { poll } from '../../host/poll.ts'
+import { tokenFiles } from '../../host/read/tokens.ts'
+import { currentTokenFingerprint } from '../../host/read/snapshots.ts'
 
 const CRED_DIR = `${K3S_LAYOUT.data}/server/cred/`
 /** k3s rewrites this token list when it starts with changed tokens. The datastore holds a copy. */
@@ -100,3 +103,27 @@ export const removeTokenList = (host: HostWriter): Promise<void> => host.files.r
 
 export const describeSupervisorResponse = (response: LoopbackResponse | null): string =>
   response === null ? 'no answer' : `${String(response.status)} ${response.body}`
+
+/** Sets or removes the CA hash in a role's token files. The credentials stay the same, and nothing restarts. */
+export const pinTokens = async (host: HostWriter, role: Role, ca: string | null): Promise<void> => {
+  for (const { path, user } of tokenFiles(role)) {
+    const text = await host.files.text(path)
+    const wanted = text === null ? null : toSecureToken(text, user, ca)
+    if (wanted !== null && wanted !== text) await host.files.write(path, wanted, 0o600)
+  }
+}
+
+/**
+ * Returns the fingerprints of all tokens that this server has used other than `next`, the one it is switching
+ * to. They are kept because its older snapshots refer to them.
+ */
+export const earlierTokenFingerprints = async (
+  host: HostReader,
+  next: string,
+): Promise<readonly string[]> => {
+  const { earlier } = await readCredentialsMarker(host)
+  const present = await currentTokenFingerprint(host)
+  return [...new Set([...earlier, ...(present === '' ? [] : [present])])].filter(
+    (fingerprint) => fingerprint !== serverTokenFingerprint(next),
+  )
+}

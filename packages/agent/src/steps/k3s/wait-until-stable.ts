@@ -1,13 +1,35 @@
-import { DroverError, type StepKind, k3sUnitOf } from '@drover/protocol'
+import { DroverError, k3sUnitOf, type Role, type StepKind } from '@drover/protocol'
 import { isExiting } from '../../core/k3s/log-lines.ts'
 import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader } from '../../host/host.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
-import { readOpenPorts } from '../../host/read/open-ports.ts'
+import { readOpenPorts } from '../../host/read/routes.ts'
 import type { StepContext } from '../shared/step.ts'
-import { k3sNotReadyReason, type ReadinessTarget } from './readiness.ts'
 import { logCursorOfOrder } from './start-k3s.ts'
 import { type K3sStartLog, openStartLog } from './wait-until-up.ts'
+import { notVotingReason } from '../../core/k3s/etcd/find-member.ts'
+import { readEtcdMemberFact } from '../../facts/readers/etcd.ts'
+import { isK3sUp } from '../../host/read/is-k3s-up.ts'
+
+/** The role to check and, for a server, its datastore. */
+type ReadinessTarget = { readonly role: Role; readonly datastore: 'sqlite' | 'etcd' }
+
+/** Returns why k3s isn't ready, or null if it is. A server on etcd is only ready once its member is a voter. */
+export const k3sNotReadyReason = async (
+  host: HostReader,
+  { role, datastore }: ReadinessTarget,
+): Promise<string | null> => {
+  const unit = await host.units.state(k3sUnitOf(role))
+  if (!(await isK3sUp(host, role, unit))) return `its service is ${unit.active}`
+  if (role === 'agent') return null
+  const response = await host.kube.getAsAdmin('/readyz')
+  if (response === null) return "/readyz isn't responding"
+  if (response.status !== 200 || response.body.trim() !== 'ok') {
+    const failed = response.body.match(/^\[-\].*/gm)?.join(' ') ?? response.body
+    return `/readyz returns ${String(response.status)} ${failed.slice(0, 200)}`
+  }
+  return datastore === 'etcd' ? notVotingReason(await readEtcdMemberFact(host)) : null
+}
 
 /** Each poll starts processes, so a k3s that works is only watched once a second. */
 const POLL_INTERVAL_MS = { waiting: 500, watching: 1_000 } as const

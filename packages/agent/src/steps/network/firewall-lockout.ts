@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol'
 import { parseIpAddr } from '../../core/parse/linux/ip-addr.ts'
 import type { HostReader } from '../../host/host.ts'
-import { readSshPorts, readSshSessions } from '../../host/read/ssh-sessions.ts'
+import { readSshPorts, readSshSessions } from '../../host/read/routes.ts'
 
 /** The addresses of interfaces that the firewall doesn't filter. */
 const unguardedAddresses = async (

@@ -7,7 +7,7 @@ import {
   K3S_NFT_TABLES,
   withoutK3sRules,
 } from '../../core/k3s/install/netfilter-rules.ts'
-import { CNI_RULE_PATTERN } from '../../core/k3s/install/cni-leftovers.ts'
+import { CNI_RULE_PATTERN } from '../../core/k3s/install/leftovers.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { DEFAULT_RELEASE_URL } from '../../core/agent-settings.ts'
 import type { HostWriter } from '../../host/host.ts'
 import type { CollectorContext } from '../../inventory/collector.ts'
-import { readLonghornVolumes } from '../../inventory/traits/longhorn.ts'
+import { readLonghornVolumes } from '../../inventory/traits/charts.ts'
 import { nodeDrainStep } from '../node-drain.ts'
 import type { StepContext } from '../shared/step.ts'
 

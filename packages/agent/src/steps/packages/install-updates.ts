@@ -19,7 +19,7 @@ import {
   parseSecuritySources,
 } from '../../core/parse/linux/package-output.ts'
 import type { HostWriter } from '../../host/host.ts'
-import { runUnconfined } from '../../host/run-unconfined.ts'
+import { runUnconfined } from '../../host/run-as-unit.ts'
 import { type PackageRun, runPackageCommand } from './run-package-command.ts'
 
 type Update = PackageRun & { readonly host: HostWriter; readonly install: OsUpdateScope }

@@ -1,7 +1,44 @@
 import { quorumOf } from '@drover/protocol'
+import { parseEtcdQuotaMb } from '@drover/protocol/etcd'
 import type { HostReader } from '../../host/host.ts'
-import { type BlockedCheck, blocked } from '../shared/step.ts'
-import { isQuotaBeingRaised } from './etcd-space.ts'
+import { blocked, type BlockedCheck } from '../shared/step.ts'
+import { MIB } from '../../core/disk-space.ts'
+import { readFullEtcd } from '../../host/read/datastore.ts'
+import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
+
+/** At startup, k3s defragments etcd's file if it has at least this much free space inside. */
+const DEFRAG_THRESHOLD_BYTES = 100 * MIB
+
+const nextQuotaMb = async ({ files }: Pick<HostReader, 'files'>): Promise<number> =>
+  parseEtcdQuotaMb((await files.text(HOST_PATHS.dropIn)) ?? '')
+
+/**
+ * True if this member is full, and its next start has a quota that gives it room. Each full member must
+ * restart so before etcd accepts writes again, so nothing may hold that restart back.
+ */
+const isQuotaBeingRaised = async (host: Pick<HostReader, 'files' | 'etcd'>): Promise<boolean> => {
+  const full = await readFullEtcd(host)
+  return full !== null && (await nextQuotaMb(host)) > Math.max(full.sizeMb, full.quotaMb)
+}
+
+/**
+ * Blocks a restart while etcd is full, because a k3s server exits if it can't write at startup. The restart
+ * is allowed if this is the only full member and restarting gives it space, by defragmentation or a larger
+ * quota.
+ */
+export const checkEtcdSpaceForRestart = async (host: HostReader): Promise<BlockedCheck | null> => {
+  const status = await host.etcd.status()
+  if (status === null || status.space.full.length === 0 || (await isQuotaBeingRaised(host))) return null
+  const { used, disk, full } = status.space
+  const isOnlyFullMember = full.every((id) => id === status.id)
+  if (isOnlyFullMember && (disk - used >= DEFRAG_THRESHOLD_BYTES || (await nextQuotaMb(host)) * MIB > disk))
+    return null
+  const mb = (bytes: number): string => String(Math.round(bytes / MIB))
+  return blocked(
+    'k3s.etcd-full',
+    `etcd is full (${mb(used)} MB of data in a file of ${mb(disk)} MB), and k3s wouldn't come up again after a restart`,
+  )
+}
 
 /**
  * The quorum check is skipped below this many voters: every restart then loses quorum, and the plan has

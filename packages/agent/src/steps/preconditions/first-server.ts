@@ -41,3 +41,15 @@ export const checkFirstServerStart = async (
         'it has run this cluster before, but there is no datastore under /var/lib/rancher/k3s/server/db',
       )
 }
+
+/**
+ * Returns an error message if these config keys enable etcd (`cluster-init`) while a SQLite database exists,
+ * otherwise null. k3s would migrate it without a backup, or ignore what an interrupted migration left.
+ */
+export const checkUnplannedEtcdMigration = async (
+  host: HostReader,
+  keys: readonly string[],
+): Promise<string | null> =>
+  keys.includes('cluster-init') && (await host.files.has(DATASTORE_PATHS.sqlite))
+    ? `${DATASTORE_PATHS.sqlite} exists: k3s would move it to etcd, and there is no rollback copy of it`
+    : null

@@ -1,8 +1,7 @@
 import type { AbsolutePath } from '../../host/path.ts'
 import type { HostReader } from '../../host/host.ts'
 import { hasDroverHeader } from '../../core/k3s/install/unit.ts'
-import { k3sPrograms } from '../../host/read/k3s-programs.ts'
-import { readK3sInstallRecord, unitFileOf } from '../../host/read/k3s-markers.ts'
+import { k3sPrograms, readK3sInstallRecord, unitFileOf } from '../../host/read/k3s-markers.ts'
 
 /** Lists k3s's unit files, and the given scripts, that exist without Drover's header. */
 export const findForeignUnitsAndScripts = async (

@@ -1,4 +1,4 @@
-import { type ClusterClaim, k3sUnitOf } from '@drover/protocol'
+import { type ClusterClaim, type Datastore, k3sUnitOf, type Snapshot } from '@drover/protocol'
 import * as z from 'zod'
 import { renderStateFile } from '../../core/k3s/install/markers.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
@@ -7,6 +7,7 @@ import { isUnitStopped } from '../../host/units.ts'
 import { poll } from '../../host/poll.ts'
 import type { AbsolutePath } from '../../host/path.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
+import { MIB } from '../../core/disk-space.ts'
 
 const UNIT = k3sUnitOf('server')
 
@@ -98,3 +99,10 @@ export const clearDatastore = async (host: HostWriter, rollbackDir: AbsolutePath
   else if (await host.files.has(DATASTORE_PATHS.folder))
     await host.files.rename(DATASTORE_PATHS.folder, rollbackDir)
 }
+
+/** etcd preallocates its write-ahead log: two files of 64 MB. */
+const RESTORE_RESERVE_BYTES: Readonly<Record<Datastore, number>> = { sqlite: 64 * MIB, etcd: 192 * MIB }
+
+/** The free disk space that restoring a snapshot needs. */
+export const bytesToRestore = ({ bytes, datastore }: Snapshot): number =>
+  bytes + RESTORE_RESERVE_BYTES[datastore]

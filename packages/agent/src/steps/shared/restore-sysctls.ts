@@ -1,8 +1,24 @@
-import { DROVER_LAYOUT, sysctlsToRestore } from '@drover/protocol'
+import {
+  differingSysctls,
+  DROVER_LAYOUT,
+  sysctlEntries,
+  sysctlsToRestore,
+  type SysctlValues,
+} from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
-import { readSysctls } from '../../host/read/sysctls.ts'
-import { setSysctls } from './set-sysctls.ts'
+import { readCurrentSysctls, readSysctls } from '../../host/read/sysctls.ts'
+
+/**
+ * Sets the sysctls whose value differs and returns their names. Throws sysctl.refused if the kernel rejects
+ * one.
+ */
+export const setSysctls = async (host: HostWriter, values: SysctlValues): Promise<readonly string[]> => {
+  const changed = differingSysctls(values, await readCurrentSysctls(host))
+  for (const [name, value] of sysctlEntries(values))
+    if (changed.includes(name)) await host.kernel.setSysctl(name, value)
+  return changed
+}
 
 /** The files that sysctl.set writes: the sysctl config and the record of original values. */
 export const SYSCTL_STEP_FILES = [DROVER_LAYOUT.sysctlFile, DROVER_LAYOUT.sysctlBefore] as const

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { checkMemberRemoval } from './check-member-removal.ts'
+import { checkMemberRemoval } from './find-member.ts'
 
 const member = (id: string, more: { readonly learner?: boolean; readonly name?: string } = {}) => ({
   id,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { EtcdListMember } from '../../parse/etcd/members.ts'
+import type { EtcdListMember } from '../../parse/etcd/gateway.ts'
 import { findEtcdMember } from './find-member.ts'
 
 const member = (id: string, name: string, ip: string): EtcdListMember => ({

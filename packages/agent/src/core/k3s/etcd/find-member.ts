@@ -1,5 +1,5 @@
-import { parseAddress } from '@drover/protocol'
-import type { EtcdListMember } from '../../parse/etcd/members.ts'
+import { type EtcdFact, isVotingByOwnReport, parseAddress, quorumOf } from '@drover/protocol'
+import type { EtcdListMember } from '../../parse/etcd/gateway.ts'
 
 /** Identifies a server in the etcd member list by its Node name and node IP. */
 export type EtcdServerIdentity = { readonly node: string; readonly ip: string }
@@ -48,4 +48,39 @@ export const findEtcdMember = (
         ? `there is no etcd member at ${ip} yet`
         : `the etcd member at ${ip} is ${other.name}, which doesn't belong to ${node}`,
   }
+}
+
+/**
+ * A request to remove the etcd member `id`, run on the member `self`. If `only` is `learner`, a voter must
+ * not be removed.
+ */
+type EtcdMemberRemoval = {
+  readonly id: string
+  readonly self: string
+  readonly only: 'learner' | 'any'
+}
+
+/** Returns why an etcd member can't be removed safely, including the quorum numbers, or null if it can. */
+export const checkMemberRemoval = (
+  members: readonly EtcdListMember[],
+  { id, self, only }: EtcdMemberRemoval,
+): string | null => {
+  const target = members.find((member) => member.id === id)
+  if (target === undefined || target.learner) return null
+  if (only === 'learner') return 'its member is a voter, and this order may only remove a learner'
+  if (id === self) return "a member can't remove itself"
+  const rest = members.filter((member) => member.id !== id && !member.learner)
+  const started = rest.filter(({ name }) => name !== '').length
+  const quorum = quorumOf(rest.length)
+  return started >= quorum
+    ? null
+    : `that would leave ${String(started)} of ${String(rest.length)} voters running, and quorum needs ${String(quorum)}`
+}
+
+/** Returns why a host's etcd member doesn't count as a healthy voter, or null if it does. */
+export const notVotingReason = (etcd: EtcdFact | null): string | null => {
+  if (etcd === null) return "its etcd isn't responding yet"
+  if (etcd.member === 'learner') return 'its etcd member is still a learner, not a voter'
+  if (etcd.leader === null) return "its etcd member doesn't know a leader"
+  return isVotingByOwnReport(etcd) ? null : "its etcd member reports that it's unhealthy"
 }

@@ -1,6 +1,6 @@
 import { K3S_LAYOUT } from '@drover/protocol'
 import { FOLDER_LINKS } from '@drover/protocol/systems'
-import { CALICO_FOLDER, CALICO_ROUTE_FLUSHES, CILIUM_BPF_LINKS, CNI_LINK_PATTERN } from './cni-leftovers.ts'
+import { CALICO_FOLDER, CALICO_ROUTE_FLUSHES, CILIUM_BPF_LINKS, CNI_LINK_PATTERN } from './leftovers.ts'
 import {
   IPTABLES_COMMANDS,
   NOOP_NFT_LINE_PATTERN,

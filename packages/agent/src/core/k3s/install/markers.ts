@@ -129,3 +129,47 @@ export const isRunningK3sUpToDate = (
   started.binary === now.binary &&
   [now.settings, ...now.earlier].includes(started.settings) &&
   started.before !== now.invocation
+
+const FileHashesSchema = z.record(z.string().max(200), z.array(Sha256Schema).max(4))
+
+/**
+ * The hashes of the k3s files that Drover wrote, by path (/var/lib/drover/k3s-files.json). A file has two
+ * while a token rotation replaces it.
+ */
+export type FileHashes = Readonly<Record<string, readonly string[]>>
+
+/** Parses k3s-files.json. Empty if it is missing, as on a host that an older Drover set up, or corrupt. */
+export const parseFileHashes = (text: string): FileHashes => parseJsonAs(FileHashesSchema, text) ?? {}
+
+export const renderFileHashes = (hashes: FileHashes): string => `${JSON.stringify(hashes)}\n`
+
+/** Removes the keys that the move from SQLite to etcd adds to the drop-in. The planner compares those itself. */
+export const withoutEtcdKeys = (dropIn: string): string =>
+  dropIn.replaceAll(/^(?:server|cluster-init|etcd-[a-z-]+):.*\n(?: {2}- .*\n)*/gm, '')
+
+const FileRecordSchema = z.object({
+  files: z.record(
+    z.string(),
+    z.object({
+      sha256: Sha256Schema,
+      secrets: z.record(z.string(), z.int()).optional(),
+      onDisk: Sha256Schema,
+    }),
+  ),
+  stamp: Sha256Schema.optional(),
+})
+
+/**
+ * Records the spec's files on this host (/var/lib/drover/spec-files.json).
+ *
+ * - `sha256` and `secrets`: as in the order.
+ * - `onDisk`: the hash of the file itself. It may cover a secret, so it is never reported.
+ * - `stamp`: part of the digest of k3s's settings. It changes whenever k3s must restart to read the files, and
+ *   stays when Drover only takes over a file that k3s has read.
+ */
+export type FileRecord = z.infer<typeof FileRecordSchema>
+
+export const parseFileRecord = (text: string): FileRecord =>
+  parseJsonAs(FileRecordSchema, text) ?? { files: {} }
+
+export const renderFileRecord = (record: FileRecord): string => `${JSON.stringify(record)}\n`

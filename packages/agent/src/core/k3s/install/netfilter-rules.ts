@@ -1,4 +1,4 @@
-import { CNI_NFT_TABLES, CNI_RULE_PATTERN } from './cni-leftovers.ts'
+import { CNI_NFT_TABLES, CNI_RULE_PATTERN } from './leftovers.ts'
 
 /**
  * An extended regular expression that matches the rules and chains of k3s and its CNI in iptables-save

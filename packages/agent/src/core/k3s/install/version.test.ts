@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { requiredK3sPorts } from '../required-ports.ts'
-import { parseK3sVersionOutput } from './version.ts'
+import { parseK3sVersionOutput } from './programs.ts'
 
 describe('parseK3sVersionOutput', () => {
   it.each([

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { WIPE_SHELL_FUNCTIONS } from './wipe-script.ts'
+import { WIPE_SHELL_FUNCTIONS } from './uninstall-script.ts'
 
 const fixture = { root: '' }
 beforeEach(() => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseDrainOutput } from './drain-output.ts'
+import { parseDrainOutput } from './drain-blockers.ts'
 
 const BLOCKED =
   'error when evicting pods/"web-1" -n "shop" (will retry after 5s): Cannot evict pod as it would violate the pod\'s disruption budget.\n'

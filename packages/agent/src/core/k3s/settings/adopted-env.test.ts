@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { stripK3sFlagVariables } from './adopted-env.ts'
+import { stripK3sFlagVariables } from './service-changes.ts'
 
 describe('stripK3sFlagVariables', () => {
   it('stripK3sFlagVariables removes k3s settings from an env file and keeps proxy variables', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { findBrokenConfigFile } from './broken-config.ts'
+import { findBrokenConfigFile } from './config-file.ts'
 
 const good = { path: 'good', text: '# Mine.\n---\ndisable:\n- traefik\ntls-san: [a, b]\n', modifiedMs: 2 }
 

@@ -1,5 +1,18 @@
-import { yamlTopKeys } from '../../parse/yaml-keys.ts'
 import type { K3sFlag } from './flags.ts'
+
+/**
+ * Returns the top-level keys of a k3s config file: `key:`, `key+:` (append) and quoted keys. It parses only
+ * keys, so the agent needn't keep a YAML library in memory.
+ */
+export const yamlTopKeys = (text: string): readonly string[] => {
+  const keys = text.split('\n').flatMap((line) => {
+    const [, quoted, double, plain] =
+      /^(?:'([^']+)'|"([^"]+)"|([A-Za-z0-9][A-Za-z0-9_.-]*))\+?\s*:(?:\s|$)/.exec(line) ?? []
+    const key = quoted ?? double ?? plain
+    return key === undefined ? [] : [key.replace(/\+$/, '')]
+  })
+  return [...new Set(keys)]
+}
 
 /** One top-level key of a k3s config file. */
 export type ConfigEntry = {
@@ -99,4 +112,44 @@ export const rewriteConfigEntries = (
   const [all, entries] = [text.split('\n'), parseK3sConfigFile(text)]
   const head = all.slice(0, all.length - entries.flatMap(({ lines }) => lines).length)
   return [...head, ...entries.flatMap(linesOf)].join('\n')
+}
+
+/** A k3s config file. `modifiedMs` is Unix time. */
+type ConfigFile = { readonly path: string; readonly text: string; readonly modifiedMs: number }
+
+/** Blank lines, comments, document markers, and the indented or list lines that continue a key. */
+const CONTINUATION_LINE = /^(?:$|[ #\]-]|\.\.\.|\r)/
+
+const looksBroken = ({ text }: ConfigFile): boolean =>
+  text.split('\n').some((line) => !CONTINUATION_LINE.test(line) && yamlTopKeys(line).length === 0) ||
+  parseK3sConfigFile(text).some(({ values }) => values === null)
+
+/**
+ * Picks the config file that k3s most likely can't parse, because k3s's error doesn't name it. That is the
+ * newest file that isn't plain keys, scalars and lists, or else the newest of all.
+ */
+export const findBrokenConfigFile = (files: readonly ConfigFile[]): string | undefined => {
+  const newestFirst = files.toSorted((a, b) => b.modifiedMs - a.modifiedMs)
+  return (newestFirst.find(looksBroken) ?? newestFirst[0])?.path
+}
+
+/** A k3s config drop-in file. `name` excludes the folder. */
+export type DropIn = { readonly name: string; readonly text: string }
+
+/**
+ * Maps each key of Drover's drop-in that a later file overrides to the last such file. k3s reads drop-ins in
+ * name order.
+ */
+export const overriddenConfigKeys = (
+  ours: DropIn,
+  others: readonly DropIn[],
+): Readonly<Record<string, string>> => {
+  const own = new Set(yamlTopKeys(ours.text))
+  const later = others.filter((one) => one.name > ours.name).toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  const pairs = later.flatMap((file) =>
+    yamlTopKeys(file.text)
+      .filter((key) => own.has(key))
+      .map((key) => [key, file.name] as const),
+  )
+  return Object.fromEntries(pairs)
 }

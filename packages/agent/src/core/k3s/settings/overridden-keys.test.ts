@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { overriddenConfigKeys } from './overridden-keys.ts'
+import { overriddenConfigKeys } from './config-file.ts'
 
 const ours = { name: '50-drover.yaml', text: 'node-ip: 10.0.0.1\ndisable:\n  - traefik\n' }
 

@@ -1,9 +1,22 @@
-import { K3S_LAYOUT, type Role, k3sUnitFileOf } from '@drover/protocol'
-import { stripK3sFlagVariables } from './adopted-env.ts'
+import { K3S_LAYOUT, k3sUnitFileOf, type Role } from '@drover/protocol'
 import { renderK3sUnit } from '../install/unit.ts'
 import { K3S_FLAG_BY_ENV_VAR } from './flag-table.ts'
-import { type FileSource, type SourcedDirective, readK3sService, type K3sService } from './startup.ts'
+import { type FileSource, type K3sService, readK3sService, type SourcedDirective } from './startup.ts'
 import { isK3sBinaryPath } from '../install/programs.ts'
+import type { ConfigFileFlags } from './config-file.ts'
+import { type K3sSettings, normalizeK3sFlags } from './flags.ts'
+
+const setsFlag = (line: string): boolean =>
+  K3S_FLAG_BY_ENV_VAR.has(/^\s*(?:export\s+)?(\w+)/.exec(line)?.[1] ?? '')
+
+/**
+ * Removes the variables that correspond to k3s flags from an adopted k3s's environment file, because adoption
+ * moves them to config files. Returns null if nothing remains.
+ */
+export const stripK3sFlagVariables = (text: string): string | null => {
+  const left = text.split('\n').filter((line) => line.trim() !== '' && !setsFlag(line))
+  return left.some((line) => !/^\s*[#;]/.test(line)) ? `${left.join('\n')}\n` : null
+}
 
 /** Returns the k3s service as it would be with Drover's unit file. Drop-ins and `/etc/default` are unchanged. */
 export const readServiceAfterAdoption = (files: FileSource, role: Role): Promise<K3sService> => {
@@ -62,4 +75,23 @@ export const lostServiceSettings = (current: K3sService, next: K3sService): read
   const [program = K3S_LAYOUT.binary] = current.command.words
   const wrapper = program === next.command.words[0] || isK3sBinaryPath(program) ? [] : ['ExecStart']
   return [...new Set([...lostDirectives(current, next), ...wrapper, ...variables])].toSorted()
+}
+
+/**
+ * Returns the names of settings that are configured but not in effect in the running k3s. Such a setting was
+ * edited since k3s started, is unknown to k3s, or is in `ignored`, the trailing arguments that k3s doesn't
+ * parse.
+ */
+export const unappliedK3sSettings = (
+  running: K3sSettings,
+  { flags, unreadable }: ConfigFileFlags,
+  ignored: readonly string[],
+): readonly string[] => {
+  const edited = Object.entries(normalizeK3sFlags(flags))
+    .filter(([name, values]) => !unreadable.includes(name) && running[name]?.join('\n') !== values.join('\n'))
+    .map(([name]) => name)
+  const misspelled = flags.map(([name]) => name).filter((name) => /[^a-z0-9-]/.test(name))
+  const skipped = ignored.flatMap((word) => /^--([a-z][a-z0-9-]*)/.exec(word)?.[1] ?? [])
+  const absent = unreadable.filter((name) => running[name] === undefined)
+  return [...new Set([...edited, ...misspelled, ...skipped, ...absent])].toSorted()
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseEtcdCount } from './count.ts'
+import { parseEtcdCount } from './gateway.ts'
 
 it('parses the key count and revision, treating an omitted count as zero', () => {
   expect(

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { HOST_FACTS } from '@drover/protocol'
-import { parseEtcdMembers } from './members.ts'
+import { parseEtcdMembers } from './gateway.ts'
 
 const header = { cluster_id: '4222064058034386961', member_id: '11757004636526054976', raft_term: '2' }
 const one = {

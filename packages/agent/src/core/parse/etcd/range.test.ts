@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseEtcdRange } from './range.ts'
+import { parseEtcdRange } from './gateway.ts'
 
 it.each<[string, string, ReturnType<typeof parseEtcdRange>]>([
   ['a count', '{"header":{"revision":"70"},"count":"57"}', { count: 57, createRevision: null }],

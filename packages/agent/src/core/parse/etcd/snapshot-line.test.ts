@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseSnapshotLine } from './snapshot-line.ts'
+import { parseSnapshotLine } from './gateway.ts'
 
 it('parses a snapshot chunk and ignores extra fields', () => {
   expect(parseSnapshotLine('{"result":{"blob":"AAEC"}}')).toEqual({ is: 'piece', base64: 'AAEC' })

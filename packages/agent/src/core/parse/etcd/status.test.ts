@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseEtcdStatus } from './status.ts'
+import { parseEtcdStatus } from './gateway.ts'
 
 const header = {
   cluster_id: '4222064058034386961',

@@ -17,7 +17,7 @@ const EventsSchema = z.object({
  * outcome.
  */
 const APPLY_STARTED_REASON = 'ApplyingManifest'
-const PREFIX = /^\w+ manifest at "[^"]*" failed: /
+const MANIFEST_FAILURE_PREFIX = /^\w+ manifest at "[^"]*" failed: /
 
 /** Returns the message of a manifest's latest outcome event if it is a warning, and null otherwise. */
 export const latestManifestWarning = (text: string): string | null => {
@@ -25,5 +25,16 @@ export const latestManifestWarning = (text: string): string | null => {
   const newest = events
     .filter(({ reason }) => reason !== APPLY_STARTED_REASON)
     .toSorted((a, b) => Number(b.metadata.resourceVersion) - Number(a.metadata.resourceVersion))[0]
-  return newest?.type === 'Warning' ? newest.message.replace(PREFIX, '') : null
+  return newest?.type === 'Warning' ? newest.message.replace(MANIFEST_FAILURE_PREFIX, '') : null
+}
+
+/** Extracts helm's error from the log of a k3s Helm job. Returns null if the last helm command didn't fail. */
+export const parseHelmError = (log: string): string | null => {
+  // Only read the output of the last helm command, because the job continues after some failures. The job
+  // echoes each command after a `+`.
+  const lines = log.split('\n')
+  const since = lines.slice(lines.findLastIndex((line) => /^\++ helm/.test(line)) + 1)
+  const first = since.findIndex((line) => line.startsWith('Error: '))
+  const errorLines = since.slice(first).filter((line) => !line.startsWith('+'))
+  return first === -1 ? null : errorLines.join(' ').slice('Error: '.length).trim()
 }

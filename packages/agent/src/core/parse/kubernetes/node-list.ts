@@ -1,8 +1,8 @@
 import * as z from 'zod'
-import type { ObservedNode } from '@drover/protocol'
-import { parseJson } from '../json.ts'
-import { truncateText } from '../truncate-text.ts'
-import { parseKubeTableRows, type KubeTableRow } from './table.ts'
+import { NODE_LIST_LIMITS, type ObservedNode } from '@drover/protocol'
+import { parseJson, parseJsonAs } from '../json.ts'
+import { truncateText } from '../../closest-match.ts'
+import { type KubeTableRow, parseKubeTableRows } from './table.ts'
 
 const NodeSchema = z.lazy(() =>
   z.object({
@@ -62,3 +62,64 @@ const nodeFromObject = ({ metadata, spec, status }: z.infer<typeof NodeSchema>):
   version: truncate(status.nodeInfo.kubeletVersion),
   ip: truncate(status.addresses.find((one) => one.type === 'InternalIP')?.address ?? ''),
 })
+
+const VoterListSchema = z.lazy(() =>
+  z.object({
+    items: z.array(
+      z.object({
+        metadata: z.object({ name: z.string() }),
+        status: z
+          .object({ conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]) })
+          .prefault({}),
+      }),
+    ),
+  }),
+)
+
+/** Maps Node names to their EtcdIsVoter condition. Nodes without the condition are omitted. */
+export const parseVoterConditions = (text: string): ReadonlyMap<string, boolean> =>
+  new Map(
+    (parseJsonAs(VoterListSchema, text)?.items ?? []).flatMap(({ metadata, status }) =>
+      status.conditions
+        .filter(({ type }) => type === 'EtcdIsVoter')
+        .map((condition): [string, boolean] => [metadata.name, condition.status === 'True']),
+    ),
+  )
+
+/**
+ * Splits a node list, in order, into chunks that each fit in one message. Returns at least one chunk, or null
+ * if the list needs more chunks than the limit allows.
+ */
+export const chunkNodes = (
+  nodes: readonly ObservedNode[],
+  limits: typeof NODE_LIST_LIMITS = NODE_LIST_LIMITS,
+): readonly (readonly ObservedNode[])[] | null => {
+  const chunks: ObservedNode[][] = [[]]
+  let bytes = 2
+  for (const node of nodes) {
+    const size = maxJsonBytes(node)
+    const last = chunks.at(-1)
+    if (
+      last !== undefined &&
+      last.length < limits.perPart &&
+      (last.length === 0 || bytes + size <= limits.partBytes)
+    ) {
+      last.push(node)
+      bytes += size
+    } else {
+      chunks.push([node])
+      bytes = 2 + size
+    }
+  }
+  return chunks.length <= limits.parts ? chunks : null
+}
+
+/**
+ * Returns an upper bound on a node's size as UTF-8 JSON, including the trailing comma. Each non-ASCII
+ * character counts as three bytes.
+ */
+const maxJsonBytes = (node: ObservedNode): number => {
+  const text = JSON.stringify(node)
+  return text.length + 2 * (text.match(NOT_ASCII)?.length ?? 0) + 1
+}
+const NOT_ASCII = /[^\0-\x7F]/g

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { podNotReadyReason } from './pod-reason.ts'
+import { podNotReadyReason } from './pod-list.ts'
 
 const pod = (status: object): string => JSON.stringify({ kind: 'Pod', status })
 const container = (state: object, more: object = {}): string =>

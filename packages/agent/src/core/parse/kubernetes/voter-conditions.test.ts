@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseVoterConditions } from './voter-conditions.ts'
+import { parseVoterConditions } from './node-list.ts'
 
 const node = (name: string, ...conditions: readonly (readonly [type: string, status: string])[]) => ({
   metadata: { name },

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { parseIpRoute, parseRouteGet } from './ip-route.ts'
+import { parseIpRoute, parseRouteGet } from './ip-addr.ts'
 
 const fixture = (name: string): string =>
   readFileSync(new URL(`../../../../../../test/fixtures/hosts/${name}`, import.meta.url), 'utf8')

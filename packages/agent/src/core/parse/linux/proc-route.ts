@@ -34,3 +34,52 @@ export const parseProcRoute = (text: string): readonly ProcRoute[] =>
     if (!/^[0-9A-F]{8}$/.test(dst) || !/^[0-9A-F]{8}$/.test(mask) || !/^\d+$/.test(metric)) return []
     return [{ iface, base: address(dst), mask: address(mask), metric: Number(metric) }]
   })
+
+/** A listening TCP socket or a bound UDP socket. */
+export type ListeningSocket = { readonly proto: 'tcp' | 'udp'; readonly port: number; readonly inode: string }
+
+/** The state codes in /proc/net/{tcp,tcp6,udp,udp6}: TCP_LISTEN for TCP, and TCP_CLOSE for unconnected UDP. */
+const LISTENING_STATE = { tcp: '0A', udp: '07' } as const
+
+/** Parses the listening sockets from /proc/net/tcp, tcp6, udp or udp6, skipping invalid lines. */
+export const parseProcSockets = (proto: 'tcp' | 'udp', text: string): readonly ListeningSocket[] =>
+  text.split('\n').flatMap((line) => {
+    const [, local = '', , state, , , , , , inode = ''] = line.trim().split(/\s+/)
+    const port = Number.parseInt(local.split(':')[1] ?? '', 16)
+    return state === LISTENING_STATE[proto] && Number.isInteger(port) ? [{ proto, port, inode }] : []
+  })
+
+/** Returns a figure of /proc/meminfo in bytes, or NaN if it isn't there. */
+export const meminfoBytes = (meminfo: string, name: 'MemTotal' | 'MemAvailable'): number =>
+  Number(new RegExp(`^${name}: +(\\d+)`, 'm').exec(meminfo)?.[1]) * 1024
+
+/** A mount from /proc/self/mountinfo. `options` combines the mount options and the superblock options. */
+type Mount = {
+  readonly point: string
+  readonly filesystem: string
+  readonly options: readonly string[]
+}
+
+/**
+ * Returns the mount that contains a path: the longest matching mount point, and the latest if several are
+ * stacked. Returns null if none matches.
+ */
+export const findMountOfPath = (mountinfo: string, path: string): Mount | null => {
+  const containing = mountinfo.split('\n').flatMap((line) => {
+    const [left = '', right = ''] = line.split(' - ')
+    const fields = left.split(' ')
+    const [filesystem = '', , superOptions = ''] = right.split(' ')
+    const point = unescapeOctal(fields[4] ?? '')
+    const options = [...(fields[5] ?? '').split(','), ...superOptions.split(',')]
+    return point !== '' && containsPath(point, path) ? [{ point, filesystem, options }] : []
+  })
+  const longest = containing.reduce((max, mount) => Math.max(max, mount.point.length), -1)
+  return containing.findLast((mount) => mount.point.length === longest) ?? null
+}
+
+const containsPath = (point: string, path: string): boolean =>
+  point === '/' || path === point || path.startsWith(`${point}/`)
+
+/** Decodes the octal escapes that the kernel writes for white space in a path. */
+export const unescapeOctal = (text: string): string =>
+  text.replaceAll(/\\([0-7]{3})/g, (_, digits: string) => String.fromCodePoint(Number.parseInt(digits, 8)))

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseProcSockets } from './proc-sockets.ts'
+import { parseProcSockets } from './proc-route.ts'
 
 const TCP = `  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
    0: 0100007F:192B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 27811 1 0000000000000000 100 0 0 10 0

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseVpnPorts } from './vpn-ports.ts'
+import { parseVpnPorts } from '../../inventory/network-section.ts'
 
 it('returns the port of each VPN tunnel that listens on a fixed port', () => {
   expect([...parseVpnPorts('wg0\t51820\nwg1\t0\n', '')]).toEqual([

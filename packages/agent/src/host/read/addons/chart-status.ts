@@ -6,9 +6,10 @@ import {
   readCurrentHelmJob,
   readHelmChart,
   readJobTrouble,
+  readNewestRevision,
+  readRevisionError,
   releaseOf,
 } from './helm-job.ts'
-import { readNewestRevision, readRevisionError } from './helm-release.ts'
 import { listReleaseWorkloads, type ObjectName, workloadNotReadyReason } from './workloads.ts'
 
 /** Helm's last error by the UID of its job. It is kept, because a job's pod is deleted after its last attempt. */

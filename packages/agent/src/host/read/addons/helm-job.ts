@@ -1,10 +1,17 @@
+import { constants, gunzipSync } from 'node:zlib'
 import * as z from 'zod'
-import { parseHelmError } from '../../../core/parse/kubernetes/helm-error.ts'
-import { ConditionsSchema, MetadataSchema, SelectorSchema } from '../../../core/parse/kubernetes/workload.ts'
+import { parseHelmError } from '../../../core/parse/kubernetes/manifest-warning.ts'
+import {
+  ConditionsSchema,
+  type Metadata,
+  MetadataSchema,
+  SelectorSchema,
+} from '../../../core/parse/kubernetes/workload.ts'
 import { ApiUnavailableError } from '../../kube.ts'
-import type { ClusterApi } from './cluster-api.ts'
+import { type ClusterApi, labelQuery } from './cluster-api.ts'
 import { describeUnreadyPod, isPodReady, listPodsOf, type Pod, podPathOf } from './pods.ts'
 import type { ObjectName } from './workloads.ts'
+import { parseJson } from '../../../core/parse/json.ts'
 
 const text = z.string().default('')
 
@@ -34,7 +41,7 @@ const JobSchema = z.lazy(() =>
 )
 export type HelmJob = z.infer<typeof JobSchema>
 
-export const SecretSchema = z.lazy(() => z.object({ data: z.record(z.string(), z.string()).default({}) }))
+const SecretSchema = z.lazy(() => z.object({ data: z.record(z.string(), z.string()).default({}) }))
 
 export const readHelmChart = (api: ClusterApi, { namespace, name }: ObjectName): Promise<HelmChart | null> =>
   api.object(`/apis/helm.cattle.io/v1/namespaces/${namespace}/helmcharts/${name}`, HelmChartSchema)
@@ -100,4 +107,42 @@ export const readJobTrouble = async (
   const helmError =
     parseHelmError(await readLog(api, pod)) ?? parseHelmError(await readLog(api, pod, '&previous=true'))
   return helmError === null ? { podError: await describeUnreadyPod(api, pod) } : { helmError }
+}
+
+/** Helm records each revision of a release in a Secret. `status` is a label selector for the wanted ones. */
+export const revisionsPath = ({ namespace, name }: ObjectName, status: string): `/${string}` =>
+  `/api/v1/namespaces/${namespace}/secrets?${labelQuery(`owner=helm,name=${name},${status}`)}`
+
+const numberOf = ({ labels }: Metadata): number => Number(labels['version'] ?? 0)
+
+/** Returns the record of a release's newest revision, or undefined if it isn't installed. */
+export const readNewestRevision = async (
+  api: ClusterApi,
+  release: ObjectName,
+): Promise<Metadata | undefined> =>
+  (await api.metadata(revisionsPath(release, 'status!=superseded'))).toSorted(
+    (a, b) => numberOf(b) - numberOf(a),
+  )[0]
+
+/** A record is gzipped JSON in two layers of base64. It holds the whole chart, but starts with the outcome. */
+const RECORD_HEAD_CHARS = 8_192
+
+const decodeHead = (record: string): string => {
+  try {
+    const packed = Buffer.from(Buffer.from(record.slice(0, RECORD_HEAD_CHARS), 'base64').toString(), 'base64')
+    return gunzipSync(packed, { finishFlush: constants.Z_SYNC_FLUSH }).toString()
+  } catch {
+    return ''
+  }
+}
+
+/** Returns what Helm has recorded as the reason why a revision failed. */
+export const readRevisionError = async (
+  api: ClusterApi,
+  { namespace, name, labels }: Metadata,
+): Promise<string> => {
+  const secret = await api.object(`/api/v1/namespaces/${namespace}/secrets/${name}`, SecretSchema)
+  const quoted = /"description":("(?:[^"\\]|\\.)*")/.exec(decodeHead(secret?.data['release'] ?? ''))?.[1]
+  const description = parseJson(quoted ?? '')
+  return typeof description === 'string' ? description : `the release is ${labels['status'] ?? 'unknown'}`
 }

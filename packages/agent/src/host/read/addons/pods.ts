@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { podNotReadyReason } from '../../../core/parse/kubernetes/pod-reason.ts'
+import { podNotReadyReason } from '../../../core/parse/kubernetes/pod-list.ts'
 import { ConditionsSchema, MetadataSchema } from '../../../core/parse/kubernetes/workload.ts'
 import { type ClusterApi, labelQuery } from './cluster-api.ts'
 

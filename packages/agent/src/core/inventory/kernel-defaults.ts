@@ -1,1 +1,0 @@
-export const sysctlPath = (name: string): string => `/proc/sys/${name.replaceAll('.', '/')}`
