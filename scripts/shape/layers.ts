@@ -12,7 +12,7 @@ export const LAYERS: Readonly<Record<string, string>> = {
   'packages/protocol/src': `errors wire text secrets schedule net backups firewall k3s inventory facts wire-messages etcd requests
     resources messages systems kubeconfig health rollouts agent-update maintenance files spec options steps routes summary node`,
   'packages/agent/src':
-    'core host schedule facts steps health inventory link runner resident drift-repair main',
+    'core host schedule facts drift-repair health inventory steps runner link resident main',
   'packages/cli/src': `input client queries render bundle lists completion kubeconfig follow actions maintenance agent-updates ssh
     support-bundle up commands`,
   'packages/dashboard/src': 'live on-demand parts screens',
