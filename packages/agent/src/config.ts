@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { tlsPinSchema } from '@drover/protocol/wire'
 import { parsePublicKey, toVerifyKey, type VerifyKey } from '@drover/protocol/node'
-import { readJsonFile, StateFileError } from './resident/state/read-json-file.ts'
+import { readJsonFile, StateFileError } from './resident/state/state-file.ts'
 
 const ConfigFileSchema = z.strictObject({
   urls: z

@@ -1,7 +1,7 @@
 import { createFileReader, type JournalRecord } from '@drover/agent'
 import { RequestIdSchema, type StepParams } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { readRebootPending } from '../../../packages/agent/src/facts/readers/reboot-pending.ts'
+import { readRebootPending } from '../../../packages/agent/src/facts/readers/os-updates.ts'
 import { createUnitLauncher } from '../../../packages/agent/src/runner/launcher.ts'
 import { LAB_NODE_BINARY } from '../../kit/k3s-double/build.ts'
 import type { Host } from '../host.ts'

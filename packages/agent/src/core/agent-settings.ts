@@ -1,6 +1,6 @@
 import { type ProxySettings, K3S_RELEASES_URL } from '@drover/protocol'
 import * as z from 'zod'
-import { parseJson } from './parse/json.ts'
+import { parseJson } from './json.ts'
 
 /**
  * The agent settings that steps use. `releaseBase` is the URL under which k3s releases are served as

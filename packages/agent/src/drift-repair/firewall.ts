@@ -1,6 +1,6 @@
 import { type Ruleset, type RulesetDigests, rulesetDigests } from '@drover/protocol'
 import { effectiveRulesets, type FirewallState } from '../core/firewall/state.ts'
-import { createFirewallFactReader, type FirewallObservation } from '../facts/read-firewall.ts'
+import { createFirewallFactReader, type FirewallObservation } from '../facts/readers/firewall.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { findMissingHostPorts, restoreHostPorts } from './host-ports.ts'
 import type { DriftRepair } from './drift-repair.ts'

@@ -2,7 +2,7 @@ import { K3S_LAYOUT } from '@drover/protocol'
 import { type PortMapping, parsePortMapping } from '../core/k3s/port-mappings.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath, joinPath } from '../host/path.ts'
-import { runUnconfined } from '../host/run-as-unit.ts'
+import { runUnconfined } from '../host/transient-units.ts'
 import { K3S_TOOLS_FOLDER, TOOL_FOLDERS } from '../host/tools.ts'
 
 const CNI_RESULTS_DIR = absolutePath('/var/lib/cni/results')

@@ -1,14 +1,14 @@
 import { FALLBACK_ROUTE } from '@drover/protocol'
-import type { ProcRoute } from '../core/parse/linux/proc-route.ts'
+import type { ProcRoute } from '../core/linux/proc.ts'
 import {
   defaultRouteState,
   type DesiredServiceRoute,
   type DummyRouteFault,
   findDummyRouteFault,
   serviceRouteArgs,
-} from '../core/route/state.ts'
+} from '../core/linux/default-route.ts'
 import type { HostWriter } from '../host/host.ts'
-import { readDesiredServiceRoute, readRoutes } from '../host/read/routes.ts'
+import { readDesiredServiceRoute, readRoutes } from '../host/read/network.ts'
 import { isUnitStopped } from '../host/units.ts'
 import { checkStepPolicy } from '../host/read/policy.ts'
 import { poll } from '../host/poll.ts'

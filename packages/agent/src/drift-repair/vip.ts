@@ -1,6 +1,6 @@
 import { type ReportedFacts, VIP_SETTINGS } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
-import { readOpenPorts } from '../host/read/routes.ts'
+import { readOpenPorts } from '../host/read/network.ts'
 import { readKubeVipAddress, readVip, readVipMarker } from '../host/read/vip.ts'
 import { checkStepPolicy } from '../host/read/policy.ts'
 import type { DriftRepair } from './drift-repair.ts'

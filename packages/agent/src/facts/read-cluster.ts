@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { Agent, request } from 'node:https'
 import { DRAINED_LABEL, MANAGED_LABELS_KEY, type ObservedNode, TIME_LIMITS_MS } from '@drover/protocol'
-import { parseNodeList, parseVoterConditions } from '../core/parse/kubernetes/node-list.ts'
-import { TABLE_ACCEPT_HEADER } from '../core/parse/kubernetes/table.ts'
-import { parseManagedLabelsPage } from '../core/k3s/nodes/managed-labels.ts'
+import { parseNodeList, parseVoterConditions } from '../core/kubernetes/node-list.ts'
+import { TABLE_ACCEPT_HEADER } from '../core/kubernetes/table.ts'
+import { parseManagedLabelsPage } from '../core/kubernetes/managed-labels.ts'
 
 /**
  * Lists only Nodes with Drover-managed labels or taints. Full objects are needed because a Table omits both,

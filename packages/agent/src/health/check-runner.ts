@@ -1,5 +1,5 @@
 import { type HealthResult, redactSecrets } from '@drover/protocol'
-import { truncateText } from '../core/closest-match.ts'
+import { truncateText } from '../core/text.ts'
 import { type CheckResult, PENDING, unknown } from './check.ts'
 import { ApiUnavailableError } from '../host/kube.ts'
 

@@ -4,7 +4,7 @@ import { readK3sRole } from '../facts/readers/k3s.ts'
 import type { HostReader } from '../host/host.ts'
 import { KUBELET_CERTIFICATE } from '../host/kube.ts'
 import { HOST_PATHS, readClaim } from '../host/read/k3s-markers.ts'
-import { nodeNameFromCertificate } from '../host/read/kubelet-api.ts'
+import { nodeNameFromCertificate } from '../host/read/kubelet.ts'
 import { withTimeout } from '../host/poll.ts'
 import { type CheckRunner, createCheckRunner } from './check-runner.ts'
 import {

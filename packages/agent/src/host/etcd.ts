@@ -9,7 +9,7 @@ import {
   parseEtcdMembers,
   parseEtcdRange,
   parseEtcdStatus,
-} from '../core/parse/etcd/gateway.ts'
+} from '../core/etcd/responses.ts'
 import type { LoopbackClient, LoopbackRequest, LoopbackResponse } from './loopback.ts'
 import { type HostSubsystem, targetFromFirstArg } from './subsystem.ts'
 import { type AbsolutePath, absolutePath } from './path.ts'

@@ -12,7 +12,7 @@ import {
 } from './firewall/sync-front-ends.ts'
 import { detectOtherFirewall, type OtherFirewallInfo } from './firewall/detect-other-firewall.ts'
 import type { BaseHostReader, BaseHostWriter } from './subsystems.ts'
-import { nftablesBackend } from './firewall/backends/nftables.ts'
+import { nftablesBackend } from './firewall/nftables.ts'
 
 /** All firewall backends, in order of preference. */
 export const FIREWALL_BACKENDS: readonly FirewallBackend[] = [nftablesBackend]

@@ -1,11 +1,11 @@
 import type { ZodType } from 'zod'
 import { DRAINED_LABEL, K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
-import { TABLE_ACCEPT_HEADER } from '../core/parse/kubernetes/table.ts'
+import { TABLE_ACCEPT_HEADER } from '../core/kubernetes/table.ts'
 import type { LoopbackClient, LoopbackRequest, LoopbackResponse } from './loopback.ts'
 import type { HostSubsystem } from './subsystem.ts'
 import { absolutePath } from './path.ts'
 import type { RunResult } from './tools.ts'
-import { parseJsonAs } from '../core/parse/json.ts'
+import { parseJsonAs } from '../core/json.ts'
 
 /**
  * A Node's cordon state according to this host's API server. `isDrained` means that Drover drained it for an

@@ -1,4 +1,4 @@
-import type { UnitProperty } from '../core/unit-properties.ts'
+import type { UnitProperty } from '../core/linux/unit-properties.ts'
 import { targetFromFirstArg, type HostSubsystem } from './subsystem.ts'
 import type { RunResult } from './tools.ts'
 

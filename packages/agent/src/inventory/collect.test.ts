@@ -9,7 +9,7 @@ import { createRealHost } from '../host/real/real-host.ts'
 import { collectInventory, isSectionName } from './collect.ts'
 import { type CollectorContext, withTimeoutOrNull } from './collector.ts'
 import { probeFsync, readFsyncResult, saveFsyncResult } from './read-data-disk.ts'
-import { readText } from './read-text.ts'
+import { readText } from './read-files.ts'
 import { findSocketOwners } from './socket-owners.ts'
 
 // These tests read the real machine and only write to their own temporary folder.

@@ -3,7 +3,7 @@ import { connect } from 'node:tls'
 import { type HostCertificates, k3sUnitOf, type Role, TIME_LIMITS_MS } from '@drover/protocol'
 import { CERTIFICATE_FILES } from '../core/k3s/certificates.ts'
 import type { CollectorContext } from './collector.ts'
-import { readText } from './read-text.ts'
+import { readText } from './read-files.ts'
 import { unitFileOf } from '../host/read/k3s-markers.ts'
 
 /**

@@ -2,12 +2,12 @@ import { open, readFile, realpath, rename, rm, stat, writeFile } from 'node:fs/p
 import { dirname } from 'node:path'
 import { hrtime } from 'node:process'
 import type { HostStateSection } from '@drover/protocol'
-import { findMountOfPath } from '../core/parse/linux/proc-route.ts'
+import { findMountOfPath } from '../core/linux/proc.ts'
 import { absolutePath } from '../host/path.ts'
 import type { CollectorContext } from './collector.ts'
-import { readText } from './read-text.ts'
+import { readText } from './read-files.ts'
 import { MIB } from '../core/disk-space.ts'
-import { percentile } from '../core/inventory/gpus.ts'
+import { percentile } from '../core/inventory/hardware.ts'
 
 const MAX_SAMPLES = 200
 const MAX_DURATION_MS = 2_000

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { ListeningSocket } from '../core/parse/linux/proc-route.ts'
+import type { ListeningSocket } from '../core/linux/proc.ts'
 import { readPortConflicts } from './collectors/state.ts'
 
 const API: ListeningSocket = { proto: 'tcp', port: 6443, inode: '1' }

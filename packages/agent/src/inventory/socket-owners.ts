@@ -1,7 +1,7 @@
 import { readdir, readlink } from 'node:fs/promises'
 import { basename } from 'node:path'
-import type { SocketOwner } from '../core/inventory/port-conflicts.ts'
-import { readText } from './read-text.ts'
+import type { SocketOwner } from '../core/inventory/conflicts.ts'
+import { readText } from './read-files.ts'
 
 /** The cgroups of k3s and its pods. */
 const K3S_CGROUP_PATTERN = /\/(?:k3s|k3s-agent)\.service|\/kubepods/

@@ -4,13 +4,13 @@ import type { LogSources } from '../host/log-sources.ts'
 import type { TakeoverStore } from '../link/index.ts'
 import type { OrderService } from '../runner/executor.ts'
 import type { AuditHashStore } from './state/audit-heads.ts'
-import { runMinorGc } from './shared/minor-gc.ts'
+import { runMinorGc } from './minor-gc.ts'
 import type { startFactsReporter } from './reporting/facts-reporter.ts'
 import type { startInventoryReporter } from './reporting/inventory-reporter.ts'
 import type { UsageReader } from './reporting/usage-reader.ts'
 import type { PathProber } from './probing/path-prober.ts'
 import { probeTcpTargets } from './probing/tcp-probe.ts'
-import { readLogMask, readLogs, searchLogs } from './logs/search-logs.ts'
+import { readLogMask, readLogs, searchLogs } from './logs.ts'
 
 /** One handler per coordinator message type. A handler resolves once the message can be acknowledged. */
 export type MessageHandlers = { readonly [T in ToAgentName]: (body: ToAgentBody<T>) => Promise<void> }

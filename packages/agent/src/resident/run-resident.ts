@@ -21,7 +21,7 @@ import {
   type LinkState,
 } from '../link/index.ts'
 import type { AuditHashStore } from './state/audit-heads.ts'
-import { runMinorGc } from './shared/minor-gc.ts'
+import { runMinorGc } from './minor-gc.ts'
 import { startFactsReporter } from './reporting/facts-reporter.ts'
 import { type MessageHandlers, createMessageHandlers } from './message-handlers.ts'
 import { startInventoryReporter } from './reporting/inventory-reporter.ts'

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import * as z from 'zod'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { parseJsonAs } from '../core/parse/json.ts'
+import { parseJsonAs } from '../core/json.ts'
 
 /**
  * The value from which a lost counter restarts, higher than any earlier one. A decreasing counter would look

@@ -1,5 +1,5 @@
-import { YIELD_TO_K3S } from '../core/unit-properties.ts'
-import { runAsUnit } from '../host/run-as-unit.ts'
+import { YIELD_TO_K3S } from '../core/linux/unit-properties.ts'
+import { runAsUnit } from '../host/transient-units.ts'
 import type { ToolsWriter } from '../host/tools.ts'
 import { isUnitStopped, type UnitsReader } from '../host/units.ts'
 import type { AttemptId } from './journal.ts'

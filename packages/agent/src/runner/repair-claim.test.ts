@@ -9,7 +9,7 @@ import {
 } from '@drover/test/contracts/step/step-case.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { JournalRecord } from '../core/journal-record.ts'
-import { repairClaimFile } from './repair-fences.ts'
+import { repairClaimFile } from './repair-state-files.ts'
 import { openJournalStore, type JournalStore } from './journal-store.ts'
 
 const fixture = {} as { root: string; store: JournalStore; logged: string[] }

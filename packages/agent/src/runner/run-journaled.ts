@@ -16,7 +16,7 @@ import {
   parseLastCoordinatorUrl,
   parseRotatedPin,
 } from '../core/agent-settings.ts'
-import { parseProxyFile, PROXY_FILE } from '../core/proxy-file.ts'
+import { parseProxyFile, PROXY_FILE } from '../core/linux/proxy-file.ts'
 import { checkJobClusterMembership } from '../core/schedule/job-order.ts'
 import type { FinalRecord } from '../core/step-machine.ts'
 import type { HostWriter } from '../host/host.ts'

@@ -9,7 +9,7 @@ import {
 import * as z from 'zod'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
-import { parseJsonAs } from '../core/parse/json.ts'
+import { parseJsonAs } from '../core/json.ts'
 
 export const SCHEDULES_FILE = absolutePath(DROVER_LAYOUT.schedules)
 

@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import type { DueJobs } from '../core/schedule/due.ts'
 import type { JobAttempts } from '../core/schedule/retry.ts'
-import { selectCleanup, selectPruneJobs } from '../core/snapshots/select-cleanup.ts'
+import { selectCleanup, selectPruneJobs } from '../core/snapshots/retention.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { readClaim, readClaimFile } from '../host/read/k3s-markers.ts'
 import {

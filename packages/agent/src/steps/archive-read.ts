@@ -1,7 +1,7 @@
 import { HOST_COPY_FILES_PATH } from '@drover/protocol'
-import { archiveFileOf } from './copies/stored-copies.ts'
+import { archiveFileOf } from './backups/stored-copies.ts'
 import { blocked, type StepModule } from './shared/step.ts'
-import { sendTicketRequest } from './snapshots/backup-request.ts'
+import { sendTicketRequest } from './backups/ticket-requests.ts'
 
 /** Uploads a copy as it is. The coordinator checks the bytes against their manifest. */
 export const archiveReadStep: StepModule<'archive.read'> = {

@@ -8,17 +8,17 @@ import {
   drillMemoryBytes,
   drillUnitProperties,
 } from '../core/drill/drill-unit.ts'
-import { parseEtcdCount } from '../core/parse/etcd/gateway.ts'
+import { parseEtcdCount } from '../core/etcd/responses.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { poll, skipRepeatedMessages } from '../host/poll.ts'
 import { HOST_PATHS } from '../host/read/k3s-markers.ts'
-import { runAsUnit } from '../host/run-as-unit.ts'
+import { runAsUnit } from '../host/transient-units.ts'
 import { isUnitStopped } from '../host/units.ts'
-import { prepareDrillFiles } from './drill/drill-files.ts'
+import { prepareDrillFiles } from './backups/drill-files.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { DATA_LINK, KUBELET_LINK } from '../host/read/k3s-folders.ts'
-import { meminfoBytes } from '../core/parse/linux/proc-route.ts'
+import { meminfoBytes } from '../core/linux/proc.ts'
 
 type Context = StepContext<'backup.drill'>
 

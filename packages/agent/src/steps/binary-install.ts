@@ -11,7 +11,7 @@ import {
   recordedBinaryHash,
 } from '../host/read/k3s-markers.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
-import { fetchReleaseFile } from './download/download-verified.ts'
+import { fetchReleaseFile } from './shared/download.ts'
 import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { K3S_CURRENT_LINK, K3S_UNPACK_DIR, preUnpackK3s, removePreUnpackedK3s } from './k3s/pre-unpack.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'

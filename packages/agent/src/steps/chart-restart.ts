@@ -1,11 +1,11 @@
 import { DroverError, type StepParams } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
 import { createClusterApi } from '../host/read/addons/cluster-api.ts'
-import { helmJobPath, readHelmJob } from '../host/read/addons/helm-job.ts'
+import { helmJobPath, readHelmJob } from '../host/read/addons/helm.ts'
 import { helmChartNameOf } from '../host/read/addons/removal.ts'
 import { checkClusterClaim } from './preconditions/claim.ts'
-import { forgetFailedRevisions } from './charts/working-copy.ts'
-import { changeObject } from './kubeconfig/admin-api.ts'
+import { forgetFailedRevisions } from './kubernetes/charts.ts'
+import { changeObject } from './kubernetes/admin-api.ts'
 import type { StepModule } from './shared/step.ts'
 
 const hasFailedJob = async (host: HostReader, { name, job }: StepParams<'chart.restart'>): Promise<boolean> =>

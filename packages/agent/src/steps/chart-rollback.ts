@@ -3,7 +3,7 @@ import type { HostReader } from '../host/host.ts'
 import { readWorkingCopyState } from '../host/read/addons/working-copy.ts'
 import { readManifestFiles } from '../host/read/manifests.ts'
 import { checkClusterClaim } from './preconditions/claim.ts'
-import { forgetFailedRevisions, restoreWorkingCopy } from './charts/working-copy.ts'
+import { forgetFailedRevisions, restoreWorkingCopy } from './kubernetes/charts.ts'
 import type { StepModule } from './shared/step.ts'
 
 const hasBadManifest = async (

@@ -1,6 +1,6 @@
 import { MAX_MANIFEST_BYTES } from '@drover/protocol/backups'
 import type { HostReader } from '../host/host.ts'
-import { archiveFileOf, isStoredReleaseIntact, listCopies, manifestFileOf } from './copies/stored-copies.ts'
+import { archiveFileOf, isStoredReleaseIntact, listCopies, manifestFileOf } from './backups/stored-copies.ts'
 import type { StepModule } from './shared/step.ts'
 
 /** Leaves room for the list in a report of 64 KiB. */

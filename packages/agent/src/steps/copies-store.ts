@@ -9,7 +9,7 @@ import {
   listCopies,
   manifestFileOf,
   readCopySpace,
-} from './copies/stored-copies.ts'
+} from './backups/stored-copies.ts'
 import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'copies.store'>

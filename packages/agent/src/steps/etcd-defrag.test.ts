@@ -8,7 +8,7 @@ import { setSimEtcdSpace } from '@drover/test/kit/fake-host/sim-etcd-space.ts'
 import { expect, it } from 'vitest'
 import type { HostWriter } from '../host/host.ts'
 import { ETCD_DATABASE, readFullEtcd } from '../host/read/datastore.ts'
-import { checkEtcdSpaceForRestart } from './preconditions/etcd-quorum.ts'
+import { checkEtcdSpaceForRestart } from './preconditions/etcd.ts'
 
 const fresh = createPreparedHostFactory()
 

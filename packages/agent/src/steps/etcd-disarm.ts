@@ -1,6 +1,6 @@
 import { DroverError } from '@drover/protocol'
 import { hasRoomToDisarm } from '@drover/protocol/etcd'
-import type { EtcdStatus } from '../core/parse/etcd/gateway.ts'
+import type { EtcdStatus } from '../core/etcd/responses.ts'
 import type { HostWriter } from '../host/host.ts'
 import { sizesOf, tryMaintenance, whenEtcdResponds } from './etcd/maintenance.ts'
 import type { StepModule } from './shared/step.ts'

@@ -4,7 +4,7 @@ import { joinPath } from '../host/path.ts'
 import { DATASTORE_PATHS, readDatastoreKind } from '../host/read/datastore.ts'
 import { isUnitStopped } from '../host/units.ts'
 import { killK3s } from './k3s/start-k3s.ts'
-import { checkQuorumForRestart } from './preconditions/etcd-quorum.ts'
+import { checkQuorumForRestart } from './preconditions/etcd.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { checkExpectedClaim } from './preconditions/claim.ts'
 

@@ -1,5 +1,5 @@
 import { canonicalAddress, DroverError, K3S_LAYOUT } from '@drover/protocol'
-import { parseIpAddr } from '../core/parse/linux/ip-addr.ts'
+import { parseIpAddr } from '../core/linux/ip.ts'
 import type { HostReader } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'

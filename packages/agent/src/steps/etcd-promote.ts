@@ -1,6 +1,6 @@
 import { DroverError } from '@drover/protocol'
-import { type EtcdMemberLookup, findEtcdMember, notVotingReason } from '../core/k3s/etcd/find-member.ts'
-import { etcdErrorMessage } from '../core/parse/etcd/gateway.ts'
+import { type EtcdMemberLookup, findEtcdMember, notVotingReason } from '../core/etcd/membership.ts'
+import { etcdErrorMessage } from '../core/etcd/responses.ts'
 import { readEtcdMemberFact } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll, skipRepeatedMessages } from '../host/poll.ts'

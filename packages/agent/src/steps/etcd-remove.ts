@@ -4,8 +4,8 @@ import {
   type EtcdMemberLookup,
   findEtcdMember,
   notVotingReason,
-} from '../core/k3s/etcd/find-member.ts'
-import { etcdErrorMessage, type EtcdListMember } from '../core/parse/etcd/gateway.ts'
+} from '../core/etcd/membership.ts'
+import { etcdErrorMessage, type EtcdListMember } from '../core/etcd/responses.ts'
 import { readEtcdMemberFact } from '../facts/readers/etcd.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll, skipRepeatedMessages } from '../host/poll.ts'

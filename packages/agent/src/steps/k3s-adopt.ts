@@ -22,7 +22,7 @@ import {
   readK3sStartRecord,
 } from '../host/read/k3s-markers.ts'
 import { type ClusterTokens, readClusterTokens } from '../host/read/tokens.ts'
-import { isK3sUp } from '../host/read/is-k3s-up.ts'
+import { isK3sUp } from '../host/read/services.ts'
 import {
   backUpOriginalConfig,
   clearOriginalConfig,
@@ -30,7 +30,7 @@ import {
   listOriginalConfigFiles,
   originalBackupPath,
   readReportedSecrets,
-} from './k3s/adoption-files.ts'
+} from './files/adoption.ts'
 import { saveFiles, undoUnitFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 import { withFileHashes } from '../host/read/changed-files.ts'

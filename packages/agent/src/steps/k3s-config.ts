@@ -12,7 +12,7 @@ import {
 } from '../host/read/k3s-markers.ts'
 import { readPinnedCaHash } from '../host/read/tokens.ts'
 import { absolutePath } from '../host/path.ts'
-import { checkUnplannedEtcdMigration, hasK3sRun } from './preconditions/first-server.ts'
+import { checkUnplannedEtcdMigration, hasK3sRun } from './preconditions/datastore.ts'
 import { earlierTokenFingerprints, removeTokenList } from './k3s/token-list.ts'
 import { saveFiles, undoUnitFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'

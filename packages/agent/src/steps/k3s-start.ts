@@ -4,17 +4,17 @@ import type { HostReader, HostWriter } from '../host/host.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
 import { hasServerToJoin, HOST_PATHS, readK3sStartRecord } from '../host/read/k3s-markers.ts'
 import { poll } from '../host/poll.ts'
-import { checkK3sStart } from './k3s-start-check.ts'
-import { noteK3sStart, undoK3sStart } from './k3s-start-undo.ts'
+import { checkK3sStart } from './start/check.ts'
+import { noteK3sStart, undoK3sStart } from './start/undo.ts'
 import { POLLS_AFTER_RESTART, waitUntilK3sStable } from './k3s/wait-until-stable.ts'
 import { waitUntilK3sUp } from './k3s/wait-until-up.ts'
-import { cleanUpOldFlannelBackend, mayChangeFlannelBackend } from './k3s/flannel-cleanup.ts'
+import { cleanUpOldFlannelBackend, mayChangeFlannelBackend } from './start/flannel-cleanup.ts'
 import {
   canResetFirstStart,
   resetFirstStart,
   wasFirstStartReset,
   wasFirstStartResetInterrupted,
-} from './k3s/first-start-recovery.ts'
+} from './start/first-start-recovery.ts'
 import {
   isCredFilesRejectedError,
   pinTokens,

@@ -18,7 +18,7 @@ import {
   readK3sStartRecord,
   unitFileOf,
 } from '../host/read/k3s-markers.ts'
-import { readOpenPorts } from '../host/read/routes.ts'
+import { readOpenPorts } from '../host/read/network.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
 import { isUnitRunning, isUnitStopped } from '../host/units.ts'
 import { poll } from '../host/poll.ts'
@@ -30,7 +30,7 @@ import {
   restoreAutoStart,
   verifyMigratedObjects,
   waitForEtcdMigration,
-} from './k3s/wait-for-etcd-migration.ts'
+} from './etcd/migration.ts'
 import {
   beginMigrationBackup,
   finishMigrationBackup,
@@ -39,7 +39,7 @@ import {
   migrationBackupDbPath,
   removeMigrationBackup,
   restoreMigrationBackup,
-} from './k3s/migration-backup.ts'
+} from './etcd/migration-backup.ts'
 import { k3sNotReadyReason } from './k3s/wait-until-stable.ts'
 import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { startK3sIfNeeded } from './k3s/start-k3s.ts'

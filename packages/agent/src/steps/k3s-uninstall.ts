@@ -20,18 +20,23 @@ import { absolutePath } from '../host/path.ts'
 import { readKubeVipAddress } from '../host/read/vip.ts'
 import { readSnapshot, snapshotNames } from '../host/read/snapshots.ts'
 import { poll } from '../host/poll.ts'
-import { findUnsafeK3sLinks, readK3sDirLocations, removeK3sFiles, scanK3sFiles } from './k3s/k3s-files.ts'
+import {
+  findUnsafeK3sLinks,
+  readK3sDirLocations,
+  removeK3sFiles,
+  scanK3sFiles,
+} from './uninstall/k3s-files.ts'
 import {
   findK3sLeftovers,
   findK3sProcessesAndMounts,
   listNetworkLinks,
   MANAGED_UNITS,
-} from './k3s/k3s-leftovers.ts'
+} from './uninstall/leftovers.ts'
 import { removeLinkedFolders, removeSpecFiles } from './files/remove-files.ts'
-import { removeCniPacketRules, removeK3sPacketRules } from './network/packet-rules.ts'
+import { removeCniPacketRules, removeK3sPacketRules } from './uninstall/packet-rules.ts'
 import { removePodRoutes } from './network/pod-routes.ts'
-import { removeSnapshot } from './snapshots/snapshotter.ts'
-import { restoreSysctls } from './shared/restore-sysctls.ts'
+import { removeSnapshot } from './backups/snapshots.ts'
+import { restoreSysctls } from './shared/sysctls.ts'
 import {
   blocked,
   type BlockedCheck,

@@ -4,7 +4,7 @@ import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-
 import { orderForCase, type StepTestCase } from '@drover/test/contracts/step/step-case.ts'
 import { readHostState, updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { expect, it } from 'vitest'
-import { REQUESTS_PATH } from '../core/k3s/kubeconfig.ts'
+import { REQUESTS_PATH } from '../core/kubernetes/kubeconfig.ts'
 import { evaluatePolicy, parseHostPolicy } from '../core/policy.ts'
 
 const ID = 'kc-e49474fe099c0b2b'

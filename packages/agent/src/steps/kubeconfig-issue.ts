@@ -1,11 +1,16 @@
 import { DroverError, type StepParams } from '@drover/protocol'
 import { readKubeconfigId } from '@drover/protocol/kubeconfig'
 import * as z from 'zod'
-import { hasFields, rbacObjectsOf, signingRequestOf, type WantedObject } from '../core/k3s/kubeconfig.ts'
+import {
+  hasFields,
+  rbacObjectsOf,
+  signingRequestOf,
+  type WantedObject,
+} from '../core/kubernetes/kubeconfig.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
 import { readAdminKubeconfig } from './kubeconfig-read.ts'
-import { changeObject, readObject } from './kubeconfig/admin-api.ts'
+import { changeObject, readObject } from './kubernetes/admin-api.ts'
 import type { StepModule } from './shared/step.ts'
 import { checkExpectedClaim } from './preconditions/claim.ts'
 

@@ -1,7 +1,7 @@
 import { DroverError, userSecretSealContext } from '@drover/protocol'
 import { type KubeconfigCredentials, renderKubeconfig } from '@drover/protocol/kubeconfig'
 import { sealSecret, toBase64Url } from '@drover/protocol/node'
-import { parseAdminKubeconfig } from '../core/k3s/kubeconfig.ts'
+import { parseAdminKubeconfig } from '../core/kubernetes/kubeconfig.ts'
 import type { HostReader } from '../host/host.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
 import { HOST_PATHS } from '../host/read/k3s-markers.ts'

@@ -1,8 +1,8 @@
 import { DroverError, type StepParams } from '@drover/protocol'
 import * as z from 'zod'
-import { BINDINGS_PATH, EXPIRES_ANNOTATION, KUBECONFIG_LABEL } from '../core/k3s/kubeconfig.ts'
+import { BINDINGS_PATH, EXPIRES_ANNOTATION, KUBECONFIG_LABEL } from '../core/kubernetes/kubeconfig.ts'
 import type { HostReader } from '../host/host.ts'
-import { changeObject, readObject } from './kubeconfig/admin-api.ts'
+import { changeObject, readObject } from './kubernetes/admin-api.ts'
 import type { StepModule } from './shared/step.ts'
 import { checkExpectedClaim } from './preconditions/claim.ts'
 

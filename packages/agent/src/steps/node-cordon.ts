@@ -1,6 +1,6 @@
 import { DroverError } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
-import { checkNodeStepTarget, cordonAndUnlabel } from './nodes/check-node.ts'
+import { checkNodeStepTarget, cordonAndUnlabel } from './kubernetes/nodes.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
 
 const staysCordoned = async (host: HostReader, { params }: StepContext<'node.cordon'>): Promise<boolean> => {

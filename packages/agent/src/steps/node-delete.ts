@@ -1,9 +1,9 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
-import { parseJsonAs } from '../core/parse/json.ts'
+import { parseJsonAs } from '../core/json.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
-import { checkNodeStepTarget } from './nodes/check-node.ts'
+import { checkNodeStepTarget } from './kubernetes/nodes.ts'
 import { blocked, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.delete'>

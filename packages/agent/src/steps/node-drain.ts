@@ -7,16 +7,16 @@ import {
   parseDrainOutput,
   parseEvictedPods,
   parseExhaustedBudgets,
-} from '../core/k3s/nodes/drain-blockers.ts'
+} from '../core/kubernetes/drain-blockers.ts'
 import type { HostWriter } from '../host/host.ts'
 import type { RunResult } from '../host/tools.ts'
 import { poll } from '../host/poll.ts'
-import { addDrainLabel, checkNodeStepTarget, uncordonAndUnlabel } from './nodes/check-node.ts'
+import { addDrainLabel, checkNodeStepTarget, uncordonAndUnlabel } from './kubernetes/nodes.ts'
 import {
   endLonghornEviction,
   evictLonghornReplicas,
   readLastReplicaVolumes,
-} from './nodes/longhorn-eviction.ts'
+} from './kubernetes/longhorn-eviction.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.drain'>

@@ -4,11 +4,11 @@ import {
   hasDesiredLabels,
   type LabelledNode,
   LabelledNodeSchema,
-} from '../core/k3s/nodes/managed-labels.ts'
-import { parseJsonAs } from '../core/parse/json.ts'
+} from '../core/kubernetes/managed-labels.ts'
+import { parseJsonAs } from '../core/json.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
-import { checkNodeStepTarget } from './nodes/check-node.ts'
+import { checkNodeStepTarget } from './kubernetes/nodes.ts'
 import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.label'>

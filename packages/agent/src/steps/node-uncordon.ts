@@ -1,6 +1,6 @@
 import { DroverError } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
-import { checkNodeStepTarget, uncordonAndUnlabel } from './nodes/check-node.ts'
+import { checkNodeStepTarget, uncordonAndUnlabel } from './kubernetes/nodes.ts'
 import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'node.uncordon'>

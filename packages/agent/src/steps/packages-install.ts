@@ -6,7 +6,7 @@ import {
   textDigest,
 } from '@drover/protocol'
 import { DROVER_FILE_HEADER } from '../core/k3s/install/unit.ts'
-import { addonPackageCommands } from '../core/package-commands.ts'
+import { addonPackageCommands } from '../core/linux/package-commands.ts'
 import type { HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { hasIscsiSessions, INITIATOR_FILE, readInitiatorName } from '../host/read/iscsi.ts'

@@ -4,9 +4,9 @@ import {
   MAX_REPORTED_PACKAGES,
   type OsUpdateResult,
 } from '@drover/protocol/maintenance'
-import { LIST_INSTALLED } from '../core/package-commands.ts'
-import { changedPackages } from '../core/parse/linux/package-output.ts'
-import { needsRebootAfterUpdate } from '../core/reboot-reasons.ts'
+import { LIST_INSTALLED } from '../core/linux/package-commands.ts'
+import { changedPackages } from '../core/linux/package-output.ts'
+import { needsRebootAfterUpdate } from '../core/linux/reboot-reasons.ts'
 import type { HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import {
@@ -16,7 +16,7 @@ import {
   REBOOT_MARKER,
   REBOOT_MARKER_PACKAGES,
 } from '../host/read/packages.ts'
-import { runUnconfined } from '../host/run-as-unit.ts'
+import { runUnconfined } from '../host/transient-units.ts'
 import { INSTALL_UPDATES } from './packages/install-updates.ts'
 import { blocked, type StepContext, type StepModule } from './shared/step.ts'
 

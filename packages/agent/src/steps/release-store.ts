@@ -16,7 +16,7 @@ import {
   listCopies,
   readCopySpace,
   RELEASE_CHECKSUMS_FILE,
-} from './copies/stored-copies.ts'
+} from './backups/stored-copies.ts'
 import type { StepCheckResult, StepContext, StepModule } from './shared/step.ts'
 
 type Context = StepContext<'release.store'>

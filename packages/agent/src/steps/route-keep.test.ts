@@ -6,7 +6,7 @@ import { fakeHostAt, orderForCase, STEP_TEST_PARAMS } from '@drover/test/contrac
 import { addRoute, SYSTEM_DEFAULT_ROUTE } from '@drover/test/kit/fake-host/sim-route.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
 import { describe, expect, it } from 'vitest'
-import { renderRouteUnit } from '../core/route/state.ts'
+import { renderRouteUnit } from '../core/linux/default-route.ts'
 import { interceptMutations } from '../host/intercept-mutations.ts'
 
 const fresh = createPreparedHostFactory()

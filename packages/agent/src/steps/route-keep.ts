@@ -6,9 +6,9 @@ import {
   findConflictingRoute,
   isDummyDefaultRoute,
   renderRouteUnit,
-} from '../core/route/state.ts'
+} from '../core/linux/default-route.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readRoutes, ROUTE_UNIT_FILE } from '../host/read/routes.ts'
+import { readRoutes, ROUTE_UNIT_FILE } from '../host/read/network.ts'
 import { poll } from '../host/poll.ts'
 import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'

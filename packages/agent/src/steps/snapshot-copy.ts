@@ -1,12 +1,12 @@
 import { canonicalJson, DroverError, type Json } from '@drover/protocol'
 import { type BackupEncryptor, createBackupEncryptor, fromBase64Url } from '@drover/protocol/node'
 import { MIB } from '../core/disk-space.ts'
-import { throttleProgress } from './download/download-verified.ts'
+import { throttleProgress } from './shared/download.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import type { UploadTarget } from '../host/net.ts'
 import { readSnapshot, snapshotFile, snapshotMetaFile } from '../host/read/snapshots.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
-import { backupPathOf, sendTicketRequest } from './snapshots/backup-request.ts'
+import { backupPathOf, sendTicketRequest } from './backups/ticket-requests.ts'
 
 type Context = StepContext<'snapshot.copy'>
 

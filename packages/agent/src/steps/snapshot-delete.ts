@@ -2,7 +2,7 @@ import { DroverError, type Snapshot } from '@drover/protocol'
 import { restorableSnapshotsOf } from '../core/snapshots/meta.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { isSnapshotIntact, readAllSnapshots, readSnapshot, snapshotFolder } from '../host/read/snapshots.ts'
-import { removeSnapshot } from './snapshots/snapshotter.ts'
+import { removeSnapshot } from './backups/snapshots.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 
 type Context = StepContext<'snapshot.delete'>

@@ -21,8 +21,8 @@ import {
   type StepContext,
   type StepModule,
 } from './shared/step.ts'
-import { backupPathOf, downloadWithTicket } from './snapshots/backup-request.ts'
-import { removeSnapshot } from './snapshots/snapshotter.ts'
+import { backupPathOf, downloadWithTicket } from './backups/ticket-requests.ts'
+import { removeSnapshot } from './backups/snapshots.ts'
 
 type Context = StepContext<'snapshot.fetch'>
 

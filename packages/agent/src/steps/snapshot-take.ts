@@ -14,7 +14,7 @@ import {
   snapshotMetaFile,
   snapshotNames,
 } from '../host/read/snapshots.ts'
-import { parseJsonAs } from '../core/parse/json.ts'
+import { parseJsonAs } from '../core/json.ts'
 import {
   blocked,
   type BlockedCheck,
@@ -28,7 +28,7 @@ import {
   type SnapshotDetails,
   type Snapshotter,
   sqliteSnapshotter,
-} from './snapshots/snapshotter.ts'
+} from './backups/snapshots.ts'
 import { checkExpectedClaim } from './preconditions/claim.ts'
 
 type Context = StepContext<'snapshot.take'>

@@ -7,11 +7,11 @@ import {
   SysctlValuesSchema,
 } from '@drover/protocol'
 import * as z from 'zod'
-import { renderSysctlFile } from '../core/sysctl/sysctl-file.ts'
+import { renderSysctlFile } from '../core/linux/sysctl.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 import { readCurrentSysctls, readSysctls } from '../host/read/sysctls.ts'
-import { setSysctls } from './shared/restore-sysctls.ts'
+import { setSysctls } from './shared/sysctls.ts'
 import { restoreFiles, SavedFilesSchema, saveFiles } from './shared/rollback-copies.ts'
 import { blocked, type StepCheckResult, type StepContext, type StepModule } from './shared/step.ts'
 

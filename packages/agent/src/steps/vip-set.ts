@@ -1,7 +1,7 @@
 import { DroverError, serializeVipConfig, VIP_SETTINGS, type VipConfig } from '@drover/protocol'
 import * as z from 'zod'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
-import { renderKeepalivedConfig, renderVipUnit } from '../core/vip/keepalived.ts'
+import { renderKeepalivedConfig, renderVipUnit } from '../core/linux/keepalived.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { isVipConfigured, missingVipTools, readVipMarker, VIP_PATHS } from '../host/read/vip.ts'
 import { isUnitStopped } from '../host/units.ts'

@@ -6,7 +6,7 @@ import {
   parseDrainOutput,
   parseEvictedPods,
   parseExhaustedBudgets,
-} from '../../../../packages/agent/src/core/k3s/nodes/drain-blockers.ts'
+} from '../../../../packages/agent/src/core/kubernetes/drain-blockers.ts'
 import { podWithDisruptionBudget } from '../../../kit/builders/pod-with-budget.ts'
 import type { Host } from '../../../lab/host.ts'
 import type { K3sCheck, K3sCheckGroup, K3sTestHosts } from '../site.ts'

@@ -1,7 +1,7 @@
 import { DROVER_LAYOUT, ETCD_PORTS, type Snapshot } from '@drover/protocol'
 import { MIB } from '../disk-space.ts'
 import type { K3sFlag } from '../k3s/settings/flags.ts'
-import { type UnitProperty, YIELD_TO_K3S } from '../unit-properties.ts'
+import { type UnitProperty, YIELD_TO_K3S } from '../linux/unit-properties.ts'
 
 export const DRILL_UNIT = 'drover-drill'
 

@@ -1,6 +1,6 @@
 import { FIREWALL_LAYOUT, type Json } from '@drover/protocol'
 import { jsonArray, jsonField, jsonString } from './normalize-rule.ts'
-import { parseJson } from '../parse/json.ts'
+import { parseJson } from '../json.ts'
 
 /** An nftables base chain that filters inbound traffic and doesn't belong to Drover. */
 export type ForeignChain = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseCgroupV1Controllers, parseCgroupV2Controllers } from './kernel-modules.ts'
+import { parseCgroupV1Controllers, parseCgroupV2Controllers } from './kernel.ts'
 
 it('parses the cgroup v2 controllers of Debian 12 and Raspberry Pi OS', () => {
   expect(parseCgroupV2Controllers('cpuset cpu io memory hugetlb pids rdma misc\n')).toContain('memory')

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { type IpLink, type IpRoute, parseIpAddr, parseIpRoute } from '../parse/linux/ip-addr.ts'
+import { type IpLink, type IpRoute, parseIpAddr, parseIpRoute } from '../linux/ip.ts'
 import { chooseDefaultRoute } from './network-section.ts'
 
 const fixture = (name: string): string =>

@@ -1,5 +1,5 @@
 import { FALLBACK_ROUTE } from '@drover/protocol'
-import type { IpLink } from '../parse/linux/ip-addr.ts'
+import type { IpLink } from '../linux/ip.ts'
 
 /** The links of CNIs, container engines and hypervisors. */
 export const CONTAINER_NAMES =

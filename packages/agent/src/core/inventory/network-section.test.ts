@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { NetworkSectionSchema } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { parseIpAddr, parseIpRoute } from '../parse/linux/ip-addr.ts'
+import { parseIpAddr, parseIpRoute } from '../linux/ip.ts'
 import { buildNetworkSection } from './network-section.ts'
 
 const fixture = (name: string): string =>

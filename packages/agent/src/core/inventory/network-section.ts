@@ -1,5 +1,5 @@
 import type { Address, NetworkSection } from '@drover/protocol'
-import type { IpLink, IpRoute } from '../parse/linux/ip-addr.ts'
+import type { IpLink, IpRoute } from '../linux/ip.ts'
 import { isContainerLink, isTunnelLink } from './link-kinds.ts'
 
 /** The route that the kernel picks for an external address, according to `ip -j route get`. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { percentile } from './gpus.ts'
+import { percentile } from './hardware.ts'
 
 it.each([
   [[], 0.99, null],

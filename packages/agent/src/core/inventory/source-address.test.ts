@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseIpAddr, parseIpRoute } from '../parse/linux/ip-addr.ts'
+import { parseIpAddr, parseIpRoute } from '../linux/ip.ts'
 import { buildNetworkSection } from './network-section.ts'
 
 /** `ip -j -d addr` output of a host with a DHCP address, a keepalived address and IPv6 privacy extensions. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseSwapMb } from './kernel-modules.ts'
+import { parseSwapMb } from './kernel.ts'
 
 const HEAD = 'Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority\n'
 

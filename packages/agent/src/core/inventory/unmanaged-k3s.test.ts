@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { findUnmanagedK3sFiles, K3S_INSTALL_INDICATORS } from './port-conflicts.ts'
+import { findUnmanagedK3sFiles, K3S_INSTALL_INDICATORS } from './conflicts.ts'
 
 it.each<{ host: string; present: readonly string[]; marked?: true; found: readonly string[] }>([
   { host: 'a bare host', present: [], found: [] },

@@ -1,6 +1,6 @@
 import { type Cidr, cidrsOverlap, parseCidr } from '@drover/protocol'
 import * as z from 'zod'
-import { parseJsonAs } from '../parse/json.ts'
+import { parseJsonAs } from '../json.ts'
 
 /** The network interfaces that flannel creates for each backend type. */
 const BACKEND_LINKS: Readonly<Record<string, readonly string[]>> = {

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { parseJsonAs } from '../parse/json.ts'
+import { parseJsonAs } from '../json.ts'
 
 /** The CNI result that the container runtime caches so that it can tear down a pod's network. */
 const CacheSchema = z.lazy(() =>

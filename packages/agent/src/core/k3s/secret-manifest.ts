@@ -3,7 +3,7 @@
 import { canonicalJson, textDigest } from '@drover/protocol'
 import { type SecretRevisions, SecretRevisionsSchema } from '@drover/protocol/secrets'
 import * as z from 'zod'
-import { parseJsonAs } from '../parse/json.ts'
+import { parseJsonAs } from '../json.ts'
 
 const PREFIX = '# drover-secrets '
 

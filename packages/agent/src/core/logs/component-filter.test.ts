@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { LogComponent } from '@drover/protocol'
-import type { JournalEntry } from './journal-entry.ts'
+import type { JournalEntry } from './log-entries.ts'
 import { createComponentFilter } from './component-filter.ts'
 
 const LOG: readonly JournalEntry[] = [

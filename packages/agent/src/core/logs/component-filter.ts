@@ -1,5 +1,5 @@
 import type { LogComponent, LogLine } from '@drover/protocol'
-import type { JournalEntry } from './journal-entry.ts'
+import type { JournalEntry } from './log-entries.ts'
 
 /**
  * The Kubernetes 1.36 source files that write log lines, by component. `*` is a wildcard, and libraries

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { logComponentsOf } from './component-filter.ts'
-import type { JournalWriter } from './journal-entry.ts'
+import type { JournalWriter } from './log-entries.ts'
 
 const ANY = 'apiserver scheduler controller-manager kubelet'
 

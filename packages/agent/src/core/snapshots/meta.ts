@@ -1,5 +1,5 @@
 import { isRestorableSnapshot, type Snapshot, type SnapshotFact, SnapshotSchema } from '@drover/protocol'
-import { parseJsonAs } from '../parse/json.ts'
+import { parseJsonAs } from '../json.ts'
 
 /** The Kubernetes objects in a kine datastore: the keys whose newest row isn't a deletion. */
 const KINE_OBJECTS = `kine AS k WHERE k.deleted = 0 AND k.name >= '/registry/' AND k.name < '/registry0'

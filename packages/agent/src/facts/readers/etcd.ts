@@ -1,5 +1,5 @@
 import type { EtcdFact } from '@drover/protocol'
-import type { EtcdDatabaseSpace } from '../../core/parse/etcd/gateway.ts'
+import type { EtcdDatabaseSpace } from '../../core/etcd/responses.ts'
 import { MIB } from '../../core/disk-space.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import type { FactReader } from './reader.ts'

@@ -4,7 +4,7 @@ import { createK3sBinaryReader, createK3sReader, readK3sBinaryFact, readK3sFact 
 import { readK3sConfigFact } from './config.ts'
 import { createDriftReader } from './drift.ts'
 import { readEtcdMemberFact, readReachableEtcdPeers } from './etcd.ts'
-import { readFirewall } from '../read-firewall.ts'
+import { readFirewall } from './firewall.ts'
 import { createUnrecoveredPodsReader, readUnrecoveredPods } from './late-pods.ts'
 import { createCachingBinaryInspector, inspectBinary } from '../../host/read/k3s-binary.ts'
 import { readFullEtcd } from '../../host/read/datastore.ts'
@@ -15,11 +15,11 @@ import { readSnapshots } from '../../host/read/snapshots.ts'
 import { readSysctls } from '../../host/read/sysctls.ts'
 import { createManifestsReader, readManifests } from './manifests.ts'
 import { readVip } from '../../host/read/vip.ts'
-import { readOsUpdates, readRebootPending } from './reboot-pending.ts'
+import { readOsUpdates, readRebootPending } from './os-updates.ts'
 import type { FactReader } from './reader.ts'
-import { defaultRouteState } from '../../core/route/state.ts'
+import { defaultRouteState } from '../../core/linux/default-route.ts'
 import { readClaim, readK3sInstallRecord } from '../../host/read/k3s-markers.ts'
-import { readRoutes } from '../../host/read/routes.ts'
+import { readRoutes } from '../../host/read/network.ts'
 
 /** A reader for each host fact in the protocol. */
 export type FactReaders = { readonly [K in SelfReportedFactName]: FactReader<K> }

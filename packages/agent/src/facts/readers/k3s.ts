@@ -13,7 +13,7 @@ import {
   unitFileOf,
 } from '../../host/read/k3s-markers.ts'
 import { absolutePath } from '../../host/path.ts'
-import { isK3sUp } from '../../host/read/is-k3s-up.ts'
+import { isK3sUp } from '../../host/read/services.ts'
 import type { FactReader } from './reader.ts'
 import { type BinaryInspector, inspectBinary, readBinaryOnDisk } from '../../host/read/k3s-binary.ts'
 

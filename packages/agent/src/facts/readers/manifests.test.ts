@@ -12,7 +12,7 @@ import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it } from 'vitest'
 import type { HostWriter } from '../../host/host.ts'
-import { keepWorkingCopy, restoreWorkingCopy } from '../../steps/charts/working-copy.ts'
+import { keepWorkingCopy, restoreWorkingCopy } from '../../steps/kubernetes/charts.ts'
 import { createManifestsReader, readManifests } from './manifests.ts'
 
 const fresh = createPreparedHostFactory()

@@ -1,5 +1,5 @@
 import { manifestPath, parseManifestHeader, type ReportedFacts } from '@drover/protocol'
-import { truncateText } from '../../core/closest-match.ts'
+import { truncateText } from '../../core/text.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import type { ChartStatus, HelmErrorCache } from '../../host/read/addons/chart-status.ts'

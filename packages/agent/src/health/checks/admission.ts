@@ -1,5 +1,5 @@
 import { DRAINED_LABEL } from '@drover/protocol'
-import { parseJsonAs } from '../../core/parse/json.ts'
+import { parseJsonAs } from '../../core/json.ts'
 import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED } from '../check.ts'
 import { ApiUnavailableError } from '../../host/kube.ts'
 import { describeResponse } from '../kube-api.ts'

@@ -1,5 +1,5 @@
 import { K3S_LAYOUT } from '@drover/protocol'
-import { podNotReadyReason } from '../../core/parse/kubernetes/pod-list.ts'
+import { podNotReadyReason } from '../../core/kubernetes/pods.ts'
 import { yamlTopKeys } from '../../core/k3s/settings/config-file.ts'
 import { absolutePath } from '../../host/path.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { parseJsonAs } from '../../core/parse/json.ts'
+import { parseJsonAs } from '../../core/json.ts'
 import type { K3sContext } from '../check.ts'
 import { listOf, ObjectListSchema } from '../kube-objects.ts'
 

@@ -8,7 +8,7 @@ import { readPolicyEffect } from './dns-policies.ts'
 import { readPodNetworks } from './flannel.ts'
 import { AGENT_FOLDER } from '../kube-api.ts'
 import type { ReadOnlyTool, RunResult } from '../../host/tools.ts'
-import { readRoutes } from '../../host/read/routes.ts'
+import { readRoutes } from '../../host/read/network.ts'
 
 const PROXY_MODE_URL = 'http://127.0.0.1:10249/proxyMode'
 

@@ -1,6 +1,6 @@
 import { type Cidr, cidrsOverlap, parseCidr } from '@drover/protocol'
 import { parseFlannelPodCidrs } from '../../core/k3s/flannel.ts'
-import { parseProcRoute, parseProcRoute6 } from '../../core/parse/linux/proc-route.ts'
+import { parseProcRoute, parseProcRoute6 } from '../../core/linux/proc.ts'
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import {
@@ -8,10 +8,10 @@ import {
   FLANNEL_SUBNET_ENV,
   isFlannelOff,
   readFlannelBackend,
-} from '../../host/read/flannel-off.ts'
+} from '../../host/read/flannel.ts'
 import { type CheckResult, failed } from '../check.ts'
-import { KUBELET_KUBECONFIG } from '../../host/read/kubelet-api.ts'
-import { sysctlPath } from '../../core/sysctl/sysctl-file.ts'
+import { KUBELET_KUBECONFIG } from '../../host/read/kubelet.ts'
+import { sysctlPath } from '../../core/linux/sysctl.ts'
 
 /** The interface that carries a backend's traffic, and the UDP port between hosts. */
 export type Tunnel = { readonly link: string; readonly port: number }

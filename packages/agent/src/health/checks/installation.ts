@@ -5,7 +5,7 @@ import type { HostReader } from '../../host/host.ts'
 import { k3sPrograms, readK3sInstallRecord, recordedBinaryHash } from '../../host/read/k3s-markers.ts'
 import { type CheckResult, failed, type HostContext, type K3sCheck, PASSED, unknown } from '../check.ts'
 import { readOwnNode } from './node.ts'
-import { whyNotAtBoot } from '../../host/read/is-k3s-up.ts'
+import { whyNotAtBoot } from '../../host/read/services.ts'
 
 const readVersion = async (host: HostReader, file: FileStat): Promise<string | null> => {
   const record = await readK3sInstallRecord(host)

@@ -1,5 +1,5 @@
 import { absolutePath } from '../../host/path.ts'
-import { isFlannelOff } from '../../host/read/flannel-off.ts'
+import { isFlannelOff } from '../../host/read/flannel.ts'
 import { type CheckResult, failed, type K3sCheck, type K3sContext, PASSED } from '../check.ts'
 import { ApiUnavailableError } from '../../host/kube.ts'
 import type { KubeNode } from '../kube-objects.ts'

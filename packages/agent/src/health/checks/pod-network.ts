@@ -20,7 +20,7 @@ import {
 import { isNodeReady } from './node.ts'
 import { absolutePath } from '../../host/path.ts'
 import type { HostReader } from '../../host/host.ts'
-import { CONTAINERD_CONFIG } from '../../host/read/flannel-off.ts'
+import { CONTAINERD_CONFIG } from '../../host/read/flannel.ts'
 
 /** k3s links its CNI plugins here only when it unpacks a release, so a restart doesn't restore them. */
 const PLUGIN_FOLDER = `${K3S_LAYOUT.data}/data/cni`

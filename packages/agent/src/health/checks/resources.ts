@@ -1,7 +1,7 @@
 import { K3S_LAYOUT } from '@drover/protocol'
 import { FOLDER_LINKS } from '@drover/protocol/systems'
 import { MIB } from '../../core/disk-space.ts'
-import { findMountOfPath, meminfoBytes } from '../../core/parse/linux/proc-route.ts'
+import { findMountOfPath, meminfoBytes } from '../../core/linux/proc.ts'
 import { type AbsolutePath, absolutePath } from '../../host/path.ts'
 import { type Capacity, type CheckResult, failed, type HostContext, PASSED, unknown } from '../check.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'

@@ -1,5 +1,5 @@
 import { DroverError, FIREWALL_LAYOUT } from '@drover/protocol'
-import { runAsUnit } from '../run-as-unit.ts'
+import { runAsUnit } from '../transient-units.ts'
 import type { BaseHostReader, BaseHostWriter } from '../subsystems.ts'
 import { isUnitStopped } from '../units.ts'
 import { FIREWALL_PATHS } from './paths.ts'

@@ -1,6 +1,6 @@
 import { DROVER_LAYOUT } from '@drover/protocol'
 import * as z from 'zod'
-import { parseJsonAs } from '../../core/parse/json.ts'
+import { parseJsonAs } from '../../core/json.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 

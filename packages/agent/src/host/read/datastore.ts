@@ -4,8 +4,8 @@ import type { HostReader } from '../host.ts'
 import { HOST_PATHS } from './k3s-markers.ts'
 import { absolutePath, type AbsolutePath, joinPath } from '../path.ts'
 import { MIB } from '../../core/disk-space.ts'
-import type { EtcdStatus } from '../../core/parse/etcd/gateway.ts'
-import type { RollbackCopy } from '../../core/snapshots/select-cleanup.ts'
+import type { EtcdStatus } from '../../core/etcd/responses.ts'
+import type { RollbackCopy } from '../../core/snapshots/retention.ts'
 
 export const K3S_SERVER_FOLDER = joinPath(HOST_PATHS.data, 'server')
 

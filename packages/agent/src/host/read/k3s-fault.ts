@@ -4,7 +4,7 @@ import type { K3sStartFault } from '../../core/k3s/start-faults.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 import type { LogLines } from '../units.ts'
-import { findPortOwner } from './routes.ts'
+import { findPortOwner } from './network.ts'
 import { hasServerToJoin } from './k3s-markers.ts'
 
 /** A read of a unit's log that returns this many lines may have been cut short. */

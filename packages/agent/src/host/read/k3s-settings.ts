@@ -14,7 +14,7 @@ import {
   readK3sStartFlags,
 } from '../../core/k3s/settings/startup.ts'
 import type { HostReader } from '../host.ts'
-import { readKubeletIdentity } from './kubelet-api.ts'
+import { readKubeletIdentity } from './kubelet.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 
 /** Returns a FileSource that follows symlinks, as k3s and systemd do. */

@@ -4,8 +4,8 @@ import {
   type LonghornLists,
   LonghornReplicaSchema,
   LonghornVolumeSchema,
-} from '../../core/k3s/nodes/longhorn.ts'
-import { parseJsonAs } from '../../core/parse/json.ts'
+} from '../../core/kubernetes/longhorn.ts'
+import { parseJsonAs } from '../../core/json.ts'
 import { ADMIN_IDENTITY, type KubeReader } from '../kube.ts'
 
 /** Where Longhorn's objects are in the Kubernetes API. */

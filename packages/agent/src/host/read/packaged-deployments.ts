@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { parseJsonAs } from '../../core/parse/json.ts'
+import { parseJsonAs } from '../../core/json.ts'
 import type { HostReader } from '../host.ts'
 import { ADMIN_IDENTITY } from '../kube.ts'
 

@@ -5,8 +5,8 @@ import {
   packagesMarkerPath,
 } from '@drover/protocol'
 import { type OsUpdateResult, OsUpdateResultSchema } from '@drover/protocol/maintenance'
-import { PACKAGE_MANAGERS, type UpdatingManager } from '../../core/package-commands.ts'
-import { parseJsonAs } from '../../core/parse/json.ts'
+import { PACKAGE_MANAGERS, type UpdatingManager } from '../../core/linux/package-commands.ts'
+import { parseJsonAs } from '../../core/json.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 

@@ -12,7 +12,7 @@ import {
   parseSysctlFile,
   SYSCTL_FOLDERS,
   sysctlPath,
-} from '../../core/sysctl/sysctl-file.ts'
+} from '../../core/linux/sysctl.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 

@@ -7,8 +7,8 @@ import {
   VipConfigSchema,
   serializeVipConfig,
 } from '@drover/protocol'
-import { renderKeepalivedConfig, renderVipUnit, VIP_TOOLS } from '../../core/vip/keepalived.ts'
-import { parseJsonAs } from '../../core/parse/json.ts'
+import { renderKeepalivedConfig, renderVipUnit, VIP_TOOLS } from '../../core/linux/keepalived.ts'
+import { parseJsonAs } from '../../core/json.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 import { isUnitStopped } from '../units.ts'

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { DroverError, type ProxySettings } from '@drover/protocol'
 import { openPinnedSocket } from '@drover/protocol/node'
 import { PermanentDownloadError } from './download-errors.ts'
-import { parseProxyFile, PROXY_FILE } from '../../core/proxy-file.ts'
+import { parseProxyFile, PROXY_FILE } from '../../core/linux/proxy-file.ts'
 import { errnoOf } from './errno.ts'
 
 /**

@@ -9,7 +9,7 @@ import { MIB } from '../../core/disk-space.ts'
 import type { FilesReader, FileStat } from '../files.ts'
 import { type AbsolutePath, absolutePath, parentFolderOf } from '../path.ts'
 import { nullIfMissing } from './errno.ts'
-import { findMountOfPath } from '../../core/parse/linux/proc-route.ts'
+import { findMountOfPath } from '../../core/linux/proc.ts'
 
 const [STANDARD, OTHER] = BIN_FOLDERS
 

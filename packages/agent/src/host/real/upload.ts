@@ -14,7 +14,7 @@ import {
 } from '@drover/protocol'
 import { type BackupEncryptor, freeBytes } from '@drover/protocol/node'
 import type { UploadRequest, UploadTarget } from '../net.ts'
-import { parseJson } from '../../core/parse/json.ts'
+import { parseJson } from '../../core/json.ts'
 import { connectPinned } from './pinned-tls.ts'
 
 /** The number of consecutive attempts allowed without any progress. */

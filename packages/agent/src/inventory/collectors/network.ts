@@ -1,10 +1,10 @@
 import { readdir } from 'node:fs/promises'
 import type { NetworkSection } from '@drover/protocol'
 import { buildNetworkSection, parseVpnPorts } from '../../core/inventory/network-section.ts'
-import { parseIpAddr, parseIpRoute, parseRouteGet } from '../../core/parse/linux/ip-addr.ts'
+import { parseIpAddr, parseIpRoute, parseRouteGet } from '../../core/linux/ip.ts'
 import { absolutePath } from '../../host/path.ts'
 import type { CollectorContext } from '../collector.ts'
-import { existingPaths } from '../read-text.ts'
+import { existingPaths } from '../read-files.ts'
 
 /** External addresses for `ip route get`, which sends no packets. */
 const EXTERNAL_ADDRESSES = { 4: '1.1.1.1', 6: '2606:4700:4700::1111' } as const

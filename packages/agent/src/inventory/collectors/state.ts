@@ -8,12 +8,12 @@ import {
   K3S_INSTALL_INDICATORS,
   type SocketOwner,
   socketsOnK3sPorts,
-} from '../../core/inventory/port-conflicts.ts'
-import { sysctlPath } from '../../core/sysctl/sysctl-file.ts'
-import { K3S_KERNEL_MODULES, kernelModuleStates } from '../../core/inventory/kernel-modules.ts'
-import { type ListeningSocket, parseProcSockets } from '../../core/parse/linux/proc-route.ts'
+} from '../../core/inventory/conflicts.ts'
+import { sysctlPath } from '../../core/linux/sysctl.ts'
+import { K3S_KERNEL_MODULES, kernelModuleStates } from '../../core/inventory/kernel.ts'
+import { type ListeningSocket, parseProcSockets } from '../../core/linux/proc.ts'
 import { type CollectorContext, withTimeoutOrNull } from '../collector.ts'
-import { existingPaths, readNumber, readText } from '../read-text.ts'
+import { existingPaths, readNumber, readText } from '../read-files.ts'
 import { readK3sCertificates } from '../read-certificates.ts'
 import { readDataDisk } from '../read-data-disk.ts'
 import { readExistingK3s } from '../read-existing-k3s.ts'

@@ -2,9 +2,9 @@ import { constants } from 'node:fs'
 import { open } from 'node:fs/promises'
 import type { HostTraits } from '@drover/protocol'
 import { mentionsUserNamespaceGate, REQUIRED_SYSCTLS } from '@drover/protocol/systems'
-import { sysctlPath } from '../../core/sysctl/sysctl-file.ts'
+import { sysctlPath } from '../../core/linux/sysctl.ts'
 import type { CollectorContext } from '../collector.ts'
-import { readText } from '../read-text.ts'
+import { readText } from '../read-files.ts'
 import { findKubeletSetting } from './kubelet-settings.ts'
 
 /** Only an open shows what AppArmor or a device cgroup denies. /dev/kmsg is often a link to the console. */

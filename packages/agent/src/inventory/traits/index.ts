@@ -1,8 +1,8 @@
 import type { HostTraits } from '@drover/protocol'
 import { type CollectorContext, withTimeoutOrNull } from '../collector.ts'
 import { readOtherK3sManagers } from '../read-existing-k3s.ts'
-import { readForeignIngressClass, readLonghornVolumes, readStuckCharts } from './charts.ts'
-import { detectCloudProvider, readGpus, readNvidiaRuntime, readPageSizeKb } from './gpu.ts'
+import { readForeignIngressClass, readLonghornVolumes, readStuckCharts } from './cluster.ts'
+import { detectCloudProvider, readGpus, readNvidiaRuntime, readPageSizeKb } from './hardware.ts'
 import {
   findOtherKubernetesInstalls,
   readDhcpRanges,
@@ -25,7 +25,7 @@ import {
   readEditedManifests,
   readLocalPathVolumes,
   readOldK3sData,
-} from './old-data.ts'
+} from './data-folder.ts'
 import { findCgroupV1Consent } from './kubelet-settings.ts'
 import { readContainerLimits } from './container.ts'
 import { findReadOnlyInstallFolders, readBinFolder, readDataMount, readDiskMounts } from './mounts.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { CollectorContext } from '../collector.ts'
-import { readForeignIngressClass } from './charts.ts'
+import { readForeignIngressClass } from './cluster.ts'
 
 it.each([
   [200, undefined, true],

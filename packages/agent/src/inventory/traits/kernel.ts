@@ -3,8 +3,8 @@ import {
   parseCgroupV1Controllers,
   parseCgroupV2Controllers,
   parseSwapMb,
-} from '../../core/inventory/kernel-modules.ts'
-import { existingPaths, readNumber, readText } from '../read-text.ts'
+} from '../../core/inventory/kernel.ts'
+import { existingPaths, readNumber, readText } from '../read-files.ts'
 
 export const readCgroupControllers = async (): Promise<string[] | null> => {
   const v2 = await readText('/sys/fs/cgroup/cgroup.controllers')

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import type { CollectorContext } from '../collector.ts'
-import { readEditedManifests } from './old-data.ts'
+import { readEditedManifests } from './data-folder.ts'
 
 const data = mkdtempSync(join(tmpdir(), 'drover-manifests-'))
 afterAll(() => rmSync(data, { recursive: true }))

@@ -2,9 +2,9 @@ import { readdir, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { HostTraits } from '@drover/protocol'
 import * as z from 'zod'
-import { parseJsonAs } from '../../core/parse/json.ts'
+import { parseJsonAs } from '../../core/json.ts'
 import { MIB } from '../../core/disk-space.ts'
-import { readText } from '../read-text.ts'
+import { readText } from '../read-files.ts'
 
 type RunFolder = NonNullable<HostTraits['run']>
 

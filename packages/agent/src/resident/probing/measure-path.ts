@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ToAgentBody, ToCoordinatorBody } from '@drover/protocol'
 import { type DialResult, createTcpDialer } from '@drover/protocol/node'
-import { findLargestPacketSize } from '../../core/largest-packet-size.ts'
+import { findLargestPacketSize } from '../../core/linux/path-mtu.ts'
 import { type EchoClient, type EchoTarget, openEchoClient } from './udp-echo.ts'
 
 type Peer = ToAgentBody<'paths.probe'>['to'][number]

@@ -1,5 +1,5 @@
 import { type ToAgentBody, type ToCoordinatorBody, cidrContains, parseCidr } from '@drover/protocol'
-import { mapConcurrently } from '../shared/map-concurrently.ts'
+import { mapConcurrently } from './map-concurrently.ts'
 import { measureNetworkPath, type SourceAddress } from './measure-path.ts'
 import { createProbeResponders, type ListenEndpoint, type ProbeResponders } from './responders.ts'
 

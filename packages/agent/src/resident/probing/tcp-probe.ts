@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ToAgentBody, ToCoordinatorBody } from '@drover/protocol'
 import { type DialResult, createTcpDialer } from '@drover/protocol/node'
-import { mapConcurrently } from '../shared/map-concurrently.ts'
+import { mapConcurrently } from './map-concurrently.ts'
 
 type Target = ToAgentBody<'probe'>['targets'][number]
 type Result = ToCoordinatorBody<'probed'>['results'][number]

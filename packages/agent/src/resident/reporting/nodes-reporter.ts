@@ -1,5 +1,5 @@
 import type { ObservedNode, NodeListReport } from '@drover/protocol'
-import { chunkNodes } from '../../core/parse/kubernetes/node-list.ts'
+import { chunkNodes } from '../../core/kubernetes/node-list.ts'
 
 /** Dependencies of the node list reporter. `send` resolves once written and rejects if there is no session. */
 export type NodesReporterOptions = {

@@ -2,7 +2,7 @@ import { K3S_LAYOUT, type ResourceUsage } from '@drover/protocol'
 import { MIB } from '../../core/disk-space.ts'
 import type { FilesReader } from '../../host/files.ts'
 import { absolutePath } from '../../host/path.ts'
-import { meminfoBytes } from '../../core/parse/linux/proc-route.ts'
+import { meminfoBytes } from '../../core/linux/proc.ts'
 
 /** Resolves to null if the kernel doesn't provide the figures. */
 export type UsageReader = () => Promise<ResourceUsage | null>

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { AUDIT_CHECKPOINT_RETENTION, type AuditCheckpoint, AuditCheckpointSchema } from '@drover/protocol'
 import { writeFileDurably } from '@drover/protocol/node'
-import { readJsonFile, readOrQuarantine } from './read-json-file.ts'
+import { readJsonFile, readOrQuarantine } from './state-file.ts'
 
 const DAY_MS = 86_400_000
 

@@ -3,7 +3,7 @@ import { dirname } from 'node:path'
 import * as z from 'zod'
 import { writeFileDurably } from '@drover/protocol/node'
 import { restartedCounterValue } from '../../runner/journal-head.ts'
-import { isQuarantined, readJsonFile, readOrQuarantine } from './read-json-file.ts'
+import { isQuarantined, readJsonFile, readOrQuarantine } from './state-file.ts'
 
 const BootSchema = z.strictObject({ bootId: z.string().max(64), count: z.int().min(1) })
 /**

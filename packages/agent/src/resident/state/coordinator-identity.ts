@@ -9,7 +9,7 @@ import {
   writeFileDurably,
 } from '@drover/protocol/node'
 import * as z from 'zod'
-import { readJsonFile, readOrQuarantine, StateFileError } from './read-json-file.ts'
+import { readJsonFile, readOrQuarantine, StateFileError } from './state-file.ts'
 
 /**
  * The coordinator's signed key changes. The resulting TLS `pin` is stored too, so that steps can read it

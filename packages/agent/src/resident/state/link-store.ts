@@ -10,7 +10,7 @@ import {
   readOrQuarantine,
   readTrustedFile,
   StateFileError,
-} from './read-json-file.ts'
+} from './state-file.ts'
 
 const StoredSchema = z.strictObject({
   nodeId: z.string().max(64),

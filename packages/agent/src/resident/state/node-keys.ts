@@ -15,7 +15,7 @@ import {
   toBase64Url,
   validateEncryptionKey,
 } from '@drover/protocol/node'
-import { readJsonFile, StateFileError } from './read-json-file.ts'
+import { readJsonFile, StateFileError } from './state-file.ts'
 
 /**
  * A host's two keys: the signing key, which is its identity, and the key that the coordinator encrypts its

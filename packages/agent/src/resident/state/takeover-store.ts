@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { writeFileDurably } from '@drover/protocol/node'
 import { coordinatorUrlSchema, takeoverInfoSchema } from '@drover/protocol/wire'
 import type { TakeoverStore } from '../../link/index.ts'
-import { readJsonFile, readOrQuarantine } from './read-json-file.ts'
+import { readJsonFile, readOrQuarantine } from './state-file.ts'
 
 const StoredSchema = z.object({
   url: coordinatorUrlSchema.exactOptional(),

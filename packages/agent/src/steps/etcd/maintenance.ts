@@ -1,7 +1,7 @@
 import { DroverError } from '@drover/protocol'
 import type { EtcdSizes } from '@drover/protocol/etcd'
 import { MIB } from '../../core/disk-space.ts'
-import { etcdErrorMessage, type EtcdStatus } from '../../core/parse/etcd/gateway.ts'
+import { etcdErrorMessage, type EtcdStatus } from '../../core/etcd/responses.ts'
 import type { EtcdMaintenance } from '../../host/etcd.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'

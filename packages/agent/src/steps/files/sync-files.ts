@@ -22,7 +22,7 @@ import {
   readSmallFile,
   recordedPathsOf,
 } from '../../host/read/spec-files.ts'
-import { coordinatorSources, downloadVerified } from '../download/download-verified.ts'
+import { coordinatorSources, downloadVerified } from '../shared/download.ts'
 import { undoDirOf } from '../shared/rollback-copies.ts'
 import type { StepContext } from '../shared/step.ts'
 import { isPlainFile, removeSpecFile } from './remove-files.ts'

@@ -1,6 +1,6 @@
 import { DROVER_LAYOUT } from '@drover/protocol'
 import { firstReleaseWith } from '@drover/protocol/systems'
-import { YIELD_TO_K3S } from '../../core/unit-properties.ts'
+import { YIELD_TO_K3S } from '../../core/linux/unit-properties.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { HOST_PATHS, k3sPrograms } from '../../host/read/k3s-markers.ts'

@@ -17,7 +17,7 @@ import {
   readK3sStartRecord,
   recordedBinaryHash,
 } from '../../host/read/k3s-markers.ts'
-import { readLocalPods } from '../../host/read/kubelet-api.ts'
+import { readLocalPods } from '../../host/read/kubelet.ts'
 import { readPackagedDeployments } from '../../host/read/packaged-deployments.ts'
 import { activatePreUnpackedK3s } from './pre-unpack.ts'
 import { labelK3sService } from './selinux-labels.ts'

@@ -3,13 +3,13 @@ import { isExiting } from '../../core/k3s/log-lines.ts'
 import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader } from '../../host/host.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
-import { readOpenPorts } from '../../host/read/routes.ts'
+import { readOpenPorts } from '../../host/read/network.ts'
 import type { StepContext } from '../shared/step.ts'
 import { logCursorOfOrder } from './start-k3s.ts'
 import { type K3sStartLog, openStartLog } from './wait-until-up.ts'
-import { notVotingReason } from '../../core/k3s/etcd/find-member.ts'
+import { notVotingReason } from '../../core/etcd/membership.ts'
 import { readEtcdMemberFact } from '../../facts/readers/etcd.ts'
-import { isK3sUp } from '../../host/read/is-k3s-up.ts'
+import { isK3sUp } from '../../host/read/services.ts'
 
 /** The role to check and, for a server, its datastore. */
 type ReadinessTarget = { readonly role: Role; readonly datastore: 'sqlite' | 'etcd' }

@@ -6,7 +6,7 @@ import { findK3sStartFault, type K3sStartFault } from '../../core/k3s/start-faul
 import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
-import { isK3sUp } from '../../host/read/is-k3s-up.ts'
+import { isK3sUp } from '../../host/read/services.ts'
 import { completeFault, hasEtcdPeers, readK3sLog } from '../../host/read/k3s-fault.ts'
 import { HOST_PATHS, readClaim } from '../../host/read/k3s-markers.ts'
 import type { StepContext } from '../shared/step.ts'

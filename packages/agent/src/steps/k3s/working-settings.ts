@@ -2,11 +2,11 @@ import { createHash } from 'node:crypto'
 import { DROVER_LAYOUT, k3sUnitOf, nodeIpFromConfig, type Role } from '@drover/protocol'
 import * as z from 'zod'
 import { hasDroverHeader } from '../../core/k3s/install/unit.ts'
-import { parseJsonAs } from '../../core/parse/json.ts'
+import { parseJsonAs } from '../../core/json.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath } from '../../host/path.ts'
 import { readDatastoresOnDisk } from '../../host/read/datastore.ts'
-import { isK3sUp } from '../../host/read/is-k3s-up.ts'
+import { isK3sUp } from '../../host/read/services.ts'
 import {
   envFileOf,
   HOST_PATHS,

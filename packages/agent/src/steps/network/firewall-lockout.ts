@@ -5,9 +5,9 @@ import {
   type SshSession,
   type StepParams,
 } from '@drover/protocol'
-import { parseIpAddr } from '../../core/parse/linux/ip-addr.ts'
+import { parseIpAddr } from '../../core/linux/ip.ts'
 import type { HostReader } from '../../host/host.ts'
-import { readSshPorts, readSshSessions } from '../../host/read/routes.ts'
+import { readSshPorts, readSshSessions } from '../../host/read/network.ts'
 
 /** The addresses of interfaces that the firewall doesn't filter. */
 const unguardedAddresses = async (

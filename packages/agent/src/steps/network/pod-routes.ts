@@ -1,10 +1,10 @@
 import { isStrictSubnetOf, parseFlannelPodCidrs } from '../../core/k3s/flannel.ts'
-import { parseProcRoute6, type ProcRoute6 } from '../../core/parse/linux/proc-route.ts'
-import { routeCidr } from '../../core/route/state.ts'
+import { parseProcRoute6, type ProcRoute6 } from '../../core/linux/proc.ts'
+import { routeCidr } from '../../core/linux/default-route.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
-import { readRoutes } from '../../host/read/routes.ts'
-import { FLANNEL_SUBNET_ENV } from '../../host/read/flannel-off.ts'
+import { readRoutes } from '../../host/read/network.ts'
+import { FLANNEL_SUBNET_ENV } from '../../host/read/flannel.ts'
 
 const IPV6_ROUTE_FILE = absolutePath('/proc/net/ipv6_route')
 

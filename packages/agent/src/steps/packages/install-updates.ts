@@ -11,15 +11,15 @@ import {
   REFRESH_SOURCES,
   SIMULATE_APT_UPGRADE,
   type UpdatingManager,
-} from '../../core/package-commands.ts'
+} from '../../core/linux/package-commands.ts'
 import {
   parseAptUpgrades,
   parseFailureCause,
   parsePackagesNewerIn,
   parseSecuritySources,
-} from '../../core/parse/linux/package-output.ts'
+} from '../../core/linux/package-output.ts'
 import type { HostWriter } from '../../host/host.ts'
-import { runUnconfined } from '../../host/run-as-unit.ts'
+import { runUnconfined } from '../../host/transient-units.ts'
 import { type PackageRun, runPackageCommand } from './run-package-command.ts'
 
 type Update = PackageRun & { readonly host: HostWriter; readonly install: OsUpdateScope }

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-hosts.ts'
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it } from 'vitest'
-import { checkEtcdSpaceForRestart } from './etcd-quorum.ts'
+import { checkEtcdSpaceForRestart } from './etcd.ts'
 
 const fresh = createPreparedHostFactory()
 const [OWN, OTHER] = ['11757004636526054976', '8245645759233721186']

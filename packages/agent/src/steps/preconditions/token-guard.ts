@@ -9,7 +9,7 @@ import {
   readK3sStartRecord,
 } from '../../host/read/k3s-markers.ts'
 import { readClusterTokens } from '../../host/read/tokens.ts'
-import { isK3sUp } from '../../host/read/is-k3s-up.ts'
+import { isK3sUp } from '../../host/read/services.ts'
 import type { StepContext } from '../shared/step.ts'
 import { readChangedFiles } from '../../host/read/changed-files.ts'
 

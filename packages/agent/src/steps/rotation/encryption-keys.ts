@@ -1,13 +1,13 @@
 import { DroverError, k3sUnitOf, KEY_ROTATION_STAGES } from '@drover/protocol'
 import * as z from 'zod'
-import { parseJsonAs } from '../../core/parse/json.ts'
+import { parseJsonAs } from '../../core/json.ts'
 import type { HostWriter } from '../../host/host.ts'
 import type { StepContext } from '../shared/step.ts'
 import { describeSupervisorResponse, readServerToken } from '../k3s/token-list.ts'
 import { poll } from '../../host/poll.ts'
 import { readK3sLog } from '../../host/read/k3s-fault.ts'
 import { waitUntilK3sUp } from '../k3s/wait-until-up.ts'
-import { checkQuorumForRestart } from '../preconditions/etcd-quorum.ts'
+import { checkQuorumForRestart } from '../preconditions/etcd.ts'
 
 export type StageContext = Pick<StepContext<'k3s.rotate'>, 'elapsed' | 'signal' | 'reportProgress'>
 

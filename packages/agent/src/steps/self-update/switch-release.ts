@@ -1,7 +1,7 @@
 import { DroverError } from '@drover/protocol'
 import { AGENT_LAYOUT } from '@drover/protocol/agent-update'
 import * as z from 'zod'
-import { parseJson } from '../../core/parse/json.ts'
+import { parseJson } from '../../core/json.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
 import { CURRENT_RELEASE_LINK } from '../../host/read/agent-release.ts'

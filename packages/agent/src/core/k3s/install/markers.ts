@@ -6,7 +6,7 @@ import {
   Sha256Schema,
 } from '@drover/protocol'
 import * as z from 'zod'
-import { parseJsonAs } from '../../parse/json.ts'
+import { parseJsonAs } from '../../json.ts'
 
 const InstalledMarkerSchema = z.strictObject({
   version: z.string().max(64),

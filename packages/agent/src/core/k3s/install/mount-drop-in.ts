@@ -1,4 +1,4 @@
-import { unescapeOctal } from '../../parse/linux/proc-route.ts'
+import { unescapeOctal } from '../../linux/proc.ts'
 import { isInsideFolder } from './leftovers.ts'
 import { DROVER_FILE_HEADER } from './unit.ts'
 

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { parseJsonAs } from '../../parse/json.ts'
+import { parseJsonAs } from '../../json.ts'
 import {
   toNodeArgsAnnotation,
   parseNodeArgsAnnotation,

@@ -5,7 +5,7 @@ import {
   parseEnvironmentDirective,
   parseEnvironmentFile,
   parseUnitFile,
-} from '../../parse/linux/unit-file.ts'
+} from '../../linux/unit-file.ts'
 import { type ConfigFileFlags, mergeK3sConfigFiles } from './config-file.ts'
 import { type Environment, parseK3sCommand, withEnvironmentFlags } from './flags.ts'
 

@@ -6,7 +6,7 @@ import {
 } from '../../../core/firewall/firewalld-rules.ts'
 import type { BaseHostReader, BaseHostWriter } from '../../subsystems.ts'
 import { type AbsolutePath, absolutePath } from '../../path.ts'
-import { runUnconfined } from '../../run-as-unit.ts'
+import { runUnconfined } from '../../transient-units.ts'
 import { listDifference, type ReplaceableFrontEnd } from '../front-end.ts'
 import { isUnitRunning } from '../../units.ts'
 

@@ -8,7 +8,7 @@ import {
   withoutIptablesRules,
 } from '../../../core/firewall/iptables-rules.ts'
 import { absolutePath } from '../../path.ts'
-import { runUnconfined } from '../../run-as-unit.ts'
+import { runUnconfined } from '../../transient-units.ts'
 import type { BaseHostReader, BaseHostWriter } from '../../subsystems.ts'
 import { type FirewallFrontEnd, listDifference } from '../front-end.ts'
 

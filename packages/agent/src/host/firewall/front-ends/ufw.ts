@@ -2,7 +2,7 @@ import { parseUfwRules, ufwArguments, ufwRulesOf } from '../../../core/firewall/
 import { isUfwEnabled } from '../../../core/firewall/other-firewalls.ts'
 import type { BaseHostReader, BaseHostWriter } from '../../subsystems.ts'
 import { absolutePath } from '../../path.ts'
-import { runUnconfined } from '../../run-as-unit.ts'
+import { runUnconfined } from '../../transient-units.ts'
 import { type FirewallFrontEnd, listDifference, type ReplaceableFrontEnd } from '../front-end.ts'
 
 const textOf = async (host: BaseHostReader, path: string): Promise<string> =>

@@ -1,4 +1,4 @@
-import type { Metadata, Workload } from '../../../core/parse/kubernetes/workload.ts'
+import type { Metadata, Workload } from '../../../core/kubernetes/workload.ts'
 import type { ClusterApi } from './cluster-api.ts'
 import {
   hasJobCondition,
@@ -9,7 +9,7 @@ import {
   readNewestRevision,
   readRevisionError,
   releaseOf,
-} from './helm-job.ts'
+} from './helm.ts'
 import { listReleaseWorkloads, type ObjectName, workloadNotReadyReason } from './workloads.ts'
 
 /** Helm's last error by the UID of its job. It is kept, because a job's pod is deleted after its last attempt. */

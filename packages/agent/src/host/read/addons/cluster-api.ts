@@ -1,7 +1,7 @@
 import * as z from 'zod'
-import { parseJson, parseJsonAs } from '../../../core/parse/json.ts'
-import { type KubeTableRow, parseKubeTableRows } from '../../../core/parse/kubernetes/table.ts'
-import { type Metadata, MetadataSchema } from '../../../core/parse/kubernetes/workload.ts'
+import { parseJson, parseJsonAs } from '../../../core/json.ts'
+import { type KubeTableRow, parseKubeTableRows } from '../../../core/kubernetes/table.ts'
+import { type Metadata, MetadataSchema } from '../../../core/kubernetes/workload.ts'
 import type { HostReader } from '../../host.ts'
 import { ADMIN_IDENTITY, ApiUnavailableError } from '../../kube.ts'
 

@@ -1,5 +1,5 @@
 import { EMPTY_MANIFEST, k3sAddonName, parseManifestHeader } from '@drover/protocol'
-import { latestManifestWarning } from '../../../core/parse/kubernetes/manifest-warning.ts'
+import { latestManifestWarning } from '../../../core/kubernetes/addon-errors.ts'
 import type { ManifestFile } from '../manifests.ts'
 import { type ChartStatus, firstReason, type HelmErrorCache, readChartStatus } from './chart-status.ts'
 import type { ClusterApi } from './cluster-api.ts'

@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { podNotReadyReason } from '../../../core/parse/kubernetes/pod-list.ts'
-import { ConditionsSchema, MetadataSchema } from '../../../core/parse/kubernetes/workload.ts'
+import { podNotReadyReason } from '../../../core/kubernetes/pods.ts'
+import { ConditionsSchema, MetadataSchema } from '../../../core/kubernetes/workload.ts'
 import { type ClusterApi, labelQuery } from './cluster-api.ts'
 
 export const PodSchema = z.lazy(() =>

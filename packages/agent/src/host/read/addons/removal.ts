@@ -1,7 +1,7 @@
 import { ADDON_CHARTS, k3sAddonName } from '@drover/protocol'
 import * as z from 'zod'
 import { type ClusterApi, labelQuery } from './cluster-api.ts'
-import { hasJobCondition, readHelmChart, readHelmJob, readJobTrouble } from './helm-job.ts'
+import { hasJobCondition, readHelmChart, readHelmJob, readJobTrouble } from './helm.ts'
 import { hasPodEnded, isOnUnreachableNode, PodSchema } from './pods.ts'
 import type { ObjectName } from './workloads.ts'
 

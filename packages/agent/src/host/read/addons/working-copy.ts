@@ -1,6 +1,6 @@
 import { manifestPath, MANIFESTS_DIR, Sha256Schema } from '@drover/protocol'
 import * as z from 'zod'
-import { parseJsonAs } from '../../../core/parse/json.ts'
+import { parseJsonAs } from '../../../core/json.ts'
 import type { HostReader } from '../../host.ts'
 import { type AbsolutePath, absolutePath, joinPath, parentFolderOf } from '../../path.ts'
 

@@ -4,7 +4,7 @@ import {
   type Workload,
   WORKLOAD_KINDS,
   WorkloadSchema,
-} from '../../../core/parse/kubernetes/workload.ts'
+} from '../../../core/kubernetes/workload.ts'
 import { type ClusterApi, labelQuery } from './cluster-api.ts'
 import {
   describeUnreadyPod,

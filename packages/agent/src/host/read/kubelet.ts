@@ -1,0 +1,48 @@
+import { X509Certificate } from 'node:crypto'
+import { K3S_LAYOUT, type Role } from '@drover/protocol'
+import type { HostReader } from '../host.ts'
+import { type KubeIdentity, KUBELET_CERTIFICATE } from '../kube.ts'
+import { absolutePath } from '../path.ts'
+import { type ListedPod, parsePodList } from '../../core/kubernetes/pods.ts'
+
+export const KUBELET_KUBECONFIG = absolutePath(`${K3S_LAYOUT.data}/agent/kubelet.kubeconfig`)
+
+/**
+ * Returns where a host's kubelet reaches the API. An agent uses k3s's local load balancer, which
+ * `lb-server-port` moves and `disable-apiserver-lb` replaces by a server.
+ */
+export const readKubeletApiUrl = async (
+  { files }: Pick<HostReader, 'files'>,
+  role: Role,
+): Promise<string> => {
+  if (role === 'server') return 'https://127.0.0.1:6443'
+  const kubeconfig = (await files.text(KUBELET_KUBECONFIG)) ?? ''
+  return /^\s*server: (https:\/\/\S+?)\/?$/m.exec(kubeconfig)?.[1] ?? 'https://127.0.0.1:6444'
+}
+
+export const readKubeletIdentity = async (
+  host: Pick<HostReader, 'files'>,
+  role: Role,
+): Promise<KubeIdentity> => {
+  const url = URL.parse(await readKubeletApiUrl(host, role))
+  return { who: 'kubelet', address: url?.hostname ?? '127.0.0.1', port: Number(url?.port) || 443 }
+}
+
+/** Returns the Node name in a kubelet client certificate, or null if the text isn't one. */
+export const nodeNameFromCertificate = (certificate: string): string | null => {
+  try {
+    return /^CN=system:node:(.+)$/m.exec(new X509Certificate(certificate).subject)?.[1] ?? null
+  } catch {
+    return null
+  }
+}
+
+/** Lists this host's long-running pods (restartPolicy Always). Returns null if the API request fails. */
+export const readLocalPods = async (host: HostReader, role: Role): Promise<readonly ListedPod[] | null> => {
+  const node = nodeNameFromCertificate((await host.files.text(KUBELET_CERTIFICATE)) ?? '')
+  if (node === null) return null
+  const selector = `spec.nodeName=${node},spec.restartPolicy=Always`
+  const path = `/api/v1/pods?fieldSelector=${encodeURIComponent(selector)}` as const
+  const response = await host.kube.get(await readKubeletIdentity(host, role), path, true)
+  return response?.status === 200 ? parsePodList(response.body) : null
+}
