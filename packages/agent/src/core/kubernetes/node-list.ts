@@ -63,23 +63,11 @@ const nodeFromObject = ({ metadata, spec, status }: z.infer<typeof NodeSchema>):
   ip: truncate(status.addresses.find((one) => one.type === 'InternalIP')?.address ?? ''),
 })
 
-const VoterListSchema = z.lazy(() =>
-  z.object({
-    items: z.array(
-      z.object({
-        metadata: z.object({ name: z.string() }),
-        status: z
-          .object({ conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]) })
-          .prefault({}),
-      }),
-    ),
-  }),
-)
 
 /** Maps Node names to their EtcdIsVoter condition. Nodes without the condition are omitted. */
 export const parseVoterConditions = (text: string): ReadonlyMap<string, boolean> =>
   new Map(
-    (parseJsonAs(VoterListSchema, text)?.items ?? []).flatMap(({ metadata, status }) =>
+    (parseJsonAs(ListSchema, text)?.items ?? []).flatMap(({ metadata, status }) =>
       status.conditions
         .filter(({ type }) => type === 'EtcdIsVoter')
         .map((condition): [string, boolean] => [metadata.name, condition.status === 'True']),
