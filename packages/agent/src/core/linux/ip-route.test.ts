@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { parseIpRoute, parseRouteGet } from './ip.ts'
 
 const fixture = (name: string): string =>
-  readFileSync(new URL(`../../../../../../test/fixtures/hosts/${name}`, import.meta.url), 'utf8')
+  readFileSync(new URL(`../../../../../test/fixtures/hosts/${name}`, import.meta.url), 'utf8')
 
 describe('parseIpRoute', () => {
   it('parses unicast routes and skips the local table', () => {

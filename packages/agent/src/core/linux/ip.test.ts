@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { parseIpAddr } from './ip.ts'
 
 const fixture = (name: string): string =>
-  readFileSync(new URL(`../../../../../../test/fixtures/hosts/${name}`, import.meta.url), 'utf8')
+  readFileSync(new URL(`../../../../../test/fixtures/hosts/${name}`, import.meta.url), 'utf8')
 
 describe('parseIpAddr', () => {
   it('parses the interfaces of a Debian host that runs k3s', () => {

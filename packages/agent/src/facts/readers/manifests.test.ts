@@ -12,7 +12,7 @@ import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-
 import { fakeHostAt } from '@drover/test/contracts/step/step-case.ts'
 import { expect, it } from 'vitest'
 import type { HostWriter } from '../../host/host.ts'
-import { keepWorkingCopy, restoreWorkingCopy } from '../../steps/kubernetes/charts.ts'
+import { saveWorkingCopy, restoreWorkingCopy } from '../../steps/kubernetes/charts.ts'
 import { createManifestsReader, readManifests } from './manifests.ts'
 
 const fresh = createPreparedHostFactory()
@@ -269,7 +269,7 @@ it('offers a rollback only to a revision that worked, and not if it would delete
   ]
   const afterChange = async (before: Responses, after: Responses): Promise<HostWriter> => {
     const root = await fresh('manifests.set')
-    await keepWorkingCopy(await hostWith(CHART, before, { root }), change)
+    await saveWorkingCopy(await hostWith(CHART, before, { root }), change)
     return hostWith(changed, after, { root })
   }
   const isOffered = async (host: HostWriter): Promise<boolean> =>
@@ -286,7 +286,7 @@ it('offers a rollback only to a revision that worked, and not if it would delete
     sha256: textDigest(CHART),
     chart: { rolledBack: { sha256: change.sha256, said: 'no image' } },
   })
-  await keepWorkingCopy(host, change)
+  await saveWorkingCopy(host, change)
   expect((await readManifests(host))['apps']?.chart?.rolledBack).toBeUndefined()
 })
 
