@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { buildProgram, subcommandsOf } from '../../packages/cli/src/program.ts'
+import { subcommandsOf } from '../../packages/cli/src/command.ts'
+import { buildProgram } from '../../packages/cli/src/program.ts'
 import type { Io } from '../../packages/cli/src/io.ts'
 import { codeBlocksOf, inlineCodeOf, readPages } from './pages.ts'
 

@@ -4,13 +4,12 @@ import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import type { Command } from 'commander'
 import { describe, expect, it } from 'vitest'
-import { HELP_GROUPS } from './help.ts'
-import { buildProgram, subcommandsOf } from './program.ts'
+import { pathOf, subcommandsOf } from './command.ts'
+import { COMMANDS, SHORT_FORMS } from './commands/index.ts'
+import { buildProgram } from './program.ts'
 
 const io = createFakeIo({ columns: 200 })
 const program = buildProgram(io)
-const pathOf = (command: Command): string =>
-  command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`
 const commands = subcommandsOf(program).filter((command) => !command.name().startsWith('__'))
 
 /** Returns the arguments of each `drover` command among a help page's examples. */
@@ -23,6 +22,13 @@ const examplesOf = (command: Command): readonly (readonly string[])[] => {
       word.replaceAll(/^["']|["']$/g, ''),
     ),
   )
+}
+
+/** Examples use the short form where there is one. */
+const shortPathOf = (command: Command): string => {
+  const path = pathOf(command)
+  const form = SHORT_FORMS.find(({ grouped }) => `${path} `.startsWith(`drover ${grouped} `))
+  return form === undefined ? path : path.replace(form.grouped, form.short)
 }
 
 /** Parses a command line without running it, and returns the command that it selects or the error. */
@@ -44,7 +50,7 @@ describe('every command', () => {
         ({ options }) =>
           !options.some(({ short, argChoices }) => short === '-o' && argChoices?.includes('json')),
       )
-    expect(lacking.map(pathOf)).toEqual(['drover bundle'])
+    expect(lacking.map(pathOf)).toEqual(['drover cache bundle', 'drover bundle'])
   })
 
   it('prints JSON through output.ts, because io.out is standard error with -o json', () => {
@@ -57,18 +63,29 @@ describe('every command', () => {
     expect(offenders).toEqual([])
   })
 
-  it('is in a help group, and the groups name no other command', () => {
-    expect(commands.filter(({ parent }) => parent === program).map((command) => command.name())).toEqual(
-      Object.values(HELP_GROUPS).flatMap((group) => Object.keys(group)),
-    )
+  it('is under a heading of the main help, in its footer, or a short form', () => {
+    const others = commands.filter((command) => command.parent === program && command.helpGroup() === '')
+    expect(others.map((command) => command.name())).toEqual([
+      ...SHORT_FORMS.map(({ short }) => short.split(' ')[0]),
+      'completion',
+      'version',
+    ])
   })
 
   it('has an example of itself, and all its examples parse', async () => {
     const faults: string[] = []
-    for (const command of commands) {
+    const groups = Object.values(COMMANDS)
+      .flatMap((entries) => Object.entries(entries))
+      .flatMap(([name, { define }]) => (define === undefined ? [`drover ${name}`] : []))
+    for (const command of commands.filter((one) => !groups.includes(pathOf(one)))) {
       const selected = await Promise.all(examplesOf(command).map(parse))
       faults.push(...selected.filter((one) => one.startsWith('error')))
-      if (!selected.some((one) => `${one} `.startsWith(`${pathOf(command)} `)))
+      // The noun of `drover label host` is an argument, and so isn't in the path that an example selects.
+      const paths = [
+        shortPathOf(command),
+        shortPathOf(command).replace(/(?<=(?:label|replace|release)) \w+$/, ''),
+      ]
+      if (!selected.some((one) => paths.some((path) => `${one} `.startsWith(`${path} `))))
         faults.push(`${pathOf(command)} has none`)
     }
     expect(faults).toEqual([])
@@ -78,8 +95,6 @@ describe('every command', () => {
     const { out } = (await runCliCommand(['--help'], { columns: 80 })).said
     const groups = out.slice(out.indexOf('Get started:'), out.indexOf("For a command's options"))
     expect(out).toMatch(/Quick start:\n {2}drover up /)
-    expect(groups.split('\n').filter((line) => line.startsWith(' '))).toHaveLength(
-      program.commands.length - 1,
-    )
+    expect(groups.split('\n').filter((line) => line.startsWith(' '))).toHaveLength(30)
   })
 })

@@ -2,15 +2,14 @@ import { Command, CommanderError, Option } from 'commander'
 import type { FieldError } from '@drover/protocol'
 import { asCliError, CliError } from './cli-error.ts'
 import { CONTEXT_VARIABLE, parseContextName } from './client/profile.ts'
-import { COMMANDS } from './commands/index.ts'
-import { addMainHelp } from './help.ts'
 import type { Io } from './io.ts'
 import { createOutput } from './output.ts'
 import { withKnownNames } from './queries/unknown-name.ts'
 import { sanitizeLine, sanitizeText } from './sanitize-text.ts'
-
-/** The version of this build, injected by the bundler. */
-const VERSION = process.env['DROVER_VERSION'] ?? '0.0.0-dev'
+import { subcommandsOf } from './command.ts'
+import { VERSION } from './commands/version.ts'
+import { addCommands } from './command-tree.ts'
+import { outputOption } from './input/arguments.ts'
 
 const DEFAULT_HELP_COLUMNS = 100
 
@@ -18,7 +17,6 @@ const DEFAULT_HELP_COLUMNS = 100
 export const buildProgram = (io: Io): Command => {
   const width = (): number => (io.columns > 0 ? io.columns : DEFAULT_HELP_COLUMNS)
   const program = new Command('drover')
-
     .version(VERSION)
     .enablePositionalOptions()
     .showHelpAfterError('(see --help)')
@@ -32,8 +30,8 @@ export const buildProgram = (io: Io): Command => {
       getErrHasColors: () => false,
     })
 
-  for (const command of COMMANDS) command(program, io)
-  addMainHelp(program)
+  addCommands(program, io)
+  addOutputOption(program)
   addContextOption(program)
   for (const command of [program, ...subcommandsOf(program)])
     for (const option of command.options) {
@@ -42,6 +40,13 @@ export const buildProgram = (io: Io): Command => {
         option.default(option.defaultValue, option.defaultValue.join(', ') || 'none')
     }
   return program
+}
+
+/** Gives each command `-o text|json`, unless it has an `--output` of its own. */
+const addOutputOption = (program: Command): void => {
+  for (const command of subcommandsOf(program))
+    if (command.commands.length === 0 && !command.options.some(({ long }) => long === '--output'))
+      command.addOption(outputOption())
 }
 
 const contextOption = (): Option =>
@@ -71,10 +76,6 @@ const takeContext = (command: Command | null): string | undefined => {
 const wantsJson = (command: Command): boolean =>
   command.opts()['output'] === 'json' &&
   command.options.some(({ long, argChoices }) => long === '--output' && argChoices !== undefined)
-
-/** Returns a command's subcommands at every depth. */
-export const subcommandsOf = ({ commands }: Command): readonly Command[] =>
-  commands.flatMap((command) => [command, ...subcommandsOf(command)])
 
 /** Rejects an option that has an empty value or is given twice with different values. */
 const rejectAmbiguousOption = (command: Command, option: Option): void => {

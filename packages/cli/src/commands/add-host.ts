@@ -1,9 +1,10 @@
 import { shellLine } from '@drover/protocol'
+import type { Command } from 'commander'
 import { CliError } from '../cli-error.ts'
-import type { CliCommand } from '../command.ts'
+import { type CliCommand, isTopLevel } from '../command.ts'
 import { printResult } from '../output.ts'
 import { checkHosts } from '../up/check-hosts.ts'
-import { type EnrolledHost, enrolHosts, withEnrolment } from '../up/enrol-hosts.ts'
+import { enrolHosts, type EnrolledHost, withEnrolment } from '../up/enrol-hosts.ts'
 import { findCoordinator } from '../up/login.ts'
 import { addHostOptions, commandLineOf, type HostOptions } from '../up/options.ts'
 import { hostsJson, tunnelCommands, tunnelLines } from '../up/report.ts'
@@ -42,15 +43,17 @@ const addHosts = async (session: Session, names: readonly string[], options: Hos
   return { coordinator: coordinator.url, hosts: hostsJson(hosts), tunnels: tunnelCommands({ coordinator }) }
 }
 
-/** `drover add host HOST…` */
-export const add: CliCommand = (program, io) => {
-  const command = program
-    .command('add')
+const addHostNoun = (add: Command): Command =>
+  add
     .description('enrol machines that you can reach with ssh')
     .addHelpText('after', '\nExample: drover add host root@10.0.0.14')
     .command('host')
     .aliases(['hosts', 'node', 'nodes'])
-    .description('install or update the Drover agent over ssh, without changing any cluster')
+
+/** `drover host add HOST…`, `drover add host HOST…` */
+export const addHost: CliCommand = (add, io) => {
+  const command = isTopLevel(add) ? addHostNoun(add) : add
+  command.description('install or update the Drover agent over ssh, without changing any cluster')
   addHostOptions(command, "host that runs the coordinator (default: your profile's)")
     .addHelpText('after', '\nExample: drover add host root@10.0.0.14 root@10.0.0.15 --label role=worker')
     .action(async (names: readonly string[], options: HostOptions) => {

@@ -4,8 +4,8 @@ import type { PlanResponse } from '@drover/protocol'
 import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
 import {
   hasAdoptionObstacle,
-  type SplitSpec,
   splitAdoptedSpec,
+  type SplitSpec,
   writeFilesBeside,
 } from '../actions/write-adopted-spec.ts'
 import { writeSchemaBeside } from '../actions/write-spec-schema.ts'
@@ -14,7 +14,7 @@ import type { Io } from '../io.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 type Options = ApprovalOptions & { readonly from: readonly string[]; readonly file?: string }
@@ -60,9 +60,8 @@ const planAndWrite = async (io: Io, name: string, [file, generated]: readonly [s
 }
 
 /** `drover adopt NAME --from HOST…` */
-export const adopt: CliCommand = (program, io) => {
-  program
-    .command('adopt')
+export const adopt: CliCommand = (command, io) => {
+  command
     .description(
       'take over an existing k3s cluster: write its spec, show the plan, ask for approval and run it; nothing restarts',
     )
@@ -77,7 +76,6 @@ export const adopt: CliCommand = (program, io) => {
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover adopt home --from node-1,node-2,node-3')
     .action(async (name: string, options: Options) => {
       const file = options.file ?? `${name}.yaml`

@@ -3,7 +3,7 @@ import { sanitizeText } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { outputOption, parseTokenId } from '../input/arguments.ts'
+import { parseTokenId } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 
 type Options = { readonly forToken?: string }
@@ -14,15 +14,13 @@ From 0.2.0 on, the CLI requests its own level.
 Example: drover api-level 2 --for-token abcdefghij`
 
 /** `drover api-level [LEVEL] [--for-token ID]` */
-export const apiLevel: CliCommand = (program, io) => {
-  program
-    .command('api-level')
+export const apiLevel: CliCommand = (command, io) => {
+  command
     .description(
       "show or set the API level for clients that don't request one, such as older versions of this CLI",
     )
     .argument('[level]', `1 to ${String(API_LEVEL)}, or default with --for-token`)
     .option('--for-token <id>', 'set it only for this API token (drover get tokens)')
-    .addOption(outputOption())
     .addHelpText('after', HELP)
     .action((level: string | undefined, { forToken }: Options) =>
       forToken === undefined ? handleDefaultLevel(io, level) : setTokenLevel(io, level, forToken),

@@ -19,7 +19,6 @@ import { isFolder } from '../input/spec-folder.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../input/read-spec.ts'
 import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../actions/print-plan.ts'
-import { outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
@@ -143,16 +142,14 @@ const requestPlan = async (
 }
 
 /** `drover plan CLUSTER|-f FILE|-f DIR` */
-export const plan: CliCommand = (program, io) => {
-  const command = program
-    .command('plan')
+export const plan: CliCommand = (command, io) => {
+  command
     .description('show what a spec would change, without changing anything')
     .argument(...CLUSTER_ARGUMENT, clusterParserFor('plan'))
     .option(...FILE_OPTION)
     .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
   addRolloutOptions(command)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover plan -f home.yaml')
     .hook('preAction', checkOptions)
     .action(async (cluster: string | undefined, options: PlanOptions) => {
@@ -166,9 +163,8 @@ export const plan: CliCommand = (program, io) => {
 }
 
 /** `drover apply CLUSTER|-f FILE|-f DIR [--yes] [--wait]` */
-export const apply: CliCommand = (program, io) => {
-  const command = program
-    .command('apply')
+export const apply: CliCommand = (command, io) => {
+  command
     .description('show what a spec would change, ask for approval, and apply it')
     .argument(...CLUSTER_ARGUMENT, clusterParserFor('apply'))
     .option(...FILE_OPTION)
@@ -179,7 +175,6 @@ export const apply: CliCommand = (program, io) => {
     .option(...UPGRADE_OPTION)
     .option(...STEPS_OPTION)
   addRolloutOptions(command)
-    .addOption(outputOption())
     .addHelpText(
       'after',
       '\nExample: drover apply -f home.yaml\n         drover apply -f clusters/ --canary staging --wave-size 20 --wave-wait 10m',

@@ -4,7 +4,7 @@ import { approvePlan } from '../actions/execute-plan.ts'
 import { CliError, nullIfNotFound } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { printPlan } from '../actions/print-plan.ts'
-import { nameArgument, outputOption, parsePlanId } from '../input/arguments.ts'
+import { nameArgument, parsePlanId } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
@@ -45,9 +45,8 @@ const fetchReviewedPlan = async (io: Io, id: string, file: string | undefined): 
 }
 
 /** `drover approve PLAN` and `drover approve host NAME` */
-export const approve: CliCommand = (program, io) => {
-  program
-    .command('approve')
+export const approve: CliCommand = (command, io) => {
+  command
     .description(
       'approve a plan by its ID, or a host (approve host NAME): admit a pending host, or confirm that its clone is gone',
     )
@@ -56,7 +55,6 @@ export const approve: CliCommand = (program, io) => {
     .option(...PLAN_SOURCE_OPTION)
     .option('--wait', 'follow the run until it ends')
     .option(...VERBOSE_OPTION)
-    .addOption(outputOption())
     .addHelpText(
       'after',
       '\nExample: drover approve fc-abcdefghijklmnop --wait\n         drover approve host node-4',

@@ -3,22 +3,20 @@ import { join } from 'node:path'
 import { Argument, Option } from 'commander'
 import { type Artifact, K3sVersionSchema } from '@drover/protocol'
 import type { ArtifactFile } from '../input/validate-artifact.ts'
-import { readBundle, bundleSpecFileName } from '../bundle/bundle-index.ts'
+import { bundleSpecFileName, readBundle } from '../bundle/bundle-index.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { importArtifact } from '../actions/import-artifact.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
-import { outputOption } from '../input/arguments.ts'
 import { LISTS } from '../lists/index.ts'
 import { printNounList } from '../lists/list-command.ts'
 
 type Options = { readonly version?: string } & Pick<ArtifactFile, 'arch' | 'kind'>
 
 /** `drover artifacts import FILE --version …`: fills the cache that `origin: cache` installs from. */
-export const artifacts: CliCommand = (program, io) => {
-  program
-    .command('artifacts')
+export const artifacts: CliCommand = (command, io) => {
+  command
     .description("manage the coordinator's cache of k3s binaries, image archives and charts")
     .addArgument(new Argument('<verb>', 'import or list').choices(['import', 'list']))
     .argument('[file]', 'the file to import, or a bundle folder')
@@ -29,7 +27,6 @@ export const artifacts: CliCommand = (program, io) => {
         .choices(['k3s', 'images', 'chart'])
         .default('k3s'),
     )
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover artifacts import k3s --version v1.36.2+k3s1')
     .hook('preAction', ({ args: [verb, file] }) => {
       if ((verb === 'import') === (file === undefined))

@@ -127,9 +127,8 @@ const verify = async (io: Io, { file, head, from }: VerifyOptions): Promise<void
 }
 
 /** `drover audit list|export` and `drover audit verify [FILE]` */
-export const audit: CliCommand = (program, io) => {
-  program
-    .command('audit')
+export const audit: CliCommand = (command, io) => {
+  command
     .description("list the audit log's entries, verify it, or export it as JSON lines")
     .addArgument(new Argument('<what>', 'list, verify or export').choices(['list', 'verify', 'export']))
     .argument('[file]', "an export to verify, instead of the coordinator's log")

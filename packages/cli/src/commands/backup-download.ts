@@ -5,7 +5,7 @@ import { refuseExistingFile, saveDownload } from '../actions/download-snapshot.t
 import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { nameArgument, snapshotArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument, snapshotArgument } from '../input/arguments.ts'
 import { formatSize } from '../render/text/units.ts'
 import { printResult } from '../output.ts'
 
@@ -14,14 +14,12 @@ const cannotWrite = (path: string) => (error: NodeJS.ErrnoException) => {
 }
 
 /** `drover backup download CLUSTER NAME --to DIR` */
-export const backupDownload: CliCommand = (group, io) => {
-  group
-    .command('download')
+export const backupDownload: CliCommand = (command, io) => {
+  command
     .description('download a backup as it is stored: an age-encrypted tar and its signed manifest')
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .argument('<name>', 'name of the snapshot', snapshotArgument)
     .requiredOption('--to <folder>', 'the folder for the two files')
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover backup download home before-upgrade --to backups')
     .action(async (cluster: string, name: string, { to }: { to: string }) => {
       const params = { name: cluster, snapshot: name }

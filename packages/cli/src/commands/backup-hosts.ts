@@ -1,7 +1,7 @@
 import type { BackupHosts } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import { renderTable } from '../render/text/table.ts'
 import { formatAge, formatSize } from '../render/text/units.ts'
 import { printResult } from '../output.ts'
@@ -75,15 +75,13 @@ const changesOf = ({ only, exclude, budget, reset }: Options) => ({
 })
 
 /** `drover backup hosts [--only HOSTS] [--exclude HOSTS] [--budget SIZE] [--reset]`, for the `backup` group. */
-export const backupHosts: CliCommand = (backup, io) => {
-  backup
-    .command('hosts')
+export const backupHosts: CliCommand = (command, io) => {
+  command
     .description('show or choose the hosts that store copies of backups')
     .option('--only <hosts>', 'use only these hosts, for all backups; replaces the list', parseNames)
     .option('--exclude <hosts>', 'never use these hosts; replaces the list', parseNames)
     .option('--budget <size>', 'disk space for copies on each host, such as 20GB, or default', parseBudget)
     .option('--reset', 'return to the defaults')
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover backup hosts --exclude node-2,node-3 --budget 20GB')
     .action(async (options: Options) => {
       const body = changesOf(options)

@@ -8,7 +8,6 @@ import { renderTable } from '../render/text/table.ts'
 import { formatAge } from '../render/text/units.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
-import { outputOption } from '../input/arguments.ts'
 
 /** The error doesn't repeat the argument, which may be a secret key pasted by mistake. */
 const recipientArgument = (text: string): string => {
@@ -32,16 +31,14 @@ const listKeys = async (io: Io): Promise<void> => {
 }
 
 /** `drover backup key create|add|list|remove` */
-export const backupKey: CliCommand = (group, io) => {
-  const key = group
-    .command('key')
+export const backupKey: CliCommand = (key, io) => {
+  key
     .description('manage the recovery keys, which open every backup')
     .addHelpText('after', '\nExample: drover backup key list')
   key
     .command('create')
     .description('create a recovery key and show it once')
     .option(...RECOVERY_KEY_FILE_OPTION)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover backup key create --recovery-key-file recovery-key.txt')
     .action((options: { recoveryKeyFile?: string }) =>
       createRecoveryKey(io, io.client(), options.recoveryKeyFile),
@@ -50,7 +47,6 @@ export const backupKey: CliCommand = (group, io) => {
     .command('add')
     .description('add your own age key as a recovery key')
     .argument('<public-key>', 'its public half: age1…', recipientArgument)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover backup key add PUBLIC-KEY')
     .action(async (recipient: string) => {
       await io.client().call('recovery-key.add', { params: { recipient } })
@@ -72,7 +68,6 @@ export const backupKey: CliCommand = (group, io) => {
     .command('remove')
     .description('stop encrypting new backups to a recovery key')
     .argument('<public-key>', 'its public half: age1…', recipientArgument)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover backup key remove PUBLIC-KEY')
     .action(async (recipient: string) => {
       await io.client().call('recovery-key.remove', { params: { recipient } })

@@ -2,7 +2,7 @@ import { RETENTION_RULES, type RetentionEntry, type RetentionReason } from '@dro
 import { pluralize } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { renderList, type ResourceListing } from '../render/text/list-output.ts'
 import { formatSize } from '../render/text/units.ts'
@@ -114,9 +114,8 @@ const run = async (io: Io, cluster: string | undefined, options: Options): Promi
 }
 
 /** `drover backup prune [CLUSTER]` */
-export const backupPrune: CliCommand = (group, io) => {
-  const command = group
-    .command('prune')
+export const backupPrune: CliCommand = (command, io) => {
+  command
     .description('show which backups are kept and why, and remove the others now')
     .argument(
       '[cluster]',
@@ -132,7 +131,6 @@ export const backupPrune: CliCommand = (group, io) => {
       parseCount,
     )
   command
-    .addOption(outputOption())
     .addHelpText('after', EXAMPLES)
     .action((cluster: string | undefined, options: Options) => run(io, cluster, options))
 }

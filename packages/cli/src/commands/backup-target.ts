@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { type RetentionPolicy, targetLabelOf, type TargetResponse } from '@drover/protocol/backups'
 import type { CliCommand } from '../command.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import { addTargetOptions, newTargetOf, targetChangeOf, type TargetOptions } from '../input/target-options.ts'
 import type { Io } from '../io.ts'
 import { renderList, type ResourceListing } from '../render/text/list-output.ts'
@@ -57,7 +57,6 @@ const addCommand = (group: Command, io: Io): void =>
       .argument('<name>', 'name for the target', nameArgument)
       .argument('<url>', "s3://BUCKET/PREFIX, or a folder that is mounted on the coordinator's machine"),
   )
-    .addOption(outputOption())
     .addHelpText('after', EXAMPLES)
     .action(async (name: string, url: string, options: TargetOptions) => {
       const body = await newTargetOf(io, { name, url }, options)
@@ -83,7 +82,6 @@ const updateCommand = (group: Command, io: Io): void =>
   )
     .option('--credentials-from-env', 'replace the credentials with those in the AWS_* variables')
     .option('--all-clusters', 'upload the backups of all clusters again')
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover backup target update offsite --keep-monthly 6')
     .action(async (name: string, options: TargetOptions) => {
       const body = await targetChangeOf(io, options)
@@ -92,16 +90,14 @@ const updateCommand = (group: Command, io: Io): void =>
     })
 
 /** `drover backup target add|list|update|test|remove` */
-export const backupTarget: CliCommand = (backup, io) => {
-  const group = backup
-    .command('target')
+export const backupTarget: CliCommand = (group, io) => {
+  group
     .description('manage the S3 buckets and folders to which backups are uploaded')
     .addHelpText('after', '\nExample: drover backup target add nas /mnt/nas/drover')
   addCommand(group, io)
   group
     .command('list')
     .description('list the targets, what they hold, and why any is failing')
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover backup target list')
     .action(async () => {
       const targets = await io.client().call('target.list')
@@ -120,7 +116,6 @@ export const backupTarget: CliCommand = (backup, io) => {
     .command('test')
     .description('write, read and delete a file in a target')
     .argument('<name>', 'name of the target', nameArgument)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover backup target test offsite')
     .action(async (name: string) => {
       io.out(`Testing ${name} …\n`)
@@ -131,7 +126,6 @@ export const backupTarget: CliCommand = (backup, io) => {
     .command('remove')
     .description('stop uploading to a target and forget its credentials; the backups in it stay')
     .argument('<name>', 'name of the target', nameArgument)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover backup target remove offsite')
     .action(async (name: string) => {
       const target = await io.client().call('target.remove', { params: { name } })

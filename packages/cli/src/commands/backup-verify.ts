@@ -2,7 +2,7 @@ import type { DrillRequest, DrillResult, RunningDrill } from '@drover/protocol/b
 import { formatDuration, pluralize } from '@drover/protocol/summary'
 import { CliError, isNotFoundError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { formatAge } from '../render/text/units.ts'
 import { printResult } from '../output.ts'
@@ -56,14 +56,12 @@ const describePassed = ({ location, host, objects, recordedObjects, durationMs }
   `The backup from ${location} restores: k3s started on ${host ?? ''} with ${pluralize(objects ?? 0, 'object')} (${String(recordedObjects)} recorded) and read its Secrets. The drill took ${formatDuration(durationMs)}.\n`
 
 /** `drover backup verify CLUSTER [--backup NAME] [--from LOCATION]`, added to the `backup` group. */
-export const backupVerify: CliCommand = (group, io) => {
-  group
-    .command('verify')
+export const backupVerify: CliCommand = (command, io) => {
+  command
     .description('prove that a backup restores, with a restore drill')
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .option('--backup <name>', "a backup's id, or the name of its snapshot (default: the newest)")
     .option('--from <location>', 'a target, a host or "coordinator" (default: the furthest)')
-    .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(
       async (name: string, { output: _output, ...request }: DrillRequest & { output: 'text' | 'json' }) => {

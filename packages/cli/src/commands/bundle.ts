@@ -55,9 +55,8 @@ const downloadReleaseFile = async (
 }
 
 /** `drover bundle -f SPEC`: downloads everything that air-gapped hosts need into one folder. */
-export const bundle: CliCommand = (program, io) => {
-  program
-    .command('bundle')
+export const bundle: CliCommand = (command, io) => {
+  command
     .description(
       'download k3s and the charts and images that a spec needs into a folder, for air-gapped hosts; import it with drover artifacts import FOLDER',
     )

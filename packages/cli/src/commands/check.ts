@@ -44,9 +44,8 @@ const checkNetwork = async (io: Io, name: string, { role, output }: Options): Pr
 const CHECKS = { host: checkHost, network: checkNetwork } as const
 
 /** `drover check host NAME`, `drover check network CLUSTER` */
-export const check: CliCommand = (program, io) => {
-  program
-    .command('check')
+export const check: CliCommand = (command, io) => {
+  command
     .description(
       'check whether a host meets the requirements of k3s, or whether the hosts of a cluster can reach each other; changes nothing',
     )

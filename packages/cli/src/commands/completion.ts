@@ -1,10 +1,10 @@
-import { Argument } from 'commander'
+import { Argument, type Command } from 'commander'
 import { sanitizeLine } from '../sanitize-text.ts'
 import type { CliCommand } from '../command.ts'
 import { completeCommandLine } from '../completion/complete.ts'
 import { createNameLookup } from '../completion/names.ts'
 import { printResult } from '../output.ts'
-import { outputOption } from '../input/arguments.ts'
+import type { Io } from '../io.ts'
 
 /**
  * The tab completion script for each shell. The scripts call `drover __complete` and never evaluate typed
@@ -37,12 +37,10 @@ complete -c drover -f -a '(set -l t (commandline -opc); drover __complete -- $t[
 }
 
 /** `drover completion bash|zsh|fish` */
-export const completion: CliCommand = (program, io) => {
-  program
-    .command('completion')
+export const completion: CliCommand = (command, io) => {
+  command
     .description('print the shell script that completes commands and names with Tab')
     .addArgument(new Argument('<shell>', 'your shell').choices(Object.keys(COMPLETION_SCRIPTS)))
-    .addOption(outputOption())
     .addHelpText(
       'after',
       '\nExample: drover completion bash > ~/.local/share/bash-completion/completions/drover',
@@ -56,7 +54,7 @@ export const completion: CliCommand = (program, io) => {
  * `drover __complete -- WORDS…`: called by the completion scripts. Prints one candidate and its description
  * per line.
  */
-export const completeWords: CliCommand = (program, io) => {
+export const addCompleteCommand = (program: Command, io: Io): void => {
   program
     .command('__complete', { hidden: true })
     .argument('[words...]')

@@ -17,7 +17,6 @@ import {
   withProfileFiles,
 } from '../client/profile.ts'
 import type { CliCommand } from '../command.ts'
-import { outputOption } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { renderTable } from '../render/text/table.ts'
@@ -87,7 +86,7 @@ const remove = (io: Io, name: string): void => {
 }
 
 const subcommand = (group: Command, name: string, example: string): Command =>
-  group.command(name).addOption(outputOption()).addHelpText('after', `\nExample: ${example}`)
+  group.command(name).addHelpText('after', `\nExample: ${example}`)
 
 const HELP = `
 A context is your login at one coordinator. Logging in to another coordinator adds one.
@@ -96,11 +95,8 @@ To use a context for one command, add --context NAME or set DROVER_CONTEXT.
 Example: drover context use lab`
 
 /** `drover context list|current|use|rename|delete` */
-export const context: CliCommand = (program, io) => {
-  const group = program
-    .command('context')
-    .description('switch between coordinators')
-    .addHelpText('after', HELP)
+export const context: CliCommand = (group, io) => {
+  group.description('switch between coordinators').addHelpText('after', HELP)
   subcommand(group, 'list', 'drover context list')
     .description('list your contexts')
     .action(() => list(io))

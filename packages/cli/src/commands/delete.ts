@@ -5,7 +5,7 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { confirmByTypingName } from '../input/confirm-name.ts'
 import { printPlan } from '../actions/print-plan.ts'
-import { nameArgument, outputOption, parseTokenId } from '../input/arguments.ts'
+import { nameArgument, parseTokenId } from '../input/arguments.ts'
 import { nounArgument } from '../input/nouns.ts'
 import { printResult } from '../output.ts'
 import { deleteSecret } from './secret.ts'
@@ -53,9 +53,8 @@ Example: drover delete host node-4
          drover delete cluster home --confirm home`
 
 /** `drover delete cluster|host|token|secret|artifact|coordinator NAME` */
-export const deleteResource: CliCommand = (program, io) => {
-  program
-    .command('delete')
+export const deleteResource: CliCommand = (command, io) => {
+  command
     .alias('remove')
     .description('delete a cluster, a host, a token, a secret, a cached file or a standby')
     .addArgument(
@@ -71,7 +70,6 @@ export const deleteResource: CliCommand = (program, io) => {
     .option('--cluster <name>', "a secret's cluster, if several have one of this name", nameArgument)
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
-    .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (what: string, argument: string, options: Options) => {
       if (what !== 'secret' && options.cluster !== undefined)

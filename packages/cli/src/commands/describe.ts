@@ -112,9 +112,8 @@ const clusterText = async (io: Io, cluster: ClusterResponse): Promise<string> =>
 }
 
 /** `drover describe host|cluster|plan|run NAME` */
-export const describe: CliCommand = (program, io) => {
-  program
-    .command('describe')
+export const describe: CliCommand = (command, io) => {
+  command
     .description('show everything Drover knows about a host, cluster, plan or run, and how old each fact is')
     .addArgument(nounArgument('host, cluster, plan or run', Object.keys(KINDS)))
     .argument('<name>', 'name of the host or cluster, or ID of the plan or run', nameArgument)

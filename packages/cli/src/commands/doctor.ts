@@ -2,7 +2,7 @@ import type { ClusterConditions, ClusterResponse } from '@drover/protocol'
 import { formatNameList, pluralize } from '@drover/protocol/summary'
 import { asCliError, CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { fetchClusters } from '../queries/clusters.ts'
 import { explainNotFound } from '../queries/conditions.ts'
@@ -11,6 +11,7 @@ import { NO_CLUSTERS_TEXT } from '../render/resources/live-status.ts'
 import { requireNewFile, writeSupportBundle } from '../support-bundle/write-bundle.ts'
 import { printResult } from '../output.ts'
 import { requireFewClusters } from '../queries/large-fleet.ts'
+import { VERSION } from './version.ts'
 
 type Options = { readonly bundle?: string }
 
@@ -69,13 +70,11 @@ const throwUnlessHealthy = ({ reports, failure }: Checked): void => {
 }
 
 /** `drover doctor [CLUSTER] [--bundle FILE]` */
-export const doctor: CliCommand = (program, io) => {
-  program
-    .command('doctor')
+export const doctor: CliCommand = (command, io) => {
+  command
     .description('run every health check now, and show what is wrong and how to fix it; changes nothing')
     .argument('[cluster]', 'only this cluster', nameArgument)
     .option('--bundle <file>', 'also save logs, plans, events and versions as a tar.gz, with secrets masked')
-    .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (cluster: string | undefined, { bundle: path }: Options) => {
       if (path !== undefined) await requireNewFile(path)
@@ -87,7 +86,7 @@ export const doctor: CliCommand = (program, io) => {
           ...checked,
           path,
           isAll: cluster === undefined,
-          version: program.version() ?? '',
+          version: VERSION,
         })
       throwUnlessHealthy(checked)
     })

@@ -3,7 +3,7 @@ import { formatDuration } from '@drover/protocol/summary'
 import { YES_OPTION } from '../actions/execute-plan.ts'
 import { CliError, isNotFoundError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import {
@@ -16,7 +16,7 @@ import {
 } from '../render/resources/etcd-space.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { LISTS } from '../lists/index.ts'
-import { addListCommand } from '../lists/list-command.ts'
+import { listCommand } from '../lists/list-command.ts'
 
 type DefragOptions = { readonly dryRun?: true; readonly yes?: true; readonly wait?: true }
 
@@ -135,17 +135,15 @@ const defragment = async (io: Io, name: string, options: DefragOptions): Promise
 }
 
 /** `drover etcd list|status|defrag CLUSTER` */
-export const etcd: CliCommand = (program, io) => {
-  const group = program
-    .command('etcd')
+export const etcd: CliCommand = (group, io) => {
+  group
     .description("show how much space a cluster's etcd uses, and free it")
     .addHelpText('after', '\nExample: drover etcd status home')
-  addListCommand(group, io, { list: LISTS.members, description: "list a cluster's etcd members" })
+  listCommand(LISTS.members)(group.command('list').description("list a cluster's etcd members"), io)
   group
     .command('status')
     .description("show etcd's members, leader, sizes, quota and alarms")
     .argument('<cluster>', 'name of the cluster', nameArgument)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover etcd status home')
     .action(async (name: string) => {
       const status = await fetchStatus(io, name)
@@ -158,7 +156,6 @@ export const etcd: CliCommand = (program, io) => {
     .option('--dry-run', 'only show what it would do')
     .option(...YES_OPTION)
     .option('--wait', 'follow it until it ends (the default on a terminal)')
-    .addOption(outputOption())
     .addHelpText('after', DEFRAG_HELP)
     .action((name: string, options: DefragOptions) => defragment(io, name, options))
 }

@@ -128,9 +128,8 @@ Example: drover get hosts -l zone=a -o wide
          drover get ports home --from 203.0.113.7`
 
 /** `drover get WHAT [NAME…] [-l SELECTOR] [-o …]` */
-export const get: CliCommand = (program, io) => {
-  program
-    .command('get')
+export const get: CliCommand = (command, io) => {
+  command
     .description('list hosts, clusters, runs, snapshots and other resources')
     .addArgument(nounArgument('what to list', KINDS))
     .argument('[names...]', 'only those with these names, or only those of this cluster')
@@ -153,8 +152,8 @@ export const get: CliCommand = (program, io) => {
     .addOption(new Option('--dial').implies({ probe: true }).hideHelp())
     .option('--since <time>', 'how far back, such as 12h or 30d (events; audit, with a default of 7d)')
     .addHelpText('after', HELP)
-    .hook('preAction', (command) => void queryOf(command))
-    .action(async (...[kind, , { output, probe }, command]: [Kind, string[], Options, Command]) => {
+    .hook('preAction', () => void queryOf(command))
+    .action(async (kind: Kind, _names: string[], { output, probe }: Options) => {
       const query = queryOf(command)
       validateNames(kind, query)
       if (output === 'svg') return io.out(renderTopologySvg(await fetchTopology(io, query.cluster)))

@@ -11,7 +11,6 @@ import type { Io } from '../io.ts'
 import { parsePastedJson } from '../input/parse-pasted-json.ts'
 import { fetchCurrentTokenInfo, formatWhoAmI } from '../queries/current-token.ts'
 import { contextNotice, type Profile, profilePath, writeProfile } from '../client/profile.ts'
-import { outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 
 const COORDINATOR_BINARIES = BIN_FOLDERS.map((folder) => `${folder}/drover-coordinator`)
@@ -54,9 +53,8 @@ const collect = (text: string, before: readonly string[]): readonly string[] => 
  * `drover init --advertise URL…`: creates the keys, the first API token, the profile and a recovery key. Runs
  * on the coordinator's machine.
  */
-export const init: CliCommand = (program, io) => {
-  program
-    .command('init')
+export const init: CliCommand = (command, io) => {
+  command
     .description('set up the coordinator on this machine and create your profile; safe to run again')
     .option(
       '--advertise <url>',
@@ -73,9 +71,8 @@ export const init: CliCommand = (program, io) => {
       'use PostgreSQL instead of SQLite: a file with its postgres:// URL, or - for standard input',
     )
     .option(...RECOVERY_KEY_FILE_OPTION)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: sudo drover init --advertise 10.0.0.11')
-    .hook('preAction', (command) => {
+    .hook('preAction', () => {
       if (command.opts<InitOptions>().advertise.length === 0)
         throw new CliError(
           2,
@@ -123,11 +120,9 @@ export const init: CliCommand = (program, io) => {
  * `drover login`: writes the profile from the output of `drover token create` or `drover-coordinator
  * recover`, and prints the user's identity. Works on any machine.
  */
-export const login: CliCommand = (program, io) => {
-  program
-    .command('login')
+export const login: CliCommand = (command, io) => {
+  command
     .description('log in with a token from standard input; on a terminal, first show who you are')
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: ssh root@coordinator drover-coordinator recover | drover login')
     .action(async () => {
       const isLoggedIn = io.isTerminal && (await printWhoAmI(io))

@@ -4,7 +4,7 @@ import { formatDuration, pluralize } from '@drover/protocol/summary'
 import { createKeyPinner } from '../agent-updates/pin-release-key.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { outputOption, parseDurationMinutes } from '../input/arguments.ts'
+import { parseDurationMinutes } from '../input/arguments.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
 
@@ -88,9 +88,8 @@ Example: drover join-command --count 3 --label role=worker
          drover join-command --count 50 --for 180d --cidr 10.0.0.0/24`
 
 /** `drover join-command`: prints a join command, which enrols the host that it is run on. */
-export const joinCommand: CliCommand = (program, io) => {
-  program
-    .command('join-command')
+export const joinCommand: CliCommand = (command, io) => {
+  command
     .alias('install-line')
     .description('print a command to run on a new machine, which enrols it as a host')
     .option('--count <n>', 'how many machines can use it', '1')
@@ -119,7 +118,6 @@ export const joinCommand: CliCommand = (program, io) => {
     )
     .option('--replace <name>', 'name of a reinstalled host, for the new one to take over')
     .option('-q, --quiet', 'print only the command')
-    .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (options: Options) => {
       const body = JoinTokenBodySchema.safeParse({

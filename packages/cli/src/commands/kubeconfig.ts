@@ -10,7 +10,7 @@ import {
 import { formatDuration, isApiEndpoint } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { nameArgument, outputOption, parseDurationMinutes } from '../input/arguments.ts'
+import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
 import { checkMergeTarget, entriesOf, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
@@ -201,9 +201,8 @@ Example: drover kubeconfig home --merge
 Example: drover kubeconfig home --role view --user anna --for 2h --to anna.kubeconfig
 Example: drover kubeconfig home --revoke anna`
 
-export const kubeconfig: CliCommand = (program, io) => {
-  program
-    .command('kubeconfig')
+export const kubeconfig: CliCommand = (command, io) => {
+  command
     .description('get, list or revoke kubeconfigs of a cluster')
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .option('--merge', 'add it to $KUBECONFIG or ~/.kube/config, and switch to its context')
@@ -230,7 +229,6 @@ export const kubeconfig: CliCommand = (program, io) => {
         FOR_GETTING,
       ),
     )
-    .addOption(outputOption())
     .addHelpText('after', EXAMPLES)
     .action((cluster: string, options: Options & ListOptions) => run(io, cluster, options))
 }

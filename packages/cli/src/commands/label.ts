@@ -6,8 +6,8 @@ import {
   type HostLabelsResponse,
 } from '@drover/protocol'
 import { CliError, nullIfNotFound } from '../cli-error.ts'
-import type { CliCommand } from '../command.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { type CliCommand, isTopLevel } from '../command.ts'
+import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
@@ -114,22 +114,21 @@ Example: ${EXAMPLE}
          drover label host node-1 node-2 site=cellar --overwrite
          drover label host node-1 site-`
 
-/** `drover label host NAME… KEY=VALUE… KEY-…` */
-export const label: CliCommand = (program, io) => {
-  program
-    .command('label')
+/** `drover host label NAME… KEY=VALUE… KEY-…`, `drover label host …` */
+export const label: CliCommand = (command, io) => {
+  if (isTopLevel(command)) command.argument('<what>', 'host', parseKind)
+  command
     .description('set or remove labels of hosts')
-    .argument('<what>', 'host', parseKind)
     .argument('<names-and-labels...>', 'names of hosts, then key=value to set a label, or key- to remove one')
     .option('--overwrite', 'replace the value of a label that a host already has')
-    .addOption(outputOption())
     .addHelpText('after', HELP)
-    .action(async (_what: string, words: string[], options: { overwrite?: true }) => {
+    .action(async () => {
+      const words = command.processedArgs.at(-1) as string[]
       const names = [...new Set(words.filter((word) => !isLabelWord(word)).map(nameArgument))]
       if (names.length === 0) throw usageError('which host?')
       if (!words.some(isLabelWord))
         throw usageError('which label? Add key=value to set one, or key- to remove one')
-      const body = parseChange(words.filter(isLabelWord), options.overwrite === true)
+      const body = parseChange(words.filter(isLabelWord), command.opts()['overwrite'] === true)
       await checkHosts(io, names, body)
       const results: HostLabelsResponse[] = []
       for (const name of names) {

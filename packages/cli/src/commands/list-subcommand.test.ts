@@ -2,7 +2,8 @@ import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import type { Command } from 'commander'
 import { expect, it } from 'vitest'
-import { buildProgram, subcommandsOf } from '../program.ts'
+import { pathOf, subcommandsOf } from '../command.ts'
+import { buildProgram } from '../program.ts'
 
 /** After these comes the thing that they act on. Any other command with a choice of words is a noun. */
 const VERBS = [
@@ -20,20 +21,20 @@ const VERBS = [
   'completion',
 ]
 
+/** These only group other commands: Drover keeps no list of specs or of sent alerts. */
+const HEADINGS = ['spec', 'alert']
+
 const wordsAfter = ({ commands, registeredArguments }: Command): readonly string[] => [
   ...commands.map((command) => command.name()),
   ...(registeredArguments[0]?.argChoices ?? []),
 ]
-
-const pathOf = (command: Command): string =>
-  command.parent === null ? 'drover' : `${pathOf(command.parent)} ${command.name()}`
 
 const hasJson = (command: Command): boolean =>
   command.options.some(({ long, argChoices }) => long === '--output' && argChoices?.includes('json') === true)
 
 it('every noun with subcommands has `list`, with -o json', () => {
   const nouns = subcommandsOf(buildProgram(createFakeIo())).filter(
-    (command) => wordsAfter(command).length > 0 && !VERBS.includes(command.name()),
+    (command) => wordsAfter(command).length > 0 && ![...VERBS, ...HEADINGS].includes(command.name()),
   )
   const lacking = nouns.filter(
     (noun) =>
@@ -49,6 +50,11 @@ it.each([
   ['rollout', 'rollouts'],
   ['notify', 'channels'],
   ['artifacts', 'artifacts'],
+  ['host', 'hosts'],
+  ['cluster', 'clusters'],
+  ['run', 'runs'],
+  ['coordinator', 'coordinators'],
+  ['cache', 'artifacts'],
 ])('`drover %s list` prints what `drover get %s` does', async (noun, kind) => {
   const answers = new Proxy({}, { get: () => [] })
   for (const format of [[], ['-o', 'json']]) {

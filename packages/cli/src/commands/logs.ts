@@ -53,9 +53,8 @@ type Options = LogOptions & {
 }
 
 /** `drover logs HOST`, `drover logs CLUSTER --component etcd` */
-export const logs: CliCommand = (program, io) => {
-  program
-    .command('logs')
+export const logs: CliCommand = (command, io) => {
+  command
     .description('show the last log lines of a service on a host, or of one component of k3s in a cluster')
     .argument('<host>', 'name of the host, or with --component of a host or cluster', nameArgument)
     .addOption(

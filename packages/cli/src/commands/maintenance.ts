@@ -9,7 +9,7 @@ import { WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { outputOption, parseDurationMinutes } from '../input/arguments.ts'
+import { parseDurationMinutes } from '../input/arguments.ts'
 import { addRolloutOptions, hasRolloutOptions, type RolloutOptions } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { rebootFreeHost } from '../maintenance/reboot-free-host.ts'
@@ -25,7 +25,6 @@ const addSharedOptions = (command: Command): Command =>
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
-    .addOption(outputOption())
 
 const requireOneCluster = async (io: Io, verb: string, names: readonly string[]): Promise<ClusterTarget> => {
   const { clusters, free } = await resolveTargets(io, verb, names)
@@ -46,10 +45,9 @@ const requireOneCluster = async (io: Io, verb: string, names: readonly string[])
 }
 
 /** `drover drain HOST…|CLUSTER` */
-export const drain: CliCommand = (program, io) => {
+export const drain: CliCommand = (command, io) => {
   addSharedOptions(
-    program
-      .command('drain')
+    command
       .description('evict the pods of hosts, and keep their Nodes cordoned until you uncordon them')
       .argument('<host-or-cluster...>', 'hosts of one cluster, or the cluster'),
   )
@@ -63,10 +61,9 @@ export const drain: CliCommand = (program, io) => {
 }
 
 /** `drover uncordon HOST…|CLUSTER` */
-export const uncordon: CliCommand = (program, io) => {
+export const uncordon: CliCommand = (command, io) => {
   addSharedOptions(
-    program
-      .command('uncordon')
+    command
       .description('let the Nodes of hosts accept pods again, whoever cordoned them')
       .argument('<host-or-cluster...>', 'hosts of one cluster, or the cluster'),
   )
@@ -141,9 +138,8 @@ const runReboot = async (io: Io, names: readonly string[], flags: RebootFlags): 
 }
 
 /** `drover reboot HOST…|CLUSTER…|--all` */
-export const reboot: CliCommand = (program, io) => {
-  const command = program
-    .command('reboot')
+export const reboot: CliCommand = (command, io) => {
+  command
     .description(
       'drain, reboot and uncordon hosts: servers one at a time with the etcd leader last, then agents',
     )

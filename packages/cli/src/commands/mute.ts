@@ -3,7 +3,7 @@ import { CLUSTER_CONDITIONS, type Condition, HOST_CONDITIONS } from '@drover/pro
 import { utcTimeFormatter } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { nameArgument, outputOption, parseDurationMinutes } from '../input/arguments.ts'
+import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
 import { explainNotFound } from '../queries/conditions.ts'
 import { printResult } from '../output.ts'
 
@@ -44,16 +44,14 @@ A muted condition sends no alert. It is still checked and shown.
 Example: drover mute home DiskAvailable --host node-2 --for 2d --reason maintenance`
 
 /** `drover mute CLUSTER CONDITION --reason TEXT [--for TIME] [--host NAME]` */
-export const mute: CliCommand = (program, io) => {
-  program
-    .command('mute')
+export const mute: CliCommand = (command, io) => {
+  command
     .description("mute a condition's alert")
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .addArgument(conditionArgument())
     .requiredOption('--reason <text>', 'why; shown with the condition', parseReason)
     .option('--for <time>', 'for how long, such as 2h or 7d (default: until unmuted)', parseDurationMinutes)
     .addOption(hostOption())
-    .addOption(outputOption())
     .addHelpText('after', MUTE_HELP)
     .action(async (name: string, type: Type, options: Options & { reason: string; for?: number }) => {
       const { host, reason } = options
@@ -74,14 +72,12 @@ export const mute: CliCommand = (program, io) => {
 }
 
 /** `drover unmute CLUSTER CONDITION [--host NAME]` */
-export const unmute: CliCommand = (program, io) => {
-  program
-    .command('unmute')
+export const unmute: CliCommand = (command, io) => {
+  command
     .description('let a muted condition send alerts again')
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .addArgument(conditionArgument())
     .addOption(hostOption())
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover unmute home DiskAvailable --host node-2')
     .action(async (name: string, type: Type, { host }: Options) => {
       const query = hostField(type, host)

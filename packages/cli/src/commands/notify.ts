@@ -8,7 +8,7 @@ import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 import { LISTS } from '../lists/index.ts'
 import { printNounList } from '../lists/list-command.ts'
@@ -71,9 +71,8 @@ const testChannels = async (io: Io, only: string | undefined): Promise<void> => 
 }
 
 /** `drover notify add|list|test|remove [NAME]` */
-export const notify: CliCommand = (program, io) => {
-  program
-    .command('notify')
+export const notify: CliCommand = (command, io) => {
+  command
     .description(
       'manage the notification channels that are alerted when a cluster needs attention and when it recovers',
     )
@@ -91,7 +90,6 @@ export const notify: CliCommand = (program, io) => {
     .option('--cluster <name>', 'only alerts about this cluster', nameArgument)
     .option('--quiet <hours>', 'quiet hours, in which only critical alerts are sent, such as 22:00-07:00')
     .option('--time-zone <zone>', 'time zone of the quiet hours (default: UTC)')
-    .addOption(outputOption())
     .addHelpText(
       'after',
       '\nExample: drover notify add phone --format ntfy --to https://ntfy.example.com/drover --quiet 22:00-07:00',

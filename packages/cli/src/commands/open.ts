@@ -1,6 +1,6 @@
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { outputOption, parseDurationMinutes } from '../input/arguments.ts'
+import { parseDurationMinutes } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 
 type Options = { readonly wall?: boolean; readonly for?: string; readonly qr?: boolean }
@@ -22,14 +22,12 @@ const renderQrCode = async (url: string): Promise<string> => {
 }
 
 /** `drover open [--wall] [--for TIME] [--qr]` */
-export const open: CliCommand = (program, io) => {
-  program
-    .command('open')
+export const open: CliCommand = (command, io) => {
+  command
     .description('print a link that signs a browser in to the web page, with the permissions of your token')
     .option('--wall', 'for a wall display: read-only, with no idle timeout')
     .option('--for <time>', 'stay signed in this long, with no idle timeout: 8h, 7d, up to 30d')
     .option('--qr', 'also show the link as a QR code, for a phone')
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover open --for 7d --qr')
     .action(async ({ wall = false, for: lifetime, qr }: Options) => {
       const link = await io.client().call('session.link', { body: { wall, ...lifetimeOf(lifetime) } })

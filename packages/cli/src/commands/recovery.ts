@@ -2,12 +2,11 @@ import { Argument } from 'commander'
 import type { CoordinatorRecovery } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { createClient } from '../client/client.ts'
-import { type Profile, ProfileSchema, profilePath, writeProfile } from '../client/profile.ts'
+import { type Profile, profilePath, ProfileSchema, writeProfile } from '../client/profile.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { renderRecoveryReport } from '../render/resources/recovery.ts'
 import { sanitizeText } from '../sanitize-text.ts'
-import { outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 
 type Options = { readonly yes?: boolean; readonly wait?: boolean }
@@ -77,15 +76,13 @@ Actions:
 Example: drover recovery confirm`
 
 /** `drover recovery [list | confirm | lost HOST... | connect URL]` */
-export const recovery: CliCommand = (program, io) => {
-  program
-    .command('recovery')
+export const recovery: CliCommand = (command, io) => {
+  command
     .description('after a restore of the coordinator: show what differs from the backup, and what to do next')
     .addArgument(new Argument('[action]', 'see below').choices(['list', 'confirm', 'lost', 'connect']))
     .argument('[arguments...]', "the action's hosts or URL")
     .option('-y, --yes', 'confirm without asking')
     .option('--wait', 'first wait up to 30 seconds for the hosts to reconnect')
-    .addOption(outputOption())
     .addHelpText('after', ACTIONS_HELP)
     .action(async (action: string | undefined, args: string[], options: Options) => {
       if (action !== 'confirm' && options.yes === true)

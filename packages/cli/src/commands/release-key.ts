@@ -1,4 +1,3 @@
-import type { Command } from 'commander'
 import { shellLine } from '@drover/protocol'
 import { isKeyAhead, registerKey } from '../agent-updates/pin-release-key.ts'
 import {
@@ -10,7 +9,6 @@ import {
 } from '../agent-updates/release-key-file.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { outputOption } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 
@@ -108,9 +106,8 @@ const SUBCOMMANDS = [
 ] as const
 
 /** `drover release-key create|list|show|rotate|register` */
-export const releaseKey: CliCommand = (program, io) => {
-  const group: Command = program
-    .command('release-key')
+export const releaseKey: CliCommand = (group, io) => {
+  group
     .description('manage the key that signs updates of the Drover agent')
     .addHelpText(
       'after',
@@ -120,7 +117,6 @@ export const releaseKey: CliCommand = (program, io) => {
     group
       .command(name)
       .description(description)
-      .addOption(outputOption())
       .addHelpText('after', `\nExample: ${shellLine(['drover', 'release-key', name])}`)
       .action(async () => action(io))
 }

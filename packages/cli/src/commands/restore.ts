@@ -3,7 +3,7 @@ import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { confirmByTypingName, insufficientYesOption } from '../input/confirm-name.ts'
-import { nameArgument, snapshotArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument, snapshotArgument } from '../input/arguments.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 type Options = {
@@ -20,9 +20,8 @@ const WARNING =
   'Everything written since that snapshot will be kept only in a rollback copy, and the API will be unavailable during the restore.'
 
 /** `drover restore CLUSTER --snapshot NAME|--latest` */
-export const restore: CliCommand = (program, io) => {
-  program
-    .command('restore')
+export const restore: CliCommand = (command, io) => {
+  command
     .description('restore a cluster from a snapshot; its servers keep the current data as a rollback copy')
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .option('--snapshot <name>', 'name of the snapshot (drover get snapshots)', snapshotArgument)
@@ -41,9 +40,8 @@ export const restore: CliCommand = (program, io) => {
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
     .addOption(insufficientYesOption())
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover restore home --latest')
-    .hook('preAction', (command) => {
+    .hook('preAction', () => {
       const { snapshot, latest = false } = command.opts<Options>()
       if ((snapshot === undefined) !== latest)
         throw new CliError(2, 'which snapshot? Add --snapshot NAME or --latest', {

@@ -7,14 +7,14 @@ import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../actions/pri
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { followRollout, throwIfHalted } from '../follow/follow-rollout.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import { parseRolloutId, splitNames } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { renderRollout } from '../render/resources/rollouts.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { LISTS } from '../lists/index.ts'
-import { addListCommand } from '../lists/list-command.ts'
+import { listCommand } from '../lists/list-command.ts'
 
 type WaitOption = { readonly wait?: true }
 
@@ -24,7 +24,6 @@ const subcommand = (group: Command, name: string, example: string): Command =>
   group
     .command(name)
     .argument(name === 'status' ? '[rollout]' : '<rollout>', 'ID of the rollout', parseRolloutId)
-    .addOption(outputOption())
     .addHelpText('after', `\nExample: ${example}`)
 
 const newestRolloutId = async (io: Io): Promise<string> => {
@@ -128,12 +127,11 @@ const addControlCommands = (group: Command, io: Io): void => {
 }
 
 /** `drover rollout list|status|plan|approve|pause|resume|skip|cancel` */
-export const rollout: CliCommand = (program, io) => {
-  const group = program
-    .command('rollout')
+export const rollout: CliCommand = (group, io) => {
+  group
     .description('follow and control a change to many clusters')
     .addHelpText('after', '\nExample: drover rollout status')
-  addListCommand(group, io, { list: LISTS.rollouts, description: 'list the rollouts' })
+  listCommand(LISTS.rollouts)(group.command('list').description('list the rollouts'), io)
   subcommand(group, 'status', 'drover rollout status ro-abcdefghijklmnop --wait')
     .description(
       'show a rollout, by default the newest; exits with 1 if it has stopped, and 3 if it is paused',

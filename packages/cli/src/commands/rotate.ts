@@ -1,5 +1,5 @@
 import { Argument } from 'commander'
-import { type RotatableCredential, ROTATABLE_CREDENTIALS } from '@drover/protocol'
+import { ROTATABLE_CREDENTIALS, type RotatableCredential } from '@drover/protocol'
 import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -7,14 +7,13 @@ import type { Io } from '../io.ts'
 import { profilePath, writeProfile } from '../client/profile.ts'
 import { formatTokenPermissions } from '../queries/current-token.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 /** `drover rotate token` and `drover rotate WHAT CLUSTER` */
-export const rotate: CliCommand = (program, io) => {
-  program
-    .command('rotate')
+export const rotate: CliCommand = (command, io) => {
+  command
     .description("rotate a cluster's certificates, CAs, tokens or encryption keys, or your own API token")
     .addArgument(
       new Argument('<what>', 'what to rotate; token is your own API token').choices([
@@ -27,7 +26,6 @@ export const rotate: CliCommand = (program, io) => {
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
-    .addOption(outputOption())
     .addHelpText(
       'after',
       '\nExample: drover rotate certificates home\nA rotated API token keeps its role and expiry date.',

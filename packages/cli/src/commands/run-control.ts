@@ -3,7 +3,7 @@ import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { followRun, VERBOSE_OPTION } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 
 const runArgument = (text: string): string => {
@@ -13,12 +13,10 @@ const runArgument = (text: string): string => {
 }
 
 /** `drover cancel RUN` */
-export const cancel: CliCommand = (program, io) => {
-  program
-    .command('cancel')
+export const cancel: CliCommand = (command, io) => {
+  command
     .description('stop a run after its current steps')
     .argument('<run>', 'ID of the run', runArgument)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover cancel run-abcdefghijklmnop')
     .action(async (id: string) => {
       const run = await io.client().call('run.cancel', { params: { id } })
@@ -31,12 +29,10 @@ export const cancel: CliCommand = (program, io) => {
 }
 
 /** `drover pause RUN` */
-export const pause: CliCommand = (program, io) => {
-  program
-    .command('pause')
+export const pause: CliCommand = (command, io) => {
+  command
     .description('pause a run after its current steps')
     .argument('<run>', 'ID of the run', runArgument)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover pause run-abcdefghijklmnop')
     .action(async (id: string) => {
       const run = await io.client().call('run.pause', { params: { id } })
@@ -62,14 +58,12 @@ const reportAndFollow = async (
 }
 
 /** `drover resume RUN` */
-export const resume: CliCommand = (program, io) => {
-  program
-    .command('resume')
+export const resume: CliCommand = (command, io) => {
+  command
     .description('continue a paused run')
     .argument('<run>', 'ID of the run', runArgument)
     .option(...WAIT_FLAG)
     .option(...VERBOSE_OPTION)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover resume run-abcdefghijklmnop')
     .action(async (id: string, options: { wait?: boolean }) =>
       reportAndFollow(io, await io.client().call('run.resume', { params: { id } }), options),
@@ -77,9 +71,8 @@ export const resume: CliCommand = (program, io) => {
 }
 
 /** `drover retry RUN [--force-drain HOST]` */
-export const retry: CliCommand = (program, io) => {
-  program
-    .command('retry')
+export const retry: CliCommand = (command, io) => {
+  command
     .description('continue a run that needs attention, has failed or was cancelled')
     .argument('<run>', 'ID of the run', runArgument)
     .option(
@@ -89,7 +82,6 @@ export const retry: CliCommand = (program, io) => {
     )
     .option(...WAIT_FLAG)
     .option(...VERBOSE_OPTION)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover retry run-abcdefghijklmnop --wait')
     .action(async (id: string, options: { forceDrain?: string; wait?: boolean }) => {
       const { forceDrain } = options

@@ -4,7 +4,7 @@ import { SecretNameSchema, secretReference, type SetSecretResponse } from '@drov
 import { setNamedSecret } from '../actions/set-named-secret.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import { readSecretValue, type ValueOptions } from '../input/read-secret-value.ts'
 import type { Io } from '../io.ts'
 import { LISTS, printList } from '../lists/index.ts'
@@ -74,7 +74,6 @@ const setCommand = (group: Command, io: Io): void =>
     .addOption(clusterOption())
     .option('--from-file <file>', 'read the value from this file')
     .option('--keep-newline', 'keep the line break at the end of a one-line value')
-    .addOption(outputOption())
     .addHelpText('after', SET_HELP)
     .action(async (name: string, options: ClusterOption & ValueOptions, { args }: Command) => {
       checkName(name, args.slice(1))
@@ -103,9 +102,8 @@ export const deleteSecret = async (io: Io, name: string, options: ClusterOption)
 }
 
 /** `drover secret set|list|delete` */
-export const secret: CliCommand = (program, io) => {
-  const group = program
-    .command('secret')
+export const secret: CliCommand = (group, io) => {
+  group
     .description('manage the passwords, tokens and keys that specs refer to by name')
     .addHelpText('after', '\nExample: drover secret set registry-password')
   setCommand(group, io)
@@ -113,7 +111,6 @@ export const secret: CliCommand = (program, io) => {
     .command('list')
     .description('list the secrets and what uses them; no command shows a value')
     .option('--cluster <name>', "only this cluster's secrets", nameArgument)
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover secret list')
     .action(({ cluster, output }: ClusterOption & { readonly output: string }) =>
       printList(io, LISTS.secrets, { cluster, output: output === 'json' ? 'json' : 'table' }),
@@ -124,7 +121,6 @@ export const secret: CliCommand = (program, io) => {
     .description("delete a secret that its cluster's spec doesn't use")
     .argument('<name>', 'name of the secret')
     .addOption(clusterOption())
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover secret delete registry-password')
     .action((name: string, options: ClusterOption) => deleteSecret(io, name, options))
 }

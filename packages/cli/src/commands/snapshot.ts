@@ -10,7 +10,7 @@ import { formatSize } from '../render/text/units.ts'
 import { confirmByTypingName, insufficientYesOption } from '../input/confirm-name.ts'
 import { printPlan } from '../actions/print-plan.ts'
 import { downloadSnapshot } from '../actions/download-snapshot.ts'
-import { nameArgument, snapshotArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument, snapshotArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
@@ -23,9 +23,8 @@ type Options = { readonly confirm?: string; readonly wait?: boolean; readonly to
 type Subcommand = 'list' | 'create' | 'now' | 'delete' | 'download'
 
 /** `drover snapshot create|list|delete|download CLUSTER [NAME]` */
-export const snapshot: CliCommand = (program, io) => {
-  program
-    .command('snapshot')
+export const snapshot: CliCommand = (command, io) => {
+  command
     .description('take a snapshot of a cluster now, list the snapshots, delete one, or download its backup')
     .addArgument(
       new Argument('<what>', 'create (or now), list, delete or download').choices([
@@ -43,7 +42,6 @@ export const snapshot: CliCommand = (program, io) => {
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
     .addOption(insufficientYesOption())
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover snapshot create home && drover snapshot list home')
     .hook('preAction', ({ args: [what = '', cluster] }) => {
       if (what !== 'list' && cluster === undefined)

@@ -132,9 +132,8 @@ Exit codes with --check: 0 healthy, 3 not healthy or no cluster, 1 the health co
 Example: drover status home --check`
 
 /** `drover status [CLUSTER] [--watch | --check]` */
-export const status: CliCommand = (program, io) => {
-  program
-    .command('status')
+export const status: CliCommand = (command, io) => {
+  command
     .description('show the health of clusters, their runs, and what they are waiting for')
     .argument('[cluster]', 'only this cluster', nameArgument)
     .option(

@@ -1,17 +1,17 @@
 import { Argument, Option } from 'commander'
 import {
-  type ApiTokenBody,
-  ApiTokenBodySchema,
   API_ROLES,
   type ApiRole,
+  type ApiTokenBody,
+  ApiTokenBodySchema,
   type LoginResponse,
 } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { LISTS, printList } from '../lists/index.ts'
-import { formatTokenPermissions, fetchCurrentTokenInfo, formatWhoAmI } from '../queries/current-token.ts'
-import { nameArgument, parseDurationMinutes, outputOption } from '../input/arguments.ts'
+import { fetchCurrentTokenInfo, formatTokenPermissions, formatWhoAmI } from '../queries/current-token.ts'
+import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 
 type TokenOptions = {
@@ -23,9 +23,8 @@ type TokenOptions = {
 type Options = TokenOptions & { readonly output: 'text' | 'json' }
 
 /** `drover token create|list|show` */
-export const token: CliCommand = (program, io) => {
-  program
-    .command('token')
+export const token: CliCommand = (command, io) => {
+  command
     .description(
       "create an API token for a person or a program, list the tokens, or show your own token's permissions",
     )
@@ -34,7 +33,6 @@ export const token: CliCommand = (program, io) => {
     .option('--name <name>', 'its owner, shown in lists and events (default: yours)')
     .option('--for <time>', 'how long it works: 12h, 30d, up to 365d (default: 30d, or as long as your own)')
     .option('--cluster <name>', 'only for this cluster and its hosts', nameArgument)
-    .addOption(outputOption())
     .addHelpText(
       'after',
       '\nExample: drover token create --role viewer --name anna --for 30d\nRevoke a token with drover delete token ID.',

@@ -66,9 +66,8 @@ const run = async (io: Io, command: Command, names: readonly string[]): Promise<
 }
 
 /** `drover up HOST…` */
-export const up: CliCommand = (program, io) => {
-  const command = program
-    .command('up')
+export const up: CliCommand = (command, io) => {
+  command
     .description('create a cluster on machines that you can reach with ssh')
     .option('--name <name>', "the cluster's name (default: home)", parseName)
     .option('-f, --file <file>', 'the spec to write, or to use if it exists (default: NAME.yaml)')

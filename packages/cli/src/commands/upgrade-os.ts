@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander'
 import type { PlanResponse } from '@drover/protocol'
 import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
 import { STEPS_OPTION } from '../actions/print-plan.ts'
-import { nameArgument, outputOption } from '../input/arguments.ts'
+import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
@@ -37,7 +37,6 @@ export const addUpgradeOs = (upgrade: Command, io: Io): void => {
     .option(...YES_OPTION)
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
-    .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (name: string, options: Options) =>
       executePlan(io, await planUpdates(io, name, options), options),

@@ -4,7 +4,7 @@ import { formatDuration } from '@drover/protocol/summary'
 import { readUpdateSettings, upgradeAgents, type UpgradeOptions } from '../agent-updates/upgrade-agents.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { outputOption, parseDurationMinutes } from '../input/arguments.ts'
+import { parseDurationMinutes } from '../input/arguments.ts'
 import { addRolloutOptions, splitNames } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
@@ -59,7 +59,6 @@ const addAgentsCommand = (group: Command, io: Io): void => {
     .option('--dry-run', 'only show what would be signed and updated')
     .option('-y, --yes', 'sign without asking')
     .option('--wait', 'follow the rollout until it ends (the default on a terminal)')
-    .addOption(outputOption())
     .addHelpText(
       'after',
       '\nk3s keeps running. A host whose new Drover agent fails to connect rolls back by itself.\nExample: drover upgrade agents --cluster home',
@@ -82,9 +81,8 @@ const policyText = ({ policy, policyHeld, signed }: AgentUpdateSettings, now: nu
 }
 
 /** `drover upgrade agents` and `drover upgrade policy [auto|manual]` */
-export const upgrade: CliCommand = (program, io) => {
-  const group = program
-    .command('upgrade')
+export const upgrade: CliCommand = (group, io) => {
+  group
     .description("update the Drover agents, or hosts' OS packages")
     .addHelpText(
       'after',
@@ -98,7 +96,6 @@ export const upgrade: CliCommand = (program, io) => {
     .addArgument(
       new Argument('[policy]', 'auto also updates hosts that connect later').choices(['auto', 'manual']),
     )
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover upgrade policy auto')
     .action(async (policy: AgentUpdateSettings['policy'] | undefined) => {
       const before = await readUpdateSettings(io)

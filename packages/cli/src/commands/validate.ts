@@ -47,13 +47,11 @@ const invalidSpecsError = (invalid: readonly SpecValidation[], total: number): C
 type Options = { readonly file: readonly string[] }
 
 /** `drover validate -f FILE…` */
-export const validate: CliCommand = (program, io) => {
-  program
-    .command('validate')
+export const validate: CliCommand = (command, io) => {
+  command
     .description('check specs and their manifest files, without a coordinator')
     .argument('[files...]', 'the same as --file')
     .option('-f, --file <files...>', 'the spec files or folders of specs, or - for standard input', [])
-    .addOption(outputOption())
     .addHelpText('after', '\nExample: drover validate -f home.yaml')
     .action(async (named: readonly string[], { file }: Options) => {
       const files = [...new Set([...named, ...file])]
@@ -73,9 +71,8 @@ export const validate: CliCommand = (program, io) => {
 }
 
 /** `drover schema` */
-export const schema: CliCommand = (program, io) => {
-  program
-    .command('schema')
+export const schema: CliCommand = (command, io) => {
+  command
     .description('print the JSON Schema of a spec, for editors')
     .addOption(outputOption('the schema is JSON in both formats'))
     .addHelpText('after', `\nExample: drover schema > ${SPEC_SCHEMA_FILE}`)

@@ -1,10 +1,12 @@
 import { CliError } from '../cli-error.ts'
 import { listContexts } from '../client/contexts.ts'
 import type { CliCommand } from '../command.ts'
-import { outputOption } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
+
+/** The version of this build, injected by the bundler. */
+export const VERSION = process.env['DROVER_VERSION'] ?? '0.0.0-dev'
 
 /** Returns null only if the user has never logged in. A profile that can't be used is an error. */
 const coordinatorUrl = (io: Io): string | null => {
@@ -17,15 +19,13 @@ const coordinatorUrl = (io: Io): string | null => {
 }
 
 /** `drover version [--client]` */
-export const version: CliCommand = (program, io) => {
-  program
-    .command('version')
+export const version: CliCommand = (command, io) => {
+  command
     .description('show the versions of this command and of the coordinator')
     .option('--client', "don't contact the coordinator")
-    .addOption(outputOption())
     .addHelpText('after', '\nFor the hosts and k3s: drover get versions\n\nExample: drover version')
     .action(async (options: { readonly client?: true }) => {
-      const client = { version: program.version() ?? '' }
+      const client = { version: VERSION }
       printResult(io, { client, coordinator: null }, `Client: ${client.version}\n`)
       if (options.client === true) return
       const url = coordinatorUrl(io)

@@ -72,6 +72,18 @@ describe('completion', () => {
     expect(await words('__')).toEqual([])
   })
 
+  it('tab completion offers grouped commands, and their short forms once a letter is typed', async () => {
+    expect(await words('')).toContain('host')
+    expect(await words('')).not.toContain('drain')
+    expect(await words('dr')).toEqual(['drain'])
+    expect(await words('host', 're')).toEqual(['reboot', 'replace'])
+    expect(await words('cluster', 'etcd', 'd')).toEqual(['defrag'])
+    for (const line of ['drain', 'host drain', 'label host', 'host label', 'replace host', 'host replace'])
+      expect([line, await words(...line.split(' '), 'n')]).toEqual([line, ['node-1']])
+    for (const line of ['release cluster', 'cluster release'])
+      expect([line, await words(...line.split(' '), '')]).toEqual([line, ['home']])
+  })
+
   it.each(HOSTILE)('tab completion never offers a name with shell metacharacters: %s', async (name) => {
     expect(await wordsOf({ 'GET /api/v1/hosts': [{ ...SAMPLE_HOST, name }] }, ['logs', ''])).toEqual([])
   })

@@ -31,6 +31,13 @@ const KINDS_BY_PLACEHOLDER: Readonly<Record<string, Kind>> = {
   context: 'contexts',
 }
 
+/** In `drover host label` and the like, the noun is the group and not an argument. */
+const KINDS_BY_COMMAND: Readonly<Record<string, Kind>> = {
+  'label names-and-labels': 'hosts',
+  'replace name': 'hosts',
+  'release name': 'clusters',
+}
+
 /** After a noun, as in `describe host`, come its names. Other lists of `get` take a cluster. */
 const kindAfter = (command: string, word: string): Kind | undefined => {
   const noun = findNoun(word, Object.keys(NAME_FETCHERS)) as Kind | undefined
@@ -45,7 +52,9 @@ export const createNameLookup =
   (io: Io): ResourceNameLookup =>
   async (command, placeholder, [first]) => {
     const kind =
-      KINDS_BY_PLACEHOLDER[placeholder] ?? (first === undefined ? undefined : kindAfter(command, first))
+      KINDS_BY_PLACEHOLDER[placeholder] ??
+      KINDS_BY_COMMAND[`${command} ${placeholder}`] ??
+      (first === undefined ? undefined : kindAfter(command, first))
     if (kind === undefined) return []
     return NAME_FETCHERS[kind](io).catch(() => [])
   }

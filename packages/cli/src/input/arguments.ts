@@ -41,6 +41,6 @@ export const parseDurationMinutes = (text: string): number => {
   return Number(digits) * factor
 }
 
-/** The `-o text|json` option. */
+/** The `-o text|json` option. Every command gets it, so add it only to give it another description. */
 export const outputOption = (description = 'output format'): Option =>
   new Option('-o, --output <format>', description).choices(['text', 'json']).default('text')

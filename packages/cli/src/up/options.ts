@@ -4,7 +4,6 @@ import { completeHttpsUrl, JoinTokenBodySchema, shellLine } from '@drover/protoc
 import { YES_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import { CONTEXT_VARIABLE } from '../client/profile.ts'
-import { outputOption } from '../input/arguments.ts'
 import { parseDestination } from '../ssh/destination.ts'
 
 /** The options of `drover add host`, which `drover up` has too. */
@@ -64,7 +63,6 @@ export const addHostOptions = (command: Command, coordinatorHelp: string): Comma
     .option('-i, --identity <file>', 'private key for ssh')
     .option('-F, --ssh-config <file>', 'ssh config to use instead of ~/.ssh/config')
     .option(...YES_OPTION)
-    .addOption(outputOption())
 
 export const sshOptionsOf = ({ identity, sshConfig }: HostOptions): readonly string[] => [
   ...(sshConfig === undefined ? [] : ['-F', sshConfig]),
