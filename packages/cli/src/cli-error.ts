@@ -44,6 +44,12 @@ export const asCliError = (error: unknown): CliError => {
   })
 }
 
+/** A rejection handler that turns a CliError into a value, so that all problems can be listed. Rethrows bugs. */
+export const asProblem = (error: unknown): CliError => {
+  if (error instanceof CliError) return error
+  throw error
+}
+
 /** A rejection handler for optional data: turns a CliError into null, and rethrows bugs. */
 export const nullOnCliError = (error: unknown): null => {
   if (error instanceof CliError) return null

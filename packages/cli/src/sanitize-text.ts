@@ -8,3 +8,9 @@ export const sanitizeText = (text: string): string => text.replaceAll(CONTROL, '
 
 /** Like `sanitizeText`, but also replaces newlines with spaces. */
 export const sanitizeLine = (text: string): string => sanitizeText(text).replaceAll('\n', ' ')
+
+/** Ends each line with a newline. */
+export const joinLines = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('')
+
+/** Like `joinLines`, for lines that may contain text from a host. */
+export const sanitizeLines = (lines: readonly string[]): string => joinLines(lines.map(sanitizeLine))

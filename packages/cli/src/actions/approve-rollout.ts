@@ -6,6 +6,7 @@ import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { renderRolloutPlan } from '../render/runs/rollout-plan.ts'
 import type { ApprovalOptions } from './execute-plan.ts'
+import { isYes } from '../input/confirm-name.ts'
 
 /** Prints a rollout's summary, with `result` for `-o json`. Throws if it has errors. */
 export const showRolloutPlan = (
@@ -32,7 +33,7 @@ export const approveRollout = async (io: Io, plan: RolloutPlan, follow: boolean)
 
 const confirmRollout = async (io: Io, { id }: RolloutPlan): Promise<void> => {
   const answer = await io.ask('\nApprove this rollout? [y/N] ')
-  if (['y', 'yes'].includes((answer ?? '').trim().toLowerCase())) return
+  if (isYes(answer)) return
   if (answer === null && !io.isTerminal)
     throw new CliError(3, `rollout ${id} is waiting for approval`, {
       remedy: `Approve it with: drover rollout approve ${id}`,

@@ -1,9 +1,12 @@
 import type { PlanResponse } from '@drover/protocol'
+import type { Command } from 'commander'
 import { CliError } from '../cli-error.ts'
-import { followRun } from '../follow/follow-run.ts'
+import { followRun, VERBOSE_OPTION } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
-import { type PlanDetailOptions, printPlan } from './print-plan.ts'
+import { type PlanDetailOptions, printPlan, STEPS_OPTION } from './print-plan.ts'
 import { printResult } from '../output.ts'
+import { isYes } from '../input/confirm-name.ts'
+import { hasFatalFinding } from '../render/runs/plan-notes.ts'
 
 /**
  * Options for approving a plan. `yes` skips the prompt. `wait` follows the run to its end even without a
@@ -17,9 +20,17 @@ export const [YES_OPTION, WAIT_OPTION] = [
   ['--wait', 'follow the run until it ends (the default on a terminal)'],
 ] as const
 
+/** Adds the flags of `ApprovalOptions`, and `--verbose`. */
+export const addApprovalOptions = (command: Command): Command =>
+  command
+    .option(...STEPS_OPTION)
+    .option(...YES_OPTION)
+    .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
+
 /** Throws if the plan has a fatal finding. */
 export const throwOnPlanErrors = (plan: PlanResponse): void => {
-  if (plan.findings.some((finding) => finding.level === 'fatal'))
+  if (hasFatalFinding(plan))
     throw new CliError(3, 'the plan has errors; nothing was changed', {
       remedy: 'Fix them, then plan again.',
     })
@@ -71,7 +82,7 @@ export const discardIfDeclined = async (
 const confirmPlan = async (io: Io, plan: PlanResponse): Promise<void> => {
   const { id } = plan
   const answer = await io.ask('\nApprove this plan? [y/N] ')
-  if (['y', 'yes'].includes((answer ?? '').trim().toLowerCase())) return
+  if (isYes(answer)) return
   if (!(await discardIfDeclined(io, plan, answer)))
     throw new CliError(3, `plan ${id} is waiting for approval`, {
       remedy: `Approve it with: drover approve ${id}`,

@@ -19,7 +19,7 @@ export const importArtifact = async (io: Io, file: string, metadata: ArtifactMet
   const { kind, arch, version } = metadata
   const size = sizeOf(file)
   const name = basename(file).toLowerCase()
-  const fault = artifactFileError({ kind, arch, name, size, head: headOf(file) })
+  const fault = artifactFileError({ kind, arch, name, size, head: readFileHead(file) })
   if (fault !== null) throw new CliError(2, `${file} isn't ${KINDS[kind]}: ${fault}`)
   const sha256 = await sha256OfFile(file)
   if (metadata.sha256 !== undefined && metadata.sha256 !== sha256)
@@ -49,7 +49,8 @@ const sizeOf = (file: string): number => {
   return stats.size
 }
 
-const headOf = (file: string): Uint8Array => {
+/** Returns the first bytes of a file, which show what kind it is. */
+export const readFileHead = (file: string): Uint8Array => {
   const head = new Uint8Array(512)
   const opened = openSync(file, 'r')
   try {

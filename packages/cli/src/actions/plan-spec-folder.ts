@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path'
 import { type RolloutPlan, type RolloutSpec, SPEC_BATCH } from '@drover/protocol/rollouts'
 import { pluralize } from '@drover/protocol/summary'
-import { CliError, isNotFoundError } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import { retryThroughOutage } from '../client/retry-through-outage.ts'
 import { createLiveScreen } from '../follow/live-screen.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
@@ -10,8 +10,9 @@ import { type RolloutOptions, strategyOf } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { specErrorLine } from '../render/resources/spec-errors.ts'
-import { sanitizeLine } from '../sanitize-text.ts'
 import { validateSpecFolder } from './validate-spec-folder.ts'
+import { sanitizeLines } from '../sanitize-text.ts'
+import { explainMissingRoute } from '../queries/clusters.ts'
 
 export type FolderOptions = RolloutOptions & { readonly file: string; readonly upgrade?: true }
 
@@ -21,7 +22,7 @@ const readValidSpecs = async (io: Io, folder: string): Promise<readonly RolloutS
   const invalid = results.filter(({ valid }) => !valid)
   if (invalid.length > 0) {
     const lines = invalid.flatMap(({ file, errors }) => errors.map((error) => specErrorLine(file, error)))
-    io.err(lines.map((line) => `${sanitizeLine(line)}\n`).join(''))
+    io.err(sanitizeLines(lines))
     printResult(io, { valid: false, specs: invalid })
     const where = `${String(invalid.length)} of ${pluralize(results.length, 'spec')}`
     throw new CliError(1, `${pluralize(lines.length, 'error')} in ${where}; nothing was changed`, {
@@ -65,13 +66,6 @@ const createProgress = (io: Io, total: number): ((done: number) => void) => {
   }
 }
 
-const explainMissingRoute = (error: unknown): never => {
-  if (!isNotFoundError(error)) throw error
-  throw new CliError(1, "this coordinator is older than 0.8.0, so it can't apply a folder", {
-    remedy: 'Upgrade the coordinator, or apply one file at a time with drover apply -f FILE',
-  })
-}
-
 /** Checks and plans all specs of a folder, as a rollout that waits for approval. */
 export const planSpecFolder = async (io: Io, options: FolderOptions): Promise<RolloutPlan> => {
   const specs = await readValidSpecs(io, options.file)
@@ -83,7 +77,10 @@ export const planSpecFolder = async (io: Io, options: FolderOptions): Promise<Ro
     upgrade: options.upgrade === true,
     strategy: strategyOf(options),
   }
-  const { id } = await client.call('rollout.create', { body }).catch(explainMissingRoute)
+  const tooOld = new CliError(1, "this coordinator is older than 0.8.0, so it can't apply a folder", {
+    remedy: 'Upgrade the coordinator, or apply one file at a time with drover apply -f FILE',
+  })
+  const { id } = await client.call('rollout.create', { body }).catch(explainMissingRoute(io, tooOld))
   let done = 0
   showProgress(done)
   for (const batch of inBatches(specs)) {

@@ -1,17 +1,12 @@
 import type { FieldError } from '@drover/protocol'
 import type { OfflineSpecCheck } from '@drover/protocol/spec'
-import { CliError } from '../cli-error.ts'
 import { filesNamedIn, readManifestFiles, readNamedFile } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
+import { asProblem } from '../cli-error.ts'
 
 /** The result of checking one spec file. `file` is `-` for standard input. */
 export type SpecValidation = { readonly file: string; readonly valid: boolean } & OfflineSpecCheck
-
-const messageOf = (error: unknown): string => {
-  if (error instanceof CliError) return error.message
-  throw error
-}
 
 /** Reads each file by itself, so that one unreadable file hides no other error. */
 const readManifests = (text: string, folder: string) => {
@@ -21,7 +16,7 @@ const readManifests = (text: string, folder: string) => {
     try {
       files.set(file.name, readNamedFile(folder, file))
     } catch (error) {
-      failures.set(file.name, messageOf(error))
+      failures.set(file.name, asProblem(error).message)
     }
   return { files: Object.fromEntries(files), failures }
 }
@@ -49,7 +44,7 @@ export const validateSpecFile = async (io: Io, file: string): Promise<SpecValida
       line: null,
       column: null,
       value: null,
-      reason: messageOf(error),
+      reason: asProblem(error).message,
       nearest: null,
     }
     return { cluster: null, errors: [unreadable], remarks: [] }

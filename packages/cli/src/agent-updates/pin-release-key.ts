@@ -23,7 +23,7 @@ const KEY_OPTION = / --release-key (drvr1_\w+)$/
 export const createKeyPinner = (io: Io): ((line: string) => Promise<string>) => {
   const key = readReleaseKey()
   let isSupported: Promise<boolean> | undefined
-  const settle = async (own: ReleaseKey, registered: string | null): Promise<boolean> => {
+  const checkSupport = async (own: ReleaseKey, registered: string | null): Promise<boolean> => {
     if (registered === own.publicKey) return true
     if (registered !== null && !isKeyAhead(own, registered)) {
       io.err(otherKeyWarning(own, registered))
@@ -37,7 +37,7 @@ export const createKeyPinner = (io: Io): ((line: string) => Promise<string>) => 
   }
   return async (line) => {
     if (key === null) return line
-    isSupported ??= settle(key, KEY_OPTION.exec(line)?.[1] ?? null)
+    isSupported ??= checkSupport(key, KEY_OPTION.exec(line)?.[1] ?? null)
     return (await isSupported) ? `${line.replace(KEY_OPTION, '')} --release-key ${key.publicKey}` : line
   }
 }

@@ -10,6 +10,7 @@ import { pluralize } from '@drover/protocol/summary'
 import { renderTable } from '../render/text/table.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import type { ChosenReleases } from './choose-releases.ts'
+import { formatUtcMinute } from '../render/text/units.ts'
 
 const MAX_ADDRESSES = 8
 
@@ -121,7 +122,7 @@ export const renderSignature = (
       ? '  source    the coordinator, UNCHECKED: hosts will run as root whatever it has offered'
       : `  source    your copy in ${source}; the coordinator's is the same`,
     `  key       ${key}`,
-    `  expires   ${new Date(expiresAt).toISOString().slice(0, 16).replace('T', ' ')} UTC`,
+    `  expires   ${formatUtcMinute(expiresAt)} UTC`,
     '',
   ].join('\n')
 

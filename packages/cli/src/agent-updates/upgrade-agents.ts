@@ -1,7 +1,12 @@
-import { type HostUpdate, isUpdatable, releaseIdOf } from '@drover/protocol/agent-update'
+import {
+  type AgentUpdateSettings,
+  type HostUpdate,
+  isUpdatable,
+  releaseIdOf,
+} from '@drover/protocol/agent-update'
 import { signRelease } from '@drover/protocol/node'
 import { formatNameList, pluralize } from '@drover/protocol/summary'
-import { CliError, isNotFoundError } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import { followRollout } from '../follow/follow-rollout.ts'
 import { type RolloutOptions, strategyOf } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
@@ -12,6 +17,8 @@ import { isKeyAhead, registerKey } from './pin-release-key.ts'
 import { readReleaseKey, type ReleaseKey, releaseKeyPath } from './release-key-file.ts'
 import { isBlocked, questionFor, renderHosts, renderSignature, withNextStep } from './render-update.ts'
 import { didYouMean } from '../input/did-you-mean.ts'
+import { isYes } from '../input/confirm-name.ts'
+import { explainMissingRoute } from '../queries/clusters.ts'
 
 type HostSelection = {
   readonly cluster: readonly string[]
@@ -21,22 +28,19 @@ type HostSelection = {
 
 const assertKnown = (noun: 'cluster' | 'host', names: readonly string[], known: readonly string[]): void => {
   const name = names.find((one) => !known.includes(one))
-  if (name !== undefined)
-    throw new CliError(
-      1,
-      `there is no ${noun === 'host' ? 'approved host' : noun} called ${name}.${didYouMean(name, known)}`,
-      {
-        remedy: `To list them: drover get ${noun === 'host' ? 'hosts' : 'clusters'}`,
-      },
-    )
+  if (name === undefined) return
+  const what = noun === 'host' ? 'approved host' : noun
+  throw new CliError(1, `there is no ${what} called ${name}.${didYouMean(name, known)}`, {
+    remedy: `To list them: drover get ${noun}s`,
+  })
 }
 
-const isWholeFleet = ({ cluster, host, unassigned }: HostSelection): boolean =>
+const selectsAllHosts = ({ cluster, host, unassigned }: HostSelection): boolean =>
   cluster.length === 0 && host.length === 0 && unassigned !== true
 
 /** Returns the hosts that match any of the options, or all without one. */
 const selectHosts = (all: readonly HostUpdate[], selection: HostSelection): readonly HostUpdate[] => {
-  if (isWholeFleet(selection)) return all
+  if (selectsAllHosts(selection)) return all
   assertKnown('cluster', selection.cluster, [...new Set(all.flatMap(({ cluster }) => cluster ?? []))])
   assertKnown(
     'host',
@@ -61,16 +65,12 @@ export type UpgradeOptions = HostSelection &
     readonly wait?: boolean
   }
 
-export const readUpdateSettings = (io: Io) =>
-  io
-    .client()
-    .call('agent-update.read')
-    .catch((error: unknown) => {
-      if (!isNotFoundError(error)) throw error
-      throw new CliError(1, "the coordinator is older than 0.8.0, and can't update Drover agents", {
-        remedy: 'Upgrade the coordinator first: run the installer of the new release on its host.',
-      })
-    })
+export const readUpdateSettings = (io: Io): Promise<AgentUpdateSettings> => {
+  const tooOld = new CliError(1, "the coordinator is older than 0.8.0, and can't update Drover agents", {
+    remedy: 'Upgrade the coordinator first: run the installer of the new release on its host.',
+  })
+  return io.client().call('agent-update.read').catch(explainMissingRoute(io, tooOld))
+}
 
 const noKeyError = (registered: string | null): CliError =>
   new CliError(3, `there is no release key at ${releaseKeyPath()}, so nothing can be signed`, {
@@ -81,8 +81,7 @@ const noKeyError = (registered: string | null): CliError =>
   })
 
 const confirm = async (io: Io, question: string): Promise<void> => {
-  const answer = await io.ask(`\n${question} [y/N] `)
-  if (['y', 'yes'].includes((answer ?? '').trim().toLowerCase())) return
+  if (isYes(await io.ask(`\n${question} [y/N] `))) return
   throw new CliError(3, 'nothing was signed or changed', { remedy: 'To go ahead, answer y, or add --yes.' })
 }
 
@@ -100,7 +99,7 @@ const throwIfBlocked = (hosts: readonly HostUpdate[]): void => {
 
 const orderLines = (hosts: readonly HostUpdate[], isAuto: boolean, options: UpgradeOptions): string => {
   const groups = new Set(hosts.filter(isUpdatable).map(({ cluster }) => cluster)).size
-  const isPart = options.signOnly === true || !isWholeFleet(options)
+  const isPart = options.signOnly === true || !selectsAllHosts(options)
   return [
     ...(groups > 1 && options.signOnly !== true
       ? [`${describeStrategy(strategyOf(options), groups)}\n`]
@@ -178,9 +177,7 @@ export const upgradeAgents = async (io: Io, options: UpgradeOptions): Promise<vo
   if (options.dryRun !== true && options.signOnly !== true) throwIfBlocked(hosts)
 }
 
-type Found = Pick<Prepared, 'key' | 'hosts'> & {
-  readonly settings: Awaited<ReturnType<typeof readUpdateSettings>>
-}
+type Found = Pick<Prepared, 'key' | 'hosts'> & { readonly settings: AgentUpdateSettings }
 
 const sign = async (io: Io, { key, hosts, settings }: Found, options: UpgradeOptions): Promise<void> => {
   const chosen = chooseReleases(

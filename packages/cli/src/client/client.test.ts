@@ -6,7 +6,8 @@ import { ERRORS } from '@drover/protocol'
 import { makeTestCertificate } from '@drover/test/kit/cli/certificate.ts'
 import { startProxy } from '@drover/test/kit/proxy/start-proxy.ts'
 import { CliError } from '../cli-error.ts'
-import { createClient, type ClientHooks } from './client.ts'
+import { createClient } from './client.ts'
+import type { FailoverHooks } from './failover.ts'
 import type { Profile } from './profile.ts'
 
 const GOOD = '{"revoked":"a"}'
@@ -21,7 +22,7 @@ type Fixture = {
 }
 const fixture = {} as Fixture
 const waited: string[] = []
-const hooks: ClientHooks = {
+const hooks: FailoverHooks = {
   err: (text) => void waited.push(text),
   sleep: async (ms) => void waited.push(String(ms)),
 }

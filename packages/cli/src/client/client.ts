@@ -30,7 +30,7 @@ export type FileBody = { readonly data: Readable; readonly size: number }
 
 /** The arguments after the route name. They are optional if the route needs no path parameters, query or body. */
 export type RouteArgs<K extends RouteName> =
-  { readonly query: object } extends RouteInput<K> ? [] | [ask: RouteInput<K>] : [ask: RouteInput<K>]
+  { readonly query: object } extends RouteInput<K> ? [] | [input: RouteInput<K>] : [input: RouteInput<K>]
 
 /** A typed client for the coordinator's API. Routes are called by name. */
 export type Client = {
@@ -41,7 +41,7 @@ export type Client = {
   ) => Promise<RouteResponse<K>>
   readonly upload: <K extends FileUploadRoute>(
     name: K,
-    ask: RouteInput<K>,
+    input: RouteInput<K>,
     file: FileBody,
   ) => Promise<RouteResponse<K>>
   /** Opens a streaming response: a file or server-sent events. The caller must close it. */
@@ -51,13 +51,11 @@ export type Client = {
   ) => Promise<IncomingMessage>
 }
 
-export type ClientHooks = FailoverHooks
-
 /**
  * Creates a client that sends nothing until the server's key matches the pin in the profile. If it is rate
  * limited with a Retry-After of up to a minute, it waits and retries, except for file uploads.
  */
-export const createClient = (given: Profile, hooks: ClientHooks): Client => {
+export const createClient = (given: Profile, hooks: FailoverHooks): Client => {
   const coordinators = createFailover(given, hooks)
   const exchange = <T>(outgoing: OutgoingRequest, read: Exchange<T>['read']): Promise<T> =>
     coordinators.exchange({
@@ -66,26 +64,26 @@ export const createClient = (given: Profile, hooks: ClientHooks): Client => {
       read,
     })
   return {
-    call: async (name, ...ask) => {
-      const outgoing = buildRequest(name, ask)
+    call: async (name, ...input) => {
+      const outgoing = buildRequest(name, input)
       return parseResponse(name, await withRateLimitRetry(hooks, () => exchange(outgoing, readResponse)))
     },
-    upload: async (name, ask, file) => {
+    upload: async (name, input, file) => {
       // The file can be read only once, so the active coordinator is found first.
       if (coordinators.hasStandbys()) await exchange(buildRequest('health.read', []), readResponse)
-      return parseResponse(name, await exchange({ ...buildRequest(name, [ask]), file }, readResponse))
+      return parseResponse(name, await exchange({ ...buildRequest(name, [input]), file }, readResponse))
     },
-    open: (name, ...ask) =>
-      exchange(buildRequest(name, ask), async (profile, response) =>
+    open: (name, ...input) =>
+      exchange(buildRequest(name, input), async (profile, response) =>
         response.statusCode === 200 ? response : toCliError(await readResponse(profile, response)),
       ).then((opened) => (opened instanceof CliError ? Promise.reject(opened) : opened)),
   }
 }
 
-const buildRequest = (name: RouteName, [ask = {}]: readonly RouteInput<RouteName>[]): OutgoingRequest => ({
+const buildRequest = (name: RouteName, [input = {}]: readonly RouteInput<RouteName>[]): OutgoingRequest => ({
   method: ROUTES[name].method,
-  path: routeUrl(name, ask),
-  ...('body' in ask ? { payload: Buffer.from(JSON.stringify(ask.body)) } : {}),
+  path: routeUrl(name, input),
+  ...('body' in input ? { payload: Buffer.from(JSON.stringify(input.body)) } : {}),
 })
 
 /** A fully read HTTP response. `retryAfter` is in seconds, or null without that header. */
@@ -105,11 +103,11 @@ const MAX_ATTEMPTS = 4
 
 /** Sends a request, and on HTTP 429 retries after the Retry-After delay, up to `MAX_ATTEMPTS` attempts. */
 const withRateLimitRetry = async (
-  { err, sleep }: ClientHooks,
-  ask: () => Promise<RawResponse>,
+  { err, sleep }: FailoverHooks,
+  send: () => Promise<RawResponse>,
 ): Promise<RawResponse> => {
   for (let tries = 1; ; tries += 1) {
-    const response = await ask()
+    const response = await send()
     const { status, retryAfter } = response
     if (status !== 429 || retryAfter === null || retryAfter > MAX_RETRY_AFTER_S || tries === MAX_ATTEMPTS)
       return response

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import type { PlanResponse } from '@drover/protocol'
-import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
+import { addApprovalOptions, type ApprovalOptions, executePlan } from '../actions/execute-plan.ts'
 import {
   hasAdoptionObstacle,
   splitAdoptedSpec,
@@ -11,11 +11,9 @@ import {
 import { writeSchemaBeside } from '../actions/write-spec-schema.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { readManifestFiles } from '../input/read-manifests.ts'
+import { readManifestFiles, specBodyOf } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
-import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument } from '../input/arguments.ts'
-import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 type Options = ApprovalOptions & { readonly from: readonly string[]; readonly file?: string }
 
@@ -31,7 +29,7 @@ const requestPlan = (io: Io, name: string, { text, files }: SplitSpec): Promise<
   io.client().call('cluster.forecast', {
     params: { name },
     query: { adopt: 'yes' },
-    body: { spec: text, ...(Object.keys(files).length === 0 ? {} : { files }) },
+    body: specBodyOf(text, files),
   })
 
 /** Plans with the spec in an existing file, because the user may have edited it. */
@@ -72,10 +70,7 @@ export const adopt: CliCommand = (command, io) => {
       collect,
     )
     .option('-f, --file <file>', 'where to write the spec (default: NAME.yaml)')
-    .option(...STEPS_OPTION)
-    .option(...YES_OPTION)
-    .option(...WAIT_OPTION)
-    .option(...VERBOSE_OPTION)
+  addApprovalOptions(command)
     .addHelpText('after', '\nExample: drover adopt home --from node-1,node-2,node-3')
     .action(async (name: string, options: Options) => {
       const file = options.file ?? `${name}.yaml`

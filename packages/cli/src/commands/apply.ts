@@ -13,7 +13,7 @@ import { executeRollout, showRolloutPlan } from '../actions/approve-rollout.ts'
 import { type FolderOptions, planSpecFolder } from '../actions/plan-spec-folder.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { readManifestFiles } from '../input/read-manifests.ts'
+import { readManifestFiles, specBodyOf } from '../input/read-manifests.ts'
 import { addRolloutOptions, hasRolloutOptions, type RolloutOptions } from '../input/rollout-options.ts'
 import { isFolder } from '../input/spec-folder.ts'
 import type { Io } from '../io.ts'
@@ -122,11 +122,7 @@ type PlanCall = {
 const planCallOf = async (io: Io, { cluster: name = '', file }: SpecOptions): Promise<PlanCall> => {
   if (file === undefined) return { params: { name }, body: {} }
   const { text, cluster, folder } = await readSpec(io, file)
-  const files = readManifestFiles(text, folder)
-  return {
-    params: { name: cluster },
-    body: { spec: text, ...(Object.keys(files).length === 0 ? {} : { files }) },
-  }
+  return { params: { name: cluster }, body: specBodyOf(text, readManifestFiles(text, folder)) }
 }
 
 const requestPlan = async (

@@ -10,6 +10,7 @@ import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
+import { fetchPlan } from '../queries/run.ts'
 
 /** The `--file` flag of `drover approve`. */
 const PLAN_SOURCE_OPTION = [
@@ -34,7 +35,7 @@ const checkPlanSource = async (io: Io, id: string, file: string): Promise<void> 
 
 /** Fetches a plan to approve. With `file`, throws unless the plan was made from that spec. */
 const fetchReviewedPlan = async (io: Io, id: string, file: string | undefined): Promise<PlanResponse> => {
-  const plan = await io.client().call('forecast.read', { params: { id } }).catch(nullIfNotFound)
+  const plan = await fetchPlan(io, id).catch(nullIfNotFound)
   if (plan === null)
     throw new CliError(1, `there is no plan ${id} that your token can see (resource.unknown)`, {
       remedy: `Plans that nobody approves are deleted after 30 days. Plan again: drover plan -f ${file ?? 'FILE'}`,

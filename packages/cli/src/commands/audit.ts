@@ -2,9 +2,9 @@ import { open } from 'node:fs/promises'
 import { Argument } from 'commander'
 import {
   AUDIT_RETENTION_DAYS,
+  type AuditCheckpoint,
   type AuditEntry,
   AuditEntrySchema,
-  type AuditCheckpoint,
   findAuditChainBreak,
 } from '@drover/protocol'
 import { CliError, fileErrorText } from '../cli-error.ts'
@@ -12,11 +12,12 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { readAudit } from '../queries/audit.ts'
 import { jsonLine } from '../render/text/json-yaml.ts'
-import { parseDurationMinutes, outputOption } from '../input/arguments.ts'
+import { outputOption, parseDurationMinutes } from '../input/arguments.ts'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
-import { printResult, printFormatted } from '../output.ts'
+import { printFormatted, printResult } from '../output.ts'
 import { LISTS } from '../lists/index.ts'
 import { printNounList } from '../lists/list-command.ts'
+import { formatUtcSecond } from '../render/text/units.ts'
 
 type Options = { readonly since?: string; readonly head?: string }
 
@@ -86,7 +87,7 @@ const throwIfHeadMissing = (
 ): void => {
   const lost = missingHeads.findLast(({ seq }) => seq >= (first?.seq ?? 0))
   if (lost === undefined) return
-  const when = `${new Date(lost.at).toISOString().slice(0, 19)}Z`
+  const when = formatUtcSecond(lost.at)
   throw brokenLogError(
     `it doesn't have the line ${String(lost.seq)} that ${lost.host} recorded at ${when}`,
     ' Once you know why, --since leaves out what hosts recorded earlier.',

@@ -5,6 +5,7 @@ import { nameArgument } from '../input/arguments.ts'
 import { renderTable } from '../render/text/table.ts'
 import { formatAge, formatSize } from '../render/text/units.ts'
 import { printResult } from '../output.ts'
+import { joinLines } from '../sanitize-text.ts'
 
 type Options = {
   readonly only?: readonly string[]
@@ -48,17 +49,15 @@ const renderHosts = ({ hosts }: BackupHosts, now: number): string =>
         ]),
       )
 
-const lines = (texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('')
-
 const renderSettings = ({ only, exclude, budgetBytes }: BackupHosts): string =>
-  lines([
+  joinLines([
     ...(only.length === 0 ? [] : [`Only: ${only.join(', ')}`]),
     ...(exclude.length === 0 ? [] : [`Excluded: ${exclude.join(', ')}`]),
     `Budget per host: ${budgetBytes === null ? '10 % of its disk, at most 5 GB' : formatSize(budgetBytes)}`,
   ])
 
 const renderProblems = ({ hosts, missing }: BackupHosts): string =>
-  lines([
+  joinLines([
     ...hosts
       .flatMap(({ error }) => error ?? [])
       .filter((error) => missing.every(({ reason }) => reason !== error)),

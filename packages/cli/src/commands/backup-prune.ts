@@ -5,7 +5,7 @@ import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { renderList, type ResourceListing } from '../render/text/list-output.ts'
-import { formatSize } from '../render/text/units.ts'
+import { formatSize, formatUtcMinute } from '../render/text/units.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
 
@@ -44,12 +44,11 @@ const LISTING: ResourceListing<RetentionEntry> = {
         `${cluster ?? '(coordinator)'}${earlierCluster === true ? ' (earlier)' : ''}`,
     ],
     ['BACKUP', ({ snapshot, id }) => snapshot ?? id ?? ''],
-    ['TAKEN (UTC)', ({ at }) => new Date(at).toISOString().slice(0, 16).replace('T', ' ')],
+    ['TAKEN (UTC)', ({ at }) => formatUtcMinute(at)],
     ['SIZE', ({ bytes }) => formatSize(bytes)],
     ['ACTION', ({ action }) => action],
     ['WHY', ({ reasons }) => reasons.map((one) => REASONS[one] ?? one).join(', ') || 'no rule keeps it'],
   ],
-  wide: [],
 }
 
 const parseCount = (text: string): string => {

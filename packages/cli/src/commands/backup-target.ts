@@ -5,7 +5,7 @@ import { nameArgument } from '../input/arguments.ts'
 import { addTargetOptions, newTargetOf, targetChangeOf, type TargetOptions } from '../input/target-options.ts'
 import type { Io } from '../io.ts'
 import { renderList, type ResourceListing } from '../render/text/list-output.ts'
-import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
+import { sanitizeLines, sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
 import { formatAge, formatSize } from '../render/text/units.ts'
 
@@ -34,15 +34,12 @@ const targetListing = (now: number): ResourceListing<TargetResponse> => ({
     ['KEEPS', ({ retention }) => formatRetention(retention)],
     ['STATUS', statusOf],
   ],
-  wide: [],
 })
 
 const EXAMPLES = `
 Examples:
   drover backup target add offsite s3://backups/drover --endpoint s3.example.com --credentials-file s3.env
   drover backup target add nas /mnt/nas/drover --keep-monthly 12`
-
-const textOf = (lines: readonly string[]): string => lines.map((line) => `${sanitizeLine(line)}\n`).join('')
 
 const scopeOf = ({ clusters, retention }: TargetResponse): string =>
   `It gets the backups of ${clusters?.join(', ') ?? 'all clusters'} and of the coordinator, and keeps: ${formatRetention(retention)}.`
@@ -60,12 +57,12 @@ const addCommand = (group: Command, io: Io): void =>
     .addHelpText('after', EXAMPLES)
     .action(async (name: string, url: string, options: TargetOptions) => {
       const body = await newTargetOf(io, { name, url }, options)
-      io.out(textOf([`Testing ${url} …`]))
+      io.out(sanitizeLines([`Testing ${url} …`]))
       const { target, notes } = await io.client().call('target.add', { body })
       printResult(
         io,
         { target, notes },
-        textOf([
+        sanitizeLines([
           `Added the ${targetLabelOf(url)} target ${name}. ${scopeOf(target)}`,
           ...notes,
           'To follow the uploads: drover backup target list',
@@ -86,7 +83,11 @@ const updateCommand = (group: Command, io: Io): void =>
     .action(async (name: string, options: TargetOptions) => {
       const body = await targetChangeOf(io, options)
       const { target, notes } = await io.client().call('target.update', { params: { name }, body })
-      printResult(io, { target, notes }, textOf([`Updated the target ${name}. ${scopeOf(target)}`, ...notes]))
+      printResult(
+        io,
+        { target, notes },
+        sanitizeLines([`Updated the target ${name}. ${scopeOf(target)}`, ...notes]),
+      )
     })
 
 /** `drover backup target add|list|update|test|remove` */
@@ -108,7 +109,7 @@ export const backupTarget: CliCommand = (group, io) => {
       printResult(
         io,
         targets,
-        sanitizeText(renderList(targets, targetListing(io.now()), 'table')) + textOf(errors),
+        sanitizeText(renderList(targets, targetListing(io.now()), 'table')) + sanitizeLines(errors),
       )
     })
   updateCommand(group, io)
@@ -120,7 +121,7 @@ export const backupTarget: CliCommand = (group, io) => {
     .action(async (name: string) => {
       io.out(`Testing ${name} …\n`)
       const { target, notes } = await io.client().call('target.test', { params: { name } })
-      printResult(io, { target, notes }, textOf([`${name} (${target.url}) works.`, ...notes]))
+      printResult(io, { target, notes }, sanitizeLines([`${name} (${target.url}) works.`, ...notes]))
     })
   group
     .command('remove')
@@ -132,7 +133,7 @@ export const backupTarget: CliCommand = (group, io) => {
       printResult(
         io,
         { target },
-        textOf([
+        sanitizeLines([
           `Removed the target ${name}. The backups in ${target.url} stay there, and are no longer pruned.`,
         ]),
       )

@@ -1,11 +1,12 @@
 import type { DrillRequest, DrillResult, RunningDrill } from '@drover/protocol/backups'
 import { formatDuration, pluralize } from '@drover/protocol/summary'
-import { CliError, isNotFoundError } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { formatAge } from '../render/text/units.ts'
 import { printResult } from '../output.ts'
+import { explainMissingRoute } from '../queries/clusters.ts'
 
 const POLL_INTERVAL_MS = 1000
 
@@ -14,18 +15,15 @@ Starts a second, isolated k3s on the backup, on one of the cluster's servers. Th
 Exits with 0 only if the backup was restored.
 Example: drover backup verify home --from coordinator`
 
-const start = (io: Io, name: string, body: DrillRequest): Promise<RunningDrill> =>
-  io
+const start = (io: Io, name: string, body: DrillRequest): Promise<RunningDrill> => {
+  const tooOld = new CliError(1, 'the coordinator is too old to run restore drills', {
+    remedy: 'Upgrade it to Drover 0.5.0 or later.',
+  })
+  return io
     .client()
     .call('drill.start', { params: { name }, body })
-    .catch(async (error: unknown) => {
-      if (!isNotFoundError(error)) throw error
-      // Throws if the cluster is unknown.
-      await io.client().call('cluster.read', { params: { name } })
-      throw new CliError(1, 'the coordinator is too old to run restore drills', {
-        remedy: 'Upgrade it to Drover 0.5.0 or later.',
-      })
-    })
+    .catch(explainMissingRoute(io, tooOld, name))
+}
 
 const waitForResult = async (io: Io, name: string, { id }: RunningDrill): Promise<DrillResult> => {
   for (let shown = ''; ; await io.sleep(POLL_INTERVAL_MS)) {

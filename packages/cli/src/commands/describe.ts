@@ -12,7 +12,7 @@ import { describeHost } from '../render/resources/describe-host.ts'
 import { renderEtcdSection } from '../render/resources/etcd.ts'
 import { yamlText } from '../render/text/json-yaml.ts'
 import { fetchHostChecks } from '../queries/host-checks.ts'
-import { fetchClusterRun, fetchRun } from '../queries/run.ts'
+import { fetchClusterRun, fetchPlan, fetchRun } from '../queries/run.ts'
 import { describeRun } from '../render/runs/describe-run.ts'
 import { renderClusterStatus } from '../render/resources/status.ts'
 import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../actions/print-plan.ts'
@@ -20,6 +20,8 @@ import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 import { renderTable } from '../render/text/table.ts'
 import { renderHostTable } from '../render/text/host-table.ts'
+import { formatAge } from '../render/text/units.ts'
+import { fetchCluster } from '../queries/clusters.ts'
 
 /**
  * Renders what would happen to etcd quorum and to kubeconfigs if each host failed now. Large numbers of
@@ -52,7 +54,7 @@ export const renderSchedules = (schedules: ClusterResponse['schedules'], now: nu
     name,
     `${cron} ${timeZone}${offsetS === 0 ? '' : ` + ${formatDuration(offsetS * 1000)}`}`,
     String(keep),
-    lastAt === null ? 'not yet' : `${formatDuration(now - lastAt)} ago`,
+    lastAt === null ? 'not yet' : formatAge(now, lastAt),
     nextAt === null ? 'never' : `in ${formatDuration(nextAt + offsetS * 1000 - now)}`,
   ])
   return sanitizeText(
@@ -67,17 +69,17 @@ const KINDS = {
     return { resource: host, text: () => hostText(io, host) }
   },
   cluster: async (io: Io, name: string) => {
-    const cluster = await io.client().call('cluster.read', { params: { name } })
+    const cluster = await fetchCluster(io, name)
     return { resource: cluster, text: () => clusterText(io, cluster) }
   },
   plan: async (io: Io, id: string, { steps }: PlanDetailOptions) => {
-    const plan = await io.client().call('forecast.read', { params: { id } })
+    const plan = await fetchPlan(io, id)
     return { resource: plan, text: () => renderPlan(plan, { columns: io.columns, steps }) }
   },
   run: async (io: Io, id: string, { steps }: PlanDetailOptions) => {
-    const run = await fetchRun(io.client(), id)
+    const run = await fetchRun(io, id)
     const text = async (): Promise<string> => {
-      const plan = await io.client().call('forecast.read', { params: { id: run.forecast } })
+      const plan = await fetchPlan(io, run.forecast)
       return describeRun(run, plan, { now: io.now(), columns: io.columns, steps: steps === true })
     }
     return { resource: run, text }
@@ -101,7 +103,7 @@ const clusterText = async (io: Io, cluster: ClusterResponse): Promise<string> =>
     on: [String(message.args['host'] ?? '')],
   }))
   return [
-    renderClusterStatus(cluster, await fetchClusterRun(io.client(), cluster), view),
+    renderClusterStatus(cluster, await fetchClusterRun(io, cluster), view),
     renderConditionSection(await fetchConditions(io, cluster.name), view),
     renderEtcdSection(cluster, io.now()),
     renderFailureImpact(cluster, io.columns),

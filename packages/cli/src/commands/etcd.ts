@@ -1,7 +1,7 @@
 import { type EtcdDefrag, type EtcdStatusResponse, MIN_DEFRAG_GAIN_MB } from '@drover/protocol/etcd'
 import { formatDuration } from '@drover/protocol/summary'
 import { YES_OPTION } from '../actions/execute-plan.ts'
-import { CliError, isNotFoundError } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
@@ -12,11 +12,13 @@ import {
   nextStepOf,
   renderDefragPreview,
   renderEtcdStatus,
-  renderSqliteAnswer,
+  renderSqliteNotice,
 } from '../render/resources/etcd-space.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { LISTS } from '../lists/index.ts'
 import { listCommand } from '../lists/list-command.ts'
+import { isYes } from '../input/confirm-name.ts'
+import { explainMissingRoute } from '../queries/clusters.ts'
 
 type DefragOptions = { readonly dryRun?: true; readonly yes?: true; readonly wait?: true }
 
@@ -30,18 +32,15 @@ const DEFRAG_HELP = `
 Members with nothing to gain are skipped. It also works while etcd is full and k3s keeps restarting.
 Example: drover etcd defrag home --dry-run`
 
-const fetchStatus = (io: Io, name: string): Promise<EtcdStatusResponse> =>
-  io
+const fetchStatus = (io: Io, name: string): Promise<EtcdStatusResponse> => {
+  const tooOld = new CliError(1, 'the coordinator is too old for drover etcd', {
+    remedy: 'Upgrade it to Drover 0.8.0 or later.',
+  })
+  return io
     .client()
     .call('etcd.read', { params: { name } })
-    .catch(async (error: unknown) => {
-      if (!isNotFoundError(error)) throw error
-      // Throws if the cluster is unknown.
-      await io.client().call('cluster.read', { params: { name } })
-      throw new CliError(1, 'the coordinator is too old for drover etcd', {
-        remedy: 'Upgrade it to Drover 0.8.0 or later.',
-      })
-    })
+    .catch(explainMissingRoute(io, tooOld, name))
+}
 
 const pollDefrag = async (io: Io, name: string): Promise<EtcdDefrag> => {
   for (let failed = 0; ; failed += 1) {
@@ -73,14 +72,13 @@ const follow = async (io: Io, name: string, started: EtcdDefrag): Promise<EtcdDe
 }
 
 const confirm = async (io: Io, name: string): Promise<void> => {
-  const answer = await io.ask(`\nDefragment etcd of ${name}? [y/N] `)
-  if (['y', 'yes'].includes((answer ?? '').trim().toLowerCase())) return
+  if (isYes(await io.ask(`\nDefragment etcd of ${name}? [y/N] `))) return
   throw new CliError(3, 'this needs your confirmation; nothing was changed', {
     remedy: `To go ahead: drover etcd defrag ${name} --yes --wait`,
   })
 }
 
-/** Compacting can't help a database that is smaller than the least gain. */
+/** Compacting can't help a database that is smaller than the minimum gain. */
 const isTooSmall = ({ members, alarms }: EtcdStatusResponse): boolean =>
   alarms.length === 0 && members.every(({ sizeMb }) => sizeMb !== null && sizeMb < MIN_DEFRAG_GAIN_MB)
 
@@ -89,7 +87,7 @@ const preview = (io: Io, status: EtcdStatusResponse): boolean => {
   const { cluster, datastore, refusal } = status
   if (refusal !== null)
     throw new CliError(3, `${refusal.message}; nothing was changed`, { remedy: nextStepOf(refusal) })
-  if (datastore === 'sqlite') io.out(renderSqliteAnswer(cluster))
+  if (datastore === 'sqlite') io.out(renderSqliteNotice(cluster))
   else if (isTooSmall(status))
     io.out(
       `There is nothing to gain: each etcd database of ${cluster} is smaller than ${String(MIN_DEFRAG_GAIN_MB)} MB.\n`,

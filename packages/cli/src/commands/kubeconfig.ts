@@ -19,7 +19,6 @@ import {
   kubeconfigListing,
   revokePersonalKubeconfigs,
 } from '../kubeconfig/personal-kubeconfig.ts'
-import { formatUtcDate } from '../render/resources/certificates.ts'
 import { renderList } from '../render/text/list-output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
@@ -30,6 +29,8 @@ import {
   refuseFile,
   writePrivateFile,
 } from '../kubeconfig/kubeconfig-file.ts'
+import { formatUtcDate } from '../render/text/units.ts'
+import { fetchCluster } from '../queries/clusters.ts'
 
 const refuseOtherEntries = (path: string): Error =>
   refuseFile(path, 'has other clusters or users, which would be lost', 'Add --merge to keep them')
@@ -140,10 +141,7 @@ const fetchPersonal = async (io: Io, cluster: string, options: Options): Promise
  * the kubeconfig is still valid.
  */
 const warnIfServerOffline = async (io: Io, name: string, options: Options): Promise<void> => {
-  const cluster = await io
-    .client()
-    .call('cluster.read', { params: { name } })
-    .catch(() => null)
+  const cluster = await fetchCluster(io, name).catch(() => null)
   const servers = cluster?.members.filter((member) => member.role === 'server') ?? []
   const offline = servers.find(
     (server) => !server.online && cluster !== null && isApiEndpoint(cluster, server),

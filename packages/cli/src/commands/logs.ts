@@ -1,6 +1,6 @@
 import { Option } from 'commander'
 import { type ComponentLogs, LOG_COMPONENTS, type RouteInput } from '@drover/protocol'
-import { sanitizeText } from '../sanitize-text.ts'
+import { joinLines, sanitizeText } from '../sanitize-text.ts'
 import { CliError, isNotFoundError, nullIfNotFound } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { jsonLine } from '../render/text/json-yaml.ts'
@@ -9,6 +9,7 @@ import { type LogOptions, printComponentLogs } from './print-component-logs.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import { printFormatted, printResult } from '../output.ts'
 import { pollForever } from '../follow/follow-logs.ts'
+import { fetchCluster } from '../queries/clusters.ts'
 
 /** Returns how many lines at the start of `current` repeat the end of `previous`. */
 const overlapOf = (previous: readonly string[], current: readonly string[]): number => {
@@ -94,7 +95,7 @@ export const logs: CliCommand = (command, io) => {
  */
 const withClusterHint = async (io: Io, name: string, error: unknown): Promise<unknown> => {
   if (!isNotFoundError(error)) return error
-  const cluster = await io.client().call('cluster.read', { params: { name } }).catch(nullIfNotFound)
+  const cluster = await fetchCluster(io, name).catch(nullIfNotFound)
   if (cluster === null) return error
   return new CliError(1, error.message, {
     remedy: `${name} is a cluster. For the log of k3s on all its hosts: drover logs ${name} --component k3s`,
@@ -114,7 +115,7 @@ const findUnit = async (io: Io, name: string, unit: Options['unit']): Promise<Op
 
 const MAX_UNIT_LINES = '999'
 
-const textOf = (lines: readonly string[]): string => sanitizeText(lines.map((line) => `${line}\n`).join(''))
+const textOf = (lines: readonly string[]): string => sanitizeText(joinLines(lines))
 
 const printUnitLogs = async (io: Io, name: string, options: Options): Promise<void> => {
   const { lines = '200', since, follow } = options

@@ -5,8 +5,6 @@ import {
   MAX_REBOOT_TIMEOUT_MINUTES,
   type RebootOptions,
 } from '@drover/protocol/maintenance'
-import { WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
-import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { parseDurationMinutes } from '../input/arguments.ts'
@@ -16,15 +14,10 @@ import { rebootFreeHost } from '../maintenance/reboot-free-host.ts'
 import { rebootMany } from '../maintenance/reboot-many.ts'
 import { type MaintenanceFlags, runMaintenancePlan } from '../maintenance/run-plan.ts'
 import { type ClusterTarget, hostsField, resolveTargets, type Targets } from '../maintenance/targets.ts'
-import { VERBOSE_OPTION } from '../follow/follow-run.ts'
+import { addApprovalOptions } from '../actions/execute-plan.ts'
 
 const addSharedOptions = (command: Command): Command =>
-  command
-    .option('--dry-run', 'only show what would be done')
-    .option(...STEPS_OPTION)
-    .option(...YES_OPTION)
-    .option(...WAIT_OPTION)
-    .option(...VERBOSE_OPTION)
+  addApprovalOptions(command.option('--dry-run', 'only show what would be done'))
 
 const requireOneCluster = async (io: Io, verb: string, names: readonly string[]): Promise<ClusterTarget> => {
   const { clusters, free } = await resolveTargets(io, verb, names)

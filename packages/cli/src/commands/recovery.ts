@@ -8,6 +8,7 @@ import type { Io } from '../io.ts'
 import { renderRecoveryReport } from '../render/resources/recovery.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
+import { isYes } from '../input/confirm-name.ts'
 
 type Options = { readonly yes?: boolean; readonly wait?: boolean }
 
@@ -18,7 +19,7 @@ const confirm = async (
 ): Promise<CoordinatorRecovery> => {
   io.out(`${renderRecoveryReport(report)}\n`)
   const answer = yes === true ? 'yes' : await io.ask('Turn them on? Paused runs stay paused. [y/N] ')
-  if (!/^y(?:es)?$/i.test(answer?.trim() ?? ''))
+  if (!isYes(answer))
     throw new CliError(3, "the restore isn't confirmed; nothing was changed", {
       remedy: 'To confirm it without a prompt: drover recovery confirm --yes',
     })

@@ -1,9 +1,7 @@
 import { Argument } from 'commander'
-import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
+import { addApprovalOptions, type ApprovalOptions, executePlan } from '../actions/execute-plan.ts'
 import { type CliCommand, isTopLevel } from '../command.ts'
-import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument } from '../input/arguments.ts'
-import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 /** `drover cluster release NAME`, `drover release cluster NAME` */
 export const release: CliCommand = (command, io) => {
@@ -14,10 +12,7 @@ export const release: CliCommand = (command, io) => {
     )
     .argument('<name>', 'name of the cluster', nameArgument)
     .option('--without <host...>', 'hosts that are permanently lost: nothing is changed on them')
-    .option(...STEPS_OPTION)
-    .option(...YES_OPTION)
-    .option(...WAIT_OPTION)
-    .option(...VERBOSE_OPTION)
+  addApprovalOptions(command)
     .addHelpText('after', '\nExample: drover release cluster home')
     .action(async () => {
       const name = command.processedArgs.at(-1) as string

@@ -1,9 +1,7 @@
-import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
+import { addApprovalOptions, type ApprovalOptions, executePlan } from '../actions/execute-plan.ts'
 import { nounArgument } from '../input/nouns.ts'
 import { type CliCommand, isTopLevel } from '../command.ts'
-import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument } from '../input/arguments.ts'
-import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 /** `drover host replace NAME [--with HOST]`, `drover replace host …` */
 export const replace: CliCommand = (command, io) => {
@@ -12,10 +10,7 @@ export const replace: CliCommand = (command, io) => {
     .description('replace a permanently lost host with a free host: the best match, or the one you name')
     .argument('<name>', 'name of the lost host', nameArgument)
     .option('--with <host>', 'the host that takes its place, if the spec names its hosts', nameArgument)
-    .option(...STEPS_OPTION)
-    .option(...YES_OPTION)
-    .option(...WAIT_OPTION)
-    .option(...VERBOSE_OPTION)
+  addApprovalOptions(command)
     .addHelpText('after', '\nExample: drover replace host node-2 --with node-4')
     .action(async () => {
       const name = command.processedArgs.at(-1) as string

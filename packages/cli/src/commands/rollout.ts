@@ -12,9 +12,10 @@ import { parseRolloutId, splitNames } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { renderRollout } from '../render/resources/rollouts.ts'
-import { sanitizeLine } from '../sanitize-text.ts'
 import { LISTS } from '../lists/index.ts'
 import { listCommand } from '../lists/list-command.ts'
+import { sanitizeLines } from '../sanitize-text.ts'
+import { fetchPlan } from '../queries/run.ts'
 
 type WaitOption = { readonly wait?: true }
 
@@ -64,7 +65,7 @@ const addPlanCommands = (group: Command, io: Io): void => {
         return showRolloutPlan(io, summary, summary)
       }
       const planId = planIdOf(await client.call('rollout.read', { params }), cluster)
-      const plan = await client.call('forecast.read', { params: { id: planId } })
+      const plan = await fetchPlan(io, planId)
       printResult(io, plan, renderPlan(plan, { columns: io.columns, steps }))
     })
   subcommand(group, 'approve', 'drover rollout approve ro-abcdefghijklmnop --wait')
@@ -117,7 +118,7 @@ const addControlCommands = (group: Command, io: Io): void => {
         )
       const isHalted = rollout.state === 'paused' || rollout.state === 'stopped'
       const next = isHalted ? [`To continue the rollout: drover rollout resume ${id}`] : []
-      printResult(io, { rollout }, [...lines, ...next].map((line) => `${sanitizeLine(line)}\n`).join(''))
+      printResult(io, { rollout }, sanitizeLines([...lines, ...next]))
     })
   subcommand(group, 'cancel', 'drover rollout cancel ro-abcdefghijklmnop')
     .description('end a rollout; changed clusters keep their change')

@@ -1,15 +1,13 @@
 import { Argument } from 'commander'
 import { ROTATABLE_CREDENTIALS, type RotatableCredential } from '@drover/protocol'
-import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
+import { addApprovalOptions, type ApprovalOptions, executePlan } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { profilePath, writeProfile } from '../client/profile.ts'
 import { formatTokenPermissions } from '../queries/current-token.ts'
-import { STEPS_OPTION } from '../actions/print-plan.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
-import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
 /** `drover rotate token` and `drover rotate WHAT CLUSTER` */
 export const rotate: CliCommand = (command, io) => {
@@ -22,10 +20,7 @@ export const rotate: CliCommand = (command, io) => {
       ]),
     )
     .argument('[cluster]', 'name of the cluster; not for token', nameArgument)
-    .option(...STEPS_OPTION)
-    .option(...YES_OPTION)
-    .option(...WAIT_OPTION)
-    .option(...VERBOSE_OPTION)
+  addApprovalOptions(command)
     .addHelpText(
       'after',
       '\nExample: drover rotate certificates home\nA rotated API token keeps its role and expiry date.',

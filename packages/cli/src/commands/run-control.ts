@@ -5,6 +5,7 @@ import { followRun, VERBOSE_OPTION } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
+import { fetchPlan } from '../queries/run.ts'
 
 const runArgument = (text: string): string => {
   if (!/^run-[a-z2-7]{16}$/.test(text))
@@ -12,20 +13,19 @@ const runArgument = (text: string): string => {
   return text
 }
 
+/** Prints the state of a stopped run, and the command that continues it. */
+const reportStop = (io: Io, run: RunResponse, verb: 'retry' | 'resume'): void =>
+  printResult(io, { run }, `Run ${run.id} is now ${run.state}. Continue it with: drover ${verb} ${run.id}\n`)
+
 /** `drover cancel RUN` */
 export const cancel: CliCommand = (command, io) => {
   command
     .description('stop a run after its current steps')
     .argument('<run>', 'ID of the run', runArgument)
     .addHelpText('after', '\nExample: drover cancel run-abcdefghijklmnop')
-    .action(async (id: string) => {
-      const run = await io.client().call('run.cancel', { params: { id } })
-      printResult(
-        io,
-        { run },
-        `Run ${run.id} is now ${run.state}. Continue it with: drover retry ${run.id}\n`,
-      )
-    })
+    .action(async (id: string) =>
+      reportStop(io, await io.client().call('run.cancel', { params: { id } }), 'retry'),
+    )
 }
 
 /** `drover pause RUN` */
@@ -34,14 +34,9 @@ export const pause: CliCommand = (command, io) => {
     .description('pause a run after its current steps')
     .argument('<run>', 'ID of the run', runArgument)
     .addHelpText('after', '\nExample: drover pause run-abcdefghijklmnop')
-    .action(async (id: string) => {
-      const run = await io.client().call('run.pause', { params: { id } })
-      printResult(
-        io,
-        { run },
-        `Run ${run.id} is now ${run.state}. Continue it with: drover resume ${run.id}\n`,
-      )
-    })
+    .action(async (id: string) =>
+      reportStop(io, await io.client().call('run.pause', { params: { id } }), 'resume'),
+    )
 }
 
 const WAIT_FLAG = ['--wait', 'follow the run until it ends'] as const
@@ -54,7 +49,7 @@ const reportAndFollow = async (
 ): Promise<void> => {
   printResult(io, { run }, `Run ${run.id} is now ${run.state}.\n`)
   if (wait !== true) return
-  await followRun(io, run.id, await io.client().call('forecast.read', { params: { id: run.forecast } }))
+  await followRun(io, run.id, await fetchPlan(io, run.forecast))
 }
 
 /** `drover resume RUN` */

@@ -7,9 +7,10 @@ import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { readSecretValue, type ValueOptions } from '../input/read-secret-value.ts'
 import type { Io } from '../io.ts'
-import { LISTS, printList } from '../lists/index.ts'
+import { LISTS } from '../lists/index.ts'
 import { printResult } from '../output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
+import { printNounList } from '../lists/list-command.ts'
 
 const SET_HELP = `
 The value is typed at a hidden prompt, or comes from standard input or a file. It is text of up to 12 KiB.
@@ -112,9 +113,7 @@ export const secret: CliCommand = (group, io) => {
     .description('list the secrets and what uses them; no command shows a value')
     .option('--cluster <name>', "only this cluster's secrets", nameArgument)
     .addHelpText('after', '\nExample: drover secret list')
-    .action(({ cluster, output }: ClusterOption & { readonly output: string }) =>
-      printList(io, LISTS.secrets, { cluster, output: output === 'json' ? 'json' : 'table' }),
-    )
+    .action(({ cluster }: ClusterOption) => printNounList(io, LISTS.secrets, { cluster }))
   group
     .command('delete')
     .alias('remove')

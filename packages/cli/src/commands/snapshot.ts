@@ -5,7 +5,7 @@ import { approvePlan, WAIT_OPTION } from '../actions/execute-plan.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { LISTS, printList } from '../lists/index.ts'
+import { LISTS } from '../lists/index.ts'
 import { formatSize } from '../render/text/units.ts'
 import { confirmByTypingName, insufficientYesOption } from '../input/confirm-name.ts'
 import { printPlan } from '../actions/print-plan.ts'
@@ -13,6 +13,7 @@ import { downloadSnapshot } from '../actions/download-snapshot.ts'
 import { nameArgument, snapshotArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
+import { printNounList } from '../lists/list-command.ts'
 
 const POLL_INTERVAL_MS = 500
 const SNAPSHOT_TIMEOUT_MS = 600_000
@@ -70,8 +71,7 @@ export const snapshot: CliCommand = (command, io) => {
 }
 
 const listSnapshots = (io: Io, cluster: string, name: string | undefined): Promise<void> =>
-  printList(io, LISTS.snapshots, {
-    output: io.json === undefined ? 'table' : 'json',
+  printNounList(io, LISTS.snapshots, {
     cluster: cluster || undefined,
     names: name === undefined ? [] : [name],
   })

@@ -23,9 +23,7 @@ import { printResult } from '../output.ts'
 import { clustersToShow, isLargeFleet, unhealthyClustersIn } from '../queries/large-fleet.ts'
 
 const withRuns = (io: Io, clusters: readonly ClusterResponse[]): Promise<readonly ClusterStatus[]> =>
-  Promise.all(
-    clusters.map(async (cluster) => ({ cluster, run: await fetchClusterRun(io.client(), cluster) })),
-  )
+  Promise.all(clusters.map(async (cluster) => ({ cluster, run: await fetchClusterRun(io, cluster) })))
 
 const fetchStatuses = async (io: Io, name: string | undefined): Promise<readonly ClusterStatus[]> => {
   const clusters = await fetchClusters(io, name)

@@ -9,10 +9,11 @@ import {
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { LISTS, printList } from '../lists/index.ts'
+import { LISTS } from '../lists/index.ts'
 import { fetchCurrentTokenInfo, formatTokenPermissions, formatWhoAmI } from '../queries/current-token.ts'
 import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
+import { printNounList } from '../lists/list-command.ts'
 
 type TokenOptions = {
   readonly role?: ApiRole
@@ -41,9 +42,7 @@ export const token: CliCommand = (command, io) => {
       if (what === 'create') return createToken(io, requested, output)
       const [flag] = Object.keys(requested)
       if (flag !== undefined) throw new CliError(2, `--${flag} only works with drover token create`)
-      return what === 'show'
-        ? printOwnToken(io)
-        : printList(io, LISTS.tokens, { output: output === 'json' ? 'json' : 'table' })
+      return what === 'show' ? printOwnToken(io) : printNounList(io, LISTS.tokens)
     })
 }
 

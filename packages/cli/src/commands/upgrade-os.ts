@@ -1,10 +1,9 @@
-import { type Command, Option } from 'commander'
+import { Option } from 'commander'
 import type { PlanResponse } from '@drover/protocol'
-import { type ApprovalOptions, executePlan, WAIT_OPTION, YES_OPTION } from '../actions/execute-plan.ts'
-import { STEPS_OPTION } from '../actions/print-plan.ts'
+import { addApprovalOptions, type ApprovalOptions, executePlan } from '../actions/execute-plan.ts'
 import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
-import { VERBOSE_OPTION } from '../follow/follow-run.ts'
+import type { CliCommand } from '../command.ts'
 
 type Options = ApprovalOptions & { readonly install?: 'security' | 'all'; readonly host?: string[] }
 
@@ -17,9 +16,8 @@ const planUpdates = (io: Io, name: string, { install, host: hosts }: Options): P
   io.client().call('os-update.plan', { params: { name }, body: { install, hosts } })
 
 /** `drover upgrade os CLUSTER` */
-export const addUpgradeOs = (upgrade: Command, io: Io): void => {
-  upgrade
-    .command('os')
+export const upgradeOs: CliCommand = (command, io) => {
+  command
     .description("install OS updates on a cluster's hosts with apt or dnf, servers one at a time")
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .addOption(
@@ -33,10 +31,7 @@ export const addUpgradeOs = (upgrade: Command, io: Io): void => {
       'only this host; may be repeated',
       (name: string, earlier: string[] | undefined) => [...(earlier ?? []), nameArgument(name)],
     )
-    .option(...STEPS_OPTION)
-    .option(...YES_OPTION)
-    .option(...WAIT_OPTION)
-    .option(...VERBOSE_OPTION)
+  addApprovalOptions(command)
     .addHelpText('after', HELP)
     .action(async (name: string, options: Options) =>
       executePlan(io, await planUpdates(io, name, options), options),

@@ -9,7 +9,7 @@ import { addRolloutOptions, splitNames } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
-import { addUpgradeOs } from './upgrade-os.ts'
+import { upgradeOs } from './upgrade-os.ts'
 
 const DAY_MINUTES = 1440
 
@@ -89,7 +89,7 @@ export const upgrade: CliCommand = (group, io) => {
       '\nTo upgrade k3s, change k3s.version in the spec and apply it.\nExample: drover upgrade agents --dry-run',
     )
   addAgentsCommand(group, io)
-  addUpgradeOs(group, io)
+  upgradeOs(group.command('os'), io)
   group
     .command('policy')
     .description('show or set whether hosts get the signed Drover agent automatically')

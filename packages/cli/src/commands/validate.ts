@@ -1,4 +1,4 @@
-import { SPEC_SCHEMA_FILE, shellQuote } from '@drover/protocol'
+import { shellQuote, SPEC_SCHEMA_FILE } from '@drover/protocol'
 import { type SpecValidation, validateSpecFile } from '../actions/validate-spec.ts'
 import { validateSpecFolder } from '../actions/validate-spec-folder.ts'
 import { CliError } from '../cli-error.ts'
@@ -7,7 +7,7 @@ import { outputOption } from '../input/arguments.ts'
 import { isFolder } from '../input/spec-folder.ts'
 import { printFormatted, printResult } from '../output.ts'
 import { specErrorLine } from '../render/resources/spec-errors.ts'
-import { sanitizeLine } from '../sanitize-text.ts'
+import { sanitizeLines } from '../sanitize-text.ts'
 
 const resultLines = ({ file, valid, cluster, errors, remarks }: SpecValidation): readonly string[] => {
   const name = file === '-' ? '<stdin>' : file
@@ -30,9 +30,10 @@ const renderResults = (
     ...planOnly.map((text) => `  - ${text}`),
     `Next: drover plan -f ${shellQuote(file ?? 'FILE')}`,
   ]
-  return [...results.flatMap(resultLines), ...(results.every(({ valid }) => valid) ? next : [])]
-    .map((line) => `${sanitizeLine(line)}\n`)
-    .join('')
+  return sanitizeLines([
+    ...results.flatMap(resultLines),
+    ...(results.every(({ valid }) => valid) ? next : []),
+  ])
 }
 
 const invalidSpecsError = (invalid: readonly SpecValidation[], total: number): CliError => {

@@ -91,7 +91,7 @@ export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise
   let lastResponseAt = io.now()
   for (;;) {
     const askedAt = io.now()
-    const run = await fetchRun(io.client(), id).catch((error: unknown) => {
+    const run = await fetchRun(io, id).catch((error: unknown) => {
       if (!(error instanceof CliError) || io.now() - lastResponseAt > minutes * 60_000) throw error
       screen.showError(
         `${sanitizeLine(error.message)}; the hosts continue, and this command retries every second for ${String(minutes)} min\n`,
@@ -169,11 +169,7 @@ const createLiveDisplay = (io: Io, plan: PlanResponse): RunDisplay => {
     show: (run) => {
       const columns = io.columns > 0 ? Math.max(20, io.columns) : DEFAULT_COLUMNS
       last = sanitizeText(
-        (io.isVerbose === true ? renderRun : renderRunByHost)(run, {
-          now: io.now(),
-          columns,
-          forecast: plan,
-        }),
+        (io.isVerbose === true ? renderRun : renderRunByHost)(run, { now: io.now(), columns, plan }),
       )
       draw(last)
     },

@@ -33,3 +33,7 @@ export const confirmByTypingName = async (
   if (answer.trim() !== name) throw new CliError(3, `the answer isn't ${name}, so nothing was changed`)
   return name
 }
+
+/** Returns true if the answer to a `[y/N]` question agrees. */
+export const isYes = (answer: string | null): boolean =>
+  ['y', 'yes'].includes((answer ?? '').trim().toLowerCase())

@@ -118,6 +118,12 @@ export const readNamedFile = (folder: string, { name, field }: NamedSpecFile): s
   }
 }
 
+/** Returns the body of a request for a plan. */
+export const specBodyOf = (spec: string, files: Readonly<Record<string, string>>) => ({
+  spec,
+  ...(Object.keys(files).length === 0 ? {} : { files }),
+})
+
 /**
  * Reads the manifests and other files that a spec names, relative to the spec's folder. The keys are the
  * paths as written in the spec.

@@ -57,6 +57,5 @@ export const kubeconfigListing = (cluster: string, now: number): ResourceListing
     ['ISSUED', ({ issuedAt }) => formatAge(now, issuedAt)],
     ['BY', ({ issuedBy }) => issuedBy],
   ],
-  wide: [],
   none: `${cluster} has no personal kubeconfigs. To get one: drover kubeconfig ${cluster} --role view --merge`,
 })

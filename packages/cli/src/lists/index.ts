@@ -138,7 +138,7 @@ export const LISTS = {
       const ids = idsIn(query, 'run')
       return ids.length === 0
         ? io.client().call('run.list', clusterQuery(query))
-        : Promise.all(ids.map((id) => fetchRun(io.client(), id)))
+        : Promise.all(ids.map((id) => fetchRun(io, id)))
     },
     listing: runListing,
   }),

@@ -6,6 +6,7 @@ import type { Io } from '../io.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
 import type { OutputFormat } from '../render/text/list-output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
+import { fetchCluster } from '../queries/clusters.ts'
 
 /** Puts the files' contents in place of their names, and keeps the comments. A generated spec names no files. */
 const withManifestsInline = ({ text, files, isOriginal }: SpecText): string | null => {
@@ -18,7 +19,7 @@ const withManifestsInline = ({ text, files, isOriginal }: SpecText): string | nu
 }
 
 const fetchStoredSpec = async (io: Io, name: string): Promise<object> => {
-  const { spec } = await io.client().call('cluster.read', { params: { name } })
+  const { spec } = await fetchCluster(io, name)
   if (spec !== null) return spec
   throw new CliError(1, `${name} has no approved spec yet`, {
     remedy: `See its plans: drover get plans ${name}`,

@@ -32,17 +32,17 @@ const awaitReturn = async (io: Io, { id, host }: HostReboot, minutes: number): P
 
 /** Reboots a host that is in no cluster. That needs no plan, because there is nothing to drain. */
 export const rebootFreeHost = async (io: Io, name: string, flags: Flags): Promise<void> => {
-  const ask = (dryRun: boolean): Promise<HostReboot> =>
+  const request = (dryRun: boolean): Promise<HostReboot> =>
     io
       .client()
       .call('maintenance.reboot-host', { params: { name }, body: { ifNeeded: flags.ifNeeded, dryRun } })
-  const checked = await ask(true)
+  const checked = await request(true)
   printResult(io, { reboot: checked })
   if (checked.state === 'not-needed') return io.out(`${name} needs no reboot.\n`)
   io.out(`${name} is in no cluster, so it reboots without a drain.\n`)
   if (flags.dryRun === true) return
   await confirmReboot(io, `Reboot ${name}?`, flags)
-  const started = await ask(false)
+  const started = await request(false)
   printResult(io, { reboot: started })
   if (started.id === null) return io.out(`${name} needs no reboot.\n`)
   if (flags.wait !== true && !io.isTerminal)

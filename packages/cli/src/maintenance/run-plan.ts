@@ -5,7 +5,8 @@ import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { findingLines } from '../render/runs/findings.ts'
 import { hasFatalFinding } from '../render/runs/plan-notes.ts'
-import { sanitizeLine } from '../sanitize-text.ts'
+import { sanitizeLines } from '../sanitize-text.ts'
+import { isYes } from '../input/confirm-name.ts'
 
 export type MaintenanceFlags = ApprovalOptions & { readonly dryRun?: boolean }
 
@@ -18,7 +19,7 @@ export const runMaintenancePlan = async (
   if (hasFatalFinding(plan) || plan.phases.every(({ lines }) => lines.length === 0)) {
     const lines = [...findingLines(plan.findings), ...(hasFatalFinding(plan) ? [] : [nothing])]
     printResult(io, { plan, run: null })
-    io.out(lines.map((line) => `${sanitizeLine(line)}\n`).join(''))
+    io.out(sanitizeLines(lines))
     return throwOnPlanErrors(plan)
   }
   return flags.dryRun === true ? showPlan(io, plan, flags) : executePlan(io, plan, flags)
@@ -27,7 +28,6 @@ export const runMaintenancePlan = async (
 /** Asks before a reboot that has no plan to approve. Throws unless the user agrees. */
 export const confirmReboot = async (io: Io, question: string, { yes }: ApprovalOptions): Promise<void> => {
   if (yes === true) return
-  const answer = await io.ask(`\n${question} [y/N] `)
-  if (!['y', 'yes'].includes((answer ?? '').trim().toLowerCase()))
+  if (!isYes(await io.ask(`\n${question} [y/N] `)))
     throw new CliError(3, 'nothing was rebooted', { remedy: 'To reboot without this question, add --yes.' })
 }

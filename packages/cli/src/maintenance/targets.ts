@@ -4,11 +4,11 @@ import { findNoun } from '../input/nouns.ts'
 import type { Io } from '../io.ts'
 import { suggestNames } from '../queries/unknown-name.ts'
 
-/** The chosen hosts of one cluster. `isWhole` means that the user named the cluster itself. */
+/** The chosen hosts of one cluster. `isNamedItself` means that the user named the cluster itself. */
 export type ClusterTarget = {
   readonly name: string
   readonly hosts: readonly HostResponse[]
-  readonly isWhole: boolean
+  readonly isNamedItself: boolean
   readonly servers: number
 }
 
@@ -51,10 +51,10 @@ const groupByCluster = (all: readonly HostResponse[], chosen: Known): Targets =>
   const byCluster = Map.groupBy(sorted, ({ cluster }) => cluster)
   const isNamed = ({ name }: HostResponse): boolean => chosen.host.has(name)
   const clusters = [...byCluster].flatMap(([name, members]) => {
-    const isWhole = name !== null && chosen.cluster.has(name)
-    const hosts = isWhole ? members : members.filter(isNamed)
+    const isNamedItself = name !== null && chosen.cluster.has(name)
+    const hosts = isNamedItself ? members : members.filter(isNamed)
     const servers = members.filter(({ role }) => role === 'server').length
-    return name === null || hosts.length === 0 ? [] : [{ name, hosts, isWhole, servers }]
+    return name === null || hosts.length === 0 ? [] : [{ name, hosts, isNamedItself, servers }]
   })
   return {
     clusters: clusters.toSorted((a, b) => compareNames(a.name, b.name)),
@@ -81,6 +81,6 @@ export const resolveTargets = async (
   return groupByCluster(all, { host: new Set(chosen.host), cluster: new Set(chosen.cluster) })
 }
 
-/** The `hosts` field of a request: absent for a whole cluster. */
-export const hostsField = ({ hosts, isWhole }: ClusterTarget): { readonly hosts?: string[] } =>
-  isWhole ? {} : { hosts: hosts.map(({ name }) => name) }
+/** The `hosts` field of a request: absent for an entire cluster. */
+export const hostsField = ({ hosts, isNamedItself }: ClusterTarget): { readonly hosts?: string[] } =>
+  isNamedItself ? {} : { hosts: hosts.map(({ name }) => name) }

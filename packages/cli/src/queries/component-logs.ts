@@ -1,6 +1,7 @@
 import type { ComponentLogs, RouteInput } from '@drover/protocol'
 import { CliError, nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
+import { fetchCluster } from './clusters.ts'
 
 type Component = ComponentLogs['component']
 type Query = RouteInput<'cluster.component'>['query']
@@ -33,7 +34,7 @@ export const findLogSource = async (
   // Both log routes returned "not found". If a cluster or host has this name, the coordinator is too old to
   // have those routes.
   const existing =
-    (await io.client().call('cluster.read', { params: { name } }).catch(nullIfNotFound)) ??
+    (await fetchCluster(io, name).catch(nullIfNotFound)) ??
     (await io.client().call('host.read', { params: { name } }).catch(nullIfNotFound))
   if (existing !== null)
     throw new CliError(1, 'the coordinator is too old to show logs by component: upgrade it')

@@ -2,6 +2,7 @@ import type { ClusterConditions } from '@drover/protocol'
 import { CliError, isNotFoundError, nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { requireFewClusters } from './large-fleet.ts'
+import { fetchCluster } from './clusters.ts'
 
 /** Fetches a cluster's conditions. Returns null if the cluster is unknown or the coordinator is too old. */
 export const fetchConditions = (io: Io, name: string): Promise<ClusterConditions | null> =>
@@ -14,7 +15,7 @@ export const fetchConditions = (io: Io, name: string): Promise<ClusterConditions
 export const explainNotFound = async (io: Io, name: string, error: unknown): Promise<never> => {
   if (!isNotFoundError(error) || (await fetchConditions(io, name)) !== null) throw error
   // Throws if the cluster is unknown.
-  await io.client().call('cluster.read', { params: { name } })
+  await fetchCluster(io, name)
   throw new CliError(1, 'the coordinator is too old to check the health of a cluster', {
     remedy: `Upgrade it to Drover 0.4.0 or later. Until then, see: drover status ${name}`,
   })

@@ -2,9 +2,10 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import type { ClusterConditions, ClusterResponse, HostResponse } from '@drover/protocol'
 import { compareNames, formatNameList } from '@drover/protocol/summary'
-import { CliError } from '../cli-error.ts'
+import { asProblem, CliError } from '../cli-error.ts'
 import type { Client } from '../client/client.ts'
 import { maskSpec } from './spec-secrets.ts'
+import { mapLimited } from '../up/map-limited.ts'
 
 const MAX_LOG_HOSTS = 20
 const LOG_LINES = '999'
@@ -112,17 +113,14 @@ const generalSources = (client: Client, { clusters, isAll }: BundleScope): reado
 }
 
 const readSources = async (sources: readonly Source[]): Promise<CollectedFiles> => {
-  const [files, missing, queue] = [new Map<string, unknown>(), [] as string[], sources.values()]
-  const work = async (): Promise<void> => {
-    for (const [path, read] of queue)
-      try {
-        files.set(path, await read())
-      } catch (error) {
-        if (!(error instanceof CliError)) throw error
-        missing.push(`${path}: ${error.message}`)
-      }
-  }
-  await Promise.all(Array.from({ length: PARALLEL_REQUESTS }, work))
+  const [files, missing] = [new Map<string, unknown>(), [] as string[]]
+  await mapLimited(sources, PARALLEL_REQUESTS, async ([path, read]) => {
+    try {
+      files.set(path, await read())
+    } catch (error) {
+      missing.push(`${path}: ${asProblem(error).message}`)
+    }
+  })
   return { files, missing: missing.toSorted(compareNames) }
 }
 

@@ -7,7 +7,7 @@ import { redactSecrets } from '@drover/protocol'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { formatSize } from '../render/text/units.ts'
-import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
+import { sanitizeLines, sanitizeText } from '../sanitize-text.ts'
 import { type BundleScope, collectFiles } from './collect-files.ts'
 import { MASK, secretsOfSpec } from './spec-secrets.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
@@ -99,5 +99,5 @@ export const writeSupportBundle = async (io: Io, options: BundleOptions): Promis
     ...(more > 0 ? [`Left out ${String(more)} more, which about.json lists.`] : []),
     `Saved ${path}: ${pluralize(files.length, 'file')}, ${formatSize(archive.length)}. Secrets are masked, but host names, addresses and user names aren't: read it before you share it.`,
   ]
-  io.err(lines.map((line) => `${sanitizeLine(line)}\n`).join(''))
+  io.err(sanitizeLines(lines))
 }

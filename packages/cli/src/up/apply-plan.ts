@@ -9,13 +9,16 @@ import type { Target } from './choose-cluster.ts'
 import type { K3sFile } from './k3s-files.ts'
 import { overrideIo } from './progress.ts'
 import type { Session } from './session.ts'
+import { isYes } from '../input/confirm-name.ts'
+import { fetchPlan } from '../queries/run.ts'
+import { hasFatalFinding } from '../render/runs/plan-notes.ts'
 
 /** Throws unless the user agrees. `outcome` says what state a refusal leaves. */
 export const confirm = async ({ progress, commandLine }: Session, question: string, outcome: string) => {
   progress.pause()
   const answer = await progress.io.ask(`${question} [y/N] `)
   progress.resume()
-  if (['y', 'yes'].includes((answer ?? '').trim().toLowerCase())) return
+  if (isYes(answer)) return
   throw new CliError(3, `not approved. ${outcome}`, {
     remedy: `To go ahead without a question: ${commandLine} --yes`,
   })
@@ -35,7 +38,7 @@ export const followOpenRun = async (session: Session, io: Io, { name, written, a
   if (approved === null || (written ?? approved.text) !== approved.text) return
   const [run] = await io.client().call('run.list', { query: { cluster: name, limit: '1' } })
   if (run === undefined || !isRunActive(run)) return
-  const plan = await io.client().call('forecast.read', { params: { id: run.forecast } })
+  const plan = await fetchPlan(io, run.forecast)
   session.progress.print(`Run ${run.id} is still going.`)
   await followRun(forRun(session, io, name), run.id, plan)
 }
@@ -73,7 +76,7 @@ export const applyPlan = async (session: Session, io: Io, approval: Approval): P
   io.out('\n')
   printPlan(io, plan, { binaries: files.filter(({ kind }) => kind === 'k3s') })
   io.out('\n')
-  if (plan.findings.some(({ level }) => level === 'fatal'))
+  if (hasFatalFinding(plan))
     throw new CliError(3, "the plan has errors. The hosts stay enrolled, and k3s wasn't changed", {
       remedy: `Fix them, on the hosts or in ${file}. If k3s can't be downloaded, add --k3s-binary FILE. Then run: ${session.commandLine}`,
     })

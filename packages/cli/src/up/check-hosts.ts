@@ -1,5 +1,5 @@
 import { pluralize } from '@drover/protocol/summary'
-import { CliError } from '../cli-error.ts'
+import { asProblem, CliError } from '../cli-error.ts'
 import { type Destination, parseDestination } from '../ssh/destination.ts'
 import { createShell, openRootShell, type RemoteShell } from '../ssh/remote-shell.ts'
 import type { SshConnection } from '../ssh/ssh-client.ts'
@@ -7,7 +7,7 @@ import { askHidden, createSudoPasswordSource } from '../ssh/sudo-password.ts'
 import { privilegedContainerProblems } from './check-k3s-requirements.ts'
 import { type HostFacts, readHostFacts } from './host-facts.ts'
 import { mapLimited } from './map-limited.ts'
-import { asProblem, type Session, throwProblems } from './session.ts'
+import { type Session, throwProblems } from './session.ts'
 
 /** A host that is connected and can run Drover. */
 export type SshHost = SshConnection & { readonly root: RemoteShell; readonly facts: HostFacts }

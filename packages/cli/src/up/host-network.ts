@@ -1,8 +1,8 @@
 import { mergeCidrs } from '@drover/protocol'
-import { CliError } from '../cli-error.ts'
+import { asProblem, CliError } from '../cli-error.ts'
 import { createShell } from '../ssh/remote-shell.ts'
 import type { SshHost } from './check-hosts.ts'
-import { asProblem, type Session, throwProblems } from './session.ts'
+import { type Session, throwProblems } from './session.ts'
 
 /** Returns the sources from which a firewall's rules admit a port, or null if they admit everyone. */
 type SourceReader = (rules: readonly string[], port: number) => readonly string[] | null

@@ -1,7 +1,7 @@
-import { closeSync, openSync, readSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { basename } from 'node:path'
 import { K3sVersionSchema } from '@drover/protocol'
-import { importArtifact } from '../actions/import-artifact.ts'
+import { importArtifact, readFileHead } from '../actions/import-artifact.ts'
 import { sha256OfFile } from '../bundle/download-file.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { type ArtifactFile, artifactFileError } from '../input/validate-artifact.ts'
@@ -22,10 +22,7 @@ const readHead = (path: string): Pick<ArtifactFile, 'head' | 'size'> => {
   try {
     const stats = statSync(path)
     if (!stats.isFile()) throw new Error("it isn't a file")
-    const [file, head] = [openSync(path, 'r'), new Uint8Array(512)]
-    const length = readSync(file, head)
-    closeSync(file)
-    return { head: head.subarray(0, length), size: stats.size }
+    return { head: readFileHead(path), size: stats.size }
   } catch (error) {
     throw new CliError(2, `can't read ${path}: ${fileErrorText(error)}`, {
       remedy: 'Name a file from the k3s release page.',

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import * as z from 'zod'
 import { createRecoveryKey } from '../actions/create-recovery-key.ts'
-import { CliError, nullOnCliError } from '../cli-error.ts'
+import { asProblem, CliError, nullOnCliError } from '../cli-error.ts'
 import { createClient } from '../client/client.ts'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
 import { contextNotice, type Profile, profilePath, writeProfile } from '../client/profile.ts'
@@ -10,7 +10,7 @@ import { type CheckedHosts, rootCommandLine, type SshHost } from './check-hosts.
 import { firstPassing } from './choose-addresses.ts'
 import { addressOf, urlOf } from './options.ts'
 import { overrideIo } from './progress.ts'
-import { asProblem, outputExcerpt, type Session } from './session.ts'
+import { outputExcerpt, type Session } from './session.ts'
 
 /** A coordinator that this machine is logged in to. */
 export type Coordinator = {

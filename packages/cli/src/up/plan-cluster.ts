@@ -12,7 +12,7 @@ import {
 } from '../actions/write-adopted-spec.ts'
 import { writeSchemaBeside } from '../actions/write-spec-schema.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
-import { readManifestFiles } from '../input/read-manifests.ts'
+import { readManifestFiles, specBodyOf } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
 import type { SshHost } from './check-hosts.ts'
 import { ipOf, nodeNetworkOf } from './choose-addresses.ts'
@@ -141,7 +141,7 @@ const requestPlan = (
   return io.client().call('cluster.forecast', {
     params: { name },
     query: { ...(isAdoption ? { adopt: 'yes' } : {}), ...(draft.isDryRun ? { dryRun: 'yes' } : {}) },
-    body: { spec: draft.text, ...(Object.keys(files).length === 0 ? {} : { files }) },
+    body: specBodyOf(draft.text, files),
   })
 }
 

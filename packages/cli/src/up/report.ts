@@ -4,6 +4,7 @@ import type { UpResult } from './bring-up.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import type { Coordinator } from './login.ts'
 import type { KubectlAccess } from './set-up-kubectl.ts'
+import { fetchCluster } from '../queries/clusters.ts'
 
 type Tunnels = { readonly coordinator: Coordinator; readonly kubectl?: KubectlAccess }
 
@@ -43,7 +44,7 @@ const readyLine = ({ name, members }: ClusterResponse): string => {
 /** The result of `drover up`, as text and as JSON. */
 export const reportCluster = async ({ coordinator, target, hosts }: UpResult, kubectl: KubectlAccess) => {
   const { name, file } = target
-  const cluster = await coordinator.io.client().call('cluster.read', { params: { name } })
+  const cluster = await fetchCluster(coordinator.io, name)
   const { path, context, server } = kubectl
   const roleOf = (host: string) => cluster.members.find((member) => member.host === host)?.role ?? null
   return {

@@ -51,12 +51,6 @@ export const withSession = async (
   }
 }
 
-/** A rejection handler that turns a host's problem into a value, so that all problems can be listed. */
-export const asProblem = (error: unknown): CliError => {
-  if (error instanceof CliError) return error
-  throw error
-}
-
 /** Throws one error that lists every problem among the results, each with its next step. */
 export const throwProblems = <T>(
   { commandLine }: Pick<Session, 'commandLine'>,

@@ -1,4 +1,4 @@
-import { CliError } from '../cli-error.ts'
+import { asProblem, CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
 import { checkMergeTarget, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
@@ -6,7 +6,8 @@ import type { SshHost } from './check-hosts.ts'
 import { firstPassing, ipOf } from './choose-addresses.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import { addressOf, urlOf } from './options.ts'
-import { asProblem, type Session } from './session.ts'
+import type { Session } from './session.ts'
+import { fetchCluster } from '../queries/clusters.ts'
 
 export type KubectlAccess = {
   readonly path: string
@@ -42,7 +43,7 @@ export const setUpKubectl = async (
   ifInterrupted(`Cluster ${name} is running. Only your kubeconfig is missing.`)
   progress.stage('Fetching the kubeconfig')
   const text = await fetchAdminKubeconfig(io, name)
-  const { spec, members } = await io.client().call('cluster.read', { params: { name } })
+  const { spec, members } = await fetchCluster(io, name)
   const servers = hosts
     .filter(({ host }) => members.some((member) => member.host === host.name && member.role === 'server'))
     .map(({ ssh }) => ssh)

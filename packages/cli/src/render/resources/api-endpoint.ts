@@ -76,6 +76,6 @@ export const apiEndpointLines = (cluster: ClusterResponse): readonly [string, ..
   if (other === undefined) return [`API ${cluster.api}`, downText]
   return [
     `API ${cluster.api}   ${endpoint.replace(downServer.ip, other.ip)}`,
-    `${downText}. For a kubeconfig that works: drover kubeconfig ${cluster.name} --server ${other.host}`,
+    `${downText}${kubeconfigHint(cluster)}`,
   ]
 }

@@ -1,6 +1,7 @@
 import type { AuditEntry } from '@drover/protocol'
 import { formatAuditAction } from '@drover/protocol/summary'
 import type { ResourceListing } from '../text/list-output.ts'
+import { formatUtcSecond } from '../text/units.ts'
 
 const outcomeOf = ({ outcome, why }: AuditEntry): string => {
   if (outcome === 'asked') return 'no outcome yet'
@@ -12,7 +13,7 @@ export const AUDIT_LISTING: ResourceListing<AuditEntry> = {
   name: ({ seq }) => String(seq),
   none: 'No audit entries in that period. To look further back: drover get audit --since 30d',
   columns: [
-    ['WHEN', ({ at }) => `${new Date(at).toISOString().slice(0, 19)}Z`],
+    ['WHEN', ({ at }) => formatUtcSecond(at)],
     ['WHO', ({ who }) => who],
     ['FROM', ({ from, via }) => `${from}${via === 'page' ? ' (web page)' : ''}`],
     ['WHAT', formatAuditAction],

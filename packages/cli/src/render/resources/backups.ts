@@ -14,7 +14,7 @@ const isTable = (output: OutputFormat): boolean => output === 'table' || output 
 const whereOf = (locations: ListedBackup['locations']): string => locations.map(({ name }) => name).join(', ')
 
 const backupListing = (now: number): ResourceListing<BackupRow> => {
-  const { name, columns, wide } = snapshotListing(now)
+  const { name, columns, wide = [] } = snapshotListing(now)
   const withLocations = ([head, cell]: Column<BackupRow>): Column<BackupRow> => [
     head,
     (row) => (head === 'WHERE' && row.locations !== undefined ? whereOf(row.locations) : cell(row)),
@@ -36,7 +36,6 @@ const coordinatorListing = (now: number): ResourceListing<ListedBackup> => ({
     ['AGE', ({ at }) => formatDuration(now - at)],
     ['SIZE', ({ bytes }) => formatSize(bytes)],
   ],
-  wide: [],
 })
 
 const titleOf = ({ cluster, exposure }: BackupStatus): string =>
@@ -51,7 +50,6 @@ const STATUS_NAMES: ResourceListing<BackupStatus> = {
   name: ({ cluster }) => cluster ?? '(coordinator)',
   none: 'There is no such cluster, and no backup of one. To list the clusters: drover get clusters',
   columns: [],
-  wide: [],
 }
 
 /** Renders `get backup-status`. */

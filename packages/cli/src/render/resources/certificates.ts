@@ -1,6 +1,7 @@
 import type { CertificatesResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
-import type { ResourceListing, OutputFormat } from '../text/list-output.ts'
+import type { OutputFormat, ResourceListing } from '../text/list-output.ts'
+import { formatUtcDate } from '../text/units.ts'
 
 /** The table label for each component that uses certificates. */
 const USE_LABELS: Readonly<Record<CertificatesResponse['use'], string>> = {
@@ -14,9 +15,6 @@ const UNKNOWN_LABELS = {
   'old-agent': 'unknown: its Drover agent is too old to report it',
   'not-told': 'unknown: not reported yet',
 } as const
-
-/** Formats a time as a UTC date, e.g. `2027-03-01`. */
-export const formatUtcDate = (at: number): string => new Date(at).toISOString().slice(0, 10)
 
 const expiryText = ({ endsAt, unknown }: CertificatesResponse): string =>
   endsAt === null ? UNKNOWN_LABELS[unknown ?? 'not-told'] : formatUtcDate(endsAt)

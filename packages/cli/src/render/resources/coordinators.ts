@@ -22,7 +22,6 @@ export const coordinatorListing = (now: number): ResourceListing<Coordinator> =>
     ['LAST SEEN', ({ lastSeenAt }) => `${formatDuration(Math.max(0, now - lastSeenAt))} ago`],
     ['FILES', filesOf],
   ],
-  wide: [],
 })
 
 /** The line of `drover status`. It is empty on SQLite. */

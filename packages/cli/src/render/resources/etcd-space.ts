@@ -9,17 +9,16 @@ import {
 import { ensureFullStop, formatList } from '@drover/protocol/summary'
 import { renderTable } from '../text/table.ts'
 import { formatAge } from '../text/units.ts'
+import { joinLines } from '../../sanitize-text.ts'
 
 type Member = EtcdStatusResponse['members'][number]
 
 const mb = (value: number | null): string => (value === null ? '-' : `${String(value)} MB`)
 
-const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join('')
-
 export const nextStepOf = ({ remedy }: EtcdProblem): string =>
   ensureFullStop(`${remedy.charAt(0).toUpperCase()}${remedy.slice(1)}`).replace(/(?<=drover [\w -]+)\.$/, '')
 
-export const renderSqliteAnswer = (cluster: string): string =>
+export const renderSqliteNotice = (cluster: string): string =>
   `${cluster} stores its data in SQLite, not in etcd. SQLite has no quota, and k3s compacts it by itself, so there is nothing to defragment.\n`
 
 const renderMembers = (members: readonly Member[]): string =>
@@ -44,7 +43,7 @@ const gainOf = ({ sizeMb, usedMb, quotaMb }: Member): number =>
 
 const largestGain = (members: readonly Member[]): number => Math.max(0, ...members.map(gainOf))
 
-/** Describes the turn of a member that has had it. */
+/** Describes a member that has been defragmented or skipped. */
 export const describeMemberResult = ({ host, state, sizeBeforeMb, sizeAfterMb }: EtcdDefragMember): string =>
   state === 'defragmented'
     ? `${host}: ${mb(sizeBeforeMb)} before, ${mb(sizeAfterMb)} after`
@@ -86,10 +85,10 @@ const suggestDefrag = ({ cluster, members, alarms, defrag }: EtcdStatusResponse)
 /** Renders `drover etcd status`. */
 export const renderEtcdStatus = (status: EtcdStatusResponse, now: number): string => {
   const { cluster, datastore, members, alarms, automaticDefrag, defrag } = status
-  if (datastore === 'sqlite') return renderSqliteAnswer(cluster)
+  if (datastore === 'sqlite') return renderSqliteNotice(cluster)
   if (members.length === 0)
     return `No server of ${cluster} has started etcd yet. To see why: drover status ${cluster}\n`
-  return `${renderMembers(members)}\n${lines([
+  return `${renderMembers(members)}\n${joinLines([
     `Alarms: ${alarms.join(', ') || 'none'}`,
     `Automatic defragmentation: ${automaticDefrag ? 'on' : 'off (etcd.defrag in the spec)'}`,
     ...describeLastDefrag(defrag, now),
@@ -120,7 +119,7 @@ export const renderDefragPreview = (status: EtcdStatusResponse): string => {
     order.map(({ host, leader }) => (leader && order.length > 1 ? `${host} (the leader)` : host)),
   )
   const gain = largestGain(members)
-  return `${renderMembers(members)}\n${lines([
+  return `${renderMembers(members)}\n${joinLines([
     `Compact etcd's history, then defragment ${names}${order.length > 1 ? ', one at a time' : ''}.`,
     describePause(status),
     gain === 0

@@ -1,6 +1,6 @@
 import type { EventRow } from '../../queries/events.ts'
 import type { ResourceListing } from '../text/list-output.ts'
-import { formatAge } from '../text/units.ts'
+import { formatAge, formatUtcSecond } from '../text/units.ts'
 
 /** Columns of `get events`. */
 export const eventListing = (now: number): ResourceListing<EventRow> => ({
@@ -11,5 +11,5 @@ export const eventListing = (now: number): ResourceListing<EventRow> => ({
     ['CLUSTER', ({ cluster }) => cluster ?? '-'],
     ['MESSAGE', ({ text }) => text],
   ],
-  wide: [['TIME', ({ at }) => `${new Date(at).toISOString().slice(0, 19)}Z`]],
+  wide: [['TIME', ({ at }) => formatUtcSecond(at)]],
 })

@@ -1,6 +1,11 @@
 import type { NotificationChannelResponse } from '@drover/protocol'
-import { formatDuration } from '@drover/protocol/summary'
 import type { ResourceListing } from '../text/list-output.ts'
+import { formatAge } from '../text/units.ts'
+
+const lastAlertText = ({ sentAt, failure }: NotificationChannelResponse, now: number): string => {
+  if (failure !== null) return `FAILED: ${failure}`
+  return sentAt === null ? '-' : formatAge(now, sentAt)
+}
 
 /** Columns of `get channels`. Ages are measured from `now` (ms). */
 export const notificationChannelListing = (now: number): ResourceListing<NotificationChannelResponse> => ({
@@ -12,15 +17,6 @@ export const notificationChannelListing = (now: number): ResourceListing<Notific
     ['TO', ({ at }) => at],
     ['CLUSTER', ({ cluster }) => cluster ?? 'all'],
     ['QUIET', ({ quiet, timeZone }) => (quiet === null ? '-' : `${quiet} ${timeZone}`)],
-    [
-      'LAST ALERT',
-      ({ sentAt, failure }) =>
-        failure === null
-          ? sentAt === null
-            ? '-'
-            : `${formatDuration(now - sentAt)} ago`
-          : `FAILED: ${failure}`,
-    ],
+    ['LAST ALERT', (channel) => lastAlertText(channel, now)],
   ],
-  wide: [],
 })

@@ -1,6 +1,7 @@
 import type { HostResponse } from '@drover/protocol'
-import { formatDuration, formatPackageList, pluralize } from '@drover/protocol/summary'
+import { formatPackageList, pluralize } from '@drover/protocol/summary'
 import type { ResourceListing } from '../text/list-output.ts'
+import { formatAge } from '../text/units.ts'
 
 /** A host's entry in `get os-updates`. */
 export type OsUpdateRow = Pick<HostResponse, 'name' | 'cluster' | 'labels' | 'rebootPending' | 'osUpdates'>
@@ -31,7 +32,7 @@ export const rebootLabel = ({ rebootPending, osUpdates }: OsUpdateRow): string =
 const lastUpdateLabel = ({ osUpdates }: OsUpdateRow, now: number): string => {
   if (osUpdates === undefined) return 'unknown'
   if (osUpdates.isUnsupported === true) return 'unsupported'
-  return osUpdates.last === undefined ? 'never' : `${formatDuration(now - osUpdates.last.at)} ago`
+  return osUpdates.last === undefined ? 'never' : formatAge(now, osUpdates.last.at)
 }
 
 const packagesLabel = ({ osUpdates }: OsUpdateRow, max?: number): string =>

@@ -28,7 +28,6 @@ const LISTING: ResourceListing<Opening> = {
     ['IN FORCE', inForce],
     ['MEASURED', measuredText],
   ],
-  wide: [],
 }
 
 const sourceAddressText = ({ asked }: PortsResponse): string => {
@@ -71,5 +70,4 @@ export const PROBED_PORT_LISTING: ResourceListing<ProbedPort> = {
     ['DECLARED', ({ declared }) => declared],
     ['MEASURED', (one) => (contradictsFirewallRules(one) ? `${one.measured}  DIFFERS` : one.measured)],
   ],
-  wide: [],
 }

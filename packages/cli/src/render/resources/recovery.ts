@@ -1,8 +1,9 @@
 import type { CoordinatorRecovery } from '@drover/protocol'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { renderTable } from '../text/table.ts'
+import { formatUtcMinute } from '../text/units.ts'
 
-const timeText = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
+const timeText = (at: number): string => `${formatUtcMinute(at)} UTC`
 
 const headline = ({ since, detectedBy, confirmed }: CoordinatorRecovery): string => {
   if (since === null) return "The coordinator's database hasn't been restored: there is nothing to confirm."

@@ -1,12 +1,11 @@
 import type { ScheduledJobResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import type { ResourceListing } from '../text/list-output.ts'
-
-const timeOf = (at: number): string => new Date(at).toISOString().slice(0, 16).replace('T', ' ')
+import { formatAge, formatUtcMinute } from '../text/units.ts'
 
 const relativeTime = ({ state, planned, endedAt }: ScheduledJobResponse, now: number): string => {
   if (state === 'due') return `in ${formatDuration(planned - now)}`
-  return endedAt === null ? '-' : `${formatDuration(now - endedAt)} ago`
+  return endedAt === null ? '-' : formatAge(now, endedAt)
 }
 
 /** Columns of `get jobs`. Ages are measured from `now` (ms). */
@@ -14,7 +13,7 @@ export const scheduledJobListing = (now: number): ResourceListing<ScheduledJobRe
   name: (job) => `${job.host}/${job.snapshot}`,
   none: 'No scheduled jobs yet: no server has a schedule.',
   columns: [
-    ['PLANNED (UTC)', ({ planned }) => timeOf(planned)],
+    ['PLANNED (UTC)', ({ planned }) => formatUtcMinute(planned)],
     ['CLUSTER', ({ cluster }) => cluster],
     ['HOST', ({ host }) => host],
     ['SCHEDULE', ({ schedule }) => schedule],

@@ -1,6 +1,6 @@
 import type { SecretResponse } from '@drover/protocol/secrets'
-import { formatDuration } from '@drover/protocol/summary'
 import type { ResourceListing } from '../text/list-output.ts'
+import { formatAge } from '../text/units.ts'
 
 const statusOf = ({ cluster, revision, approvedRevision, clusterExists }: SecretResponse): string => {
   if (!clusterExists) return 'no such cluster yet'
@@ -16,9 +16,8 @@ export const secretListing = (now: number): ResourceListing<SecretResponse> => (
     ['NAME', ({ name }) => name],
     ['CLUSTER', ({ cluster }) => cluster],
     ['REVISION', ({ revision }) => String(revision)],
-    ['SET', ({ setAt }) => `${formatDuration(now - setAt)} ago`],
+    ['SET', ({ setAt }) => formatAge(now, setAt)],
     ['USED BY', ({ usedBy }) => usedBy.join(', ') || '-'],
     ['STATUS', statusOf],
   ],
-  wide: [],
 })

@@ -1,7 +1,7 @@
 import type { TaskResponse } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import type { ResourceListing } from '../text/list-output.ts'
-import { formatInterval } from '../text/units.ts'
+import { formatAge, formatInterval } from '../text/units.ts'
 
 const lastError = ({ lastError: error }: TaskResponse, now: number): string => {
   if (error === null) return '-'
@@ -16,7 +16,7 @@ export const taskListing = (now: number): ResourceListing<TaskResponse> => ({
     ['NAME', ({ name }) => name],
     ['EVERY', ({ everyMs }) => formatInterval(everyMs)],
     ['STATE', ({ state, failures }) => (state !== 'held' && failures.length > 0 ? 'failing' : state)],
-    ['LAST RUN', ({ lastRun }) => (lastRun === null ? 'not yet' : `${formatDuration(now - lastRun.at)} ago`)],
+    ['LAST RUN', ({ lastRun }) => (lastRun === null ? 'not yet' : formatAge(now, lastRun.at))],
     ['LAST ERROR', (task) => lastError(task, now)],
   ],
   wide: [['DESCRIPTION', ({ summary }) => summary]],

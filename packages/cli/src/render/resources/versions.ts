@@ -39,5 +39,4 @@ export const versionListing: ResourceListing<VersionResponse> = {
     ['HOSTS', hostsOf],
     ['NOTE', noteOf],
   ],
-  wide: [],
 }

@@ -1,14 +1,14 @@
 import {
-  type PlanResponse,
-  formatMessage,
-  type RunResponse,
-  formatNameList,
-  type PlanStepGroup,
   buildPlanStepGroups,
+  formatMessage,
+  formatNameList,
+  type PlanResponse,
+  type PlanStepGroup,
+  type RunResponse,
 } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
-import { sanitizeText } from '../../sanitize-text.ts'
-import { failureOutputLines, alignAndIndentRows, runHeaderLines, runWaitLines } from './run.ts'
+import { joinLines, sanitizeText } from '../../sanitize-text.ts'
+import { alignAndIndentRows, failureOutputLines, runHeaderLines, runWaitLines } from './run.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
 type View = { readonly now: number; readonly columns: number; readonly steps: boolean }
@@ -54,13 +54,11 @@ export const describeRun = (run: RunResponse, plan: PlanResponse, view: View): s
     durationText(line, now),
   ])
   return sanitizeText(
-    [
+    joinLines([
       ...wrapLines(runHeaderLines(run, now), columns),
       ...(steps ? wrapLines(orderLines(run, now), columns) : alignAndIndentRows(rows, columns)),
       ...wrapLines([...(steps ? [] : failureOutputLines(lines)), ...runWaitLines(run, now)], columns),
       ...(steps ? [] : [`Details: drover describe run ${run.id} --steps`]),
-    ]
-      .map((line) => `${line}\n`)
-      .join(''),
+    ]),
   )
 }

@@ -1,15 +1,15 @@
 import {
   buildPlanStepGroups,
+  formatMessage,
   type PlanResponse,
   type PlanStepGroup,
-  formatMessage,
   type WaitResponse,
 } from '@drover/protocol'
 import { formatWaitLimit, pluralize } from '@drover/protocol/summary'
-import { sanitizeText } from '../../sanitize-text.ts'
+import { joinLines, sanitizeText } from '../../sanitize-text.ts'
 import { diffLines, specDiffLines } from './diffs.ts'
 import { findingLines } from './findings.ts'
-import { noStepsReason, failurePolicyLines } from './plan-notes.ts'
+import { failurePolicyLines, noStepsReason } from './plan-notes.ts'
 import { renderTable } from '../text/table.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
@@ -21,9 +21,7 @@ import { wrapLines } from '../text/wrap-line.ts'
 export const renderPlanDetails = (plan: PlanResponse, columns: number): string => {
   const parts = [
     `Plan for cluster ${plan.cluster}\n`,
-    specDiffLines(plan)
-      .map((line) => `${line}\n`)
-      .join(''),
+    joinLines(specDiffLines(plan)),
     renderTable(
       ['HOST', 'ROLE', 'ADDRESS', 'INTERFACE'],
       plan.roles.map((role) => [role.host, role.role, role.ip, role.iface]),
@@ -31,12 +29,10 @@ export const renderPlanDetails = (plan: PlanResponse, columns: number): string =
     section('Why', plan.why.map(formatMessage)),
     section('Not chosen', plan.runnersUp.map(formatMessage)),
     plan.phases.some(({ lines }) => lines.length > 0)
-      ? `${section('Steps', stepLinesOf(plan))}${[
+      ? `${section('Steps', stepLinesOf(plan))}${joinLines([
           ...(plan.diffs === undefined ? [] : [NO_DIFF_NOTE]),
           ...failurePolicyLines(plan),
-        ]
-          .map((line) => `${line}\n`)
-          .join('')}`
+        ])}`
       : `${noStepsReason(plan)}\n`,
     section(
       'Findings',

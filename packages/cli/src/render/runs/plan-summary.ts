@@ -1,20 +1,20 @@
 import {
-  type PlanResponse,
-  formatMessage,
-  createMessage,
-  formatNameList,
-  type PlanStepGroup,
   buildPlanStepGroups,
+  createMessage,
+  formatMessage,
+  formatNameList,
+  type PlanResponse,
   planRiskWarnings,
+  type PlanStepGroup,
   type WaitResponse,
 } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
-import { sanitizeText } from '../../sanitize-text.ts'
+import { joinLines, sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns } from '../text/columns.ts'
 import { binarySourceLines, type GivenBinary } from './binary-sources.ts'
 import { specDiffLines } from './diffs.ts'
 import { findingRows } from './findings.ts'
-import { hasFatalFinding, noStepsReason, failurePolicyLines } from './plan-notes.ts'
+import { failurePolicyLines, hasFatalFinding, noStepsReason } from './plan-notes.ts'
 import { isRoutineWait, waitLines } from './waits.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
@@ -109,10 +109,7 @@ export const renderPlanSummary = (
   const hosts = new Set(lines.flatMap((line) => line.hosts)).size
   const groups = lines.length === steps ? '' : `, in ${pluralize(lines.length, 'group')}`
   const count = steps === 0 ? '' : ` (${pluralize(steps, 'step')} on ${pluralize(hosts, 'host')}${groups})`
-  const text = (rows: readonly Row[]): string =>
-    alignColumns(rows, columns)
-      .map((line) => `${line}\n`)
-      .join('')
+  const text = (rows: readonly Row[]): string => joinLines(alignColumns(rows, columns))
   const changes = wrapLines(specDiffLines(plan, MAX_DIFF_LINES), columns)
   const head = [`Plan for cluster ${plan.cluster}${count}`, ...changes, ...(changes.length > 1 ? [''] : [])]
   const parts = [
@@ -127,9 +124,7 @@ export const renderPlanSummary = (
             `Details: drover describe plan ${plan.id} --steps`,
           ].map((line) => [line]),
     ),
-    wrapLines(waitLines(notableWaitsOf(plan)), columns)
-      .map((line) => `${line}\n`)
-      .join(''),
+    joinLines(wrapLines(waitLines(notableWaitsOf(plan)), columns)),
     text(findingRows(findingsOf(plan, lines), !hasFatalFinding(plan))),
   ]
   return sanitizeText(parts.filter((part) => part !== '').join('\n'))

@@ -99,7 +99,7 @@ it('renderRun prints one WAIT line for hosts waiting on the same thing, and none
 })
 
 it("renderRun lists the plan's upcoming steps only while the run is active", () => {
-  const view = { now: 1000, columns: 0, forecast: SAMPLE_PLAN }
+  const view = { now: 1000, columns: 0, plan: SAMPLE_PLAN }
   expect(textOf({ ...run([]), state: 'running' }, view)).toMatch(
     /\nNext\n {2}node-1 {2}start the k3s server of cluster home\n$/,
   )

@@ -1,23 +1,24 @@
 import {
-  type PlanResponse,
-  remedyFor,
-  type OrderResponse,
-  formatMessage,
-  type RunResponse,
-  formatNameList,
-  type PlanStepGroup,
   buildPlanStepGroups,
+  formatMessage,
+  formatNameList,
+  type OrderResponse,
+  type PlanResponse,
+  type PlanStepGroup,
+  remedyFor,
+  type RunResponse,
 } from '@drover/protocol'
 import {
-  formatDuration,
   countDoneSteps,
   countTotalSteps,
+  formatDuration,
   withoutRunningStepWaits,
 } from '@drover/protocol/summary'
 import { alignColumns } from '../text/columns.ts'
 import { mergeNumbersIntoRanges, withoutNumbers } from '../text/merge-texts.ts'
 import { isRoutineWait, waitLines } from './waits.ts'
 import { wrapLines } from '../text/wrap-line.ts'
+import { joinLines } from '../../sanitize-text.ts'
 
 type Row = readonly string[]
 
@@ -28,7 +29,7 @@ type Row = readonly string[]
 export type RunRenderOptions = {
   readonly now: number
   readonly columns: number
-  readonly forecast?: PlanResponse
+  readonly plan?: PlanResponse
 }
 
 /** Returns true while a run is running or waiting. */
@@ -118,10 +119,10 @@ export const alignAndIndentRows = (rows: readonly Row[], columns: number): reado
  * Renders a run's status: any problem that needs the user, the running steps, what it is waiting for and, if
  * the plan is available, the upcoming steps.
  */
-export const renderRun = (run: RunResponse, { now, columns, forecast: plan }: RunRenderOptions): string => {
+export const renderRun = (run: RunResponse, { now, columns, plan }: RunRenderOptions): string => {
   const lines = buildPlanStepGroups(plan ?? { phases: [], roles: [] }, run)
   const next = isRunActive(run) ? lines.filter(({ orders, done }) => orders.length === 0 && done === 0) : []
-  return [
+  return joinLines([
     ...wrapLines(runHeaderLines(run, now), columns),
     ...alignAndIndentRows(
       lines.flatMap((line) => unfinishedRows(line, now)),
@@ -133,9 +134,7 @@ export const renderRun = (run: RunResponse, { now, columns, forecast: plan }: Ru
       next.map((line) => [formatNameList(line.hosts), formatMessage(line.does)]),
       columns,
     ),
-  ]
-    .map((line) => `${line}\n`)
-    .join('')
+  ])
 }
 
 /** Builds a row for each host without a running step, which says what it waits for. Equal rows are merged. */
@@ -151,17 +150,12 @@ const idleRows = ({ orders, waits }: RunResponse): readonly Row[] => {
 }
 
 /** Renders what each host is doing in one row, and below that only the waits that no step will end. */
-export const renderRunByHost = (
-  run: RunResponse,
-  { now, columns, forecast: plan }: RunRenderOptions,
-): string => {
+export const renderRunByHost = (run: RunResponse, { now, columns, plan }: RunRenderOptions): string => {
   const lines = buildPlanStepGroups(plan ?? { phases: [], roles: [] }, run)
   const notable = { ...run, waits: run.waits.filter((wait) => !isRoutineWait(wait)) }
-  return [
+  return joinLines([
     ...wrapLines(runHeaderLines(run, now), columns),
     ...alignAndIndentRows([...lines.flatMap((line) => unfinishedRows(line, now)), ...idleRows(run)], columns),
     ...wrapLines([...failureOutputLines(lines), ...runWaitLines(notable, now)], columns),
-  ]
-    .map((line) => `${line}\n`)
-    .join('')
+  ])
 }

@@ -9,7 +9,7 @@ export type OutputFormat = (typeof OUTPUT_FORMATS)[number]
 export type ResourceListing<T> = {
   readonly name: (item: T) => string
   readonly columns: readonly Column<T>[]
-  readonly wide: readonly Column<T>[]
+  readonly wide?: readonly Column<T>[]
   readonly none: string
 }
 /** A table column: its header and a function that renders a cell. */
@@ -25,7 +25,7 @@ export const renderList = <T>(
   if (output === 'yaml') return yamlText(items)
   if (output === 'name') return items.map((item) => `${listing.name(item)}\n`).join('')
   if (items.length === 0) return `${listing.none}\n`
-  const columns = output === 'wide' ? [...listing.columns, ...listing.wide] : listing.columns
+  const columns = output === 'wide' ? [...listing.columns, ...(listing.wide ?? [])] : listing.columns
   return renderTable(
     columns.map(([head]) => head),
     items.map((item) => columns.map(([, cell]) => cell(item))),

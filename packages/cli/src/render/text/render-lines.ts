@@ -1,8 +1,6 @@
-import { sanitizeLine } from '../../sanitize-text.ts'
+import { joinLines, sanitizeLine } from '../../sanitize-text.ts'
 import { wrapLines } from './wrap-line.ts'
 
 /** Sanitises lines that may contain text from hosts, and wraps them to the terminal. */
 export const renderLines = (lines: readonly string[], columns: number): string =>
-  wrapLines(lines.map(sanitizeLine), columns)
-    .map((line) => `${line}\n`)
-    .join('')
+  joinLines(wrapLines(lines.map(sanitizeLine), columns))
