@@ -1,6 +1,7 @@
 import { parseArgs, type ParseArgsConfig } from 'node:util'
 import { API_ROLES, completeHttpsUrl, DroverError } from '@drover/protocol'
 import { SettingsSchema } from '../../system/data-dir.ts'
+import { fileErrorText } from '../../system/file-error-text.ts'
 
 type Options = NonNullable<ParseArgsConfig['options']>
 type Parsed<O extends Options> = ReturnType<
@@ -11,6 +12,14 @@ type Parsed<O extends Options> = ReturnType<
 export const refuseCommand = (text: string): never => {
   throw new DroverError('request.invalid', text)
 }
+
+/** Ends a command because a file that the user named can't be read. */
+export const refuseUnreadable = (file: string, error: unknown): never =>
+  refuseCommand(
+    (error as NodeJS.ErrnoException).code === 'ENOENT'
+      ? `there is no file ${file}`
+      : `${file} can't be read (${fileErrorText(error)})`,
+  )
 
 /**
  * Parses the options and up to `maxPositionals` positional arguments. Throws for an extra argument, an
@@ -42,6 +51,7 @@ export const ADVERTISE_HINT =
 const OWNER_OPTION = { type: 'string', default: 'admin' } as const
 
 const STRING = { type: 'string' } as const
+const STRINGS = { type: 'string', multiple: true } as const
 const FLAG = { type: 'boolean' } as const
 
 const RESTORE_OPTIONS = {
@@ -54,7 +64,7 @@ const RESTORE_OPTIONS = {
   'credentials-file': STRING,
   'ca-file': STRING,
   backup: STRING,
-  advertise: { type: 'string', multiple: true },
+  advertise: STRINGS,
   list: FLAG,
   'take-over': FLAG,
   yes: FLAG,
@@ -102,11 +112,11 @@ export const ARGUMENT_PARSERS = {
   promote: (args: Args): void => void parseCommandArguments(args, {}),
   init: (args: Args) => {
     const { values } = parseCommandArguments(args, {
-      advertise: { type: 'string', multiple: true },
-      listen: { type: 'string' },
+      advertise: STRINGS,
+      listen: STRING,
       owner: OWNER_OPTION,
       'database-url-file': STRING,
-      'recovery-key-file': { type: 'string' },
+      'recovery-key-file': STRING,
       'no-recovery-key': { type: 'boolean', default: false },
     })
     const { advertise, listen, owner, 'recovery-key-file': file, 'no-recovery-key': isSkipped } = values
@@ -124,7 +134,7 @@ export const ARGUMENT_PARSERS = {
     parseCommandArguments(args, { 'database-url-file': STRING }).values['database-url-file'],
   standby: (args: Args) => {
     const { values } = parseCommandArguments(args, {
-      advertise: { type: 'string', multiple: true },
+      advertise: STRINGS,
       listen: STRING,
       'database-url-file': STRING,
       'kek-file': STRING,

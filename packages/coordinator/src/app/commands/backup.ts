@@ -1,8 +1,8 @@
 import { dirname, resolve } from 'node:path'
-import { DroverError } from '@drover/protocol'
 import { openDatabase } from '../startup/open-database.ts'
 import { isDiskFault } from '../../store/is-disk-fault.ts'
 import type { DatabaseCommandContext } from './init.ts'
+import { refuseCommand } from './arguments.ts'
 
 /** `backup FILE`: writes a verified database backup and returns the text to print. */
 export const runBackupCommand = async (
@@ -17,8 +17,7 @@ export const runBackupCommand = async (
     const isDenied = (error as NodeJS.ErrnoException).code === 'EACCES'
     if (!isDenied && !isDiskFault(error)) throw error
     const folder = dirname(resolve(file))
-    throw new DroverError(
-      'request.invalid',
+    refuseCommand(
       isDenied
         ? `this user can't write ${file}. Run it as root, or choose another folder.`
         : `can't write ${file}: its disk is full or read-only.\nChoose a file on another disk, or free some space: df -h ${folder}`,

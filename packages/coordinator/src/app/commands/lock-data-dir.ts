@@ -1,9 +1,9 @@
 import { closeSync, openSync } from 'node:fs'
-import { DroverError } from '@drover/protocol'
 import { lockFileOf, tryLock } from '../../store/sqlite/open-lock.ts'
 import { runAsOwnerOf } from './as-owner.ts'
 import type { DatabaseCommandContext } from './init.ts'
 import { findProcessUsing } from './service.ts'
+import { refuseCommand } from './arguments.ts'
 
 /**
  * Locks the data directory, once per process, and returns the release function. Throws if it is already in
@@ -18,8 +18,7 @@ export const lockDataDir = (target: DatabaseCommandContext): (() => void) => {
   })
   if (release !== null) return release
   const holder = findProcessUsing(lockFileOf(database))
-  throw new DroverError(
-    'request.invalid',
+  return refuseCommand(
     `another coordinator${holder === null ? '' : ` (process ${String(holder)})`} is using ${root}. Nothing was changed.\nStop it first. If it is the service: sudo systemctl stop drover-coordinator`,
   )
 }

@@ -43,11 +43,11 @@ const findRunningCoordinator = async (
   keys: CoordinatorKeys,
 ): Promise<{ readonly url: string; readonly epoch: number } | null> => {
   const key = toVerifyKey(keys.signing.publicKey)
-  const question = signEpochStatement({ epoch: 1, endpoints: [...urls] }, keys)
+  const probe = signEpochStatement({ epoch: 1, endpoints: [...urls] }, keys)
   const answers = await Promise.all(
     urls.map(async (url) => {
       const options = { proxies: null, signal: AbortSignal.timeout(TIMEOUT_MS) }
-      const answer = await presentEpochStatement(new URL(url), question, options)
+      const answer = await presentEpochStatement(new URL(url), probe, options)
       const statement = answer === null || key === null ? null : verifyEpochStatement(answer, key)
       return statement === null ? [] : [{ url, epoch: statement.epoch }]
     }),

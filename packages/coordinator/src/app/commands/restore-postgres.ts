@@ -23,18 +23,18 @@ export type Replaced = { readonly wasThere: boolean; readonly hasEpoch: boolean 
 
 /**
  * Replaces PostgreSQL's data with a validated backup, in one transaction and under the coordinator's lock.
- * The previous data is first written to `kept`.
+ * The previous data is first written to `rollbackCopy`.
  */
 export const replacePostgresData = async (
   staged: string,
-  { url, kept }: { readonly url: string; readonly kept: string },
+  { url, rollbackCopy }: { readonly url: string; readonly rollbackCopy: string },
   { nativeBinding }: DatabaseCommandContext,
 ): Promise<Replaced> => {
   const live = await openPostgres(url, { nativeBinding })
   try {
     const epoch = await readSetting(live.db, 'epoch')
     const wasThere = epoch !== null || !(await isEmptyDatabase(live.db))
-    if (wasThere) await live.backup(kept)
+    if (wasThere) await live.backup(rollbackCopy)
     const { db, close } = openStagedBackup(staged, nativeBinding)
     try {
       await writeSetting(db, { key: 'is-backup', value: true })

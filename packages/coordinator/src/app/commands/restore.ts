@@ -1,22 +1,21 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync, rmSync, writeSync } from 'node:fs'
 import { DroverError } from '@drover/protocol'
 import { decryptAtRest } from '@drover/protocol/node'
-import { freeDiskBytes, describeSpaceShortage } from '../../system/free-space.ts'
+import { describeSpaceShortage, freeDiskBytes } from '../../system/free-space.ts'
 import { readKeyEncryptionKey } from '../../system/data-dir.ts'
 import { readDatabaseUrl } from '../../store/database-url.ts'
 import {
   type DatabaseBackupSummary,
-  swapInDatabaseBackup,
   inspectDatabaseBackup,
+  swapInDatabaseBackup,
 } from '../../store/sqlite/restore-database.ts'
-import { refuseCommand } from './arguments.ts'
+import { refuseCommand, refuseUnreadable } from './arguments.ts'
 import { runAsOwnerOf, runAsOwnerOfAsync } from './as-owner.ts'
 import type { DatabaseCommandContext } from './init.ts'
 import { lockDataDir } from './lock-data-dir.ts'
 import { confirm, type Dialog } from './prompt.ts'
 import { assertNoOtherCoordinator, type Replaced, replacePostgresData } from './restore-postgres.ts'
-import { findProcessUsing, coordinatorServiceState, controlService } from './service.ts'
-import { fileErrorText } from '../../system/file-error-text.ts'
+import { controlService, coordinatorServiceState, findProcessUsing } from './service.ts'
 
 /**
  * `restore FILE`: replaces the database with a backup while the service is stopped, and keeps the previous
@@ -95,10 +94,7 @@ const openToRead = (file: string): number => {
   try {
     return openSync(file, 'r')
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown'
-    return refuseCommand(
-      code === 'ENOENT' ? `there is no file ${file}` : `${file} can't be read (${fileErrorText(error)})`,
-    )
+    return refuseUnreadable(file, error)
   }
 }
 
@@ -150,12 +146,16 @@ const RESTORE_HOLD_NOTICE = `Repair, catch-up, certificate renewal and pruning a
 When the hosts have reconnected, see how they differ from the backup: drover recovery
 `
 
-const swapIn = async (staged: string, kept: string, target: DatabaseCommandContext): Promise<Replaced> => {
+const swapIn = async (
+  staged: string,
+  rollbackCopy: string,
+  target: DatabaseCommandContext,
+): Promise<Replaced> => {
   const { dataDir, nativeBinding } = target
   const [{ database }, url] = [dataDir, readDatabaseUrl(dataDir)]
-  if (url !== undefined) return replacePostgresData(staged, { url, kept }, target)
+  if (url !== undefined) return replacePostgresData(staged, { url, rollbackCopy }, target)
   const wasThere = existsSync(database)
-  return { wasThere, hasEpoch: swapInDatabaseBackup(staged, { database, kept, nativeBinding }) }
+  return { wasThere, hasEpoch: swapInDatabaseBackup(staged, { database, kept: rollbackCopy, nativeBinding }) }
 }
 
 const replaceDatabase = async (

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readlinkSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
-import { DroverError } from '@drover/protocol'
+import { refuseCommand } from './arguments.ts'
 
 const UNIT = 'drover-coordinator.service'
 
@@ -27,7 +27,7 @@ export const controlService = (action: 'enable' | 'start' | 'stop'): void => {
   const { status, stderr, error } = spawnSync('systemctl', [action, UNIT], { encoding: 'utf8' })
   if (status === 0) return
   const reason = error?.message ?? stderr.trim()
-  throw new DroverError('request.invalid', `systemd couldn't ${action} ${UNIT}: ${reason}`)
+  refuseCommand(`systemd couldn't ${action} ${UNIT}: ${reason}`)
 }
 
 /**

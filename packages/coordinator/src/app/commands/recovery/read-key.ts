@@ -7,10 +7,9 @@ import {
   type VerifyKey,
 } from '@drover/protocol/node'
 import { parseRecoveryKey, type RecoveryKey } from '../../../backups/archives/archive-keys.ts'
-import { refuseCommand } from '../arguments.ts'
+import { refuseCommand, refuseUnreadable } from '../arguments.ts'
 import type { Terminal } from '../prompt.ts'
 import type { LocalAgent } from './local-agent.ts'
-import { fileErrorText } from '../../../system/file-error-text.ts'
 
 const readKeyText = async (file: string | undefined, terminal: Terminal): Promise<string> => {
   if (file === undefined)
@@ -21,13 +20,7 @@ const readKeyText = async (file: string | undefined, terminal: Terminal): Promis
   if (file === '-') return decodeText(await terminal.readInput())
   if (/AGE-SECRET-KEY-1/i.test(file))
     refuseCommand('--key takes a file, not the key itself. Leave it out to paste the key')
-  return readFile(file).then(decodeText, (error: NodeJS.ErrnoException) =>
-    refuseCommand(
-      error.code === 'ENOENT'
-        ? `there is no file ${file}`
-        : `${file} can't be read (${fileErrorText(error)})`,
-    ),
-  )
+  return readFile(file).then(decodeText, (error: unknown) => refuseUnreadable(file, error))
 }
 
 /** Reads the recovery key from a file, from standard input (`-`), or from the terminal. */
