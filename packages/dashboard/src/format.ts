@@ -71,6 +71,10 @@ export const nodeStatus = ({ cluster, others: { node } }: HostOverview): string 
   return node === null ? 'unknown' : capitalize(node)
 }
 
+/** Returns true for an approved, connected host that is in no cluster. */
+export const isAvailable = ({ cluster, state, silentSince }: HostOverview): boolean =>
+  cluster === null && state === 'active' && silentSince === null
+
 /** Lists what is worth knowing about a host without being a fault. */
 export const maintenanceMarks = ({ cordoned, rebootPending }: HostOverview): readonly string[] => [
   ...(cordoned ? ['cordoned'] : []),

@@ -37,14 +37,18 @@ const groupByField = (hosts: readonly HostOverview[], field: (typeof FIELDS)[num
 const findUnhealthyHosts = (hosts: readonly HostOverview[], now: number): readonly HostDifference[] => {
   const fsyncs = hosts.flatMap(({ fsyncUs }) => fsyncUs ?? []).toSorted((a, b) => a - b)
   const median = fsyncs[Math.floor((fsyncs.length - 1) / 2)] ?? 0
-  const gone = hosts.filter(({ silentSince }) => silentSince !== null && now - silentSince >= DAY_MS)
-  const min = formatDuration(now - Math.max(0, ...gone.map(({ silentSince }) => silentSince ?? 0)))
+  const longUnreachable = hosts.filter(
+    ({ silentSince }) => silentSince !== null && now - silentSince >= DAY_MS,
+  )
+  const shortest = formatDuration(
+    now - Math.max(0, ...longUnreachable.map(({ silentSince }) => silentSince ?? 0)),
+  )
   return [
     {
       key: 'gone',
-      what: `unreachable for ${min}`,
+      what: `unreachable for ${shortest}`,
       explanation: 'bring them back, or replace or remove them',
-      hosts: gone,
+      hosts: longUnreachable,
     },
     {
       key: 'clock',
@@ -80,7 +84,7 @@ export const compareHosts = (hosts: readonly HostOverview[], now: number): HostC
     (one) => one.hosts.length > 0,
   )
   return {
-    usual: fields.flatMap(([max]) => max?.what ?? []),
+    usual: fields.flatMap(([commonest]) => commonest?.what ?? []),
     alike: hosts.length - new Set(rest.flatMap((one) => one.hosts)).size,
     rest,
   }

@@ -56,15 +56,15 @@ export const useQuery = <K extends CallableRoute>(
     refusal: null as RequestError | null,
   })
   const [round, setRound] = useState(0)
-  const last = useRef({ key: '', at: 0, asked: 0, taken: 0 }).current
+  const last = useRef({ key: '', at: 0, requested: 0, applied: 0 }).current
   useEffect(() => {
     if (request === null || isStale) return
     const load = async (): Promise<void> => {
-      const requestNumber = (last.asked += 1)
+      const requestNumber = (last.requested += 1)
       Object.assign(last, { key, at: performance.now() })
       const response = await api.call(name, request).catch((error: unknown) => error as RequestError)
-      if (requestNumber < last.taken) return
-      last.taken = requestNumber
+      if (requestNumber < last.applied) return
+      last.applied = requestNumber
       if (!(response instanceof RequestError)) return setLoaded({ key, value: response, refusal: null })
       setLoaded((before) => ({ key, value: before.key === key ? before.value : null, refusal: response }))
       if (response.status === 0 || response.status === 429)

@@ -77,7 +77,7 @@ export const shareOverviewStream = (store: Store, api: Api): SharedStream => {
     .then(() => new Promise((next) => setTimeout(next, FIRST_RENDER_DELAY_MS)))
   const lock = createStreamLock(async (signal) => {
     await first
-    await readOverviewStream({ api, seq: () => store.get().live?.seq ?? null, tell: publish, nudges, signal })
+    await readOverviewStream({ api, seq: () => store.get().live?.seq ?? null, publish, nudges, signal })
   })
   const nudge = (): boolean => nudges.dispatchEvent(new Event('nudge'))
   const shareOverview = (): void => {

@@ -13,7 +13,7 @@ export type StreamUpdate =
 export type StreamOptions = {
   readonly api: Api
   readonly seq: () => number | null
-  readonly tell: (word: StreamUpdate) => void
+  readonly publish: (update: StreamUpdate) => void
   readonly nudges: EventTarget
   readonly signal: AbortSignal
 }
@@ -25,7 +25,7 @@ const MAX_BACKOFF_MS = 30_000
  * connection that died during sleep or a network change.
  */
 const readOnce = async (
-  { api, seq, tell, signal }: StreamOptions,
+  { api, seq, publish, signal }: StreamOptions,
   needsFullReload: boolean,
   onUpdate: () => void,
 ): Promise<void> => {
@@ -33,7 +33,7 @@ const readOnce = async (
   let lastUpdate = readClocks()
   const watchdog = setInterval(() => elapsedMs(lastUpdate) > STALE_AFTER_MS && silence.abort(), 1_000)
   try {
-    if (needsFullReload || seq() === null) tell({ picture: await api.call('live.read', {}) })
+    if (needsFullReload || seq() === null) publish({ picture: await api.call('live.read', {}) })
     const { body } = await api.follow(seq() ?? 0, AbortSignal.any([signal, silence.signal]))
     const reader = body?.pipeThrough(new TextDecoderStream()).getReader()
     // Wraps the reader in an async iterable, because Safari doesn't support `for await` on a ReadableStream.
@@ -41,7 +41,7 @@ const readOnce = async (
     for await (const change of parseOverviewChanges(chunks)) {
       lastUpdate = readClocks()
       onUpdate()
-      tell({ change })
+      publish({ change })
     }
   } finally {
     clearInterval(watchdog)
@@ -71,7 +71,7 @@ export const readOverviewStream = async (options: StreamOptions): Promise<void> 
     needsFullReload = false
     const ms = Math.min(MAX_BACKOFF_MS, 1_000 * 2 ** failures) * (0.5 + Math.random() / 2)
     failures += 1
-    if (failures > 1) options.tell({ retryAt: Date.now() + ms })
+    if (failures > 1) options.publish({ retryAt: Date.now() + ms })
     await pause(options, ms)
   }
 }

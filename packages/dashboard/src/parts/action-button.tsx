@@ -9,7 +9,7 @@ import { FormattedText } from './text.tsx'
 
 type Props<K extends CallableRoute> = {
   readonly route: K
-  readonly ask: RouteInput<K>
+  readonly request: RouteInput<K>
   readonly children: ComponentChildren
   /**
    * Called with the API response. If omitted, the response must be a plan, and the button navigates to that
@@ -22,7 +22,7 @@ type Props<K extends CallableRoute> = {
    */
   readonly onRefused?: (refusal: RequestError) => boolean
   /** The reason that the button is disabled, or false if it is enabled. */
-  readonly whyNot?: string | false
+  readonly disabledReason?: string | false
   readonly first?: boolean
 }
 
@@ -44,18 +44,18 @@ const errorText = ({ status, message, problem: { remedy = '', faults = [] } }: R
  */
 export const ActionButton = <K extends CallableRoute>({
   route,
-  ask,
+  request,
   children,
   onDone,
   onRefused,
-  whyNot = false,
+  disabledReason = false,
   first,
 }: Props<K>) => {
   const { api, go, isStale } = usePage()
   const [[isBusy, message], setState] = useState<readonly [boolean, string]>([false, ''])
-  const [unanswered, note] = [useRef({ ask: '', once: '' }), useRef<HTMLSpanElement>(null)]
+  const [unanswered, note] = [useRef({ request: '', idempotencyKey: '' }), useRef<HTMLSpanElement>(null)]
   useEffect(() => (message === '' ? undefined : note.current?.focus()), [message])
-  const blockedReason = isStale ? "The coordinator isn't responding." : whyNot
+  const blockedReason = isStale ? "The coordinator isn't responding." : disabledReason
   const openPlan = (response: unknown): void => {
     const { cluster, id } = response as RouteResponse<'forecast.read'>
     go(`/c/${cluster}/plan/${id}`)
@@ -63,17 +63,17 @@ export const ActionButton = <K extends CallableRoute>({
   const press = async (): Promise<void> => {
     if (isBusy) return
     if (blockedReason !== false) return setState([false, blockedReason])
-    if (unanswered.current.ask !== JSON.stringify(ask))
-      unanswered.current = { ask: JSON.stringify(ask), once: crypto.randomUUID() }
+    if (unanswered.current.request !== JSON.stringify(request))
+      unanswered.current = { request: JSON.stringify(request), idempotencyKey: crypto.randomUUID() }
     setState([true, ''])
     try {
-      const response = await api.call(route, ask, unanswered.current.once)
-      unanswered.current.ask = ''
+      const response = await api.call(route, request, unanswered.current.idempotencyKey)
+      unanswered.current.request = ''
       setState([false, ''])
       ;(onDone ?? openPlan)(response)
     } catch (error) {
       const refusal = error as RequestError
-      if (refusal.status !== 0) unanswered.current.ask = ''
+      if (refusal.status !== 0) unanswered.current.request = ''
       setState([false, onRefused?.(refusal) === true ? '' : errorText(refusal)])
     }
   }
@@ -90,7 +90,7 @@ export const ActionButton = <K extends CallableRoute>({
           {isBusy && '…'}
         </button>
         {message !== '' && (
-          <span class="lost said" role="alert" tabIndex={-1} ref={note}>
+          <span class="lost error-text" role="alert" tabIndex={-1} ref={note}>
             <FormattedText>{message}</FormattedText>
           </span>
         )}

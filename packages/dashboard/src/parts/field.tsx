@@ -16,16 +16,16 @@ export const useField = (initial = ''): FieldProps => {
 export const Select = ({
   label,
   field,
-  among,
+  options,
 }: {
   readonly label: string
   readonly field: FieldProps
-  readonly among: Readonly<Record<string, string>>
+  readonly options: Readonly<Record<string, string>>
 }) => (
   <label>
     {label}{' '}
     <select {...field}>
-      {Object.entries(among).map(([value, text]) => (
+      {Object.entries(options).map(([value, text]) => (
         <option value={value}>{text}</option>
       ))}
     </select>
@@ -35,7 +35,7 @@ export const Select = ({
 /** A drop-down for one cluster, or for all of them with the empty value. */
 export const ClusterSelect = ({ field }: { readonly field: FieldProps }) => {
   const names = usePage().live.clusters.map(({ name }) => [name, name] as const)
-  return <Select label="Cluster" field={field} among={Object.fromEntries([['', 'all'], ...names])} />
+  return <Select label="Cluster" field={field} options={Object.fromEntries([['', 'all'], ...names])} />
 }
 
 export const Checkbox = ({

@@ -19,7 +19,11 @@ export const FixButton = ({ cluster: name, condition, first = false }: Props) =>
   const [command, mayAct] = [condition?.command ?? '', useHasPermission('operate')]
   if (command === `drover apply ${name}`)
     return (
-      <ActionButton first={first} route="cluster.forecast" ask={{ params: { name }, query: {}, body: {} }}>
+      <ActionButton
+        first={first}
+        route="cluster.forecast"
+        request={{ params: { name }, query: {}, body: {} }}
+      >
         Plan the repair…
       </ActionButton>
     )

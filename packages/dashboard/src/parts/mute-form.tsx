@@ -32,18 +32,18 @@ export const MuteForm = ({ cluster, host, types, onDone }: Props) => {
   return (
     useHasPermission('operate') && (
       <p class="does">
-        <Select label="Condition" field={type} among={Object.fromEntries(types.map((one) => [one, one]))} />
-        <Select label="Duration" field={hours} among={DURATIONS_BY_HOURS} />
+        <Select label="Condition" field={type} options={Object.fromEntries(types.map((one) => [one, one]))} />
+        <Select label="Duration" field={hours} options={DURATIONS_BY_HOURS} />
         <input aria-label="Reason" placeholder="Reason" maxLength={200} {...reason} />
         <ActionButton
           route="condition.mute"
-          ask={{ params, body: { ...where, reason: reason.value, until } }}
+          request={{ params, body: { ...where, reason: reason.value, until } }}
           onDone={finish('Muted')}
-          whyNot={reason.value.trim() === '' && 'Give a reason first.'}
+          disabledReason={reason.value.trim() === '' && 'Give a reason first.'}
         >
           Mute alert
         </ActionButton>
-        <ActionButton route="condition.unmute" ask={{ params, query: where }} onDone={finish('Unmuted')}>
+        <ActionButton route="condition.unmute" request={{ params, query: where }} onDone={finish('Unmuted')}>
           Unmute
         </ActionButton>
         <span role="status">{result}</span>

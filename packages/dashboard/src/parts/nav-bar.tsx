@@ -26,7 +26,7 @@ const Account = () => {
         since <Time at={session.since} />, until <Time at={session.endsAt} />
         {session.idleAt !== null && ' or 30 min without input'}
       </p>
-      <Select label="Theme" field={theme} among={{ '': 'system', light: 'light', dark: 'dark' }} />
+      <Select label="Theme" field={theme} options={{ '': 'system', light: 'light', dark: 'dark' }} />
       {!session.wall && <a href="/phone">Sign in on a phone</a>}
       <button onClick={() => void signOut()}>Sign out</button>
     </div>

@@ -56,9 +56,9 @@ export const SpecEditor = ({ spec, cluster, adopts, taken }: Props) => {
         <ActionButton
           first
           route="cluster.forecast"
-          ask={{ params: { name }, query, body: { spec: text, files: spec.files } }}
+          request={{ params: { name }, query, body: { spec: text, files: spec.files } }}
           onRefused={onRefused}
-          whyNot={clusterNameConflictMessage(name, taken)}
+          disabledReason={clusterNameConflictMessage(name, taken)}
         >
           {cluster === undefined ? 'Plan this cluster' : 'Plan this change'}
         </ActionButton>

@@ -59,7 +59,7 @@ const JoinCommandForm = ({
     role: role.value as 'any',
     labels: Object.fromEntries(pairs) as Record<string, string>,
   }
-  const whyNot =
+  const disabledReason =
     pairs.some(({ length }) => length !== 2) && 'Write labels as key=value, with commas between them.'
   return (
     <Section title="New join command">
@@ -67,13 +67,23 @@ const JoinCommandForm = ({
         <label>
           Machines <input inputMode="numeric" {...machines} />
         </label>
-        <Select label="Valid for" field={minutes} among={{ 30: '30 min', 120: '2 h', 1440: '1 d' }} />
-        <Select label="Allowed role" field={role} among={{ any: 'any', server: 'server', agent: 'agent' }} />
+        <Select label="Valid for" field={minutes} options={{ 30: '30 min', 120: '2 h', 1440: '1 d' }} />
+        <Select
+          label="Allowed role"
+          field={role}
+          options={{ any: 'any', server: 'server', agent: 'agent' }}
+        />
         <label class="wide">
           Labels <input placeholder="role=worker, site=hall-4" {...labels} />
         </label>
         <div>
-          <ActionButton first={first} route="token.make" ask={{ body }} onDone={onLine} whyNot={whyNot}>
+          <ActionButton
+            first={first}
+            route="token.make"
+            request={{ body }}
+            onDone={onLine}
+            disabledReason={disabledReason}
+          >
             Create command
           </ActionButton>
         </div>

@@ -46,7 +46,7 @@ const ChannelForm = ({ onAdded }: { readonly onAdded: (added: Added) => void }) 
         <label>
           Name <input autocapitalize="off" {...name} />
         </label>
-        <Select label="Format" field={form} among={FORMAT_LABELS} />
+        <Select label="Format" field={form} options={FORMAT_LABELS} />
         <label class="wide">
           {body.form === 'email' ? 'E-mail address' : 'URL'}{' '}
           <input autocapitalize="off" autocomplete="off" {...to} />
@@ -59,9 +59,9 @@ const ChannelForm = ({ onAdded }: { readonly onAdded: (added: Added) => void }) 
           <ActionButton
             first
             route="receiver.add"
-            ask={{ body }}
+            request={{ body }}
             onDone={onAdded}
-            whyNot={(body.name === '' || body.to === '') && 'Give a name and an address first.'}
+            disabledReason={(body.name === '' || body.to === '') && 'Give a name and an address first.'}
           >
             Add channel
           </ActionButton>
@@ -84,7 +84,7 @@ const Delivery = ({ sentAt, failure }: NotificationChannelResponse) => {
 
 const rowOf = (channel: NotificationChannelResponse, again: () => void, mayChange: boolean): TableRow => {
   const { name, form, at, cluster, quiet, timeZone } = channel
-  const ask = { params: { name } }
+  const request = { params: { name } }
   return {
     key: name,
     cells: () => [
@@ -97,11 +97,11 @@ const rowOf = (channel: NotificationChannelResponse, again: () => void, mayChang
       </span>,
       mayChange && (
         <span class="links">
-          <ActionButton route="receiver.test" ask={ask} onDone={again}>
+          <ActionButton route="receiver.test" request={request} onDone={again}>
             Send a test
           </ActionButton>
           <ConfirmButton label="Remove…">
-            <ActionButton route="receiver.remove" ask={ask} onDone={again}>
+            <ActionButton route="receiver.remove" request={request} onDone={again}>
               Remove {name}
             </ActionButton>
           </ConfirmButton>

@@ -48,7 +48,7 @@ const PlanAgain = ({ outline: { id, cluster, hasSpec } }: Pick<ApprovalProps, 'o
         <ActionButton
           first
           route="cluster.forecast"
-          ask={{ params: { name: cluster }, query: {}, body: { spec: spec.text, files: spec.files } }}
+          request={{ params: { name: cluster }, query: {}, body: { spec: spec.text, files: spec.files } }}
         >
           Plan again
         </ActionButton>
@@ -75,18 +75,18 @@ const ApprovalForm = ({
     useHasPermission(outline.right),
   ]
   const asks = findingTexts(plan.findings, 'asks')
-  const props = `Planned by ${createdBy} at ${formatDateTime(createdAt, now)}.`
+  const byline = `Planned by ${createdBy} at ${formatDateTime(createdAt, now)}.`
   if (!mayApprove)
     return (
       <>
         <Findings findings={plan.findings.filter(({ level }) => level === 'asks')} />
         <p class="soft">
-          {props} {outline.right === 'admin' ? 'An admin' : 'An operator or an admin'} can approve this.
+          {byline} {outline.right === 'admin' ? 'An admin' : 'An operator or an admin'} can approve this.
         </p>
       </>
     )
   const isNamed = !outline.isFinal || typed.value.trim() === cluster
-  const whyNot = asks.every((_, at) => ticked.includes(at))
+  const disabledReason = asks.every((_, at) => ticked.includes(at))
     ? !isNamed && `Type ${cluster} first.`
     : 'Tick every box first.'
   const onRefused = ({ problem, message }: RequestError): boolean => {
@@ -113,8 +113,8 @@ const ApprovalForm = ({
         <ActionButton
           first
           route="forecast.approve"
-          ask={{ params: { id }, body: { hash } }}
-          whyNot={whyNot}
+          request={{ params: { id }, body: { hash } }}
+          disabledReason={disabledReason}
           onDone={again}
           onRefused={onRefused}
         >
@@ -122,10 +122,10 @@ const ApprovalForm = ({
           {outline.steps > 0 &&
             `${pluralize(outline.steps, 'step')} on ${pluralize(new Set(lines.flatMap(({ hosts }) => hosts)).size, 'host')}`}
         </ActionButton>
-        <ActionButton route="forecast.discard" ask={{ params: { id } }} onDone={again}>
+        <ActionButton route="forecast.discard" request={{ params: { id } }} onDone={again}>
           Discard
         </ActionButton>
-        <span class="soft">{props} You approve what is shown here, and nothing else.</span>
+        <span class="soft">{byline} You approve what is shown here, and nothing else.</span>
       </p>
     </>
   )

@@ -3,18 +3,17 @@ import { useState } from 'preact/hooks'
 import type { HostOverview } from '@drover/protocol'
 import { usePage } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
-import { Select, Checkbox, useField } from '../parts/field.tsx'
+import { Checkbox, Select, useField } from '../parts/field.tsx'
 import { HostMaintenance } from './maintenance.tsx'
+import { isAvailable } from '../format.ts'
 
 type Props = { readonly host: HostOverview }
 
 /** Creates a plan to replace a lost host with another one. */
 export const ReplaceHostButton = ({ host: { name } }: Props) => {
   const [{ live }, other, mayAct] = [usePage(), useField(), useHasPermission('operate')]
-  const free = live.hosts.filter(
-    ({ cluster, state, silentSince }) => cluster === null && state === 'active' && silentSince === null,
-  )
-  const among = Object.fromEntries([
+  const free = live.hosts.filter(isAvailable)
+  const options = Object.fromEntries([
     ['', 'as the spec says'],
     ...free.map((host) => [host.name, host.name]),
   ]) as Record<string, string>
@@ -22,11 +21,11 @@ export const ReplaceHostButton = ({ host: { name } }: Props) => {
     <>
       <ActionButton
         route="host.replace"
-        ask={{ params: { name }, body: other.value === '' ? {} : { with: other.value } }}
+        request={{ params: { name }, body: other.value === '' ? {} : { with: other.value } }}
       >
         Replace host…
       </ActionButton>
-      {mayAct && free.length > 0 && <Select label="with" field={other} among={among} />}
+      {mayAct && free.length > 0 && <Select label="with" field={other} options={options} />}
     </>
   )
 }
@@ -38,9 +37,9 @@ const RemoveHostButton = ({ host: { name } }: Props) => {
       <>
         <ActionButton
           route="host.remove"
-          ask={{ params: { name } }}
+          request={{ params: { name } }}
           onDone={() => go('/')}
-          whyNot={!isSure && 'Tick the box first.'}
+          disabledReason={!isSure && 'Tick the box first.'}
         >
           Remove host
         </ActionButton>
@@ -60,7 +59,7 @@ export const HostActions = ({ host, children }: Props & { readonly children: Com
     <p class="does">
       {children}
       {(state === 'pending' || isBlocked) && (
-        <ActionButton first route="host.approve" ask={{ params: { name } }} onDone={() => undefined}>
+        <ActionButton first route="host.approve" request={{ params: { name } }} onDone={() => undefined}>
           {isBlocked ? 'This is the right machine' : 'Approve host'}
         </ActionButton>
       )}

@@ -69,7 +69,7 @@ const DownloadForm = ({ cluster, tools, onSaved }: FormProps) => {
         <Select
           label="Role"
           field={role}
-          among={Object.fromEntries(tools.kubernetesRolesOf(session.role).map((one) => [one, one]))}
+          options={Object.fromEntries(tools.kubernetesRolesOf(session.role).map((one) => [one, one]))}
         />
         <label>
           Valid for{' '}
@@ -83,8 +83,8 @@ const DownloadForm = ({ cluster, tools, onSaved }: FormProps) => {
           <ActionButton
             first
             route="kubeconfig.issue"
-            ask={{ params: { name: cluster }, body }}
-            whyNot={key === null && 'The key is being created. Try again.'}
+            request={{ params: { name: cluster }, body }}
+            disabledReason={key === null && 'The key is being created. Try again.'}
             onDone={save}
             onRefused={({ status }) => (status !== 0 && setKey(null), false)}
           >
@@ -114,7 +114,7 @@ const IssuedList = ({ all, again }: ListProps) => {
           <ConfirmButton label="Revoke…">
             <ActionButton
               route="kubeconfig.revoke"
-              ask={{ params: { name: cluster, target: id } }}
+              request={{ params: { name: cluster, target: id } }}
               onDone={again}
             >
               Revoke {id}

@@ -52,14 +52,14 @@ const rowOf = ({
 
 const logHeadline = ({ entries, earlier }: LogPage, now: number, by: string): string => {
   const today = entries.filter(({ at }) => isSameDay(at, now))
-  const [userActions, min] = [
+  const [userActions, atLeast] = [
     today.filter(({ who }) => who !== null),
     earlier !== null && today.length === entries.length ? 'at least ' : '',
   ]
   const users = new Set(userActions.map(({ who }) => who)).size
-  if (by === 'drover') return `Audit log: ${min}${pluralize(today.length, 'event')} from Drover today.`
-  if (users === 0) return `Audit log: no user actions ${min === '' ? 'today' : 'recently'}.`
-  return `Audit log: ${min}${pluralize(userActions.length, 'action')} by ${pluralize(users, 'user')} today.`
+  if (by === 'drover') return `Audit log: ${atLeast}${pluralize(today.length, 'event')} from Drover today.`
+  if (users === 0) return `Audit log: no user actions ${atLeast === '' ? 'today' : 'recently'}.`
+  return `Audit log: ${atLeast}${pluralize(userActions.length, 'action')} by ${pluralize(users, 'user')} today.`
 }
 
 const Entries = ({ by }: { readonly by: (typeof TABS)[number][0] }) => {
@@ -97,7 +97,7 @@ const Entries = ({ by }: { readonly by: (typeof TABS)[number][0] }) => {
           <p>
             <ActionButton
               route="audit.log"
-              ask={{ query: { ...query, before: read.earlier } }}
+              request={{ query: { ...query, before: read.earlier } }}
               onDone={({ entries, earlier }) =>
                 setLonger({ entries: [...read.entries, ...entries], earlier })
               }

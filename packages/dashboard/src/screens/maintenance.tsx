@@ -23,8 +23,8 @@ const RebootOutcome = ({ state, message, remedy }: RouteResponse<'maintenance.re
 /** A free host has no plan, so its reboot is confirmed in place and followed here. */
 const RebootFreeHost = ({ host: { name, silentSince } }: { readonly host: HostOverview }) => {
   const [{ now }, [id, setId]] = [usePage(), useState<string | null>(null)]
-  const ask = id === null ? null : { params: { name, id } }
-  const reboot = useQuery('maintenance.read-reboot', ask, Math.floor(now / POLL_MS)).value
+  const request = id === null ? null : { params: { name, id } }
+  const reboot = useQuery('maintenance.read-reboot', request, Math.floor(now / POLL_MS)).value
   const hasEnded = reboot?.state === 'done' || reboot?.state === 'failed'
   if (id !== null && !hasEnded) return <span role="status">Rebooting…</span>
   return (
@@ -33,7 +33,7 @@ const RebootFreeHost = ({ host: { name, silentSince } }: { readonly host: HostOv
         <ConfirmButton label="Reboot…">
           <ActionButton
             route="maintenance.reboot-host"
-            ask={{ params: { name }, body: {} }}
+            request={{ params: { name }, body: {} }}
             onDone={(started) => setId(started.id)}
           >
             Reboot {name} now
@@ -50,23 +50,23 @@ export const HostMaintenance = ({ host }: { readonly host: HostOverview }) => {
   const { name, cluster, state, silentSince, cordoned } = host
   if (!useHasPermission('operate') || state !== 'active') return null
   if (cluster === null) return <RebootFreeHost key={name} host={host} />
-  const ask = { params: { name: cluster }, body: { hosts: [name] } }
+  const request = { params: { name: cluster }, body: { hosts: [name] } }
   return (
     <>
-      <ActionButton route="maintenance.drain" ask={ask}>
+      <ActionButton route="maintenance.drain" request={request}>
         Drain…
       </ActionButton>
       {cordoned && (
-        <ActionButton route="maintenance.uncordon" ask={ask}>
+        <ActionButton route="maintenance.uncordon" request={request}>
           Uncordon…
         </ActionButton>
       )}
       {silentSince === null && (
         <>
-          <ActionButton route="maintenance.reboot" ask={ask}>
+          <ActionButton route="maintenance.reboot" request={request}>
             Reboot…
           </ActionButton>
-          <ActionButton route="os-update.plan" ask={ask}>
+          <ActionButton route="os-update.plan" request={request}>
             Install OS updates…
           </ActionButton>
         </>
@@ -79,7 +79,7 @@ type ClusterProps = { readonly name: string; readonly hosts: readonly HostOvervi
 
 /** The same for all hosts of a cluster. */
 export const ClusterMaintenance = ({ name, hosts }: ClusterProps) => {
-  const ask = { params: { name }, body: {} }
+  const request = { params: { name }, body: {} }
   const needsReboot = hosts.some(({ rebootPending }) => rebootPending)
   const cordoned = hosts.filter((host) => host.cordoned).length
   return (
@@ -87,22 +87,22 @@ export const ClusterMaintenance = ({ name, hosts }: ClusterProps) => {
       <Section title="Maintenance">
         <p class="does">
           {needsReboot && (
-            <ActionButton route="maintenance.reboot" ask={{ ...ask, body: { ifNeeded: true } }}>
+            <ActionButton route="maintenance.reboot" request={{ ...request, body: { ifNeeded: true } }}>
               Reboot where needed…
             </ActionButton>
           )}
           {cordoned > 0 && (
-            <ActionButton route="maintenance.uncordon" ask={ask}>
+            <ActionButton route="maintenance.uncordon" request={request}>
               Uncordon {pluralize(cordoned, 'host')}…
             </ActionButton>
           )}
-          <ActionButton route="os-update.plan" ask={ask}>
+          <ActionButton route="os-update.plan" request={request}>
             Install OS updates…
           </ActionButton>
-          <ActionButton route="maintenance.reboot" ask={ask}>
+          <ActionButton route="maintenance.reboot" request={request}>
             Reboot all hosts…
           </ActionButton>
-          <ActionButton route="maintenance.drain" ask={ask}>
+          <ActionButton route="maintenance.drain" request={request}>
             Drain all hosts…
           </ActionButton>
         </p>

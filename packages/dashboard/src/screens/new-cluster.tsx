@@ -1,12 +1,13 @@
 import { useState } from 'preact/hooks'
 import { compareNames, SPEC_SCHEMA_COMMENT } from '@drover/protocol/summary'
-import { clusterNameFromSpec, clusterNameConflictMessage, suggestClusterName } from '../cluster-names.ts'
-import { useQuery, usePage } from '../live/page-context.ts'
+import { clusterNameConflictMessage, clusterNameFromSpec, suggestClusterName } from '../cluster-names.ts'
+import { usePage, useQuery } from '../live/page-context.ts'
 import { ActionButton } from '../parts/action-button.tsx'
-import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
+import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
 import { useField } from '../parts/field.tsx'
 import { Section } from '../parts/section.tsx'
 import { SpecEditor } from '../parts/spec-editor.tsx'
+import { isAvailable } from '../format.ts'
 
 const starterSpec = (name: string, free: readonly string[]): string => {
   const servers = free.length >= 3 ? 3 : 1
@@ -38,9 +39,9 @@ const AdoptionForm = ({ taken, onSpec }: AdoptProps) => {
         <div class="wide">
           <ActionButton
             route="cluster.adopt"
-            ask={{ params: { name: name.value }, body: { from } }}
+            request={{ params: { name: name.value }, body: { from } }}
             onDone={({ spec }) => onSpec(spec)}
-            whyNot={
+            disabledReason={
               from.length === 0 ? 'Name its hosts first.' : clusterNameConflictMessage(name.value, taken)
             }
           >
@@ -64,9 +65,7 @@ export const NewClusterScreen = () => {
     useState(''),
   ]
   const free = live.hosts
-    .filter(
-      ({ cluster, state, silentSince }) => cluster === null && state === 'active' && silentSince === null,
-    )
+    .filter(isAvailable)
     .map(({ name }) => name)
     .toSorted(compareNames)
   if (id !== null && earlier.value === null) return <LoadingOrError refusal={earlier.refusal} />

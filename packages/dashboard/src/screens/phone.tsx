@@ -45,7 +45,7 @@ export const PhoneScreen = () => {
         lines={[terms]}
       >
         <p class="does">
-          <ActionButton first route="session.link" ask={{ body: {} }} onDone={setLink}>
+          <ActionButton first route="session.link" request={{ body: {} }} onDone={setLink}>
             Create a link
           </ActionButton>
         </p>

@@ -99,7 +99,11 @@ const NetworkProbe = ({ ports: { cluster } }: Props) => {
     useHasPermission('operate') && (
       <Section title="Between hosts">
         <p class="does">
-          <ActionButton route="cluster.check-network" ask={{ params: { name: cluster } }} onDone={setCheck}>
+          <ActionButton
+            route="cluster.check-network"
+            request={{ params: { name: cluster } }}
+            onDone={setCheck}
+          >
             Check the network
           </ActionButton>
           <span class="soft" role="status">

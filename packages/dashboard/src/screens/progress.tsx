@@ -79,32 +79,36 @@ const summarizeActiveRun = ({ run, outline }: Props, now: number): ProgressSumma
 }
 
 const Buttons = ({ run: { id, state, said: message }, again }: Props) => {
-  const ask = { params: { id } }
+  const request = { params: { id } }
   const blockedHost = message?.code === 'finding.drain-held' ? String(message.args['host']) : undefined
   return (
     <>
       {state === 'paused' && (
-        <ActionButton first route="run.resume" ask={ask} onDone={again}>
+        <ActionButton first route="run.resume" request={request} onDone={again}>
           Resume
         </ActionButton>
       )}
       {['asking', 'failed', 'cancelled'].includes(state) && (
-        <ActionButton first route="run.retry" ask={{ ...ask, query: {} }} onDone={again}>
+        <ActionButton first route="run.retry" request={{ ...request, query: {} }} onDone={again}>
           Try again
         </ActionButton>
       )}
       {state === 'asking' && blockedHost !== undefined && (
-        <ActionButton route="run.retry" ask={{ ...ask, query: { forceDrain: blockedHost } }} onDone={again}>
+        <ActionButton
+          route="run.retry"
+          request={{ ...request, query: { forceDrain: blockedHost } }}
+          onDone={again}
+        >
           Delete the pods of {blockedHost} by force
         </ActionButton>
       )}
       {['running', 'waiting'].includes(state) && (
-        <ActionButton route="run.pause" ask={ask} onDone={again}>
+        <ActionButton route="run.pause" request={request} onDone={again}>
           Pause
         </ActionButton>
       )}
       {['running', 'waiting', 'asking', 'paused'].includes(state) && (
-        <ActionButton route="run.cancel" ask={ask} onDone={again}>
+        <ActionButton route="run.cancel" request={request} onDone={again}>
           Stop after the current steps
         </ActionButton>
       )}

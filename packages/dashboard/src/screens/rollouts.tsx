@@ -50,22 +50,27 @@ export const RolloutListScreen = () => {
 type ControlProps = { readonly rollout: RolloutResponse; readonly onDone: () => void }
 
 const Controls = ({ rollout: { id, state }, onDone }: ControlProps) => {
-  const ask = { params: { id } }
+  const request = { params: { id } }
   if (!useHasPermission('operate') || state === 'done' || state === 'cancelled') return null
   return (
     <div class="does">
       {(state === 'running' || state === 'postponed') && (
-        <ActionButton route="rollout.pause" ask={ask} onDone={onDone}>
+        <ActionButton route="rollout.pause" request={request} onDone={onDone}>
           Pause
         </ActionButton>
       )}
       {(state === 'paused' || state === 'stopped') && (
-        <ActionButton first route="rollout.resume" ask={{ ...ask, body: { skip: [] } }} onDone={onDone}>
+        <ActionButton
+          first
+          route="rollout.resume"
+          request={{ ...request, body: { skip: [] } }}
+          onDone={onDone}
+        >
           Resume
         </ActionButton>
       )}
       <ConfirmButton label="Cancel…">
-        <ActionButton route="rollout.cancel" ask={ask} onDone={onDone}>
+        <ActionButton route="rollout.cancel" request={request} onDone={onDone}>
           Cancel the rollout; begun changes finish
         </ActionButton>
       </ConfirmButton>

@@ -49,12 +49,12 @@ const rowOf = (cluster: string, point: Point, how: RestoreOptions): TableRow => 
   const restore = [
     <ActionButton
       route="snapshot.restore"
-      ask={{ params: { name: cluster }, body: { snapshot: name, ...how } }}
+      request={{ params: { name: cluster }, body: { snapshot: name, ...how } }}
     >
       Restore…
     </ActionButton>,
     point.hosts.length > 0 && (
-      <ActionButton route="snapshot.delete" ask={{ params: { name: cluster, snapshot: name } }}>
+      <ActionButton route="snapshot.delete" request={{ params: { name: cluster, snapshot: name } }}>
         Delete…
       </ActionButton>
     ),
@@ -98,7 +98,7 @@ const TakeSnapshotButton = ({ cluster: { name }, onTaken }: Props & { readonly o
         <ActionButton
           first
           route="snapshot.take"
-          ask={{ params: { name } }}
+          request={{ params: { name } }}
           onDone={(asked) => setId(asked.id)}
         >
           Take a snapshot now
@@ -159,7 +159,7 @@ const useRestoreOptions = ({ name }: ClusterOverview, points: readonly RestorePo
       <Select
         label="Restore onto"
         field={onto}
-        among={Object.fromEntries([['', 'choose a free host'], ...free]) as Record<string, string>}
+        options={Object.fromEntries([['', 'choose a free host'], ...free]) as Record<string, string>}
       />
     ),
     points.some(({ version }) => version !== servers[0]?.version) && (

@@ -26,23 +26,23 @@ const MaintenanceActions = ({ cluster: { name } }: Props) => {
   return (
     <Section title="Maintenance">
       <p class="does">
-        <Select label="Credentials" field={what} among={ROTATION_LABELS} />
+        <Select label="Credentials" field={what} options={ROTATION_LABELS} />
         <ActionButton
           route="cluster.rotate"
-          ask={{ params, body: { what: what.value as RotatableCredential } }}
+          request={{ params, body: { what: what.value as RotatableCredential } }}
         >
           Rotate…
         </ActionButton>
       </p>
       <p class="does">
-        <ActionButton route="cluster.delete" ask={{ params, body: { confirm: name, release: true } }}>
+        <ActionButton route="cluster.delete" request={{ params, body: { confirm: name, release: true } }}>
           Release cluster…
         </ActionButton>
-        <ActionButton route="cluster.delete" ask={{ params, body: { confirm: name } }}>
+        <ActionButton route="cluster.delete" request={{ params, body: { confirm: name } }}>
           Delete cluster…
         </ActionButton>
         {without.length > 0 && (
-          <ActionButton route="cluster.delete" ask={{ params, body: { confirm: name, without } }}>
+          <ActionButton route="cluster.delete" request={{ params, body: { confirm: name, without } }}>
             Delete without unreachable hosts…
           </ActionButton>
         )}

@@ -43,11 +43,11 @@ const TokenForm = ({ onToken }: { readonly onToken: (login: LoginResponse) => vo
         <label>
           Owner <input placeholder={session.who} autocapitalize="off" {...name} />
         </label>
-        <Select label="Role" field={role} among={Object.fromEntries(roles)} />
+        <Select label="Role" field={role} options={Object.fromEntries(roles)} />
         {session.cluster === null && <ClusterSelect field={cluster} />}
-        <Select label="Valid for" field={minutes} among={LIFETIMES_BY_MINUTES} />
+        <Select label="Valid for" field={minutes} options={LIFETIMES_BY_MINUTES} />
         <div>
-          <ActionButton first route="access.make" ask={{ body }} onDone={onToken}>
+          <ActionButton first route="access.make" request={{ body }} onDone={onToken}>
             Create token
           </ActionButton>
         </div>
@@ -80,7 +80,7 @@ const TokenTable = ({ tokens, onRevoked }: TableProps) => {
           <ConfirmButton label="Revoke…">
             <ActionButton
               route="token.revoke"
-              ask={{ params: { id } }}
+              request={{ params: { id } }}
               onDone={({ related = [] }) => onRevoked(id, related)}
             >
               {id === session.token ? 'Revoke your own token and sign out' : `Revoke ${id}`}

@@ -54,7 +54,7 @@ const PlanUpgrade = ({ cluster, spec, version }: PlanProps) => {
         <ActionButton
           first
           route="cluster.forecast"
-          ask={{ params: { name: cluster }, query: {}, body: { spec: edited.text, files: spec.files } }}
+          request={{ params: { name: cluster }, query: {}, body: { spec: edited.text, files: spec.files } }}
         >
           Plan the upgrade
         </ActionButton>
