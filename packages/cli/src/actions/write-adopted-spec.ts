@@ -1,8 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import type { PlanResponse } from '@drover/protocol'
+import { type PlanResponse, SPEC_SCHEMA_FILE } from '@drover/protocol'
 import { isMap, isScalar, isSeq, parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
+import type { Io } from '../io.ts'
 
 /** A generated spec whose files are named by `from`, and their contents by that name. */
 export type SplitSpec = { readonly text: string; readonly files: Readonly<Record<string, string>> }
@@ -63,5 +64,19 @@ export const writeFilesBeside = (specFile: string, files: SplitSpec['files']): v
           'Nothing was changed. Name a spec in a writable folder with --file, and run the command again.',
       })
     }
+  }
+}
+
+/**
+ * Puts the JSON Schema beside a spec, where its `SPEC_SCHEMA_COMMENT` points. Only editors need the file, so
+ * a failure is a warning.
+ */
+export const writeSchemaBeside = async (io: Io, specFile: string): Promise<void> => {
+  const { specJsonSchemaText } = await import('@drover/protocol/spec')
+  const path = join(dirname(specFile), SPEC_SCHEMA_FILE)
+  try {
+    writeFileSync(path, specJsonSchemaText())
+  } catch (error) {
+    io.err(`warning: can't write ${path}, which editors use to check the spec: ${fileErrorText(error)}\n`)
   }
 }

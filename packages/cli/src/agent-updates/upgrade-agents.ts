@@ -16,7 +16,7 @@ import { chooseReleases, type ChosenReleases, type ReleaseOptions } from './choo
 import { isKeyAhead, registerKey } from './pin-release-key.ts'
 import { readReleaseKey, type ReleaseKey, releaseKeyPath } from './release-key-file.ts'
 import { isBlocked, questionFor, renderHosts, renderSignature, withNextStep } from './render-update.ts'
-import { didYouMean } from '../input/did-you-mean.ts'
+import { didYouMean } from '../input/nouns.ts'
 import { isYes } from '../input/confirm-name.ts'
 import { explainMissingRoute } from '../queries/clusters.ts'
 

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { CliError, fileErrorText } from '../cli-error.ts'
-import { didYouMean } from '../input/did-you-mean.ts'
+import { didYouMean } from '../input/nouns.ts'
 import {
   type Context,
   contextPath,

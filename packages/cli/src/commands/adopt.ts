@@ -7,8 +7,8 @@ import {
   splitAdoptedSpec,
   type SplitSpec,
   writeFilesBeside,
+  writeSchemaBeside,
 } from '../actions/write-adopted-spec.ts'
-import { writeSchemaBeside } from '../actions/write-spec-schema.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { readManifestFiles, specBodyOf } from '../input/read-manifests.ts'

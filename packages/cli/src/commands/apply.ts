@@ -4,7 +4,10 @@ import { ClusterNameSchema, type PlanResponse } from '@drover/protocol'
 import {
   type ApprovalOptions,
   executePlan,
+  type PlanDetailOptions,
+  renderPlan,
   showPlan,
+  STEPS_OPTION,
   throwOnPlanErrors,
   WAIT_OPTION,
   YES_OPTION,
@@ -18,7 +21,6 @@ import { addRolloutOptions, hasRolloutOptions, type RolloutOptions } from '../in
 import { isFolder } from '../input/spec-folder.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../input/read-spec.ts'
-import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../actions/print-plan.ts'
 import { printResult } from '../output.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 

@@ -1,16 +1,15 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { PlanResponse } from '@drover/protocol'
-import { approvePlan } from '../actions/execute-plan.ts'
+import { approvePlan, printPlan } from '../actions/execute-plan.ts'
 import { CliError, nullIfNotFound } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { printPlan } from '../actions/print-plan.ts'
 import { nameArgument, parsePlanId } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
-import { fetchPlan } from '../queries/run.ts'
+import { fetchPlan } from '../queries/clusters.ts'
 
 /** The `--file` flag of `drover approve`. */
 const PLAN_SOURCE_OPTION = [

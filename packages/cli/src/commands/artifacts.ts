@@ -9,8 +9,7 @@ import type { CliCommand } from '../command.ts'
 import { importArtifact } from '../actions/import-artifact.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
-import { LISTS } from '../lists/index.ts'
-import { printNounList } from '../lists/list-command.ts'
+import { LISTS, printNounList } from '../lists/index.ts'
 
 type Options = { readonly version?: string } & Pick<ArtifactFile, 'arch' | 'kind'>
 

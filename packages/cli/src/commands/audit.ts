@@ -15,8 +15,7 @@ import { jsonLine } from '../render/text/json-yaml.ts'
 import { outputOption, parseDurationMinutes } from '../input/arguments.ts'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
 import { printFormatted, printResult } from '../output.ts'
-import { LISTS } from '../lists/index.ts'
-import { printNounList } from '../lists/list-command.ts'
+import { LISTS, printNounList } from '../lists/index.ts'
 import { formatUtcSecond } from '../render/text/units.ts'
 
 type Options = { readonly since?: string; readonly head?: string }

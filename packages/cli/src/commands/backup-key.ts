@@ -4,7 +4,7 @@ import { createRecoveryKey, RECOVERY_KEY_FILE_OPTION } from '../actions/create-r
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { renderTable } from '../render/text/table.ts'
+import { renderTable } from '../render/text/columns.ts'
 import { formatAge } from '../render/text/units.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'

@@ -1,12 +1,11 @@
 import type { CliCommand } from '../command.ts'
-import { LISTS } from '../lists/index.ts'
+import { listCommand, LISTS } from '../lists/index.ts'
 import { backupDownload } from './backup-download.ts'
 import { backupHosts } from './backup-hosts.ts'
 import { backupKey } from './backup-key.ts'
 import { backupPrune } from './backup-prune.ts'
 import { backupTarget } from './backup-target.ts'
 import { backupVerify } from './backup-verify.ts'
-import { listCommand } from '../lists/list-command.ts'
 
 const SUBCOMMANDS: Readonly<Record<string, CliCommand>> = {
   key: backupKey,

@@ -19,7 +19,7 @@ import {
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
-import { renderTable } from '../render/text/table.ts'
+import { renderTable } from '../render/text/columns.ts'
 
 const viewOf = ({ name, path, isCurrent }: Context) => ({
   name,

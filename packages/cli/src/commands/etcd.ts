@@ -15,8 +15,7 @@ import {
   renderSqliteNotice,
 } from '../render/resources/etcd-space.ts'
 import { sanitizeText } from '../sanitize-text.ts'
-import { LISTS } from '../lists/index.ts'
-import { listCommand } from '../lists/list-command.ts'
+import { listCommand, LISTS } from '../lists/index.ts'
 import { isYes } from '../input/confirm-name.ts'
 import { explainMissingRoute } from '../queries/clusters.ts'
 

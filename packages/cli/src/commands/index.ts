@@ -42,8 +42,7 @@ import { up } from './up.ts'
 import { upgrade } from './upgrade.ts'
 import { version } from './version.ts'
 import { schema, validate } from './validate.ts'
-import { listCommand } from '../lists/list-command.ts'
-import { LISTS } from '../lists/index.ts'
+import { listCommand, LISTS } from '../lists/index.ts'
 
 const SPEC: CommandEntry = {
   summary: 'validate a spec, or print its JSON Schema',

@@ -10,8 +10,7 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
-import { LISTS } from '../lists/index.ts'
-import { printNounList } from '../lists/list-command.ts'
+import { LISTS, printNounList } from '../lists/index.ts'
 
 type Options = Partial<Omit<NotificationChannelBody, 'name'>> & {
   readonly format?: NotificationChannelBody['form']

@@ -7,10 +7,9 @@ import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { readSecretValue, type ValueOptions } from '../input/read-secret-value.ts'
 import type { Io } from '../io.ts'
-import { LISTS } from '../lists/index.ts'
+import { LISTS, printNounList } from '../lists/index.ts'
 import { printResult } from '../output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
-import { printNounList } from '../lists/list-command.ts'
 
 const SET_HELP = `
 The value is typed at a hidden prompt, or comes from standard input or a file. It is text of up to 12 KiB.

@@ -1,19 +1,17 @@
 import { Argument } from 'commander'
 import { RequestIdSchema, snapshotNameForRequest } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
-import { approvePlan, WAIT_OPTION } from '../actions/execute-plan.ts'
+import { approvePlan, printPlan, WAIT_OPTION } from '../actions/execute-plan.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { LISTS } from '../lists/index.ts'
+import { LISTS, printNounList } from '../lists/index.ts'
 import { formatSize } from '../render/text/units.ts'
 import { confirmByTypingName, insufficientYesOption } from '../input/confirm-name.ts'
-import { printPlan } from '../actions/print-plan.ts'
 import { downloadSnapshot } from '../actions/download-snapshot.ts'
 import { nameArgument, snapshotArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
-import { printNounList } from '../lists/list-command.ts'
 
 const POLL_INTERVAL_MS = 500
 const SNAPSHOT_TIMEOUT_MS = 600_000

@@ -9,11 +9,10 @@ import {
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
-import { LISTS } from '../lists/index.ts'
+import { LISTS, printNounList } from '../lists/index.ts'
 import { fetchCurrentTokenInfo, formatTokenPermissions, formatWhoAmI } from '../queries/current-token.ts'
 import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
-import { printNounList } from '../lists/list-command.ts'
 
 type TokenOptions = {
   readonly role?: ApiRole

@@ -1,12 +1,11 @@
 import { shellQuote, SPEC_SCHEMA_FILE } from '@drover/protocol'
-import { type SpecValidation, validateSpecFile } from '../actions/validate-spec.ts'
+import { specErrorLine, type SpecValidation, validateSpecFile } from '../actions/validate-spec.ts'
 import { validateSpecFolder } from '../actions/validate-spec-folder.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { outputOption } from '../input/arguments.ts'
 import { isFolder } from '../input/spec-folder.ts'
 import { printFormatted, printResult } from '../output.ts'
-import { specErrorLine } from '../render/resources/spec-errors.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
 
 const resultLines = ({ file, valid, cluster, errors, remarks }: SpecValidation): readonly string[] => {

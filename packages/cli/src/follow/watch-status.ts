@@ -12,7 +12,7 @@ import {
   NO_CLUSTERS_TEXT,
 } from '../render/resources/live-status.ts'
 import { healthSummaryOf, subscribeToOverview } from '../queries/overview.ts'
-import { headlineOf } from '../render/resources/summaries.ts'
+import { headlineOf } from '../render/resources/status.ts'
 import { wrapLines } from '../render/text/wrap-line.ts'
 import { printFormatted } from '../output.ts'
 

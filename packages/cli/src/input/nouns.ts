@@ -1,5 +1,11 @@
 import { Argument, InvalidArgumentError } from 'commander'
-import { didYouMean } from './did-you-mean.ts'
+import { closestMatch } from '@drover/protocol'
+
+/** Returns a question that suggests the word that the user probably meant, after a space, or else nothing. */
+export const didYouMean = (typed: string, known: readonly string[]): string => {
+  const match = closestMatch(typed, known) ?? known.find((word) => word.startsWith(typed))
+  return match === undefined ? '' : ` Did you mean ${match}?`
+}
 
 /** Other words that people use for a kind of resource, and those of earlier releases. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([

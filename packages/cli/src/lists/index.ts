@@ -1,10 +1,10 @@
 import type { Topology } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { readAuditedRequests } from '../queries/audit.ts'
+import { readAuditedRequests, readEvents } from '../queries/audit.ts'
 import { backupRowsOf, fetchBackupStatus } from '../queries/backups.ts'
 import { listConditions } from '../queries/conditions.ts'
-import { AUDIT_LISTING } from '../render/resources/audit.ts'
+import { AUDIT_LISTING, eventListing } from '../render/resources/audit.ts'
 import { renderBackups, renderBackupStatus } from '../render/resources/backups.ts'
 import { certificateListing, certificateRows } from '../render/resources/certificates.ts'
 import { renderConditionList } from '../render/resources/conditions.ts'
@@ -15,31 +15,28 @@ import {
   artifactListing,
   clusterListing,
   hostListing,
+  notificationChannelListing,
   runListing,
+  secretListing,
   snapshotListing,
+  taskListing,
   tokenListing,
   type TokenWithOwner,
 } from '../render/resources/listings.ts'
 import { renderList } from '../render/text/list-output.ts'
 import { osUpdateListing, toOsUpdateRow } from '../render/resources/os-updates.ts'
 import { renderPorts } from '../render/resources/ports.ts'
-import { notificationChannelListing } from '../render/resources/notification-channels.ts'
 import { rolloutListing } from '../render/resources/rollouts.ts'
-import { secretListing } from '../render/resources/secrets.ts'
-import { taskListing } from '../render/resources/tasks.ts'
 import { renderTopology } from '../render/resources/topology.ts'
 import { versionListing } from '../render/resources/versions.ts'
-import { parseDurationMinutes } from '../input/arguments.ts'
+import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
 import { printFormatted } from '../output.ts'
-
-import { fetchClusters } from '../queries/clusters.ts'
-import { fetchRun } from '../queries/run.ts'
-import { readEvents } from '../queries/events.ts'
+import { fetchClusters, fetchRun } from '../queries/clusters.ts'
 import { ADDON_LISTING } from '../render/resources/addons.ts'
-import { eventListing } from '../render/resources/events.ts'
 import { planListing } from '../render/resources/plans.ts'
 import { itemList, type ListDefinition, type ListQuery } from './list-definition.ts'
 import { fetchOnlyClusterName, renderSpec } from './render-spec.ts'
+import type { CliCommand } from '../command.ts'
 
 const inCluster = <T extends { readonly cluster: string | null }>(
   all: readonly T[],
@@ -283,3 +280,25 @@ export const LISTS = {
 /** Prints a list, for `drover get` and for commands such as `drover snapshot list`. */
 export const printList = async (io: Io, list: ListDefinition, query: ListQuery): Promise<void> =>
   printFormatted(io, await list.render(io, query))
+
+/** Prints a list of `drover get` for `drover NOUN list`, whose only other format is JSON. */
+export const printNounList = (
+  io: Io,
+  list: ListDefinition,
+  query: Omit<ListQuery, 'output'> = {},
+): Promise<void> => printList(io, list, { ...query, output: io.json === undefined ? 'table' : 'json' })
+
+/** Defines `drover NOUN list`. */
+export const listCommand =
+  (list: ListDefinition): CliCommand =>
+  (command, io) => {
+    const isRequired = list.cluster === 'required'
+    if (list.cluster !== undefined)
+      command.argument(isRequired ? '<cluster>' : '[cluster]', 'name of the cluster', nameArgument)
+    command
+      .addHelpText(
+        'after',
+        `\nExample: drover ${command.parent?.name() ?? ''} list${isRequired ? ' home' : ''}`,
+      )
+      .action(() => printNounList(io, list, { cluster: command.args[0] }))
+  }

@@ -1,4 +1,4 @@
-import type { AuditEntry } from '@drover/protocol'
+import type { ActivityLogEntry, AuditEntry } from '@drover/protocol'
 import type { Io } from '../io.ts'
 
 /** Yields the audit log entries since a given time, oldest first, fetching them page by page. */
@@ -21,4 +21,26 @@ export const readAuditedRequests = async (io: Io, lastMs: number): Promise<reado
   const lines = new Map<number, AuditEntry>()
   for await (const entry of readAudit(io, io.now() - lastMs)) lines.set(entry.of ?? entry.seq, entry)
   return [...lines.values()]
+}
+
+/** Something that Drover did or noticed. */
+export type EventRow = Pick<ActivityLogEntry, 'id' | 'at' | 'cluster' | 'text'>
+
+/** Reads the events since a time, oldest first. Without a time, reads the newest page of 100. */
+export const readEvents = async (
+  io: Io,
+  cluster: string | undefined,
+  since: number | undefined,
+): Promise<readonly EventRow[]> => {
+  const query = { by: 'drover' as const, ...(cluster !== undefined && { cluster }) }
+  let page = await io.client().call('audit.log', { query })
+  const entries = [...page.entries]
+  while (page.earlier !== null && since !== undefined && page.entries.some(({ at }) => at >= since)) {
+    page = await io.client().call('audit.log', { query: { ...query, before: page.earlier } })
+    entries.push(...page.entries)
+  }
+  return entries
+    .filter(({ at }) => at >= (since ?? 0))
+    .map((entry) => ({ id: entry.id, at: entry.at, cluster: entry.cluster, text: entry.text }))
+    .toReversed()
 }

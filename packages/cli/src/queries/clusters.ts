@@ -1,6 +1,6 @@
-import type { ClusterResponse } from '@drover/protocol'
+import type { ClusterResponse, HostChecks, PlanResponse, RouteInput, RunResponse } from '@drover/protocol'
 import type { Io } from '../io.ts'
-import { type CliError, isNotFoundError } from '../cli-error.ts'
+import { type CliError, isNotFoundError, nullIfNotFound } from '../cli-error.ts'
 
 export const fetchCluster = (io: Io, name: string): Promise<ClusterResponse> =>
   io.client().call('cluster.read', { params: { name } })
@@ -20,3 +20,21 @@ export const explainMissingRoute =
     if (cluster !== undefined) await fetchCluster(io, cluster)
     throw tooOld
   }
+
+export const fetchPlan = (io: Io, id: string): Promise<PlanResponse> =>
+  io.client().call('forecast.read', { params: { id } })
+
+export const fetchRun = (io: Io, id: string): Promise<RunResponse> =>
+  io.client().call('run.read', { params: { id } })
+
+/** Fetches a cluster's current run (plan execution), or else its most recent one. Returns null if it has none. */
+export const fetchClusterRun = async (io: Io, cluster: ClusterResponse): Promise<RunResponse | null> =>
+  cluster.run === null ? null : fetchRun(io, cluster.run)
+
+/** Fetches a host's check results. Returns null if the host is unknown or the coordinator is too old. */
+export const fetchHostChecks = (
+  io: Io,
+  name: string,
+  query: RouteInput<'host.checks'>['query'],
+): Promise<HostChecks | null> =>
+  io.client().call('host.checks', { params: { name }, query }).catch(nullIfNotFound)

@@ -1,5 +1,5 @@
 import { CliError, isNotFoundError } from '../cli-error.ts'
-import { didYouMean } from '../input/did-you-mean.ts'
+import { didYouMean } from '../input/nouns.ts'
 import type { Io } from '../io.ts'
 
 const MAX_LISTED_NAMES = 10

@@ -1,6 +1,5 @@
 import { type PlanResponse, shellQuote } from '@drover/protocol'
-import { approvePlan } from '../actions/execute-plan.ts'
-import { printPlan } from '../actions/print-plan.ts'
+import { approvePlan, printPlan } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import { followRun } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
@@ -10,7 +9,7 @@ import type { K3sFile } from './k3s-files.ts'
 import { overrideIo } from './progress.ts'
 import type { Session } from './session.ts'
 import { isYes } from '../input/confirm-name.ts'
-import { fetchPlan } from '../queries/run.ts'
+import { fetchPlan } from '../queries/clusters.ts'
 import { hasFatalFinding } from '../render/runs/plan-notes.ts'
 
 /** Throws unless the user agrees. `outcome` says what state a refusal leaves. */

@@ -1,8 +1,7 @@
 import { CliError } from '../cli-error.ts'
 import type { SshHost } from './check-hosts.ts'
-import { HOST_LOCK } from './host-lock.ts'
+import { HOST_LOCK, outputExcerpt, type Session } from './session.ts'
 import { type HostFirewall, SAVED_IPTABLES_FUNCTION } from './host-network.ts'
-import { outputExcerpt, type Session } from './session.ts'
 
 /** The commands that close the port again. install-coordinator.sh runs them when it uninstalls. */
 const UNDO_FILE = '/etc/drover-coordinator-close-port.sh'

@@ -7,9 +7,8 @@ import * as z from 'zod'
 import { CliError } from '../cli-error.ts'
 import { formatSize } from '../render/text/units.ts'
 import type { SshHost } from './check-hosts.ts'
-import { HOST_LOCK } from './host-lock.ts'
+import { HOST_LOCK, outputExcerpt, type Session } from './session.ts'
 import { addressOf, COORDINATOR_PORT } from './options.ts'
-import { outputExcerpt, type Session } from './session.ts'
 
 /** The release that this CLI belongs to. It has no Node: a host takes its own from an agent archive. */
 export type Release = {

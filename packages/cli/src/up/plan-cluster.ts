@@ -9,8 +9,8 @@ import {
   splitAdoptedSpec,
   type SplitSpec,
   writeFilesBeside,
+  writeSchemaBeside,
 } from '../actions/write-adopted-spec.ts'
-import { writeSchemaBeside } from '../actions/write-spec-schema.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { readManifestFiles, specBodyOf } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { hasPermission, type Permission, type RouteResponse, type RouteInput } from '@drover/protocol/routes'
+import { hasPermission, type Permission, type RouteInput, type RouteResponse } from '@drover/protocol/routes'
 import { ensureFullStop } from '@drover/protocol/summary'
-import { type CallableRoute, API_ROUTES, type RequestError } from '../live/api.ts'
+import { API_ROUTES, type CallableRoute, type RequestError } from '../live/api.ts'
 import { usePage } from '../live/page-context.ts'
 import { capitalize } from '../format.ts'
 import { FormattedText } from './text.tsx'
@@ -96,5 +96,20 @@ export const ActionButton = <K extends CallableRoute>({
         )}
       </>
     )
+  )
+}
+
+type ConfirmProps = { readonly label: string; readonly children: ComponentChildren }
+
+/** Shows the button of an action that has no plan only after a first press. */
+export const ConfirmButton = ({ label, children }: ConfirmProps) => {
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <>
+      <button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        {isOpen ? 'Cancel' : label}
+      </button>
+      {isOpen && children}
+    </>
   )
 }

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { compareNames, formatDuration } from '@drover/protocol/summary'
+import { useState } from 'preact/hooks'
 import { usePage } from '../live/page-context.ts'
 import { formatDateTime } from '../format.ts'
 
@@ -37,5 +38,20 @@ export const HostLinks = ({ hosts, all }: { readonly hosts: readonly string[]; r
       {shown.map((name, at) => [at > 0 && ', ', <a href={`/h/${name}`}>{name}</a>])}
       {hosts.length > 4 && [' and ', <a href={all}>{hosts.length - 3} more</a>]}
     </>
+  )
+}
+
+export const CopyableCommand = ({ text }: { readonly text: string }) => {
+  const [copied, setCopied] = useState('')
+  return (
+    <div class="command">
+      <code>{text}</code>
+      <button
+        aria-live="polite"
+        onClick={() => void navigator.clipboard.writeText(text).then(() => setCopied(text))}
+      >
+        {copied === text ? 'Copied' : 'Copy'}
+      </button>
+    </div>
   )
 }

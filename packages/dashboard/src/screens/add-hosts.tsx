@@ -1,16 +1,15 @@
 import { useState } from 'preact/hooks'
-import type { JoinCommandResponse, HostOverview } from '@drover/protocol'
+import type { HostOverview, JoinCommandResponse } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
-import { useQuery, usePage } from '../live/page-context.ts'
+import { usePage, useQuery } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { StatusHeadline } from '../parts/headline.tsx'
-import { CopyableCommand } from '../parts/command.tsx'
+import { CopyableCommand, Time } from '../parts/text.tsx'
 import { Select, useField } from '../parts/field.tsx'
 import { StatusIcon } from '../parts/status-icon.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table } from '../parts/table.tsx'
-import { Time } from '../parts/text.tsx'
-import { formatHardware, formatDateTime } from '../format.ts'
+import { formatDateTime, formatHardware } from '../format.ts'
 
 const Fingerprint = ({ name }: { readonly name: string }) => (
   <code>{useQuery('host.read', { params: { name } }).value?.fingerprint}</code>

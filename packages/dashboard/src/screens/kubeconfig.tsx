@@ -7,17 +7,15 @@ import type {
   PersonalKubeconfig,
 } from '@drover/protocol/kubeconfig'
 import { formatDateTime } from '../format.ts'
-import { useQuery, usePage } from '../live/page-context.ts'
+import { usePage, useQuery } from '../live/page-context.ts'
 import type * as Kubeconfig from '../on-demand/kubeconfig.ts'
 import { useModule } from '../on-demand/use-module.ts'
-import { ActionButton } from '../parts/action-button.tsx'
-import { CopyableCommand } from '../parts/command.tsx'
-import { ConfirmButton } from '../parts/confirm-button.tsx'
+import { ActionButton, ConfirmButton } from '../parts/action-button.tsx'
+import { CopyableCommand, Time } from '../parts/text.tsx'
 import { Select, useField } from '../parts/field.tsx'
 import { InternalError, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table } from '../parts/table.tsx'
-import { Time } from '../parts/text.tsx'
 
 const ROLE_DESCRIPTIONS: Readonly<Record<KubernetesRole, string>> = {
   view: 'The role view reads most objects in all namespaces, but no Secrets.',

@@ -4,7 +4,7 @@ import { formatDateTime } from '../format.ts'
 import { usePage } from '../live/page-context.ts'
 import { useModule } from '../on-demand/use-module.ts'
 import { ActionButton } from '../parts/action-button.tsx'
-import { CopyableCommand } from '../parts/command.tsx'
+import { CopyableCommand } from '../parts/text.tsx'
 import { StatusHeadline } from '../parts/headline.tsx'
 
 const QrCode = ({ text }: { readonly text: string }) => {

@@ -1,5 +1,5 @@
 import { Headline } from '../parts/headline.tsx'
-import { CopyableCommand } from '../parts/command.tsx'
+import { CopyableCommand } from '../parts/text.tsx'
 import { capitalize } from '../format.ts'
 
 /** Explains how to sign in with `drover open`. */

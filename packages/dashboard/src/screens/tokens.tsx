@@ -3,15 +3,13 @@ import type { ApiTokenResponse, LoginResponse } from '@drover/protocol'
 import { API_ROLES, type ApiRole, canGrantRole } from '@drover/protocol/routes'
 import { pluralize } from '@drover/protocol/summary'
 import { formatDateTime } from '../format.ts'
-import { useQuery, usePage } from '../live/page-context.ts'
-import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
-import { CopyableCommand } from '../parts/command.tsx'
-import { ConfirmButton } from '../parts/confirm-button.tsx'
+import { usePage, useQuery } from '../live/page-context.ts'
+import { ActionButton, ConfirmButton, useHasPermission } from '../parts/action-button.tsx'
+import { CopyableCommand, Time } from '../parts/text.tsx'
 import { ClusterSelect, Select, useField } from '../parts/field.tsx'
 import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table } from '../parts/table.tsx'
-import { Time } from '../parts/text.tsx'
 
 /** The default is shortened to the lifetime of the user's own token, whereas any other choice is refused. */
 const LIFETIMES_BY_MINUTES = {

@@ -1,6 +1,6 @@
 import type { ClusterResponse } from '@drover/protocol'
 import type { ResourceListing } from '../text/list-output.ts'
-import { renderTable } from '../text/table.ts'
+import { renderTable } from '../text/columns.ts'
 
 type Addon = NonNullable<ClusterResponse['addons']>[number]
 

@@ -1,7 +1,8 @@
 import type { AuditEntry } from '@drover/protocol'
 import { formatAuditAction } from '@drover/protocol/summary'
 import type { ResourceListing } from '../text/list-output.ts'
-import { formatUtcSecond } from '../text/units.ts'
+import { formatAge, formatUtcSecond } from '../text/units.ts'
+import type { EventRow } from '../../queries/audit.ts'
 
 const outcomeOf = ({ outcome, why }: AuditEntry): string => {
   if (outcome === 'asked') return 'no outcome yet'
@@ -25,3 +26,15 @@ export const AUDIT_LISTING: ResourceListing<AuditEntry> = {
     ['PLAN HASH', ({ hash }) => hash ?? '-'],
   ],
 }
+
+/** Columns of `get events`. */
+export const eventListing = (now: number): ResourceListing<EventRow> => ({
+  name: ({ id }) => id,
+  none: 'No events.',
+  columns: [
+    ['WHEN', ({ at }) => formatAge(now, at)],
+    ['CLUSTER', ({ cluster }) => cluster ?? '-'],
+    ['MESSAGE', ({ text }) => text],
+  ],
+  wide: [['TIME', ({ at }) => formatUtcSecond(at)]],
+})

@@ -4,7 +4,7 @@ import type { RunRenderOptions } from '../runs/run.ts'
 import { alignColumns } from '../text/columns.ts'
 import { jsonText, yamlText } from '../text/json-yaml.ts'
 import { type OutputFormat, renderList, type ResourceListing } from '../text/list-output.ts'
-import { renderLines } from '../text/render-lines.ts'
+import { renderLines } from '../text/wrap-line.ts'
 
 /** A condition of the cluster, or one that reads the same on all of `members`. */
 type ConditionGroup = Condition & { readonly cluster: string; readonly members: readonly string[] }

@@ -7,7 +7,7 @@ import {
   isWorthDefragmenting,
 } from '@drover/protocol/etcd'
 import { ensureFullStop, formatList } from '@drover/protocol/summary'
-import { renderTable } from '../text/table.ts'
+import { renderTable } from '../text/columns.ts'
 import { formatAge } from '../text/units.ts'
 import { joinLines } from '../../sanitize-text.ts'
 

@@ -3,14 +3,17 @@ import {
   type ClusterResponse,
   formatMessage,
   type HostResponse,
+  type NotificationChannelResponse,
   type RunResponse,
   type SnapshotResponse,
+  type TaskResponse,
   type TokenResponse,
 } from '@drover/protocol'
 import { countDoneSteps, countTotalSteps, formatDuration } from '@drover/protocol/summary'
+import type { SecretResponse } from '@drover/protocol/secrets'
 import { findDownEndpointServer } from './api-endpoint.ts'
 import type { ResourceListing } from '../text/list-output.ts'
-import { formatAge, formatLatency, formatSize } from '../text/units.ts'
+import { formatAge, formatInterval, formatLatency, formatSize } from '../text/units.ts'
 import { runStateLabel } from '../runs/run.ts'
 import { NO_CLUSTERS_TEXT } from './live-status.ts'
 import { rebootLabel } from './os-updates.ts'
@@ -233,4 +236,62 @@ export const snapshotListing = (now: number): ResourceListing<SnapshotResponse> 
     ['TOKEN', (snapshot) => snapshot.token],
     ['SHA-256', (snapshot) => snapshot.sha256],
   ],
+})
+
+const statusOf = ({ cluster, revision, approvedRevision, clusterExists }: SecretResponse): string => {
+  if (!clusterExists) return 'no such cluster yet'
+  if (approvedRevision === null) return 'unused'
+  return approvedRevision === revision ? 'in use' : `changed; run: drover apply ${cluster}`
+}
+
+/** Columns of `get secrets`. Ages are measured from `now` (ms). */
+export const secretListing = (now: number): ResourceListing<SecretResponse> => ({
+  name: ({ name }) => name,
+  none: 'No secrets. Store one with: drover secret set NAME',
+  columns: [
+    ['NAME', ({ name }) => name],
+    ['CLUSTER', ({ cluster }) => cluster],
+    ['REVISION', ({ revision }) => String(revision)],
+    ['SET', ({ setAt }) => formatAge(now, setAt)],
+    ['USED BY', ({ usedBy }) => usedBy.join(', ') || '-'],
+    ['STATUS', statusOf],
+  ],
+})
+
+const lastAlertText = ({ sentAt, failure }: NotificationChannelResponse, now: number): string => {
+  if (failure !== null) return `FAILED: ${failure}`
+  return sentAt === null ? '-' : formatAge(now, sentAt)
+}
+
+/** Columns of `get channels`. Ages are measured from `now` (ms). */
+export const notificationChannelListing = (now: number): ResourceListing<NotificationChannelResponse> => ({
+  name: ({ name }) => name,
+  none: 'No notification channels. Add one with: drover notify add NAME --to URL',
+  columns: [
+    ['NAME', ({ name }) => name],
+    ['FORMAT', ({ form }) => form],
+    ['TO', ({ at }) => at],
+    ['CLUSTER', ({ cluster }) => cluster ?? 'all'],
+    ['QUIET', ({ quiet, timeZone }) => (quiet === null ? '-' : `${quiet} ${timeZone}`)],
+    ['LAST ALERT', (channel) => lastAlertText(channel, now)],
+  ],
+})
+
+const lastError = ({ lastError: error }: TaskResponse, now: number): string => {
+  if (error === null) return '-'
+  return `${formatDuration(now - error.at)} ago: ${error.cluster === null ? '' : `${error.cluster}: `}${error.message}`
+}
+
+/** Columns of `get tasks`. Ages are measured from `now` (ms). */
+export const taskListing = (now: number): ResourceListing<TaskResponse> => ({
+  name: ({ name }) => name,
+  none: 'No background tasks are running.',
+  columns: [
+    ['NAME', ({ name }) => name],
+    ['EVERY', ({ everyMs }) => formatInterval(everyMs)],
+    ['STATE', ({ state, failures }) => (state !== 'held' && failures.length > 0 ? 'failing' : state)],
+    ['LAST RUN', ({ lastRun }) => (lastRun === null ? 'not yet' : formatAge(now, lastRun.at))],
+    ['LAST ERROR', (task) => lastError(task, now)],
+  ],
+  wide: [['DESCRIPTION', ({ summary }) => summary]],
 })

@@ -2,7 +2,7 @@ import type { NetworkCheck, NetworkPath } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { findingLines } from '../runs/findings.ts'
-import { renderTable } from '../text/table.ts'
+import { renderTable } from '../text/columns.ts'
 
 /** With more than `columns` hosts, the matrix is replaced by a list of at most `faults` faulty network paths. */
 const LIMITS = { columns: 12, faults: 40 } as const

@@ -1,6 +1,6 @@
 import type { CoordinatorRecovery } from '@drover/protocol'
 import { sanitizeText } from '../../sanitize-text.ts'
-import { renderTable } from '../text/table.ts'
+import { renderTable } from '../text/columns.ts'
 import { formatUtcMinute } from '../text/units.ts'
 
 const timeText = (at: number): string => `${formatUtcMinute(at)} UTC`

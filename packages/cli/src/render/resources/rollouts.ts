@@ -9,7 +9,7 @@ import {
 import { formatDuration, formatNameList, pluralize } from '@drover/protocol/summary'
 import { sanitizeLine } from '../../sanitize-text.ts'
 import type { ResourceListing } from '../text/list-output.ts'
-import { renderTable } from '../text/table.ts'
+import { renderTable } from '../text/columns.ts'
 import { formatAge, formatInterval } from '../text/units.ts'
 
 /** Describes the order of a rollout that changes `total` clusters, as a sentence. */

@@ -2,7 +2,7 @@ import type { Topology } from '@drover/protocol'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { jsonText, yamlText } from '../text/json-yaml.ts'
 import type { OutputFormat } from '../text/list-output.ts'
-import { renderTable } from '../text/table.ts'
+import { renderTable } from '../text/columns.ts'
 
 /**
  * Lists the addresses that belong to no single host: the virtual IP, address pools, and the pod and Service

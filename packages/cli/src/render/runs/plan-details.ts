@@ -7,10 +7,9 @@ import {
 } from '@drover/protocol'
 import { formatWaitLimit, pluralize } from '@drover/protocol/summary'
 import { joinLines, sanitizeText } from '../../sanitize-text.ts'
-import { diffLines, specDiffLines } from './diffs.ts'
+import { diffLines, failurePolicyLines, noStepsReason, specDiffLines } from './plan-notes.ts'
 import { findingLines } from './findings.ts'
-import { failurePolicyLines, noStepsReason } from './plan-notes.ts'
-import { renderTable } from '../text/table.ts'
+import { renderTable } from '../text/columns.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
 /**

@@ -1,4 +1,4 @@
-import type { PlanResponse } from '@drover/protocol'
+import type { Diff, PlanResponse } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 
 /** Returns true if the plan has an error that approval can't override. */
@@ -25,4 +25,49 @@ export const failurePolicyLines = (plan: PlanResponse): readonly string[] => {
       ? ["A server lost before it's a voter is removed from etcd, so the next can join."]
       : []),
   ]
+}
+
+/** Renders at most `limit` lines of a diff, and says how many more there are. */
+export const diffLines = ({ lines, omitted }: Diff, limit = Infinity): readonly string[] => {
+  const more = omitted + Math.max(0, lines.length - limit)
+  return [
+    ...lines.slice(0, limit).map((line) => `${line.slice(0, 1)} ${line.slice(1)}`.trimEnd()),
+    ...(more === 0 ? [] : [`  … ${pluralize(more, 'line')} not shown`]),
+  ]
+}
+
+/**
+ * Renders what a plan changes in the approved spec and its manifests, with at most `limit` lines for each.
+ * Empty for a plan that has nothing to approve, or that was stored without diffs.
+ */
+export const specDiffLines = ({ diffs, quiet }: PlanResponse, limit = Infinity): readonly string[] => {
+  if (diffs === undefined) return []
+  if (diffs.spec === null) return ['This is a new cluster.']
+  if (diffs.spec.length === 0) return quiet ? [] : ['The spec is unchanged.']
+  return diffs.spec.flatMap((diff) => [`Changes to the ${diff.name}`, ...diffLines(diff, limit)])
+}
+
+/** A k3s binary on this machine that the command was given. */
+export type GivenBinary = { readonly path: string; readonly version: string; readonly sha256: string }
+
+/** Says which of the user's own k3s binaries a plan installs, and warns if it installs others instead. */
+export const binarySourceLines = (
+  { phases }: PlanResponse,
+  given: readonly GivenBinary[] = [],
+): readonly string[] => {
+  const installs = phases.flatMap(({ lines }) => lines).filter(({ kind }) => kind === 'binary.install')
+  const lines = installs.flatMap(({ does: { args } }) => {
+    const { version = '', origin } = args
+    // A plan takes the newest binary of a version from the cache, and the command has just put these there.
+    if (origin === 'cache')
+      return given
+        .filter((file) => file.version === version)
+        .map((file) => `k3s ${file.version} comes from your file ${file.path}, with SHA-256 ${file.sha256}`)
+    return origin === 'release' && given.length > 0
+      ? [
+          `Your file isn't used: the spec has the hosts download k3s ${String(version)}. To use it, set k3s.version to the file's version and k3s.origin to cache.`,
+        ]
+      : []
+  })
+  return [...new Set(lines)]
 }

@@ -11,10 +11,15 @@ import {
 import { pluralize } from '@drover/protocol/summary'
 import { joinLines, sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns } from '../text/columns.ts'
-import { binarySourceLines, type GivenBinary } from './binary-sources.ts'
-import { specDiffLines } from './diffs.ts'
+import {
+  binarySourceLines,
+  failurePolicyLines,
+  type GivenBinary,
+  hasFatalFinding,
+  noStepsReason,
+  specDiffLines,
+} from './plan-notes.ts'
 import { findingRows } from './findings.ts'
-import { failurePolicyLines, hasFatalFinding, noStepsReason } from './plan-notes.ts'
 import { isRoutineWait, waitLines } from './waits.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 

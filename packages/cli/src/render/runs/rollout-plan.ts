@@ -4,7 +4,7 @@ import { formatNameList, pluralize } from '@drover/protocol/summary'
 import { sanitizeLine } from '../../sanitize-text.ts'
 import { describeStrategy } from '../resources/rollouts.ts'
 import { wrapLines } from '../text/wrap-line.ts'
-import { diffLines } from './diffs.ts'
+import { diffLines } from './plan-notes.ts'
 
 type Remark = RolloutPlan['postponed'][number]
 

@@ -1,6 +1,6 @@
 import stringWidth from 'string-width'
 import { sanitizeLine } from '../../sanitize-text.ts'
-import { GLUE, wrapText } from './wrap-text.ts'
+import { GLUE, wrapText } from './wrap-line.ts'
 
 type Rows = readonly (readonly string[])[]
 
@@ -75,3 +75,7 @@ export const alignColumns = (rows: Rows, total: number): readonly string[] => {
     )
   })
 }
+
+/** Renders a kubectl-style table: columns padded to their widest cell and separated by two spaces. */
+export const renderTable = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
+  `${alignColumns([head, ...rows], 0).join('\n')}\n`

@@ -1,5 +1,5 @@
 import { jsonText, yamlText } from './json-yaml.ts'
-import { renderTable } from './table.ts'
+import { renderTable } from './columns.ts'
 
 /** The output formats of `drover get`. */
 export const OUTPUT_FORMATS = ['table', 'wide', 'json', 'yaml', 'name'] as const

@@ -1,4 +1,24 @@
-import { wrapText } from './wrap-text.ts'
+import stringWidth from 'string-width'
+import wrapAnsi from 'wrap-ansi'
+import { joinLines, sanitizeLine } from '../../sanitize-text.ts'
+
+/** Matches a command in backquotes, or a `drover` command up to the punctuation or the prose that follows it. */
+const COMMAND =
+  /`[^`]+`|(?<![\w-])drover(?: (?!(?:again|and|at|for|if|in|lists|on|or|shows|then|to|when|with) )[\w./:=+@-]*[\w/-])+/g
+
+/** A placeholder for a space at which the line must not break. */
+export const GLUE = '\ue000'
+
+/**
+ * Wraps text at spaces into rows of at most `width` columns. Longer words are split. A command stays in one
+ * row even if it is too long, so that it can be copied.
+ */
+export const wrapText = (text: string, width: number): readonly string[] => {
+  const glued = text.replaceAll(COMMAND, (command) => command.replaceAll(' ', GLUE))
+  const hasLongCommand =
+    glued !== text && glued.split(' ').some((word) => word.includes(GLUE) && stringWidth(word) > width)
+  return wrapAnsi(glued, width, { hard: !hasLongCommand }).replaceAll(GLUE, ' ').split('\n')
+}
 
 const HANGING_INDENT = 4
 
@@ -27,3 +47,7 @@ export const wrapLine = (line: string, width: number): readonly string[] => {
  */
 export const wrapLines = (lines: readonly string[], columns: number): readonly string[] =>
   columns === 0 ? lines : lines.flatMap((line) => wrapLine(line, columns - 1))
+
+/** Sanitises lines that may contain text from hosts, and wraps them to the terminal. */
+export const renderLines = (lines: readonly string[], columns: number): string =>
+  joinLines(wrapLines(lines.map(sanitizeLine), columns))

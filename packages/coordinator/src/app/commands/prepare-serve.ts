@@ -9,9 +9,8 @@ import {
   SettingsSchema,
 } from '../../system/data-dir.ts'
 import { refuseCommand } from './arguments.ts'
-import { runAsOwnerOfAsync } from './as-owner.ts'
+import { lockDataDir, runAsOwnerOfAsync } from './as-owner.ts'
 import { type DatabaseCommandContext, settingsFrom } from './init.ts'
-import { lockDataDir } from './lock-data-dir.ts'
 
 type Env = Readonly<Record<string, string | undefined>>
 

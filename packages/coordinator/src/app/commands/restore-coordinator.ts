@@ -11,12 +11,12 @@ import { archiveFolderOf } from '../../backups/snapshots/backup-folders.ts'
 import { localUrlsOf, type Network, settingsForThisMachine } from './recovery/choose-address.ts'
 import {
   type Candidate,
+  copyClusterBackups,
   possiblyNewerThan,
   useFirstIntact,
   type VerifiedBackups,
   verifyBackups,
 } from './recovery/choose-backups.ts'
-import { copyClusterBackups } from './recovery/copy-cluster-backups.ts'
 import { hasData, removeStagingDir, stagingDirOf, switchToStagedData } from './recovery/data-dir-switch.ts'
 import { formatBackupList, formatRecoveryPlan, type RecoveryPlan } from './recovery/describe-backups.ts'
 import { type LocalAgent, openFirewallPort } from './recovery/local-agent.ts'
@@ -30,7 +30,7 @@ import { type CoordinatorKeys, readKeys, readSettings } from '../../system/data-
 import { findBackupsInTarget } from '../../backups/targets/find-backups.ts'
 import { type RecoveryArguments, refuseCommand } from './arguments.ts'
 import type { DatabaseCommandContext, InitOutput } from './init.ts'
-import { lockDataDir } from './lock-data-dir.ts'
+import { lockDataDir } from './as-owner.ts'
 import { confirm, type Terminal } from './prompt.ts'
 import { controlService, coordinatorServiceState } from './service.ts'
 import type { UnreadableFile } from '../../backups/targets/target-store.ts'

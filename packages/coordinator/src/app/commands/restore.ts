@@ -10,9 +10,8 @@ import {
   swapInDatabaseBackup,
 } from '../../store/sqlite/restore-database.ts'
 import { refuseCommand, refuseUnreadable } from './arguments.ts'
-import { runAsOwnerOf, runAsOwnerOfAsync } from './as-owner.ts'
+import { lockDataDir, runAsOwnerOf, runAsOwnerOfAsync } from './as-owner.ts'
 import type { DatabaseCommandContext } from './init.ts'
-import { lockDataDir } from './lock-data-dir.ts'
 import { confirm, type Dialog } from './prompt.ts'
 import { assertNoOtherCoordinator, type Replaced, replacePostgresData } from './restore-postgres.ts'
 import { controlService, coordinatorServiceState, findProcessUsing } from './service.ts'

@@ -17,9 +17,8 @@ import { writeSetting } from '../../../store/settings.ts'
 import { openSqlite } from '../../../store/sqlite/open.ts'
 import { type DataDir, readKeys, readSettings } from '../../../system/data-dir.ts'
 import { refuseCommand } from '../arguments.ts'
-import { runAsOwnerOfAsync } from '../as-owner.ts'
+import { lockDataDir, runAsOwnerOfAsync } from '../as-owner.ts'
 import type { DatabaseCommandContext } from '../init.ts'
-import { lockDataDir } from '../lock-data-dir.ts'
 import { askDatabaseUrl, type SecretSources } from './read-secrets.ts'
 
 type Deps = DatabaseCommandContext & SecretSources & { readonly out: (text: string) => void }
