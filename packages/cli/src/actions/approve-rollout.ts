@@ -6,7 +6,7 @@ import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { renderRolloutPlan } from '../render/runs/rollout-plan.ts'
 import type { ApprovalOptions } from './execute-plan.ts'
-import { isYes } from '../input/confirm-name.ts'
+import { isYes } from '../input/confirm.ts'
 
 /** Prints a rollout's summary, with `result` for `-o json`. Throws if it has errors. */
 export const showRolloutPlan = (

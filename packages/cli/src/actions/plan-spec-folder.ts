@@ -12,7 +12,7 @@ import { printResult } from '../output.ts'
 import { specErrorLine } from './validate-spec.ts'
 import { validateSpecFolder } from './validate-spec-folder.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
-import { explainMissingRoute } from '../queries/clusters.ts'
+import { explainMissingRoute } from '../queries/resources.ts'
 
 export type FolderOptions = RolloutOptions & { readonly file: string; readonly upgrade?: true }
 

@@ -17,8 +17,8 @@ import { isKeyAhead, registerKey } from './pin-release-key.ts'
 import { readReleaseKey, type ReleaseKey, releaseKeyPath } from './release-key-file.ts'
 import { isBlocked, questionFor, renderHosts, renderSignature, withNextStep } from './render-update.ts'
 import { didYouMean } from '../input/nouns.ts'
-import { isYes } from '../input/confirm-name.ts'
-import { explainMissingRoute } from '../queries/clusters.ts'
+import { isYes } from '../input/confirm.ts'
+import { explainMissingRoute } from '../queries/resources.ts'
 
 type HostSelection = {
   readonly cluster: readonly string[]

@@ -8,7 +8,7 @@ import {
   type SplitSpec,
   writeFilesBeside,
   writeSchemaBeside,
-} from '../actions/write-adopted-spec.ts'
+} from '../actions/write-spec.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { readManifestFiles, specBodyOf } from '../input/read-manifests.ts'

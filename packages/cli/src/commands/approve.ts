@@ -9,7 +9,7 @@ import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
-import { fetchPlan } from '../queries/clusters.ts'
+import { fetchPlan } from '../queries/resources.ts'
 
 /** The `--file` flag of `drover approve`. */
 const PLAN_SOURCE_OPTION = [

@@ -6,7 +6,7 @@ import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { formatAge } from '../render/text/units.ts'
 import { printResult } from '../output.ts'
-import { explainMissingRoute } from '../queries/clusters.ts'
+import { explainMissingRoute } from '../queries/resources.ts'
 
 const POLL_INTERVAL_MS = 1000
 

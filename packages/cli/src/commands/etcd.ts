@@ -16,8 +16,8 @@ import {
 } from '../render/resources/etcd-space.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { listCommand, LISTS } from '../lists/index.ts'
-import { isYes } from '../input/confirm-name.ts'
-import { explainMissingRoute } from '../queries/clusters.ts'
+import { isYes } from '../input/confirm.ts'
+import { explainMissingRoute } from '../queries/resources.ts'
 
 type DefragOptions = { readonly dryRun?: true; readonly yes?: true; readonly wait?: true }
 

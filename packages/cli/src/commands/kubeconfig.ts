@@ -30,7 +30,7 @@ import {
   writePrivateFile,
 } from '../kubeconfig/kubeconfig-file.ts'
 import { formatUtcDate } from '../render/text/units.ts'
-import { fetchCluster } from '../queries/clusters.ts'
+import { fetchCluster } from '../queries/resources.ts'
 
 const refuseOtherEntries = (path: string): Error =>
   refuseFile(path, 'has other clusters or users, which would be lost', 'Add --merge to keep them')

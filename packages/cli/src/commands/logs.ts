@@ -9,7 +9,7 @@ import { type LogOptions, printComponentLogs } from './print-component-logs.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import { printFormatted, printResult } from '../output.ts'
 import { pollForever } from '../follow/follow-logs.ts'
-import { fetchCluster } from '../queries/clusters.ts'
+import { fetchCluster } from '../queries/resources.ts'
 
 /** Returns how many lines at the start of `current` repeat the end of `previous`. */
 const overlapOf = (previous: readonly string[], current: readonly string[]): number => {

@@ -8,7 +8,7 @@ import type { Io } from '../io.ts'
 import { renderRecoveryReport } from '../render/resources/recovery.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
-import { isYes } from '../input/confirm-name.ts'
+import { isYes } from '../input/confirm.ts'
 
 type Options = { readonly yes?: boolean; readonly wait?: boolean }
 

@@ -2,7 +2,7 @@ import { approvePlan, discardIfDeclined, showPlan, WAIT_OPTION } from '../action
 import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { confirmByTypingName, insufficientYesOption } from '../input/confirm-name.ts'
+import { confirmByTypingName, insufficientYesOption } from '../input/confirm.ts'
 import { nameArgument, snapshotArgument } from '../input/arguments.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 

@@ -14,7 +14,7 @@ import { printResult } from '../output.ts'
 import { renderRollout } from '../render/resources/rollouts.ts'
 import { listCommand, LISTS } from '../lists/index.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
-import { fetchPlan } from '../queries/clusters.ts'
+import { fetchPlan } from '../queries/resources.ts'
 
 type WaitOption = { readonly wait?: true }
 

@@ -5,7 +5,7 @@ import { followRun, VERBOSE_OPTION } from '../follow/follow-run.ts'
 import type { Io } from '../io.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
-import { fetchPlan } from '../queries/clusters.ts'
+import { fetchPlan } from '../queries/resources.ts'
 
 const runArgument = (text: string): string => {
   if (!/^run-[a-z2-7]{16}$/.test(text))

@@ -6,7 +6,7 @@ import type { Io } from '../io.ts'
 import { jsonText } from '../render/text/json-yaml.ts'
 import type { OutputFormat } from '../render/text/list-output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
-import { fetchCluster } from '../queries/clusters.ts'
+import { fetchCluster } from '../queries/resources.ts'
 
 /** Puts the files' contents in place of their names, and keeps the comments. A generated spec names no files. */
 const withManifestsInline = ({ text, files, isOriginal }: SpecText): string | null => {

@@ -6,7 +6,7 @@ import { printResult } from '../output.ts'
 import { findingLines } from '../render/runs/findings.ts'
 import { hasFatalFinding } from '../render/runs/plan-notes.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
-import { isYes } from '../input/confirm-name.ts'
+import { isYes } from '../input/confirm.ts'
 
 export type MaintenanceFlags = ApprovalOptions & { readonly dryRun?: boolean }
 

@@ -1,7 +1,7 @@
 import type { ComponentLogs, RouteInput } from '@drover/protocol'
 import { CliError, nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { fetchCluster } from './clusters.ts'
+import { fetchCluster } from './resources.ts'
 
 type Component = ComponentLogs['component']
 type Query = RouteInput<'cluster.component'>['query']

@@ -2,7 +2,7 @@ import type { ClusterConditions } from '@drover/protocol'
 import { CliError, isNotFoundError, nullIfNotFound } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { requireFewClusters } from './large-fleet.ts'
-import { fetchCluster } from './clusters.ts'
+import { fetchCluster } from './resources.ts'
 
 /** Fetches a cluster's conditions. Returns null if the cluster is unknown or the coordinator is too old. */
 export const fetchConditions = (io: Io, name: string): Promise<ClusterConditions | null> =>

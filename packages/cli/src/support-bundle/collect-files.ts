@@ -5,7 +5,7 @@ import { compareNames, formatNameList } from '@drover/protocol/summary'
 import { asProblem, CliError } from '../cli-error.ts'
 import type { Client } from '../client/client.ts'
 import { maskSpec } from './spec-secrets.ts'
-import { mapLimited } from '../up/map-limited.ts'
+import { mapLimited } from '../map-limited.ts'
 
 const MAX_LOG_HOSTS = 20
 const LOG_LINES = '999'

@@ -8,8 +8,8 @@ import type { Target } from './choose-cluster.ts'
 import type { K3sFile } from './k3s-files.ts'
 import { overrideIo } from './progress.ts'
 import type { Session } from './session.ts'
-import { isYes } from '../input/confirm-name.ts'
-import { fetchPlan } from '../queries/clusters.ts'
+import { isYes } from '../input/confirm.ts'
+import { fetchPlan } from '../queries/resources.ts'
 import { hasFatalFinding } from '../render/runs/plan-notes.ts'
 
 /** Throws unless the user agrees. `outcome` says what state a refusal leaves. */

@@ -6,7 +6,7 @@ import type { SshConnection } from '../ssh/ssh-client.ts'
 import { askHidden, createSudoPasswordSource } from '../ssh/sudo-password.ts'
 import { privilegedContainerProblems } from './check-k3s-requirements.ts'
 import { type HostFacts, readHostFacts } from './host-facts.ts'
-import { mapLimited } from './map-limited.ts'
+import { mapLimited } from '../map-limited.ts'
 import { type Session, throwProblems } from './session.ts'
 
 /** A host that is connected and can run Drover. */

@@ -11,7 +11,7 @@ import type { Io } from '../io.ts'
 import { rootCommandLine, type SshHost } from './check-hosts.ts'
 import { firstPassing, unreachableProblem } from './choose-addresses.ts'
 import { HOST_LOCK, outputExcerpt, type Session, throwProblems } from './session.ts'
-import { mapLimited } from './map-limited.ts'
+import { mapLimited } from '../map-limited.ts'
 import { labelsOf } from './options.ts'
 import { readReleaseKey } from '../agent-updates/release-key-file.ts'
 

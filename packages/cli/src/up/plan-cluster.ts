@@ -10,7 +10,7 @@ import {
   type SplitSpec,
   writeFilesBeside,
   writeSchemaBeside,
-} from '../actions/write-adopted-spec.ts'
+} from '../actions/write-spec.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { readManifestFiles, specBodyOf } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'

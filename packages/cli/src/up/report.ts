@@ -4,7 +4,7 @@ import type { UpResult } from './bring-up.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import type { Coordinator } from './login.ts'
 import type { KubectlAccess } from './set-up-kubectl.ts'
-import { fetchCluster } from '../queries/clusters.ts'
+import { fetchCluster } from '../queries/resources.ts'
 
 type Tunnels = { readonly coordinator: Coordinator; readonly kubectl?: KubectlAccess }
 

@@ -7,7 +7,7 @@ import { firstPassing, ipOf } from './choose-addresses.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import { addressOf, urlOf } from './options.ts'
 import type { Session } from './session.ts'
-import { fetchCluster } from '../queries/clusters.ts'
+import { fetchCluster } from '../queries/resources.ts'
 
 export type KubectlAccess = {
   readonly path: string

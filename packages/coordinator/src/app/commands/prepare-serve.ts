@@ -9,7 +9,7 @@ import {
   SettingsSchema,
 } from '../../system/data-dir.ts'
 import { refuseCommand } from './arguments.ts'
-import { lockDataDir, runAsOwnerOfAsync } from './as-owner.ts'
+import { lockDataDir, runAsOwnerOfAsync } from './data-dir-access.ts'
 import { type DatabaseCommandContext, settingsFrom } from './init.ts'
 
 type Env = Readonly<Record<string, string | undefined>>

@@ -30,7 +30,7 @@ import { type CoordinatorKeys, readKeys, readSettings } from '../../system/data-
 import { findBackupsInTarget } from '../../backups/targets/find-backups.ts'
 import { type RecoveryArguments, refuseCommand } from './arguments.ts'
 import type { DatabaseCommandContext, InitOutput } from './init.ts'
-import { lockDataDir } from './as-owner.ts'
+import { lockDataDir } from './data-dir-access.ts'
 import { confirm, type Terminal } from './prompt.ts'
 import { controlService, coordinatorServiceState } from './service.ts'
 import type { UnreadableFile } from '../../backups/targets/target-store.ts'

@@ -10,7 +10,7 @@ import {
   swapInDatabaseBackup,
 } from '../../store/sqlite/restore-database.ts'
 import { refuseCommand, refuseUnreadable } from './arguments.ts'
-import { lockDataDir, runAsOwnerOf, runAsOwnerOfAsync } from './as-owner.ts'
+import { lockDataDir, runAsOwnerOf, runAsOwnerOfAsync } from './data-dir-access.ts'
 import type { DatabaseCommandContext } from './init.ts'
 import { confirm, type Dialog } from './prompt.ts'
 import { assertNoOtherCoordinator, type Replaced, replacePostgresData } from './restore-postgres.ts'

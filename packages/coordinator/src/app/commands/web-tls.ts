@@ -15,7 +15,7 @@ import {
 } from '../../api/web-tls/settings.ts'
 import { WebTlsError } from '../../api/web-tls/web-tls-error.ts'
 import { ARGUMENT_PARSERS, parseListenAddress, refuseCommand } from './arguments.ts'
-import { runAsOwnerOf, runAsOwnerOfAsync } from './as-owner.ts'
+import { runAsOwnerOf, runAsOwnerOfAsync } from './data-dir-access.ts'
 import type { DatabaseCommandContext } from './init.ts'
 
 type Arguments = ReturnType<(typeof ARGUMENT_PARSERS)['web-tls']>

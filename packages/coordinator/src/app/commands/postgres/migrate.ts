@@ -17,7 +17,7 @@ import { writeSetting } from '../../../store/settings.ts'
 import { openSqlite } from '../../../store/sqlite/open.ts'
 import { type DataDir, readKeys, readSettings } from '../../../system/data-dir.ts'
 import { refuseCommand } from '../arguments.ts'
-import { lockDataDir, runAsOwnerOfAsync } from '../as-owner.ts'
+import { lockDataDir, runAsOwnerOfAsync } from '../data-dir-access.ts'
 import type { DatabaseCommandContext } from '../init.ts'
 import { askDatabaseUrl, type SecretSources } from './read-secrets.ts'
 
