@@ -14,7 +14,7 @@ Quick start:
 
 const FOOTER = `
 For a command's options and an example: drover COMMAND --help
-Many commands have a short form, such as drover drain for drover host drain.
+Many commands have a short form: drover drain NAME, for drover host drain NAME
 For Tab completion: drover completion --help. For the versions: drover version
 For scripts, add -o json. Exit codes: 0 done, 1 failed, 2 usage, 3 waiting for approval, refused or unhealthy.`
 

@@ -68,7 +68,7 @@ it.each(SHORT_FORMS)(
     const [args, code] = CASES[short] ?? []
     const [long, brief] = [await run(`${grouped} ${args} -o json`), await run(`${short} ${args} -o json`)]
     expect(long).toEqual(brief)
-    expect(long.code, long.err).toBe(code)
+    expect(long).toMatchObject({ code })
     expect(long.err).not.toContain('see --help')
     if (code === 0) expect(JSON.parse(long.out)).toBeTypeOf('object')
   },

@@ -60,7 +60,7 @@ describe.each([
     for (const { term, choices } of itemsUnder('Options', help).filter((one) => one.term !== '-h, --help')) {
       // An option may have gained a letter since, as in `-y, --yes`.
       const option = options.find(({ flags }) => withoutPlaceholder(flags).endsWith(withoutPlaceholder(term)))
-      expect(option, term).toBeDefined()
+      expect([term, option !== undefined]).toEqual([term, true])
       parseAll(option, choices)
     }
     const before = /^Usage: .*/.exec(help)?.[0].match(/<\S+>|\[(?!options|command)\S+\]/g) ?? []

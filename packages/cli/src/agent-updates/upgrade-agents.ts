@@ -31,7 +31,7 @@ const assertKnown = (noun: 'cluster' | 'host', names: readonly string[], known: 
   if (name === undefined) return
   const what = noun === 'host' ? 'approved host' : noun
   throw new CliError(1, `there is no ${what} called ${name}.${didYouMean(name, known)}`, {
-    remedy: `To list them: drover get ${noun}s`,
+    remedy: `To list them: drover get ${noun === 'host' ? 'hosts' : 'clusters'}`,
   })
 }
 
