@@ -89,7 +89,7 @@ test('the coordinator bundle opens SQLite with a separately shipped native bindi
 test('the coordinator bundle parses a large spec in its embedded worker thread', async () => {
   const file = await bundleSource(
     'coordinator',
-    `import { createSpecThread } from './specs/spec-thread.ts'
+    `import { createSpecThread } from './fleet/spec-thread.ts'
      const { faults } = await createSpecThread().parse('#'.repeat(5000) + '\\na: 1\\na: 2')
      console.log(faults[0].reason)`,
   )
