@@ -126,6 +126,7 @@ export {
   cidrContains,
   cidrsOverlap,
   cidrStringsOverlap,
+  isInAny,
 } from './net/cidr.ts'
 export { completeHttpsUrl } from './net/complete-url.ts'
 export { shellLine, shellQuote } from './shell-quote.ts'
@@ -138,7 +139,7 @@ export {
   formatProxyUrl,
 } from './net/proxy.ts'
 export { resolvePortEntry, NAMED_PORTS } from './firewall/port-names.ts'
-export { type PortOrRange, portBounds, mergePorts, subtractPorts } from './firewall/ports.ts'
+export { type PortOrRange, includesPort, portBounds, mergePorts, subtractPorts } from './firewall/ports.ts'
 export {
   FIREWALL_SOURCES,
   type FirewallSource,

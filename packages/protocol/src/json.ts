@@ -20,3 +20,7 @@ export const canonicalJson = (value: Json): string => {
   }
   return `{${text}}`
 }
+
+/** True for a JSON object, as opposed to a list or a scalar. */
+export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)

@@ -76,9 +76,13 @@ export type StepDefinition<K extends string, P, R> = {
 /** A step definition whose schemas are built on first use, to save memory. */
 type LazyStepDefinition<K extends string, P, R> = Omit<
   StepDefinition<K, P, R>,
-  'params' | 'result' | 'timeout'
+  'params' | 'result' | 'timeout' | 'consent' | 'secrets'
 > & {
   readonly timeout?: Ms
+  /** Default: `allow`. */
+  readonly consent?: RequiredHostConsent
+  /** Default: none. */
+  readonly secrets?: (params: P) => readonly string[]
   readonly params: () => z.ZodType<P>
   readonly result: () => z.ZodType<R>
 }
@@ -90,6 +94,8 @@ export const defineStep = <const K extends string, P, R>(
   const [params, result] = [once(definition.params), once(definition.result)]
   return Object.freeze({
     timeout: TIME_LIMITS_MS.step,
+    consent: 'allow',
+    secrets: () => [],
     ...definition,
     get params() {
       return params()

@@ -1,6 +1,6 @@
 import type { ErrorEntry } from './entry.ts'
 
-/** Errors for a failed host enrolment, or for a step that a Drover agent refuses to run. */
+/** Errors for a failed host enrolment, a step that a Drover agent refuses to run, and its own update. */
 export const AGENT_ERRORS = {
   'enrol.token': {
     status: 403,
@@ -88,5 +88,31 @@ export const AGENT_ERRORS = {
     retryable: false,
     cause: 'The host belongs to another cluster, or to this one before or after a restore.',
     remedy: 'Delete that cluster first.',
+  },
+
+  // Updates of the Drover agent.
+  'update.signature': {
+    status: 422,
+    retryable: false,
+    cause: "The release or the new key isn't signed with the release key that the host has pinned.",
+    remedy: 'Run `drover upgrade agents --dry-run`, which names the next step for each host.',
+  },
+  'update.expired': {
+    status: 422,
+    retryable: false,
+    cause: "The release's signature has expired, or a clock is wrong.",
+    remedy: 'Check the clocks, then sign again with `drover upgrade agents`.',
+  },
+  'update.release': {
+    status: 409,
+    retryable: false,
+    cause: "The signed release is older than the host's, for another architecture, or not the coordinator's.",
+    remedy: 'Upgrade the coordinator and `drover` to the same release, then run `drover upgrade agents`.',
+  },
+  'update.failed': {
+    status: 500,
+    retryable: false,
+    cause: "The new Drover agent didn't start or didn't connect. The host runs its previous release.",
+    remedy: 'Read `journalctl -u drover-agent` on the host. To try again, run `drover upgrade agents`.',
   },
 } as const satisfies Record<string, ErrorEntry>

@@ -154,4 +154,13 @@ export const API_ERRORS = {
     cause: 'This is a bug in Drover.',
     remedy: 'Please report it; the log has the request ID.',
   },
+
+  // A client that is older than the coordinator.
+  'request.level': {
+    status: 400,
+    retryable: false,
+    cause: "This drover command is older than 0.2.0, and can't read answers at the default API level.",
+    remedy:
+      'Update the command, or ask an admin to lower the API level: on the coordinator, run `drover api-level`.',
+  },
 } as const satisfies Record<string, ErrorEntry>

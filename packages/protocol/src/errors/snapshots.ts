@@ -1,6 +1,6 @@
 import type { ErrorEntry } from './entry.ts'
 
-/** Errors for snapshots, backups and snapshot schedules. */
+/** Errors for snapshots, backups, their targets and drills, and standby coordinators. */
 export const SNAPSHOT_ERRORS = {
   'snapshot.none': {
     status: 409,
@@ -146,5 +146,50 @@ export const SNAPSHOT_ERRORS = {
     retryable: false,
     cause: "The host can't use the schedule: it doesn't know the time zone, or rejects the cron expression.",
     remedy: 'Correct `snapshots` in the spec; UTC works everywhere.',
+  },
+
+  // The targets to which backups are uploaded.
+  'target.denied': {
+    status: 422,
+    retryable: false,
+    cause: "The S3 server refuses the target's credentials, or they lack a permission.",
+    remedy:
+      'Use a key that may list the bucket and read, write and delete its objects. For a target that exists: `drover backup target update NAME --credentials-file FILE`.',
+  },
+  'target.unreachable': {
+    status: 422,
+    retryable: true,
+    cause: "The target doesn't respond, or keeps failing.",
+    remedy: "Check that it is up, and that the coordinator's machine can reach it. Then try again.",
+  },
+  'target.unusable': {
+    status: 422,
+    retryable: false,
+    cause: "The target responds, but can't keep backups: it is missing, full or set up wrongly.",
+    remedy: 'Correct what the message names, then try again.',
+  },
+
+  // Standby coordinators.
+  'coordinator.standby': {
+    status: 503,
+    retryable: true,
+    cause: 'This coordinator is a standby, or is waiting for PostgreSQL. It did nothing with the request.',
+    remedy:
+      'Send the request to the active coordinator. The header Drover-Coordinators lists all addresses. If none is active, check PostgreSQL.',
+  },
+
+  // Restore drills.
+  'drill.host': {
+    status: 409,
+    retryable: true,
+    cause: "The server can't run a restore drill: it lacks memory, disk space or namespaces.",
+    remedy: 'Free as much as the message says, then run `drover backup verify CLUSTER`.',
+  },
+  'drill.failed': {
+    status: 422,
+    retryable: false,
+    cause: "k3s didn't start on the backup, objects were missing, or its Secrets couldn't be read.",
+    remedy:
+      'Take a new snapshot with `drover snapshot create CLUSTER`, then run `drover backup verify CLUSTER`.',
   },
 } as const satisfies Record<string, ErrorEntry>

@@ -1,6 +1,6 @@
 import type { ErrorEntry } from './entry.ts'
 
-/** Errors from the steps that install, join, reconfigure and remove k3s. */
+/** Errors from the steps that install, join, reconfigure and remove k3s, and that update the OS. */
 export const STEP_ERRORS = {
   'step.indeterminate': {
     status: 500,
@@ -316,5 +316,39 @@ export const STEP_ERRORS = {
     cause:
       'Something else on this host already uses the addresses or the unit that Drover needs for its default route.',
     remedy: 'Give the host a default route of its own, then plan again; the message says what is in the way.',
+  },
+
+  // OS updates. None is retried automatically, so each stops the other hosts.
+  'packages.locked': {
+    status: 409,
+    retryable: false,
+    cause: "Another process held the package manager's lock for as long as Drover waited.",
+    remedy: 'Let the process that the message names finish, then run `drover retry RUN`.',
+  },
+  'packages.sources': {
+    status: 409,
+    retryable: false,
+    cause: "The host couldn't read one of its package sources, or has none for security updates.",
+    remedy: "Correct the host's package sources, then run `drover retry RUN`.",
+  },
+  'packages.upgrade': {
+    status: 409,
+    retryable: false,
+    cause: "The host's package manager couldn't install an update.",
+    remedy:
+      "Read `journalctl -u 'drover-packages*'` on the host, and correct the cause. Then run `drover retry RUN`.",
+  },
+  'packages.running': {
+    status: 409,
+    retryable: false,
+    cause: "The package manager hasn't finished in time. Drover never interrupts it, so it is still running.",
+    remedy:
+      "See what it is doing with `systemctl status 'drover-packages*'` on the host. Once it has ended, run `drover retry RUN`.",
+  },
+  'packages.unsupported': {
+    status: 409,
+    retryable: false,
+    cause: 'The host is image-based, or has neither apt nor dnf.',
+    remedy: "Update it with its own system's tools, and end the run with `drover cancel RUN`.",
   },
 } as const satisfies Record<string, ErrorEntry>

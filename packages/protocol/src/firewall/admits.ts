@@ -1,7 +1,7 @@
-import { cidrContains, parseCidr } from '../net/cidr.ts'
 import { canonicalAddress } from '../net/merge-cidrs.ts'
-import { portBounds } from './ports.ts'
-import type { Ruleset, FirewallSource } from './ruleset.ts'
+import type { FirewallSource, Ruleset } from './ruleset.ts'
+import { isInAny } from '../net/cidr.ts'
+import { includesPort } from './ports.ts'
 
 /** A new connection arriving on an interface that the firewall filters. */
 export type InboundConnection = {
@@ -17,7 +17,7 @@ const matchesSource = (ruleset: Ruleset, source: FirewallSource, ip: string): bo
     case 'anyone':
       return true
     case 'admins':
-      return ruleset.admins.map(parseCidr).some((cidr) => cidr !== null && cidrContains(cidr, address))
+      return isInAny(ruleset.admins, address)
     case 'nodes':
       return isListed(ruleset.nodes)
     case 'servers':
@@ -27,8 +27,6 @@ const matchesSource = (ruleset: Ruleset, source: FirewallSource, ip: string): bo
 
 /** Evaluates whether a ruleset allows a new connection. This is used to check rules before they are applied. */
 export const rulesetAllows = (ruleset: Ruleset, { from, proto, port }: InboundConnection): boolean =>
-  ruleset.admit.some((one) => {
-    const named =
-      one.proto === proto && one.ports.map(portBounds).some(([first, last]) => first <= port && port <= last)
-    return named && matchesSource(ruleset, one.from, from)
-  })
+  ruleset.admit.some(
+    (one) => one.proto === proto && includesPort(one.ports, port) && matchesSource(ruleset, one.from, from),
+  )

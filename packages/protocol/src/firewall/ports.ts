@@ -8,6 +8,9 @@ export const portBounds = (ports: PortOrRange): readonly [number, number] => {
   return [Number(first), Number(last)]
 }
 
+export const includesPort = (ports: readonly PortOrRange[], port: number): boolean =>
+  ports.map(portBounds).some(([first, last]) => first <= port && port <= last)
+
 /** Sorts ports and merges adjacent or overlapping ones into ranges. */
 export const mergePorts = (ports: readonly PortOrRange[]): PortOrRange[] => {
   const merged: [number, number][] = []

@@ -87,3 +87,7 @@ export const cidrStringsOverlap = (a: string, b: string): boolean => {
   const [left, right] = [parseCidr(a), parseCidr(b)]
   return left !== null && right !== null && cidrsOverlap(left, right)
 }
+
+/** True if an address is in one of these networks. Invalid ones are ignored. */
+export const isInAny = (networks: readonly string[], ip: string): boolean =>
+  networks.map(parseCidr).some((cidr) => cidr !== null && cidrContains(cidr, ip))

@@ -1,11 +1,8 @@
-import { cidrContains, parseAddress, parseCidr } from './cidr.ts'
+import { isInAny, parseAddress } from './cidr.ts'
 
 const PRIVATE_NETWORKS = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', 'fc00::/7']
 /** Loopback, link-local and site-local addresses. */
 const LOCAL_NETWORKS = ['127.0.0.0/8', '169.254.0.0/16', '::1/128', 'fe80::/9']
-
-const isInAny = (networks: readonly string[], ip: string): boolean =>
-  networks.flatMap((text) => parseCidr(text) ?? []).some((cidr) => cidrContains(cidr, ip))
 
 /** True for an address of a private network, including those of carrier-grade NAT. */
 export const isPrivateAddress = (text: string): boolean => isInAny(PRIVATE_NETWORKS, text)

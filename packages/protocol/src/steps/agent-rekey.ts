@@ -10,13 +10,11 @@ export const agentRekeyStep = defineStep({
   params: () => z.strictObject({ key: releaseKeySchema(), rotations: keyRotationsSchema() }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
-  consent: 'allow',
   background: true,
   anyHost: true,
   describe: () => createMessage('step.agent.rekey'),
   touches: () => [{ what: 'file', name: AGENT_LAYOUT.releaseKey, how: 'changed' }],
   effect: () => ({}),
-  secrets: () => [],
   undo: { irreversible: createMessage('step.agent.rekey.irreversible') },
   example: {
     key: `drvr1_${'b'.repeat(56)}`,

@@ -22,7 +22,6 @@ export const agentUpdateStep = defineStep({
     }),
   result: () => z.strictObject({ release: z.string().max(128), downloadedBytes: z.int().min(0) }),
   class: () => 'disrupt',
-  consent: 'allow',
   background: true,
   anyHost: true,
   describe: () => createMessage('step.agent.update'),
@@ -32,7 +31,6 @@ export const agentUpdateStep = defineStep({
     { what: 'unit', name: `${AGENT_LAYOUT.unit}.service`, how: 'changed' },
   ],
   effect: () => ({}),
-  secrets: () => [],
   timeout: 1_800_000,
   undo: 'undoes',
   example: {

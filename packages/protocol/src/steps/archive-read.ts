@@ -16,7 +16,6 @@ export const archiveReadStep = defineStep({
     }),
   result: () => z.strictObject({}),
   class: () => 'observe',
-  consent: 'allow',
   background: true,
   anyHost: true,
   describe: () => createMessage('step.archive.read'),

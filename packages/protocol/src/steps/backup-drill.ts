@@ -3,7 +3,7 @@ import { Sha256Schema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
-import { snapshotCopyStep } from './snapshot-copy.ts'
+import { EXAMPLE_SNAPSHOT } from './examples.ts'
 
 /** Proves that a backup restores, without touching the cluster. */
 export const backupDrillStep = defineStep({
@@ -24,7 +24,6 @@ export const backupDrillStep = defineStep({
     }),
   result: () => z.strictObject({ objects: z.int().min(0).describe('in the restored datastore') }),
   class: () => 'prepare',
-  consent: 'allow',
   background: true,
   describe: ({ snapshot }) =>
     createMessage('step.backup.drill', { name: snapshot.name, cluster: snapshot.cluster }),
@@ -34,7 +33,7 @@ export const backupDrillStep = defineStep({
   timeout: 3_600_000,
   undo: 'undoes',
   example: {
-    snapshot: snapshotCopyStep.example.snapshot,
+    snapshot: EXAMPLE_SNAPSHOT,
     k3s: { arch: 'amd64', sha256: 'a'.repeat(64), origin: 'release' },
   },
 })

@@ -28,7 +28,6 @@ export const binaryInstallStep = defineStep({
     }),
   result: () => z.strictObject({ bytes: z.int(), from: z.enum(['release', 'cache', 'file', 'present']) }),
   class: () => 'prepare',
-  consent: 'allow',
   describe: (params) =>
     createMessage('step.binary.install', { version: params.version, origin: params.origin }),
   touches: (params) => [
@@ -57,7 +56,6 @@ export const binaryInstallStep = defineStep({
       },
     }
   },
-  secrets: () => [],
   timeout: 1_800_000,
   undo: 'undoes',
   example: { version: 'v1.36.2+k3s1', arch: 'amd64', sha256: 'a'.repeat(64), origin: 'release', images: [] },

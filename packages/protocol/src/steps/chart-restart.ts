@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, NameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 export const chartRestartStep = defineStep({
   kind: 'chart.restart',
@@ -15,7 +16,6 @@ export const chartRestartStep = defineStep({
     }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ name }) => createMessage('step.chart.restart', { name }),
   touches: () => [],
   effect: (view, _host, { name }) => ({
@@ -28,7 +28,6 @@ export const chartRestartStep = defineStep({
       }),
     ),
   }),
-  secrets: () => [],
   undo: { irreversible: createMessage('step.chart.restart.irreversible') },
-  example: { cluster: ClusterNameSchema.parse('home'), name: 'metallb', job: '6c1f1f0e' },
+  example: { cluster: EXAMPLE_CLUSTER, name: 'metallb', job: '6c1f1f0e' },
 })

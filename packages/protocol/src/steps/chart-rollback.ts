@@ -3,6 +3,7 @@ import { ClusterNameSchema, NameSchema, Sha256Schema } from '../ids.ts'
 import { manifestPath } from '../k3s/manifest.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 export const chartRollbackStep = defineStep({
   kind: 'chart.rollback',
@@ -17,17 +18,10 @@ export const chartRollbackStep = defineStep({
     }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ name }) => createMessage('step.chart.rollback', { name }),
   touches: ({ name }) => [{ what: 'file', name: manifestPath(name), how: 'changed' }],
   // Plans assume that charts become ready, so none predicts this step.
   effect: () => ({}),
-  secrets: () => [],
   undo: { irreversible: createMessage('step.chart.rollback.irreversible') },
-  example: {
-    cluster: ClusterNameSchema.parse('home'),
-    name: 'metallb',
-    sha256: 'a'.repeat(64),
-    why: 'ImagePullBackOff',
-  },
+  example: { cluster: EXAMPLE_CLUSTER, name: 'metallb', sha256: 'a'.repeat(64), why: 'ImagePullBackOff' },
 })

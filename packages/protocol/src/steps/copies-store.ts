@@ -32,7 +32,6 @@ export const copiesStoreStep = defineStep({
     }),
   result: copyListSchema,
   class: () => 'prepare',
-  consent: 'allow',
   background: true,
   anyHost: true,
   describe: () => createMessage('step.copies.store'),

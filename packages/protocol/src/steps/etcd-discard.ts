@@ -3,6 +3,7 @@ import { ClusterNameSchema } from '../ids.ts'
 import { K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** Stops a server that has lost its etcd data, so that its member can be removed before it joins again. */
 export const etcdDiscardStep = defineStep({
@@ -12,7 +13,6 @@ export const etcdDiscardStep = defineStep({
   params: () => z.strictObject({ cluster: ClusterNameSchema, incarnation: z.int().min(1) }),
   result: () => z.strictObject({}),
   class: () => 'membership',
-  consent: 'allow',
   describe: () => createMessage('step.etcd.discard'),
   touches: () => [
     { what: 'unit', name: 'k3s.service', how: 'changed' },
@@ -23,8 +23,7 @@ export const etcdDiscardStep = defineStep({
     const stopped = own?.k3s ? { k3s: { ...own.k3s, state: 'stopped' as const } } : {}
     return { hosts: { [host]: { ...stopped, etcd: 'none', drift: { ...own?.drift, datastore: 'missing' } } } }
   },
-  secrets: () => [],
   timeout: 300_000,
   undo: { irreversible: createMessage('step.etcd.discard.irreversible') },
-  example: { cluster: ClusterNameSchema.parse('home'), incarnation: 1 },
+  example: { cluster: EXAMPLE_CLUSTER, incarnation: 1 },
 })

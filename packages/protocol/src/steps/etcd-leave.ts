@@ -4,6 +4,7 @@ import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import { predictK3sWithoutData } from './k3s-set-aside.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** Discards the etcd member of a server whose address has changed, so that it can rejoin with the new address. */
 export const etcdLeaveStep = defineStep({
@@ -18,7 +19,6 @@ export const etcdLeaveStep = defineStep({
     }),
   result: () => z.strictObject({}),
   class: () => 'membership',
-  consent: 'allow',
   describe: ({ ip }) => createMessage('step.etcd.leave', { ip }),
   touches: () => [
     { what: 'unit', name: 'k3s.service', how: 'changed' },
@@ -29,8 +29,7 @@ export const etcdLeaveStep = defineStep({
   effect: (view, host, { incarnation }) => ({
     hosts: { [host]: { etcd: 'none', ...predictK3sWithoutData(view.hosts[host]?.own.k3s, incarnation) } },
   }),
-  secrets: () => [],
   timeout: 600_000,
   undo: 'undoes',
-  example: { cluster: ClusterNameSchema.parse('home'), incarnation: 1, ip: '10.0.0.12' },
+  example: { cluster: EXAMPLE_CLUSTER, incarnation: 1, ip: '10.0.0.12' },
 })

@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_NODE } from './examples.ts'
 
 /**
  * Promotes a joining server's etcd learner as soon as etcd allows it, instead of waiting for the 15 s timer
@@ -21,18 +22,10 @@ export const etcdPromoteStep = defineStep({
     }),
   result: () => z.strictObject({ id: z.string().max(20), voters: z.int().min(1) }),
   class: () => 'membership',
-  consent: 'allow',
   describe: (params) => createMessage('step.etcd.promote', { host: params.node }),
   touches: (params) => [{ what: 'member', name: `${params.node} of etcd`, how: 'changed' }],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { etcd: 'voter', listed: 'voter' } } }),
-  secrets: () => [],
   timeout: 420_000,
   undo: { irreversible: createMessage('step.etcd.promote.irreversible') },
-  example: {
-    cluster: ClusterNameSchema.parse('home'),
-    incarnation: 1,
-    member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NodeNameSchema.parse('two'),
-    ip: '10.0.0.12',
-  },
+  example: { ...EXAMPLE_NODE, ip: '10.0.0.12' },
 })

@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_NODE } from './examples.ts'
 
 /** Removes another server's etcd member. The step runs on a voting server. */
 export const etcdRemoveStep = defineStep({
@@ -19,21 +20,12 @@ export const etcdRemoveStep = defineStep({
     }),
   result: () => z.strictObject({ voters: z.int().min(1).describe('the members that remain') }),
   class: () => 'membership',
-  consent: 'allow',
   describe: (params) =>
     createMessage(params.only === 'learner' ? 'step.etcd.remove.learner' : 'step.etcd.remove', {
       host: params.node,
     }),
   touches: (params) => [{ what: 'member', name: `${params.node} of etcd`, how: 'removed' }],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { listed: 'none', etcd: 'none' } } }),
-  secrets: () => [],
   undo: { irreversible: createMessage('step.etcd.remove.irreversible') },
-  example: {
-    cluster: ClusterNameSchema.parse('home'),
-    incarnation: 1,
-    member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NodeNameSchema.parse('two'),
-    ip: '10.0.0.12',
-    only: 'any',
-  },
+  example: { ...EXAMPLE_NODE, ip: '10.0.0.12', only: 'any' },
 })

@@ -4,6 +4,7 @@ import { ClusterNameSchema } from '../ids.ts'
 import { K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 const mb = () => z.int().min(0)
 
@@ -13,17 +14,15 @@ const commonParams = () => ({
   full: z.boolean().describe('etcd refuses writes, so k3s may keep restarting, and the step waits for it'),
 })
 
-const EXAMPLE = { cluster: ClusterNameSchema.parse('home'), incarnation: 1, full: false }
+const EXAMPLE = { cluster: EXAMPLE_CLUSTER, incarnation: 1, full: false }
 
 const common = {
-  consent: 'allow',
   // The steps that make room in a full etcd mustn't wait behind one that needs the API.
   queue: ({ full }: { readonly full: boolean }) => (full ? 'urgent' : 'main'),
   touches: () => [
     { what: 'file', name: `${K3S_LAYOUT.data}/server/db/etcd/member/snap/db`, how: 'changed' } as const,
   ],
   effect: () => ({}),
-  secrets: () => [],
   timeout: 900_000,
   undo: { irreversible: createMessage('step.etcd.compact.irreversible') },
 } as const

@@ -14,7 +14,6 @@ export const firewallCommitStep = defineStep({
   params: () => z.strictObject({ rules: Sha256Schema.describe('digest of the rules on trial') }),
   result: () => RulesetDigestsSchema,
   class: () => 'prepare',
-  consent: 'allow',
   describe: (params) => createMessage('step.firewall.commit', { rules: params.rules.slice(0, 12) }),
   touches: () => [
     { what: 'rule', name: `table ${FIREWALL_LAYOUT.table}`, how: 'changed' },
@@ -28,7 +27,6 @@ export const firewallCommitStep = defineStep({
     const active = firewall.staged?.rules === params.rules ? firewall.staged : firewall.active
     return { hosts: { [host]: { firewall: { ...firewall, active, staged: null } } } }
   },
-  secrets: () => [],
   undo: 'undoes',
   example: { rules: 'a'.repeat(64) },
 })

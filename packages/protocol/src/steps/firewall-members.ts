@@ -17,7 +17,6 @@ export const firewallMembersStep = defineStep({
     z.strictObject({ rules: Sha256Schema.describe('digest of the active rules'), ...FIREWALL_MEMBER_PARAMS }),
   result: () => RulesetDigestsSchema,
   class: () => 'prepare',
-  consent: 'allow',
   describe: (params) =>
     createMessage('step.firewall.members', { nodes: params.members.nodes, servers: params.members.servers }),
   touches: () => [
@@ -34,7 +33,6 @@ export const firewallMembersStep = defineStep({
       },
     },
   }),
-  secrets: () => [],
   undo: 'undoes',
   example: {
     rules: rulesDigest(EXAMPLE_RULESET),

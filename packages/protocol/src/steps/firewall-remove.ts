@@ -12,7 +12,6 @@ export const firewallRemoveStep = defineStep({
   params: () => z.strictObject({}),
   result: () => z.strictObject({ removed: z.array(z.string()).max(16) }),
   class: () => 'prepare',
-  consent: 'allow',
   describe: () => createMessage('step.firewall.remove'),
   touches: () => [
     { what: 'rule', name: `table ${FIREWALL_LAYOUT.table}`, how: 'removed' },
@@ -28,7 +27,6 @@ export const firewallRemoveStep = defineStep({
       },
     },
   }),
-  secrets: () => [],
   undo: 'undoes',
   example: {},
 })

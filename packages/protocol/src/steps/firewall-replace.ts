@@ -13,7 +13,6 @@ export const firewallReplaceStep = defineStep({
   params: () => z.strictObject({ frontEnd: z.enum(DISTRO_FIREWALLS), turn: z.enum(['off', 'on']) }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ frontEnd, turn }) =>
     createMessage(turn === 'on' ? 'step.firewall.replace.on' : 'step.firewall.replace.off', { frontEnd }),
   touches: ({ frontEnd, turn }) => [
@@ -27,7 +26,6 @@ export const firewallReplaceStep = defineStep({
     const now = turn === 'off' ? { inCharge: null, replaced: frontEnd } : { inCharge: frontEnd, frontEnd }
     return { hosts: { [host]: { firewall: { ...before, ...now } } } }
   },
-  secrets: () => [],
   undo: 'undoes',
   example: { frontEnd: 'ufw', turn: 'off' },
 })

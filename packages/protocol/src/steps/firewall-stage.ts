@@ -28,7 +28,6 @@ export const firewallStageStep = defineStep({
       deadlineMs: z.int().min(0).describe('uptime of the host in ms at which it rolls back'),
     }),
   class: () => 'prepare',
-  consent: 'allow',
   describe: (params) =>
     createMessage('step.firewall.stage', {
       seconds: Math.round(params.windowMs / 1000),
@@ -50,7 +49,6 @@ export const firewallStageStep = defineStep({
       },
     },
   }),
-  secrets: () => [],
   undo: 'undoes',
   example: { ...toRulesetParams(EXAMPLE_RULESET), windowMs: 60_000, keep: [{ proto: 'tcp', port: 22 }] },
 })

@@ -16,7 +16,6 @@ export const foldersLinkStep = defineStep({
     }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ data = K3S_LAYOUT.data, kubelet = KUBELET_FOLDER }) =>
     createMessage('step.folders.link', { data, kubelet }),
   touches: ({ data, kubelet }) =>
@@ -26,7 +25,6 @@ export const foldersLinkStep = defineStep({
       ...((data ?? kubelet) === undefined ? [] : MOUNT_DROP_INS),
     ].map((name) => ({ what: 'file' as const, name, how: 'made' as const })),
   effect: (_view, host, { adopts: _adopts, ...folders }) => ({ hosts: { [host]: { folders } } }),
-  secrets: () => [],
   undo: 'undoes',
   example: { data: '/srv/k3s', kubelet: '/srv/kubelet' },
 })

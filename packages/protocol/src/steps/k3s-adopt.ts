@@ -1,14 +1,15 @@
 import * as z from 'zod'
 import { ClusterClaimSchema } from '../claim.ts'
-import { ClusterNameSchema, HostIdSchema, Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../ids.ts'
 import { ExistingK3sSchema } from '../inventory/existing-k3s.ts'
 import { type K3sConfig, K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
-import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT, k3sUnitFileOf, uninstallScriptOf } from '../k3s/paths.ts'
 import { type FileOrder, fileOrdersSchema, writtenFilesOf } from '../k3s/spec-files.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { sealedSecretNames, SecretRevisionsSchema } from '../secrets/references.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLAIM } from './examples.ts'
 
 type Settings = {
   readonly config: K3sConfig
@@ -72,7 +73,6 @@ export const k3sAdoptStep = defineStep({
       sealedSecrets: z.string().max(60_000).optional().describe('the values of the named secrets, likewise'),
     }),
   class: () => 'prepare',
-  consent: 'allow',
   // The `server` URL may differ from the approved plan, because it depends on which servers are etcd voters
   // when the step runs.
   approvalIdentity: ({ config: { server: _url, ...config }, ...params }, host) => [host, params, config],
@@ -126,11 +126,7 @@ export const k3sAdoptStep = defineStep({
   undo: 'undoes',
   example: {
     role: 'server',
-    claim: {
-      cluster: ClusterNameSchema.parse('home'),
-      incarnation: 1,
-      seed: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    },
+    claim: EXAMPLE_CLAIM,
     config: { 'node-name': 'one', 'node-ip': '10.0.0.11', disable: ['traefik'] },
     kept: { 'write-kubeconfig-mode': '0644' },
     version: 'v1.36.2+k3s1',

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { Capability } from '../capability.ts'
 import { type ClusterClaim, ClusterClaimSchema } from '../claim.ts'
-import { ClusterNameSchema, HostIdSchema, Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../ids.ts'
 import {
   type K3sConfig,
   K3sConfigSchema,
@@ -9,7 +9,7 @@ import {
   restartRelevantConfig,
   withoutJoinSettings,
 } from '../k3s/config.ts'
-import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT, k3sUnitFileOf, uninstallScriptOf } from '../k3s/paths.ts'
 import {
   type CredentialGenerations,
   CredentialGenerationsSchema,
@@ -21,12 +21,7 @@ import { sealedSecretNames, SecretRevisionsSchema } from '../secrets/references.
 import { defineStep } from '../step.ts'
 import type { HostView } from '../view.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
-
-const exampleClaim: ClusterClaim = {
-  cluster: ClusterNameSchema.parse('home'),
-  incarnation: 1,
-  seed: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-}
+import { EXAMPLE_CLAIM } from './examples.ts'
 
 type K3s = NonNullable<HostView['own']['k3s']>
 type Params = {
@@ -95,7 +90,6 @@ export const k3sConfigStep = defineStep({
     }),
   result: () => z.strictObject({ changed: z.array(z.string()) }),
   class: () => 'prepare',
-  consent: 'allow',
   // The `server` URL may differ from the approved plan, because it depends on which servers are etcd voters
   // when the step runs.
   approvalIdentity: ({ config: { server: _url, ...config }, ...params }, host) => [host, params, config],
@@ -140,7 +134,7 @@ export const k3sConfigStep = defineStep({
   undo: 'undoes',
   example: {
     role: 'server',
-    claim: exampleClaim,
+    claim: EXAMPLE_CLAIM,
     config: { 'node-name': 'one', 'node-ip': '10.0.0.11', disable: ['traefik'] },
   },
 })

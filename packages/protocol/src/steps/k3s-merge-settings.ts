@@ -4,6 +4,7 @@ import { K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
 import { K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** Hands settings that an adoption left outside the spec over to it, without changing what k3s reads. */
 export const k3sMergeSettingsStep = defineStep({
@@ -19,7 +20,6 @@ export const k3sMergeSettingsStep = defineStep({
     }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ keys }) => createMessage('step.k3s.merge-settings', { options: keys.join(', ') }),
   touches: () => [
     { what: 'file', name: K3S_LAYOUT.dropIn, how: 'changed' },
@@ -38,11 +38,10 @@ export const k3sMergeSettingsStep = defineStep({
     }
     return { hosts: { [host]: { config: { ...before, ...after } } } }
   },
-  secrets: () => [],
   undo: 'undoes',
   example: {
     role: 'server',
-    cluster: ClusterNameSchema.parse('home'),
+    cluster: EXAMPLE_CLUSTER,
     keys: ['write-kubeconfig-mode'],
     config: {
       'node-name': 'one',

@@ -1,10 +1,11 @@
 import * as z from 'zod'
 import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
-import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT, k3sUnitFileOf, uninstallScriptOf } from '../k3s/paths.ts'
 import { EMPTY_SYSCTL_STATE } from '../k3s/kubelet-sysctls.ts'
 import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER, EXAMPLE_REQUEST } from './examples.ts'
 
 /**
  * Releases k3s from Drover's management by moving its settings into the standard k3s files and removing
@@ -22,7 +23,6 @@ export const k3sReleaseStep = defineStep({
     }),
   result: () => z.strictObject({ changed: z.array(z.string()).max(64) }),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ role, cluster }) => createMessage('step.k3s.release', { role, cluster }),
   touches: ({ role }) => [
     { what: 'file', name: K3S_LAYOUT.released, how: 'made' },
@@ -51,11 +51,6 @@ export const k3sReleaseStep = defineStep({
       },
     }
   },
-  secrets: () => [],
   undo: 'undoes',
-  example: {
-    role: 'server',
-    cluster: ClusterNameSchema.parse('home'),
-    request: RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa'),
-  },
+  example: { role: 'server', cluster: EXAMPLE_CLUSTER, request: EXAMPLE_REQUEST },
 })

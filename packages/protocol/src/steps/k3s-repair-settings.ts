@@ -3,6 +3,7 @@ import { ClusterNameSchema } from '../ids.ts'
 import { K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** Restores k3s settings that Drover 0.1.0 wrote wrongly when it took over an existing cluster. */
 export const k3sRepairSettingsStep = defineStep({
@@ -17,7 +18,6 @@ export const k3sRepairSettingsStep = defineStep({
     }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ keys }) => createMessage('step.k3s.repair-settings', { options: keys.join(', ') }),
   touches: () => [{ what: 'file', name: K3S_LAYOUT.adopted, how: 'changed' }],
   effect: (view, host, { keys }) => {
@@ -37,7 +37,6 @@ export const k3sRepairSettingsStep = defineStep({
       },
     }
   },
-  secrets: () => [],
   undo: 'undoes',
-  example: { role: 'server', cluster: ClusterNameSchema.parse('home'), keys: ['kubelet-arg', 'max-pods'] },
+  example: { role: 'server', cluster: EXAMPLE_CLUSTER, keys: ['kubelet-arg', 'max-pods'] },
 })

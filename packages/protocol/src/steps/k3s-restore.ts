@@ -5,6 +5,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { SnapshotNameSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
+import { EXAMPLE_CLUSTER, EXAMPLE_HOST, EXAMPLE_REQUEST } from './examples.ts'
 
 /**
  * Replaces a server's datastore with a snapshot, and records the cluster's new restore generation
@@ -30,7 +31,6 @@ export const k3sRestoreStep = defineStep({
       aside: z.string().describe('where the old data was set aside'),
     }),
   class: () => 'destroy',
-  consent: 'allow',
   describe: (params) =>
     createMessage('step.k3s.restore', {
       cluster: params.cluster,
@@ -62,16 +62,15 @@ export const k3sRestoreStep = defineStep({
       cluster: { api: 'down' },
     }
   },
-  secrets: () => [],
   timeout: 1_800_000,
   undo: 'undoes',
   example: {
-    cluster: ClusterNameSchema.parse('home'),
+    cluster: EXAMPLE_CLUSTER,
     incarnation: 2,
-    seed: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
+    seed: EXAMPLE_HOST,
     datastore: 'sqlite',
     snapshot: 'manual-aaaaaaaaaaaaaaaa',
     sha256: 'a'.repeat(64),
-    request: RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa'),
+    request: EXAMPLE_REQUEST,
   },
 })

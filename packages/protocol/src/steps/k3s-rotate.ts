@@ -3,6 +3,7 @@ import { ClusterNameSchema } from '../ids.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** The description of each stage of each kind of rotation. */
 const STAGES = {
@@ -42,7 +43,6 @@ export const k3sRotateStep = defineStep({
     }),
   result: () => z.strictObject({}),
   class: () => 'disrupt',
-  consent: 'allow',
   describe: ({ cluster, what, to }) =>
     createMessage(STAGES[what][(to - 1) % STAGES[what].length] ?? STAGES[what][0], { cluster }),
   touches: ({ what }) => [
@@ -65,5 +65,5 @@ export const k3sRotateStep = defineStep({
   // One hour, because k3s re-encrypts only about five Secrets a second.
   timeout: 3_600_000,
   undo: { irreversible: createMessage('step.k3s.rotate.irreversible') },
-  example: { cluster: ClusterNameSchema.parse('home'), incarnation: 1, what: 'server-token', to: 1 },
+  example: { cluster: EXAMPLE_CLUSTER, incarnation: 1, what: 'server-token', to: 1 },
 })

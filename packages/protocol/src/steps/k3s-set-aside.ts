@@ -5,6 +5,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import type { HostFacts } from '../view.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
+import { EXAMPLE_CLUSTER, EXAMPLE_HOST } from './examples.ts'
 
 /** Predicts the k3s state that a server reports after k3s is stopped and its data is moved away. */
 export const predictK3sWithoutData = (
@@ -35,7 +36,6 @@ export const k3sSetAsideStep = defineStep({
       aside: z.string().nullable().describe('where its data was set aside; null: it had none'),
     }),
   class: () => 'destroy',
-  consent: 'allow',
   describe: (params) =>
     createMessage('step.k3s.set-aside', { cluster: params.cluster, incarnation: params.incarnation }),
   touches: (params) => [
@@ -55,12 +55,7 @@ export const k3sSetAsideStep = defineStep({
       hosts: { [host]: { claim: { cluster, incarnation, seed }, etcd: 'none', listed: 'none', ...stopped } },
     }
   },
-  secrets: () => [],
   timeout: 600_000,
   undo: 'undoes',
-  example: {
-    cluster: ClusterNameSchema.parse('home'),
-    incarnation: 2,
-    seed: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-  },
+  example: { cluster: EXAMPLE_CLUSTER, incarnation: 2, seed: EXAMPLE_HOST },
 })

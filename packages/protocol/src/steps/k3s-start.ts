@@ -6,6 +6,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
 import type { HostFacts, HostView } from '../view.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** The params that determine the state of the running unit. */
 type StartParams = {
@@ -80,7 +81,6 @@ export const k3sStartStep = defineStep({
     }),
   result: () => z.strictObject({ seconds: z.int(), cured: z.boolean() }),
   class: ({ role, initialises }) => (role === 'agent' ? 'prepare' : initialises ? 'disrupt' : 'membership'),
-  consent: 'allow',
   // These two depend on the moment: a k3s that was frozen when the plan was made may be stopped by its turn.
   approvalIdentity: ({ restartFor: _reason, noWait: _noWait, ...params }, host) => [host, params],
   describe: (params) =>
@@ -110,12 +110,11 @@ export const k3sStartStep = defineStep({
       ...(role === 'server' ? { cluster: { api: 'up' as const } } : {}),
     }
   },
-  secrets: () => [],
   timeout: 600_000,
   undo: 'undoes',
   example: {
     role: 'server',
-    cluster: ClusterNameSchema.parse('home'),
+    cluster: EXAMPLE_CLUSTER,
     incarnation: 1,
     initialises: true,
     datastore: 'sqlite',

@@ -1,9 +1,10 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
 import { K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
-import { sqliteRollbackPath, K3S_LAYOUT } from '../k3s/paths.ts'
+import { K3S_LAYOUT, sqliteRollbackPath } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** Migrates a server from SQLite to etcd, keeping a rollback copy. k3s itself moves the data when it starts. */
 export const k3sToEtcdStep = defineStep({
@@ -27,7 +28,6 @@ export const k3sToEtcdStep = defineStep({
       copy: z.string().describe('where the copy from before is'),
     }),
   class: () => 'disrupt',
-  consent: 'allow',
   describe: (params) => createMessage('step.k3s.to-etcd', { cluster: params.cluster }),
   touches: (params) => [
     { what: 'unit', name: 'k3s.service', how: 'changed' },
@@ -57,11 +57,10 @@ export const k3sToEtcdStep = defineStep({
       cluster: { api: 'up' },
     }
   },
-  secrets: () => [],
   timeout: 1_800_000,
   undo: 'undoes',
   example: {
-    cluster: ClusterNameSchema.parse('home'),
+    cluster: EXAMPLE_CLUSTER,
     incarnation: 1,
     config: {
       'node-name': 'one',

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
 import { EMPTY_SYSCTL_STATE, sysctlsToRestore } from '../k3s/kubelet-sysctls.ts'
-import { DROVER_LAYOUT, K3S_LAYOUT, uninstallScriptOf, k3sUnitFileOf } from '../k3s/paths.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT, k3sUnitFileOf, uninstallScriptOf } from '../k3s/paths.ts'
 import { VIP_SETTINGS } from '../k3s/vip.ts'
 import { FALLBACK_ROUTE } from '../k3s/route.ts'
 import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
@@ -9,6 +9,7 @@ import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 import type { K3sFolders } from '../k3s/folders.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
+import { EXAMPLE_CLUSTER, EXAMPLE_REQUEST } from './examples.ts'
 
 const removedDataOf = ({ role, rejoins }: { role: string; rejoins?: true | undefined }): readonly string[] =>
   rejoins === true
@@ -47,7 +48,6 @@ export const k3sUninstallStep = defineStep({
     }),
   result: () => z.strictObject({ removed: z.array(z.string()).max(256), kept: z.array(z.string()).max(64) }),
   class: () => 'destroy',
-  consent: 'allow',
   describe: (params) => createMessage('step.k3s.uninstall', { role: params.role, cluster: params.cluster }),
   touches: (params) => [
     { what: 'unit', name: k3sUnitFileOf(params.role), how: 'removed' },
@@ -93,12 +93,7 @@ export const k3sUninstallStep = defineStep({
     const all = request === undefined ? gone : { ...gone, node: 'absent' as const }
     return { hosts: { [host]: own?.route === 'ours' ? { ...all, route: 'none' } : all } }
   },
-  secrets: () => [],
   timeout: 300_000,
   undo: { irreversible: createMessage('step.k3s.uninstall.irreversible') },
-  example: {
-    role: 'agent',
-    cluster: ClusterNameSchema.parse('home'),
-    request: RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa'),
-  },
+  example: { role: 'agent', cluster: EXAMPLE_CLUSTER, request: EXAMPLE_REQUEST },
 })

@@ -4,6 +4,7 @@ import { KUBECONFIG_MINUTES, KUBERNETES_ROLES } from '../resources/kubeconfig-ro
 import { createMessage } from '../messages/format-message.ts'
 import { UserNameSchema } from '../resources/access.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 const certificates = (): z.ZodString =>
   z
@@ -27,15 +28,13 @@ export const kubeconfigIssueStep = defineStep({
     }),
   result: () => z.strictObject({ certificate: certificates(), ca: certificates() }),
   class: () => 'prepare',
-  consent: 'allow',
   background: true,
   describe: ({ user, role }) => createMessage('step.kubeconfig.issue', { user, role }),
   touches: () => [],
   effect: () => ({}),
-  secrets: () => [],
   undo: 'undoes',
   example: {
-    cluster: ClusterNameSchema.parse('home'),
+    cluster: EXAMPLE_CLUSTER,
     incarnation: 1,
     user: 'anna',
     role: 'view',

@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { RequestIdSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_REQUEST } from './examples.ts'
 
 /** Reads the admin kubeconfig, rewrites its server address, and encrypts it to the requester's key. */
 export const kubeconfigReadStep = defineStep({
@@ -20,17 +21,11 @@ export const kubeconfigReadStep = defineStep({
   result: () =>
     z.strictObject({ sealed: z.string().max(60_000).describe('base64url, encrypted for answerTo') }),
   class: () => 'observe',
-  consent: 'allow',
   describe: (params) => createMessage('step.kubeconfig.read', { server: params.server }),
   touches: () => [],
   effect: (view, _host, params) => ({
     cluster: { answered: { ...view.facts.answered?.value, [params.request]: true } },
   }),
-  secrets: () => [],
   undo: 'undoes',
-  example: {
-    request: RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa'),
-    server: 'https://10.0.0.11:6443',
-    context: 'home',
-  },
+  example: { request: EXAMPLE_REQUEST, server: 'https://10.0.0.11:6443', context: 'home' },
 })

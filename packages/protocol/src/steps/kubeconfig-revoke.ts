@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, TimeSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 const ids = (): z.ZodArray<z.ZodString> => z.array(z.string().regex(/^kc-[0-9a-f]{16}$/)).max(200)
 
@@ -19,15 +20,13 @@ export const kubeconfigRevokeStep = defineStep({
     }),
   result: () => z.strictObject({ missing: ids().describe('those of `find` that have none') }),
   class: () => 'prepare',
-  consent: 'allow',
   background: true,
   describe: () => createMessage('step.kubeconfig.revoke'),
   touches: () => [],
   effect: () => ({}),
-  secrets: () => [],
   undo: 'undoes',
   example: {
-    cluster: ClusterNameSchema.parse('home'),
+    cluster: EXAMPLE_CLUSTER,
     incarnation: 1,
     remove: ['kc-0123456789abcdef'],
     expiredAt: 1_767_225_600_000,

@@ -11,6 +11,7 @@ import {
 } from '../secrets/references.ts'
 import { defineStep } from '../step.ts'
 import { textDigest } from '../text/text-digest.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 const EMPTY_MANIFEST_DIGEST = textDigest(EMPTY_MANIFEST)
 
@@ -43,7 +44,6 @@ export const manifestsSetStep = defineStep({
     }),
   result: () => z.strictObject({ changed: z.array(NameSchema) }),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ files }) => {
     const names = files.map(({ name }) => name).join(', ')
     if (files.every(({ sha256 }) => sha256 === null))
@@ -77,7 +77,7 @@ export const manifestsSetStep = defineStep({
   secrets: ({ secrets }) => sealedSecretNames(secrets),
   undo: 'undoes',
   example: {
-    cluster: ClusterNameSchema.parse('home'),
+    cluster: EXAMPLE_CLUSTER,
     files: [{ name: 'metallb', sha256: 'a'.repeat(64) }],
   },
 })

@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_NODE } from './examples.ts'
 
 /** The last step of `drover drain`. Afterwards the Node looks as if a user had cordoned it with kubectl. */
 export const nodeCordonStep = defineStep({
@@ -17,17 +18,10 @@ export const nodeCordonStep = defineStep({
     }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
-  consent: 'allow',
   approvalIdentity: (params) => [params],
   describe: ({ node }) => createMessage('step.node.cordon', { host: node }),
   touches: ({ node }) => [{ what: 'node', name: node, how: 'changed' }],
   effect: (_view, _host, { member }) => ({ hosts: { [member]: { node: 'cordoned', drained: false } } }),
-  secrets: () => [],
   undo: { irreversible: createMessage('step.node.cordon.irreversible') },
-  example: {
-    cluster: ClusterNameSchema.parse('home'),
-    incarnation: 1,
-    member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NodeNameSchema.parse('two'),
-  },
+  example: EXAMPLE_NODE,
 })

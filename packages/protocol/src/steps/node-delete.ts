@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_NODE } from './examples.ts'
 
 /** Deletes the Node of a host that no longer runs k3s. The step runs on a working server. */
 export const nodeDeleteStep = defineStep({
@@ -18,7 +19,6 @@ export const nodeDeleteStep = defineStep({
     }),
   result: () => z.strictObject({ seconds: z.int().min(0) }),
   class: ({ role }) => (role === 'server' ? 'membership' : 'disrupt'),
-  consent: 'allow',
   describe: (params) => createMessage('step.node.delete', { host: params.node }),
   touches: (params) => [
     { what: 'node', name: params.node, how: 'removed' },
@@ -27,13 +27,6 @@ export const nodeDeleteStep = defineStep({
       : []),
   ],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { node: 'absent' } } }),
-  secrets: () => [],
   undo: { irreversible: createMessage('step.node.delete.irreversible') },
-  example: {
-    cluster: ClusterNameSchema.parse('home'),
-    incarnation: 1,
-    member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NodeNameSchema.parse('two'),
-    role: 'agent',
-  },
+  example: { ...EXAMPLE_NODE, role: 'agent' },
 })

@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_NODE } from './examples.ts'
 
 /**
  * Drains a Node before its host leaves the cluster, is upgraded or reboots. The step runs on a working
@@ -30,7 +31,6 @@ export const nodeDrainStep = defineStep({
     }),
   result: () => z.strictObject({ seconds: z.int().min(0) }),
   class: () => 'disrupt',
-  consent: 'allow',
   // `force` needn't match the approved plan, because the operator sets it after the approval. For an upgrade,
   // the executing host needn't match either, because any server may do the drain.
   approvalIdentity: ({ force: _force, ...params }, host) =>
@@ -44,13 +44,7 @@ export const nodeDrainStep = defineStep({
     const labelled = returns === undefined ? {} : { drained: drained || node !== 'cordoned', evicted: true }
     return { hosts: { [member]: { node: 'cordoned', ...labelled } } }
   },
-  secrets: () => [],
   timeout: 420_000,
   undo: 'undoes',
-  example: {
-    cluster: ClusterNameSchema.parse('home'),
-    incarnation: 1,
-    member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NodeNameSchema.parse('two'),
-  },
+  example: EXAMPLE_NODE,
 })

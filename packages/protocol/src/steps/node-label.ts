@@ -3,6 +3,7 @@ import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { LabelsAndTaintsSchema } from '../k3s/labels-and-taints.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_NODE } from './examples.ts'
 
 /**
  * Applies the spec's labels and taints to a Node, and removes those from earlier specs. The step runs on a
@@ -27,7 +28,6 @@ export const nodeLabelStep = defineStep({
     }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
-  consent: 'allow',
   // Only the params must match the approved plan, not the executing host, because any server may label the
   // Node.
   approvalIdentity: (params) => [params],
@@ -38,13 +38,6 @@ export const nodeLabelStep = defineStep({
   },
   touches: (params) => [{ what: 'node', name: params.node, how: 'changed' }],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { given: params.given } } }),
-  secrets: () => [],
   undo: { irreversible: createMessage('step.node.label.irreversible') },
-  example: {
-    cluster: ClusterNameSchema.parse('home'),
-    incarnation: 1,
-    member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NodeNameSchema.parse('two'),
-    given: ['tier=web', 'dedicated=web:NoSchedule'],
-  },
+  example: { ...EXAMPLE_NODE, given: ['tier=web', 'dedicated=web:NoSchedule'] },
 })

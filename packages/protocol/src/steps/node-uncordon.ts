@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_NODE } from './examples.ts'
 
 /** Uncordons a Node that Drover drained. Any other cordon stays, unless `always` is set. */
 export const nodeUncordonStep = defineStep({
@@ -20,17 +21,10 @@ export const nodeUncordonStep = defineStep({
     }),
   result: () => z.strictObject({}),
   class: () => 'prepare',
-  consent: 'allow',
   approvalIdentity: (params, host) => (params.always === true ? [params] : [host, params]),
   describe: (params) => createMessage('step.node.uncordon', { host: params.node }),
   touches: (params) => [{ what: 'node', name: params.node, how: 'changed' }],
   effect: (_view, _host, params) => ({ hosts: { [params.member]: { node: 'ready', drained: false } } }),
-  secrets: () => [],
   undo: { irreversible: createMessage('step.node.uncordon.irreversible') },
-  example: {
-    cluster: ClusterNameSchema.parse('home'),
-    incarnation: 1,
-    member: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
-    node: NodeNameSchema.parse('two'),
-  },
+  example: EXAMPLE_NODE,
 })

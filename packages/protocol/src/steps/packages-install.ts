@@ -21,7 +21,6 @@ export const packagesInstallStep = defineStep({
     }),
   result: () => z.strictObject({ programs: z.array(z.string()).describe('what the host has now') }),
   class: () => 'prepare',
-  consent: 'allow',
   // The inventory may show a cloned name only after the approval.
   approvalIdentity: ({ addon }, host) => [host, { addon }],
   describe: ({ addon }) =>
@@ -40,7 +39,6 @@ export const packagesInstallStep = defineStep({
       },
     },
   }),
-  secrets: () => [],
   timeout: 900_000,
   undo: { irreversible: createMessage('step.packages.install.irreversible') },
   example: { addon: 'longhorn' },

@@ -3,6 +3,7 @@ import { OsUpdateResultSchema, OsUpdateScopeSchema } from '../facts/os-updates.t
 import { RequestIdSchema, TimeSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_REQUEST } from './examples.ts'
 
 /** Installs a host's OS updates. */
 export const packagesUpgradeStep = defineStep({
@@ -20,13 +21,11 @@ export const packagesUpgradeStep = defineStep({
   result: () => OsUpdateResultSchema,
   // An update may restart the network or a storage daemon, so servers take it one at a time.
   class: () => 'disrupt',
-  consent: 'allow',
   describe: ({ install }) =>
     createMessage(install === 'all' ? 'step.packages.upgrade.all' : 'step.packages.upgrade.security'),
   touches: () => [{ what: 'unit', name: 'drover-packages.service', how: 'made' }],
   effect: (_view, host, { request }) => ({ hosts: { [host]: { osUpdates: { request } } } }),
-  secrets: () => [],
   timeout: 3_600_000,
   undo: { irreversible: createMessage('step.packages.upgrade.irreversible') },
-  example: { request: 'req-aaaaaaaaaaaaaaaa' as z.infer<typeof RequestIdSchema>, install: 'security' },
+  example: { request: EXAMPLE_REQUEST, install: 'security' },
 })

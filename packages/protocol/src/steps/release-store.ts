@@ -31,7 +31,6 @@ export const releaseStoreStep = defineStep({
     }),
   result: copyListSchema,
   class: () => 'prepare',
-  consent: 'allow',
   background: true,
   anyHost: true,
   describe: ({ files }) => createMessage(files.length > 0 ? 'step.release.store' : 'step.release.remove'),

@@ -23,7 +23,6 @@ export const ensureDefaultRouteStep = defineStep({
       route: z.enum(['real', 'ours']).describe('what the host has now; ours only if there is no other'),
     }),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ services, iface }) => createMessage('step.route.keep', { services, iface }),
   touches: ({ services, iface }) => [
     { what: 'unit', name: FALLBACK_ROUTE.unitFile, how: 'made' },
@@ -36,7 +35,6 @@ export const ensureDefaultRouteStep = defineStep({
     { what: 'route', name: `${services} dev ${iface} metric ${FALLBACK_ROUTE.metric}`, how: 'made' },
   ],
   effect: (_view, host) => ({ hosts: { [host]: { route: 'ours' } } }),
-  secrets: () => [],
   undo: 'undoes',
   example: { services: '10.43.0.0/16', iface: 'eth0' },
 })

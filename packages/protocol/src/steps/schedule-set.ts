@@ -4,6 +4,7 @@ import { DROVER_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { ScheduleSchema, serializeSchedules } from '../schedule/schedule.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** Replaces all of a host's schedules. The host keeps running them while the coordinator is unreachable. */
 export const scheduleSetStep = defineStep({
@@ -26,7 +27,6 @@ export const scheduleSetStep = defineStep({
       digest: z.string().nullable().describe('SHA-256 of the schedules as canonical JSON; null: none'),
     }),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ schedules }) => {
     const [first] = schedules
     if (first === undefined) return createMessage('step.schedule.set.none')
@@ -45,10 +45,9 @@ export const scheduleSetStep = defineStep({
   effect: (_view, host, { schedules }) => ({
     hosts: { [host]: { schedule: serializeSchedules(schedules) } },
   }),
-  secrets: () => [],
   undo: 'undoes',
   example: {
-    cluster: ClusterNameSchema.parse('home'),
+    cluster: EXAMPLE_CLUSTER,
     schedules: [
       {
         name: 'snapshot',

@@ -1,8 +1,8 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../ids.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_SNAPSHOT } from './examples.ts'
 
 /** Uploads a snapshot to the coordinator as a backup. */
 export const snapshotCopyStep = defineStep({
@@ -12,7 +12,6 @@ export const snapshotCopyStep = defineStep({
   params: () => z.strictObject({ snapshot: SnapshotSchema.describe('as its meta.json has it') }),
   result: () => z.strictObject({ bytes: z.int().min(0).describe('bytes sent by the last attempt') }),
   class: () => 'prepare',
-  consent: 'allow',
   background: true,
   describe: ({ snapshot }) =>
     createMessage('step.snapshot.copy', { name: snapshot.name, cluster: snapshot.cluster }),
@@ -21,19 +20,5 @@ export const snapshotCopyStep = defineStep({
   secrets: () => ['snapshot-key', 'ticket'],
   timeout: 3_600_000,
   undo: { irreversible: createMessage('step.snapshot.copy.irreversible') },
-  example: {
-    snapshot: {
-      name: 'manual-aaaaaaaaaaaaaaaa',
-      cluster: ClusterNameSchema.parse('home'),
-      incarnation: 1,
-      datastore: 'sqlite',
-      at: 1_767_225_600_000,
-      bytes: 4_194_304,
-      sha256: 'a'.repeat(64),
-      grade: 'consistent',
-      objects: 250,
-      version: 'v1.36.2+k3s1',
-      token: 'aaaaaaaaaaaa',
-    },
-  },
+  example: { snapshot: EXAMPLE_SNAPSHOT },
 })

@@ -1,9 +1,10 @@
 import * as z from 'zod'
-import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
+import { RequestIdSchema } from '../ids.ts'
 import { DROVER_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_REQUEST, EXAMPLE_SNAPSHOT } from './examples.ts'
 
 /** Downloads a snapshot from its backup on the coordinator. */
 export const snapshotFetchStep = defineStep({
@@ -21,7 +22,6 @@ export const snapshotFetchStep = defineStep({
     }),
   result: () => z.strictObject({ bytes: z.int().min(0) }),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ snapshot }) =>
     createMessage('step.snapshot.fetch', { name: snapshot.name, cluster: snapshot.cluster }),
   touches: ({ snapshot }) => [
@@ -40,20 +40,5 @@ export const snapshotFetchStep = defineStep({
   secrets: () => ['ticket'],
   timeout: 3_600_000,
   undo: 'undoes',
-  example: {
-    snapshot: {
-      name: 'manual-aaaaaaaaaaaaaaaa',
-      cluster: ClusterNameSchema.parse('home'),
-      incarnation: 1,
-      datastore: 'sqlite',
-      at: 1_767_225_600_000,
-      bytes: 4_194_304,
-      sha256: 'a'.repeat(64),
-      grade: 'consistent',
-      objects: 250,
-      version: 'v1.36.2+k3s1',
-      token: 'aaaaaaaaaaaa',
-    },
-    request: RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa'),
-  },
+  example: { snapshot: EXAMPLE_SNAPSHOT, request: EXAMPLE_REQUEST },
 })

@@ -5,6 +5,7 @@ import { DROVER_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { SnapshotNameSchema, SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER, EXAMPLE_REQUEST } from './examples.ts'
 
 /** Takes a complete, verified snapshot of a running server's datastore and stores it on the host. */
 export const snapshotTakeStep = defineStep({
@@ -21,7 +22,6 @@ export const snapshotTakeStep = defineStep({
     }),
   result: () => SnapshotSchema,
   class: () => 'prepare',
-  consent: 'allow',
   // Only the params must match the approved plan, not the executing host, because any server may take the
   // snapshot.
   approvalIdentity: (params) => [params],
@@ -32,14 +32,13 @@ export const snapshotTakeStep = defineStep({
     const { name, cluster, incarnation } = params
     return { hosts: { [host]: { snapshots: { ...existing, [name]: { cluster, incarnation } } } } }
   },
-  secrets: () => [],
   timeout: 1_800_000,
   undo: 'undoes',
   example: {
     name: 'manual-aaaaaaaaaaaaaaaa',
-    cluster: ClusterNameSchema.parse('home'),
+    cluster: EXAMPLE_CLUSTER,
     incarnation: 1,
     datastore: 'sqlite',
-    request: RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa'),
+    request: EXAMPLE_REQUEST,
   },
 })

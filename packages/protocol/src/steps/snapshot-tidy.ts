@@ -3,6 +3,7 @@ import { ClusterNameSchema } from '../ids.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /**
  * Deletes the snapshots that Drover took before and after cluster changes, and the rollback copies from
@@ -25,7 +26,6 @@ export const snapshotTidyStep = defineStep({
       bytes: z.int().min(0).describe('freed'),
     }),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ keep, days }) => createMessage('step.snapshot.tidy', { keep, days }),
   touches: () => [
     { what: 'file', name: `${DROVER_LAYOUT.snapshots}/before-…`, how: 'removed' },
@@ -33,7 +33,6 @@ export const snapshotTidyStep = defineStep({
     { what: 'file', name: `${K3S_LAYOUT.data}/server/db.before-…`, how: 'removed' },
   ],
   effect: () => ({}),
-  secrets: () => [],
   undo: { irreversible: createMessage('step.snapshot.tidy.irreversible') },
-  example: { cluster: ClusterNameSchema.parse('home'), keep: 3, days: 7 },
+  example: { cluster: EXAMPLE_CLUSTER, keep: 3, days: 7 },
 })

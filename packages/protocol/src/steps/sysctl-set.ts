@@ -27,7 +27,6 @@ export const sysctlSetStep = defineStep({
       changed: z.array(z.string()).max(16).describe('names of those that had another value before'),
     }),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ values }) =>
     createMessage('step.sysctl.set', {
       values: sysctlEntries(values)
@@ -58,7 +57,6 @@ export const sysctlSetStep = defineStep({
       },
     }
   },
-  secrets: () => [],
   undo: 'undoes',
   example: { values: KUBELET_SYSCTLS },
 })

@@ -3,6 +3,7 @@ import { ClusterNameSchema } from '../ids.ts'
 import { CredentialGenerationsSchema } from '../rotation.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /**
  * Reads a running server's k3s tokens for the coordinator, which needs them after it is restored from an
@@ -19,11 +20,9 @@ export const tokensReadStep = defineStep({
       held: CredentialGenerationsSchema.describe('which revision of each token and key the server has'),
     }),
   class: () => 'observe',
-  consent: 'allow',
   describe: ({ cluster }) => createMessage('step.tokens.read', { cluster }),
   touches: () => [],
   effect: () => ({}),
-  secrets: () => [],
   undo: 'undoes',
-  example: { cluster: ClusterNameSchema.parse('home'), incarnation: 1 },
+  example: { cluster: EXAMPLE_CLUSTER, incarnation: 1 },
 })

@@ -1,10 +1,11 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
 import { DROVER_LAYOUT } from '../k3s/paths.ts'
-import { VIP_SETTINGS, VipConfigSchema, serializeVipConfig } from '../k3s/vip.ts'
+import { serializeVipConfig, VIP_SETTINGS, VipConfigSchema } from '../k3s/vip.ts'
 import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
+import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** Configures or removes the virtual IP service on a server. */
 export const vipSetStep = defineStep({
@@ -17,7 +18,6 @@ export const vipSetStep = defineStep({
     }),
   result: () => z.strictObject({ address: z.string().nullable().describe('the shared address; null: none') }),
   class: () => 'prepare',
-  consent: 'allow',
   describe: ({ vip }) =>
     vip === null
       ? createMessage('step.vip.set.none')
@@ -40,10 +40,9 @@ export const vipSetStep = defineStep({
       hosts: { [host]: { vip: { ...was, text: serializeVipConfig(vip), holds: vip !== null && was.holds } } },
     }
   },
-  secrets: () => [],
   undo: 'undoes',
   example: {
-    cluster: ClusterNameSchema.parse('home'),
+    cluster: EXAMPLE_CLUSTER,
     vip: { address: '10.0.0.50', iface: 'eth0', self: '10.0.0.11', peers: ['10.0.0.12', '10.0.0.13'] },
   },
 })

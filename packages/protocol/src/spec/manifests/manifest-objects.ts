@@ -1,4 +1,5 @@
 import { createDocumentParser, type DocumentParser } from './manifest-yaml.ts'
+import { isObject } from '../../json.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -16,14 +17,11 @@ export type ParsedManifest =
   | { readonly objects: readonly KubeObject[]; readonly fault: null }
   | { readonly objects: null; readonly fault: string }
 
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
-
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : '')
 
 /** Reads a nested field by its keys, e.g. `spec`, `replicas`. */
 export const fieldAt = (fields: unknown, ...keys: readonly string[]): unknown =>
-  keys.reduce<unknown>((value, key) => (isFields(value) ? value[key] : undefined), fields)
+  keys.reduce<unknown>((value, key) => (isObject(value) ? value[key] : undefined), fields)
 
 const objectIn = (fields: Fields, text: string): KubeObject => ({
   kind: textOf(fields['kind']),
@@ -48,7 +46,7 @@ const CONTENT = /^[ \t]*[^\s#]/m
 const objectsIn = (value: Fields, text: string): readonly KubeObject[] => {
   const { kind, items } = value
   return kind === 'List' && Array.isArray(items)
-    ? items.map((item: unknown) => objectIn(isFields(item) ? item : {}, JSON.stringify(item)))
+    ? items.map((item: unknown) => objectIn(isObject(item) ? item : {}, JSON.stringify(item)))
     : [objectIn(value, text)]
 }
 
@@ -58,7 +56,7 @@ const readOne = (text: string, parse: DocumentParser): DocumentResult => {
   const parsed = parse(text)
   if ('error' in parsed) return parsed.error
   if (parsed.value === null) return []
-  const objects = objectsIn(isFields(parsed.value) ? parsed.value : {}, text)
+  const objects = objectsIn(isObject(parsed.value) ? parsed.value : {}, text)
   const [reason] = objects.flatMap((object) => objectError(object) ?? [])
   return reason === undefined ? objects : { at: text.search(CONTENT), reason }
 }

@@ -1,10 +1,11 @@
-import { ClusterSpecSchema } from '../../resources/cluster-spec.ts'
 import { isMap, isScalar, isSeq } from 'yaml'
 import * as z from 'zod'
+import { ClusterSpecSchema } from '../../resources/cluster-spec.ts'
 import type { SpecPath, YamlSource } from '../errors/spec-error.ts'
-import { unwrapToObject, unwrapSchema } from '../parse/schema-keys.ts'
+import { unwrapSchema, unwrapToObject } from '../parse/schema-keys.ts'
 import { normalizeOptions } from './normalize-option.ts'
 import { expandShorthand } from './shorthands.ts'
+import { isObject } from '../../json.ts'
 
 /** A field that was written in a shorthand or alternative form, and its normalized value. */
 export type NormalizedField = { readonly path: SpecPath; readonly typed: unknown; readonly read: unknown }
@@ -18,9 +19,6 @@ type NormalizeContext = {
 const OPTION_SECTIONS = /^(?:options|serverOptions|agentOptions|nodes\.[^.]+\.options)$/
 
 const kindOf = (schema: unknown): string => (schema instanceof z.ZodType ? schema.def.type : '')
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /**
  * Collects the text as typed of every non-string scalar. It uses one pass, because each look-up in the

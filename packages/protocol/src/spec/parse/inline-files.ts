@@ -1,10 +1,9 @@
+import { isObject } from '../../json.ts'
+
 /** The contents of the files that a spec refers to, keyed by the name used in the spec. */
 export type SpecFiles = Readonly<Record<string, string>>
 
 type Fields = Readonly<Record<string, unknown>>
-
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const withManifest = (addon: Fields, files: SpecFiles): Fields => {
   const name = addon['manifest']
@@ -21,7 +20,7 @@ const withContent = (file: Fields, files: SpecFiles): Fields => {
 const mapList = (spec: Fields, key: string, map: (item: Fields) => Fields): Fields => {
   const list = spec[key]
   return Array.isArray(list)
-    ? { ...spec, [key]: list.map((item: unknown) => (isFields(item) ? map(item) : item)) }
+    ? { ...spec, [key]: list.map((item: unknown) => (isObject(item) ? map(item) : item)) }
     : spec
 }
 
@@ -30,7 +29,7 @@ const mapList = (spec: Fields, key: string, map: (item: Fields) => Fields): Fiel
  * The result is what gets validated, approved and stored.
  */
 export const inlineSpecFiles = (spec: unknown, files: SpecFiles): unknown => {
-  if (!isFields(spec)) return spec
+  if (!isObject(spec)) return spec
   const withManifests = mapList(spec, 'addons', (addon) => withManifest(addon, files))
   return mapList(withManifests, 'files', (file) => withContent(file, files))
 }
