@@ -1,11 +1,9 @@
+import { shellQuote } from '@drover/protocol'
 import type { K3sFlagValues } from './effective-settings.ts'
 
 const K3S_DEFAULT_RETENTION = '5'
 const MAX_KEEP = 1000
 const ADDRESSING: Readonly<Record<string, string>> = { dns: 'virtual', path: 'path' }
-
-const shellWord = (word: string): string =>
-  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 
 const valueOf = (flags: K3sFlagValues, flag: string): string | undefined =>
   flags[`etcd-${flag}`]?.join() || undefined
@@ -38,6 +36,6 @@ export const s3TargetFromFlags = (flags: K3sFlagValues): string | null => {
     addressing: ADDRESSING[valueOf(flags, 's3-bucket-lookup-type') ?? ''],
     'ca-file': valueOf(flags, 's3-endpoint-ca'),
     'keep-last': keepLastOf(flags),
-  }).flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${shellWord(value)}`]))
-  return [shellWord(`s3://${[bucket, ...folders].join('/')}`), ...options].join(' ')
+  }).flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${shellQuote(value)}`]))
+  return [shellQuote(`s3://${[bucket, ...folders].join('/')}`), ...options].join(' ')
 }

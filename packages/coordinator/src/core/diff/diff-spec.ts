@@ -19,23 +19,26 @@ const specLines = ({ spec, resolved: { versionWord } }: ApprovedConfig): readonl
     addons: spec.addons?.map((addon) => ({ ...addon, manifest: undefined })),
   })
 
+type Texts = { readonly before: string; readonly after: string }
+
+/** A text with too many lines to compare is only counted. */
+const diffTexts = (name: string, { before, after }: Texts, linesOf: typeof fileLines): Diff | null => {
+  if (before === after) return null
+  const [old, next] = [linesOf(before), linesOf(after)]
+  return old === null || next === null
+    ? { name, lines: [], omitted: after.split('\n').length }
+    : diffLines(name, old, next)
+}
+
 const diffManifest = ({ name, manifest = '' }: AddonSpec, { spec }: ApprovedConfig): Diff | null => {
   const before = spec.addons?.find((addon) => addon.name === name)?.manifest ?? ''
-  if (before === manifest) return null
-  const [title, old, next] = [`manifest of add-on ${name}`, manifestLines(before), manifestLines(manifest)]
-  return old === null || next === null
-    ? { name: title, lines: [], omitted: manifest.split('\n').length }
-    : diffLines(title, old, next)
+  return diffTexts(`manifest of add-on ${name}`, { before, after: manifest }, manifestLines)
 }
 
 const diffFile = ({ path, hosts, content }: FileSpec, { spec }: ApprovedConfig): Diff | null => {
   const samePath = (spec.files ?? []).filter((file) => file.path === path)
   const before = (samePath.find((file) => String(file.hosts) === String(hosts)) ?? samePath[0])?.content ?? ''
-  if (before === content) return null
-  const [title, old, next] = [`file ${path}`, fileLines(before), fileLines(content)]
-  return old === null || next === null
-    ? { name: title, lines: [], omitted: content.split('\n').length }
-    : diffLines(title, old, next)
+  return diffTexts(`file ${path}`, { before, after: content }, fileLines)
 }
 
 /**

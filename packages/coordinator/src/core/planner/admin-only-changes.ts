@@ -3,12 +3,12 @@ import { registriesPathOf } from '@drover/protocol/files'
 import { isHarmlessSetting, itemsOf, settingNameOf, settingsIn } from '@drover/protocol/options'
 import { k3sOptionsFor, secretUsesOf } from '@drover/protocol/spec'
 import { finding } from './finding.ts'
+import { formatFirst } from './cluster-state/name-of.ts'
+import type { ApprovedConfig } from './desired-state/addon-file.ts'
 
 const ROLES = ['server', 'agent'] as const
 
 type Target = readonly [role: (typeof ROLES)[number], host: string | undefined]
-
-type Approved = Pick<Plan, 'spec' | 'resolved'>
 
 /** `form` separates `flag+=` and `flag-=`, which add to k3s's own value, from `flag=`, which replaces it. */
 const settingsByName = (spec: ClusterSpec | undefined, [role, host]: Target) => {
@@ -67,7 +67,10 @@ const adminOnlyChangesOf = (spec: ClusterSpec, approved: ClusterSpec | undefined
 }
 
 /** A secret's new value changes the files that hold it. */
-const rotatedSecretsOf = ({ spec, resolved }: Plan, approved: Approved | undefined): readonly string[] => {
+const rotatedSecretsOf = (
+  { spec, resolved }: Plan,
+  approved: ApprovedConfig | undefined,
+): readonly string[] => {
   const before = new Map(Object.entries(approved?.resolved.secrets ?? {}))
   const names = secretUsesOf(spec)
     .filter(
@@ -86,7 +89,7 @@ const MAX_NAMES = 8
  */
 export const withAdminOnlyChanges = (
   plan: Plan,
-  approved: Approved | undefined,
+  approved: ApprovedConfig | undefined,
   others: readonly string[] = [],
 ): Plan => {
   const names = [
@@ -95,8 +98,7 @@ export const withAdminOnlyChanges = (
     ...others,
   ]
   if (names.length === 0) return plan
-  const more = names.length > MAX_NAMES ? ` and ${String(names.length - MAX_NAMES)} more` : ''
-  const adminOnly = `${names.slice(0, MAX_NAMES).join(', ')}${more}`
+  const adminOnly = formatFirst(names, MAX_NAMES)
   const note = finding('note', createMessage('finding.option.needs-admin', { changes: adminOnly }))
   return { ...plan, adminOnly, findings: [...plan.findings, note] }
 }

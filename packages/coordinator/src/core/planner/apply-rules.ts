@@ -1,14 +1,15 @@
-import type { Action, HostId, Round, PlannerInput, Rule, Wait } from '@drover/protocol'
+import type { Action, HostId, PlannerInput, Round, Rule, Wait } from '@drover/protocol'
 import { isDisruptive } from './actions/action.ts'
 import { hasStartOrder } from './cluster-state/orders-in-flight.ts'
 import { deletionRequestOf } from './requests.ts'
 import {
-  type ServerChangeInFlight,
-  serverChangedBy,
   serverBeingChanged,
+  serverChangedBy,
+  type ServerChangeInFlight,
 } from './cluster-state/server-being-changed.ts'
 import { isSkippedAgentWait, withSkippedAgentWaits } from './waits/wait-skipped-agent.ts'
 import { waitForStepInFlight } from './waits/wait.ts'
+import { actionsIn } from './actions/rule-result.ts'
 
 /**
  * The result of a planning round so far. `isBlocked`: an earlier blocking rule has unfinished work. `now`:
@@ -59,7 +60,7 @@ const addRule = (input: PlannerInput, draft: DraftRound, rule: Rule): void => {
   if (result.kind === 'done') return
   const waits = withSkippedAgentWaits(input, result.waits)
   for (const wait of waits) draft.waits.set(wait.key, wait)
-  for (const action of result.kind === 'act' ? result.actions : []) {
+  for (const action of actionsIn(result)) {
     if (!isAllowed(input, draft, { rule, action })) continue
     draft.actions.set(action.key, action)
     draft.next ??= serverChangedBy(input, action)

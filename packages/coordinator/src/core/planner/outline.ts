@@ -1,20 +1,21 @@
 import {
   canonicalJson,
   type ClusterShape,
-  type Plan,
-  type Json,
-  type PlanOutline,
-  formatMessage,
-  type Request,
-  type Message,
   createMessage,
+  formatMessage,
+  type Json,
+  type Message,
+  type Plan,
+  type PlanOutline,
+  type Request,
   toleratedFailures,
 } from '@drover/protocol'
-import { pluralize, formatList } from '@drover/protocol/summary'
+import { formatList, pluralize } from '@drover/protocol/summary'
 import { adminOnlyActionOf } from './admin-only-action.ts'
 import { ROTATION_KINDS } from './rotation/index.ts'
 import { targetRolesOf } from './cluster-state/role-changes.ts'
 import { describeRoleChanges } from './membership/describe-role-changes.ts'
+import type { ApprovedConfig } from './desired-state/addon-file.ts'
 
 const MAINTENANCE = {
   reboot: 'outline.reboot',
@@ -28,20 +29,18 @@ export type PlanChange = Pick<PlanOutline, 'does' | 'before' | 'after' | 'steps'
   readonly isFatal: boolean
 }
 
-type ClusterConfig = Pick<Plan, 'spec' | 'resolved'>
-
 /**
  * A plan with its context: the existing cluster (null for a new one), the plan's requests and a host name
  * lookup.
  */
 export type OutlineInput = {
   readonly plan: Plan
-  readonly found: ClusterConfig | null
+  readonly found: ApprovedConfig | null
   readonly requests: readonly Request[]
   readonly nameOf: (id: string) => string
 }
 
-const shapeOf = ({ spec, resolved }: ClusterConfig, nameOf: OutlineInput['nameOf']): ClusterShape => {
+const shapeOf = ({ spec, resolved }: ApprovedConfig, nameOf: OutlineInput['nameOf']): ClusterShape => {
   const [servers = [], agents = []] = ['server', 'agent'].map((role) =>
     Object.entries(targetRolesOf(resolved)).flatMap(([id, has]) => (has === role ? [nameOf(id)] : [])),
   )
@@ -102,8 +101,8 @@ const describeShapeChange = (before: ClusterShape, after: ClusterShape): readonl
 const SHAPE_FIELDS: readonly string[] = ['servers', 'agents', 'datastore', 'k3s']
 
 const describeFieldChanges = (
-  before: ClusterConfig['spec'],
-  after: ClusterConfig['spec'],
+  before: ApprovedConfig['spec'],
+  after: ApprovedConfig['spec'],
   isReshaped: boolean,
 ): readonly Message[] => {
   const textOf = (spec: object, field: string): string =>

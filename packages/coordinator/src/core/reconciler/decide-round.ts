@@ -1,12 +1,4 @@
-import {
-  type Action,
-  type Plan,
-  type Round,
-  type PlannerInput,
-  type Run,
-  type ResolvedConfig,
-  type Wait,
-} from '@drover/protocol'
+import type { Action, Plan, PlannerInput, ResolvedConfig, Round, Run, Wait } from '@drover/protocol'
 import { type ApprovalContext, checkApprovals } from './check-approval.ts'
 import { planRound } from '../planner/plan-round.ts'
 import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/tolerance.ts'
@@ -17,6 +9,7 @@ import { isWaitRenewed } from '../planner/waits/wait.ts'
 import { withFindingWaits } from '../planner/waits/wait-findings.ts'
 import { isRunActive, transitionRun } from '../run/run.ts'
 import { nextRunEvent } from './next-event.ts'
+import { idsOf } from '../planner/cluster-state/name-of.ts'
 
 /** The result of a finished run: the requests it served, and the resolved config without the hosts that left. */
 export type RunCompletion = {
@@ -95,7 +88,7 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
   const served = input.requests.filter(({ id }) => plan.requests.includes(id))
   const isDeleted = served.some(({ kind }) => kind === 'delete-cluster')
   return {
-    served: served.map(({ id }) => id),
+    served: idsOf(served),
     resolved: isDeleted ? null : withoutForced(resolvedWithoutRemovedHosts(input)),
   }
 }

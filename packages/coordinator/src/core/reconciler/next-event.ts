@@ -1,22 +1,23 @@
 import {
   type Action,
-  type Plan,
-  type HostId,
-  type Round,
-  type PlannerInput,
-  formatMessage,
-  type Run,
-  type Message,
   createMessage,
+  formatMessage,
+  type HostId,
+  type Message,
+  type Plan,
+  type PlannerInput,
+  type Round,
+  type Run,
   type Wait,
 } from '@drover/protocol'
 import { isBelowPlannedTolerance, plannedToleranceBefore } from './check-approval.ts'
 import { isSkippedAgentWait, skippedAgentsOf } from '../planner/waits/wait-skipped-agent.ts'
 import { expiredWaits } from '../planner/waits/wait.ts'
-import { type RunEvent, approvalNeededMessage } from '../run/run.ts'
+import { approvalNeededMessage, type RunEvent } from '../run/run.ts'
 import { isOfflinePastGrace } from '../planner/cluster-state/membership.ts'
 import { hostNameOf } from '../planner/cluster-state/name-of.ts'
 import { rebootTimeoutMessage } from '../planner/maintenance/reboot-waits.ts'
+import { serverIdsOf } from '../planner/cluster-state/members.ts'
 
 /**
  * The result of one reconciler pass: the current fault tolerance, how many actions were sent, and which ones
@@ -50,9 +51,9 @@ const reducedToleranceMessage = (
   input: PlannerInput,
   counts: { readonly now: number; readonly forecast: number },
 ): Message => {
-  const unreachable = (Object.keys(input.resolved.roles) as HostId[]).filter((id) => {
+  const unreachable = serverIdsOf(input.resolved.roles).filter((id) => {
     const host = input.view.hosts[id]
-    return input.resolved.roles[id] === 'server' && host !== undefined && isOfflinePastGrace(input, host)
+    return host !== undefined && isOfflinePastGrace(input, host)
   })
   return unreachable.length === 0
     ? createMessage('run.asks.tolerance', counts)

@@ -1,10 +1,16 @@
-import type { Action, PlannerInput, RuleResult, Wait } from '@drover/protocol'
+import type { Action, PlannerInput, Rule, RuleResult, Wait } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 import { ruleResult } from './rule-result.ts'
 import { waitIfUnreachable } from '../waits/wait.ts'
 
 /** A rule's decision for one host: an action, a wait or nothing. */
 export type HostDecision = { readonly action: Action } | { readonly wait: Wait } | null
+
+export const collectDecisions = (decisions: readonly HostDecision[]): RuleResult =>
+  ruleResult(
+    decisions.flatMap((decision) => (decision !== null && 'action' in decision ? [decision.action] : [])),
+    decisions.flatMap((decision) => (decision !== null && 'wait' in decision ? [decision.wait] : [])),
+  )
 
 /**
  * Collects the decisions of `decideHost` for all members. An unreachable host that needs something gets a
@@ -27,3 +33,12 @@ export const decideForEachMember = (
   }
   return ruleResult(actions, waits)
 }
+
+/** Builds an independent rule that decides separately for each member that `select` returns. */
+export const perMemberRule = (
+  select: (input: PlannerInput) => readonly Member[],
+  decideHost: (input: PlannerInput, member: Member) => HostDecision,
+): Rule => ({
+  independent: true,
+  decide: (input) => decideForEachMember(input, select(input), (member) => decideHost(input, member)),
+})

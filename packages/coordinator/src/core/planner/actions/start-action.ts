@@ -10,7 +10,7 @@ import {
   type StepParams,
 } from '@drover/protocol'
 import { makeAction } from './action.ts'
-import { isOnEtcd } from '../cluster-state/datastore.ts'
+import { currentDatastoreOf, isOnEtcd } from '../cluster-state/datastore.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
 import { certificateRotation, desiredCertificateGeneration } from '../desired-state/rotated-certificates.ts'
 import { startedServers } from '../cluster-state/join-order.ts'
@@ -131,7 +131,7 @@ export const startK3sAction = (input: PlannerInput, member: Member, restart: boo
     cluster: input.spec.cluster,
     incarnation,
     initialises,
-    datastore: isOnEtcd(input) ? ('etcd' as const) : ('sqlite' as const),
+    datastore: currentDatastoreOf(input),
     ...(member.role === 'server' || input.resolved.shared === undefined
       ? {}
       : { shared: input.resolved.shared }),

@@ -1,10 +1,11 @@
-import { createMessage, type Finding, type Plan } from '@drover/protocol'
+import { createMessage, type Finding } from '@drover/protocol'
 import { parse, parseAllDocuments } from 'yaml'
 import { finding } from '../finding.ts'
 import { desiredManifests } from './index.ts'
 import { resolvedChartOf } from './resolve-charts.ts'
+import { formatFirst } from '../cluster-state/name-of.ts'
+import type { ApprovedConfig } from '../desired-state/addon-file.ts'
 
-type Approved = Pick<Plan, 'spec' | 'resolved'>
 type Leaf = readonly [path: string, value: unknown]
 
 const MAX_PATHS = 20
@@ -20,7 +21,7 @@ const leavesOf = (value: unknown, path: string): readonly Leaf[] => {
   )
 }
 
-const valuesOf = (config: Approved, addon: string): ReadonlyMap<string, unknown> =>
+const valuesOf = (config: ApprovedConfig, addon: string): ReadonlyMap<string, unknown> =>
   new Map(
     desiredManifests(config)
       .filter((file) => file.addon === addon)
@@ -31,11 +32,10 @@ const valuesOf = (config: Approved, addon: string): ReadonlyMap<string, unknown>
       }),
   )
 
-const listOf = (paths: readonly string[]): string =>
-  paths.slice(0, MAX_PATHS).join(', ') +
-  (paths.length > MAX_PATHS ? ` and ${String(paths.length - MAX_PATHS)} more` : '')
-
-const findingsOf = (name: string, [before, after]: readonly [Approved, Approved]): readonly Finding[] => {
+const findingsOf = (
+  name: string,
+  [before, after]: readonly [ApprovedConfig, ApprovedConfig],
+): readonly Finding[] => {
   const [old, next] = [valuesOf(before, name), valuesOf(after, name)]
   const changed = [...new Set([...old.keys(), ...next.keys()])].filter(
     (path) => JSON.stringify(old.get(path)) !== JSON.stringify(next.get(path)),
@@ -47,10 +47,20 @@ const findingsOf = (name: string, [before, after]: readonly [Approved, Approved]
   return [
     ...(retyped.length === 0
       ? []
-      : [finding('asks', createMessage('finding.addon-retyped', { name, paths: listOf(retyped) }))]),
+      : [
+          finding(
+            'asks',
+            createMessage('finding.addon-retyped', { name, paths: formatFirst(retyped, MAX_PATHS) }),
+          ),
+        ]),
     ...(others.length === 0
       ? []
-      : [finding('note', createMessage('finding.addon-values', { name, paths: listOf(others) }))]),
+      : [
+          finding(
+            'note',
+            createMessage('finding.addon-values', { name, paths: formatFirst(others, MAX_PATHS) }),
+          ),
+        ]),
   ]
 }
 
@@ -58,7 +68,10 @@ const findingsOf = (name: string, [before, after]: readonly [Approved, Approved]
  * Names the values of add-ons that change only because this release renders them differently. The diff of the
  * spec doesn't show those.
  */
-export const findRenderingChanges = (plan: Approved, approved: Approved | undefined): readonly Finding[] =>
+export const findRenderingChanges = (
+  plan: ApprovedConfig,
+  approved: ApprovedConfig | undefined,
+): readonly Finding[] =>
   (approved?.spec.addons ?? []).flatMap((addon) => {
     const [{ name }, next] = [addon, plan.resolved.charts?.[addon.name]]
     if (approved === undefined || addon.manifest !== undefined || next === undefined) return []

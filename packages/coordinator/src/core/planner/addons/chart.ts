@@ -1,12 +1,11 @@
 import {
   type AddonSpec,
-  k3sAddonName,
   cachedChartHash,
   canonicalJson,
   type Chart,
   chartFileName,
   type ChartValues as Values,
-  type Json,
+  k3sAddonName,
 } from '@drover/protocol'
 import {
   addonTimeoutMinutes,
@@ -19,10 +18,7 @@ import {
 import { stringify } from 'yaml'
 import type { AddonFile, AddonRenderer, ChartAddon } from '../desired-state/addon-file.ts'
 import { repositoryAccessOf } from './repository-access.ts'
-import { splitSecretValues } from './secret-values.ts'
-
-const isValues = (value: Json | undefined): value is Values =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
+import { isValues, splitSecretValues } from './secret-values.ts'
 
 /** Deep-merges the spec's chart values over Drover's defaults. */
 const mergeValues = (defaults: Values, overrides: Values): Values => {

@@ -1,11 +1,11 @@
-import { type AddonWithPackages, type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { type AddonWithPackages, createMessage, type PlannerInput, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { hasDesiredBinary } from '../desired-state/host-status.ts'
 import type { AddonManifest } from './index.ts'
 import { clonedInitiatorOf } from './iscsi-initiator.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
 
 const missingPackageSets = (
   { spec: { addons = [] } }: PlannerInput,
@@ -43,8 +43,4 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
  * Ensures that every member has the OS packages that add-ons need. It runs after the binary install, so a
  * host that can't get k3s stays unchanged.
  */
-export const installPackages: Rule = {
-  independent: true,
-  decide: (input) =>
-    decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
-}
+export const installPackages: Rule = perMemberRule(remainingMembersOf, decideHost)

@@ -4,7 +4,7 @@ import { toHelmYaml } from '@drover/protocol/spec'
 
 const KEY = 'values.yaml'
 
-const isValues = (value: Json): value is Values =>
+export const isValues = (value: Json | undefined): value is Values =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const hasReference = (value: Json): boolean => findSecretReferences(JSON.stringify(value)).length > 0

@@ -1,11 +1,11 @@
 import {
+  createMessage,
   EMPTY_MANIFEST,
   type HostFacts,
+  type Message,
   type PlannerInput,
   type Rule,
   type RuleResult,
-  type Message,
-  createMessage,
   type StepParams,
   textDigest,
   type Wait,
@@ -16,14 +16,14 @@ import { type AddonManifest, desiredManifests } from './index.ts'
 import { isApiUp } from '../cluster-state/api-up.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { nextStepFiles } from './manifest-secrets.ts'
 import { addonsWithPendingUpdate } from './pending-updates.ts'
 import { followRollbacks, recoverChart } from './recover-chart.ts'
 import { waitForManifest } from './wait-manifest.ts'
 import { manifestsWithPackagesReady } from './install-packages.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
-import { ruleResult } from '../actions/rule-result.ts'
+import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
+import { mergeResults, ruleResult, withWaits } from '../actions/rule-result.ts'
 
 type File = StepParams<'manifests.set'>['files'][number]
 type ManifestStatus = HostFacts['manifests'][string]
@@ -167,14 +167,9 @@ const decide = (input: PlannerInput): RuleResult => {
   const results = [leaving, installing].map((of) =>
     decideForEachMember(input, servers, (server) => setFiles(input, server, of)),
   )
-  const actions = results.flatMap((result) => (result.kind === 'act' ? result.actions : []))
-  const waits = [
-    ...results.flatMap((result) => (result.kind === 'done' ? [] : result.waits)),
-    ...locked.map((one) => awaitUnlock(input, servers, one)),
-  ]
-  return actions.length + waits.length > 0
-    ? ruleResult(actions, waits)
-    : awaitFirst(input, servers, [...leaving.due, ...installing.due])
+  const unlocks = locked.map((one) => awaitUnlock(input, servers, one))
+  const result = withWaits(mergeResults(results), unlocks)
+  return result.kind === 'done' ? awaitFirst(input, servers, [...leaving.due, ...installing.due]) : result
 }
 
 /**

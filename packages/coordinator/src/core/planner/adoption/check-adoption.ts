@@ -2,7 +2,6 @@ import {
   createMessage,
   type ExistingK3s,
   type Finding,
-  formatNameList,
   type HostId,
   type K3sConfig,
   type Message,
@@ -12,7 +11,7 @@ import { CRITICAL_OPTIONS, criticalValueOf } from '@drover/protocol/options'
 import { defaultCidrFlags } from '../../adoption/effective-settings.ts'
 import { existingK3sOn, isAdopted, membersToAdopt } from '../cluster-state/adoption-state.ts'
 import { type Member, membersOf, remainingMembersOf } from '../cluster-state/members.ts'
-import { nodeNameOf } from '../cluster-state/name-of.ts'
+import { formatHostNames, nodeNameOf } from '../cluster-state/name-of.ts'
 import { checkKeptSettings } from './check-kept-settings.ts'
 import { checkAdoptionChanges } from './check-setting-changes.ts'
 import { finding } from '../finding.ts'
@@ -20,8 +19,6 @@ import { reportedFilesOf } from '../../adoption/file-fields.ts'
 import { hostFiles } from '../desired-state/spec-files.ts'
 import { undeliveredFilesOf } from '../host-setup/check-files.ts'
 import { fileParamsOf } from '../desired-state/adopted-files.ts'
-
-const namesOf = (members: readonly Member[]): string => formatNameList(members.map(({ name }) => name))
 
 /** The files that k3s reads and the spec lacks. Those that the spec's settings name are reported elsewhere. */
 const pathsOutsideSpec = (input: PlannerInput, member: Member): readonly string[] => {
@@ -55,13 +52,13 @@ const checkAdoptedFiles = (input: PlannerInput): readonly Finding[] => {
         'asks',
         createMessage('finding.adopt.file-missing', {
           path,
-          hosts: namesOf(all.map(({ member }) => member)),
+          hosts: formatHostNames(all.map(({ member }) => member)),
         }),
       ),
     ),
     ...(silent.length === 0
       ? []
-      : [finding('asks', createMessage('finding.adopt.files-unknown', { hosts: namesOf(silent) }))]),
+      : [finding('asks', createMessage('finding.adopt.files-unknown', { hosts: formatHostNames(silent) }))]),
     ...(names === '' ? [] : [finding('note', createMessage('finding.adopt.secrets', { names }))]),
   ]
 }

@@ -1,4 +1,4 @@
-import { Capability, createMessage, type Finding, formatNameList, type PlannerInput } from '@drover/protocol'
+import { Capability, createMessage, type Finding, type PlannerInput } from '@drover/protocol'
 import { ownedOptionReason } from '@drover/protocol/spec'
 import type { HostSettings } from '../../adoption/adoptable-host.ts'
 import { configToFlags, type K3sFlagValues } from '../../adoption/effective-settings.ts'
@@ -8,6 +8,7 @@ import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { finding } from '../finding.ts'
 import { isSameSetting } from './merge-kept-settings.ts'
+import { formatHostNames } from '../cluster-state/name-of.ts'
 
 /** Settings that a new host has its own value for. */
 const OF_ONE_HOST = /^(?:advertise-address|flannel-iface|node-ip|node-external-ip|node-name)$/
@@ -37,8 +38,6 @@ const movableOn = (input: PlannerInput, member: Member): HostSettings => {
 const HAS_FIELD =
   /^(?:(?:cluster|service)-cidr|flannel-iface|node-(?:ip|label|taint)|server|tls-san|advertise-address)$/
 
-const namesOf = (hosts: readonly { readonly name: string }[]): string =>
-  formatNameList(hosts.map(({ name }) => name))
 const keysOf = (all: readonly K3sFlagValues[]): readonly string[] =>
   [...new Set(all.flatMap((flags) => Object.keys(flags)))].toSorted()
 
@@ -48,7 +47,12 @@ const suggestLines = (input: PlannerInput, running: readonly Member[]): readonly
   const lines = hosts.length === 0 ? null : specLinesFor(settings, input.spec)
   if (lines === null) return []
   const options = keysOf(hosts.map(({ flags }) => flags)).join(', ')
-  return [finding('note', createMessage('finding.kept-settings', { hosts: namesOf(hosts), options, lines }))]
+  return [
+    finding(
+      'note',
+      createMessage('finding.kept-settings', { hosts: formatHostNames(hosts), options, lines }),
+    ),
+  ]
 }
 
 const isNew = (input: PlannerInput, { id, own }: Member): boolean =>
@@ -56,7 +60,7 @@ const isNew = (input: PlannerInput, { id, own }: Member): boolean =>
 
 const warnOfNewHosts = (input: PlannerInput, role: Member['role']): readonly Finding[] => {
   const members = remainingMembersOf(input, role)
-  const added = namesOf(members.filter((member) => isNew(input, member)))
+  const added = formatHostNames(members.filter((member) => isNew(input, member)))
   if (!members.some((member) => isNew(input, member))) return []
   const sharedOn = (member: Member): readonly string[] =>
     Object.keys(keptOn(input, member)).filter((key) => !OF_ONE_HOST.test(key))
@@ -69,10 +73,10 @@ const warnOfNewHosts = (input: PlannerInput, role: Member['role']): readonly Fin
   return [
     ...(hosts.length === 0
       ? []
-      : [createMessage('finding.kept-not-shared', { added, hosts: namesOf(hosts), options })]),
+      : [createMessage('finding.kept-not-shared', { added, hosts: formatHostNames(hosts), options })]),
     ...(unknown.length === 0
       ? []
-      : [createMessage('finding.kept-unknown', { added, hosts: namesOf(unknown) })]),
+      : [createMessage('finding.kept-unknown', { added, hosts: formatHostNames(unknown) })]),
   ].map((message) => finding('asks', message))
 }
 

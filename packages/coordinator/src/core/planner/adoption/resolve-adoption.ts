@@ -1,14 +1,15 @@
 import {
+  createMessage,
   type EtcdTiming,
   type ExistingK3s,
   type Finding,
   type HostId,
-  createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
 import { finding } from '../finding.ts'
 import { existingK3sOn } from '../cluster-state/adoption-state.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
+import { serverIdsOf } from '../cluster-state/members.ts'
 
 type Members = { readonly roles: ReadonlyMap<HostId, unknown>; readonly leaving: ReadonlySet<HostId> }
 
@@ -41,11 +42,9 @@ export const checkNothingToAdopt = (
 ): readonly Finding[] =>
   isAdoption !== true || adopts !== undefined
     ? []
-    : (Object.keys(roles) as HostId[])
-        .filter((id) => roles[id] === 'server')
-        .map((id) =>
-          finding('fatal', createMessage('finding.adopt.none', { host: view.hosts[id]?.name ?? id }), [id]),
-        )
+    : serverIdsOf(roles).map((id) =>
+        finding('fatal', createMessage('finding.adopt.none', { host: view.hosts[id]?.name ?? id }), [id]),
+      )
 
 /** Returns the k3s on a host if it is still to be adopted. */
 export const k3sToAdoptOn = (

@@ -5,11 +5,14 @@ import { type Member, remainingMembersOf } from './members.ts'
 export const isAdopted = ({ resolved }: Pick<PlannerInput, 'resolved'>, id: HostId): boolean =>
   resolved.adopts?.includes(id) === true
 
+export const isToBeAdopted = (input: PlannerInput, { id, own }: Member): boolean =>
+  isAdopted(input, id) && own.claim === null
+
 /** Returns the members whose running k3s hasn't been adopted yet. */
 export const membersToAdopt = (input: PlannerInput): readonly Member[] =>
   input.resolved.adopts === undefined
     ? []
-    : remainingMembersOf(input).filter(({ id, own }) => isAdopted(input, id) && own.claim === null)
+    : remainingMembersOf(input).filter((member) => isToBeAdopted(input, member))
 
 /**
  * True while a k3s.adopt step is unfinished that reports the tokens or named secrets, so that they aren't

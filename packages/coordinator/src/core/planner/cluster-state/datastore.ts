@@ -1,4 +1,4 @@
-import { datastoreOf, type HostId, type PlannerInput, type View } from '@drover/protocol'
+import { type Datastore, datastoreOf, type HostId, type PlannerInput, type View } from '@drover/protocol'
 
 /**
  * Returns the datastore on a server's disk as last reported. Undefined if there is none yet or the agent
@@ -17,3 +17,5 @@ export const needsEtcdMigration = ({ spec, resolved, view }: PlannerInput): bool
 /** True if the cluster stores its data in etcd, or will from its first start. */
 export const isOnEtcd = (input: PlannerInput): boolean =>
   datastoreOf(input.spec) === 'etcd' && !needsEtcdMigration(input)
+
+export const currentDatastoreOf = (input: PlannerInput): Datastore => (isOnEtcd(input) ? 'etcd' : 'sqlite')

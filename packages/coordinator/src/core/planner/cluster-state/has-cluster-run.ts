@@ -1,5 +1,6 @@
-import type { HostId, ResolvedConfig } from '@drover/protocol'
+import type { ResolvedConfig } from '@drover/protocol'
 import type { ResolveInput } from './resolve-input.ts'
+import { serverIdsOf } from './members.ts'
 
 /**
  * True once any server of a previously approved plan may have written to its datastore. From then on, choices
@@ -9,8 +10,7 @@ export const hasClusterEverStarted = (
   { view }: Pick<ResolveInput, 'view'>,
   { roles }: ResolvedConfig,
 ): boolean =>
-  (Object.keys(roles) as HostId[]).some((id) => {
-    if (roles[id] !== 'server') return false
+  serverIdsOf(roles).some((id) => {
     const host = view.hosts[id]
     if (host === undefined || host.seenAt === null) return true
     const { k3s } = host.own

@@ -1,4 +1,4 @@
-import type { HostId, HostView, PlannerInput, Role } from '@drover/protocol'
+import type { HostId, HostView, PlannerInput, ResolvedConfig, Role } from '@drover/protocol'
 import { type Membership, membershipOf } from './membership.ts'
 
 /** A cluster's host, with its role and etcd membership. */
@@ -43,3 +43,6 @@ const readMembers = (input: PlannerInput): readonly Member[] =>
 /** Returns the only server that may initialize the cluster, or undefined if it isn't in the view. */
 export const firstServerOf = (input: PlannerInput): Member | undefined =>
   membersOf(input, 'server').find((member) => member.id === input.resolved.seed)
+
+export const serverIdsOf = (roles: ResolvedConfig['roles']): HostId[] =>
+  (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')

@@ -1,4 +1,4 @@
-import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
+import { formatNameList, type HostId, type PlannerInput, type ResolvedConfig } from '@drover/protocol'
 
 /** Returns a host's display name, or its ID if it isn't in the view. */
 export const hostNameOf = ({ view }: Pick<PlannerInput, 'view'>, id: HostId): string =>
@@ -9,3 +9,13 @@ export const nodeNameOf = (
   input: Pick<PlannerInput, 'view'> & { readonly resolved: Pick<ResolvedConfig, 'node'> },
   id: HostId,
 ): string => input.resolved.node[id]?.name ?? hostNameOf(input, id)
+
+export const idsOf = (hosts: readonly { readonly id: HostId }[]): HostId[] => hosts.map(({ id }) => id)
+
+/** Lists hosts by name, for a message. */
+export const formatHostNames = (hosts: readonly { readonly name: string }[]): string =>
+  formatNameList(hosts.map(({ name }) => name))
+
+/** Lists the first `max` items, and counts the others. */
+export const formatFirst = (items: readonly string[], max: number): string =>
+  `${items.slice(0, max).join(', ')}${items.length > max ? ` and ${String(items.length - max)} more` : ''}`

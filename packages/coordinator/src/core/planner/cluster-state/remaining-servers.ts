@@ -1,6 +1,7 @@
 import type { HostId, ResolvedConfig } from '@drover/protocol'
 import { membershipOf } from './membership.ts'
 import type { ResolveInput } from './resolve-input.ts'
+import { serverIdsOf } from './members.ts'
 
 /** The existing servers that stay, and those of them that vote now. */
 export type RemainingServers = { readonly stay: readonly HostId[]; readonly voting: readonly HostId[] }
@@ -11,9 +12,8 @@ export const remainingServersOf = (
   { roles, leaving = [] }: Pick<ResolvedConfig, 'roles' | 'leaving'>,
 ): RemainingServers => {
   const { view, previous } = input
-  const stay = (Object.keys(roles) as HostId[]).filter(
+  const stay = serverIdsOf(roles).filter(
     (id) =>
-      roles[id] === 'server' &&
       !leaving.includes(id) &&
       previous?.roles[id] === 'server' &&
       view.hosts[id]?.own.k3s?.wasActive !== false,

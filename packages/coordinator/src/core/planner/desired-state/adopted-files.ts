@@ -7,7 +7,7 @@ import {
 } from '@drover/protocol/files'
 import { pickRevisions, type SecretRevisions } from '@drover/protocol/secrets'
 import { parseRegistries, reportedFilesOf } from '../../adoption/file-fields.ts'
-import { existingK3sOn, isAdopted } from '../cluster-state/adoption-state.ts'
+import { existingK3sOn, isToBeAdopted } from '../cluster-state/adoption-state.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { fileOrdersFor, hostFiles } from './spec-files.ts'
 
@@ -27,8 +27,7 @@ const hasContent = (existing: ExistingK3s, path: string, content: string): boole
  * adopted.
  */
 export const adoptedFilesOf = (input: PlannerInput, member: Member): readonly FileOrder[] => {
-  const existing =
-    isAdopted(input, member.id) && member.own.claim === null ? existingK3sOn(member) : undefined
+  const existing = isToBeAdopted(input, member) ? existingK3sOn(member) : undefined
   if (existing === undefined) return []
   const present = hostFiles(input, member.id).flatMap(({ path, content }) =>
     path === SECRET_OPTIONS_PATH || hasContent(existing, path, content) ? [path] : [],

@@ -1,8 +1,9 @@
-import { createMessage, type Finding, formatNameList, type PlannerInput, quorumOf } from '@drover/protocol'
+import { createMessage, type Finding, type PlannerInput, quorumOf } from '@drover/protocol'
 import { hasLostData } from '../cluster-state/drift.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { quorumMembersOf } from '../cluster-state/tolerance.ts'
 import { finding } from '../finding.ts'
+import { formatHostNames, idsOf } from '../cluster-state/name-of.ts'
 
 /**
  * Returns the wiped servers if too few others have the data to form a quorum, so that only a restore helps.
@@ -19,12 +20,6 @@ export const serversWipedBeyondRepair = (input: PlannerInput): readonly Member[]
 export const checkLostData = (input: PlannerInput): readonly Finding[] => {
   const wiped = serversWipedBeyondRepair(input)
   if (wiped.length === 0) return []
-  const args = { cluster: input.spec.cluster, hosts: formatNameList(wiped.map(({ name }) => name)) }
-  return [
-    finding(
-      'fatal',
-      createMessage('finding.data-lost', args),
-      wiped.map(({ id }) => id),
-    ),
-  ]
+  const args = { cluster: input.spec.cluster, hosts: formatHostNames(wiped) }
+  return [finding('fatal', createMessage('finding.data-lost', args), idsOf(wiped))]
 }

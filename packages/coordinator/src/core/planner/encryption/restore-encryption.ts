@@ -1,11 +1,10 @@
-import { type ClusterSpec, createMessage, type Finding, type ResolvedConfig } from '@drover/protocol'
+import { type ClusterSpec, createMessage, type Finding } from '@drover/protocol'
 import { wantsEncryption } from '../desired-state/secrets-encryption.ts'
 import { finding } from '../finding.ts'
+import type { ApprovedConfig } from '../desired-state/addon-file.ts'
 
 /** The snapshot that is taken before encryption is turned on has this in front of its name. */
 export const PRE_ENCRYPTION_SNAPSHOT = 'before-secrets-encryption'
-
-type Config = { readonly spec: ClusterSpec; readonly resolved: ResolvedConfig }
 
 const withoutEncryption = ({ 'secrets-encryption': _on, ...others }: ClusterSpec['options']) => others
 
@@ -14,9 +13,9 @@ const withoutEncryption = ({ 'secrets-encryption': _on, ...others }: ClusterSpec
  * config, k3s would make a key that only one server's disk has, and that no later snapshot contains.
  */
 export const withEncryptionOfSnapshot = (
-  { spec, resolved }: Config,
+  { spec, resolved }: ApprovedConfig,
   wasEncrypted: boolean,
-): Config & { readonly findings: readonly Finding[] } => {
+): ApprovedConfig & { readonly findings: readonly Finding[] } => {
   if (wantsEncryption(spec) === wasEncrypted) return { spec, resolved, findings: [] }
   const serverOptions = withoutEncryption(spec.serverOptions)
   return {

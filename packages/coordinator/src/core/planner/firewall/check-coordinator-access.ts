@@ -1,17 +1,18 @@
 import {
-  rulesetAllows,
   canonicalAddress,
+  cidrContains,
+  createMessage,
   type Finding,
   type HostId,
-  cidrContains,
   parseCidr,
-  type Ruleset,
-  createMessage,
   type ResolvedConfig,
+  type Ruleset,
+  rulesetAllows,
 } from '@drover/protocol'
 import { finding } from '../finding.ts'
 import { desiredFirewall } from './ruleset.ts'
 import type { HostConnection, ResolveInput } from '../cluster-state/resolve-input.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
 
 /** How many hosts a finding lists by name. */
 const MAX_LISTED = 8
@@ -58,7 +59,7 @@ const checkHost = (input: ResolveInput, coordinatorHost: CoordinatorHost): reado
   const callers = blockedCallers(input, coordinatorHost)
   const of = (online: boolean): readonly HostConnection[] =>
     callers.filter((caller) => caller.online === online)
-  const host = input.view.hosts[id]?.name ?? id
+  const host = hostNameOf(input, id)
   const [connected, offline] = [of(true), of(false)]
   return [
     ...(connected.length === 0

@@ -2,10 +2,9 @@ import {
   type ClusterSpec,
   createMessage,
   type Finding,
-  formatNameList,
   type HostId,
   type HostView,
-  portBounds,
+  includesPort,
   type ResolvedConfig,
   type Role,
 } from '@drover/protocol'
@@ -15,6 +14,7 @@ import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { clusterPorts } from './cluster-ports.ts'
 import { filteredInterfaces } from './filtered-interfaces.ts'
 import { portOpeningsOf } from './openings.ts'
+import { formatHostNames, idsOf } from '../cluster-state/name-of.ts'
 
 /** The ports that give control of nodes or pods to whoever reaches them. WireGuard ignores strangers. */
 const SENSITIVE_PORTS = [
@@ -26,10 +26,7 @@ const SENSITIVE_PORTS = [
 type SensitivePort = (typeof SENSITIVE_PORTS)[number]
 
 const covers = (openings: ReturnType<typeof clusterPorts>, { proto, port }: SensitivePort): boolean =>
-  openings
-    .filter((opening) => opening.proto === proto)
-    .flatMap(({ ports }) => ports.map(portBounds))
-    .some(([first, last]) => first <= port && port <= last)
+  openings.some((opening) => opening.proto === proto && includesPort(opening.ports, port))
 
 const openPortsOf = (spec: ClusterSpec, role: Role): readonly SensitivePort[] => {
   const used = SENSITIVE_PORTS.filter((port) => covers(clusterPorts(spec, role), port))
@@ -66,12 +63,6 @@ export const checkPublicPorts = (
     .map(({ name, port, proto }) => `${name} (${String(port)}/${proto})`)
     .join(', ')
   const code = spec.firewall === undefined ? 'finding.public-ports' : 'finding.public-ports.admins'
-  const message = createMessage(code, { ports, hosts: formatNameList(exposed.map(({ name }) => name)) })
-  return [
-    finding(
-      'asks',
-      message,
-      exposed.map(({ id }) => id),
-    ),
-  ]
+  const message = createMessage(code, { ports, hosts: formatHostNames(exposed) })
+  return [finding('asks', message, idsOf(exposed))]
 }

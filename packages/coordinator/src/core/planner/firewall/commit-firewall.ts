@@ -1,8 +1,8 @@
-import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { createMessage, type PlannerInput, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { isFirewallOnTrial, desiredFirewallOf } from './firewall-state.ts'
+import { desiredFirewallOf, isFirewallOnTrial } from './firewall-state.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
 import { failedProbeWait, waitFirewallProbe } from './wait-probe.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
@@ -20,7 +20,4 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 }
 
 /** Makes a host's new firewall rules permanent once another machine has connected through them. */
-export const commitFirewall: Rule = {
-  independent: true,
-  decide: (input) => decideForEachMember(input, membersOf(input), (member) => decideHost(input, member)),
-}
+export const commitFirewall: Rule = perMemberRule(membersOf, decideHost)

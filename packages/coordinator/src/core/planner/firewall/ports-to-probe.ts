@@ -1,5 +1,4 @@
-import type { PlannerInput, FirewallSource } from '@drover/protocol'
-import { portBounds } from '@drover/protocol'
+import { type FirewallSource, includesPort, type PlannerInput } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 import { isProbedLocally, isProbingMember } from './probers.ts'
 import type { DesiredFirewall } from './ruleset.ts'
@@ -33,6 +32,6 @@ export const portsToProbe = (
   const sources = sourcesOf(input, member)
   const ranges = ruleset.admit
     .filter(({ from, proto }) => proto === 'tcp' && sources.has(from))
-    .flatMap(({ ports }) => ports.map(portBounds))
-  return keep.filter((port) => ranges.some(([first, last]) => first <= port && port <= last))
+    .flatMap(({ ports }) => ports)
+  return keep.filter((port) => includesPort(ranges, port))
 }

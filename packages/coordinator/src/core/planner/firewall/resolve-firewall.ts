@@ -1,22 +1,22 @@
 import {
   type ClusterSpec,
+  createMessage,
+  type FirewallProber,
   type HostId,
   type HostView,
-  type PlannerInput,
-  cidrContains,
-  parseCidr,
+  includesPort,
+  isInAny,
   type Message,
-  createMessage,
+  type PlannerInput,
   type ResolvedConfig,
   type ResolvedFirewall,
-  type FirewallProber,
-  subtractPorts,
 } from '@drover/protocol'
 import { ipFamiliesOf, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
 import { portOpeningsOf } from './openings.ts'
 import { filteredInterfaces } from './filtered-interfaces.ts'
 import { isSshOpenToAll } from './probers.ts'
 import type { CoordinatorAddress, ResolveInput } from '../cluster-state/resolve-input.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
 
 /** Addresses that many machines share, which can't identify a host. */
 const NON_UNIQUE_ADDRESSES = /^(?:127\.|169\.254\.|172\.17\.|fe80:|::1$)/i
@@ -26,11 +26,7 @@ const addressesOf = (host: HostView): readonly string[] =>
 
 /** True if a machine with these addresses should test SSH access. */
 const isAdmin = ({ spec }: ResolveInput, addresses: readonly string[]): boolean =>
-  !isSshOpenToAll(spec) &&
-  (spec.firewall?.admins ?? []).some((text) => {
-    const cidr = parseCidr(text)
-    return cidr !== null && addresses.some((ip) => cidrContains(cidr, ip))
-  })
+  !isSshOpenToAll(spec) && addresses.some((ip) => isInAny(spec.firewall?.admins ?? [], ip))
 
 /** True if one of the addresses of the coordinator's machine belongs to this host. */
 export const isCoordinatorHost = ({ addresses }: CoordinatorAddress, host: HostView): boolean =>
@@ -106,13 +102,7 @@ const isTunnelExternal = (spec: ClusterSpec): boolean => {
     return false
   const open = portOpeningsOf(spec, 'agent').filter(({ from, proto }) => from === 'anyone' && proto === 'udp')
   const [port] = podNetworkOf(spec).ports
-  return (
-    port !== undefined &&
-    subtractPorts(
-      [port],
-      open.flatMap(({ ports }) => ports),
-    ).length > 0
-  )
+  return port !== undefined && !open.some(({ ports }) => includesPort(ports, port))
 }
 
 /**
@@ -212,7 +202,7 @@ export const resolveFirewall = (
     const host = hostOf(input, id, nodes)
     if (host === null) continue
     hosts[id] = host
-    const name = input.view.hosts[id]?.name ?? id
+    const name = hostNameOf(input, id)
     why.push(createMessage('firewall.guards', { host: name, interfaces: host.guarded.join(', ') }))
     if (host.outside !== undefined)
       why.push(createMessage('firewall.outside', { host: name, interfaces: host.outside.join(', ') }))

@@ -1,8 +1,8 @@
-import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { createMessage, type PlannerInput, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { isFirewallConfirmed, hasCurrentFirewallMembers, desiredFirewallOf } from './firewall-state.ts'
+import { desiredFirewallOf, hasCurrentFirewallMembers, isFirewallConfirmed } from './firewall-state.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const wanted = desiredFirewallOf(input, member)
@@ -18,7 +18,4 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 }
 
 /** Updates the member addresses in firewalls whose rules are already current. */
-export const updateFirewallMembers: Rule = {
-  independent: true,
-  decide: (input) => decideForEachMember(input, membersOf(input), (member) => decideHost(input, member)),
-}
+export const updateFirewallMembers: Rule = perMemberRule(membersOf, decideHost)

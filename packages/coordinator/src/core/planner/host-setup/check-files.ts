@@ -16,12 +16,14 @@ import {
   SECRET_OPTIONS_PATH,
   standardPathOf,
 } from '@drover/protocol/files'
-import { filesNamedByRegistries, k3sOptionsFor } from '@drover/protocol/spec'
+import { filesNamedByRegistries } from '@drover/protocol/spec'
 import { adoptedFilesOf } from '../desired-state/adopted-files.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasDesiredConfig, isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { fileOrdersFor, hostFiles } from '../desired-state/spec-files.ts'
 import { finding } from '../finding.ts'
+import { formatFirst, idsOf } from '../cluster-state/name-of.ts'
+import { optionsOfHost } from '../desired-state/host-folders.ts'
 
 /** A finding about one host. Equal ones are merged, and get the argument `hosts`. */
 type HostIssue = {
@@ -29,8 +31,6 @@ type HostIssue = {
   readonly code: MessageCode
   readonly args: Message['args']
 }
-
-const optionsOf = ({ spec }: PlannerInput, { role, name }: Member) => k3sOptionsFor(spec, role, name)
 
 /** Undefined for a Drover agent that doesn't report them. */
 const foundOn = ({ measured }: Member): FoundFiles | undefined => measured?.value.traits?.k3sFiles
@@ -53,7 +53,7 @@ const isReportedMissing = (member: Member, path: string): boolean => {
 
 const fixFor = (input: PlannerInput, member: Member, { option, path }: NamedFile): string => {
   const name = path.slice(path.lastIndexOf('/') + 1)
-  const isAllowed = fileDestinationError(path, optionsOf(input, member)) === undefined
+  const isAllowed = fileDestinationError(path, optionsOfHost(input, member)) === undefined
   const to = isAllowed ? path : `${K3S_CONFIG_FOLDER}/${name}`
   const hosts = /^(?:kube-(?:apiserver|controller|scheduler|cloud)|etcd)/.test(option)
     ? ', hosts: servers'
@@ -67,7 +67,7 @@ const SYSTEM_FILE = /^\/(?:run|dev|usr|etc\/(?:ssl|pki))\/|^\/etc\/resolv\.conf$
 
 /** The files that a host's settings refer to, and that the spec doesn't give it. */
 export const undeliveredFilesOf = (input: PlannerInput, member: Member): readonly NamedFile[] => {
-  const options = optionsOf(input, member)
+  const options = optionsOfHost(input, member)
   const named = [...filesNamedBy(options), ...filesNamedByRegistries(input.spec)]
   const delivered = named.length === 0 ? [] : hostFiles(input, member.id).map(({ path }) => path)
   return named.filter(
@@ -95,7 +95,7 @@ const deliveryIssues = (input: PlannerInput, member: Member): readonly HostIssue
     const link = linkOnTheWay(member, path)
     if (link !== undefined) return [{ level: 'fatal', code: 'finding.file-link', args: { link, path } }]
     const reason =
-      path === SECRET_OPTIONS_PATH ? undefined : fileDestinationError(path, optionsOf(input, member))
+      path === SECRET_OPTIONS_PATH ? undefined : fileDestinationError(path, optionsOfHost(input, member))
     if (reason !== undefined)
       return [{ level: 'fatal', code: 'finding.file-destination', args: { path, reason } }]
     const found = foundOn(member)?.files[path]
@@ -106,13 +106,11 @@ const deliveryIssues = (input: PlannerInput, member: Member): readonly HostIssue
 
 const MAX_NAMES = 5
 
-const namesOf = (members: readonly Member[]): string => {
-  const names = members.slice(0, MAX_NAMES).map(({ name }) => name)
-  const more = members.length - names.length
-  return `${names.join(', ')}${more > 0 ? ` and ${String(more)} more` : ''}`
-}
-
-const idsOf = (members: readonly Member[]) => members.map(({ id }) => id)
+const namesOf = (members: readonly Member[]): string =>
+  formatFirst(
+    members.map(({ name }) => name),
+    MAX_NAMES,
+  )
 
 /** A `registries.yaml` that was written by hand doesn't reach new hosts. */
 const checkHandWrittenRegistries = (input: PlannerInput, members: readonly Member[]): readonly Finding[] => {

@@ -18,6 +18,7 @@ import { hasCurrentCredentials } from '../desired-state/rotated-credentials.ts'
 import { restoreRequestOf } from '../requests.ts'
 import { labelNodes } from './label-nodes.ts'
 import { writeConfig } from './write-config.ts'
+import { actionsIn } from '../actions/rule-result.ts'
 
 type ConfigWrite = ActionOfKind<'k3s.config'>
 type DeferredWrites = ReadonlyMap<HostId, ConfigWrite>
@@ -74,12 +75,10 @@ const asIfWritten = (input: PlannerInput, writes: DeferredWrites): PlannerInput 
 }
 
 /** The old config may be the only record of an obsolete label, so that is removed as the config is replaced. */
-const labelRemovals = (input: PlannerInput, id: HostId): readonly Action[] => {
-  const result = labelNodes.decide(input)
-  return (result.kind === 'act' ? result.actions : []).filter(
+const labelRemovals = (input: PlannerInput, id: HostId): readonly Action[] =>
+  actionsIn(labelNodes.decide(input)).filter(
     ({ kind, params }) => kind === 'node.label' && params.member === id && params.gone !== undefined,
   )
-}
 
 /**
  * Plans a round as if the deferred settings were already written, so that the rules order the restarts as

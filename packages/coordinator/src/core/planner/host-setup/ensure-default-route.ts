@@ -1,9 +1,9 @@
-import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { createMessage, type PlannerInput, type Rule } from '@drover/protocol'
 import { cidrsIn, familyOf } from '@drover/protocol/spec'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
-import { hasDesiredBinary, hasDefaultRoute } from '../desired-state/host-status.ts'
+import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
+import { hasDefaultRoute, hasDesiredBinary } from '../desired-state/host-status.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const node = input.resolved.node[member.id]
@@ -18,8 +18,4 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
  * needed. It runs after the binary install, because cluster deletion recognizes the hosts to clean up by that
  * binary.
  */
-export const ensureDefaultRoute: Rule = {
-  independent: true,
-  decide: (input) =>
-    decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
-}
+export const ensureDefaultRoute: Rule = perMemberRule(remainingMembersOf, decideHost)

@@ -1,20 +1,20 @@
 import {
   type Action,
   Capability,
+  createMessage,
   MAX_LABELS_AND_TAINTS,
   type PlannerInput,
   type Rule,
-  createMessage,
 } from '@drover/protocol'
-import { nodeNameOf } from '../cluster-state/name-of.ts'
 import { makeAction } from '../actions/action.ts'
 import { desiredLabelsAndTaints } from '../desired-state/node-labels.ts'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { startedServers } from '../cluster-state/join-order.ts'
-import { isLeaving, type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
+import { firstServerOf, isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { waitForApi, waitNodeRegistered } from '../waits/wait.ts'
 import { ruleResult } from '../actions/rule-result.ts'
+import { nodeParamsOf } from '../actions/force-drain.ts'
 
 type LabelsAndTaints = readonly string[]
 
@@ -58,10 +58,7 @@ const labelAction = (input: PlannerInput, by: Member, member: Member): Action | 
   const changes = labelChangesOf(input, member)
   if (changes === null) return null
   const params = {
-    cluster: input.spec.cluster,
-    incarnation: input.resolved.incarnation,
-    member: member.id,
-    node: nodeNameOf(input, member.id),
+    ...nodeParamsOf(input, member),
     given: [...changes.wanted],
     ...(changes.gone.length === 0 ? {} : { gone: [...changes.gone] }),
   }

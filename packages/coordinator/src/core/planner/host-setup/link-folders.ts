@@ -1,14 +1,11 @@
 import { type Action, createMessage, type Finding, K3S_LAYOUT, type PlannerInput } from '@drover/protocol'
 import { type K3sFolders, k3sFoldersOf, KUBELET_FOLDER } from '@drover/protocol/systems'
 import { makeAction } from '../actions/action.ts'
-import { existingK3sOn, isAdopted } from '../cluster-state/adoption-state.ts'
+import { existingK3sOn, isToBeAdopted } from '../cluster-state/adoption-state.ts'
 import { isDropInChanged } from '../cluster-state/drift.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { desiredFolders, hasDesiredFolders } from '../desired-state/host-folders.ts'
 import { finding } from '../finding.ts'
-
-const isToBeAdopted = (input: PlannerInput, { id, own }: Member): boolean =>
-  isAdopted(input, id) && own.claim === null
 
 /** Returns the action that prepares the host's folders, or null. It comes before all that writes to them. */
 export const linkFoldersAction = (input: PlannerInput, member: Member): Action | null => {

@@ -1,12 +1,12 @@
-import { type Action, type PlannerInput, type Rule, type RuleResult } from '@drover/protocol'
+import type { Action, PlannerInput, Rule, RuleResult } from '@drover/protocol'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { otherNonVoters } from '../cluster-state/join-order.ts'
-import { type Member, firstServerOf } from '../cluster-state/members.ts'
+import { firstServerOf, type Member } from '../cluster-state/members.ts'
 import { drainBeforeUpgradeAction } from '../upgrade/drain.ts'
 import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
 import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
-import { ruleResult } from '../actions/rule-result.ts'
+import { actionsIn, ruleResult, waitsIn } from '../actions/rule-result.ts'
 import { nextRestarts, serverToRestartFirst } from './restart-order.ts'
 import { startK3sAction } from '../actions/start-action.ts'
 import { waitForApi, waitForMatchingCa, waitForServerRestart } from '../waits/wait.ts'
@@ -37,9 +37,7 @@ const decide = (input: PlannerInput): RuleResult => {
   if (due.some(({ role }) => role === 'agent') && firstServer !== undefined && !isApiUp(input))
     return ruleResult([], [...waits, waitForApi(preferredServerOf(input, firstServer))])
   const next = decideForEachMember(input, due, (member) => restart(input, member))
-  return next.kind === 'done'
-    ? ruleResult([], waits)
-    : ruleResult(next.kind === 'act' ? limitToOneDrain(input, next.actions) : [], [...waits, ...next.waits])
+  return ruleResult(limitToOneDrain(input, actionsIn(next)), [...waits, ...waitsIn(next)])
 }
 
 /**

@@ -1,8 +1,8 @@
-import { type PlannerInput, type Rule, createMessage, differingSysctls } from '@drover/protocol'
+import { createMessage, differingSysctls, type PlannerInput, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
-import { hasDesiredBinary, hasSysctls, desiredSysctls } from '../desired-state/host-status.ts'
+import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
+import { desiredSysctls, hasDesiredBinary, hasSysctls } from '../desired-state/host-status.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   if (!hasDesiredBinary(input, member) || hasSysctls(input, member)) return null
@@ -21,8 +21,4 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
  * Sets and persists the sysctls on every member whose kubelet checks them. It starts nothing, and runs after
  * the binary install so that a host that can't get k3s stays unchanged.
  */
-export const setSysctls: Rule = {
-  independent: true,
-  decide: (input) =>
-    decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
-}
+export const setSysctls: Rule = perMemberRule(remainingMembersOf, decideHost)

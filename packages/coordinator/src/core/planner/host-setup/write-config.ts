@@ -1,13 +1,13 @@
 import {
   type Action,
   Capability,
+  createMessage,
   type K3sConfig,
+  type Message,
   type PlannerInput,
   renderK3sConfig,
   restartRelevantConfig,
   type Rule,
-  type Message,
-  createMessage,
   serverUrlFromConfig,
   withoutJoinSettings,
 } from '@drover/protocol'
@@ -16,10 +16,10 @@ import { writeK3sConfigAction } from '../actions/config-action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
 import { isPreRestoreMember, preRestoreMembersOf } from '../cluster-state/old-members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
 import {
-  hasDesiredBinary,
   hasCurrentClaim,
+  hasDesiredBinary,
   hasDesiredConfig,
   isTokenPinnedToCa,
 } from '../desired-state/host-status.ts'
@@ -111,8 +111,4 @@ const whyConfig = (input: PlannerInput, member: Member, config: K3sConfig): Mess
  * It starts nothing, and runs after the binary install so that a bad download leaves the host unchanged. For
  * a running k3s, defer-config.ts holds changed settings back until its restart is due.
  */
-export const writeConfig: Rule = {
-  independent: true,
-  decide: (input) =>
-    decideForEachMember(input, remainingMembersOf(input), (member) => decideHost(input, member)),
-}
+export const writeConfig: Rule = perMemberRule(remainingMembersOf, decideHost)

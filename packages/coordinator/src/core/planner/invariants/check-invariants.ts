@@ -6,7 +6,7 @@ import {
   type InFlightOrder,
   type PlannerInput,
 } from '@drover/protocol'
-import { finding } from '../finding.ts'
+import { finding, violation } from '../finding.ts'
 import { checkEtcdInvariants } from './etcd-members.ts'
 import { checkFirewallInvariants } from './firewall-steps.ts'
 import { checkRemovalInvariants } from './removals.ts'
@@ -55,11 +55,7 @@ const checkHostsReachable = (input: PlannerInput, actions: readonly Action[]): r
     const host = input.view.hosts[id]
     return host?.online.value === true && host.clone !== true && hasFreshReport(host, input.now)
       ? []
-      : [
-          finding('fatal', createMessage('finding.not-reachable', { host: hostNameOf(input, id), kind }), [
-            id,
-          ]),
-        ]
+      : [violation(input, id, createMessage('finding.not-reachable', { kind }))]
   })
 
 /**
@@ -115,17 +111,7 @@ const checkSingleFirstServer = (input: PlannerInput, actions: readonly Action[])
     )
     return other === undefined
       ? []
-      : [
-          finding(
-            'fatal',
-            createMessage('finding.two-seeds', {
-              host: hostNameOf(input, host),
-              cluster,
-              other: other[1].name,
-            }),
-            [host],
-          ),
-        ]
+      : [violation(input, host, createMessage('finding.two-seeds', { cluster, other: other[1].name }))]
   })
 }
 
@@ -136,11 +122,7 @@ const checkAgentsJoinAfterApi = (input: PlannerInput, actions: readonly Action[]
     ? []
     : actions.filter(({ kind, params }) => kind === 'k3s.start' && params.role === 'agent')
   const seed = hostNameOf(input, input.resolved.seed)
-  return early.map(({ host }) =>
-    finding('fatal', createMessage('finding.not-first-last', { host: hostNameOf(input, host), seed }), [
-      host,
-    ]),
-  )
+  return early.map(({ host }) => violation(input, host, createMessage('finding.not-first-last', { seed })))
 }
 
 /**
@@ -163,11 +145,7 @@ const checkAgentsRemovedFirst = (input: PlannerInput, actions: readonly Action[]
   if (agent === undefined) return []
   const { name } = agent[1]
   return servers.map(({ host }) =>
-    finding(
-      'fatal',
-      createMessage('finding.agents-first', { host: hostNameOf(input, host), cluster, agent: name }),
-      [host],
-    ),
+    violation(input, host, createMessage('finding.agents-first', { cluster, agent: name })),
   )
 }
 
@@ -175,18 +153,14 @@ const checkAgentsRemovedFirst = (input: PlannerInput, actions: readonly Action[]
 const checkSingleDefaultRoute = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
   actions
     .filter(({ kind, host }) => kind === 'route.keep' && input.view.hosts[host]?.own.route !== 'none')
-    .map(({ host }) =>
-      finding('fatal', createMessage('finding.has-route', { host: hostNameOf(input, host) }), [host]),
-    )
+    .map(({ host }) => violation(input, host, createMessage('finding.has-route')))
 
 /** A cluster's data is replaced only on the operator's request, and only on the first server. */
 const checkRestoreRequested = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const isRequested = restoreRequestOf(input) !== undefined
   return actions
     .filter(({ kind, host }) => kind === 'k3s.restore' && !(isRequested && host === input.resolved.seed))
-    .map(({ host }) =>
-      finding('fatal', createMessage('finding.unasked-restore', { host: hostNameOf(input, host) }), [host]),
-    )
+    .map(({ host }) => violation(input, host, createMessage('finding.unasked-restore')))
 }
 
 /**

@@ -1,13 +1,13 @@
 import {
   type Action,
+  createMessage,
   datastoreOf,
   type Finding,
   type HostId,
   type PlannerInput,
   quorumOf,
-  createMessage,
 } from '@drover/protocol'
-import { finding } from '../finding.ts'
+import { finding, violation } from '../finding.ts'
 import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { membershipOf } from '../cluster-state/membership.ts'
@@ -49,13 +49,7 @@ const checkJoins = (input: PlannerInput, actions: readonly Action[]): readonly F
         ? []
         : [finding('fatal', createMessage('finding.join-api-down', { host }), [joiner])]),
       ...(isPromoterNotVoting
-        ? [
-            finding(
-              'fatal',
-              createMessage('finding.promoter', { host: hostNameOf(input, action.host), member: host }),
-              [action.host],
-            ),
-          ]
+        ? [violation(input, action.host, createMessage('finding.promoter', { member: host }))]
         : []),
     ]
   })
@@ -98,15 +92,10 @@ const checkQuorumKept = (input: PlannerInput, actions: readonly Action[]): reado
         voting - 1 < (action.kind === 'k3s.uninstall' ? quorumOf(voters) : votersNeeded(voters)),
     )
     .map(({ host }) =>
-      finding(
-        'fatal',
-        createMessage('finding.quorum', {
-          host: hostNameOf(input, host),
-          left: voting - 1,
-          voters,
-          quorum: quorumOf(voters),
-        }),
-        [host],
+      violation(
+        input,
+        host,
+        createMessage('finding.quorum', { left: voting - 1, voters, quorum: quorumOf(voters) }),
       ),
     )
 }

@@ -1,6 +1,5 @@
-import { type Action, type Finding, type HostId, type PlannerInput, createMessage } from '@drover/protocol'
-import { finding } from '../finding.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { type Action, createMessage, type Finding, type HostId, type PlannerInput } from '@drover/protocol'
+import { violation } from '../finding.ts'
 
 const dataOn = (input: PlannerInput, id: HostId): 'sqlite' | 'etcd' | undefined =>
   input.view.hosts[id]?.own.k3s?.datastore
@@ -34,18 +33,10 @@ const checkMigrationStep = (input: PlannerInput, { kind, host }: Action): readon
   return [
     ...(isValidMigration(input, host)
       ? []
-      : [
-          finding('fatal', createMessage('finding.to-etcd-wrong', { kind, host: hostNameOf(input, host) }), [
-            host,
-          ]),
-        ]),
+      : [violation(input, host, createMessage('finding.to-etcd-wrong', { kind }))]),
     ...(hasCurrentSnapshot(input, host)
       ? []
-      : [
-          finding('fatal', createMessage('finding.to-etcd-no-snapshot', { host: hostNameOf(input, host) }), [
-            host,
-          ]),
-        ]),
+      : [violation(input, host, createMessage('finding.to-etcd-no-snapshot'))]),
   ]
 }
 
@@ -61,11 +52,7 @@ const isForEtcd = ({ kind, params }: Action): boolean => {
 const checkNoImplicitMigration = (input: PlannerInput, action: Action): readonly Finding[] => {
   const { kind, host } = action
   return isForEtcd(action) && dataOn(input, host) === 'sqlite'
-    ? [
-        finding('fatal', createMessage('finding.to-etcd-uncopied', { kind, host: hostNameOf(input, host) }), [
-          host,
-        ]),
-      ]
+    ? [violation(input, host, createMessage('finding.to-etcd-uncopied', { kind }))]
     : []
 }
 

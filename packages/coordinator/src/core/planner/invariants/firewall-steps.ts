@@ -1,12 +1,12 @@
 import {
   type Action,
+  createMessage,
   type Finding,
   type HostId,
   type HostView,
   type PlannerInput,
-  createMessage,
 } from '@drover/protocol'
-import { finding } from '../finding.ts'
+import { finding, violation } from '../finding.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
 
 /** Firewall rules are committed only after a probe from outside has succeeded. */
@@ -16,9 +16,7 @@ const checkCommitsProbed = (input: PlannerInput, actions: readonly Action[]): re
     const { rules } = params
     const { own, external } = input.view.hosts[host] ?? {}
     const isProbed = external?.witnessed === rules && own?.firewall.staged?.rules === rules
-    return isProbed
-      ? []
-      : [finding('fatal', createMessage('finding.unwitnessed', { host: hostNameOf(input, host) }), [host])]
+    return isProbed ? [] : [violation(input, host, createMessage('finding.unwitnessed'))]
   })
 
 const mayBeOnTrial = ({ own: { firewall } }: HostView): boolean =>

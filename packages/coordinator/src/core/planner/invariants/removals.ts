@@ -1,18 +1,18 @@
 import {
   type Action,
+  createMessage,
   datastoreOf,
   type Finding,
   type HostId,
   isK3sRunning,
   type PlannerInput,
   quorumOf,
-  createMessage,
 } from '@drover/protocol'
-import { finding } from '../finding.ts'
 import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
 import { membersOf } from '../cluster-state/members.ts'
-import { hostNameOf, nodeNameOf } from '../cluster-state/name-of.ts'
+import { nodeNameOf } from '../cluster-state/name-of.ts'
 import { hasLostData } from '../cluster-state/drift.ts'
+import { violation } from '../finding.ts'
 
 /** Returns the host that an action removes from the cluster, fully or in part. Null for other actions. */
 const removedBy = ({ kind, host, params }: Action): HostId | null => {
@@ -74,11 +74,7 @@ const checkRemovalsRequested = (input: PlannerInput, actions: readonly Action[])
       return []
     if ([isStaleNode, isOfWipedServer, makesRoomForRestore].some((is) => is(input, action))) return []
     if (isLearnerOnly(action) && input.view.hosts[removed]?.external.listed === 'learner') return []
-    return [
-      finding('fatal', createMessage('finding.unasked-removal', { host: hostNameOf(input, removed) }), [
-        removed,
-      ]),
-    ]
+    return [violation(input, removed, createMessage('finding.unasked-removal'))]
   })
 
 /** After a removal, enough of the remaining members must be voting to form a quorum. */
@@ -98,15 +94,10 @@ const checkQuorumAfterRemoval = (input: PlannerInput, actions: readonly Action[]
     return left >= quorum
       ? []
       : [
-          finding(
-            'fatal',
-            createMessage('finding.removal-quorum', {
-              host: hostNameOf(input, removed),
-              left,
-              voters: others.length,
-              quorum,
-            }),
-            [removed],
+          violation(
+            input,
+            removed,
+            createMessage('finding.removal-quorum', { left, voters: others.length, quorum }),
           ),
         ]
   })

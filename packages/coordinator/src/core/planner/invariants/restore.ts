@@ -1,13 +1,13 @@
 import {
   type Action,
+  createMessage,
   type Finding,
   type HostId,
   type HostView,
   type PlannerInput,
-  createMessage,
 } from '@drover/protocol'
-import { finding } from '../finding.ts'
 import { hasFreshReport } from '../cluster-state/freshness.ts'
+import { violation } from '../finding.ts'
 
 const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0
 
@@ -25,13 +25,7 @@ const checkSetAside = (input: PlannerInput, actions: readonly Action[]): readonl
     incarnationOf(hosts[seed]) === incarnation
   return actions
     .filter(({ kind, host }) => kind === 'k3s.set-aside' && !isAllowed(host))
-    .map(({ host }) =>
-      finding(
-        'fatal',
-        createMessage('finding.wrong-aside', { host: hosts[host]?.name ?? host, incarnation }),
-        [host],
-      ),
-    )
+    .map(({ host }) => violation(input, host, createMessage('finding.wrong-aside', { incarnation })))
 }
 
 /**
@@ -50,13 +44,7 @@ const checkNewClaims = (input: PlannerInput, actions: readonly Action[]): readon
     ? []
     : actions
         .filter(({ kind, host }) => kind === 'k3s.config' && isOld(host))
-        .map(({ host }) =>
-          finding(
-            'fatal',
-            createMessage('finding.wrong-claim', { host: hosts[host]?.name ?? host, incarnation }),
-            [host],
-          ),
-        )
+        .map(({ host }) => violation(input, host, createMessage('finding.wrong-claim', { incarnation })))
 }
 
 const isServer = ({ resolved: { seed, roles } }: PlannerInput, id: HostId): boolean =>
@@ -83,15 +71,7 @@ const checkNoSplitBrain = (input: PlannerInput, actions: readonly Action[]): rea
   return actions
     .filter(({ kind, host }) => kind === 'k3s.start' && host === seed)
     .map(({ host }) =>
-      finding(
-        'fatal',
-        createMessage('finding.two-clusters', {
-          host: hosts[host]?.name ?? host,
-          other: older[1].name,
-          incarnation,
-        }),
-        [host],
-      ),
+      violation(input, host, createMessage('finding.two-clusters', { other: older[1].name, incarnation })),
     )
 }
 

@@ -2,7 +2,6 @@ import {
   Capability,
   createMessage,
   type Finding,
-  formatNameList,
   type HostId,
   type MessageCode,
   type PlannerInput,
@@ -18,6 +17,7 @@ import { quorumMembersOf } from '../cluster-state/tolerance.ts'
 import { finding } from '../finding.ts'
 import { hasPendingVersionChange } from '../upgrade/is-upgrade.ts'
 import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './choice.ts'
+import { formatHostNames } from '../cluster-state/name-of.ts'
 
 /** Which hosts to reboot, and how. Without `hosts`, all members. */
 export type RebootSelection = RebootOptions & {
@@ -84,7 +84,7 @@ const checkServers = (input: PlannerInput, targets: readonly Member[]): readonly
   }
   const down = servers.filter((server) => server.membership !== 'voter' && !targets.includes(server))
   const [left, quorum] = [servers.length - down.length - 1, quorumOf(servers.length)]
-  const others = formatNameList(down.map(({ name }) => name))
+  const others = formatHostNames(down)
   const args = { cluster, host: first.name, left, voters: servers.length, quorum, others }
   return left >= quorum ? [] : [finding('fatal', createMessage('finding.reboot.quorum', args), [first.id])]
 }

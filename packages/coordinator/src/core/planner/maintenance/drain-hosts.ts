@@ -1,17 +1,10 @@
 import { createMessage, type PlannerInput, type RequestParams, type RuleResult } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { ruleResult } from '../actions/rule-result.ts'
+import { mergeResults, ruleResult } from '../actions/rule-result.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { nodeParamsOf } from '../upgrade/drain.ts'
-import {
-  evictPods,
-  hasNodeOrder,
-  mergeResults,
-  needsEviction,
-  onKubectlServer,
-  serverWaits,
-} from './node-steps.ts'
+import { evictPods, hasNodeOrder, needsEviction, onKubectlServer, serverWaits } from './node-steps.ts'
 import { requestedMembers } from './request.ts'
+import { nodeParamsOf } from '../actions/force-drain.ts'
 
 const keepCordoned = (input: PlannerInput, member: Member): RuleResult =>
   onKubectlServer(input, member, (server) =>

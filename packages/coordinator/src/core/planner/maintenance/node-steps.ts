@@ -1,21 +1,12 @@
 // What reboots and drains share: evicting pods, uncordoning, and the waits before both.
-import {
-  type Action,
-  createMessage,
-  type HostId,
-  type MessageCode,
-  type PlannerInput,
-  type RuleResult,
-  type Wait,
-} from '@drover/protocol'
-import { makeAction } from '../actions/action.ts'
-import { forceDrainParams } from '../actions/force-drain.ts'
+import type { Action, HostId, MessageCode, PlannerInput, RuleResult, Wait } from '@drover/protocol'
 import { ruleResult } from '../actions/rule-result.ts'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
-import { kubectlServerFor, nodeParamsOf } from '../upgrade/drain.ts'
+import { kubectlServerFor } from '../upgrade/drain.ts'
 import { waitEtcdVote, waitForApi, waitIfUnreachable } from '../waits/wait.ts'
+import { temporaryDrainAction, undoDrainAction } from '../actions/force-drain.ts'
 
 /** True while a step that drains, cordons or uncordons the host's Node is in flight. */
 export const hasNodeOrder = ({ open }: PlannerInput, { id }: Pick<Member, 'id'>): boolean =>
@@ -50,27 +41,13 @@ export const onKubectlServer = (
   return server ? ruleResult([build(server.id)], []) : ruleResult([], apiWaits(input))
 }
 
-/** Drains a Node. Unless it was cordoned before, it gets the label by which Drover uncordons it later. */
+/** Drains a Node until `undoDrain`, or waits until a server can. */
 export const evictPods = (input: PlannerInput, member: Member, why: MessageCode): RuleResult =>
-  onKubectlServer(input, member, (server) => ({
-    ...makeAction(
-      ['node.drain', server],
-      { ...nodeParamsOf(input, member), returns: true, ...forceDrainParams(input, member) },
-      createMessage(why, { host: member.name }),
-    ),
-    change: member.id,
-  }))
+  onKubectlServer(input, member, (by) => temporaryDrainAction(input, member, { by, why }))
 
 /** Uncordons a Node that has Drover's drain label. */
 export const undoDrain = (input: PlannerInput, member: Member, why: MessageCode): RuleResult =>
-  onKubectlServer(input, member, (server) => ({
-    ...makeAction(
-      ['node.uncordon', server],
-      nodeParamsOf(input, member),
-      createMessage(why, { host: member.name }),
-    ),
-    authority: { kind: 'undo' },
-  }))
+  onKubectlServer(input, member, (by) => undoDrainAction(input, member, { by, why }))
 
 /** Waits for those of the given servers that aren't up, apart from the host whose turn it is. */
 export const serverWaits = (input: PlannerInput, servers: readonly HostId[], next: Member): readonly Wait[] =>
@@ -79,9 +56,3 @@ export const serverWaits = (input: PlannerInput, servers: readonly HostId[], nex
     .map(
       (server) => waitIfUnreachable(input, server) ?? (isOnEtcd(input) ? waitEtcdVote : waitForApi)(server),
     )
-
-export const mergeResults = (results: readonly RuleResult[]): RuleResult =>
-  ruleResult(
-    results.flatMap((result) => (result.kind === 'act' ? result.actions : [])),
-    results.flatMap((result) => (result.kind === 'done' ? [] : result.waits)),
-  )

@@ -1,11 +1,11 @@
 import { createMessage, type PlannerInput, type RequestParams, type RuleResult } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { ruleResult } from '../actions/rule-result.ts'
+import { mergeResults, ruleResult } from '../actions/rule-result.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { restartPriorityOf } from '../host-setup/restart-order.ts'
 import { batchSizeOf } from '../upgrade/batch.ts'
 import { isMaintenanceWindowOpen } from '../upgrade/maintenance-window.ts'
-import { evictPods, hasNodeOrder, mergeResults, needsEviction, serverWaits, undoDrain } from './node-steps.ts'
+import { evictPods, hasNodeOrder, needsEviction, serverWaits, undoDrain } from './node-steps.ts'
 import {
   hasRebootOrder,
   missingAfterReboot,

@@ -1,7 +1,7 @@
 import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
 import { byJoinOrder } from '../cluster-state/join-order.ts'
 import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
-import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
+import { isLeaving, type Member, membersOf, serverIdsOf } from '../cluster-state/members.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
 import { isBeingChanged, nextRoleOf, targetRolesOf } from '../cluster-state/role-changes.ts'
 import { isListedInEtcd } from './clean-up-removed-host.ts'
@@ -45,8 +45,7 @@ export const afterHandover = (
   const { seed, node, apiEndpoint, leaving = [] } = resolved
   if (nextRoleOf(resolved, seed) !== 'agent' || isLeaving(input, seed)) return null
   const roles = targetRolesOf(resolved)
-  const [successor] = (Object.keys(roles) as HostId[])
-    .filter((id) => roles[id] === 'server')
+  const [successor] = serverIdsOf(roles)
     .map((id) => ({ id, name: hostNameOf(input, id) }))
     .toSorted(byJoinOrder(input))
   if (successor === undefined) return null

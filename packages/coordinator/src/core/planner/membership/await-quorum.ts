@@ -1,9 +1,10 @@
-import { type PlannerInput, quorumOf, type Rule, createMessage, type Wait } from '@drover/protocol'
+import { createMessage, type PlannerInput, quorumOf, type Rule, type Wait } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { quorumMembersOf } from '../cluster-state/tolerance.ts'
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 import { ruleResult } from '../actions/rule-result.ts'
+import { idsOf } from '../cluster-state/name-of.ts'
 
 /**
  * Returns a wait for the unreachable etcd members if quorum is lost. Null if there is quorum or all members
@@ -20,7 +21,7 @@ const lostQuorumWait = (input: PlannerInput): Wait | null => {
     kind: 'lost-quorum',
     key: `lost-quorum@${cluster}`,
     reason: createMessage('wait.lost-quorum', { voting, voters, quorum }),
-    on: unreachable.map(({ id }) => id),
+    on: idsOf(unreachable),
     endsWhen: createMessage('wait.lost-quorum.ends', { cluster }),
     limit: WAIT_LIMITS_MS.lostQuorum,
     assume: {

@@ -16,8 +16,7 @@ import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
 import { isLeaving, type Member, membersOf, remainingMembersOf } from '../cluster-state/members.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
 import { isOutOfEtcd, nextRoleOf } from '../cluster-state/role-changes.ts'
-import { anyServerHasSnapshot, unusedSnapshotName } from '../requests.ts'
-import { takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
+import { missingSnapshot, takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
 import { WAIT_LIMITS_MS, waitEtcdVote } from '../waits/wait.ts'
 import { isListedInEtcd } from './clean-up-removed-host.ts'
 import { decideRemoval } from './remove-members.ts'
@@ -68,10 +67,9 @@ const decideSnapshot = (input: PlannerInput, member: Member): HostDecision => {
   const by = pickEtcdChangeServer(input, member.id)
   if (by === undefined || !isListedInEtcd(member)) return null
   const { at = 0 } = input.resolved.roleChanges?.[member.id] ?? {}
-  const name = unusedSnapshotName(input, `before-demotion-${formatCompactTime(at)}`)
-  return anyServerHasSnapshot(input, name)
-    ? null
-    : { action: takeSnapshotAction(input, by, { name, why: createMessage('why.snapshot.loss') }) }
+  const name = `before-demotion-${formatCompactTime(at)}`
+  const snapshot = missingSnapshot(input, name, createMessage('why.snapshot.loss'))
+  return snapshot === null ? null : { action: takeSnapshotAction(input, by, snapshot) }
 }
 
 const withReason = (input: PlannerInput, { id, name: host }: Member, action: Action): Action =>

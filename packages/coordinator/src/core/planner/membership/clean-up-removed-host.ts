@@ -22,13 +22,13 @@ export const whenServerAvailable = ({ input, by }: MemberRemoval, decision: Host
  * Waits for the API to show whether a leaving host has a Node. When previewing a plan, the Node is assumed
  * Ready if the host's k3s is running.
  */
-export const waitNodeStatus = ({ by, leaver: leavingMember }: MemberRemoval): Wait => {
+export const waitNodeStatus = ({ by, leaver }: MemberRemoval): Wait => {
   const wait = waitForApi(by)
-  const { state } = leavingMember.own.k3s ?? {}
+  const { state } = leaver.own.k3s ?? {}
   const node = state === 'active' || state === 'starting' ? ('ready' as const) : ('notReady' as const)
   const hosts = {
     ...wait.assume.hosts,
-    [leavingMember.id]: { ...wait.assume.hosts?.[leavingMember.id], node },
+    [leaver.id]: { ...wait.assume.hosts?.[leaver.id], node },
   }
   return wait.assume.cluster === undefined ? wait : { ...wait, assume: { ...wait.assume, hosts } }
 }
@@ -38,16 +38,15 @@ export const waitNodeStatus = ({ by, leaver: leavingMember }: MemberRemoval): Wa
  * firewall, unless it joins again.
  */
 export const cleanUpRemovedHost = (removal: MemberRemoval): HostDecision => {
-  const { input, leaver: leavingMember } = removal
-  const { name, external } = leavingMember
+  const { input, leaver } = removal
+  const { name, external } = leaver
   if (external.node === undefined) return whenServerAvailable(removal, { wait: waitNodeStatus(removal) })
   if (external.node !== 'absent') return whenServerAvailable(removal, { action: deleteNodeAction(removal) })
-  if (isListedInEtcd(leavingMember))
+  if (isListedInEtcd(leaver))
     return whenServerAvailable(removal, {
       action: removeEtcdMemberAction(removal, 'any', createMessage('why.etcd.remove', { host: name })),
     })
-  if (!hasDroverFirewall(leavingMember) || nextRoleOf(input.resolved, leavingMember.id) !== undefined)
-    return null
-  const reachWait = waitIfUnreachable(input, leavingMember)
-  return reachWait === null ? decideFirewallRemoval(leavingMember, 'why.firewall.gone') : { wait: reachWait }
+  if (!hasDroverFirewall(leaver) || nextRoleOf(input.resolved, leaver.id) !== undefined) return null
+  const reachWait = waitIfUnreachable(input, leaver)
+  return reachWait === null ? decideFirewallRemoval(leaver, 'why.firewall.gone') : { wait: reachWait }
 }

@@ -25,27 +25,20 @@ import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { waitEtcdVote, waitForApi, waitForMatchingCa, waitForPrerequisites } from '../waits/wait.ts'
 import { waitNodeReadyOrCni } from '../waits/wait-cni.ts'
 import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
-import { ruleResult } from '../actions/rule-result.ts'
+import { ruleResult, waitsIn, withWaits } from '../actions/rule-result.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { restartPhaseOf } from '../host-setup/restart-order.ts'
 import { hasLostData } from '../cluster-state/drift.ts'
 import { removeWipedMembers } from './remove-wiped-members.ts'
-import { nodeNameOf } from '../cluster-state/name-of.ts'
 import { makeAction } from '../actions/action.ts'
+import { nodeParamsOf } from '../actions/force-drain.ts'
 
 /**
  * Builds the action in which a voting server promotes a joining server's etcd learner. It counts as the same
  * change as the joiner's start.
  */
 const promoteEtcdLearnerAction = (input: PlannerInput, promoter: Member, joiner: Member): Action => {
-  const { spec, resolved } = input
-  const params = {
-    cluster: spec.cluster,
-    incarnation: resolved.incarnation,
-    member: joiner.id,
-    node: nodeNameOf(input, joiner.id),
-    ip: resolved.node[joiner.id]?.ip ?? '',
-  }
+  const params = { ...nodeParamsOf(input, joiner), ip: input.resolved.node[joiner.id]?.ip ?? '' }
   return {
     ...makeAction(['etcd.promote', promoter.id], params, createMessage('why.promote', { host: joiner.name })),
     change: joiner.id,
@@ -89,15 +82,14 @@ const join = (input: PlannerInput, joiner: Member): RuleResult => {
     : started
 }
 
-const hasStarted = ({ own: { k3s } }: Member): boolean => isK3sRunning(k3s)
-
 /**
  * Picks the next server to join. One whose start was interrupted comes first, because its learner may already
  * exist. Reachable servers come before offline ones, and permanently lost ones are skipped.
  */
 const nextJoiner = (input: PlannerInput): Member | undefined => {
   const newcomers = remainingServers(input).filter(
-    (server) => server.membership === 'none' || (server.membership === 'joining' && !hasStarted(server)),
+    (server) =>
+      server.membership === 'none' || (server.membership === 'joining' && !isK3sRunning(server.own.k3s)),
   )
   const left = hostsSkippedByRestore(restoreRequestOf(input))
   return (
@@ -131,7 +123,7 @@ const awaitVotes = (input: PlannerInput, servers: readonly Member[]): RuleResult
   )
   return ruleResult(
     learners.flatMap((learner) => promote(input, learner)),
-    result.kind === 'done' ? [] : result.waits,
+    waitsIn(result),
   )
 }
 
@@ -175,16 +167,13 @@ const waitUp = (input: PlannerInput, firstServer: Member): readonly Wait[] => {
     (server) =>
       server.membership !== 'none' && server.online.value && !isUp(server) && server.own.etcd === 'voter',
   )
-  const result = decideForEachMember(input, late, (server) => ({ wait: waitNodeReadyOrCni(input, server) }))
-  return result.kind === 'done' ? [] : result.waits
+  return waitsIn(decideForEachMember(input, late, (server) => ({ wait: waitNodeReadyOrCni(input, server) })))
 }
 
 const decide = (input: PlannerInput, firstServer: Member): RuleResult => {
   if (remainingServers(input).some((server) => restartPhaseOf(input, server) === 'before-joins'))
     return { kind: 'done' }
-  const result = nextStep(input, firstServer)
-  const waits = [...(result.kind === 'done' ? [] : result.waits), ...waitUp(input, firstServer)]
-  return ruleResult(result.kind === 'act' ? result.actions : [], waits)
+  return withWaits(nextStep(input, firstServer), waitUp(input, firstServer))
 }
 
 /**

@@ -1,9 +1,8 @@
-import { type PlannerInput, type Rule, type RuleResult, createMessage } from '@drover/protocol'
+import { createMessage, type PlannerInput, type Rule, type RuleResult } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { removeEtcdMemberAction } from './removal-actions.ts'
-import { takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
-import { unusedSnapshotName, anyServerHasSnapshot } from '../requests.ts'
-import { pickEtcdChangeServer, otherNonVoters } from '../cluster-state/join-order.ts'
+import { missingSnapshot, takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
+import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/join-order.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
 import { waitEtcdVote } from '../waits/wait.ts'
@@ -26,12 +25,10 @@ const decide = (input: PlannerInput, movedServer: Member, had: string): RuleResu
     had,
     ip: resolved.node[movedServer.id]?.ip ?? '',
   })
-  const name = unusedSnapshotName(
-    input,
-    `before-move-${had.replaceAll(/[.:]+/g, '-')}-${String(resolved.incarnation)}`,
-  )
-  if (!anyServerHasSnapshot(input, name))
-    return decideForEachMember(input, [by], () => ({ action: takeSnapshotAction(input, by, { name, why }) }))
+  const name = `before-move-${had.replaceAll(/[.:]+/g, '-')}-${String(resolved.incarnation)}`
+  const snapshot = missingSnapshot(input, name, why)
+  if (snapshot !== null)
+    return decideForEachMember(input, [by], () => ({ action: takeSnapshotAction(input, by, snapshot) }))
   if (hasLeftEtcd(movedServer))
     return decideForEachMember(input, [by], () => ({
       action: removeEtcdMemberAction({ input, leaver: movedServer, by }, 'any', why),

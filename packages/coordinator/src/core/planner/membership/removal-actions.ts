@@ -1,7 +1,6 @@
-import { type Action, type PlannerInput, createMessage } from '@drover/protocol'
-import { nodeNameOf } from '../cluster-state/name-of.ts'
+import { type Action, createMessage, type PlannerInput } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { forceDrainParams } from '../actions/force-drain.ts'
+import { forceDrainParams, nodeParamsOf } from '../actions/force-drain.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
@@ -9,45 +8,35 @@ import { nextRoleOf } from '../cluster-state/role-changes.ts'
 /** A member that is being removed, and the server (`by`) that runs the cluster-side steps. */
 export type MemberRemoval = { readonly input: PlannerInput; readonly leaver: Member; readonly by: Member }
 
-const removalParams = ({ input, leaver: leavingMember }: MemberRemoval) => ({
-  cluster: input.spec.cluster,
-  incarnation: input.resolved.incarnation,
-  member: leavingMember.id,
-  node: nodeNameOf(input, leavingMember.id),
-})
-
 /** The step runs on another server, but counts as a change to the leaving host. */
 const asChangeOf = (action: Action, { id }: Member): Action => ({ ...action, change: id })
 
 /** Builds the action that evicts a leaving host's pods, or deletes them if the operator forced the drain. */
 export const drainAction = (removal: MemberRemoval): Action => {
-  const { input, leaver: leavingMember, by } = removal
-  const params = { ...removalParams(removal), ...forceDrainParams(input, leavingMember) }
+  const { input, leaver, by } = removal
+  const params = { ...nodeParamsOf(input, leaver), ...forceDrainParams(input, leaver) }
   return asChangeOf(
-    makeAction(['node.drain', by.id], params, createMessage('why.drain', { host: leavingMember.name })),
-    leavingMember,
+    makeAction(['node.drain', by.id], params, createMessage('why.drain', { host: leaver.name })),
+    leaver,
   )
 }
 
-export const uninstallAction = ({
-  input,
-  leaver: leavingMember,
-}: Pick<MemberRemoval, 'input' | 'leaver'>): Action =>
+export const uninstallAction = ({ input, leaver }: Pick<MemberRemoval, 'input' | 'leaver'>): Action =>
   makeAction(
-    ['k3s.uninstall', leavingMember.id],
+    ['k3s.uninstall', leaver.id],
     {
-      role: leavingMember.role,
+      role: leaver.role,
       cluster: input.spec.cluster,
-      ...(nextRoleOf(input.resolved, leavingMember.id) === undefined ? {} : { rejoins: true }),
+      ...(nextRoleOf(input.resolved, leaver.id) === undefined ? {} : { rejoins: true }),
     },
-    createMessage('why.leave', { host: leavingMember.name }),
+    createMessage('why.leave', { host: leaver.name }),
   )
 
 export const deleteNodeAction = (removal: MemberRemoval): Action =>
   asChangeOf(
     makeAction(
       ['node.delete', removal.by.id],
-      { ...removalParams(removal), role: removal.leaver.role },
+      { ...nodeParamsOf(removal.input, removal.leaver), role: removal.leaver.role },
       createMessage('why.node.delete', { host: removal.leaver.name }),
     ),
     removal.leaver,
@@ -67,7 +56,11 @@ export const removeEtcdMemberAction = (
     removal.input.resolved.node[removal.leaver.id]?.ip ??
     ''
   return asChangeOf(
-    makeAction(['etcd.remove', removal.by.id], { ...removalParams(removal), ip, only }, why),
+    makeAction(
+      ['etcd.remove', removal.by.id],
+      { ...nodeParamsOf(removal.input, removal.leaver), ip, only },
+      why,
+    ),
     removal.leaver,
   )
 }

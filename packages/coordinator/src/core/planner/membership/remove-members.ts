@@ -1,6 +1,6 @@
-import { type PlannerInput, quorumOf, type Rule, createMessage } from '@drover/protocol'
+import { createMessage, type PlannerInput, quorumOf, type Rule } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { pickEtcdChangeServer, otherNonVoters } from '../cluster-state/join-order.ts'
+import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/join-order.ts'
 import {
   drainAction,
   type MemberRemoval,
@@ -8,22 +8,21 @@ import {
   uninstallAction,
 } from './removal-actions.ts'
 import {
+  firstServerOf,
   isLeaving,
   type Member,
   membersOf,
-  firstServerOf,
   remainingMembersOf,
 } from '../cluster-state/members.ts'
-import type { HostDecision } from '../actions/per-member.ts'
+import { collectDecisions, type HostDecision } from '../actions/per-member.ts'
 import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
-import { ruleResult } from '../actions/rule-result.ts'
 import { asHostRemovalWait, waitEtcdVote, waitIfUnreachable } from '../waits/wait.ts'
 import { waitForOtherVoters } from '../waits/wait-quorum.ts'
 import {
-  whenServerAvailable,
-  isListedInEtcd,
   cleanUpRemovedHost,
+  isListedInEtcd,
   waitNodeStatus,
+  whenServerAvailable,
 } from './clean-up-removed-host.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
@@ -38,8 +37,8 @@ const countVoters = (input: PlannerInput): number =>
  * True if the member must be removed from etcd before its k3s stops. A stopped member still counts towards
  * quorum, so stopping first would lose quorum or leave no room for another failure.
  */
-const mustLeaveEtcdFirst = (input: PlannerInput, leavingMember: Member): boolean => {
-  if (!isOnEtcd(input) || !isListedInEtcd(leavingMember) || leavingMember.membership !== 'voter') return false
+const mustLeaveEtcdFirst = (input: PlannerInput, leaver: Member): boolean => {
+  if (!isOnEtcd(input) || !isListedInEtcd(leaver) || leaver.membership !== 'voter') return false
   const voting = membersOf(input, 'server').filter((server) => server.membership === 'voter').length
   return voting - 1 <= quorumOf(countVoters(input))
 }
@@ -61,21 +60,21 @@ const missingVotes = (input: PlannerInput, { id, role, external }: Member): read
 
 /** Decides the next removal step while k3s is still installed on the host. */
 const decideWhileInstalled = (removal: MemberRemoval): HostDecision => {
-  const { input, leaver: leavingMember } = removal
-  const reachWait = waitIfUnreachable(input, leavingMember)
+  const { input, leaver } = removal
+  const reachWait = waitIfUnreachable(input, leaver)
   if (reachWait !== null) return { wait: asHostRemovalWait(reachWait) }
-  const nonVoters = missingVotes(input, leavingMember)
+  const nonVoters = missingVotes(input, leaver)
   if (nonVoters.length > 0)
-    return { wait: waitForOtherVoters(input, leavingMember, { nonVoters, code: 'wait.quorum.leave' }) }
-  if (leavingMember.external.node === undefined && leavingMember.own.k3s?.wasActive === true)
+    return { wait: waitForOtherVoters(input, leaver, { nonVoters, code: 'wait.quorum.leave' }) }
+  if (leaver.external.node === undefined && leaver.own.k3s?.wasActive === true)
     return whenServerAvailable(removal, { wait: waitNodeStatus(removal) })
-  if (needsDrain(input, leavingMember)) return whenServerAvailable(removal, { action: drainAction(removal) })
-  if (!mustLeaveEtcdFirst(input, leavingMember)) return { action: uninstallAction(removal) }
+  if (needsDrain(input, leaver)) return whenServerAvailable(removal, { action: drainAction(removal) })
+  if (!mustLeaveEtcdFirst(input, leaver)) return { action: uninstallAction(removal) }
   return whenServerAvailable(removal, {
     action: removeEtcdMemberAction(
       removal,
       'any',
-      createMessage('why.etcd.remove.first', { host: leavingMember.name, voters: countVoters(input) }),
+      createMessage('why.etcd.remove.first', { host: leaver.name, voters: countVoters(input) }),
     ),
   })
 }
@@ -95,17 +94,16 @@ export const decideRemoval = (input: PlannerInput, leaver: Member): HostDecision
 const nextAgentBatch = (input: PlannerInput): readonly Member[] => {
   const leaving = byProgress(input, 'agent')
   const available = leaving.filter(
-    (leavingMember) =>
-      isReachable(input, leavingMember) || !hasClusterFiles(leavingMember, input.spec.cluster),
+    (leaver) => isReachable(input, leaver) || !hasClusterFiles(leaver, input.spec.cluster),
   )
   const now = available.slice(0, Math.max(1, Math.ceil(remainingMembersOf(input, 'agent').length / 10)))
-  return [...now, ...leaving.filter((leavingMember) => !available.includes(leavingMember))]
+  return [...now, ...leaving.filter((leaver) => !available.includes(leaver))]
 }
 
-const progressOf = (input: PlannerInput, leavingMember: Member): number => {
-  if (!hasClusterFiles(leavingMember, input.spec.cluster)) return 0
-  if (leavingMember.external.node === 'cordoned' || !isListedInEtcd(leavingMember)) return 1
-  return leavingMember.online.value ? 2 : 3
+const progressOf = (input: PlannerInput, leaver: Member): number => {
+  if (!hasClusterFiles(leaver, input.spec.cluster)) return 0
+  if (leaver.external.node === 'cordoned' || !isListedInEtcd(leaver)) return 1
+  return leaver.online.value ? 2 : 3
 }
 
 const byProgress = (input: PlannerInput, role: Member['role']): readonly Member[] =>
@@ -121,10 +119,6 @@ export const removeMembers: Rule = {
   independent: false,
   decide: (input) => {
     const leaving = [...nextAgentBatch(input), ...byProgress(input, 'server').slice(0, 1)]
-    const decisions = leaving.map((leavingMember) => decideRemoval(input, leavingMember))
-    return ruleResult(
-      decisions.flatMap((decision) => (decision !== null && 'action' in decision ? [decision.action] : [])),
-      decisions.flatMap((decision) => (decision !== null && 'wait' in decision ? [decision.wait] : [])),
-    )
+    return collectDecisions(leaving.map((leaver) => decideRemoval(input, leaver)))
   },
 }

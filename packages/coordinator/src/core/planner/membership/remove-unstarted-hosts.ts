@@ -21,8 +21,8 @@ export const removeUnstartedHosts: Rule = {
         member.own.k3s?.wasActive !== true &&
         hasClusterFiles(member, input.spec.cluster),
     )
-    const result = decideForEachMember(input, leaving, (leavingMember) => ({
-      action: uninstallAction({ input, leaver: leavingMember }),
+    const result = decideForEachMember(input, leaving, (leaver) => ({
+      action: uninstallAction({ input, leaver }),
     }))
     return result.kind === 'done' ? result : { ...result, waits: result.waits.map(asHostRemovalWait) }
   },

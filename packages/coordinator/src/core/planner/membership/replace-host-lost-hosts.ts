@@ -4,10 +4,11 @@ import {
   type HostId,
   type HostView,
   type PlannerInput,
-  type Role,
   type ResolvedConfig,
+  type Role,
 } from '@drover/protocol'
 import { isKeptForLocalVolumes } from '../cluster-state/local-volumes.ts'
+import { deletionRequestOf } from '../requests.ts'
 
 const roleOf = (
   lost: NonNullable<ResolvedConfig['lost']>,
@@ -29,13 +30,6 @@ const withReturned = (resolved: ResolvedConfig, returned: readonly HostId[]): Re
 }
 
 /**
- * True if the cluster is being or has been deleted. Deletion also wipes lost hosts that were being kept for
- * their local volumes.
- */
-const isClusterDeleted = ({ requests }: PlannerInput): boolean =>
-  requests.some(({ kind, state }) => kind === 'delete-cluster' && (state === 'open' || state === 'done'))
-
-/**
  * Adjusts the planner input for hosts declared permanently lost. An offline one is treated as having nothing
  * installed, so nothing waits for it. One that came back is removed like any leaving member, unless it now
  * belongs to another cluster. If it is being kept for its local volumes, it is treated as offline until the
@@ -49,8 +43,9 @@ export const withLostHosts = (input: PlannerInput): PlannerInput => {
     const host = view.hosts[id]
     return host !== undefined && (host.cluster ?? cluster) === cluster
   })
+  // A deletion also wipes the lost hosts that were being kept for their local volumes.
   const isKept = (id: HostId): boolean =>
-    !isClusterDeleted(input) && isKeptForLocalVolumes(view.hosts[id], resolved.lost?.[id])
+    deletionRequestOf(input) === undefined && isKeptForLocalVolumes(view.hosts[id], resolved.lost?.[id])
   const returned = ids.filter((id) => view.hosts[id]?.online.value === true && !isKept(id))
   const offline = new Set(ids.filter((id) => !returned.includes(id)))
   const hosts = Object.entries(view.hosts).map(([id, host]): [string, HostView] => [

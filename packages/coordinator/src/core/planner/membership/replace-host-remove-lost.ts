@@ -1,13 +1,11 @@
-import { type HostId, type PlannerInput, type Rule, createMessage, formatCompactTime } from '@drover/protocol'
-import { takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
-import { unusedSnapshotName, anyServerHasSnapshot } from '../requests.ts'
+import { createMessage, formatCompactTime, type HostId, type PlannerInput, type Rule } from '@drover/protocol'
+import { missingSnapshot, takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { pickEtcdChangeServer } from '../cluster-state/join-order.ts'
-import { isLeaving, type Member, membersOf, firstServerOf } from '../cluster-state/members.ts'
+import { firstServerOf, isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { waitEtcdVote } from '../waits/wait.ts'
-import type { HostDecision } from '../actions/per-member.ts'
-import { ruleResult } from '../actions/rule-result.ts'
-import { isListedInEtcd, cleanUpRemovedHost } from './clean-up-removed-host.ts'
+import { collectDecisions, type HostDecision } from '../actions/per-member.ts'
+import { cleanUpRemovedHost, isListedInEtcd } from './clean-up-removed-host.ts'
 
 const isLost = ({ resolved: { lost = {} } }: PlannerInput, { id, online }: Member): boolean =>
   Object.hasOwn(lost, id) && !online.value
@@ -15,23 +13,21 @@ const isLost = ({ resolved: { lost = {} } }: PlannerInput, { id, online }: Membe
 /** Takes a snapshot before removing a dead etcd member, because the removal can't be undone. */
 const decideSnapshot = (input: PlannerInput, by: Member, id: HostId): HostDecision => {
   const { at } = input.resolved.lost?.[id] ?? { at: 0 }
-  const name = unusedSnapshotName(input, `before-loss-${formatCompactTime(at)}`)
-  return anyServerHasSnapshot(input, name)
-    ? null
-    : { action: takeSnapshotAction(input, by, { name, why: createMessage('why.snapshot.loss') }) }
+  const name = `before-loss-${formatCompactTime(at)}`
+  const snapshot = missingSnapshot(input, name, createMessage('why.snapshot.loss'))
+  return snapshot === null ? null : { action: takeSnapshotAction(input, by, snapshot) }
 }
 
-const decideHost = (input: PlannerInput, leavingMember: Member): HostDecision => {
+const decideHost = (input: PlannerInput, leaver: Member): HostDecision => {
   const firstServer = firstServerOf(input)
-  const by = isOnEtcd(input) ? pickEtcdChangeServer(input, leavingMember.id) : firstServer
+  const by = isOnEtcd(input) ? pickEtcdChangeServer(input, leaver.id) : firstServer
   if (firstServer === undefined || by === undefined)
     return firstServer === undefined ? null : { wait: waitEtcdVote(firstServer) }
-  const snapshot =
-    isOnEtcd(input) && isListedInEtcd(leavingMember) ? decideSnapshot(input, by, leavingMember.id) : null
+  const snapshot = isOnEtcd(input) && isListedInEtcd(leaver) ? decideSnapshot(input, by, leaver.id) : null
   if (snapshot !== null) return snapshot
-  const step = cleanUpRemovedHost({ input, leaver: leavingMember, by })
+  const step = cleanUpRemovedHost({ input, leaver, by })
   return step !== null && 'action' in step
-    ? { action: { ...step.action, why: createMessage('why.lost', { host: leavingMember.name }) } }
+    ? { action: { ...step.action, why: createMessage('why.lost', { host: leaver.name }) } }
     : step
 }
 
@@ -42,13 +38,9 @@ const decideHost = (input: PlannerInput, leavingMember: Member): HostDecision =>
 export const removeLostHosts: Rule = {
   independent: false,
   decide: (input) => {
-    const [first] = membersOf(input).flatMap((member) => {
-      const decision = isLeaving(input, member.id) && isLost(input, member) ? decideHost(input, member) : null
-      return decision === null ? [] : [decision]
-    })
-    return ruleResult(
-      first !== undefined && 'action' in first ? [first.action] : [],
-      first !== undefined && 'wait' in first ? [first.wait] : [],
-    )
+    const decisions = membersOf(input)
+      .filter((member) => isLeaving(input, member.id) && isLost(input, member))
+      .flatMap((member) => decideHost(input, member) ?? [])
+    return collectDecisions(decisions.slice(0, 1))
   },
 }

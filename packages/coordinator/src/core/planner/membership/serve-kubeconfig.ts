@@ -1,17 +1,17 @@
 import {
   type Action,
+  createMessage,
   type PlannerInput,
   type RequestOfKind,
   type Rule,
   type RuleResult,
-  createMessage,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { apiUrl } from '../../api-url.ts'
-import { type Member, membersOf, firstServerOf } from '../cluster-state/members.ts'
+import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
 import { isKubeconfigRead, isRequestOfKind } from '../requests.ts'
-import { ruleResult } from '../actions/rule-result.ts'
+import { mergeResults, ruleResult } from '../actions/rule-result.ts'
 import { waitForApi, waitIfUnreachable } from '../waits/wait.ts'
 
 type KubeconfigRequest = RequestOfKind<'kubeconfig'>
@@ -58,10 +58,6 @@ export const serveKubeconfig: Rule = {
       .filter((request) => request.state === 'open' && !isKubeconfigRead(input, request))
     const firstServer = firstServerOf(input)
     if (wanted.length === 0 || firstServer === undefined) return { kind: 'done' }
-    const all = wanted.map((request) => serve(input, firstServer, request))
-    return ruleResult(
-      all.flatMap((result) => (result.kind === 'act' ? result.actions : [])),
-      all.flatMap((result) => (result.kind === 'done' ? [] : result.waits)),
-    )
+    return mergeResults(wanted.map((request) => serve(input, firstServer, request)))
   },
 }

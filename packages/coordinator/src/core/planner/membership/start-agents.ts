@@ -1,19 +1,19 @@
 import type { PlannerInput, Rule } from '@drover/protocol'
 import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
 import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
-import { type Member, remainingMembersOf, firstServerOf } from '../cluster-state/members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
 import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
-import { ruleResult } from '../actions/rule-result.ts'
+import { ruleResult, withWaits } from '../actions/rule-result.ts'
 import { isVipHeld } from '../vip/desired-vip.ts'
 import { restartPhaseOf, serverToRestartFirst } from '../host-setup/restart-order.ts'
 import { startK3sAction } from '../actions/start-action.ts'
 import {
   waitForApi,
   waitForMatchingCa,
-  waitForServerRestart,
   waitForPrerequisites,
+  waitForServerRestart,
   waitForVip,
 } from '../waits/wait.ts'
 import { waitNodeReadyOrCni } from '../waits/wait-cni.ts'
@@ -58,8 +58,6 @@ export const startAgents: Rule = {
       agents.filter((agent) => !waitingForVip.includes(agent)),
       (agent) => decideHost(input, agent),
     )
-    if (waitingForVip.length === 0) return now
-    const waits = now.kind === 'done' ? [] : now.waits
-    return ruleResult(now.kind === 'act' ? now.actions : [], [...waits, waitForVip(input, firstServer)])
+    return waitingForVip.length === 0 ? now : withWaits(now, [waitForVip(input, firstServer)])
   },
 }

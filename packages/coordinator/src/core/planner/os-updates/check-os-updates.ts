@@ -7,11 +7,11 @@ import {
   type PlannerInput,
 } from '@drover/protocol'
 import { wantsOsMaintenance } from '@drover/protocol/maintenance'
-import { formatNameList } from '@drover/protocol/summary'
 import { agentTooOldFinding } from '../agent-too-old.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
+import { formatHostNames, idsOf } from '../cluster-state/name-of.ts'
 
 const findOldAgents = (members: readonly Member[]): readonly Finding[] =>
   members
@@ -23,8 +23,8 @@ const findingAbout = (
   [level, code]: readonly [Finding['level'], MessageCode],
   members: readonly Member[],
 ): readonly Finding[] => {
-  const hosts = formatNameList(members.map(({ name }) => name))
-  const ids = members.map(({ id }) => id)
+  const hosts = formatHostNames(members)
+  const ids = idsOf(members)
   return members.length === 0 ? [] : [finding(level, createMessage(code, { cluster, hosts }), ids)]
 }
 
@@ -62,7 +62,7 @@ export const chooseHostsToUpdate = (
   )
   const level = named === undefined && chosen.length > 0 ? 'asks' : 'fatal'
   return {
-    hosts: chosen.map(({ id }) => id),
+    hosts: idsOf(chosen),
     findings: [
       ...findingAbout(input, ['fatal', 'finding.os-updates-server'], downServers),
       ...findOldAgents(chosen),

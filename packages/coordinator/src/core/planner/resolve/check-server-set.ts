@@ -1,12 +1,14 @@
-import { datastoreOf, type Finding, type HostId, createMessage, type ResolvedConfig } from '@drover/protocol'
+import { createMessage, datastoreOf, type Finding, type HostId, type ResolvedConfig } from '@drover/protocol'
 import { checkEvenCount } from '@drover/protocol/spec'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 import { finding } from '../finding.ts'
 import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
 import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
-import { type ServerPair, serverPairsOf, rttUsOf } from './server-latency.ts'
+import { rttUsOf, type ServerPair, serverPairsOf } from './server-latency.ts'
 import { measuredEtcdTiming } from './etcd-timing.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
+import { serverIdsOf } from '../cluster-state/members.ts'
 
 /**
  * Limits for the round trip between servers, by finding level. Every etcd write waits for a majority to
@@ -48,7 +50,7 @@ const checkDatastoreChange = (input: ResolveInput): readonly Finding[] => {
   if (was === wanted) return []
   if (wanted === 'sqlite')
     return [finding('fatal', createMessage('finding.to-sqlite', { cluster: spec.cluster }))]
-  const args = { cluster: spec.cluster, host: input.view.hosts[previous.seed]?.name ?? previous.seed }
+  const args = { cluster: spec.cluster, host: hostNameOf(input, previous.seed) }
   return [
     data === undefined
       ? finding('fatal', createMessage('finding.to-etcd-unknown', args), [previous.seed])
@@ -101,7 +103,7 @@ const checkSingleEndpoint = (
 
 /** Checks the servers as a group: their number, the latency between them, and a change of datastore. */
 export const checkServerSet = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
-  const servers = (Object.keys(resolved.roles) as HostId[]).filter((id) => resolved.roles[id] === 'server')
+  const servers = serverIdsOf(resolved.roles)
   return [
     ...checkEvenCount(input.spec, servers.length),
     ...checkDatastoreChange(input),

@@ -1,19 +1,20 @@
 import {
+  createMessage,
   datastoreOf,
-  type ExistingK3s,
   type EtcdTiming,
+  type ExistingK3s,
+  formatMessage,
   type HostId,
   K3S_ETCD_TIMING,
-  formatMessage,
   type Message,
   type MessageCode,
-  createMessage,
   type ResolvedConfig,
 } from '@drover/protocol'
 import { adoptedEtcdTimingOf } from '../adoption/resolve-adoption.ts'
 import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
 import { serverPairsOf, slowestFsyncUs, slowestRttUs } from './server-latency.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
+import { serverIdsOf } from '../cluster-state/members.ts'
 
 /** The fastest timing that etcd recommends. */
 const FASTEST: EtcdTiming = { heartbeatMs: 100, electionMs: 1_000 }
@@ -103,8 +104,5 @@ export const resolveEtcdTiming = (
   if (existing !== undefined) return adoptedTiming(existing)
   if (previous?.etcd !== undefined && hasClusterEverStarted(input, previous))
     return keptTiming(previous.etcd, previous)
-  return measuredEtcdTiming(
-    input,
-    (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server'),
-  )
+  return measuredEtcdTiming(input, serverIdsOf(roles))
 }

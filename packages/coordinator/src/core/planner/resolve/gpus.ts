@@ -15,11 +15,11 @@ export const resolveGpus = (
     if (host === undefined || !hasAutoGpuLabel(input.spec, roles[id] ?? 'agent', host.name)) return []
     const reported = host.measured?.value.traits?.gpus
     const gpu = reported === undefined ? input.previous?.gpus?.[id] : reported[0]
-    return [{ id, gpu, host: host.name, isTold: reported !== undefined }]
+    return [{ id, gpu, host: host.name, isReported: reported !== undefined }]
   })
   return {
     gpus: Object.fromEntries(found.flatMap(({ id, gpu }) => (gpu === undefined ? [] : [[id, gpu]]))),
-    why: found.map(({ host, gpu, isTold: isReported }) => {
+    why: found.map(({ host, gpu, isReported }) => {
       if (gpu !== undefined) return createMessage('gpu.found', { host, gpu })
       return createMessage(isReported ? 'gpu.none' : 'gpu.unknown', { host })
     }),

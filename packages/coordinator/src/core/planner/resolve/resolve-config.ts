@@ -1,4 +1,4 @@
-import { type Finding, type HostId, type Message, createMessage, type ResolvedConfig } from '@drover/protocol'
+import { createMessage, type Finding, type HostId, type Message, type ResolvedConfig } from '@drover/protocol'
 import { haveSameInheritedOptions } from '@drover/protocol/spec'
 import { resolveRotationCounts } from '../encryption/resolve-encryption.ts'
 import { resolveNodeAddresses } from './network/node-addresses.ts'
@@ -6,7 +6,7 @@ import { checkNodes, completeNodes, whyRemote } from './network/resolve-nodes.ts
 import { hasExternalAddressMoved } from './network/sites.ts'
 import { checkAddressChanges, serversWithNewAddress } from '../membership/check-address-changes.ts'
 import { checkVpnConflicts } from './network/check-vpn.ts'
-import { resolveAdoptedHosts, checkNothingToAdopt, k3sToAdoptOn } from '../adoption/resolve-adoption.ts'
+import { checkNothingToAdopt, k3sToAdoptOn, resolveAdoptedHosts } from '../adoption/resolve-adoption.ts'
 import { byJoinOrder } from '../cluster-state/join-order.ts'
 import { checkPublicPorts } from '../firewall/check-public-ports.ts'
 import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'
@@ -16,7 +16,7 @@ import { checkRemovedAddons } from '../addons/check-removed-addons.ts'
 import { checkLeavingHosts } from '../membership/check-leaving-hosts.ts'
 import { checkServerSet } from './check-server-set.ts'
 import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
-import { type RoleAssignment, assignRoles } from './roles/assign.ts'
+import { assignRoles, type RoleAssignment } from './roles/assign.ts'
 import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
 import { resolveEtcdTiming } from './etcd-timing.ts'
 import { resolveExternalAddresses } from './network/external-addresses.ts'
@@ -31,6 +31,7 @@ import { checkAddonChanges } from '../addons/check-addon-changes.ts'
 import { checkVipUsable } from '../vip/check-vip-usable.ts'
 import { withoutVipAddress } from '../vip/without-vip-address.ts'
 import { withTargetRoles } from '../cluster-state/role-changes.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
 
 /**
  * The resolved config, its findings, and messages about the hosts that were considered as servers but not
@@ -55,7 +56,7 @@ const successorOf = (
 ): HostId | undefined => {
   if (input.previous?.etcd === undefined) return undefined
   const { voting } = remainingServersOf(input, { roles: Object.fromEntries(roles), leaving: [...leaving] })
-  const members = voting.map((id) => ({ id, name: input.view.hosts[id]?.name ?? id }))
+  const members = voting.map((id) => ({ id, name: hostNameOf(input, id) }))
   return members.toSorted(byJoinOrder(input))[0]?.id
 }
 

@@ -1,7 +1,8 @@
-import { type Finding, type PlannerInput, type RequestOfKind, createMessage } from '@drover/protocol'
+import { createMessage, type Finding, type PlannerInput, type RequestOfKind } from '@drover/protocol'
 import { finding } from '../finding.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { type UnreachableOldMembers, unreachableOldMembersOf } from '../cluster-state/old-members.ts'
+import { idsOf } from '../cluster-state/name-of.ts'
 
 const namesOf = (away: readonly Member[]): string => away.map(({ name }) => name).join(', ')
 
@@ -28,7 +29,7 @@ const argsOf = ({
 export const checkRestore = (input: PlannerInput, request: RequestOfKind<'restore'>): readonly Finding[] => {
   const waited = unreachableOldMembersOf(input, request)
   const all = unreachableOldMembersOf(input, undefined)
-  const on = all.away.map(({ id }) => id)
+  const on = idsOf(all.away)
   if (all.away.length === 0) return []
   if (waited.couldFormQuorum)
     return [finding('asks', createMessage('finding.restore-absent', argsOf(waited)), on)]

@@ -20,7 +20,7 @@ export type OntoInput = Pick<PlannerInput, 'spec' | 'resolved' | 'view' | 'now'>
   readonly datastore: Datastore
 }
 
-const idsOf = ({ roles }: ResolvedConfig): readonly HostId[] => Object.keys(roles) as HostId[]
+const memberIdsOf = ({ roles }: ResolvedConfig): readonly HostId[] => Object.keys(roles) as HostId[]
 
 /** An unreachable agent can't come back if it was removed, never joined, or another host has its address now. */
 const cannotReturn = ({ view, resolved }: OntoInput, id: HostId): boolean => {
@@ -36,7 +36,7 @@ const cannotReturn = ({ view, resolved }: OntoInput, id: HostId): boolean => {
 
 /** Returns the hosts that stop being members. Other unreachable agents stay, and catch up when they return. */
 export const hostsLostByRestore = (input: OntoInput): readonly HostId[] =>
-  idsOf(input.resolved)
+  memberIdsOf(input.resolved)
     .filter((id) => id !== input.onto)
     .filter(
       (id) => input.resolved.roles[id] === 'server' || input.without.includes(id) || cannotReturn(input, id),
@@ -126,7 +126,7 @@ export const finishRestoreOnto = (
   const gone = hostsLostByRestore(input)
     .map((id) => hostNameOf(input, id))
     .toSorted()
-  const away = idsOf(resolved).filter((id) => view.hosts[id]?.online.value === false)
+  const away = memberIdsOf(resolved).filter((id) => view.hosts[id]?.online.value === false)
   const host = hostNameOf(input, onto)
   return {
     resolved: {

@@ -9,7 +9,6 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { writeK3sConfigAction } from '../actions/config-action.ts'
-import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, type Member } from '../cluster-state/members.ts'
 import { unreachableOldMembersOf } from '../cluster-state/old-members.ts'
 import { installBinaryAction } from '../host-setup/install-binary.ts'
@@ -21,6 +20,7 @@ import {
 } from '../desired-state/rotated-credentials.ts'
 import { ruleResult } from '../actions/rule-result.ts'
 import { waitForPreRestoreMembers } from './wait-old-members.ts'
+import { currentDatastoreOf } from '../cluster-state/datastore.ts'
 
 /**
  * True while the host that a cluster is restored onto has anything left of its k3s agent. An interrupted
@@ -94,7 +94,7 @@ const restore = (input: PlannerInput, firstServer: Member, request: RequestOfKin
     cluster,
     incarnation,
     seed: firstServer.id,
-    datastore: isOnEtcd(input) ? ('etcd' as const) : ('sqlite' as const),
+    datastore: currentDatastoreOf(input),
     request: id,
   }
   return makeAction(

@@ -1,12 +1,12 @@
 import {
-  compareNames,
   Capability,
-  type Finding,
-  type PlannerInput,
-  formatMessage,
-  type RotatableCredential,
-  type MessageCode,
+  compareNames,
   createMessage,
+  type Finding,
+  formatMessage,
+  type MessageCode,
+  type PlannerInput,
+  type RotatableCredential,
 } from '@drover/protocol'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { needsRestart } from '../actions/start-action.ts'
@@ -16,6 +16,7 @@ import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { agentTooOldFinding } from '../agent-too-old.ts'
 import { finding } from '../finding.ts'
 import { checkK3sFeature } from '../upgrade/check-old-release.ts'
+import { idsOf } from '../cluster-state/name-of.ts'
 
 type Code = Extract<MessageCode, `finding.rotate-${string}`>
 
@@ -52,13 +53,7 @@ export const checkRotation = (
       cluster: input.spec.cluster,
       hosts: hosts.join(', '),
     }
-    return [
-      finding(
-        'fatal',
-        createMessage(code, args),
-        members.map(({ id }) => id),
-      ),
-    ]
+    return [finding('fatal', createMessage(code, args), idsOf(members))]
   }
   const away = servers.filter((server) => isUnavailable(input, server))
   const blocking = {

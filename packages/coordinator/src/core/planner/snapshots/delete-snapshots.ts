@@ -1,7 +1,7 @@
-import { type PlannerInput, type RequestOfKind, type Rule, createMessage } from '@drover/protocol'
+import { createMessage, type PlannerInput, type RequestOfKind, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
 import { hasSnapshot, isRequestOfKind } from '../requests.ts'
 
 type Deletion = RequestOfKind<'delete-snapshot'>
@@ -35,7 +35,4 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 }
 
 /** Serves user requests to delete snapshots. */
-export const deleteSnapshots: Rule = {
-  independent: true,
-  decide: (input) => decideForEachMember(input, membersOf(input), (member) => decideHost(input, member)),
-}
+export const deleteSnapshots: Rule = perMemberRule(membersOf, decideHost)

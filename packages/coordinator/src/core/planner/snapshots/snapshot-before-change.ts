@@ -1,10 +1,10 @@
 import {
-  type PlannerInput,
-  formatMessage,
-  type RotatableCredential,
-  ROTATABLE_CREDENTIALS,
-  type Rule,
   createMessage,
+  formatMessage,
+  type PlannerInput,
+  ROTATABLE_CREDENTIALS,
+  type RotatableCredential,
+  type Rule,
 } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { serversInJoinOrder } from '../cluster-state/join-order.ts'
@@ -13,11 +13,16 @@ import { decideForEachMember } from '../actions/per-member.ts'
 import { isEncryptionPending } from '../desired-state/secrets-encryption.ts'
 import { PRE_ENCRYPTION_SNAPSHOT } from '../encryption/restore-encryption.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
-import { unusedSnapshotName, anyServerHasSnapshot, isRequestOfKind, restoreRequestOf } from '../requests.ts'
+import { isRequestOfKind, restoreRequestOf } from '../requests.ts'
 import { ROTATION_KINDS } from '../rotation/index.ts'
 import { snapshotCapableServers } from './snapshot-servers.ts'
 import { needsRestart } from '../actions/start-action.ts'
-import { takeSnapshotAction, serverTakingSnapshot, type SnapshotOptions } from './take-snapshot-action.ts'
+import {
+  missingSnapshot,
+  serverTakingSnapshot,
+  type SnapshotOptions,
+  takeSnapshotAction,
+} from './take-snapshot-action.ts'
 import { preUpgradeSnapshotName } from '../upgrade/rollback.ts'
 import { membersWaitingForWindow } from '../upgrade/maintenance-window.ts'
 
@@ -37,11 +42,11 @@ const snapshotForRotation = (input: PlannerInput, server: Member): SnapshotOptio
   const what = pendingRotationOf(input, server)
   if (what === undefined) return null
   const revision = String(input.resolved.rotated?.[what] ?? 0)
-  const name = unusedSnapshotName(input, `before-${what}-${revision}-${String(input.resolved.incarnation)}`)
+  const name = `before-${what}-${revision}-${String(input.resolved.incarnation)}`
   const why = createMessage('why.snapshot.rotate', {
     what: formatMessage(createMessage(ROTATION_KINDS[what].name)),
   })
-  return anyServerHasSnapshot(input, name) ? null : { name, why }
+  return missingSnapshot(input, name, why)
 }
 
 /**
@@ -59,16 +64,14 @@ const snapshotForUpgrade = (input: PlannerInput, server: Member): SnapshotOption
     missingPrerequisites(input, server) !== null
   )
     return null
-  const name = unusedSnapshotName(input, preUpgradeSnapshotName(want, input.resolved.incarnation))
-  return anyServerHasSnapshot(input, name)
-    ? null
-    : { name, why: createMessage('why.snapshot.first', { have, want }) }
+  const name = preUpgradeSnapshotName(want, input.resolved.incarnation)
+  return missingSnapshot(input, name, createMessage('why.snapshot.first', { have, want }))
 }
 
 const snapshotForEncryption = (input: PlannerInput): SnapshotOptions | null => {
   if (!isEncryptionPending(input)) return null
-  const name = unusedSnapshotName(input, `${PRE_ENCRYPTION_SNAPSHOT}-${String(input.resolved.incarnation)}`)
-  return anyServerHasSnapshot(input, name) ? null : { name, why: createMessage('why.snapshot.encryption') }
+  const name = `${PRE_ENCRYPTION_SNAPSHOT}-${String(input.resolved.incarnation)}`
+  return missingSnapshot(input, name, createMessage('why.snapshot.encryption'))
 }
 
 const requiredSnapshot = (input: PlannerInput, server: Member): SnapshotOptions | null =>
@@ -101,11 +104,11 @@ export const snapshotBeforeChange: Rule = {
     const [first] = servers.flatMap((server) => {
       const snapshot = waitingForWindow.includes(server) ? null : requiredSnapshot(input, server)
       const source = snapshot === null ? undefined : snapshotServerFor(input, server, snapshot)
-      return snapshot === null || source === undefined ? [] : [{ taking: snapshot, giver: source }]
+      return snapshot === null || source === undefined ? [] : [{ snapshot, source }]
     })
     if (first === undefined) return { kind: 'done' }
-    return decideForEachMember(input, [first.giver], () => ({
-      action: takeSnapshotAction(input, first.giver, first.taking),
+    return decideForEachMember(input, [first.source], () => ({
+      action: takeSnapshotAction(input, first.source, first.snapshot),
     }))
   },
 }

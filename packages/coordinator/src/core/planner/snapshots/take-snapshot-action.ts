@@ -1,7 +1,8 @@
-import { type Action, type PlannerInput, type RequestId, type Message } from '@drover/protocol'
+import type { Action, Message, PlannerInput, RequestId } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
+import { anyServerHasSnapshot, unusedSnapshotName } from '../requests.ts'
+import { currentDatastoreOf } from '../cluster-state/datastore.ts'
 
 /** A snapshot's name and reason, and the user's request if there is one. */
 export type SnapshotOptions = { readonly name: string; readonly why: Message; readonly request?: RequestId }
@@ -27,8 +28,18 @@ export const takeSnapshotAction = (
     name,
     cluster: input.spec.cluster,
     incarnation: input.resolved.incarnation,
-    datastore: isOnEtcd(input) ? ('etcd' as const) : ('sqlite' as const),
+    datastore: currentDatastoreOf(input),
     ...(request === undefined ? {} : { request }),
   }
   return makeAction(['snapshot.take', (serverTakingSnapshot(input, name) ?? server).id], params, why)
+}
+
+/** Returns the snapshot to take under a name like this one, or null if a server already has it. */
+export const missingSnapshot = (
+  input: PlannerInput,
+  wanted: string,
+  why: Message,
+): SnapshotOptions | null => {
+  const name = unusedSnapshotName(input, wanted)
+  return anyServerHasSnapshot(input, name) ? null : { name, why }
 }

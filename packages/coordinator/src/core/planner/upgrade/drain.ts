@@ -1,12 +1,10 @@
-import { type Action, type PlannerInput, createMessage } from '@drover/protocol'
-import { nodeNameOf } from '../cluster-state/name-of.ts'
-import { makeAction } from '../actions/action.ts'
-import { forceDrainParams } from '../actions/force-drain.ts'
+import type { Action, PlannerInput } from '@drover/protocol'
 import { startedServers } from '../cluster-state/join-order.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasPendingVersionChange } from './is-upgrade.ts'
 import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
+import { temporaryDrainAction, undoDrainAction } from '../actions/force-drain.ts'
 
 /**
  * Picks the server that runs kubectl: the first server or another one, and the host itself only as a last
@@ -20,13 +18,6 @@ export const kubectlServerFor = (input: PlannerInput, member: Member): Member | 
   const others = available.filter(({ id }) => id !== member.id)
   return others.find(({ id }) => id === input.resolved.seed) ?? others[0] ?? available[0]
 }
-
-export const nodeParamsOf = (input: PlannerInput, { id }: Member) => ({
-  cluster: input.spec.cluster,
-  incarnation: input.resolved.incarnation,
-  member: id,
-  node: nodeNameOf(input, id),
-})
 
 /** Evicted pods need another Node that is Ready and not cordoned. */
 const hasOtherReadyNode = (input: PlannerInput, { id }: Member): boolean =>
@@ -49,26 +40,11 @@ export const drainBeforeUpgradeAction = (input: PlannerInput, member: Member): A
   const isDue = begun !== undefined || needsDrain(input, member)
   const by = begun?.host ?? kubectlServerFor(input, member)?.id
   if (by === undefined || !isDue) return null
-  const params = {
-    ...nodeParamsOf(input, member),
-    returns: true,
-    ...forceDrainParams(input, member),
-  } as const
-  const action = makeAction(
-    ['node.drain', by],
-    params,
-    createMessage('why.drain.upgrade', { host: member.name }),
-  )
-  return { ...action, change: member.id }
+  return temporaryDrainAction(input, member, { by, why: 'why.drain.upgrade' })
 }
 
 /** Returns the action that uncordons a host, or null if no server is available. */
 export const uncordonAction = (input: PlannerInput, member: Member): Action | null => {
   const by = kubectlServerFor(input, member)
-  if (by === undefined) return null
-  const why = createMessage('why.uncordon', { host: member.name })
-  return {
-    ...makeAction(['node.uncordon', by.id], nodeParamsOf(input, member), why),
-    authority: { kind: 'undo' },
-  }
+  return by === undefined ? null : undoDrainAction(input, member, { by: by.id, why: 'why.uncordon' })
 }

@@ -1,8 +1,8 @@
 import {
   compareK3sVersions,
+  createMessage,
   nextWindowOpening,
   type PlannerInput,
-  createMessage,
   type Time,
   type Wait,
   wallClockOf,
@@ -10,6 +10,7 @@ import {
 import { hasOutdatedSharedSettings } from '../actions/start-action.ts'
 import { certificateRotation } from '../desired-state/rotated-certificates.ts'
 import type { Member } from '../cluster-state/members.ts'
+import { idsOf } from '../cluster-state/name-of.ts'
 
 const WINDOW_WAIT_KEY = 'window@upgrade'
 
@@ -85,7 +86,7 @@ export const waitForMaintenanceWindow = (input: PlannerInput, waiting: readonly 
     reason: waiting.some(isNewer)
       ? createMessage('wait.window', { version: input.spec.k3s.version, window, timeZone })
       : createMessage('wait.window.renew', { window, timeZone }),
-    on: waiting.map(({ id }) => id),
+    on: idsOf(waiting),
     endsWhen: createMessage('wait.window.ends', { opens: formatDate(timeZone, opens) }),
     limit: opens - (input.waiting[WINDOW_WAIT_KEY] ?? input.now),
     assume: { cluster: { window: 'open' } },

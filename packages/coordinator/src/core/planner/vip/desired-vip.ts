@@ -1,9 +1,9 @@
-import { type HostId, type PlannerInput, type VipConfig } from '@drover/protocol'
-import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
+import type { HostId, PlannerInput, VipConfig } from '@drover/protocol'
+import { isLeaving, type Member, membersOf, serverIdsOf } from '../cluster-state/members.ts'
 
 const peerServerIps = (input: PlannerInput, id: HostId): readonly string[] =>
-  (Object.keys(input.resolved.roles) as HostId[])
-    .filter((other) => other !== id && input.resolved.roles[other] === 'server' && !isLeaving(input, other))
+  serverIdsOf(input.resolved.roles)
+    .filter((other) => other !== id && !isLeaving(input, other))
     .flatMap((other) => input.resolved.node[other]?.ip ?? [])
 
 /** Returns a member's keepalived settings for the virtual IP, or null if it doesn't run keepalived. */

@@ -1,14 +1,13 @@
-import { type ClusterSpec, type HostId, type ResolvedConfig, VIP_SETTINGS } from '@drover/protocol'
-import type { ApprovedConfig, AddonFile } from '../desired-state/addon-file.ts'
+import { type ClusterSpec, type ResolvedConfig, VIP_SETTINGS } from '@drover/protocol'
+import type { AddonFile, ApprovedConfig } from '../desired-state/addon-file.ts'
+import { serverIdsOf } from '../cluster-state/members.ts'
 
 /** Returns the distinct interface names that carry the servers' node addresses. */
 export const serverInterfaces = ({
   roles,
   node,
 }: Pick<ResolvedConfig, 'roles' | 'node'>): readonly string[] => [
-  ...new Set(
-    (Object.keys(roles) as HostId[]).flatMap((id) => (roles[id] === 'server' ? (node[id]?.iface ?? []) : [])),
-  ),
+  ...new Set(serverIdsOf(roles).flatMap((id) => node[id]?.iface ?? [])),
 ]
 
 /**

@@ -1,15 +1,15 @@
 import {
+  createMessage,
   type PlannerInput,
   type Rule,
-  createMessage,
-  type VipConfig,
   serializeVipConfig,
+  type VipConfig,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { hasCurrentClaim } from '../desired-state/host-status.ts'
 import { desiredVip } from './desired-vip.ts'
 import { isLeaving, type Member, membersOf, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
 const isSet = (input: PlannerInput, member: Member): boolean =>
@@ -47,8 +47,4 @@ const hostsToConfigure = (input: PlannerInput): readonly Member[] =>
  * Configures keepalived for the virtual IP on every server before k3s starts there. The first server whose
  * API responds takes the address.
  */
-export const setVip: Rule = {
-  independent: true,
-  decide: (input) =>
-    decideForEachMember(input, hostsToConfigure(input), (member) => decideHost(input, member)),
-}
+export const setVip: Rule = perMemberRule(hostsToConfigure, decideHost)

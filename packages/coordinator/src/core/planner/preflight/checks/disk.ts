@@ -4,10 +4,10 @@ import { CONTAINERD_SUBFOLDER, k3sFoldersOf, unmetStorageRequirements } from '@d
 import { faultsWithCode, type HostCheck, type HostCheckInput } from './check.ts'
 
 /**
- * Below `least`, k3s soon fails: its binary unpacks to a few hundred MB and the kubelet evicts pods on a full
+ * Below `min`, k3s soon fails: its binary unpacks to a few hundred MB and the kubelet evicts pods on a full
  * disk. Below `good`, there is little room for images.
  */
-export const FREE_DISK_MB = { least: 2_048, good: 10_240 } as const
+export const FREE_DISK_MB = { min: 2_048, good: 10_240 } as const
 /** A datastore with a slower p99 fsync makes the API server slow. */
 export const MAX_FSYNC_P99_US = 10_000
 
@@ -27,8 +27,8 @@ export const checkDiskSpace: HostCheck = (target) => {
   const free = plannedDisk(target)?.freeMb ?? target.measured.diskFreeMb
   if (free >= FREE_DISK_MB.good) return []
   return [
-    free < FREE_DISK_MB.least
-      ? ['fatal', { free, need: FREE_DISK_MB.least }]
+    free < FREE_DISK_MB.min
+      ? ['fatal', { free, need: FREE_DISK_MB.min }]
       : ['note', { free, need: FREE_DISK_MB.good }],
   ]
 }

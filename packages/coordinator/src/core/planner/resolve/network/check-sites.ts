@@ -13,15 +13,11 @@ import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import { rttUsOf } from '../server-latency.ts'
 import { hasOwnAddressSettings } from './choose-node.ts'
 import { isApart, isBehindNat, type Site, sitesOf } from './sites.ts'
+import { idsOf } from '../../cluster-state/name-of.ts'
 
 const namesOf = (sites: readonly Site[]): string => formatNameList(sites.map(({ host }) => host.name))
 
-const warning = (message: Message, on: readonly Site[]): Finding =>
-  finding(
-    'asks',
-    message,
-    on.map(({ id }) => id),
-  )
+const warning = (message: Message, on: readonly Site[]): Finding => finding('asks', message, idsOf(on))
 
 const isNew = ({ previous }: ResolveInput, { adopts }: ResolvedConfig, { id }: Site): boolean =>
   previous?.node[id] === undefined && adopts?.includes(id) !== true

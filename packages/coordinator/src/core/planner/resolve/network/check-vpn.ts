@@ -1,13 +1,12 @@
 import {
-  rulesetAllows,
+  createMessage,
   type Finding,
-  cidrContains,
   type HostId,
   type HostView,
-  parseCidr,
+  isInAny,
   type Message,
-  createMessage,
   type ResolvedConfig,
+  rulesetAllows,
 } from '@drover/protocol'
 import { podNetworkOf } from '@drover/protocol/spec'
 import { finding } from '../../finding.ts'
@@ -15,7 +14,7 @@ import { desiredFirewall } from '../../firewall/ruleset.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 
 /** Tailscale drops packets from this range on every other interface. */
-const CGNAT = parseCidr('100.64.0.0/10')
+const CGNAT = '100.64.0.0/10'
 
 type NodeAddress = ResolvedConfig['node'][HostId]
 type Vpn = NonNullable<NonNullable<HostView['measured']>['value']['vpns']>[number]
@@ -47,7 +46,7 @@ const conflictMessage = (
   { host, ip, iface }: NodeAddress & { readonly host: string },
   vpn: Vpn,
 ): Message | null => {
-  if (vpn.iface === 'tailscale0' && iface !== vpn.iface && CGNAT !== null && cidrContains(CGNAT, ip))
+  if (vpn.iface === 'tailscale0' && iface !== vpn.iface && isInAny([CGNAT], ip))
     return createMessage('finding.vpn-cgnat', { host, ip, iface })
   const { backend, ports } = podNetworkOf(spec)
   return vpn.port !== null && ports.includes(vpn.port)

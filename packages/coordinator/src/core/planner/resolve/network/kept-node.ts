@@ -1,4 +1,4 @@
-import { createMessage, type HostView, type Message } from '@drover/protocol'
+import { createMessage, type HostView, isInAny, type Message } from '@drover/protocol'
 import { cidrsIn, familyOf, ipFamiliesOf } from '@drover/protocol/spec'
 import { hasFreshInventory } from '../../cluster-state/freshness.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
@@ -10,7 +10,7 @@ import {
   type ResolvedNode,
   withSecondAddress,
 } from './choose-node.ts'
-import { isInAny, isSameAddress } from './reachability.ts'
+import { isSameAddress } from './reachability.ts'
 
 /** A member's addresses. With an `error`, they are the previous ones. */
 export type KeptNode = { readonly node: ResolvedNode; readonly why: Message | null; readonly error?: Message }

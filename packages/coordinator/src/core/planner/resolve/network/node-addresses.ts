@@ -6,6 +6,7 @@ import {
   type HostId,
   type HostMeasurements,
   type HostView,
+  isInAny,
   type Message,
   type ResolvedConfig,
 } from '@drover/protocol'
@@ -25,7 +26,7 @@ import {
   withSecondAddress,
 } from './choose-node.ts'
 import { addressesOf, keptNode } from './kept-node.ts'
-import { isInAny, isSameAddress } from './reachability.ts'
+import { isSameAddress } from './reachability.ts'
 import { rankAddresses } from './choose-address.ts'
 
 /** A host whose address is already decided. */

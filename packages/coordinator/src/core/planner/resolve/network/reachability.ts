@@ -1,10 +1,4 @@
-import { cidrContains, type HostView, parseAddress, parseCidr } from '@drover/protocol'
-
-export const isInAny = (networks: readonly string[], ip: string): boolean =>
-  networks.some((text) => {
-    const cidr = parseCidr(text)
-    return cidr !== null && cidrContains(cidr, ip)
-  })
+import { type HostView, isInAny, parseAddress } from '@drover/protocol'
 
 /** Compares addresses by value, because IPv6 has several spellings. */
 export const isSameAddress = (a: string, b: string): boolean =>

@@ -4,6 +4,7 @@ import {
   type Finding,
   type HostId,
   type HostView,
+  isInAny,
   type Message,
   type ResolvedConfig,
 } from '@drover/protocol'
@@ -17,7 +18,6 @@ import { checkNodeNames, withNodeNames } from './node-names.ts'
 import { withSites } from './sites.ts'
 import { awaitsCloudController, kubeletArgOf } from '../../cluster-state/cloud-controller.ts'
 import { finding } from '../../finding.ts'
-import { isInAny } from './reachability.ts'
 
 /** Nothing outside the cluster has a route to a unique local range, and flannel only masquerades IPv4. */
 const checkMasquerading = ({ spec, previous, isAdoption }: ResolveInput): readonly Finding[] => {

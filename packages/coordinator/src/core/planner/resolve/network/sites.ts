@@ -1,13 +1,13 @@
 // Behind 1:1 NAT, a host's external address is on none of its interfaces. Agents at another site reach the
 // servers only there. Drover can't try a path before k3s listens, so it goes by the hosts' routes.
-import { type HostId, type HostView, type ResolvedConfig } from '@drover/protocol'
+import { type HostId, type HostView, isInAny, type ResolvedConfig } from '@drover/protocol'
 import { addressesIn, cidrsIn, hostSettingsOf, k3sOptionsFor } from '@drover/protocol/spec'
 import { isPublicAddress } from '@drover/protocol/summary'
 import { k3sToAdoptOn } from '../../adoption/resolve-adoption.ts'
 import { apiUrl } from '../../../api-url.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import type { ResolvedNode } from './choose-node.ts'
-import { hasRouteTo, isInAny } from './reachability.ts'
+import { hasRouteTo } from './reachability.ts'
 
 type Cluster = Pick<ResolvedConfig, 'roles' | 'node' | 'seed' | 'adopts'>
 

@@ -28,7 +28,7 @@ const textOf = (measured: HostMeasurements): string =>
 const hasFatalProblem = ({ foreignK3s, usedPorts, diskFreeMb }: HostMeasurements): boolean =>
   foreignK3s.length > 0 ||
   usedPorts.some((port) => port.startsWith('tcp/6443')) ||
-  diskFreeMb < FREE_DISK_MB.least
+  diskFreeMb < FREE_DISK_MB.min
 
 const fsyncClass = (us: number | null): number => (us === null ? 1 : us <= MAX_FSYNC_P99_US ? 2 : 0)
 
