@@ -62,3 +62,9 @@ export const TimeSchema = z.int().min(0)
 export type Time = number
 /** A duration in whole milliseconds. */
 export type Ms = number
+
+/** A host's k3s role. */
+export type Role = 'server' | 'agent'
+
+/** 32 raw bytes as base64url without padding. */
+export const Base64Url32BytesSchema = z.string().regex(/^[A-Za-z0-9_-]{43}$/)

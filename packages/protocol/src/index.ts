@@ -13,9 +13,10 @@ export {
   TimeSchema,
   type Time,
   type Ms,
+  type Role,
 } from './ids.ts'
 export { API_LEVEL, API_LEVEL_HEADER } from './api-level.ts'
-export { type ApiLevels } from './resources/api-level.ts'
+export { type ApiLevels, type TaskResponse } from './resources/coordinator.ts'
 export { once } from './once.ts'
 export { AGENT_CAPABILITY, Capability, encodeCapabilityLevel, readCapabilityLevel } from './capability.ts'
 export { paramsForAgent, requiredCapability, STEP_CAPABILITIES } from './steps/step-capabilities.ts'
@@ -35,16 +36,14 @@ export { FINDINGS, MESSAGES } from './messages/catalog/all-messages.ts'
 export { type StepClass, type StepDefinition, type StepQueue } from './step.ts'
 export {
   type Fact,
-  type Role,
   type ExternalFacts,
   type HostFacts,
   type HostView,
   type View,
   type ClusterViewPatch,
   splitFactsBySource,
-  STALE_AFTER_MS,
 } from './view.ts'
-export { etcdStaleAfterMs, maxDurationMs, pacedMs, TIME_LIMITS_MS } from './time-limits.ts'
+export { etcdStaleAfterMs, maxDurationMs, pacedMs, STALE_AFTER_MS, TIME_LIMITS_MS } from './time-limits.ts'
 export {
   REQUESTS,
   type RequestKind,
@@ -97,7 +96,7 @@ export {
 } from './backups/host-copies.ts'
 export { type BackupHosts, type BackupHostsBody } from './resources/backup-hosts.ts'
 export { NO_CLUSTER, OrderSchema, type Order, type TypedOrder, toTypedOrder } from './order.ts'
-export { type Datastore } from './datastore.ts'
+export { type Datastore, MAX_ETCD_MEMBERS } from './datastore.ts'
 export {
   SnapshotNameSchema,
   SnapshotSchema,
@@ -138,7 +137,7 @@ export {
   proxyFor,
   formatProxyUrl,
 } from './net/proxy.ts'
-export { resolvePortEntry, NAMED_PORTS } from './firewall/port-names.ts'
+export { resolvePortEntry, NAMED_PORTS } from './firewall/ports.ts'
 export { type PortOrRange, includesPort, portBounds, mergePorts, subtractPorts } from './firewall/ports.ts'
 export {
   FIREWALL_SOURCES,
@@ -153,6 +152,7 @@ export {
   rulesDigest,
   memberAddressesDigest,
   rulesetDigests,
+  EXAMPLE_RULESET,
 } from './firewall/ruleset.ts'
 export {
   type MemberListDigest,
@@ -162,9 +162,7 @@ export {
   findMemberListProblem,
   verifiedMemberList,
 } from './firewall/members-ref.ts'
-export { EXAMPLE_RULESET } from './firewall/example.ts'
 export { rulesetAllows } from './firewall/admits.ts'
-export { MAX_ETCD_MEMBERS } from './etcd-id.ts'
 export { displayedK3sVersion, type HostDrift } from './facts/drift.ts'
 export { type EtcdFact, type EtcdMember, isVotingByOwnReport, isVotingMember } from './facts/etcd.ts'
 export {
@@ -174,8 +172,7 @@ export {
   type SshSession,
   UNREADABLE_RULESET_DIGESTS,
 } from './facts/firewall.ts'
-export { DISTRO_FIREWALLS, type DistroFirewall, SAVED_IPTABLES } from './firewall/front-ends.ts'
-export { FIREWALL_LAYOUT } from './firewall/paths.ts'
+export { DISTRO_FIREWALLS, type DistroFirewall, SAVED_IPTABLES, FIREWALL_LAYOUT } from './firewall/paths.ts'
 export {
   sqliteRollbackPath,
   K3S_LAYOUT,
@@ -183,8 +180,8 @@ export {
   k3sUnitOf,
   k3sUnitFileOf,
   uninstallScriptOf,
+  FALLBACK_ROUTE,
 } from './k3s/paths.ts'
-export { FALLBACK_ROUTE } from './k3s/route.ts'
 export { VIP_SETTINGS, type VipConfig, VipConfigSchema, serializeVipConfig } from './k3s/vip.ts'
 export {
   ETCD_PORTS,
@@ -237,14 +234,14 @@ export {
   MAX_SPEC_REQUEST_BYTES,
 } from './resources/addon-spec.ts'
 export { textDigest } from './text/text-digest.ts'
-export { DRAINED_LABEL } from './k3s/drained-label.ts'
 export {
+  DRAINED_LABEL,
   MANAGED_LABELS_KEY,
   MAX_LABELS_AND_TAINTS,
   LabelsAndTaintsSchema,
   parseLabelOrTaint,
 } from './k3s/labels-and-taints.ts'
-export { k3sBinaryAssetName, K3S_RELEASES_URL, k3sReleaseUrl } from './k3s/releases.ts'
+export { k3sBinaryAssetName, K3S_RELEASES_URL, k3sReleaseUrl } from './k3s/version.ts'
 export {
   K3sVersionSchema,
   parseK3sVersion,
@@ -252,7 +249,7 @@ export {
   canDowngradeInPlace,
   LAST_K3S_WITH_ETCD_3_5,
 } from './k3s/version.ts'
-export { endOfLifeOf } from './k3s/end-of-life.ts'
+export { endOfLifeOf } from './k3s/version.ts'
 export { STEPS, type StepKind, type StepParams, type StepResult, isStepKind } from './steps/index.ts'
 export {
   INVENTORY_SECTIONS,
@@ -261,11 +258,10 @@ export {
   type Inventory,
 } from './inventory/index.ts'
 export { type HardwareSection } from './inventory/hardware.ts'
-export { type HostStateSection } from './inventory/host-state.ts'
+export { type HostStateSection, type HostCertificates } from './inventory/host-state.ts'
 export { type HostMeasurements } from './inventory/measured.ts'
 export { type HostTraits } from './inventory/traits.ts'
 export { type ExistingK3s, ExistingK3sSchema } from './inventory/existing-k3s.ts'
-export { type HostCertificates } from './inventory/certificates.ts'
 export { type Address, NetworkSectionSchema, type NetworkSection } from './inventory/network.ts'
 export {
   LOG_COMPONENTS,
@@ -274,7 +270,7 @@ export {
   type LogLine,
   MAX_LOG_LINES,
 } from './wire-messages/component-logs.ts'
-export { INVENTORY_REQUEST_MESSAGES, MESSAGE_LIMIT_CATEGORIES } from './wire-messages/classes.ts'
+export { INVENTORY_REQUEST_MESSAGES, MESSAGE_LIMIT_CATEGORIES } from './wire-messages/to-coordinator.ts'
 export {
   HOST_FACTS,
   OWN_FACT_NAMES,
@@ -285,7 +281,7 @@ export {
   type ReportedFacts,
   type SelfReportedFactName,
 } from './facts/index.ts'
-export { HostFactsMessageSchema, type HostFactsMessage } from './wire-messages/facts.ts'
+export { HostFactsMessageSchema, type HostFactsMessage } from './wire-messages/to-coordinator.ts'
 export {
   NODE_LIST_LIMITS,
   ObservedNodeSchema,
@@ -315,7 +311,7 @@ export {
 } from './resources/cluster-spec.ts'
 export { closestMatch } from './spec/errors/edit-distance.ts'
 export { SPEC_SCHEMA_COMMENT, SPEC_SCHEMA_FILE } from './resources/spec-schema-file.ts'
-export { type EtcdResponse, EtcdResponseSchema } from './resources/etcd.ts'
+export { type EtcdResponse, EtcdResponseSchema } from './resources/cluster.ts'
 export { ClusterResponseSchema, type ClusterResponse, type RequestResponse } from './resources/cluster.ts'
 export { type ComponentLogs } from './resources/component-logs.ts'
 export { EventSchema, type Event, EventSeqSchema } from './resources/event.ts'
@@ -326,21 +322,31 @@ export {
   type PlanResponse,
   type Diff,
 } from './resources/plan.ts'
-export { type CertificatesResponse } from './resources/certificates.ts'
+export { type CertificatesResponse } from './resources/cluster.ts'
 export { type PortsResponse, PortsResponseSchema } from './resources/ports.ts'
-export { type NetworkCheck, NetworkCheckSchema, type NetworkPath } from './resources/network-check.ts'
+export { type NetworkCheck, NetworkCheckSchema, type NetworkPath } from './resources/ports.ts'
 export { PATH_PROBE_LIMITS } from './wire-messages/network-paths.ts'
-export { type Topology, TopologySchema } from './resources/topology.ts'
-export { type VersionResponse } from './resources/versions.ts'
-export { ScheduledJobResponseSchema, type ScheduledJobResponse } from './resources/scheduled-job.ts'
-export { HostResponseSchema, type HostResponse } from './resources/host.ts'
-export { type CheckResponse, type HostChecks } from './resources/host-checks.ts'
-export { type FieldError, ProblemSchema, type Problem } from './resources/problem.ts'
+export { type Topology, TopologySchema } from './resources/ports.ts'
+export { type VersionResponse } from './resources/cluster.ts'
 export {
+  ScheduledJobResponseSchema,
+  type ScheduledJobResponse,
   SnapshotResponseSchema,
   type SnapshotResponse,
   snapshotNameForRequest,
+  type RestorePoint,
 } from './resources/snapshot.ts'
+export {
+  HostResponseSchema,
+  type HostResponse,
+  type AffectedCluster,
+  conflictingLabels,
+  type HostLabelsBody,
+  HostLabelsBodySchema,
+  type HostLabelsResponse,
+} from './resources/host.ts'
+export { type CheckResponse, type HostChecks } from './resources/host-checks.ts'
+export { type FieldError, ProblemSchema, type Problem } from './resources/problem.ts'
 export {
   type PortProbeRequest,
   type OrderResponse,
@@ -355,13 +361,6 @@ export {
   type JoinCommandResponse,
   type TokenRevoked,
 } from './resources/token.ts'
-export {
-  type AffectedCluster,
-  conflictingLabels,
-  type HostLabelsBody,
-  HostLabelsBodySchema,
-  type HostLabelsResponse,
-} from './resources/host-labels.ts'
 export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission } from './roles.ts'
 export { type RateLimitClass, type Route, routeErrorCodes, type RouteSubject } from './routes/route.ts'
 export {
@@ -393,7 +392,7 @@ export {
 } from './schedule/schedule.ts'
 export { wallClockOf } from './schedule/wall-clock.ts'
 export { nextWindowOpening } from './schedule/window.ts'
-export { userSecretSealContext, orderSecretSealContext, clusterTokensSealContext } from './seal-context.ts'
+export { userSecretSealContext, orderSecretSealContext, clusterTokensSealContext } from './order.ts'
 export type { CauseFix } from './health/cause.ts'
 export { HEALTH_CHECKS, type HealthCheck, type HealthResult, type RestartReason } from './facts/health.ts'
 export {
@@ -404,7 +403,7 @@ export {
   HOST_CONDITIONS,
   type HostConditionType,
 } from './resources/condition.ts'
-export { LATE_DEPLOYMENT_PREFIX, MAX_REPORTED_UNREADY_PODS } from './facts/late-pods.ts'
+export { LATE_DEPLOYMENT_PREFIX, MAX_REPORTED_UNREADY_PODS, isK3sRunning } from './facts/k3s.ts'
 export {
   cachedChartHash,
   type Chart,
@@ -442,8 +441,5 @@ export {
 } from './resources/notification-channel.ts'
 export type { CoordinatorRecovery } from './resources/recovery.ts'
 export type { Session } from './resources/session.ts'
-export type { ResourceUsage } from './wire-messages/usage.ts'
-export type { RestorePoint } from './resources/snapshot.ts'
-export { AUDIT_RETENTION_DAYS, hashAuditEntry, findAuditChainBreak } from './audit-chain.ts'
-export type { TaskResponse } from './resources/task.ts'
-export { isK3sRunning } from './facts/k3s.ts'
+export type { ResourceUsage } from './wire-messages/to-coordinator.ts'
+export { AUDIT_RETENTION_DAYS, hashAuditEntry, findAuditChainBreak } from './resources/audit.ts'

@@ -24,3 +24,12 @@ export const canonicalJson = (value: Json): string => {
 /** True for a JSON object, as opposed to a list or a scalar. */
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
+
+type Primitive = string | number | boolean | null | undefined
+
+/** A deeply readonly JSON value. */
+export type DeepReadonly<T> = T extends Primitive
+  ? T
+  : T extends readonly (infer E)[]
+    ? readonly DeepReadonly<E>[]
+    : { readonly [K in keyof T]: DeepReadonly<T[K]> }

@@ -1,18 +1,19 @@
 import * as z from 'zod'
 import {
+  Base64Url32BytesSchema,
+  type ClusterName,
   ClusterNameSchema,
   HostIdSchema,
   OrderIdSchema,
+  type RequestId,
   RequestIdSchema,
   RunIdSchema,
   Sha256Schema,
   TimeSchema,
 } from './ids.ts'
 import { JsonSchema } from './json.ts'
-import { isStepKind, STEPS, type StepKind, type StepParams } from './steps/index.ts'
-
-/** 32 raw bytes as base64url without padding. */
-export const Base64Url32BytesSchema = z.string().regex(/^[A-Za-z0-9_-]{43}$/)
+import { isStepKind, type StepKind, type StepParams, STEPS } from './steps/index.ts'
+import type { SealContext } from './wire/signed-bytes.ts'
 
 /** Takes the place of the cluster in an order that concerns none. No cluster can have this name. */
 export const NO_CLUSTER = 'local'
@@ -59,3 +60,36 @@ export const toTypedOrder = (order: Order): TypedOrder | null => {
   const params = STEPS[order.kind].params.safeParse(order.params)
   return params.success ? ({ ...order, params: params.data } as TypedOrder) : null
 }
+
+/**
+ * The encryption context for a secret that is sent to a host with a step (an order). The coordinator and the
+ * host both derive it from the order, so the ciphertext can't be reused for another order or secret.
+ */
+export const orderSecretSealContext = (
+  order: Pick<Order, 'id' | 'cluster' | 'audience' | 'notAfter'>,
+  secretName: string,
+): SealContext => ({
+  purpose: secretName,
+  clusterId: order.cluster,
+  nodeId: order.audience,
+  orderId: order.id,
+  notAfter: order.notAfter,
+  sealSerial: 0,
+})
+
+/** The encryption context for the cluster tokens that a host returns in a step's result. */
+export const clusterTokensSealContext = (order: Pick<Order, 'id' | 'cluster' | 'audience'>): SealContext =>
+  orderSecretSealContext({ ...order, notAfter: 0 }, 'cluster-tokens')
+
+/**
+ * The encryption context for a secret returned to a user, such as a kubeconfig. It uses only the cluster and
+ * request id, which the CLI knows.
+ */
+export const userSecretSealContext = (cluster: ClusterName, request: RequestId): SealContext => ({
+  purpose: 'answer',
+  clusterId: cluster,
+  nodeId: '',
+  orderId: request,
+  notAfter: 0,
+  sealSerial: 0,
+})

@@ -1,6 +1,5 @@
 import * as z from 'zod'
-import { DatastoreSchema } from './datastore.ts'
-import { EtcdIdSchema, MAX_ETCD_MEMBERS } from './etcd-id.ts'
+import { DatastoreSchema, EtcdIdSchema, MAX_ETCD_MEMBERS } from './datastore.ts'
 import { ClusterNameSchema, Sha256Schema, TimeSchema } from './ids.ts'
 
 /**
@@ -18,7 +17,7 @@ export const SnapshotNameSchema = z
  * The state of the etcd member that a snapshot was taken from, queried just before and just after the
  * transfer.
  */
-export const EtcdSnapshotInfoSchema = z.lazy(() =>
+const EtcdSnapshotInfoSchema = z.lazy(() =>
   z.strictObject({
     member: EtcdIdSchema.describe('the member that was copied'),
     revision: z

@@ -1,5 +1,4 @@
 import type { Ms } from './ids.ts'
-import { STALE_AFTER_MS } from './view.ts'
 
 /**
  * The time limits that many parts share. They fit a host 30 times slower than a server, such as a Raspberry
@@ -33,3 +32,9 @@ export const pacedMs = (intervalMs: number, pollMs: number): number =>
  * of their read, so on a slow host they age by two reads and a pause before the next ones arrive.
  */
 export const etcdStaleAfterMs = (readMs = 0): number => STALE_AFTER_MS.etcd + 2 * readMs + pacedMs(0, readMs)
+
+/**
+ * The ages in ms at which reported state counts as stale. `etcd` applies to a server's etcd status during a
+ * membership change, when servers report every second.
+ */
+export const STALE_AFTER_MS = { host: 45_000, inventory: 900_000, etcd: 5_000 } as const

@@ -1,5 +1,5 @@
 import type { SelfReportedFacts } from './facts/index.ts'
-import type { HostId, Time } from './ids.ts'
+import type { HostId, Role, Time } from './ids.ts'
 import type { HostMeasurements } from './inventory/measured.ts'
 import type { Message } from './message.ts'
 
@@ -8,9 +8,6 @@ import type { Message } from './message.ts'
  * omitted.
  */
 export type Fact<T> = { readonly value: T; readonly seenAt: Time }
-
-/** A host's k3s role. */
-export type Role = 'server' | 'agent'
 
 /** Facts about a host that come from other hosts or from the coordinator, not from the host itself. */
 export type ExternalFacts = {
@@ -145,9 +142,3 @@ export type ClusterViewPatch = {
   readonly hosts?: Readonly<Record<string, Partial<HostFacts>>>
   readonly cluster?: Partial<ClusterFacts>
 }
-
-/**
- * The ages in ms at which reported state counts as stale. `etcd` applies to a server's etcd status during a
- * membership change, when servers report every second.
- */
-export const STALE_AFTER_MS = { host: 45_000, inventory: 900_000, etcd: 5_000 } as const

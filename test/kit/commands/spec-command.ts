@@ -1,8 +1,10 @@
 import { type FieldError, type Finding, formatMessage } from '@drover/protocol'
-import { type ParsedSpec, parseSpec, needsUpstreamLookup, chooseRelease } from '@drover/protocol/spec'
+import { chooseRelease, needsUpstreamLookup, type ParsedSpec, parseSpec } from '@drover/protocol/spec'
 import { buildPlan } from '../../../packages/coordinator/src/core/reconciler/build-plan.ts'
-import { resolveConfig } from '../../../packages/coordinator/src/core/planner/resolve/resolve-config.ts'
-import { withKeptDatastore } from '../../../packages/coordinator/src/core/planner/resolve/kept-datastore.ts'
+import {
+  resolveConfig,
+  withKeptDatastore,
+} from '../../../packages/coordinator/src/core/planner/resolve/resolve-config.ts'
 import type { ResolveInput } from '../../../packages/coordinator/src/core/planner/cluster-state/resolve-input.ts'
 import {
   finishRestoreOnto,
@@ -11,7 +13,7 @@ import {
 } from '../../../packages/coordinator/src/core/planner/restore/resolve-onto.ts'
 import { TEST_ARTIFACTS } from '../builders/planner-input.ts'
 import { clusterViewOf, reportHostFacts } from '../planner-harness/observe.ts'
-import type { PlannerHarness, HarnessCluster, HarnessHost } from '../planner-harness/harness.ts'
+import type { HarnessCluster, HarnessHost, PlannerHarness } from '../planner-harness/harness.ts'
 import type { ScenarioCommand } from './command.ts'
 import { formatScenarioPlan } from './format-plan.ts'
 

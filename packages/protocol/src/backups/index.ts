@@ -19,6 +19,9 @@ export {
   MANIFEST_SUFFIX,
   MAX_MANIFEST_BYTES,
   type SignedManifest,
+  formatNewRecoveryKey,
+  MAX_RECOVERY_KEYS,
+  type RecoveryKeyResponse,
 } from './manifest.ts'
 export {
   BACKUP_LOCATION_KINDS,
@@ -28,14 +31,13 @@ export {
   type ListedBackup,
   type LocationStatus,
 } from './status.ts'
-export { formatNewRecoveryKey, MAX_RECOVERY_KEYS, type RecoveryKeyResponse } from './recovery-keys.ts'
 export {
   type BackupFetchResponse,
   RETENTION_RULES,
   type RetentionEntry,
   type RetentionReason,
+  type RetentionPolicy,
 } from './retention.ts'
-export { type RetentionPolicy } from './retention-policy.ts'
 export {
   s3AddressFromEnv,
   type S3Credentials,

@@ -1,10 +1,10 @@
 import * as z from 'zod'
 import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
-import { type RetentionPolicy, RetentionPolicySchema } from './retention-policy.ts'
+import { type RetentionPolicy, RetentionPolicySchema } from './retention.ts'
 import { S3CredentialsSchema } from './s3-credentials.ts'
 
 export const DEFAULT_TARGET_RETENTION: RetentionPolicy = { last: 8, daily: 7, weekly: 4, monthly: 6 }
-export const MIN_TARGET_BYTES_PER_SECOND = 50_000
+const MIN_TARGET_BYTES_PER_SECOND = 50_000
 
 /** The kinds of target, furthest from the coordinator first. Each except `folder` is the scheme of its URLs. */
 export const TARGET_KINDS = ['s3', 'folder'] as const

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { defineFactWithView } from './define-fact.ts'
+import { defineFact, defineFactWithView } from './define-fact.ts'
 
 /**
  * The installed release of the Drover agent, the pinned release key, and why the host's policy or VETO file
@@ -17,4 +17,16 @@ export const agentFact = defineFactWithView({
   ),
   bare: null,
   view: (): null => null,
+})
+
+/**
+ * Whether the Drover agent can change Node labels without restarting k3s. It is always reported as true,
+ * because 0.1.0 coordinators read it. Later coordinators check `Capability.nodeLabels` instead.
+ */
+export const canRelabelNodeFact = defineFact({ schema: z.lazy(() => z.boolean()), bare: false })
+
+/** The entries of `deny_options` in the host's policy.json, so that a plan can report a denial beforehand. */
+export const deniedOptionsFact = defineFact({
+  schema: z.lazy(() => z.array(z.string().max(200)).max(256).readonly()),
+  bare: [],
 })

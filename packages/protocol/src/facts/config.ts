@@ -1,7 +1,9 @@
 import * as z from 'zod'
 import { CredentialGenerationsSchema } from '../rotation.ts'
 import { writtenFilesSchema } from '../k3s/spec-files.ts'
-import { defineFact } from './define-fact.ts'
+import { defineFact, defineFactWithView } from './define-fact.ts'
+import { Sha256Schema } from '../ids.ts'
+import { EMPTY_SYSCTL_STATE, SysctlsSchema } from '../k3s/kubelet-sysctls.ts'
 
 /**
  * What a host reports about its k3s config: the text of Drover's drop-in, the keys that later drop-ins
@@ -44,3 +46,27 @@ export const k3sConfigFact = defineFact({
   ),
   bare: null,
 })
+
+/**
+ * The CA that the host's k3s trusts, or null if the host has no tokens from Drover. Planner rules don't see
+ * the hashes: the coordinator compares them with those reported by the cluster's servers.
+ */
+export const trustedCaFact = defineFactWithView({
+  schema: z.lazy(() =>
+    z
+      .strictObject({
+        ca: Sha256Schema.nullable().describe(
+          "of a server, its cluster's CA as k3s itself names it in server/token; null: there is none yet",
+        ),
+        pinned: Sha256Schema.nullable().describe(
+          'the CA that a server must have before k3s sends it a token; null: it sends it to any',
+        ),
+      })
+      .nullable(),
+  ),
+  bare: null,
+  view: () => null,
+})
+
+/** The sysctl values that `protect-kernel-defaults` checks. */
+export const sysctlsFact = defineFact({ schema: SysctlsSchema, bare: EMPTY_SYSCTL_STATE })

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { defineFact } from './define-fact.ts'
-import type { DeepReadonly } from '../frozen.ts'
+import type { DeepReadonly } from '../json.ts'
 
 const DriftSchema = z.lazy(() =>
   z.strictObject({

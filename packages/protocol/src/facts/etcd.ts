@@ -1,7 +1,7 @@
 import * as z from 'zod'
-import { EtcdIdSchema, MAX_ETCD_MEMBERS } from '../etcd-id.ts'
-import { defineFactWithView } from './define-fact.ts'
-import type { DeepReadonly } from '../frozen.ts'
+import { EtcdIdSchema, MAX_ETCD_MEMBERS } from '../datastore.ts'
+import { defineFact, defineFactWithView } from './define-fact.ts'
+import type { DeepReadonly } from '../json.ts'
 
 const EtcdFactSchema = z.lazy(() =>
   z.strictObject({
@@ -72,3 +72,23 @@ export const isVotingMember = (member: EtcdMember): boolean => member === 'voter
 /** Returns true if a member is voting according to its own report. */
 export const isVotingByOwnReport = (reported: Reported | null): boolean =>
   isVotingMember(etcdFact.view(reported))
+
+/**
+ * Set while the database of the host's etcd member has reached the quota that it was last started with. It
+ * doesn't need etcd to respond, because a k3s with a full etcd exits soon after each start.
+ */
+export const etcdFullFact = defineFact({
+  schema: z.lazy(() => z.strictObject({ sizeMb: z.int().min(0), quotaMb: z.int().min(1) }).nullable()),
+  bare: null,
+})
+
+/**
+ * The etcd members that this host can reach as peers, or null if its own member doesn't respond. This is for
+ * display only. The planner ignores it, because etcd itself refuses new members until all voters have been
+ * connected for a while.
+ */
+export const etcdPeersFact = defineFactWithView({
+  schema: z.lazy(() => z.array(EtcdIdSchema).max(MAX_ETCD_MEMBERS).readonly().nullable()),
+  bare: null,
+  view: () => null,
+})

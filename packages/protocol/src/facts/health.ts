@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import type { DeepReadonly } from '../frozen.ts'
+import type { DeepReadonly } from '../json.ts'
 import { defineFactWithView } from './define-fact.ts'
 
 /**

@@ -1,31 +1,22 @@
 import type * as z from 'zod'
-import type { DeepReadonly } from '../frozen.ts'
-import { agentFact } from './agent.ts'
-import { backupCopiesFact } from './backup-copies.ts'
-import { k3sBinaryFact } from './binary.ts'
-import { clusterClaimFact } from './claim.ts'
-import { k3sConfigFact } from './config.ts'
-import { deniedOptionsFact } from './denied-options.ts'
-import { etcdFact } from './etcd.ts'
-import { etcdFullFact } from './etcd-full.ts'
+import type { DeepReadonly } from '../json.ts'
+import { agentFact, canRelabelNodeFact, deniedOptionsFact } from './agent.ts'
+import { backupCopiesFact, snapshotScheduleFact, snapshotsFact } from './snapshots.ts'
+import {
+  clusterClaimFact,
+  imagesFact,
+  k3sBinaryFact,
+  k3sFact,
+  k3sFoldersFact,
+  podsUnreadyAfterUpgradeFact,
+} from './k3s.ts'
+import { k3sConfigFact, sysctlsFact, trustedCaFact } from './config.ts'
+import { etcdFact, etcdFullFact, etcdPeersFact } from './etcd.ts'
 import { firewallFact } from './firewall.ts'
-import { k3sFoldersFact } from './folders.ts'
 import { healthFact } from './health.ts'
-import { imagesFact } from './images.ts'
-import { installablePackagesFact } from './installable.ts'
-import { k3sFact } from './k3s.ts'
-import { podsUnreadyAfterUpgradeFact } from './late-pods.ts'
+import { installablePackagesFact, osUpdatesFact, rebootPendingFact } from './os-updates.ts'
 import { manifestsFact } from './manifests.ts'
-import { osUpdatesFact } from './os-updates.ts'
-import { etcdPeersFact } from './peers.ts'
-import { canRelabelNodeFact } from './relabels.ts'
-import { rebootPendingFact } from './reboot-pending.ts'
-import { defaultRouteFact } from './route.ts'
-import { snapshotScheduleFact } from './schedule.ts'
-import { snapshotsFact } from './snapshots.ts'
-import { sysctlsFact } from './sysctls.ts'
-import { trustedCaFact } from './trust.ts'
-import { vipFact } from './vip.ts'
+import { defaultRouteFact, vipFact } from './vip.ts'
 import { driftFact, nodePasswordFact } from './drift.ts'
 
 /**

@@ -1,6 +1,9 @@
 import * as z from 'zod'
-import type { DeepReadonly } from '../frozen.ts'
-import { defineFactWithView } from './define-fact.ts'
+import type { DeepReadonly } from '../json.ts'
+import { defineFact, defineFactWithView } from './define-fact.ts'
+import { Sha256Schema } from '../ids.ts'
+import { k3sFoldersShape } from '../k3s/folders.ts'
+import { ClusterClaimSchema } from '../claim.ts'
 
 const K3sFactSchema = z.lazy(() =>
   z.strictObject({
@@ -73,3 +76,38 @@ export const k3sFact = defineFactWithView({
 /** Returns true if k3s is starting or active. */
 export const isK3sRunning = (k3s: { readonly state: string } | null | undefined): boolean =>
   k3s?.state === 'starting' || k3s?.state === 'active'
+
+/** The version and hash of the installed `/usr/local/bin/k3s`, or null if there is none. */
+export const k3sBinaryFact = defineFact({
+  schema: z.lazy(() => z.strictObject({ version: z.string().max(64), sha256: Sha256Schema }).nullable()),
+  bare: null,
+})
+
+/** The air-gap image archives in k3s's images folder, as a map from name to SHA-256. */
+export const imagesFact = defineFact({
+  schema: z.lazy(() => z.record(z.string().max(128), Sha256Schema)),
+  bare: {},
+})
+
+/** The folders that `folders.link` has prepared on the host. */
+export const k3sFoldersFact = defineFact({
+  schema: z.lazy(() => z.strictObject(k3sFoldersShape())),
+  bare: {},
+})
+
+/** The host's record of the cluster that it belongs to. */
+export const clusterClaimFact = defineFact({ schema: ClusterClaimSchema.nullable(), bare: null })
+
+export const MAX_REPORTED_UNREADY_PODS = 5
+
+/** Marks an entry as one of k3s's packaged Deployments, which a server lists before its pods. */
+export const LATE_DEPLOYMENT_PREFIX = 'Deployment '
+
+/**
+ * Pods that were ready before the host's k3s upgrade and are not ready now, formatted as `shop/web-1
+ * (CrashLoopBackOff)`. Null while the host can't get their status from the Kubernetes API.
+ */
+export const podsUnreadyAfterUpgradeFact = defineFact({
+  schema: z.lazy(() => z.array(z.string().max(400)).max(MAX_REPORTED_UNREADY_PODS).readonly().nullable()),
+  bare: [],
+})

@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import { RequestIdSchema, TimeSchema } from '../ids.ts'
-import { defineFactWithView } from './define-fact.ts'
+import { defineFact, defineFactWithView } from './define-fact.ts'
+import { AddonWithPackagesSchema } from '../k3s/packages.ts'
 
 /** A report names only this many packages, because every host repeats it. */
 export const MAX_REPORTED_PACKAGES = 20
@@ -44,4 +45,30 @@ export const osUpdatesFact = defineFactWithView({
     ...(isUnsupported === undefined ? {} : { isUnsupported }),
     ...(last === undefined ? {} : { request: last.request }),
   }),
+})
+
+export const MAX_REBOOT_REASONS = 8
+export const MAX_REBOOT_REASON_LENGTH = 200
+
+/** Why a host needs a reboot. */
+export const RebootPendingSchema = z.lazy(() =>
+  z.strictObject({
+    reasons: z
+      .array(z.string().max(MAX_REBOOT_REASON_LENGTH))
+      .max(MAX_REBOOT_REASONS)
+      .readonly()
+      .describe('such as a newer kernel, or the packages that asked for a reboot'),
+  }),
+)
+
+/** Absent if no reboot is pending, and from a Drover agent without `Capability.osUpdates`. */
+export const rebootPendingFact = defineFact({
+  schema: z.lazy(() => RebootPendingSchema.optional()),
+  bare: undefined,
+})
+
+/** The add-ons whose OS packages are missing on the host and can be installed by its Drover agent. */
+export const installablePackagesFact = defineFact({
+  schema: z.lazy(() => z.array(AddonWithPackagesSchema).max(16).readonly()),
+  bare: [],
 })

@@ -18,3 +18,9 @@ export const vipFact = defineFact({
   schema: VipFactSchema,
   bare: { text: null, holds: false, lacks: null },
 })
+
+/**
+ * The host's IPv4 default route: `none`, `ours` if it has only the fallback route that Drover added, or else
+ * `real`. A blackhole route counts as `real`.
+ */
+export const defaultRouteFact = defineFact({ schema: z.enum(['real', 'ours', 'none']), bare: 'real' })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { resolvePortEntry } from './port-names.ts'
+import { resolvePortEntry } from './ports.ts'
 
 it('a port or range resolves to the requested protocol, and a named port group to its own', () => {
   expect(resolvePortEntry(8_080, 'udp')).toEqual([{ proto: 'udp', ports: [8_080] }])

@@ -1,7 +1,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex } from '@noble/hashes/utils.js'
 import * as z from 'zod'
-import { Sha256Schema, type Hash } from '../ids.ts'
+import { type Hash, Sha256Schema } from '../ids.ts'
 import { canonicalJson } from '../json.ts'
 import { canonicalAddress, mergeCidrs } from '../net/merge-cidrs.ts'
 import { mergePorts, portBounds } from './ports.ts'
@@ -185,3 +185,20 @@ export const rulesetDigests = (ruleset: Ruleset): RulesetDigests => ({
   rules: rulesDigest(ruleset),
   members: memberAddressesDigest(ruleset),
 })
+
+/**
+ * Firewall rules for a small cluster: admins can reach SSH and the API, and nodes can reach the ports that
+ * k3s needs.
+ */
+export const EXAMPLE_RULESET: Ruleset = {
+  guarded: ['eth0'],
+  nodes: ['10.0.0.11', '10.0.0.12'],
+  servers: ['10.0.0.11'],
+  admins: ['10.0.0.2/32'],
+  admit: [
+    { from: 'admins', proto: 'tcp', ports: [22, 6443] },
+    { from: 'nodes', proto: 'tcp', ports: [6443, 10_250] },
+    { from: 'nodes', proto: 'udp', ports: [8472] },
+  ],
+  overlay: ['10.42.0.0/15'],
+}

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 
 /** One address of one NIC. */
-export const AddressSchema = z.strictObject({
+const AddressSchema = z.strictObject({
   iface: z.string().max(15),
   ip: z.union([z.ipv4(), z.ipv6()]),
   prefix: z.int().min(0).max(128),

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { endOfLifeOf } from './end-of-life.ts'
+import { endOfLifeOf } from './version.ts'
 
 /** The dates are from kubernetes.io/releases, except that the published date for 1.34 is one day earlier. */
 it.each([

@@ -10,7 +10,7 @@ export const MANAGED_LABELS_KEY = 'drover/given'
  * A Node label (`key=value`) or taint (`key=value:Effect`) in k3s and kubectl syntax. Labels never contain a
  * colon.
  */
-export const LabelOrTaintSchema = z
+const LabelOrTaintSchema = z
   .string()
   .max(400)
   .regex(/^[A-Za-z0-9][A-Za-z0-9./_-]*=[A-Za-z0-9._-]*(?::(?:NoSchedule|PreferNoSchedule|NoExecute))?$/)
@@ -28,3 +28,6 @@ export const parseLabelOrTaint = (text: string): LabelOrTaint => {
   const [, key = '', value = '', effect = null] = /^([^=]*)=([^:]*)(?::(.*))?$/.exec(text) ?? []
   return { key, value, effect }
 }
+
+/** Marks a Node that Drover cordoned for an upgrade, so that Drover knows to uncordon it later. */
+export const DRAINED_LABEL = 'drover/drained'

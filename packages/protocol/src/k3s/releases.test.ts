@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { k3sBinaryAssetName, k3sReleaseUrl } from './releases.ts'
+import { k3sBinaryAssetName, k3sReleaseUrl } from './version.ts'
 
 it('k3s download URLs percent-encode the plus sign of the release tag', () => {
   expect(k3sReleaseUrl('https://example/d/', 'v1.36.2+k3s1', k3sBinaryAssetName('amd64'))).toBe(

@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import type { Time } from '../ids.ts'
 
 const TAG_PATTERN = /^v(\d{1,3})\.(\d{1,3})\.(\d{1,3})\+k3s(\d{1,3})$/
 
@@ -43,3 +44,34 @@ export const canDowngradeInPlace = (
   const isSameLine = major === majorBefore && minor === minorBefore
   return isSameLine && !(isOnEtcd && hasEtcd36(from) !== hasEtcd36(to))
 }
+
+/**
+ * Kubernetes 1.30 reached end of life on 2025-06-28, and each later minor version follows four months after
+ * the previous one.
+ */
+const FIRST_KNOWN_EOL = { minor: 30, year: 2025, month: 5, day: 28 } as const
+const MONTHS_BETWEEN_RELEASES = 4
+
+/**
+ * Estimates the end-of-life date of a k3s minor version, to within a day or two. Returns null for versions
+ * before 1.30, which are all past it.
+ */
+export const endOfLifeOf = (version: string): Time | null => {
+  const [major, minor] = parseK3sVersion(version)
+  if (major !== 1 || minor < FIRST_KNOWN_EOL.minor) return null
+  return Date.UTC(
+    FIRST_KNOWN_EOL.year,
+    FIRST_KNOWN_EOL.month + (minor - FIRST_KNOWN_EOL.minor) * MONTHS_BETWEEN_RELEASES,
+    FIRST_KNOWN_EOL.day,
+  )
+}
+
+/** The base URL of upstream k3s releases. Files are at `<base>/<version>/<file>`. */
+export const K3S_RELEASES_URL = 'https://github.com/k3s-io/k3s/releases/download'
+
+/** Returns the file name of the k3s binary in a release. */
+export const k3sBinaryAssetName = (arch: 'amd64' | 'arm64'): string =>
+  arch === 'arm64' ? 'k3s-arm64' : 'k3s'
+
+export const k3sReleaseUrl = (base: string, version: string, file: string): string =>
+  `${base.replace(/\/+$/, '')}/${version.replaceAll('+', '%2B')}/${file}`

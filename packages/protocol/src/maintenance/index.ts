@@ -6,7 +6,8 @@ export {
   type OsUpdateResult,
   OsUpdateResultSchema,
   type OsUpdateScope,
+  MAX_REBOOT_REASON_LENGTH,
+  MAX_REBOOT_REASONS,
 } from '../facts/os-updates.ts'
-export { MAX_REBOOT_REASON_LENGTH, MAX_REBOOT_REASONS } from '../facts/reboot-pending.ts'
-export { wantsOsMaintenance } from '../resources/os-updates-spec.ts'
+export { wantsOsMaintenance } from '../resources/cluster-spec.ts'
 export { type OpenWindow, openWindowAt } from '../schedule/window.ts'

@@ -1,10 +1,10 @@
 import { createCipheriv, createDecipheriv, createHash, hkdfSync } from 'node:crypto'
 import { canonicalJson, type Json } from '../json.ts'
 import {
-  MAX_BACKUP_HEADER_BYTES,
   BACKUP_TAG_BYTES,
   backupLayout,
   type BackupLayout,
+  MAX_BACKUP_HEADER_BYTES,
 } from '../backup-layout.ts'
 import { type Snapshot, SnapshotSchema } from '../snapshot.ts'
 import { fromUtf8, utf8 } from './bytes.ts'
@@ -125,3 +125,10 @@ export const createBackupDecryptor = (
   }
   return { snapshot, layout, open }
 }
+
+/**
+ * Identifies the server token that decrypts a snapshot: the first 12 hex digits of the SHA-256 of the token
+ * file, including its trailing newline.
+ */
+export const serverTokenFingerprint = (secret: string | Uint8Array): string =>
+  createHash('sha256').update(secret).update('\n').digest('hex').slice(0, 12)

@@ -1,3 +1,5 @@
+import { createHash } from 'node:crypto'
+
 const ALPHABET = 'abcdefghijklmnopqrstuvwxyz234567'
 
 /** Lower-case base32 (RFC 4648 alphabet) without padding. */
@@ -35,3 +37,13 @@ export const fromBase32 = (text: string): Uint8Array | null => {
   }
   return bits >= 5 || buffer !== 0 ? null : bytes
 }
+
+/** Four base32 characters, which hold 20 bits of SHA-256. */
+export const CHECKSUM_LENGTH = 4
+
+/** Computes a short checksum that catches typos. It doesn't protect against deliberate changes. */
+export const checksum = (text: string): string =>
+  toBase32(createHash('sha256').update('drover text\0').update(text).digest().subarray(0, 3)).slice(
+    0,
+    CHECKSUM_LENGTH,
+  )

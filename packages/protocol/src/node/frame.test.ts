@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { CLOSE_CODES } from '../wire/close-codes.ts'
+import { CLOSE_CODES } from '../wire/limits.ts'
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import { FRAME_OFFSETS } from '../wire/frame-layout.ts'
-import { concatBytes, utf8, dataViewOf } from './bytes.ts'
-import { createFrameChannel } from './frame-channel.ts'
-import { decodeFrame, encodeFrame, type FrameContent } from './frame.ts'
+import { concatBytes, dataViewOf, utf8 } from './bytes.ts'
+import { createFrameChannel, decodeFrame, encodeFrame, type FrameContent } from './frame.ts'
 import { sign, signingKeyFromSeed } from './sign.ts'
 
 const agent = signingKeyFromSeed(new Uint8Array(32).fill(1))

@@ -1,20 +1,19 @@
-import { CLOSE_CODES, type CloseCode } from '../wire/close-codes.ts'
+import { CLOSE_CODES, type CloseCode, WIRE_LIMITS } from '../wire/limits.ts'
 import { SIGNATURE_DOMAINS, type SignatureDomain } from '../wire/domains.ts'
 import {
   FRAME_KINDS,
   FRAME_MAGIC,
-  MIN_FRAME_BYTES,
   FRAME_OFFSETS,
-  SIGNATURE_LENGTH,
-  frameHeaderSchema,
   type FrameDirection,
   type FrameHeader,
+  frameHeaderSchema,
   type FrameKind,
+  MIN_FRAME_BYTES,
+  SIGNATURE_LENGTH,
 } from '../wire/frame-layout.ts'
-import { WIRE_LIMITS } from '../wire/limits.ts'
-import { concatBytes, utf8, dataViewOf } from './bytes.ts'
+import { concatBytes, dataViewOf, utf8 } from './bytes.ts'
 import { encodeJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
-import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
+import { sign, type SigningKey, verify, type VerifyKey } from './sign.ts'
 
 /** A frame's content, excluding its sequence number. `body` is raw bytes. */
 export type FrameContent = { kind: FrameKind; header: FrameHeader; body: Uint8Array }
@@ -105,3 +104,45 @@ const bodyLimit = (kind: FrameKind): number =>
 
 const domainOf = (direction: FrameDirection): SignatureDomain =>
   direction === 'a2c' ? SIGNATURE_DOMAINS.frameToCoordinator : SIGNATURE_DOMAINS.frameToAgent
+
+/** Options for one end of an open session. `sends` is the direction in which this end writes. */
+type FrameChannelOptions = {
+  sends: FrameDirection
+  sessionId: Uint8Array
+  key: SigningKey
+  peer: VerifyKey
+}
+
+/**
+ * Encodes and decodes the frames of one session. Each direction has its own sequence number, which starts at
+ * 1 and rises by 1.
+ */
+export type FrameChannel = {
+  /** Encodes and signs the next outgoing frame. */
+  seal: (content: FrameContent) => Uint8Array
+  /**
+   * Verifies and decodes the next incoming frame. After a failure, the session must be closed with the
+   * returned code.
+   */
+  open: (bytes: Uint8Array) => FrameResult
+}
+
+/** Creates the frame channel for one session. It must not outlive the connection. */
+export const createFrameChannel = (options: FrameChannelOptions): FrameChannel => {
+  const { sends, sessionId, key, peer } = options
+  const receives: FrameDirection = sends === 'a2c' ? 'c2a' : 'a2c'
+  let sent = 0
+  let received = 0
+  return {
+    seal: (content) => {
+      const bytes = encodeFrame(content, { direction: sends, sessionId, seq: sent + 1 }, key)
+      sent += 1
+      return bytes
+    },
+    open: (bytes) => {
+      const result = decodeFrame(bytes, { direction: receives, sessionId, seq: received + 1 }, peer)
+      if (result.ok) received += 1
+      return result
+    },
+  }
+}

@@ -1,4 +1,4 @@
-import { CLOSE_CODES, type CloseCode } from '../wire/close-codes.ts'
+import { CLOSE_CODES, type CloseCode, PROTOCOL_VERSION, PROTOCOL_VERSIONS } from '../wire/limits.ts'
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import type {
   AcceptMessage,
@@ -7,15 +7,13 @@ import type {
   RefuseMessage,
   SignedEnrolment,
 } from '../wire/handshake.ts'
-import { PROTOCOL_VERSION, PROTOCOL_VERSIONS } from '../wire/limits.ts'
-import { readHandshakeReply, readChallenge } from './handshake-replies.ts'
+import { readChallenge, readHandshakeReply } from './handshake-replies.ts'
 import { concatBytes, equalBytes, fromBase64Url, toBase64Url } from './bytes.ts'
 import { verifyEnrolment } from './enrolment.ts'
-import { encodeHello } from './hello-bytes.ts'
+import { encodeHello, sessionIdOf, transcriptHash } from './hello-bytes.ts'
 import { encodeJsonBytes } from './json-bytes.ts'
 import { sign, type SigningKey, type VerifyKey } from './sign.ts'
-import { tokenSigningKey, type TokenParts } from './token.ts'
-import { sessionIdOf, transcriptHash } from './transcript.ts'
+import { type TokenParts, tokenSigningKey } from './token.ts'
 
 /** A host authenticates with a join token the first time, and with its enrolment record afterwards. */
 export type HandshakeCredentials =

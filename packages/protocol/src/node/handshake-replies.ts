@@ -1,19 +1,18 @@
 import type * as z from 'zod'
 import { SIGNATURE_DOMAINS, type SignatureDomain } from '../wire/domains.ts'
-import { SIGNATURE_LENGTH } from '../wire/frame-layout.ts'
+import { HANDSHAKE_MAGIC, SIGNATURE_LENGTH } from '../wire/frame-layout.ts'
 import {
-  acceptSchema,
-  challengeSchema,
-  refuseSchema,
   type AcceptMessage,
+  acceptSchema,
   type Challenge,
+  challengeSchema,
   type RefuseMessage,
+  refuseSchema,
 } from '../wire/handshake.ts'
-import { HANDSHAKE_MAGIC } from '../wire/hello-layout.ts'
 import { WIRE_LIMITS } from '../wire/limits.ts'
 import { concatBytes, equalBytes, utf8 } from './bytes.ts'
-import { encodeJsonBytes, parseJsonBytesAs, type JsonResult } from './json-bytes.ts'
-import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
+import { encodeJsonBytes, type JsonResult, parseJsonBytesAs } from './json-bytes.ts'
+import { sign, type SigningKey, verify, type VerifyKey } from './sign.ts'
 
 const MAGIC_LENGTH = 4
 

@@ -1,22 +1,20 @@
-import { CLOSE_CODES, type CloseCode } from '../wire/close-codes.ts'
+import { CLOSE_CODES, type CloseCode, PROTOCOL_VERSIONS } from '../wire/limits.ts'
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import {
-  helloBodySchema,
   type AcceptMessage,
   type HelloBody,
+  helloBodySchema,
   type HostAdmissionState,
   type RefuseCode,
 } from '../wire/handshake.ts'
-import { PROTOCOL_VERSIONS } from '../wire/limits.ts'
 import { encodeAccept, encodeChallenge, encodeRefuse } from './handshake-replies.ts'
 import { equalBytes, toBase64Url } from './bytes.ts'
-import type { AdmissionPolicy, AdmissionDecision } from './admission.ts'
-import { verifyEnrolment, signEnrolment } from './enrolment.ts'
-import { parseHandshakeHello, type UnverifiedHello } from './hello-bytes.ts'
+import type { AdmissionDecision, AdmissionPolicy } from './admission.ts'
+import { signEnrolment, verifyEnrolment } from './enrolment.ts'
+import { parseHandshakeHello, sessionIdOf, transcriptHash, type UnverifiedHello } from './hello-bytes.ts'
 import { parseJsonBytesAs } from './json-bytes.ts'
 import { validateEncryptionKey } from './points.ts'
-import { verify, toVerifyKey, type SigningKey, type VerifyKey } from './sign.ts'
-import { sessionIdOf, transcriptHash } from './transcript.ts'
+import { type SigningKey, toVerifyKey, verify, type VerifyKey } from './sign.ts'
 
 /**
  * The coordinator's identity towards agents: its key, its TLS pins, and whether a proxy terminates TLS in

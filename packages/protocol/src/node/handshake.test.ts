@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest'
-import { CLOSE_CODES } from '../wire/close-codes.ts'
+import { CLOSE_CODES } from '../wire/limits.ts'
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
-import { HELLO_OFFSETS } from '../wire/hello-layout.ts'
+import { HELLO_OFFSETS } from '../wire/frame-layout.ts'
 import { encodeAccept, encodeRefuse } from './handshake-replies.ts'
 import { toBase32 } from './base32.ts'
 import { concatBytes, fromBase64Url, fromUtf8, toBase64Url, utf8 } from './bytes.ts'
-import type { AdmissionPolicy, AdmissionDecision } from './admission.ts'
+import type { AdmissionDecision, AdmissionPolicy } from './admission.ts'
 import { signEnrolment } from './enrolment.ts'
 import {
-  createClientHandshake,
   type ClientHandshakeOptions,
   type ClientHandshakeStep,
+  createClientHandshake,
   type HandshakeCredentials,
 } from './handshake-client.ts'
 import {
@@ -18,12 +18,11 @@ import {
   type ServerHandshakeOptions,
   type ServerHandshakeStep,
 } from './handshake-server.ts'
-import { parseHandshakeHello } from './hello-bytes.ts'
+import { parseHandshakeHello, sessionIdOf, transcriptHash } from './hello-bytes.ts'
 import { generateEncryptionKeyPair, hostIdOf } from './keys.ts'
 import { SMALL_ORDER_ENCODINGS } from './points.ts'
-import { sign, signingKeyFromSeed, toVerifyKey, type SigningKey } from './sign.ts'
-import { tokenSigningKey, type TokenParts } from './token.ts'
-import { sessionIdOf, transcriptHash } from './transcript.ts'
+import { sign, type SigningKey, signingKeyFromSeed, toVerifyKey } from './sign.ts'
+import { type TokenParts, tokenSigningKey } from './token.ts'
 
 const coordinator = signingKeyFromSeed(new Uint8Array(32).fill(1))
 const node = signingKeyFromSeed(new Uint8Array(32).fill(2))

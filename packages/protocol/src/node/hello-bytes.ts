@@ -1,15 +1,16 @@
-import { CLOSE_CODES, type CloseCode } from '../wire/close-codes.ts'
-import { SIGNATURE_LENGTH } from '../wire/frame-layout.ts'
+import { createHash } from 'node:crypto'
+import { CLOSE_CODES, type CloseCode, PROTOCOL_VERSION, WIRE_LIMITS } from '../wire/limits.ts'
 import {
   HANDSHAKE_MAGIC,
   HELLO_MODES,
   HELLO_OFFSETS,
-  KEY_LENGTH,
-  TOKEN_ID_LENGTH,
   type HelloMode,
-} from '../wire/hello-layout.ts'
-import { PROTOCOL_VERSION, WIRE_LIMITS } from '../wire/limits.ts'
-import { concatBytes, utf8, dataViewOf } from './bytes.ts'
+  KEY_LENGTH,
+  SIGNATURE_LENGTH,
+  TOKEN_ID_LENGTH,
+} from '../wire/frame-layout.ts'
+import { concatBytes, dataViewOf, utf8 } from './bytes.ts'
+import { HANDSHAKE_HASH_PREFIXES } from '../wire/domains.ts'
 
 /** The fixed-offset fields of the HELLO handshake message. `tokenId` is null when an enrolled host reconnects. */
 export type HelloFixedFields = {
@@ -100,4 +101,31 @@ const tokenIdOf = (bytes: Uint8Array, mode: HelloMode): string | null | undefine
   if (mode === 'resume') return raw.every((byte) => byte === 0) ? null : undefined
   const text = Buffer.from(raw).toString('latin1')
   return /^[a-z2-7]{10}$/.test(text) ? text : undefined
+}
+
+/**
+ * Hashes the handshake with SHA-256: the exact bytes of CHALLENGE, then of HELLO without its signatures. Each
+ * is prefixed with its 32-bit length.
+ */
+export const transcriptHash = (challenge: Uint8Array, helloUnsigned: Uint8Array): Uint8Array =>
+  new Uint8Array(
+    createHash('sha256')
+      .update(utf8(HANDSHAKE_HASH_PREFIXES.transcript))
+      .update(lengthOf(challenge))
+      .update(challenge)
+      .update(lengthOf(helloUnsigned))
+      .update(helloUnsigned)
+      .digest(),
+  )
+
+/** Derives the 32-byte session id, which every frame's signature covers. */
+export const sessionIdOf = (transcript: Uint8Array): Uint8Array =>
+  new Uint8Array(
+    createHash('sha256').update(utf8(HANDSHAKE_HASH_PREFIXES.session)).update(transcript).digest(),
+  )
+
+const lengthOf = (bytes: Uint8Array): Uint8Array => {
+  const length = new Uint8Array(4)
+  dataViewOf(length).setUint32(0, bytes.length)
+  return length
 }

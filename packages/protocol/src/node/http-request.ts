@@ -1,13 +1,13 @@
 import {
   type ClientRequest,
-  request as httpRequest,
   type IncomingMessage,
+  request as httpRequest,
   type RequestOptions,
 } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { isIP } from 'node:net'
 import { connect as connectTls } from 'node:tls'
-import { type ProxySettings, proxyFor } from '../net/proxy.ts'
+import { proxyFor, type ProxySettings } from '../net/proxy.ts'
 import { explainUnknownCa, trustSystemCas } from './system-cas.ts'
 import { proxyAuthorization, tunnelIfProxied } from './tunnel.ts'
 
@@ -96,5 +96,34 @@ const httpTransport = (url: URL, { proxies, headers }: HttpRequestOptions): Tran
       host: url.host,
       ...(login === null ? {} : { 'proxy-authorization': login }),
     },
+  }
+}
+
+const MAX_REDIRECTS = 5
+
+/** Request options. A redirect is not followed if `endsAt` returns true for its URL. */
+type RedirectOptions = HttpRequestOptions & { readonly endsAt?: (url: URL) => boolean }
+
+/** Plain HTTP can be tampered with in transit, except on loopback. */
+export const isInsecureUrl = (url: string): boolean =>
+  url.startsWith('http:') && !['127.0.0.1', 'localhost', '[::1]'].includes(new URL(url).hostname)
+
+/**
+ * Follows up to five redirects, choosing the proxy for each one. A redirect to a URL that matches `endsAt` is
+ * returned instead of followed.
+ */
+export const followRedirects = async (
+  from: URL,
+  { endsAt = () => false, ...options }: RedirectOptions,
+): Promise<IncomingMessage> => {
+  let url = from
+  for (let left = MAX_REDIRECTS; ; left -= 1) {
+    const response = await sendHttpRequest(url, options)
+    const { statusCode = 0, headers } = response
+    if (statusCode < 300 || statusCode > 399 || headers.location === undefined || left === 0) return response
+    url = new URL(headers.location, url)
+    if (endsAt(url)) return response
+    response.destroy()
+    if (isInsecureUrl(url.href)) throw new Error(`it redirects to ${url.host} without HTTPS`)
   }
 }

@@ -25,9 +25,8 @@ export {
 export { generateToken, parseToken, tokenSigningKey, formatToken, type TokenParts } from './token.ts'
 export { dial, createTcpDialer, type Dial, type DialResult } from './dial.ts'
 export { tunnelIfProxied } from './tunnel.ts'
-export { sendHttpRequest } from './http-request.ts'
+export { sendHttpRequest, followRedirects, isInsecureUrl } from './http-request.ts'
 export { trustSystemCas } from './system-cas.ts'
-export { followRedirects, isInsecureUrl } from './follow-redirects.ts'
 export {
   encodeBackupHeader,
   createBackupDecryptor,
@@ -36,6 +35,7 @@ export {
   parseBackupHeader,
   type BackupDecryptor,
   type BackupEncryptor,
+  serverTokenFingerprint,
 } from './backup-encryption.ts'
 export { encryptAtRest, decryptAtRest, unsealSecret, sealSecret } from './seal.ts'
 export {
@@ -55,13 +55,11 @@ export {
   latestCoordinatorIdentity,
   signKeyRotationRecord,
   type PinnedIdentity,
+  fetchKeyRotationRecords,
 } from './succession.ts'
-export { fetchKeyRotationRecords } from './fetch-succession.ts'
 export { presentEpochStatement, signEpochStatement, verifyEpochStatement } from './epoch-statement.ts'
-export { type FrameContent } from './frame.ts'
-export { createFrameChannel, type FrameChannel } from './frame-channel.ts'
-export { sessionIdOf, transcriptHash } from './transcript.ts'
-export { encodeHello, parseHandshakeHello } from './hello-bytes.ts'
+export { type FrameContent, createFrameChannel, type FrameChannel } from './frame.ts'
+export { sessionIdOf, transcriptHash, encodeHello, parseHandshakeHello } from './hello-bytes.ts'
 export {
   encodeAccept,
   encodeChallenge,
@@ -91,6 +89,5 @@ export {
   type SessionOffer,
 } from './handshake-server.ts'
 export { TAR_BLOCK_BYTES, TAR_END, tarEntry, tarHeader, tarPadding, type TarEntry } from './tar.ts'
-export { serverTokenFingerprint } from './token-fingerprint.ts'
 export { certificatePin, openPinnedSocket } from './pinned-socket.ts'
 export { createFileDurably, fsyncFolderSync, fsyncPath, writeFileDurably } from './write-durable.ts'

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest'
-import { toBase32 } from './base32.ts'
-import { checksum } from './checksum.ts'
-import { generateSigningPair, hostIdOf, keyFingerprint, formatPublicKey, parsePublicKey } from './keys.ts'
+import { checksum, toBase32 } from './base32.ts'
+import { formatPublicKey, generateSigningPair, hostIdOf, keyFingerprint, parsePublicKey } from './keys.ts'
 import { signingKeyFromSeed } from './sign.ts'
 
 const raw = signingKeyFromSeed(new Uint8Array(32).fill(5)).publicKey

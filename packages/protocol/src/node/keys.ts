@@ -1,8 +1,7 @@
 import { createHash, generateKeyPairSync } from 'node:crypto'
 import type { HostId } from '../ids.ts'
-import { KEY_LENGTH } from '../wire/hello-layout.ts'
-import { fromBase32, toBase32 } from './base32.ts'
-import { CHECKSUM_LENGTH, checksum } from './checksum.ts'
+import { KEY_LENGTH } from '../wire/frame-layout.ts'
+import { checksum, CHECKSUM_LENGTH, fromBase32, toBase32 } from './base32.ts'
 import { privateKeyObject, rawPrivateKey, rawPublicKey, validateSigningKey } from './points.ts'
 
 /** A raw key pair: `secret` is the Ed25519 seed or the X25519 scalar, both halves 32 bytes. */

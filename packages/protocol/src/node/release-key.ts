@@ -5,9 +5,8 @@ import {
   type SignedRelease,
 } from '../agent-update/release.ts'
 import { SIGNATURE_DOMAINS, type SignatureDomain } from '../wire/domains.ts'
-import { fromBase32, toBase32 } from './base32.ts'
+import { checksum, CHECKSUM_LENGTH, fromBase32, toBase32 } from './base32.ts'
 import { fromBase64Url, toBase64Url, utf8 } from './bytes.ts'
-import { CHECKSUM_LENGTH, checksum } from './checksum.ts'
 import { parseJsonBytesAs } from './json-bytes.ts'
 import { sign, type SigningKey, toVerifyKey, verify } from './sign.ts'
 

@@ -1,9 +1,15 @@
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
 import { SIGNATURE_LENGTH } from '../wire/frame-layout.ts'
-import { keyRotationRecordSchema, type KeyRotationRecord } from '../wire/handshake.ts'
+import {
+  type KeyRotationRecord,
+  keyRotationRecordSchema,
+  KeyRotationRecordsSchema,
+} from '../wire/handshake.ts'
 import { concatBytes, fromBase64Url, toBase64Url } from './bytes.ts'
 import { encodeJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
-import { sign, verify, toVerifyKey, type SigningKey, type VerifyKey } from './sign.ts'
+import { sign, type SigningKey, toVerifyKey, verify, type VerifyKey } from './sign.ts'
+import { KEY_ROTATION_RECORDS_PATH } from '../wire/limits.ts'
+import { sendUnpinnedRequest, type UnpinnedRequestOptions } from './unpinned-request.ts'
 
 /**
  * The coordinator identity that a client pins: its signing key and certificate pin. `serial` 0 is the
@@ -61,3 +67,16 @@ export const listCoordinatorIdentities = (
  */
 export const latestCoordinatorIdentity = (from: PinnedIdentity, chain: readonly string[]): PinnedIdentity =>
   listCoordinatorIdentities(from, chain).at(-1) ?? from
+
+/**
+ * Fetches the coordinator's signed key rotation records, for a client that pins an older certificate. The
+ * peer is authenticated only by the records' signatures. Returns an empty list on failure.
+ */
+export const fetchKeyRotationRecords = async (
+  url: URL,
+  options: UnpinnedRequestOptions,
+): Promise<readonly string[]> => {
+  const answer = await sendUnpinnedRequest(url, { path: KEY_ROTATION_RECORDS_PATH }, options)
+  const read = parseJsonBytesAs(KeyRotationRecordsSchema, answer)
+  return read.ok ? read.value.succession : []
+}

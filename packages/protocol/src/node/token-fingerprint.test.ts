@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { serverTokenFingerprint } from './token-fingerprint.ts'
+import { serverTokenFingerprint } from './backup-encryption.ts'
 
 it("a server token's fingerprint is the start of the token file's SHA-256, for text or bytes", () => {
   // The expected value is the start of the output of: printf 'secret

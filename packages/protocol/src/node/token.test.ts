@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { checksum } from './checksum.ts'
+import { checksum } from './base32.ts'
 import {
   generateToken,
   parseToken,

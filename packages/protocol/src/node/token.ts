@@ -1,9 +1,8 @@
 import { hkdfSync, randomBytes } from 'node:crypto'
-import { KEY_LENGTH, TOKEN_ID_LENGTH } from '../wire/hello-layout.ts'
-import { fromBase32, toBase32 } from './base32.ts'
+import { KEY_LENGTH, TOKEN_ID_LENGTH } from '../wire/frame-layout.ts'
+import { checksum, CHECKSUM_LENGTH, fromBase32, toBase32 } from './base32.ts'
 import { equalBytes, utf8 } from './bytes.ts'
-import { CHECKSUM_LENGTH, checksum } from './checksum.ts'
-import { signingKeyFromSeed, type SigningKey } from './sign.ts'
+import { type SigningKey, signingKeyFromSeed } from './sign.ts'
 
 const PREFIXES = { join: 'drvj1', api: 'drvp1' } as const
 

@@ -7,5 +7,4 @@ export {
   stepSettingsOf,
 } from '../spec/options/denied-options.ts'
 export { isHarmlessSetting } from '../spec/options/harmless-options.ts'
-export { itemsOf, settingNameOf, settingsIn } from '../spec/options/option-names.ts'
-export { FLAG_ALIASES } from '../spec/options/option-names.ts'
+export { itemsOf, settingNameOf, settingsIn, FLAG_ALIASES } from '../spec/options/option-names.ts'

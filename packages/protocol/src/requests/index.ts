@@ -1,13 +1,17 @@
 import type * as z from 'zod'
 import type { RequestId, Time } from '../ids.ts'
-import { deleteClusterRequest } from './delete-cluster.ts'
-import { deleteSnapshotRequest } from './delete-snapshot.ts'
-import { kubeconfigRequest } from './kubeconfig.ts'
-import { drainRequest, rebootRequest, uncordonRequest } from './maintenance.ts'
-import { osUpdateRequest } from './os-update.ts'
-import { restoreRequest } from './restore.ts'
-import { rotateRequest } from './rotate.ts'
-import { snapshotRequest } from './snapshot.ts'
+import {
+  deleteClusterRequest,
+  deleteSnapshotRequest,
+  drainRequest,
+  kubeconfigRequest,
+  osUpdateRequest,
+  rebootRequest,
+  restoreRequest,
+  rotateRequest,
+  snapshotRequest,
+  uncordonRequest,
+} from './kubeconfig.ts'
 
 /** The catalogue of one-off operations that a user can request. */
 export const REQUESTS = {

@@ -3,6 +3,8 @@ import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
 import { AuditCheckpointsSchema } from '../wire-messages/audit-heads.ts'
 import { EventSeqSchema } from './event.ts'
 import { ListQuerySchema } from './list-query.ts'
+import { canonicalJson } from '../json.ts'
+import { textDigest } from '../text/text-digest.ts'
 
 /** One audit log entry. Each request has two: one written before it is executed, and one with its outcome. */
 export const AuditEntrySchema = z
@@ -81,3 +83,29 @@ export const ActivityLogSchema = z
   })
   .meta({ id: 'Log' })
 export type ActivityLogEntry = z.infer<typeof ActivityLogSchema>['entries'][number]
+
+/**
+ * How long audit log entries are kept. The newest entry older than this is kept too, as proof that nothing
+ * more recent was deleted.
+ */
+export const AUDIT_RETENTION_DAYS = 365
+
+/** Hashes an audit entry. Each entry includes its predecessor's hash, which chains it to all earlier entries. */
+export const hashAuditEntry = (entry: Omit<AuditEntry, 'digest'>): string => textDigest(canonicalJson(entry))
+
+/**
+ * Checks an audit entry against its predecessor, or on its own if `last` is null. Returns the problem, or
+ * null if the chain is intact.
+ */
+export const findAuditChainBreak = (
+  last: AuditEntry | null,
+  { digest, ...entry }: AuditEntry,
+): string | null => {
+  const { seq, before } = entry
+  if (hashAuditEntry(entry) !== digest) return `line ${String(seq)} has been changed`
+  if (last === null) return null
+  if (seq !== last.seq + 1) return `line ${String(last.seq)} is followed by line ${String(seq)}`
+  return before === last.digest
+    ? null
+    : `line ${String(last.seq)} isn't the one that line ${String(seq)} followed`
+}

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NAMED_PORTS, type PortName } from '../firewall/port-names.ts'
+import { NAMED_PORTS, type PortName } from '../firewall/ports.ts'
 
 const port = z.int().min(1).max(65_535)
 const ports = z.union([

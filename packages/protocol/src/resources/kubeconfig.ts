@@ -3,7 +3,7 @@ import { NameSchema, TimeSchema } from '../ids.ts'
 import { KUBECONFIG_MINUTES, KUBERNETES_ROLES } from './kubeconfig-roles.ts'
 import { UserNameSchema } from './access.ts'
 
-export const KubeconfigIdSchema = z.string().regex(/^kc-[0-9a-f]{16}$/)
+const KubeconfigIdSchema = z.string().regex(/^kc-[0-9a-f]{16}$/)
 
 /** Body of POST /clusters/:name/kubeconfigs. */
 export const PersonalKubeconfigBodySchema = z.strictObject({

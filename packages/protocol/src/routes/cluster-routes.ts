@@ -1,30 +1,33 @@
 import * as z from 'zod'
 import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
-import { CertificatesResponseSchema } from '../resources/certificates.ts'
 import {
   AdoptionBodySchema,
   AdoptionResponseSchema,
+  CertificatesResponseSchema,
   ClusterResponseSchema,
   DeletionBodySchema,
+  EtcdResponseSchema,
   KubeconfigBodySchema,
   PlanBodySchema,
   PlanQuerySchema,
   RequestResponseSchema,
   RotationBodySchema,
+  VersionResponseSchema,
 } from '../resources/cluster.ts'
 import {
   ComponentLogsQuerySchema,
   ComponentLogsSchema,
   LogComponentSchema,
 } from '../resources/component-logs.ts'
-import { EtcdResponseSchema } from '../resources/etcd.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
-import { NetworkCheckSchema } from '../resources/network-check.ts'
+import {
+  NetworkCheckSchema,
+  PortsQuerySchema,
+  PortsResponseSchema,
+  TopologySchema,
+} from '../resources/ports.ts'
 import { SpecTextSchema } from '../resources/plan-outline.ts'
 import { PlanSchema } from '../resources/plan.ts'
-import { PortsQuerySchema, PortsResponseSchema } from '../resources/ports.ts'
-import { TopologySchema } from '../resources/topology.ts'
-import { VersionResponseSchema } from '../resources/versions.ts'
 import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
 
 export const CLUSTER_ROUTES = {

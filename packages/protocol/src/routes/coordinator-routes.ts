@@ -2,18 +2,20 @@ import * as z from 'zod'
 import {
   ApiLevelBodySchema,
   ApiLevelsSchema,
+  CoordinatorIdSchema,
+  CoordinatorResponseSchema,
+  TaskResponseSchema,
   TokenApiLevelBodySchema,
   TokenApiLevelSchema,
-} from '../resources/api-level.ts'
+} from '../resources/coordinator.ts'
 import { HealthSchema } from '../resources/event.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
 import {
-  RecoveryConfirmationSchema,
   CoordinatorRecoverySchema,
   LostServersSchema,
+  RecoveryConfirmationSchema,
 } from '../resources/recovery.ts'
 import { SPEC_SCHEMA_FILE } from '../resources/spec-schema-file.ts'
-import { TaskResponseSchema } from '../resources/task.ts'
 import { TokenIdSchema } from '../resources/token.ts'
 import { KeyRotationRecordsSchema } from '../wire/handshake.ts'
 import { EPOCH_STATEMENT_PATH, SignedEpochStatementSchema } from '../wire/takeover.ts'
@@ -154,5 +156,29 @@ export const COORDINATOR_ROUTES = {
     summary: "Get the signed pin of the coordinator's certificate, for clients that trust an older one",
     response: KeyRotationRecordsSchema,
     returns: 'The signed records in base64url, oldest first',
+  },
+} as const satisfies Routes
+
+export const STANDBY_ROUTES = {
+  'coordinator.list': {
+    method: 'GET',
+    path: '/api/v1/coordinators',
+    right: 'read',
+    about: 'site',
+    summary: 'List the active coordinator and its standbys; the list is empty on SQLite',
+    query: ListQuerySchema,
+    response: z.array(CoordinatorResponseSchema),
+    returns: 'The coordinators, the active one first',
+  },
+  'coordinator.delete': {
+    method: 'DELETE',
+    path: '/api/v1/coordinators/:id',
+    right: 'admin',
+    about: 'site',
+    summary: 'Forget an offline coordinator, so that hosts stop trying its addresses',
+    params: { id: CoordinatorIdSchema },
+    response: CoordinatorResponseSchema,
+    returns: 'The forgotten coordinator',
+    errors: ['resource.conflict'],
   },
 } as const satisfies Routes

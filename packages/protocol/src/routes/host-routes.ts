@@ -7,9 +7,11 @@ import {
 } from '../resources/component-logs.ts'
 import { HostChecksQuerySchema, HostChecksSchema } from '../resources/host-checks.ts'
 import {
-  HostResponseSchema,
+  HostLabelsBodySchema,
+  HostLabelsResponseSchema,
   HostLogsQuerySchema,
   HostLogsSchema,
+  HostResponseSchema,
   ReplacementBodySchema,
 } from '../resources/host.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
@@ -123,5 +125,20 @@ export const HOST_ROUTES = {
     params: { name: NameSchema },
     response: HostFirewallRulesSchema,
     returns: 'The rules',
+  },
+} as const satisfies Routes
+
+export const HOST_LABEL_ROUTES = {
+  'host-label.update': {
+    method: 'POST',
+    path: '/api/v1/hosts/:name/labels',
+    right: 'operate',
+    about: 'host',
+    summary: "Set or remove a host's labels; changes no cluster until its spec is applied",
+    params: { name: NameSchema },
+    body: HostLabelsBodySchema,
+    response: HostLabelsResponseSchema,
+    returns: 'The labels, and the clusters that now plan differently',
+    errors: ['resource.conflict'],
   },
 } as const satisfies Routes

@@ -1,3 +1,4 @@
+import * as z from 'zod'
 import { ClusterNameSchema, NameSchema, OrderIdSchema } from '../ids.ts'
 import {
   HostRebootBodySchema,
@@ -9,6 +10,8 @@ import {
 import { PlanSchema } from '../resources/plan.ts'
 import { RolloutSchema } from '../rollouts/rollout.ts'
 import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
+import { OsUpdateScopeSchema } from '../facts/os-updates.ts'
+import { EtcdDefragSchema, EtcdStatusSchema } from '../etcd/resources.ts'
 
 const PLANS_FOR_CLUSTER = {
   method: 'POST',
@@ -80,5 +83,65 @@ export const MAINTENANCE_ROUTES = {
     params: { name: NameSchema, id: OrderIdSchema },
     response: HostRebootSchema,
     returns: 'The reboot',
+  },
+} as const satisfies Routes
+
+const OsUpdateBodySchema = z.strictObject({
+  install: OsUpdateScopeSchema.optional().describe(
+    "default: the spec's osUpdates.install if that is security, otherwise all",
+  ),
+  hosts: z.array(NameSchema).min(1).max(1000).optional().describe("default: all of the cluster's hosts"),
+})
+
+export const OS_UPDATE_ROUTES = {
+  'os-update.plan': {
+    method: 'POST',
+    path: '/api/v1/clusters/:name/os-updates',
+    right: 'operate',
+    about: 'cluster',
+    summary: "Plan OS updates on a cluster's hosts, regardless of its window; the plan must be approved",
+    status: 201,
+    rate: 'plan',
+    allowsWebSession: true,
+    params: { name: ClusterNameSchema },
+    body: OsUpdateBodySchema,
+    response: PlanSchema,
+    returns: 'The new plan',
+    errors: ['resource.conflict'],
+  },
+} as const satisfies Routes
+
+export const ETCD_ROUTES = {
+  'etcd.read': {
+    method: 'GET',
+    path: '/api/v1/clusters/:name/etcd',
+    right: 'read',
+    about: 'cluster',
+    summary: "Get the sizes, quotas and alarms of a cluster's etcd members",
+    params: { name: ClusterNameSchema },
+    response: EtcdStatusSchema,
+    returns: 'The members as they report now, and the running or last defragmentation',
+  },
+  'etcd.defrag': {
+    method: 'POST',
+    path: '/api/v1/clusters/:name/etcd/defrag',
+    right: 'operate',
+    about: 'cluster',
+    summary: 'Compact etcd, defragment its members one at a time, and clear a NOSPACE alarm',
+    status: 202,
+    params: { name: ClusterNameSchema },
+    response: EtcdDefragSchema,
+    returns: 'The defragmentation, which may be one that was already running',
+    errors: ['etcd.not-used', 'etcd.refused'],
+  },
+  'etcd.read-defrag': {
+    method: 'GET',
+    path: '/api/v1/clusters/:name/etcd/defrag',
+    right: 'read',
+    about: 'cluster',
+    summary: "Get the running or last defragmentation of a cluster's etcd",
+    params: { name: ClusterNameSchema },
+    response: EtcdDefragSchema,
+    returns: 'Its progress or result',
   },
 } as const satisfies Routes

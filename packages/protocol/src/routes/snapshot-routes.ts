@@ -4,11 +4,11 @@ import { ClusterNameSchema } from '../ids.ts'
 import { RequestResponseSchema } from '../resources/cluster.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
 import { PlanSchema } from '../resources/plan.ts'
-import { ScheduledJobResponseSchema } from '../resources/scheduled-job.ts'
 import {
   BackupDeletedSchema,
   RestoreBodySchema,
   RestorePointSchema,
+  ScheduledJobResponseSchema,
   SnapshotResponseSchema,
 } from '../resources/snapshot.ts'
 import { SnapshotNameSchema } from '../snapshot.ts'

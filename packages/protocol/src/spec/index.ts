@@ -1,6 +1,6 @@
 // Parses and validates specs, for the coordinator and the CLI. It is an entry point of its own, because it
 // needs two YAML parsers that the Drover agent must not load.
-export { cidrsIn, familyOf, splitCommaList } from '../net/comma-list.ts'
+export { cidrsIn, familyOf, splitCommaList } from '../net/cidr.ts'
 export {
   type AddressPool,
   type AnnouncedAddresses,
@@ -27,7 +27,7 @@ export {
 export { fileDestinationError, filesNamedBy } from '../files/index.ts'
 export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
-export { addressesIn, hostSettingsOf, ipFamiliesOf, nodePrefixOf } from './host-network.ts'
+export { addressesIn, hostSettingsOf, ipFamiliesOf, nodePrefixOf, podNetworkOf } from './host-network.ts'
 export { specJsonSchema, specJsonSchemaText } from './json-schema/spec-json-schema.ts'
 export { bootstrapAddonsOf, knownAddon } from './known-addons.ts'
 export {
@@ -36,23 +36,22 @@ export {
   summarizeApprovedManifest,
   validateManifest,
 } from './manifests/manifest-summary.ts'
-export { moveHostSettings } from './move-host-settings.ts'
+export { moveHostSettings, replaceHostInSpec } from './replace-host-in-spec.ts'
 export { expandShorthand } from './normalize/shorthands.ts'
-export { haveSameInheritedOptions } from './options/inherited-options.ts'
-export type { K3sOption } from './options/option.ts'
 export {
+  haveSameInheritedOptions,
   appliesToRole,
   disabledComponentsOf,
   findOption,
   k3sOptionsFor,
   optionTable,
 } from './options/options.ts'
+export type { K3sOption } from './options/option.ts'
 export { ownedOptionReason } from './options/owned-options.ts'
 export type { SpecFiles } from './parse/inline-files.ts'
 export { type ParsedSpec, parseSpec } from './parse/parse-spec.ts'
 export { schemaKeysAt } from './parse/schema-keys.ts'
 export { helmValueAt, otherCniOf } from './cni.ts'
-export { podNetworkOf } from './pod-network.ts'
 export {
   chooseRelease,
   needsUpstreamLookup,
@@ -60,7 +59,6 @@ export {
   type UpstreamLookup,
 } from './release/choose-release.ts'
 export type { VersionAliasQuery } from './release/version-alias.ts'
-export { replaceHostInSpec } from './replace-host-in-spec.ts'
 export { type SecretUse, secretsOfManifest, secretUsesOf } from './secrets/secret-uses.ts'
 export { filesNamedByRegistries, type HostFile, registriesTextOf, specFilesFor } from './spec-files.ts'
 export { createTextCache, type TextCache } from './text-cache.ts'

@@ -1,6 +1,6 @@
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { moveHostSettings } from './move-host-settings.ts'
+import { moveHostSettings } from './replace-host-in-spec.ts'
 
 it("a replacement takes over a host's settings, except for its addresses and names", () => {
   const options = {

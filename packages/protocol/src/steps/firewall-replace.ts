@@ -1,7 +1,6 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
-import { DISTRO_FIREWALLS } from '../firewall/front-ends.ts'
-import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
+import { DISTRO_FIREWALLS, FIREWALL_LAYOUT } from '../firewall/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 

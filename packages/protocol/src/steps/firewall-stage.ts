@@ -1,9 +1,13 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
 import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
-import { EXAMPLE_RULESET } from '../firewall/example.ts'
+import {
+  EXAMPLE_RULESET,
+  FirewallRulesSchema,
+  rulesDigest,
+  RulesetDigestsSchema,
+} from '../firewall/ruleset.ts'
 import { FIREWALL_MEMBER_PARAMS, toRulesetParams } from '../firewall/members-ref.ts'
-import { RulesetDigestsSchema, rulesDigest, FirewallRulesSchema } from '../firewall/ruleset.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { FALLBACK_ROUTE } from '../k3s/route.ts'
+import { FALLBACK_ROUTE } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from '../step.ts'
 

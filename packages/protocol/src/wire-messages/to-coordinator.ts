@@ -2,12 +2,45 @@ import * as z from 'zod'
 import { INVENTORY_SECTIONS, InventorySchema } from '../inventory/index.ts'
 import { AuditCheckpointsSchema } from './audit-heads.ts'
 import { LogSearchResultSchema } from './component-logs.ts'
-import { HostFactsMessageSchema } from './facts.ts'
 import { NodeListReportSchema } from './nodes.ts'
 import { OrderReportSchema } from './order-report.ts'
-import { ProbeListenersSchema, PathProbeResultsSchema } from './network-paths.ts'
+import { PathProbeResultsSchema, ProbeListenersSchema } from './network-paths.ts'
 import { ProbeReportSchema } from './probe.ts'
-import { ResourceUsageSchema } from './usage.ts'
+import { reportedFactSchemas } from '../facts/index.ts'
+import type { MessageLimitCategory } from '../wire/limits.ts'
+import type { ToAgentName } from './to-agent.ts'
+
+/** A host's use of CPU, memory and disk. */
+export const ResourceUsageSchema = z.lazy(() =>
+  z.strictObject({
+    cpuPercent: z.int().min(0).max(100).describe('of all CPUs together'),
+    memoryUsedMb: z.int().min(0).describe('without caches that the kernel can reclaim'),
+    memoryMb: z.int().min(0),
+    diskUsedMb: z.int().min(0).describe("on the file system of k3s's data, including reserved blocks"),
+    diskMb: z.int().min(0),
+  }),
+)
+export type ResourceUsage = z.infer<typeof ResourceUsageSchema>
+
+/** An agent's report of the host facts that the planner uses. All values were read `ageMs` ago. */
+export const HostFactsMessageSchema = z.strictObject({
+  ageMs: z.int().min(0),
+  facts: z.strictObject(reportedFactSchemas()),
+  /** Sent only by servers: the cluster status from the local API server, or null if it doesn't respond. */
+  cluster: z
+    .strictObject({
+      ready: z.boolean().describe('/readyz answered ok'),
+      nodes: z
+        .int()
+        .min(1)
+        .nullable()
+        .describe('the reading that holds: its parts came before, in messages `nodes` of the same session'),
+    })
+    .nullable(),
+  /** Set on the report that answers `check-health`. */
+  checkedNow: z.literal(true).optional(),
+})
+export type HostFactsMessage = z.infer<typeof HostFactsMessageSchema>
 
 const ages = Object.fromEntries(
   Object.keys(INVENTORY_SECTIONS).map((name) => [name, z.int().min(0).optional()]),
@@ -36,3 +69,19 @@ export const TO_COORDINATOR_SCHEMAS = {
 } as const
 export type ToCoordinatorName = keyof typeof TO_COORDINATOR_SCHEMAS
 export type ToCoordinatorBody<T extends ToCoordinatorName> = z.infer<(typeof TO_COORDINATOR_SCHEMAS)[T]>
+
+/**
+ * The category that determines the size and rate limits of each message from an agent. Messages that aren't
+ * listed are `control`.
+ */
+export const MESSAGE_LIMIT_CATEGORIES: Readonly<Partial<Record<ToCoordinatorName, MessageLimitCategory>>> = {
+  inventory: 'inventory',
+  'logs.chunk': 'log',
+  'logs.found': 'log',
+}
+
+/**
+ * Messages that request an inventory from an agent. Each one allows one extra inventory beyond the rate
+ * limit.
+ */
+export const INVENTORY_REQUEST_MESSAGES: ReadonlySet<string> = new Set<ToAgentName>(['inventory.refresh'])

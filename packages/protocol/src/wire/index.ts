@@ -1,16 +1,26 @@
 // The entry `@drover/protocol/wire`: frames, handshake and limits of the connection between agent and coordinator.
 export { SIGNATURE_DOMAINS } from './domains.ts'
-export { CLOSE_CODES, type CloseCode } from './close-codes.ts'
 export {
+  CLOSE_CODES,
+  type CloseCode,
   AGENT_WEBSOCKET_PATH,
   MESSAGE_BODY_LIMITS,
   SESSION_TIMEOUTS_MS,
   SUBPROTOCOL,
   WIRE_LIMITS,
   type MessageLimitCategory,
+  COORDINATORS_HEADER,
+  STANDBY_HEADER,
 } from './limits.ts'
-export { FRAME_MAGIC, FRAME_OFFSETS, SIGNATURE_LENGTH, ackBodySchema, byeBodySchema } from './frame-layout.ts'
-export { HANDSHAKE_MAGIC, HELLO_OFFSETS } from './hello-layout.ts'
+export {
+  FRAME_MAGIC,
+  FRAME_OFFSETS,
+  SIGNATURE_LENGTH,
+  ackBodySchema,
+  byeBodySchema,
+  HANDSHAKE_MAGIC,
+  HELLO_OFFSETS,
+} from './frame-layout.ts'
 export { base64UrlUpTo, base64UrlOfLength, tlsPinSchema } from './encoded-schemas.ts'
 export {
   helloFactsSchema,
@@ -35,4 +45,3 @@ export {
 } from './takeover.ts'
 export { type SignedOrderText } from './signed-bytes.ts'
 export { createTokenBucket, type TokenBucketRate, type TokenBucket } from './token-bucket.ts'
-export { COORDINATORS_HEADER, STANDBY_HEADER } from './standby.ts'

@@ -46,3 +46,24 @@ export const SUBPROTOCOL = 'drover1'
 export const AGENT_WEBSOCKET_PATH = '/agent/v1'
 /** The path that serves the coordinator's key rotation records, which prove that a new certificate is its own. */
 export const KEY_ROTATION_RECORDS_PATH = '/succession'
+
+/** WebSocket close codes that Drover sends itself; 1002 and 1009 come from the WebSocket layer below. */
+export const CLOSE_CODES = {
+  malformed: 4400,
+  badSignature: 4401,
+  refused: 4403,
+  timeout: 4408,
+  superseded: 4409,
+  tooLarge: 4413,
+  version: 4426,
+  rate: 4429,
+  internal: 4500,
+} as const
+
+export type CloseCode = (typeof CLOSE_CODES)[keyof typeof CLOSE_CODES]
+
+/** On PostgreSQL, every response lists the URLs of all coordinators in this header, the active one's first. */
+export const COORDINATORS_HEADER = 'drover-coordinators'
+
+/** A standby sets this header. It has done nothing with the request, which can be sent to another coordinator. */
+export const STANDBY_HEADER = 'drover-standby'

@@ -17,7 +17,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { runStepsView } from './steps.ts'
 import { waitView } from '../../clusters/plans/plan-view.ts'
-import { preUpgradeSnapshotName } from '../../core/planner/upgrade/rollback.ts'
+import { preUpgradeSnapshotName } from '../../core/planner/upgrade/check-upgrade.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
 

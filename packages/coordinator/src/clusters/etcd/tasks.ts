@@ -1,7 +1,6 @@
 import type { Time } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import type { Defrag } from '../../core/etcd/defrag.ts'
-import { automaticDefragTrigger } from '../../core/etcd/trigger.ts'
+import { automaticDefragTrigger, type Defrag } from '../../core/etcd/defrag.ts'
 import { defragOf } from '../../fleet/state/etcd-defrags.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'

@@ -18,8 +18,11 @@ import { withAdminOnlyChanges } from '../../core/planner/admin-only-changes.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { withCoordinatorLocation } from '../../core/planner/firewall/resolve-firewall.ts'
 import { formatSelector } from '../../core/planner/cluster-state/role-candidate.ts'
-import { resolveConfig, type ResolveResult } from '../../core/planner/resolve/resolve-config.ts'
-import { withKeptDatastore } from '../../core/planner/resolve/kept-datastore.ts'
+import {
+  resolveConfig,
+  type ResolveResult,
+  withKeptDatastore,
+} from '../../core/planner/resolve/resolve-config.ts'
 import type { HostConnection } from '../../core/planner/cluster-state/resolve-input.ts'
 import { newId } from '../../system/ids.ts'
 import { isNoOpPlan } from '../../fleet/state/no-op-plan.ts'

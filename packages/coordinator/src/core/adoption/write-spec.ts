@@ -1,6 +1,6 @@
-import { type FieldError, SPEC_SCHEMA_COMMENT } from '@drover/protocol'
+import { type ClusterSpec, datastoreOf, type FieldError, SPEC_SCHEMA_COMMENT } from '@drover/protocol'
 import { Document, isMap, isScalar, visit } from 'yaml'
-import type { AdoptableHost, SpecField } from './adoptable-host.ts'
+import type { AdoptableHost, HostSettings, SpecField } from './adoptable-host.ts'
 import { nodeAddressesOf } from './effective-settings.ts'
 import { fileFieldsOf } from './file-fields.ts'
 import { nodeNetworkOf, settingsToState } from './host-network.ts'
@@ -92,7 +92,7 @@ const SECTION_ORDER = `cluster k3s datastore etcd snapshots servers agents netwo
   serverOptions agentOptions nodes registries files`.split(/\s+/)
 
 /** Builds a YAML document from fields, without those that have no value. */
-export const specDocumentOf = (fields: readonly SpecField[]): Document => {
+const specDocumentOf = (fields: readonly SpecField[]): Document => {
   const doc = new Document({})
   const place = ([[section = '']]: SpecField): number => SECTION_ORDER.indexOf(section)
   for (const [path, value] of fields.toSorted((a, b) => place(a) - place(b))) {
@@ -162,4 +162,14 @@ export const writeAdoptedSpec = (
   doc.commentBefore = ` What ran on ${names.join(', ')} when Drover took it over.\n From now on this is the spec of cluster ${options.cluster}: keep it, change it, apply it.`
   addComments(doc)
   return { text: `${SPEC_SCHEMA_COMMENT}\n${renderSpecDocument(doc)}`, faults }
+}
+
+/** The fields that add these settings to a spec, as YAML on one line. Null if a spec holds none of them. */
+export const specLinesFor = (hosts: readonly HostSettings[], spec: ClusterSpec): string | null => {
+  const fields = settingFieldsOf(hosts, { version: spec.k3s.version, isEtcd: datastoreOf(spec) === 'etcd' })
+  return fields.length === 0
+    ? null
+    : specDocumentOf(fields)
+        .toString({ collectionStyle: 'flow', lineWidth: 0, flowCollectionPadding: false })
+        .trim()
 }

@@ -1,7 +1,7 @@
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import type { EtcdCluster, EtcdServer } from './servers.ts'
-import { automaticDefragTrigger } from './trigger.ts'
+import { automaticDefragTrigger } from './defrag.ts'
 
 type Case = { size: number; used: number; servers?: number; window?: string; isFull?: true; defrag?: false }
 

@@ -1,7 +1,7 @@
 import { createMessage } from '@drover/protocol'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { expect, it } from 'vitest'
-import { type ProbeListeners, interpretProbe, stableListeners } from './read-path.ts'
+import { type ProbeListeners, interpretProbe, stableListeners } from './evaluate-paths.ts'
 
 const FLOW = { sent: 20, lost: 20, mtu: 1_450, pathMtu: 0 }
 const PORTS = [

@@ -1,15 +1,15 @@
 import type { Action, HostId, PlannerInput, Round, Rule, Wait } from '@drover/protocol'
 import { isDisruptive } from './actions/action.ts'
-import { hasStartOrder } from './cluster-state/orders-in-flight.ts'
-import { deletionRequestOf } from './requests.ts'
 import {
+  hasStartOrder,
   serverBeingChanged,
   serverChangedBy,
   type ServerChangeInFlight,
-} from './cluster-state/server-being-changed.ts'
+} from './cluster-state/orders-in-flight.ts'
+import { deletionRequestOf } from './requests.ts'
 import { isSkippedAgentWait, withSkippedAgentWaits } from './waits/wait-skipped-agent.ts'
 import { waitForStepInFlight } from './waits/wait.ts'
-import { actionsIn } from './actions/rule-result.ts'
+import { actionsIn } from './actions/per-member.ts'
 
 /**
  * The result of a planning round so far. `isBlocked`: an earlier blocking rule has unfinished work. `now`:

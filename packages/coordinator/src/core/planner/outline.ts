@@ -11,10 +11,10 @@ import {
   toleratedFailures,
 } from '@drover/protocol'
 import { formatList, pluralize } from '@drover/protocol/summary'
-import { adminOnlyActionOf } from './admin-only-action.ts'
+import { adminOnlyActionOf } from './admin-only-changes.ts'
 import { ROTATION_KINDS } from './rotation/index.ts'
 import { targetRolesOf } from './cluster-state/role-changes.ts'
-import { describeRoleChanges } from './membership/describe-role-changes.ts'
+import { describeRoleChanges } from './membership/check-role-changes.ts'
 import type { ApprovedConfig } from './desired-state/addon-file.ts'
 
 const MAINTENANCE = {

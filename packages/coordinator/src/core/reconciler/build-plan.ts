@@ -13,13 +13,13 @@ import {
 import { inBinFolder } from '@drover/protocol/systems'
 import { applyPredictedEffects, applyPatches } from '../planner/actions/apply-patch.ts'
 import { finding } from '../planner/finding.ts'
-import { checkOverwrittenManifests } from '../planner/preflight/overwritten-manifests.ts'
+import { checkOverwrittenManifests } from '../planner/preflight/cluster-changes.ts'
 import { MAX_STEP_RETRIES } from './check-approval.ts'
 import { decideRound } from './decide-round.ts'
 import { stepDefinitionOf } from '../planner/step-of.ts'
 import { advanceRoleChanges } from '../planner/membership/advance-role-changes.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
-import { faultToleranceOf } from '../planner/cluster-state/tolerance.ts'
+import { faultToleranceOf } from '../planner/cluster-state/join-order.ts'
 
 type Prediction = {
   readonly phases: readonly PlanPhase[]

@@ -1,15 +1,13 @@
 import type { Action, Plan, PlannerInput, ResolvedConfig, Round, Run, Wait } from '@drover/protocol'
 import { type ApprovalContext, checkApprovals } from './check-approval.ts'
 import { planRound } from '../planner/plan-round.ts'
-import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/tolerance.ts'
+import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/join-order.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { resolvedWithoutRemovedHosts } from '../planner/cluster-state/without-removed-hosts.ts'
 import { isWindowWait, waitedForWindow } from '../planner/upgrade/maintenance-window.ts'
-import { isWaitRenewed } from '../planner/waits/wait.ts'
-import { withFindingWaits } from '../planner/waits/wait-findings.ts'
+import { isWaitRenewed, withFindingWaits } from '../planner/waits/wait.ts'
 import { isRunActive, transitionRun } from '../run/run.ts'
 import { nextRunEvent } from './next-event.ts'
-import { idsOf } from '../planner/cluster-state/name-of.ts'
 
 /** The result of a finished run: the requests it served, and the resolved config without the hosts that left. */
 export type RunCompletion = {
@@ -88,7 +86,7 @@ const completionOf = (input: PlannerInput, plan: Plan): RunCompletion => {
   const served = input.requests.filter(({ id }) => plan.requests.includes(id))
   const isDeleted = served.some(({ kind }) => kind === 'delete-cluster')
   return {
-    served: idsOf(served),
+    served: served.map(({ id }) => id),
     resolved: isDeleted ? null : withoutForced(resolvedWithoutRemovedHosts(input)),
   }
 }

@@ -11,8 +11,7 @@ export const UNKNOWN_LIMIT_MS = 600_000
 /** These pass by themselves, so having had one before the change excuses nothing afterwards. */
 const TRANSIENT_REASONS: ReadonlySet<string> = new Set(['RunInProgress', 'Recovering', 'Reconnecting'])
 
-export const conditionNameOf = ({ type, host }: Fault): string =>
-  host === null ? type : `${type} on ${host}`
+const conditionNameOf = ({ type, host }: Fault): string => (host === null ? type : `${type} on ${host}`)
 
 const reasonKeyOf = (fault: Fault): string => `${conditionNameOf(fault)}: ${fault.reason}`
 

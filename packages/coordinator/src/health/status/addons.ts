@@ -1,6 +1,9 @@
-import { type AddonSpec, type ClusterResponse, type HostId, type ReportedFacts } from '@drover/protocol'
-import { type AddonManifest, desiredManifests } from '../../core/planner/addons/index.ts'
-import { addonsWithPendingUpdate } from '../../core/planner/addons/pending-updates.ts'
+import type { AddonSpec, ClusterResponse, HostId, ReportedFacts } from '@drover/protocol'
+import {
+  type AddonManifest,
+  addonsWithPendingUpdate,
+  desiredManifests,
+} from '../../core/planner/addons/index.ts'
 import { resolvedChartOf } from '../../core/planner/addons/resolve-charts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'

@@ -13,8 +13,11 @@ import {
   type Role,
   type RouteResponse,
 } from '@drover/protocol'
-import type { PortOpening } from '../../core/planner/firewall/cluster-ports.ts'
-import { hostPortOpenings, portOpeningsOf } from '../../core/planner/firewall/openings.ts'
+import {
+  hostPortOpenings,
+  type PortOpening,
+  portOpeningsOf,
+} from '../../core/planner/firewall/cluster-ports.ts'
 import { desiredFirewall, firewallMembersOf } from '../../core/planner/firewall/ruleset.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'

@@ -11,11 +11,11 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { familyOf, podNetworkOf, splitCommaList } from '@drover/protocol/spec'
-import { frontEndOf } from '../../core/planner/firewall/front-end-of.ts'
+import { frontEndOf } from '../../core/planner/firewall/firewall-state.ts'
 import { isProbeSampled, type ProbeEndpoint } from '../../core/paths/choose-paths.ts'
 import { findNetworkPathProblems } from '../../core/paths/evaluate-paths.ts'
 import { finding } from '../../core/planner/finding.ts'
-import { externalAddressOf } from '../../core/planner/cluster-state/peer-address.ts'
+import { externalAddressOf } from '../../core/planner/cluster-state/server-addresses.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { memberHostsOf, type NetworkCheckResult } from '../../fleet/state/fleet-state.ts'

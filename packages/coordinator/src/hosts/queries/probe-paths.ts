@@ -4,18 +4,18 @@ import { familyOf, splitCommaList } from '@drover/protocol/spec'
 import {
   listenAddressOf,
   type ProbeEndpoint,
-  requiredPortsBetween,
   probePeersOf,
+  requiredPortsBetween,
   sourceAddressOf,
   targetAddressOf,
 } from '../../core/paths/choose-paths.ts'
-import type { ProbedPath } from '../../core/paths/evaluate-paths.ts'
 import {
-  isListeningOn,
-  type ProbeListeners,
   interpretProbe,
+  isListeningOn,
+  type ProbedPath,
+  type ProbeListeners,
   stableListeners,
-} from '../../core/paths/read-path.ts'
+} from '../../core/paths/evaluate-paths.ts'
 import { tryQueryHost } from './query-host.ts'
 import type { QueryDeps } from '../../fleet/context.ts'
 

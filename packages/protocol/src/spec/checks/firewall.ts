@@ -1,6 +1,5 @@
-import { resolvePortEntry } from '../../firewall/port-names.ts'
-import { cidrStringsOverlap, parseCidr } from '../../net/cidr.ts'
-import { splitCommaList } from '../../net/comma-list.ts'
+import { resolvePortEntry } from '../../firewall/ports.ts'
+import { cidrStringsOverlap, parseCidr, splitCommaList } from '../../net/cidr.ts'
 import { mergeCidrs } from '../../net/merge-cidrs.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import { otherCniOf } from '../cni.ts'

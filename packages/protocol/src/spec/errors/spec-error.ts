@@ -1,7 +1,6 @@
-import type { FieldError } from '../../resources/problem.ts'
 import { type Document, isCollection, isMap, isPair, type LineCounter } from 'yaml'
-import { closestMatch } from './edit-distance.ts'
-import { findLookalike } from './lookalikes.ts'
+import type { FieldError } from '../../resources/problem.ts'
+import { closestMatch, findLookalike } from './edit-distance.ts'
 
 /** A parsed YAML document, with a line counter to locate its nodes. */
 export type YamlSource = { readonly doc: Document; readonly lines: LineCounter }

@@ -1,7 +1,6 @@
 import * as z from 'zod'
 import { ClusterSpecSchema } from '../../resources/cluster-spec.ts'
-import { type SchemaNode, withoutKeywords, withTypes } from './schema-node.ts'
-import { WRITTEN_FORMS } from './written-forms.ts'
+import { type SchemaNode, withoutKeywords, withTypes, WRITTEN_FORMS } from './written-forms.ts'
 
 const mapValues = <A, B>(all: Readonly<Record<string, A>>, map: (one: A, key: string) => B) =>
   Object.fromEntries(Object.entries(all).map(([key, one]) => [key, map(one, key)]))

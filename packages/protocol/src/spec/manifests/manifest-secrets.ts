@@ -8,9 +8,9 @@ import {
   literalSecretReason,
   MALFORMED_REFERENCE,
   REFERENCE_IN_KEY,
+  type SecretGuess,
 } from '../secrets/secret-reasons.ts'
 import { type FoundString, stringsIn } from '../secrets/strings-in.ts'
-import type { SecretGuess } from '../secrets/secret-warnings.ts'
 
 const MAY_REFER = /\$\{+ *secret/i
 

@@ -5,7 +5,7 @@ import { type ManifestPort, manifestPorts } from './manifest-ports.ts'
 import { parseYamlLeniently } from './manifest-yaml.ts'
 import { manifestSecretError, manifestSecretGuesses } from './manifest-secrets.ts'
 import { createTextCache, type TextCache } from '../text-cache.ts'
-import type { SecretGuess } from '../secrets/secret-warnings.ts'
+import type { SecretGuess } from '../secrets/secret-reasons.ts'
 
 /** A file for the servers' manifests folder. Its name is that of the add-on plus `suffix`. */
 type ManifestFile = { readonly suffix: string; readonly text: string; readonly sha256: string }

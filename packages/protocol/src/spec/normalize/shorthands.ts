@@ -1,5 +1,4 @@
-import { parseAddress, parseCidr } from '../../net/cidr.ts'
-import { splitCommaList } from '../../net/comma-list.ts'
+import { parseAddress, parseCidr, splitCommaList } from '../../net/cidr.ts'
 import { mergeCidrs } from '../../net/merge-cidrs.ts'
 
 /** Returns the prefix length of a netmask such as 255.255.255.0, or null if it isn't one. */

@@ -2,7 +2,7 @@ import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { haveSameInheritedOptions } from './inherited-options.ts'
+import { haveSameInheritedOptions } from './options.ts'
 
 it.each([
   ['another flannel backend', { 'flannel-backend': 'host-gw' }, false],

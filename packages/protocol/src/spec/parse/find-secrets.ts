@@ -22,10 +22,10 @@ import {
   MALFORMED_REFERENCE,
   misplacedSecretReason,
   REFERENCE_IN_KEY,
+  type SecretGuess,
   UNSUPPORTED_REFERENCE,
 } from '../secrets/secret-reasons.ts'
 import { stringsIn } from '../secrets/strings-in.ts'
-import type { SecretGuess } from '../secrets/secret-warnings.ts'
 import type { SpecFiles } from './inline-files.ts'
 
 const ACCEPTS_REFERENCES =

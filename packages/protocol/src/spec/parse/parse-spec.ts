@@ -17,7 +17,7 @@ import { versionAliasIn, type VersionAliasQuery, withK3sVersion } from '../relea
 import { schemaErrors } from './schema-errors.ts'
 import { inlineSpecFiles, type SpecFiles } from './inline-files.ts'
 import { validateManifest } from '../manifests/manifest-summary.ts'
-import { secretWarningsOf } from '../secrets/secret-warnings.ts'
+import { secretWarningsOf } from '../secrets/secret-reasons.ts'
 import { compareK3sVersions } from '../../k3s/version.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import { optionWarningsOf } from '../checks/option-warnings.ts'

@@ -1,4 +1,4 @@
-import { NAMED_PORTS } from '../../firewall/port-names.ts'
+import { NAMED_PORTS } from '../../firewall/ports.ts'
 import type * as z from 'zod'
 import type { SpecPath } from '../errors/spec-error.ts'
 

@@ -1,16 +1,20 @@
 import { randomUUID } from 'node:crypto'
 import { type FirewallProber, type HostId, type PlannerInput, rulesetAllows } from '@drover/protocol'
 import type { ChangeDeps, Context } from '../../../fleet/context.ts'
-import { portsToProbe } from '../../../core/planner/firewall/ports-to-probe.ts'
+import {
+  isSshOpenToAll,
+  MAX_PROBERS,
+  portsToProbe,
+  probersFor,
+} from '../../../core/planner/firewall/probers.ts'
 import type { DesiredFirewall } from '../../../core/planner/firewall/ruleset.ts'
 import {
   desiredFirewallOf,
   isFirewallOnTrial,
   isFirewallUnreadable,
 } from '../../../core/planner/firewall/firewall-state.ts'
-import { isSshOpenToAll, MAX_PROBERS, probersFor } from '../../../core/planner/firewall/probers.ts'
 import { type Member, membersOf } from '../../../core/planner/cluster-state/members.ts'
-import { areApart, externalAddressOf } from '../../../core/planner/cluster-state/peer-address.ts'
+import { areApart, externalAddressOf } from '../../../core/planner/cluster-state/server-addresses.ts'
 import {
   type FirewallTrial,
   type FirewallTrialProbe,

@@ -11,15 +11,13 @@ import {
 } from '@drover/protocol'
 import { makeAction } from './action.ts'
 import { currentDatastoreOf, isOnEtcd } from '../cluster-state/datastore.ts'
-import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
-import { certificateRotation, desiredCertificateGeneration } from '../desired-state/rotated-certificates.ts'
-import { startedServers } from '../cluster-state/join-order.ts'
+import { isSkippableOfflineAgent, type Member } from '../cluster-state/members.ts'
+import { certificateRotation, desiredCertificateGeneration } from '../desired-state/rotated-credentials.ts'
+import { quorumMembersOf, startedServers } from '../cluster-state/join-order.ts'
 import { joinUrl } from '../desired-state/host-config.ts'
-import type { Member } from '../cluster-state/members.ts'
 import { hasLostData } from '../cluster-state/drift.ts'
 import { needsRepair, restartReasonOf } from '../cluster-state/restart-reason.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { quorumMembersOf } from '../cluster-state/tolerance.ts'
 
 type RepairParams = Pick<StepParams<'k3s.start'>, 'restartFor' | 'noWait'>
 

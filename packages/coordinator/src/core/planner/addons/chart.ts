@@ -4,21 +4,105 @@ import {
   canonicalJson,
   type Chart,
   chartFileName,
+  type ChartValues,
   type ChartValues as Values,
+  type Json,
   k3sAddonName,
 } from '@drover/protocol'
 import {
   addonTimeoutMinutes,
   chartNamespaceOf,
+  type ChartSource,
   chartSourceOf,
   createTextCache,
   type TextCache,
   toHelmYaml,
 } from '@drover/protocol/spec'
 import { stringify } from 'yaml'
+import { findSecretReferences } from '@drover/protocol/secrets'
 import type { AddonFile, AddonRenderer, ChartAddon } from '../desired-state/addon-file.ts'
-import { repositoryAccessOf } from './repository-access.ts'
-import { isValues, splitSecretValues } from './secret-values.ts'
+
+const loginNameOf = ({ name }: AddonSpec): string => `${name}-login`
+
+/** Returns the fields of a HelmChart with which Helm reaches a private repository. */
+const repositoryAccessOf = (addon: AddonSpec): ChartValues => {
+  const { auth, ca, plainHttp } = addon
+  const kind = chartSourceOf(addon)?.kind
+  if (kind === 'cache') return {}
+  const secret = { name: auth?.secretName ?? k3sAddonName(loginNameOf(addon)) }
+  return {
+    ...(auth === undefined ? {} : { [kind === 'registry' ? 'dockerRegistrySecret' : 'authSecret']: secret }),
+    ...(ca === undefined ? {} : { repoCA: ca }),
+    ...(plainHttp === true ? { plainHTTP: true } : {}),
+  }
+}
+
+const secretContentOf = (source: ChartSource, login: object): object => {
+  if (source.kind !== 'registry') return { type: 'kubernetes.io/basic-auth', stringData: login }
+  const [, , host = ''] = source.url.split('/')
+  const registry = /^(?:registry-1\.)?docker\.io$/.test(host) ? 'https://index.docker.io/v1/' : host
+  return {
+    type: 'kubernetes.io/dockerconfigjson',
+    stringData: { '.dockerconfigjson': JSON.stringify({ auths: { [registry]: login } }) },
+  }
+}
+
+/**
+ * Renders the Secret with a repository's login. It has a file of its own, which is removed after the chart's,
+ * because the job that uninstalls the chart mounts it too.
+ */
+export const loginFilesOf = (addon: AddonSpec): readonly AddonFile[] => {
+  const { username, password } = addon.auth ?? {}
+  const source = chartSourceOf(addon)
+  if (password === undefined || source === undefined || source.kind === 'cache') return []
+  const name = loginNameOf(addon)
+  const body = toHelmYaml({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: k3sAddonName(name), namespace: 'kube-system' },
+    ...secretContentOf(source, { username, password }),
+  })
+  return [{ name, body, watch: { charts: [], pods: [] } }]
+}
+
+const KEY = 'values.yaml'
+
+const isValues = (value: Json | undefined): value is Values =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+const hasReference = (value: Json): boolean => findSecretReferences(JSON.stringify(value)).length > 0
+
+/** Helm merges maps but replaces lists, so a list with a reference counts as secret altogether. */
+const pickValues = (values: Values, isSecret: boolean): Values =>
+  Object.fromEntries(
+    Object.entries(values).flatMap(([key, value]): [string, Json][] => {
+      if (!hasReference(value)) return isSecret ? [] : [[key, value]]
+      if (isValues(value)) return [[key, pickValues(value, isSecret)]]
+      return isSecret ? [[key, value]] : []
+    }),
+  )
+
+type SplitValues = { readonly values: Values; readonly fields: Values; readonly objects: readonly object[] }
+
+/**
+ * Moves the values that refer to named secrets out of a HelmChart, into a Kubernetes Secret. Returns the
+ * remaining values, the HelmChart's fields that name the Secret, and the objects to put before it.
+ */
+const splitSecretValues = (helmChart: string, values: Values): SplitValues => {
+  if (!hasReference(values)) return { values, fields: {}, objects: [] }
+  const name = `${helmChart}-values`
+  const secret = {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name, namespace: 'kube-system' },
+    stringData: { [KEY]: toHelmYaml(pickValues(values, true)) },
+  }
+  // k3s deletes the Secret with the HelmChart, and the job that uninstalls the chart mounts it too. With
+  // ignoreUpdates that mount is optional. The entry without keys mounts nothing, and makes k3s upgrade the
+  // chart when the Secret changes.
+  const valuesSecrets = [{ name, keys: [KEY], ignoreUpdates: true }, { name }]
+  return { values: pickValues(values, false), fields: { valuesSecrets }, objects: [secret] }
+}
 
 /** Deep-merges the spec's chart values over Drover's defaults. */
 const mergeValues = (defaults: Values, overrides: Values): Values => {
@@ -46,7 +130,7 @@ const sourceOf = (addon: ChartAddon): Values => {
   return { chart: source.url, ...(source.kind === 'registry' ? versioned : {}) }
 }
 
-export const toYamlDocuments = (...objects: readonly object[]): string =>
+const toYamlDocuments = (...objects: readonly object[]): string =>
   objects.map((object) => toHelmYaml(object)).join('---\n')
 
 /** Caches each HelmChart's YAML by the JSON of its inputs, because serializing thousands of values is slow. */

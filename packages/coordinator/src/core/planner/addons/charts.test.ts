@@ -9,7 +9,7 @@ import { parse } from 'yaml'
 import { planRound } from '../plan-round.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { checkChartChanges } from './check-chart-changes.ts'
-import { checkRemovedAddons } from './check-removed-addons.ts'
+import { checkRemovedAddons } from './check-addon-changes.ts'
 import { desiredManifests } from './index.ts'
 import { resolveCharts } from './resolve-charts.ts'
 

@@ -1,6 +1,20 @@
-import { type Finding, formatMessage } from '@drover/protocol'
-import { addonFindingsIn } from '@drover/protocol/spec'
+import {
+  type AddonSpec,
+  type ClusterSpec,
+  createMessage,
+  type Finding,
+  formatMessage,
+} from '@drover/protocol'
+import {
+  addonFindingsIn,
+  chartNamespaceOf,
+  disabledComponentsOf,
+  knownAddon,
+  summarizeApprovedManifest,
+} from '@drover/protocol/spec'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
+import { installedChartOf } from './check-chart-changes.ts'
+import { finding } from '../finding.ts'
 
 /** More findings than this would only clutter a plan. */
 const MAX_FINDINGS = 20
@@ -20,4 +34,56 @@ export const checkAddonChanges = ({
     .filter(({ said: message }) => !before.has(formatMessage(message)))
     .toSorted((a, b) => Number(b.level === 'fatal') - Number(a.level === 'fatal'))
     .slice(0, MAX_FINDINGS)
+}
+
+/** Maps each add-on object that holds data to its add-on's name. */
+const dataObjectsIn = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): ReadonlyMap<string, string> =>
+  new Map(
+    addons.flatMap(({ name, manifest }) => {
+      if (name === 'longhorn') return [['its volumes', name] as const]
+      const objects = manifest === undefined ? [] : summarizeApprovedManifest(manifest).dataObjects
+      return objects.map((object) => [object, name] as const)
+    }),
+  )
+
+const checkDataLoss = ({ approved, spec }: ResolveInput): readonly Finding[] => {
+  if (approved?.addons === undefined) return []
+  const stays = dataObjectsIn(spec)
+  const gone = [...dataObjectsIn(approved)].filter(([what]) => !stays.has(what))
+  return [...new Set(gone.map(([, name]) => name))].map((name) => {
+    const what = gone.flatMap(([one, of]) => (of === name ? [one] : [])).join(', ')
+    return finding(
+      'asks',
+      createMessage(name === 'longhorn' ? 'finding.longhorn-leaves' : 'finding.addon-data', { name, what }),
+    )
+  })
+}
+
+/** What Helm leaves of a built-in add-on besides its namespace. */
+const REMAINS: Readonly<Record<string, string>> = {
+  'cert-manager': ', and so do its CRDs, your Certificates and their Secrets, which are no longer renewed',
+  traefik: ', and so do its CRDs and your IngressRoutes',
+  monitoring: ", and so do its CRDs, their objects and the volume with Prometheus's data",
+}
+
+const checkRemovedChart = ({ spec }: ResolveInput, addon: AddonSpec): readonly Finding[] => {
+  const args = { name: addon.name, namespace: chartNamespaceOf(addon) }
+  if (knownAddon(addon) === undefined) return [finding('asks', createMessage('finding.chart-removed', args))]
+  const isBundledTraefikBack = addon.name === 'traefik' && !disabledComponentsOf(spec).includes('traefik')
+  return [
+    finding('note', createMessage('finding.addon-remains', { ...args, rest: REMAINS[addon.name] ?? '' })),
+    ...(isBundledTraefikBack ? [finding('asks', createMessage('finding.traefik-returns'))] : []),
+  ]
+}
+
+const isChart = ({ manifest }: AddonSpec): boolean => manifest === undefined
+
+/** Objects removed from a spec are deleted. Warns if that deletes data, and says what stays of a chart. */
+export const checkRemovedAddons = (input: ResolveInput): readonly Finding[] => {
+  const staying = new Set((input.spec.addons ?? []).filter(isChart).map(({ name }) => name))
+  const removed = (input.approved?.addons ?? []).filter(
+    (addon) =>
+      isChart(addon) && !staying.has(addon.name) && installedChartOf(input, addon.name) !== undefined,
+  )
+  return [...checkDataLoss(input), ...removed.flatMap((addon) => checkRemovedChart(input, addon))]
 }

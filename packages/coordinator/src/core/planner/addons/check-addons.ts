@@ -1,16 +1,18 @@
 import {
   type AddonSpec,
   Capability,
+  createMessage,
   type Finding,
   parseCidr,
   type PlannerInput,
-  createMessage,
 } from '@drover/protocol'
-import { checkPoolIsFree, knownAddon, type AddressPool, parseAddressPool } from '@drover/protocol/spec'
+import { type AddressPool, checkPoolIsFree, knownAddon, parseAddressPool } from '@drover/protocol/spec'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { agentTooOldFinding } from '../agent-too-old.ts'
 import { finding } from '../finding.ts'
 import { checkLonghorn } from './check-longhorn.ts'
+import { desiredLabelsAndTaints } from '../desired-state/node-labels.ts'
+import { isTraefikBoundToRole } from './traefik.ts'
 
 /** Returns the network of a member's node address, or null if the host hasn't reported it. */
 const networkOf = ({ resolved }: PlannerInput, { id, measured }: Member): string | null => {
@@ -91,3 +93,55 @@ export const checkAddonRequirements = (input: PlannerInput): readonly Finding[] 
       ? remainingMembersOf(input).flatMap((member) => checkLonghorn(input, member))
       : []),
   ])
+
+const EXCLUDED_LABEL = 'node.kubernetes.io/exclude-from-external-load-balancers'
+
+const mentions = ({ values = {} }: AddonSpec, key: string): boolean =>
+  JSON.stringify(values).includes(`"${key}"`)
+
+const isInstalled = (input: PlannerInput, { name }: AddonSpec): boolean =>
+  remainingMembersOf(input, 'server').some(({ own }) => Object.hasOwn(own.manifests, name))
+
+const checkTaints = (input: PlannerInput, addon: AddonSpec): readonly Finding[] => {
+  const isTainted = remainingMembersOf(input).every(({ id }) =>
+    desiredLabelsAndTaints(input, id).taints.some((taint) => !taint.endsWith(':PreferNoSchedule')),
+  )
+  if (!isTainted || mentions(addon, 'tolerations')) return []
+  return [
+    finding(
+      isInstalled(input, addon) ? 'asks' : 'fatal',
+      createMessage('finding.addon-tainted', { name: addon.name }),
+    ),
+  ]
+}
+
+const checkAnnouncers = (input: PlannerInput, addon: AddonSpec): readonly Finding[] => {
+  const isExcluded = remainingMembersOf(input).every(({ id }) =>
+    desiredLabelsAndTaints(input, id).labels.some((label) => label.startsWith(`${EXCLUDED_LABEL}=`)),
+  )
+  return isExcluded && !mentions(addon, 'ignoreExcludeLB')
+    ? [finding('asks', createMessage('finding.metallb-excluded', { label: EXCLUDED_LABEL }))]
+    : []
+}
+
+/** The add-on turns off k3s's Traefik first, so a chart that then fails would leave no ingress. */
+const checkIngressClass = (input: PlannerInput, addon: AddonSpec): readonly Finding[] =>
+  !isInstalled(input, addon) &&
+  !mentions(addon, 'ingressClass') &&
+  remainingMembersOf(input, 'server').some(
+    ({ measured }) => measured?.value.traits?.foreignIngressClass === true,
+  )
+    ? [finding('fatal', createMessage('finding.ingress-class-taken', {}))]
+    : []
+
+/** Checks that the built-in add-ons have hosts to work on, and that no object is in their way. */
+export const checkAddonPlacement = (input: PlannerInput): readonly Finding[] =>
+  (remainingMembersOf(input).length === 0 ? [] : (input.spec.addons ?? [])).flatMap((addon) => {
+    if (addon.name === 'metallb') return checkAnnouncers(input, addon)
+    if (addon.name === 'longhorn') return checkTaints(input, addon)
+    if (addon.name !== 'traefik') return []
+    return [
+      ...(isTraefikBoundToRole(input.spec) ? [] : checkTaints(input, addon)),
+      ...checkIngressClass(input, addon),
+    ]
+  })

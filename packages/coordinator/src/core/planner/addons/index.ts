@@ -1,21 +1,22 @@
 import {
   type AddonSpec,
+  builtInAddonChart,
   type ClusterSpec,
+  type HostFacts,
+  renderManifest,
   type ResolvedConfig,
   textDigest,
-  renderManifest,
 } from '@drover/protocol'
 import { bootstrapAddonsOf, summarizeApprovedManifest } from '@drover/protocol/spec'
 import { renderCertManager } from './cert-manager.ts'
-import { renderChart } from './chart.ts'
-import { loginFilesOf } from './repository-access.ts'
-import { resolvedChartOf } from './resolve-charts.ts'
+import { loginFilesOf, renderChart } from './chart.ts'
+import { ADDON_REVISION, resolvedChartOf } from './resolve-charts.ts'
 import { renderLonghorn } from './longhorn.ts'
 import { renderKubeVip } from '../vip/kube-vip.ts'
 import { withSecrets } from './manifest-secrets.ts'
 import { renderMetallb } from './metallb.ts'
 import { renderMonitoring } from './monitoring.ts'
-import type { ApprovedConfig, AddonFile, AddonRenderer } from '../desired-state/addon-file.ts'
+import type { AddonFile, AddonRenderer, ApprovedConfig } from '../desired-state/addon-file.ts'
 import { renderTraefik } from './traefik.ts'
 
 /**
@@ -91,3 +92,27 @@ export const desiredManifests = ({ spec, resolved }: ApprovedConfig): readonly A
   MANIFEST_CACHE.set(resolved, { spec, all })
   return all
 }
+
+/**
+ * Returns the installed add-ons that this release renders differently from the one that approved them. Their
+ * files are left alone until a user applies the spec. `reports` has each server's manifests.
+ */
+export const addonsWithPendingUpdate = (
+  approved: ApprovedConfig,
+  reports: readonly HostFacts['manifests'][],
+): readonly string[] =>
+  (approved.spec.addons ?? [])
+    .filter(
+      (addon) =>
+        builtInAddonChart(addon) !== undefined &&
+        resolvedChartOf(approved.resolved, addon).revision !== ADDON_REVISION,
+    )
+    .map(({ name }) => name)
+    .filter(
+      (addon) =>
+        reports.some((files) => files[addon]?.changed === false) &&
+        desiredManifests(approved).some(
+          (file) =>
+            file.addon === addon && reports.every((files) => files[file.name]?.sha256 !== file.sha256),
+        ),
+    )

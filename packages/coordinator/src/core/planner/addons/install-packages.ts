@@ -2,9 +2,8 @@ import { type AddonWithPackages, createMessage, type PlannerInput, type Rule } f
 import { makeAction } from '../actions/action.ts'
 import { hasDesiredBinary } from '../desired-state/host-status.ts'
 import type { AddonManifest } from './index.ts'
-import { clonedInitiatorOf } from './iscsi-initiator.ts'
-import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
-import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { clonedInitiatorOf } from './check-longhorn.ts'
+import { isSkippableOfflineAgent, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
 
 const missingPackageSets = (

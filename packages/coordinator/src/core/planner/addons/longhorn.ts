@@ -2,7 +2,7 @@ import { ADDON_CHARTS, type Role } from '@drover/protocol'
 import { disabledComponentsOf } from '@drover/protocol/spec'
 import { helmChartFile } from './chart.ts'
 import type { AddonRenderer, ApprovedConfig } from '../desired-state/addon-file.ts'
-import { blockingTaintsOf } from './taints.ts'
+import { blockingTaintsOf } from '../desired-state/node-labels.ts'
 
 /**
  * The replica count never exceeds the number of schedulable hosts, and more than three are rarely worth the

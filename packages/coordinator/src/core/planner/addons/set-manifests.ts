@@ -12,18 +12,22 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { hasDesiredConfig, isRunningCurrentConfig } from '../desired-state/host-status.ts'
-import { type AddonManifest, desiredManifests } from './index.ts'
-import { isApiUp } from '../cluster-state/api-up.ts'
+import { type AddonManifest, addonsWithPendingUpdate, desiredManifests } from './index.ts'
+import { isApiUp } from '../cluster-state/join-order.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { nextStepFiles } from './manifest-secrets.ts'
-import { addonsWithPendingUpdate } from './pending-updates.ts'
 import { followRollbacks, recoverChart } from './recover-chart.ts'
 import { waitForManifest } from './wait-manifest.ts'
 import { manifestsWithPackagesReady } from './install-packages.ts'
-import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
-import { mergeResults, ruleResult, withWaits } from '../actions/rule-result.ts'
+import {
+  decideForEachMember,
+  type HostDecision,
+  mergeResults,
+  ruleResult,
+  withWaits,
+} from '../actions/per-member.ts'
 
 type File = StepParams<'manifests.set'>['files'][number]
 type ManifestStatus = HostFacts['manifests'][string]

@@ -1,9 +1,9 @@
 import { ADDON_CHARTS, type ChartValues, type ClusterSpec, type Role, subtractPorts } from '@drover/protocol'
 import { disabledComponentsOf } from '@drover/protocol/spec'
-import { portOpeningsOf } from '../firewall/openings.ts'
+import { portOpeningsOf } from '../firewall/cluster-ports.ts'
 import { helmChartFile } from './chart.ts'
 import type { AddonRenderer } from '../desired-state/addon-file.ts'
-import { blockingTaintsOf } from './taints.ts'
+import { blockingTaintsOf } from '../desired-state/node-labels.ts'
 
 /** True if k3s's ServiceLB or MetalLB assigns addresses to Services. */
 const hasLoadBalancer = (spec: ClusterSpec): boolean => {

@@ -1,4 +1,4 @@
-import { type Action, type ExistingK3s, type PlannerInput, type Rule, createMessage } from '@drover/protocol'
+import { type Action, createMessage, type ExistingK3s, type PlannerInput, type Rule } from '@drover/protocol'
 import { compareK3sSettings, type SettingsDiff } from '../../adoption/running-settings.ts'
 import { makeAction } from '../actions/action.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
@@ -6,9 +6,8 @@ import { existingK3sOn, membersToAdopt } from '../cluster-state/adoption-state.t
 import { apiUrl } from '../../api-url.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { waitForMatchingCa } from '../waits/wait.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision, ruleResult } from '../actions/per-member.ts'
 import { fileParamsOf } from '../desired-state/adopted-files.ts'
-import { ruleResult } from '../actions/rule-result.ts'
 import { linkFoldersAction } from '../host-setup/link-folders.ts'
 
 /** Compares the k3s settings running on a host with those that the spec gives it. */

@@ -2,7 +2,7 @@ import { Capability, createMessage, type Finding, type PlannerInput } from '@dro
 import { ownedOptionReason } from '@drover/protocol/spec'
 import type { HostSettings } from '../../adoption/adoptable-host.ts'
 import { configToFlags, type K3sFlagValues } from '../../adoption/effective-settings.ts'
-import { specLinesFor } from '../../adoption/spec-lines.ts'
+import { specLinesFor } from '../../adoption/write-spec.ts'
 import { isAdopted } from '../cluster-state/adoption-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hostConfig } from '../desired-state/host-config.ts'

@@ -1,6 +1,7 @@
 import type { HostId, PlannerInput } from '@drover/protocol'
 import { k3sOptionsFor } from '@drover/protocol/spec'
 import { hostNameOf } from './name-of.ts'
+import { membersOf } from './members.ts'
 
 type Input = Pick<PlannerInput, 'spec' | 'resolved' | 'view'>
 
@@ -18,3 +19,13 @@ export const kubeletArgOf = (input: Input, id: HostId, name: string): string | u
 export const awaitsCloudController = (input: Input, id: HostId): boolean =>
   k3sOptionsFor(input.spec, 'server')['disable-cloud-controller'] === true &&
   kubeletArgOf(input, id, 'cloud-provider') === 'external'
+
+/** Each waiting host asks, so the members are searched once per round. */
+const CACHE = new WeakMap<PlannerInput, boolean>()
+
+/** True if any Node is Ready, which proves that the cluster has a CNI. */
+export const hasReadyNode = (input: PlannerInput): boolean => {
+  const found = CACHE.get(input) ?? membersOf(input).some(({ external }) => external.node === 'ready')
+  CACHE.set(input, found)
+  return found
+}

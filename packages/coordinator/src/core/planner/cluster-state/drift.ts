@@ -1,4 +1,5 @@
-import { type HostView, K3S_LAYOUT, type PlannerInput } from '@drover/protocol'
+import { type HostId, type HostView, K3S_LAYOUT, nodeIpFromConfig, type PlannerInput } from '@drover/protocol'
+import type { Member } from './members.ts'
 
 /**
  * True if k3s has run on this server since the cluster was created or last restored, and its datastore is
@@ -13,3 +14,40 @@ export const hasLostData = ({ resolved }: Pick<PlannerInput, 'resolved'>, { own 
  */
 export const isDropInChanged = ({ own }: HostView): boolean =>
   own.drift.files?.includes(K3S_LAYOUT.dropIn) === true
+
+/** True if the host still has anything of this cluster, or a k3s binary that Drover installed. */
+export const hasClusterFiles = ({ own }: Member, cluster: string): boolean =>
+  own.claim === null || own.claim.cluster === cluster
+    ? [own.k3s, own.config, own.claim, own.binary].some((fact) => fact !== null) ||
+      Object.keys(own.sysctls.kept).length > 0
+    : false
+
+/**
+ * True if the host has Drover's firewall rules, confirmed or on trial, or has their files but can't read the
+ * rules.
+ */
+export const hasDroverFirewall = ({ own: { firewall } }: Member): boolean =>
+  firewall.active !== null || firewall.staged !== null || firewall.unread?.traces === true
+
+const isMember = ({ own, external }: HostView): boolean =>
+  own.k3s?.datastore === 'etcd' || (external.listed ?? 'none') !== 'none'
+
+/**
+ * Returns a server's old address if etcd or its data still uses it while the resolved config has a new one.
+ * Null otherwise.
+ */
+export const previousEtcdAddressOf = (
+  { resolved }: Pick<PlannerInput, 'resolved'>,
+  host: HostView & { readonly id: HostId },
+): string | null => {
+  const { id, own } = host
+  if (resolved.etcd === undefined || resolved.roles[id] !== 'server') return null
+  // An address that was put in the drop-in by hand isn't the one that etcd knows.
+  if (isDropInChanged(host)) return null
+  const configuredIp = nodeIpFromConfig(own.config?.text ?? '')
+  return isMember(host) && configuredIp !== resolved.node[id]?.ip ? configuredIp : null
+}
+
+/** True if the host's next k3s start will use a different version than it last ran. */
+export const hasPendingVersionChange = ({ own: { k3s, binary } }: Pick<Member, 'own'>): boolean =>
+  k3s?.runs !== undefined && binary !== null && k3s.runs !== binary.version

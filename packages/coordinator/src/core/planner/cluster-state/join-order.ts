@@ -1,5 +1,8 @@
-import { compareNames, type HostId, type PlannerInput } from '@drover/protocol'
-import { isLeaving, type Member, membersOf } from './members.ts'
+import { compareNames, type HostId, type PlannerInput, quorumOf, type ResolvedConfig } from '@drover/protocol'
+import { isLeaving, type Member, membersOf, serverIdsOf } from './members.ts'
+import { isFactFresh, isReachable } from './freshness.ts'
+import { type Membership, membershipOf } from './membership.ts'
+import type { ResolveInput } from './resolve-input.ts'
 
 /**
  * Compares servers by join order: as the spec lists them, otherwise by name. The stored resolved config has
@@ -34,3 +37,83 @@ export const pickEtcdChangeServer = (input: PlannerInput, joiner: HostId): Membe
   )
   return candidates.find(({ id }) => id === input.resolved.seed) ?? candidates[0]
 }
+
+/** True if a server's `/readyz` recently returned ok. */
+export const isApiUp = (input: PlannerInput): boolean =>
+  input.view.facts.api?.value === 'up' && isFactFresh(input.view.facts.api, input.now)
+
+/**
+ * Returns the server to use for cluster-wide steps: the first server, or the next started one if that is
+ * unreachable.
+ */
+export const preferredServerOf = (input: PlannerInput, firstServer: Member): Member =>
+  [firstServer, ...startedServers(input)].find((server) => isReachable(input, server)) ?? firstServer
+
+/** How many servers run, how many vote, and how many may fail before the API goes down. */
+type FaultTolerance = { readonly members: number; readonly voters: number; readonly tolerates: number }
+
+/** A server that holds data counts towards quorum even while it is down, as long as etcd lists it. */
+const HOLDS_DATA: readonly Membership[] = ['voter', 'late', 'silent', 'stopped']
+
+/** Returns the servers that count towards etcd's quorum, whether or not they are voting now. */
+export const quorumMembersOf = (input: PlannerInput): readonly Member[] =>
+  membersOf(input, 'server').filter(
+    ({ membership, external }) => HOLDS_DATA.includes(membership) || external.listed === 'voter',
+  )
+
+/** The cluster tolerates as many failures as it has voters beyond quorum. A single server tolerates none. */
+export const faultToleranceOf = (input: PlannerInput): FaultTolerance => {
+  const servers = membersOf(input, 'server')
+  const holders = quorumMembersOf(input).length
+  const voters = servers.filter(({ membership }) => membership === 'voter').length
+  return {
+    members: servers.filter(({ own }) => own.k3s?.state === 'active' && own.k3s.role === 'server').length,
+    voters,
+    tolerates: Math.max(0, voters - quorumOf(holders)),
+  }
+}
+
+/** Returns the servers that hold data but aren't reported as voting. Empty if etcd has lost quorum. */
+export const nonVotersOf = (input: PlannerInput): ReadonlySet<HostId> => {
+  const holders = quorumMembersOf(input)
+  const nonVoters = holders.filter(({ membership }) => membership !== 'voter')
+  const hasQuorum = holders.length - nonVoters.length >= quorumOf(holders.length)
+  return new Set(hasQuorum ? nonVoters.map(({ id }) => id) : [])
+}
+
+/** The existing servers that stay, and those of them that vote now. */
+type RemainingServers = { readonly stay: readonly HostId[]; readonly voting: readonly HostId[] }
+
+/** Returns the existing servers that remain once the leaving ones are gone. */
+export const remainingServersOf = (
+  input: ResolveInput,
+  { roles, leaving = [] }: Pick<ResolvedConfig, 'roles' | 'leaving'>,
+): RemainingServers => {
+  const { view, previous } = input
+  const stay = serverIdsOf(roles).filter(
+    (id) =>
+      !leaving.includes(id) &&
+      previous?.roles[id] === 'server' &&
+      view.hosts[id]?.own.k3s?.wasActive !== false,
+  )
+  const observation = previous === null ? null : { ...input, resolved: previous }
+  return {
+    stay,
+    voting: stay.filter((id) => observation !== null && membershipOf(observation, id) === 'voter'),
+  }
+}
+
+/**
+ * True once any server of a previously approved plan may have written to its datastore. From then on, choices
+ * that must be made before the first start can't change.
+ */
+export const hasClusterEverStarted = (
+  { view }: Pick<ResolveInput, 'view'>,
+  { roles }: ResolvedConfig,
+): boolean =>
+  serverIdsOf(roles).some((id) => {
+    const host = view.hosts[id]
+    if (host === undefined || host.seenAt === null) return true
+    const { k3s } = host.own
+    return k3s !== null && (k3s.wasActive || k3s.state !== 'stopped')
+  })

@@ -1,5 +1,7 @@
 import type { HostId, HostView, PlannerInput, ResolvedConfig, Role } from '@drover/protocol'
-import { type Membership, membershipOf } from './membership.ts'
+import { isOfflinePastGrace, type Membership, membershipOf } from './membership.ts'
+import { isReachable } from './freshness.ts'
+import { hasStartOrder } from './orders-in-flight.ts'
 
 /** A cluster's host, with its role and etcd membership. */
 export type Member = HostView & {
@@ -46,3 +48,28 @@ export const firstServerOf = (input: PlannerInput): Member | undefined =>
 
 export const serverIdsOf = (roles: ResolvedConfig['roles']): HostId[] =>
   (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
+
+/**
+ * Offline agents are skipped only if some server is reachable. If none is, the fault may be on the
+ * coordinator's side.
+ */
+const isAnyServerReachable = (input: PlannerInput): boolean =>
+  membersOf(input, 'server').some((server) => isReachable(input, server))
+
+/**
+ * True for a joined k3s agent that has been offline long enough for the plan to continue without it. False if
+ * it went offline while k3s was starting, because the start may be the cause and could take down the next
+ * host too.
+ */
+export const isSkippableOfflineAgent = (input: PlannerInput, member: Member): boolean => {
+  const { id, role, clone, own } = member
+  return (
+    role === 'agent' &&
+    own.k3s?.wasActive === true &&
+    clone !== true &&
+    isOfflinePastGrace(input, member) &&
+    !isLeaving(input, id) &&
+    !hasStartOrder(input, id) &&
+    isAnyServerReachable(input)
+  )
+}

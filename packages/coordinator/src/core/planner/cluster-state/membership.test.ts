@@ -6,7 +6,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { type Membership, membershipOf } from './membership.ts'
-import { serverBeingChanged } from './server-being-changed.ts'
+import { serverBeingChanged } from './orders-in-flight.ts'
 
 const NOW = 1_000_000
 const NAMES = ['one', 'two', 'three']

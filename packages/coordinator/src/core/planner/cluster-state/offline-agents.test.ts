@@ -5,8 +5,7 @@ import { convergedPlannerInput, withFacts, withHostsOffline } from '@drover/test
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { isSkippableOfflineAgent } from './offline-agents.ts'
-import { membersOf } from './members.ts'
+import { isSkippableOfflineAgent, membersOf } from './members.ts'
 
 const [ONE, W1, W2] = [hostIdOf('one'), hostIdOf('w1'), hostIdOf('w2')]
 const hosts = ['one', 'w1', 'w2'].map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))

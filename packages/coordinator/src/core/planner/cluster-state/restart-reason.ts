@@ -1,5 +1,5 @@
 import { isK3sRunning, type PlannerInput, type RestartReason } from '@drover/protocol'
-import { isApiUp } from './api-up.ts'
+import { isApiUp } from './join-order.ts'
 import { isOnEtcd } from './datastore.ts'
 import { hasLostData } from './drift.ts'
 import { isReachable } from './freshness.ts'

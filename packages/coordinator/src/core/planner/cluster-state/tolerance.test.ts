@@ -5,7 +5,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import type { PlannerInput } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { nonVotersOf } from './tolerance.ts'
+import { nonVotersOf } from './join-order.ts'
 
 const NAMES = ['one', 'two', 'three']
 const converged = convergedPlannerInput(

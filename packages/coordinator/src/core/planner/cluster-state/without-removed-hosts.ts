@@ -1,6 +1,6 @@
 import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
 import { isLeaving, type Member, membersOf } from './members.ts'
-import { hasDroverFirewall, hasClusterFiles } from './left-on-host.ts'
+import { hasDroverFirewall, hasClusterFiles } from './drift.ts'
 import { nextRoleOf } from './role-changes.ts'
 
 /**

@@ -4,13 +4,15 @@ import {
   createMessage,
   type Finding,
   type PlannerInput,
+  type Wait,
 } from '@drover/protocol'
 import { bootstrapAddonsOf, helmValueAt, otherCniOf } from '@drover/protocol/spec'
-import { hasReadyNode } from '../cluster-state/cni-state.ts'
-import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
+import { hasReadyNode } from '../cluster-state/cloud-controller.ts'
+import { hasClusterEverStarted } from '../cluster-state/join-order.ts'
 import { membersOf, remainingMembersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
+import { desiredManifests } from '../addons/index.ts'
 
 /** False while the servers can't tell, so that an outage isn't mistaken for a missing CNI. */
 const isWithoutCni = (input: PlannerInput): boolean =>
@@ -71,3 +73,19 @@ export const checkCniChange = (input: ResolveInput): readonly Finding[] => {
     return [finding('asks', createMessage('finding.cni-change', { was, wanted }))]
   return checkCniRemoval(approved, spec)
 }
+
+const areBootstrapAddonsReady = (input: PlannerInput): boolean => {
+  const [addons, servers] = [bootstrapAddonsOf(input.spec), membersOf(input, 'server')]
+  return desiredManifests(input)
+    .filter(({ addon }) => addons.some(({ name }) => name === addon))
+    .every(({ name }) => servers.some(({ own }) => own.manifests[name]?.ready === true))
+}
+
+/**
+ * Drops the waits for ordinary add-ons while the operator has yet to install a CNI. Their pods can't start
+ * before that, so their time limits must not run.
+ */
+export const withoutWaitsBehindCni = (input: PlannerInput, waits: readonly Wait[]): readonly Wait[] =>
+  waits.some(({ kind }) => kind === 'cni') && areBootstrapAddonsReady(input)
+    ? waits.filter(({ kind }) => kind !== 'manifest')
+    : waits

@@ -1,18 +1,34 @@
 import {
+  differingSysctls,
   type K3sArtifactHashes,
+  type K3sConfig,
   KUBELET_SYSCTLS,
   type PlannerInput,
   renderK3sConfig,
-  differingSysctls,
   type SysctlValues,
 } from '@drover/protocol'
 import { ipFamiliesOf, k3sOptionsFor } from '@drover/protocol/spec'
 import { changedFilePaths } from '@drover/protocol/files'
+import { type K3sFolders, k3sFoldersOf } from '@drover/protocol/systems'
 import { hasCurrentCredentials } from './rotated-credentials.ts'
 import { hostConfig, joinUrl } from './host-config.ts'
 import { fileOrdersFor } from './spec-files.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { hasDesiredFolders } from './host-folders.ts'
+
+/** Returns the spec's k3s options for one host. */
+export const optionsOfHost = (
+  { spec }: Pick<PlannerInput, 'spec'>,
+  { role, name }: Pick<Member, 'role' | 'name'>,
+): K3sConfig => k3sOptionsFor(spec, role, name)
+
+export const desiredFolders = (input: PlannerInput, member: Member): K3sFolders =>
+  k3sFoldersOf(optionsOfHost(input, member))
+
+/** True if the host is set up for the spec's `data-dir` and kubelet `root-dir`. */
+export const hasDesiredFolders = (input: PlannerInput, member: Member): boolean => {
+  const { data, kubelet } = desiredFolders(input, member)
+  return member.own.folders.data === data && member.own.folders.kubelet === kubelet
+}
 
 /** Returns the binary and image hashes for a host's architecture, or undefined if none are known. */
 export const k3sArtifactsOf = (input: PlannerInput, member: Member): K3sArtifactHashes | undefined =>

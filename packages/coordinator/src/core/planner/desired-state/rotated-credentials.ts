@@ -1,16 +1,35 @@
 import {
+  createMessage,
   type CredentialGenerations,
   hasCredentialGenerations,
   KEY_ROTATION_STAGES,
+  type Message,
+  type MessageCode,
   type PlannerInput,
   type Role,
   type RotationCounts,
-  type Message,
-  type MessageCode,
-  createMessage,
 } from '@drover/protocol'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import type { RotationKind } from './rotation-kind.ts'
+
+/**
+ * Describes one kind of credential rotation. The usual config and restart logic then brings each host up to
+ * date.
+ */
+export type RotationKind = {
+  /** The display name of the credential. */
+  readonly name: MessageCode
+  /**
+   * True if a host still needs the new credential. A host whose Drover agent can't report it counts as up to
+   * date.
+   */
+  readonly isBehind: (input: PlannerInput, member: Member) => boolean
+  /** The roles of the hosts that take part. */
+  readonly roles: readonly Role[]
+  /** Set if k3s waits for every server Node during this rotation, even one without a host. */
+  readonly waitsForAllServerNodes?: true
+  /** Returns why the cluster doesn't support this rotation, or null if it does. */
+  readonly precondition?: (input: PlannerInput) => MessageCode | null
+}
 
 /** The roles that store a credential on disk, and its display name. */
 type CredentialInfo = { readonly roles: readonly Role[]; readonly name: MessageCode }
@@ -111,3 +130,21 @@ export const credentialRotation = (kind: CredentialKind): RotationKind => ({
     (config.held[kind] ?? 0) !== desiredCredentialGeneration(input, kind),
   roles: CREDENTIALS[kind].roles,
 })
+
+/**
+ * Returns the certificate generation (a rotation counter) that k3s should use. It rises with each certificate
+ * rotation and each new CA in the datastore.
+ */
+export const desiredCertificateGeneration = (input: PlannerInput): number =>
+  (input.resolved.rotated?.certificates ?? 0) +
+  (input.resolved.rotated?.ca === undefined ? 0 : currentCredentialGeneration(input, 'ca'))
+
+/** Rotation of each host's k3s certificates and their keys. A host gets new ones by restarting k3s. */
+export const certificateRotation: RotationKind = {
+  name: 'rotation.certificates',
+  isBehind: (input, { own: { k3s } }) =>
+    k3s?.wasActive === true &&
+    k3s.certificates !== undefined &&
+    k3s.certificates < desiredCertificateGeneration(input),
+  roles: ['server', 'agent'],
+}

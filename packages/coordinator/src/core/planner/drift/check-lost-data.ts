@@ -1,9 +1,10 @@
 import { createMessage, type Finding, type PlannerInput, quorumOf } from '@drover/protocol'
 import { hasLostData } from '../cluster-state/drift.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { quorumMembersOf } from '../cluster-state/tolerance.ts'
+import { quorumMembersOf } from '../cluster-state/join-order.ts'
 import { finding } from '../finding.ts'
-import { formatHostNames, idsOf } from '../cluster-state/name-of.ts'
+import { formatHostNames, idsOf, nodeNameOf } from '../cluster-state/name-of.ts'
+import { isNodePasswordUnknown } from '../cluster-state/restart-reason.ts'
 
 /**
  * Returns the wiped servers if too few others have the data to form a quorum, so that only a restore helps.
@@ -23,3 +24,13 @@ export const checkLostData = (input: PlannerInput): readonly Finding[] => {
   const args = { cluster: input.spec.cluster, hosts: formatHostNames(wiped) }
   return [finding('fatal', createMessage('finding.data-lost', args), idsOf(wiped))]
 }
+
+/** Reports a rejected node password that Drover can't restore. */
+export const checkNodePassword = (input: PlannerInput, member: Member): readonly Finding[] =>
+  isNodePasswordUnknown(member)
+    ? [
+        finding('asks', createMessage('finding.node-password', { host: nodeNameOf(input, member.id) }), [
+          member.id,
+        ]),
+      ]
+    : []

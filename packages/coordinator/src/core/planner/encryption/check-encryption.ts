@@ -1,10 +1,12 @@
 import {
   Capability,
+  type ClusterSpec,
   compareK3sVersions,
   createMessage,
   type Finding,
   parseK3sVersion,
   type PlannerInput,
+  type ResolvedConfig,
 } from '@drover/protocol'
 import { agentTooOldFinding } from '../agent-too-old.ts'
 import { isDropInChanged } from '../cluster-state/drift.ts'
@@ -16,6 +18,8 @@ import {
 } from '../desired-state/secrets-encryption.ts'
 import { finding } from '../finding.ts'
 import { restoreRequestOf } from '../requests.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
+import type { ApprovedConfig } from '../desired-state/addon-file.ts'
 
 /** The first release of each minor version that can turn encryption on in a running cluster. */
 const firstCapableRelease = (version: string): string => {
@@ -54,4 +58,50 @@ export const checkEncryptionChange = (input: PlannerInput): readonly Finding[] =
   const errors = servers.flatMap((server) => checkServer(input, server))
   const code = servers.length > 1 ? 'finding.encryption.on-several' : 'finding.encryption.on'
   return errors.length > 0 ? errors : [finding('asks', createMessage(code))]
+}
+
+const runsUnencrypted = ({ previous, view }: ResolveInput): boolean => {
+  const server = previous === null ? undefined : view.hosts[previous.seed]
+  if (server?.own.k3s?.wasActive !== true || server.own.config === null) return false
+  return !isDropInChanged(server) && !hasEncryptionFlag(server.own.config.text)
+}
+
+/** Returns the rotation counts, in which `encryption` is 1 once it is turned on in a cluster that ran without. */
+export const resolveRotationCounts = (input: ResolveInput): Pick<ResolvedConfig, 'rotated'> => {
+  const { encryption, ...others } = input.previous?.rotated ?? {}
+  const isTurnedOn = wantsEncryption(input.spec) && (encryption === 1 || runsUnencrypted(input))
+  const rotated = isTurnedOn ? { ...others, encryption: 1 } : others
+  return Object.keys(rotated).length === 0 ? {} : { rotated }
+}
+
+/** The snapshot that is taken before encryption is turned on has this in front of its name. */
+export const PRE_ENCRYPTION_SNAPSHOT = 'before-secrets-encryption'
+
+const withoutEncryption = ({ 'secrets-encryption': _on, ...others }: ClusterSpec['options']) => others
+
+/**
+ * Turns `secrets-encryption` on or off, as it was when a snapshot was taken. On data without an encryption
+ * config, k3s would make a key that only one server's disk has, and that no later snapshot contains.
+ */
+export const withEncryptionOfSnapshot = (
+  { spec, resolved }: ApprovedConfig,
+  wasEncrypted: boolean,
+): ApprovedConfig & { readonly findings: readonly Finding[] } => {
+  if (wantsEncryption(spec) === wasEncrypted) return { spec, resolved, findings: [] }
+  const serverOptions = withoutEncryption(spec.serverOptions)
+  return {
+    spec: {
+      ...spec,
+      options: withoutEncryption(spec.options),
+      serverOptions: wasEncrypted ? { ...serverOptions, 'secrets-encryption': true } : serverOptions,
+    },
+    // A host keeps its recorded generations unless an order has others, so 0 isn't left out.
+    resolved: { ...resolved, rotated: { ...resolved.rotated, encryption: Number(wasEncrypted) } },
+    findings: [
+      finding(
+        'asks',
+        createMessage(wasEncrypted ? 'finding.encryption.restored-on' : 'finding.encryption.restored-off'),
+      ),
+    ],
+  }
 }

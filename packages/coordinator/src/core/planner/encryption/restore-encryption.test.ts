@@ -2,7 +2,7 @@ import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
-import { withEncryptionOfSnapshot } from './restore-encryption.ts'
+import { withEncryptionOfSnapshot } from './check-encryption.ts'
 
 const plain = buildSpec({ options: { debug: true } })
 const { resolved } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })], spec: plain })

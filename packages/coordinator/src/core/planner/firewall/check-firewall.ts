@@ -9,12 +9,12 @@ import {
 } from '@drover/protocol'
 import { isPrivateAddress } from '@drover/protocol/summary'
 import { finding } from '../finding.ts'
-import { filteredInterfaces } from './filtered-interfaces.ts'
-import { desiredFirewallOf, isFirewallConfirmed } from './firewall-state.ts'
-import { frontEndOf } from './front-end-of.ts'
+import { filteredInterfaces } from './resolve-firewall.ts'
+import { desiredFirewallOf, frontEndOf, isFirewallConfirmed } from './firewall-state.ts'
 import { hasProber, isSshOpenToAll } from './probers.ts'
-import { externalAddressOf } from '../cluster-state/peer-address.ts'
+import { externalAddressOf } from '../cluster-state/server-addresses.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
+import { hasDroverFirewall } from '../cluster-state/drift.ts'
 
 const isLoopback = (ip: string): boolean => ip.startsWith('127.') || ip === '::1'
 
@@ -173,3 +173,24 @@ export const checkFirewallRequirements = (input: PlannerInput): readonly Finding
         ...checkUnprobedSsh(input),
         ...checkOperatorProbe(input),
       ]
+
+const MERGE_WARNINGS = {
+  ufw: 'finding.front-end.ufw',
+  firewalld: 'finding.front-end.firewalld',
+  iptables: 'finding.front-end.iptables',
+} as const
+
+/** Reports what happens to a host's own firewall when Drover's firewall is added or removed. */
+export const checkFrontEnd = ({ spec }: PlannerInput, member: Member): readonly Finding[] => {
+  const { id, name: host, own } = member
+  const frontEnd = frontEndOf(own.firewall)
+  const left = frontEnd ?? own.firewall.replaced
+  if (spec.firewall === undefined)
+    return left !== undefined && hasDroverFirewall(member)
+      ? [finding('asks', createMessage('finding.front-end.left', { host, frontEnd: left }), [id])]
+      : []
+  const isReplaced = spec.firewall.existing === 'replace' && frontEnd !== 'iptables'
+  return frontEnd === undefined || hasDroverFirewall(member) || isReplaced
+    ? []
+    : [finding('asks', createMessage(MERGE_WARNINGS[frontEnd], { host }), [id])]
+}

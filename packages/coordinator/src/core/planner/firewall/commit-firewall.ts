@@ -3,7 +3,7 @@ import { makeAction } from '../actions/action.ts'
 import { desiredFirewallOf, isFirewallOnTrial } from './firewall-state.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
-import { failedProbeWait, waitFirewallProbe } from './wait-probe.ts'
+import { failedProbeWait, waitFirewallProbe } from './probers.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const wanted = desiredFirewallOf(input, member)

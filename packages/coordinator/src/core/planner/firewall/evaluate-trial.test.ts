@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { evaluateFirewallTrial, type TrialProbeResult } from './evaluate-trial.ts'
+import { evaluateFirewallTrial, type TrialProbeResult } from './probers.ts'
 
 const probeResult = (
   witness: string,

@@ -16,7 +16,7 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import type * as z from 'zod'
 import { buildPlan } from '../../reconciler/build-plan.ts'
-import { filteredInterfaces } from './filtered-interfaces.ts'
+import { filteredInterfaces } from './resolve-firewall.ts'
 import { desiredFirewall } from './ruleset.ts'
 
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]

@@ -1,7 +1,18 @@
-import type { ClusterSpec, HostId, PlannerInput, FirewallProber } from '@drover/protocol'
+import {
+  type ClusterSpec,
+  createMessage,
+  type FirewallProber,
+  type FirewallSource,
+  type HostId,
+  includesPort,
+  type Message,
+  type PlannerInput,
+  type Wait,
+} from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 import { isOfflinePastGrace } from '../cluster-state/membership.ts'
 import { restoreRequestOf } from '../requests.ts'
+import type { DesiredFirewall } from './ruleset.ts'
 
 /**
  * How many probers (machines that test a host's firewall from outside) are used at a time and named in
@@ -24,7 +35,7 @@ const siteOf = ({ view }: PlannerInput, id: HostId): string => view.hosts[id]?.l
  * True for a member whose probe is awaited. An unreachable one may be lost, so it isn't awaited during a
  * restore, or once it has been away for a while and the rules can be confirmed without it.
  */
-export const isProbingMember = (input: PlannerInput, id: HostId): boolean => {
+const isProbingMember = (input: PlannerInput, id: HostId): boolean => {
   const host = input.view.hosts[id]
   if (host === undefined || host.online.value) return host !== undefined
   return (
@@ -44,7 +55,7 @@ const hasOtherProber = (input: PlannerInput, id: HostId): boolean => {
  * True if a host is probed from itself, because there is no other machine. That proves little, so it is only
  * done where the host can't be lost: if SSH stays open to all, or in a restore onto the coordinator's host.
  */
-export const isProbedLocally = (input: PlannerInput, id: HostId): boolean =>
+const isProbedLocally = (input: PlannerInput, id: HostId): boolean =>
   (isSshOpenToAll(input.spec) ||
     (restoreRequestOf(input) !== undefined &&
       typeof input.resolved.firewall?.hosts[id]?.coordinator === 'number')) &&
@@ -87,7 +98,108 @@ const nameOf = ({ resolved, view }: PlannerInput, prober: FirewallProber): strin
 }
 
 /** Returns the display names of the probers that would be asked first. */
-export const proberNames = (input: PlannerInput, member: Member): string => {
+const proberNames = (input: PlannerInput, member: Member): string => {
   const first = probersFor(input, member).slice(0, MAX_PROBERS)
   return first.map((prober) => nameOf(input, prober)).join(', ') || 'nobody'
 }
+
+/** Returns the firewall sources (anyone, nodes, servers, admins) from which some machine can probe this host. */
+const sourcesOf = (input: PlannerInput, { id }: Member): ReadonlySet<FirewallSource> => {
+  const others = Object.keys(input.resolved.roles).filter(
+    (key) => key !== id && isProbingMember(input, key as Member['id']),
+  )
+  const has = {
+    nodes: others.length > 0 || isProbedLocally(input, id),
+    servers: others.some((key) => input.resolved.roles[key as Member['id']] === 'server'),
+  }
+  return new Set<FirewallSource>([
+    'anyone',
+    ...(has.nodes ? ['nodes' as const] : []),
+    ...(has.servers ? ['servers' as const] : []),
+    ...((input.resolved.firewall?.witnesses.length ?? 0) > 0 ? ['admins' as const] : []),
+  ])
+}
+
+/**
+ * Returns the TCP ports that must stay open and that another machine is able to test. New firewall rules are
+ * kept only if each of them is reached.
+ */
+export const portsToProbe = (
+  input: PlannerInput,
+  member: Member,
+  { ruleset, keep }: DesiredFirewall,
+): readonly number[] => {
+  const sources = sourcesOf(input, member)
+  const ranges = ruleset.admit
+    .filter(({ from, proto }) => proto === 'tcp' && sources.has(from))
+    .flatMap(({ ports }) => ports)
+  return keep.filter((port) => includesPort(ranges, port))
+}
+
+/**
+ * The result from one machine (`witness`) that tested new firewall rules: the ports it was asked to connect
+ * to, and those it reached.
+ */
+export type TrialProbeResult<W> = {
+  readonly witness: W
+  readonly asked: readonly number[]
+  readonly reached: readonly number[]
+}
+
+/**
+ * The outcome of testing new firewall rules from other machines. `witnessed`: every port was reached and no
+ * machine was blocked. `doubted`: one was blocked. `open`: results are still missing.
+ */
+type FirewallTrialVerdict<W> =
+  | { readonly kind: 'witnessed' | 'open' }
+  | { readonly kind: 'doubted'; readonly witness: W; readonly missed: readonly number[] }
+
+/**
+ * Decides from the probe results whether new firewall rules passed their test. Every required port must be
+ * reached, and a single blocked probe fails the test even if others got through.
+ */
+export const evaluateFirewallTrial = <W>(
+  required: readonly number[],
+  results: readonly TrialProbeResult<W>[],
+): FirewallTrialVerdict<W> => {
+  for (const { witness, asked, reached } of results) {
+    const missed = asked.filter((port) => !reached.includes(port))
+    if (missed.length > 0) return { kind: 'doubted', witness, missed }
+  }
+  const reached = new Set(results.flatMap((result) => result.reached))
+  return { kind: required.length > 0 && required.every((port) => reached.has(port)) ? 'witnessed' : 'open' }
+}
+
+/** How long to wait for a host's rollback report after its firewall trial expires, before asking the operator. */
+const GRACE_MS = 30_000
+
+/**
+ * Waits until another machine has connected to the host through its new firewall rules. If none does, the
+ * host rolls them back automatically.
+ */
+export const waitFirewallProbe = (input: PlannerInput, member: Member, wanted: DesiredFirewall): Wait => ({
+  kind: 'firewall-probe',
+  key: `witness@${member.id}`,
+  reason: createMessage('wait.witness', {
+    witnesses: proberNames(input, member),
+    ports: portsToProbe(input, member, wanted).join(', ') || wanted.keep.join(', '),
+  }),
+  on: [member.id],
+  endsWhen: createMessage('wait.witness.ends', { seconds: input.spec.firewall?.window ?? 0 }),
+  limit: (input.spec.firewall?.window ?? 0) * 1000 + GRACE_MS,
+  assume: { hosts: { [member.id]: { witnessed: wanted.rules } } },
+})
+
+/**
+ * The wait used when a firewall probe was blocked on a required port. It times out at once, so that the
+ * operator must decide how to continue.
+ */
+export const failedProbeWait = (member: Member, doubt: Message): Wait => ({
+  kind: 'firewall-probe-failed',
+  key: `doubt@${member.id}`,
+  reason: doubt,
+  on: [member.id],
+  endsWhen: createMessage('wait.doubt.ends'),
+  limit: 0,
+  assume: {},
+})

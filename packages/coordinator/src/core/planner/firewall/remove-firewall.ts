@@ -1,10 +1,9 @@
-import { type Action, type Rule, createMessage } from '@drover/protocol'
+import { type Action, createMessage, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
-import { isFirewallUnreadable } from './firewall-state.ts'
-import { hasDroverFirewall } from '../cluster-state/left-on-host.ts'
-import { waitFirewallReadable } from './wait-firewall-readable.ts'
+import { isFirewallUnreadable, waitFirewallReadable } from './firewall-state.ts'
+import { hasDroverFirewall } from '../cluster-state/drift.ts'
 
 type Why = 'why.firewall.remove' | 'why.firewall.gone' | 'why.firewall.released'
 

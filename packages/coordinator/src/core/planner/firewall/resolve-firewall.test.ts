@@ -4,7 +4,7 @@ import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { TEST_ARTIFACTS, buildClusterView } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
-import { filteredInterfaces } from './filtered-interfaces.ts'
+import { filteredInterfaces } from './resolve-firewall.ts'
 import { resolveConfig, type ResolveResult } from '../resolve/resolve-config.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 

@@ -3,6 +3,7 @@ import {
   createMessage,
   type FirewallProber,
   type HostId,
+  type HostMeasurements,
   type HostView,
   includesPort,
   isInAny,
@@ -12,11 +13,31 @@ import {
   type ResolvedFirewall,
 } from '@drover/protocol'
 import { ipFamiliesOf, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
-import { portOpeningsOf } from './openings.ts'
-import { filteredInterfaces } from './filtered-interfaces.ts'
+import { portOpeningsOf } from './cluster-ports.ts'
 import { isSshOpenToAll } from './probers.ts'
 import type { CoordinatorAddress, ResolveInput } from '../cluster-state/resolve-input.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
+
+/**
+ * Bridges and tunnels of clusters, containers and VPNs. Their traffic has already passed another interface or
+ * another access control.
+ */
+const VIRTUAL_INTERFACES =
+  /^(?:lo$|cni|flannel|kube-|veth|docker|br-|virbr|cali|.*\.cali(?:co)?$|lxc|cilium|nodelocaldns|dummy|ifb|drover|tailscale|zt|wg|tun|tap|ppp)/
+
+/**
+ * Returns the sorted interfaces that the firewall filters: all that have an address, except loopback and
+ * virtual ones.
+ */
+export const filteredInterfaces = (
+  measured: Pick<HostMeasurements, 'addresses'>,
+  nodeInterface: string,
+): readonly string[] => {
+  const external = measured.addresses
+    .map(({ iface }) => iface)
+    .filter((iface) => !VIRTUAL_INTERFACES.test(iface))
+  return [...new Set([nodeInterface, ...external])].toSorted()
+}
 
 /** Addresses that many machines share, which can't identify a host. */
 const NON_UNIQUE_ADDRESSES = /^(?:127\.|169\.254\.|172\.17\.|fe80:|::1$)/i

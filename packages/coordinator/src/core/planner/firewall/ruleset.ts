@@ -1,21 +1,20 @@
 import {
-  cidrStringsOverlap,
-  normalizeMemberAddresses,
   canonicalRuleset,
+  cidrStringsOverlap,
   type ClusterSpec,
-  type HostId,
   type FirewallMembers,
+  type HostId,
   type MemberListDigest,
+  normalizeMemberAddresses,
   type PlannerInput,
-  toMemberListDigest,
+  type ResolvedConfig,
   type Role,
   rulesDigest,
   type Ruleset,
-  type ResolvedConfig,
+  toMemberListDigest,
 } from '@drover/protocol'
 import { otherCniOf, podNetworkOf, splitCommaList } from '@drover/protocol/spec'
-import { essentialTcpPorts } from './cluster-ports.ts'
-import { hostPortOpenings, portOpeningsOf } from './openings.ts'
+import { essentialTcpPorts, hostPortOpenings, portOpeningsOf } from './cluster-ports.ts'
 
 /** The firewall that a host should have, with the digests of its rules and of its member list. */
 export type DesiredFirewall = {

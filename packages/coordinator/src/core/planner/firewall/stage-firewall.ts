@@ -1,17 +1,17 @@
-import { type Action, type PlannerInput, formatMessage, type Rule, createMessage } from '@drover/protocol'
+import { type Action, createMessage, formatMessage, type PlannerInput, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import type { DesiredFirewall } from './ruleset.ts'
 import {
+  desiredFirewallOf,
   isFirewallConfirmed,
   isFirewallOnTrial,
   isFirewallUnreadable,
-  desiredFirewallOf,
+  waitFirewallReadable,
 } from './firewall-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
-import { hasDroverFirewall } from '../cluster-state/left-on-host.ts'
-import { waitFirewallReadable } from './wait-firewall-readable.ts'
-import { failedProbeWait } from './wait-probe.ts'
+import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
+import { hasDroverFirewall } from '../cluster-state/drift.ts'
+import { failedProbeWait } from './probers.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 /**

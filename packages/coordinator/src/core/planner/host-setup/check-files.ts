@@ -19,11 +19,10 @@ import {
 import { filesNamedByRegistries } from '@drover/protocol/spec'
 import { adoptedFilesOf } from '../desired-state/adopted-files.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { hasDesiredConfig, isRunningCurrentConfig } from '../desired-state/host-status.ts'
+import { hasDesiredConfig, isRunningCurrentConfig, optionsOfHost } from '../desired-state/host-status.ts'
 import { fileOrdersFor, hostFiles } from '../desired-state/spec-files.ts'
 import { finding } from '../finding.ts'
 import { formatFirst, idsOf } from '../cluster-state/name-of.ts'
-import { optionsOfHost } from '../desired-state/host-folders.ts'
 
 /** A finding about one host. Equal ones are merged, and get the argument `hosts`. */
 type HostIssue = {

@@ -18,7 +18,7 @@ import { hasCurrentCredentials } from '../desired-state/rotated-credentials.ts'
 import { restoreRequestOf } from '../requests.ts'
 import { labelNodes } from './label-nodes.ts'
 import { writeConfig } from './write-config.ts'
-import { actionsIn } from '../actions/rule-result.ts'
+import { actionsIn } from '../actions/per-member.ts'
 
 type ConfigWrite = ActionOfKind<'k3s.config'>
 type DeferredWrites = ReadonlyMap<HostId, ConfigWrite>

@@ -8,12 +8,11 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { desiredLabelsAndTaints } from '../desired-state/node-labels.ts'
-import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
+import { isApiUp, preferredServerOf, startedServers } from '../cluster-state/join-order.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { startedServers } from '../cluster-state/join-order.ts'
 import { firstServerOf, isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { waitForApi, waitNodeRegistered } from '../waits/wait.ts'
-import { ruleResult } from '../actions/rule-result.ts'
+import { ruleResult } from '../actions/per-member.ts'
 import { nodeParamsOf } from '../actions/force-drain.ts'
 
 type LabelsAndTaints = readonly string[]

@@ -4,7 +4,7 @@ import { makeAction } from '../actions/action.ts'
 import { existingK3sOn, isToBeAdopted } from '../cluster-state/adoption-state.ts'
 import { isDropInChanged } from '../cluster-state/drift.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { desiredFolders, hasDesiredFolders } from '../desired-state/host-folders.ts'
+import { desiredFolders, hasDesiredFolders } from '../desired-state/host-status.ts'
 import { finding } from '../finding.ts'
 
 /** Returns the action that prepares the host's folders, or null. It comes before all that writes to them. */

@@ -1,16 +1,19 @@
 import type { Action, PlannerInput, Rule, RuleResult } from '@drover/protocol'
-import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
+import { isApiUp, otherNonVoters, preferredServerOf } from '../cluster-state/join-order.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { otherNonVoters } from '../cluster-state/join-order.ts'
 import { firstServerOf, type Member } from '../cluster-state/members.ts'
 import { drainBeforeUpgradeAction } from '../upgrade/drain.ts'
 import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
-import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
-import { actionsIn, ruleResult, waitsIn } from '../actions/rule-result.ts'
+import {
+  actionsIn,
+  decideForEachMember,
+  type HostDecision,
+  ruleResult,
+  waitsIn,
+} from '../actions/per-member.ts'
 import { nextRestarts, serverToRestartFirst } from './restart-order.ts'
 import { startK3sAction } from '../actions/start-action.ts'
-import { waitForApi, waitForMatchingCa, waitForServerRestart } from '../waits/wait.ts'
-import { waitForOtherVoters } from '../waits/wait-quorum.ts'
+import { waitForApi, waitForMatchingCa, waitForOtherVoters, waitForServerRestart } from '../waits/wait.ts'
 
 const restart = (input: PlannerInput, member: Member): HostDecision => {
   const server = member.role === 'agent' ? serverToRestartFirst(input, member) : undefined

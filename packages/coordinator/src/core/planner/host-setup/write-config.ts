@@ -14,7 +14,7 @@ import {
 import { changedFilePaths, needsRestartForFiles } from '@drover/protocol/files'
 import { writeK3sConfigAction } from '../actions/config-action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
+import { previousEtcdAddressOf } from '../cluster-state/drift.ts'
 import { isPreRestoreMember, preRestoreMembersOf } from '../cluster-state/old-members.ts'
 import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
 import {

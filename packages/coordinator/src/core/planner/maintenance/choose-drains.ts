@@ -5,10 +5,10 @@ import {
   type PlannerInput,
   type RequestParams,
 } from '@drover/protocol'
-import { isApiUp } from '../cluster-state/api-up.ts'
+import { isApiUp } from '../cluster-state/join-order.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
-import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './choice.ts'
+import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './request.ts'
 
 type Hosts = readonly HostId[] | undefined
 

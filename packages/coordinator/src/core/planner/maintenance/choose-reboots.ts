@@ -10,13 +10,12 @@ import {
 } from '@drover/protocol'
 import { DEFAULT_REBOOT_TIMEOUT_MINUTES, type RebootOptions } from '@drover/protocol/maintenance'
 import { agentTooOldFinding } from '../agent-too-old.ts'
-import { isApiUp } from '../cluster-state/api-up.ts'
+import { isApiUp, quorumMembersOf } from '../cluster-state/join-order.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { quorumMembersOf } from '../cluster-state/tolerance.ts'
 import { finding } from '../finding.ts'
-import { hasPendingVersionChange } from '../upgrade/is-upgrade.ts'
-import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './choice.ts'
+import { hasPendingVersionChange } from '../cluster-state/drift.ts'
+import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './request.ts'
 import { formatHostNames } from '../cluster-state/name-of.ts'
 
 /** Which hosts to reboot, and how. Without `hosts`, all members. */

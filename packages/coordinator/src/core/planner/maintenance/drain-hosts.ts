@@ -1,6 +1,6 @@
 import { createMessage, type PlannerInput, type RequestParams, type RuleResult } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { mergeResults, ruleResult } from '../actions/rule-result.ts'
+import { mergeResults, ruleResult } from '../actions/per-member.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { evictPods, hasNodeOrder, needsEviction, onKubectlServer, serverWaits } from './node-steps.ts'
 import { requestedMembers } from './request.ts'

@@ -1,7 +1,7 @@
 // What reboots and drains share: evicting pods, uncordoning, and the waits before both.
 import type { Action, HostId, MessageCode, PlannerInput, RuleResult, Wait } from '@drover/protocol'
-import { ruleResult } from '../actions/rule-result.ts'
-import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
+import { ruleResult } from '../actions/per-member.ts'
+import { isApiUp, preferredServerOf } from '../cluster-state/join-order.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
 import { kubectlServerFor } from '../upgrade/drain.ts'
@@ -26,7 +26,7 @@ export const needsEviction = ({ evicts, external }: Member & { readonly evicts: 
   (external.node !== 'cordoned' || external.evicted !== true)
 
 /** Waits for the API, as a server shows it. */
-export const apiWaits = (input: PlannerInput): readonly Wait[] => {
+const apiWaits = (input: PlannerInput): readonly Wait[] => {
   const firstServer = firstServerOf(input)
   return firstServer === undefined ? [] : [waitForApi(preferredServerOf(input, firstServer))]
 }

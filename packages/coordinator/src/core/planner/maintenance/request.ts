@@ -1,5 +1,14 @@
-import type { HostId, PlannerInput, Request } from '@drover/protocol'
+import {
+  compareNames,
+  createMessage,
+  type Finding,
+  type HostId,
+  type MessageCode,
+  type PlannerInput,
+  type Request,
+} from '@drover/protocol'
 import { type Member, membersOf } from '../cluster-state/members.ts'
+import { finding } from '../finding.ts'
 
 export type MaintenanceRequest = Extract<Request, { readonly kind: 'reboot' | 'drain' | 'uncordon' }>
 
@@ -23,3 +32,26 @@ export const requestedMembers = <T extends { readonly id: HostId }>(
     return member === undefined ? [] : [{ ...member, ...entry }]
   })
 }
+
+/** The params of a new request, and what its plan has to say about them. */
+export type Choice<P> = { readonly params: P; readonly findings: readonly Finding[] }
+
+/** Returns the given members, or all, by name. */
+export const chosenMembers = (input: PlannerInput, hosts: readonly HostId[] | undefined): readonly Member[] =>
+  membersOf(input)
+    .filter(({ id }) => hosts?.includes(id) ?? true)
+    .toSorted((a, b) => compareNames(a.name, b.name))
+
+export const votersOf = (input: PlannerInput): HostId[] =>
+  membersOf(input, 'server').flatMap(({ id, membership }) => (membership === 'voter' ? [id] : []))
+
+/** True if the host's kubelet can stop pods. A Node stays Ready for a while after its k3s has stopped. */
+export const isNodeWorking = ({ online, own, external: { node, healthy } }: Member): boolean =>
+  (!online.value || own.k3s?.state === 'active') &&
+  (node === 'ready' || (node === 'cordoned' && healthy === true))
+
+export const hostFinding = (
+  { spec: { cluster } }: PlannerInput,
+  [level, code]: readonly [Finding['level'], MessageCode],
+  { id, name }: Member,
+): Finding => finding(level, createMessage(code, { cluster, host: name }), [id])

@@ -1,6 +1,6 @@
 import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
 import { byJoinOrder } from '../cluster-state/join-order.ts'
-import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
+import { hasClusterFiles } from '../cluster-state/drift.ts'
 import { isLeaving, type Member, membersOf, serverIdsOf } from '../cluster-state/members.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
 import { isBeingChanged, nextRoleOf, targetRolesOf } from '../cluster-state/role-changes.ts'

@@ -1,10 +1,18 @@
-import { createMessage, type PlannerInput, quorumOf, type Rule, type Wait } from '@drover/protocol'
+import {
+  createMessage,
+  type PlannerInput,
+  quorumOf,
+  type Round,
+  type Rule,
+  type Wait,
+} from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { quorumMembersOf } from '../cluster-state/tolerance.ts'
-import { WAIT_LIMITS_MS } from '../waits/wait.ts'
-import { ruleResult } from '../actions/rule-result.ts'
+import { quorumMembersOf } from '../cluster-state/join-order.ts'
+import { WAIT_LIMITS_MS, waitForFreshFacts } from '../waits/wait.ts'
+import { ruleResult } from '../actions/per-member.ts'
 import { idsOf } from '../cluster-state/name-of.ts'
+import { membersOf } from '../cluster-state/members.ts'
 
 /**
  * Returns a wait for the unreachable etcd members if quorum is lost. Null if there is quorum or all members
@@ -37,4 +45,21 @@ export const awaitQuorum: Rule = {
     const lost = isOnEtcd(input) ? lostQuorumWait(input) : null
     return lost === null ? { kind: 'done' } : ruleResult([], [lost])
   },
+}
+
+/**
+ * Holds back actions while a server's report is late. Its vote is then unknown, and snapshots, restarts,
+ * removals and the approved fault tolerance all depend on that.
+ */
+export const awaitLateReports = (
+  input: PlannerInput,
+  round: Omit<Round, 'findings'>,
+): Omit<Round, 'findings'> => {
+  const late = membersOf(input, 'server').filter(({ membership }) => membership === 'late')
+  if (late.length === 0) return round
+  // The other waits stay, so that their time limits keep running. Firewall trials have a deadline.
+  return {
+    actions: round.actions.filter(({ kind }) => kind === 'firewall.commit'),
+    waits: [...round.waits, ...late.map((server) => waitForFreshFacts(server, input.now))],
+  }
 }

@@ -7,14 +7,18 @@ import {
   type RuleResult,
   type Wait,
 } from '@drover/protocol'
-import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
-import { ruleResult } from '../actions/rule-result.ts'
+import { decideForEachMember, type HostDecision, ruleResult } from '../actions/per-member.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { byJoinOrder, otherNonVoters, pickEtcdChangeServer } from '../cluster-state/join-order.ts'
-import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
-import { isLeaving, type Member, membersOf, remainingMembersOf } from '../cluster-state/members.ts'
-import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
+import { hasClusterFiles } from '../cluster-state/drift.ts'
+import {
+  isLeaving,
+  isSkippableOfflineAgent,
+  type Member,
+  membersOf,
+  remainingMembersOf,
+} from '../cluster-state/members.ts'
 import { isOutOfEtcd, nextRoleOf } from '../cluster-state/role-changes.ts'
 import { missingSnapshot, takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
 import { WAIT_LIMITS_MS, waitEtcdVote } from '../waits/wait.ts'

@@ -13,7 +13,7 @@ import {
   volumesReportedSinceLoss,
   formatVolumes,
 } from '../cluster-state/local-volumes.ts'
-import { checkLastLonghornReplicas } from '../addons/check-longhorn-replicas.ts'
+import { checkLastLonghornReplicas } from '../addons/check-longhorn.ts'
 import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { keepsVolumes } from './check-role-changes.ts'

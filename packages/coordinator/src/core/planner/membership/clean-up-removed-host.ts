@@ -1,12 +1,73 @@
-import { createMessage, type Wait } from '@drover/protocol'
-import { deleteNodeAction, type MemberRemoval, removeEtcdMemberAction } from './removal-actions.ts'
-import { isApiUp } from '../cluster-state/api-up.ts'
-import { hasDroverFirewall } from '../cluster-state/left-on-host.ts'
+import { type Action, createMessage, type PlannerInput, type Wait } from '@drover/protocol'
+import { isApiUp } from '../cluster-state/join-order.ts'
+import { hasDroverFirewall, previousEtcdAddressOf } from '../cluster-state/drift.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { waitForApi, waitIfUnreachable } from '../waits/wait.ts'
 import type { HostDecision } from '../actions/per-member.ts'
 import { decideFirewallRemoval } from '../firewall/remove-firewall.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
+import { makeAction } from '../actions/action.ts'
+import { forceDrainParams, nodeParamsOf } from '../actions/force-drain.ts'
+
+/** A member that is being removed, and the server (`by`) that runs the cluster-side steps. */
+export type MemberRemoval = { readonly input: PlannerInput; readonly leaver: Member; readonly by: Member }
+
+/** The step runs on another server, but counts as a change to the leaving host. */
+const asChangeOf = (action: Action, { id }: Member): Action => ({ ...action, change: id })
+
+/** Builds the action that evicts a leaving host's pods, or deletes them if the operator forced the drain. */
+export const drainAction = (removal: MemberRemoval): Action => {
+  const { input, leaver, by } = removal
+  const params = { ...nodeParamsOf(input, leaver), ...forceDrainParams(input, leaver) }
+  return asChangeOf(
+    makeAction(['node.drain', by.id], params, createMessage('why.drain', { host: leaver.name })),
+    leaver,
+  )
+}
+
+export const uninstallAction = ({ input, leaver }: Pick<MemberRemoval, 'input' | 'leaver'>): Action =>
+  makeAction(
+    ['k3s.uninstall', leaver.id],
+    {
+      role: leaver.role,
+      cluster: input.spec.cluster,
+      ...(nextRoleOf(input.resolved, leaver.id) === undefined ? {} : { rejoins: true }),
+    },
+    createMessage('why.leave', { host: leaver.name }),
+  )
+
+export const deleteNodeAction = (removal: MemberRemoval): Action =>
+  asChangeOf(
+    makeAction(
+      ['node.delete', removal.by.id],
+      { ...nodeParamsOf(removal.input, removal.leaver), role: removal.leaver.role },
+      createMessage('why.node.delete', { host: removal.leaver.name }),
+    ),
+    removal.leaver,
+  )
+
+/**
+ * Builds the action that removes a server's etcd member. With `only: learner`, a voting member is left in
+ * place.
+ */
+export const removeEtcdMemberAction = (
+  removal: MemberRemoval,
+  only: 'learner' | 'any',
+  why: Action['why'],
+): Action => {
+  const ip =
+    previousEtcdAddressOf(removal.input, removal.leaver) ??
+    removal.input.resolved.node[removal.leaver.id]?.ip ??
+    ''
+  return asChangeOf(
+    makeAction(
+      ['etcd.remove', removal.by.id],
+      { ...nodeParamsOf(removal.input, removal.leaver), ip, only },
+      why,
+    ),
+    removal.leaver,
+  )
+}
 
 /** True while the voting servers list this host as an etcd member. */
 export const isListedInEtcd = ({ external: { listed = 'none' } }: Member): boolean => listed !== 'none'

@@ -8,24 +8,30 @@ import {
   type RuleResult,
   type Wait,
 } from '@drover/protocol'
-import { removeEtcdMemberAction } from './removal-actions.ts'
+import { removeEtcdMemberAction } from './clean-up-removed-host.ts'
 import { needsRestart, startK3sAction } from '../actions/start-action.ts'
 import { restoreRequestOf } from '../requests.ts'
-import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
-import { isOnEtcd } from '../cluster-state/datastore.ts'
 import {
+  isApiUp,
   otherNonVoters,
   pickEtcdChangeServer,
+  preferredServerOf,
   serversInJoinOrder,
   startedServers,
 } from '../cluster-state/join-order.ts'
+import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, isLeaving, type Member } from '../cluster-state/members.ts'
 import { hostsSkippedByRestore } from '../cluster-state/old-members.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { waitEtcdVote, waitForApi, waitForMatchingCa, waitForPrerequisites } from '../waits/wait.ts'
 import { waitNodeReadyOrCni } from '../waits/wait-cni.ts'
-import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
-import { ruleResult, waitsIn, withWaits } from '../actions/rule-result.ts'
+import {
+  decideForEachMember,
+  type HostDecision,
+  ruleResult,
+  waitsIn,
+  withWaits,
+} from '../actions/per-member.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { restartPhaseOf } from '../host-setup/restart-order.ts'
 import { hasLostData } from '../cluster-state/drift.ts'

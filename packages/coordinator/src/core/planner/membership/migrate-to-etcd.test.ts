@@ -8,7 +8,7 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { planRound } from '../plan-round.ts'
-import { faultToleranceOf } from '../cluster-state/tolerance.ts'
+import { faultToleranceOf } from '../cluster-state/join-order.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
 
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]

@@ -1,6 +1,6 @@
 import { type PlannerInput, type Rule, type RuleResult, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { isApiUp } from '../cluster-state/api-up.ts'
+import { isApiUp } from '../cluster-state/join-order.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { configAfterEtcdMigration } from '../desired-state/host-config.ts'
 import { type Member, firstServerOf } from '../cluster-state/members.ts'
@@ -12,7 +12,7 @@ import { takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
 import { waitForApi, waitForPrerequisites } from '../waits/wait.ts'
 
 /** The name of the snapshot taken before the migration to etcd. */
-export const preMigrationSnapshotName = (incarnation: number): string => `before-etcd-${String(incarnation)}`
+const preMigrationSnapshotName = (incarnation: number): string => `before-etcd-${String(incarnation)}`
 
 const decideHost = (input: PlannerInput, firstServer: Member): HostDecision => {
   const missing = missingPrerequisites(input, firstServer)

@@ -1,10 +1,10 @@
 import { createMessage, type PlannerInput, type Rule, type RuleResult } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { removeEtcdMemberAction } from './removal-actions.ts'
+import { removeEtcdMemberAction } from './clean-up-removed-host.ts'
 import { missingSnapshot, takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
 import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/join-order.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { previousEtcdAddressOf } from '../cluster-state/address-change.ts'
+import { previousEtcdAddressOf } from '../cluster-state/drift.ts'
 import { waitEtcdVote } from '../waits/wait.ts'
 import { decideForEachMember } from '../actions/per-member.ts'
 

@@ -2,11 +2,15 @@ import { createMessage, type PlannerInput, quorumOf, type Rule } from '@drover/p
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/join-order.ts'
 import {
+  cleanUpRemovedHost,
   drainAction,
+  isListedInEtcd,
   type MemberRemoval,
   removeEtcdMemberAction,
   uninstallAction,
-} from './removal-actions.ts'
+  waitNodeStatus,
+  whenServerAvailable,
+} from './clean-up-removed-host.ts'
 import {
   firstServerOf,
   isLeaving,
@@ -15,15 +19,8 @@ import {
   remainingMembersOf,
 } from '../cluster-state/members.ts'
 import { collectDecisions, type HostDecision } from '../actions/per-member.ts'
-import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
-import { asHostRemovalWait, waitEtcdVote, waitIfUnreachable } from '../waits/wait.ts'
-import { waitForOtherVoters } from '../waits/wait-quorum.ts'
-import {
-  cleanUpRemovedHost,
-  isListedInEtcd,
-  waitNodeStatus,
-  whenServerAvailable,
-} from './clean-up-removed-host.ts'
+import { hasClusterFiles } from '../cluster-state/drift.ts'
+import { asHostRemovalWait, waitEtcdVote, waitForOtherVoters, waitIfUnreachable } from '../waits/wait.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
 

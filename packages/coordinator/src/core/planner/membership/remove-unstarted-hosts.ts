@@ -1,8 +1,8 @@
 import type { Rule } from '@drover/protocol'
-import { uninstallAction } from './removal-actions.ts'
+import { uninstallAction } from './clean-up-removed-host.ts'
 import { isLeaving, membersOf } from '../cluster-state/members.ts'
 import { decideForEachMember } from '../actions/per-member.ts'
-import { hasClusterFiles } from '../cluster-state/left-on-host.ts'
+import { hasClusterFiles } from '../cluster-state/drift.ts'
 import { asHostRemovalWait } from '../waits/wait.ts'
 
 /**

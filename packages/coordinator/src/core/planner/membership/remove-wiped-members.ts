@@ -1,14 +1,17 @@
 import { createMessage, isK3sRunning, type PlannerInput, type RuleResult } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { decideForEachMember } from '../actions/per-member.ts'
-import { isApiUp } from '../cluster-state/api-up.ts'
+import { decideForEachMember, ruleResult } from '../actions/per-member.ts'
+import {
+  isApiUp,
+  otherNonVoters,
+  pickEtcdChangeServer,
+  serversInJoinOrder,
+} from '../cluster-state/join-order.ts'
 import { hasLostData } from '../cluster-state/drift.ts'
-import { otherNonVoters, pickEtcdChangeServer, serversInJoinOrder } from '../cluster-state/join-order.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 import { waitEtcdVote, waitForApi, waitIfUnreachable } from '../waits/wait.ts'
-import { ruleResult } from '../actions/rule-result.ts'
-import { deleteNodeAction, removeEtcdMemberAction } from './removal-actions.ts'
+import { deleteNodeAction, removeEtcdMemberAction } from './clean-up-removed-host.ts'
 
 const mustDiscard = ({ own }: Member): boolean => isK3sRunning(own.k3s) || own.drift.datastore === 'partial'
 

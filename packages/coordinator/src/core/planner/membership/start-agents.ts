@@ -1,11 +1,14 @@
 import type { PlannerInput, Rule } from '@drover/protocol'
-import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
-import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
-import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
+import { isApiUp, preferredServerOf } from '../cluster-state/join-order.ts'
+import {
+  firstServerOf,
+  isSkippableOfflineAgent,
+  type Member,
+  remainingMembersOf,
+} from '../cluster-state/members.ts'
+import { decideForEachMember, type HostDecision, ruleResult, withWaits } from '../actions/per-member.ts'
 import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
-import { ruleResult, withWaits } from '../actions/rule-result.ts'
 import { isVipHeld } from '../vip/desired-vip.ts'
 import { restartPhaseOf, serverToRestartFirst } from '../host-setup/restart-order.ts'
 import { startK3sAction } from '../actions/start-action.ts'

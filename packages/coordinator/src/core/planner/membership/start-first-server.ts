@@ -1,16 +1,15 @@
 import type { PlannerInput, Rule, RuleResult, Wait } from '@drover/protocol'
-import { isApiUp } from '../cluster-state/api-up.ts'
+import { isApiUp, startedServers } from '../cluster-state/join-order.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { startedServers } from '../cluster-state/join-order.ts'
-import { type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
+import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasCurrentClaim, isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
-import { ruleResult } from '../actions/rule-result.ts'
+import { ruleResult } from '../actions/per-member.ts'
 import { needsRestart, startK3sAction } from '../actions/start-action.ts'
 import {
+  waitEtcdVote,
   waitForApi,
   waitForMembershipRecord,
-  waitEtcdVote,
   waitForPrerequisites,
   waitIfUnreachable,
 } from '../waits/wait.ts'

@@ -1,18 +1,20 @@
 import {
+  createMessage,
+  type Finding,
   HOST_CHECKS,
   type HostCheckCode,
   type HostCheckText,
-  type Finding,
   type HostView,
   type PlannerInput,
   type Role,
-  createMessage,
 } from '@drover/protocol'
 import { isAdopted } from '../cluster-state/adoption-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import type { HostCheckInput } from './checks/check.ts'
 import { HOST_CHECK_EVALUATORS } from './checks/index.ts'
 import { finding } from '../finding.ts'
+import { checkCgroupVersion, refusesCgroupV1 } from './checks/cgroup-version.ts'
+import { runningVersionOf } from '../upgrade/check-upgrade.ts'
 
 /** The result of one host check. `faults` is null if the host hasn't reported the data. */
 export type HostCheckResult = {
@@ -75,3 +77,13 @@ export const checkNewRequirements = (input: PlannerInput, member: Member, next: 
 /** Checks that a k3s agent's host can run a server, before the agent is taken down. */
 export const checkAgentCanServe = (input: PlannerInput, member: Member | undefined): readonly Finding[] =>
   member?.own.k3s?.role === 'agent' ? checkNewRequirements(input, { ...member, role: 'agent' }, 'server') : []
+
+/** Refuses to upgrade a host with cgroup v1 to a release that won't start there, which only a restore undoes. */
+export const checkCgroupsForUpgrade = ({ spec }: PlannerInput, member: Member): readonly Finding[] => {
+  const [have, measured] = [runningVersionOf(member), member.measured?.value]
+  if (have === undefined || refusesCgroupV1(have) || measured === undefined) return []
+  const faults = checkCgroupVersion({ host: member, measured, role: member.role, spec, servers: [] }) ?? []
+  return faults.map(([, args]) =>
+    finding('fatal', createMessage('finding.cgroup', { host: member.name, ...args }), [member.id]),
+  )
+}

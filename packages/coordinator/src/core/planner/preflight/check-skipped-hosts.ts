@@ -1,8 +1,8 @@
 import {
+  createMessage,
   type Finding,
   type PlannerInput,
   type RequestOfKind,
-  createMessage,
   uninstallScriptOf,
 } from '@drover/protocol'
 import { BIN_FOLDERS, inBinFolder } from '@drover/protocol/systems'
@@ -23,3 +23,10 @@ export const checkDeletionSkippedHosts = (
       return finding('note', createMessage('finding.left-behind', { host: name, script }), [id])
     })
 }
+
+/**
+ * Warns that an etcd cluster that Drover stops managing takes no snapshots until k3s restarts, because k3s
+ * reads its snapshot setting only at startup. SQLite gets no warning: k3s never snapshots it.
+ */
+export const checkClusterRelease = ({ resolved, spec: { cluster } }: PlannerInput): readonly Finding[] =>
+  resolved.etcd === undefined ? [] : [finding('note', createMessage('finding.released', { cluster }))]

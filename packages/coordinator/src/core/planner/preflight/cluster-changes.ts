@@ -1,10 +1,19 @@
-import { type Finding, type PlannerInput, renderK3sConfig, createMessage } from '@drover/protocol'
+import {
+  createMessage,
+  type Finding,
+  type HostId,
+  K3S_LAYOUT,
+  type PlannerInput,
+  type PlanPhase,
+  renderK3sConfig,
+} from '@drover/protocol'
 import { criticalValueOf } from '@drover/protocol/options'
 import { hasEncryptionFlag } from '../desired-state/secrets-encryption.ts'
 import { finding } from '../finding.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { firstServerOf } from '../cluster-state/members.ts'
 import { isDropInChanged } from '../cluster-state/drift.ts'
+import { hostNameOf } from '../cluster-state/name-of.ts'
 
 /** k3s reads these settings at its first start only. A later change is ignored or breaks the cluster. */
 const FIRST_START_ONLY: Readonly<Record<string, string>> = {
@@ -66,3 +75,33 @@ export const checkImmutableSettings = (input: PlannerInput): readonly Finding[] 
   })
   return [...fixed, ...checkFlannelBackend(was, wanted)]
 }
+
+/** Returns the servers on which a plan starts k3s. */
+const serversStartedIn = (phases: readonly PlanPhase[]): ReadonlySet<HostId> =>
+  new Set(
+    phases.flatMap(({ lines }) =>
+      lines.flatMap(({ action }) => {
+        const { kind, host } = action
+        const starts = kind === 'k3s.start' && action.params.role === 'server'
+        return starts || kind === 'k3s.to-etcd' || kind === 'k3s.restore' ? [host] : []
+      }),
+    ),
+  )
+
+/**
+ * k3s overwrites edits to its bundled manifests when it starts, so every plan that restarts it warns about
+ * them.
+ */
+export const checkOverwrittenManifests = (
+  input: PlannerInput,
+  phases: readonly PlanPhase[],
+): readonly Finding[] =>
+  [...serversStartedIn(phases)].flatMap((id) => {
+    const files = input.view.hosts[id]?.measured?.value.traits?.editedManifests ?? []
+    const args = {
+      host: hostNameOf(input, id),
+      files: files.join(', '),
+      folder: `${K3S_LAYOUT.data}/server/manifests`,
+    }
+    return files.length === 0 ? [] : [finding('asks', createMessage('finding.manifests-undone', args), [id])]
+  })

@@ -1,4 +1,4 @@
-import { type Finding, type PlannerInput, createMessage } from '@drover/protocol'
+import { createMessage, type Finding, type PlannerInput } from '@drover/protocol'
 import { finding } from '../finding.ts'
 import { checkHostSettings } from '../host-setup/check-host-settings.ts'
 import type { Member } from '../cluster-state/members.ts'
@@ -33,3 +33,10 @@ export const checkOwnership = (input: PlannerInput, member: Member): readonly Fi
     ...checkHostSettings(input, member),
   ]
 }
+
+/**
+ * Reports two machines that share one host key. Until the operator decides which is the real host, its
+ * actions are replaced by waits.
+ */
+export const checkClonedHost = ({ id, name, clone }: Member): readonly Finding[] =>
+  clone === true ? [finding('asks', createMessage('finding.clone', { host: name }), [id])] : []

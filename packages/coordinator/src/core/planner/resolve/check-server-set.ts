@@ -2,7 +2,7 @@ import { createMessage, datastoreOf, type Finding, type HostId, type ResolvedCon
 import { checkEvenCount } from '@drover/protocol/spec'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 import { finding } from '../finding.ts'
-import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
+import { hasClusterEverStarted } from '../cluster-state/join-order.ts'
 import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
 import { rttUsOf, type ServerPair, serverPairsOf } from './server-latency.ts'
 import { measuredEtcdTiming } from './etcd-timing.ts'

@@ -1,37 +1,66 @@
-import { createMessage, type Finding, type HostId, type Message, type ResolvedConfig } from '@drover/protocol'
+import {
+  type ClusterSpec,
+  createMessage,
+  datastoreOf,
+  type Finding,
+  type HostId,
+  type Message,
+  type ResolvedConfig,
+  type View,
+} from '@drover/protocol'
 import { haveSameInheritedOptions } from '@drover/protocol/spec'
-import { resolveRotationCounts } from '../encryption/resolve-encryption.ts'
+import { resolveRotationCounts } from '../encryption/check-encryption.ts'
 import { resolveNodeAddresses } from './network/node-addresses.ts'
 import { checkNodes, completeNodes, whyRemote } from './network/resolve-nodes.ts'
 import { hasExternalAddressMoved } from './network/sites.ts'
 import { checkAddressChanges, serversWithNewAddress } from '../membership/check-address-changes.ts'
 import { checkVpnConflicts } from './network/check-vpn.ts'
 import { checkNothingToAdopt, k3sToAdoptOn, resolveAdoptedHosts } from '../adoption/resolve-adoption.ts'
-import { byJoinOrder } from '../cluster-state/join-order.ts'
-import { checkPublicPorts } from '../firewall/check-public-ports.ts'
+import { byJoinOrder, hasClusterEverStarted, remainingServersOf } from '../cluster-state/join-order.ts'
+import { checkFirewallPortChanges, checkPublicPorts } from '../firewall/check-port-changes.ts'
 import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'
 import { resolveCharts } from '../addons/resolve-charts.ts'
 import { checkChartChanges } from '../addons/check-chart-changes.ts'
-import { checkRemovedAddons } from '../addons/check-removed-addons.ts'
+import { checkAddonChanges, checkRemovedAddons } from '../addons/check-addon-changes.ts'
 import { checkLeavingHosts } from '../membership/check-leaving-hosts.ts'
 import { checkServerSet } from './check-server-set.ts'
-import { hasClusterEverStarted } from '../cluster-state/has-cluster-run.ts'
 import { assignRoles, type RoleAssignment } from './roles/assign.ts'
 import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
 import { resolveEtcdTiming } from './etcd-timing.ts'
 import { resolveExternalAddresses } from './network/external-addresses.ts'
-import { resolveGpus } from './gpus.ts'
 import { resolveFirewall } from '../firewall/resolve-firewall.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
-import { remainingServersOf } from '../cluster-state/remaining-servers.ts'
-import { checkAnnouncedAddresses } from '../vip/check-announced-addresses.ts'
+import { checkAnnouncedAddresses, checkVipUsable } from '../vip/check-vip-usable.ts'
 import { checkCniChange } from '../cni/check-cni.ts'
-import { checkFirewallPortChanges } from '../firewall/check-port-changes.ts'
-import { checkAddonChanges } from '../addons/check-addon-changes.ts'
-import { checkVipUsable } from '../vip/check-vip-usable.ts'
-import { withoutVipAddress } from '../vip/without-vip-address.ts'
+import { withoutVipAddress } from '../vip/desired-vip.ts'
 import { withTargetRoles } from '../cluster-state/role-changes.ts'
 import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hasAutoGpuLabel } from '../desired-state/node-labels.ts'
+import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
+
+/**
+ * Resolves the GPU vendor of each host with `gpu: auto`. A host that doesn't report its GPUs keeps the
+ * previously approved value.
+ */
+const resolveGpus = (
+  input: ResolveInput,
+  roles: ResolvedConfig['roles'],
+): { readonly gpus: NonNullable<ResolvedConfig['gpus']>; readonly why: readonly Message[] } => {
+  const found = (Object.keys(roles) as HostId[]).flatMap((id) => {
+    const host = input.view.hosts[id]
+    if (host === undefined || !hasAutoGpuLabel(input.spec, roles[id] ?? 'agent', host.name)) return []
+    const reported = host.measured?.value.traits?.gpus
+    const gpu = reported === undefined ? input.previous?.gpus?.[id] : reported[0]
+    return [{ id, gpu, host: host.name, isReported: reported !== undefined }]
+  })
+  return {
+    gpus: Object.fromEntries(found.flatMap(({ id, gpu }) => (gpu === undefined ? [] : [[id, gpu]]))),
+    why: found.map(({ host, gpu, isReported }) => {
+      if (gpu !== undefined) return createMessage('gpu.found', { host, gpu })
+      return createMessage(isReported ? 'gpu.none' : 'gpu.unknown', { host })
+    }),
+  }
+}
 
 /**
  * The resolved config, its findings, and messages about the hosts that were considered as servers but not
@@ -277,3 +306,19 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
   ]
   return { resolved, runnersUp: assigned.runnersUp, findings }
 }
+
+/**
+ * Sets `datastore` to etcd if the spec leaves it open and the data is in etcd. The default for one server is
+ * SQLite, to which a cluster can't return.
+ */
+export const withKeptDatastore = (
+  spec: ClusterSpec,
+  previous: ResolvedConfig | null,
+  view: View,
+): ClusterSpec =>
+  previous !== null &&
+  spec.datastore === undefined &&
+  datastoreOf(spec) === 'sqlite' &&
+  reportedDatastoreOf(view, previous.seed) === 'etcd'
+    ? { ...spec, datastore: 'etcd' }
+    : spec

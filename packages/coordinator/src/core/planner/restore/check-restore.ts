@@ -1,8 +1,15 @@
-import { createMessage, type Finding, type PlannerInput, type RequestOfKind } from '@drover/protocol'
+import {
+  createMessage,
+  type Finding,
+  type PlannerInput,
+  type RequestOfKind,
+  type Wait,
+} from '@drover/protocol'
 import { finding } from '../finding.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { type UnreachableOldMembers, unreachableOldMembersOf } from '../cluster-state/old-members.ts'
 import { idsOf } from '../cluster-state/name-of.ts'
+import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 
 const namesOf = (away: readonly Member[]): string => away.map(({ name }) => name).join(', ')
 
@@ -39,3 +46,25 @@ export const checkRestore = (input: PlannerInput, request: RequestOfKind<'restor
       : finding('note', createMessage('finding.restore-late', argsOf(all)), on),
   ]
 }
+
+/**
+ * Waits for unreachable etcd members from before the restore, if there are enough of them to keep the old
+ * cluster running with a quorum.
+ */
+export const waitForPreRestoreMembers = ({
+  away,
+  members,
+  quorum,
+  couldFormQuorum,
+}: UnreachableOldMembers): readonly Wait[] =>
+  couldFormQuorum
+    ? away.map(({ id, name, own, external }) => ({
+        kind: 'old-member',
+        key: `absent@${id}`,
+        reason: createMessage('wait.absent', { host: name, away: away.length, members, quorum }),
+        on: [id],
+        endsWhen: createMessage('wait.absent.ends'),
+        limit: WAIT_LIMITS_MS.offline,
+        assume: { hosts: { [id]: { ...own, ...external } } },
+      }))
+    : []

@@ -7,8 +7,8 @@ import {
   preRestoreMembersOf,
 } from '../cluster-state/old-members.ts'
 import { isSnapshotRestored, restoreRequestOf } from '../requests.ts'
-import { ruleResult } from '../actions/rule-result.ts'
-import { waitForPreRestoreMembers } from './wait-old-members.ts'
+import { ruleResult } from '../actions/per-member.ts'
+import { waitForPreRestoreMembers } from './check-restore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 const setAside = (input: PlannerInput, { id, name }: Member): Action => {

@@ -2,20 +2,18 @@ import type { PlannerInput, Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { needsRestart } from '../actions/start-action.ts'
 import {
-  DATASTORE_CREDENTIAL_KINDS,
-  type DatastoreCredentialKind,
-  DATASTORE_CREDENTIALS,
-  nextCredentialGeneration,
   currentCredentialGeneration,
+  DATASTORE_CREDENTIAL_KINDS,
+  DATASTORE_CREDENTIALS,
+  type DatastoreCredentialKind,
   desiredCredentialGeneration,
+  nextCredentialGeneration,
 } from '../desired-state/rotated-credentials.ts'
-import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
+import { isApiUp, otherNonVoters, preferredServerOf } from '../cluster-state/join-order.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { otherNonVoters } from '../cluster-state/join-order.ts'
-import { type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
-import { waitForApi } from '../waits/wait.ts'
-import { waitForOtherVoters } from '../waits/wait-quorum.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { waitForApi, waitForOtherVoters } from '../waits/wait.ts'
+import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
 
 const rotate = (input: PlannerInput, server: Member, what: DatastoreCredentialKind): HostDecision => {
   if (!isApiUp(input)) return { wait: waitForApi(server) }

@@ -11,19 +11,19 @@ import { serversInJoinOrder } from '../cluster-state/join-order.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { decideForEachMember } from '../actions/per-member.ts'
 import { isEncryptionPending } from '../desired-state/secrets-encryption.ts'
-import { PRE_ENCRYPTION_SNAPSHOT } from '../encryption/restore-encryption.ts'
+import { PRE_ENCRYPTION_SNAPSHOT } from '../encryption/check-encryption.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { isRequestOfKind, restoreRequestOf } from '../requests.ts'
 import { ROTATION_KINDS } from '../rotation/index.ts'
-import { snapshotCapableServers } from './snapshot-servers.ts'
-import { needsRestart } from '../actions/start-action.ts'
 import {
   missingSnapshot,
   serverTakingSnapshot,
+  snapshotCapableServers,
   type SnapshotOptions,
   takeSnapshotAction,
 } from './take-snapshot-action.ts'
-import { preUpgradeSnapshotName } from '../upgrade/rollback.ts'
+import { needsRestart } from '../actions/start-action.ts'
+import { preUpgradeSnapshotName } from '../upgrade/check-upgrade.ts'
 import { membersWaitingForWindow } from '../upgrade/maintenance-window.ts'
 
 /**

@@ -1,28 +1,26 @@
 import {
   type Action,
+  createMessage,
   type PlannerInput,
   type Request,
   type Rule,
-  createMessage,
   snapshotNameForRequest,
   type Wait,
 } from '@drover/protocol'
-import { isApiUp } from '../cluster-state/api-up.ts'
+import { isApiUp, serversInJoinOrder } from '../cluster-state/join-order.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { serversInJoinOrder } from '../cluster-state/join-order.ts'
-import { type Member, firstServerOf } from '../cluster-state/members.ts'
+import { firstServerOf, type Member } from '../cluster-state/members.ts'
 import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import {
-  postRestoreSnapshotName,
-  hasSnapshot,
   anyServerHasSnapshot,
+  hasSnapshot,
   isSnapshotRestored,
+  postRestoreSnapshotName,
   restoreRequestOf,
 } from '../requests.ts'
-import { ruleResult } from '../actions/rule-result.ts'
-import { snapshotCapableServers } from './snapshot-servers.ts'
-import { takeSnapshotAction, type SnapshotOptions } from './take-snapshot-action.ts'
-import { waitForApi, waitEtcdVote, waitIfUnreachable } from '../waits/wait.ts'
+import { ruleResult } from '../actions/per-member.ts'
+import { snapshotCapableServers, type SnapshotOptions, takeSnapshotAction } from './take-snapshot-action.ts'
+import { waitEtcdVote, waitForApi, waitIfUnreachable } from '../waits/wait.ts'
 
 /** A snapshot to take and the server to take it on, or null if no server can right now. */
 type PendingSnapshot = { readonly snapshot: SnapshotOptions; readonly server: Member | null }

@@ -1,7 +1,11 @@
-import { LATE_DEPLOYMENT_PREFIX, type PlannerInput, createMessage, type Wait } from '@drover/protocol'
-import { isApiUp, preferredServerOf } from '../cluster-state/api-up.ts'
-import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
-import { type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
+import { createMessage, LATE_DEPLOYMENT_PREFIX, type PlannerInput, type Wait } from '@drover/protocol'
+import { isApiUp, preferredServerOf } from '../cluster-state/join-order.ts'
+import {
+  firstServerOf,
+  isSkippableOfflineAgent,
+  type Member,
+  remainingMembersOf,
+} from '../cluster-state/members.ts'
 import { WAIT_LIMITS_MS, waitForApi, waitForStepInFlight } from '../waits/wait.ts'
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 

@@ -1,14 +1,20 @@
 import {
   canDowngradeInPlace,
   compareK3sVersions,
+  createMessage,
   type Finding,
   type PlannerInput,
-  createMessage,
 } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { preUpgradeSnapshotName } from './rollback.ts'
 import { finding } from '../finding.ts'
+
+/**
+ * The name of the snapshot taken before a cluster upgrades to a release. A server may already have one with
+ * that name.
+ */
+export const preUpgradeSnapshotName = (version: string, incarnation: number): string =>
+  `before-${version.replaceAll('+', '-')}-${String(incarnation)}`
 
 /** Returns the k3s version that a host last started with, or undefined if k3s has never run there. */
 export const runningVersionOf = ({ own: { k3s, binary } }: Pick<Member, 'own'>): string | undefined =>

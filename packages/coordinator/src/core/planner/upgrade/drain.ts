@@ -2,7 +2,7 @@ import type { Action, PlannerInput } from '@drover/protocol'
 import { startedServers } from '../cluster-state/join-order.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { hasPendingVersionChange } from './is-upgrade.ts'
+import { hasPendingVersionChange } from '../cluster-state/drift.ts'
 import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
 import { temporaryDrainAction, undoDrainAction } from '../actions/force-drain.ts'
 

@@ -8,7 +8,7 @@ import {
   wallClockOf,
 } from '@drover/protocol'
 import { hasOutdatedSharedSettings } from '../actions/start-action.ts'
-import { certificateRotation } from '../desired-state/rotated-certificates.ts'
+import { certificateRotation } from '../desired-state/rotated-credentials.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { idsOf } from '../cluster-state/name-of.ts'
 

@@ -1,5 +1,6 @@
-import type { HostId, PlannerInput, VipConfig } from '@drover/protocol'
+import type { HostId, HostView, PlannerInput, View, VipConfig } from '@drover/protocol'
 import { isLeaving, type Member, membersOf, serverIdsOf } from '../cluster-state/members.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 const peerServerIps = (input: PlannerInput, id: HostId): readonly string[] =>
   serverIdsOf(input.resolved.roles)
@@ -33,3 +34,37 @@ export const vipHolders = (input: PlannerInput): readonly Member[] =>
  */
 export const isVipHeld = (input: PlannerInput): boolean =>
   input.spec.vip === undefined || input.isPredicted === true || vipHolders(input).length > 0
+
+const hostWithout = (host: HostView, vip: string): HostView =>
+  host.measured?.value.addresses.some(({ ip }) => ip === vip) === true
+    ? {
+        ...host,
+        measured: {
+          ...host.measured,
+          value: {
+            ...host.measured.value,
+            addresses: host.measured.value.addresses.filter(({ ip }) => ip !== vip),
+          },
+        },
+      }
+    : host
+
+/**
+ * Removes the virtual IP from the addresses of all hosts and of the coordinator. It can move at any time, so
+ * it identifies no host.
+ */
+export const withoutVipAddress = (input: ResolveInput): ResolveInput => {
+  const vip = input.approved?.vip?.address
+  if (vip === undefined) return input
+  const { view, coordinator } = input
+  const hosts = Object.fromEntries(
+    (Object.entries(view.hosts) as [HostId, HostView][]).map(([id, host]) => [id, hostWithout(host, vip)]),
+  ) as View['hosts']
+  return {
+    ...input,
+    view: { ...view, hosts },
+    ...(coordinator === undefined
+      ? {}
+      : { coordinator: { ...coordinator, addresses: coordinator.addresses.filter((ip) => ip !== vip) } }),
+  }
+}

@@ -1,6 +1,6 @@
-import { createMessage, type PlannerInput, type Wait } from '@drover/protocol'
-import { otherCniOf } from '@drover/protocol/spec'
-import { hasReadyNode } from '../cluster-state/cni-state.ts'
+import { createMessage, formatMessage, type PlannerInput, type Wait } from '@drover/protocol'
+import { bootstrapAddonsOf, otherCniOf } from '@drover/protocol/spec'
+import { awaitsCloudController, hasReadyNode } from '../cluster-state/cloud-controller.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { WAIT_LIMITS_MS, waitNodeReady } from './wait.ts'
 
@@ -33,3 +33,14 @@ export const waitNodeReadyOrCni = (input: PlannerInput, member: Member): Wait =>
         limit: WAIT_LIMITS_MS.cni,
       }
 }
+
+/**
+ * If the spec doesn't install the cloud's controller, that is the likely reason why an add-on's pods don't
+ * start.
+ */
+export const explainCloudController = (input: PlannerInput, wait: Wait): Wait =>
+  wait.kind === 'manifest' &&
+  awaitsCloudController(input, input.resolved.seed) &&
+  bootstrapAddonsOf(input.spec).length === 0
+    ? { ...wait, reason: createMessage('wait.cloud-controller', { wait: formatMessage(wait.reason) }) }
+    : wait

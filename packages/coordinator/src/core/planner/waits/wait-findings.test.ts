@@ -1,6 +1,6 @@
 import { createMessage } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { withFindingWaits } from './wait-findings.ts'
+import { withFindingWaits } from './wait.ts'
 
 const clock = (offset: number) =>
   ({ level: 'fatal', said: createMessage('finding.clock', { host: 'one', offset }), on: [] }) as const

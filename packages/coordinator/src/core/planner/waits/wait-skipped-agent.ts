@@ -1,6 +1,5 @@
-import { type HostId, type PlannerInput, createMessage, type Wait } from '@drover/protocol'
-import { isSkippableOfflineAgent } from '../cluster-state/offline-agents.ts'
-import { type Member, membersOf } from '../cluster-state/members.ts'
+import { createMessage, type HostId, type PlannerInput, type Wait } from '@drover/protocol'
+import { isSkippableOfflineAgent, type Member, membersOf } from '../cluster-state/members.ts'
 
 /** True for the wait for an offline agent, which doesn't keep a run from continuing or finishing. */
 export const isSkippedAgentWait = ({ kind }: Wait): boolean => kind === 'skipped-agent'

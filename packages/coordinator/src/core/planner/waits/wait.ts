@@ -1,21 +1,25 @@
 import {
+  type ClusterViewPatch,
+  createMessage,
   type HostFacts,
   type HostId,
   type HostView,
-  isStepKind,
-  type Ms,
   type InFlightOrder,
-  type PlannerInput,
-  createMessage,
-  type Time,
-  type ClusterViewPatch,
-  type Wait,
   isK3sRunning,
+  isStepKind,
   maxDurationMs,
+  type Ms,
+  type PlannerInput,
+  quorumOf,
+  remedyFor,
+  type Round,
+  type Time,
+  type Wait,
 } from '@drover/protocol'
 import { hasFreshReport } from '../cluster-state/freshness.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { stepDefinitionOf } from '../step-of.ts'
+import { startedServers } from '../cluster-state/join-order.ts'
 
 const minutes = (count: number): Ms => count * 60_000
 
@@ -49,7 +53,7 @@ export const WAIT_LIMITS_MS = {
 const assumeHost = (id: HostId, facts: Partial<HostFacts>): ClusterViewPatch => ({ hosts: { [id]: facts } })
 
 /** Waits for an offline Drover agent. A plan preview continues with the host as it was last seen. */
-export const waitForOfflineHost = ({ id, name, own, external }: Member): Wait => ({
+const waitForOfflineHost = ({ id, name, own, external }: Member): Wait => ({
   kind: 'offline',
   key: `offline@${id}`,
   reason: createMessage('wait.offline', { host: name }),
@@ -60,7 +64,7 @@ export const waitForOfflineHost = ({ id, name, own, external }: Member): Wait =>
 })
 
 /** Waits until the operator has decided which of two machines with the same key is the real host. */
-export const waitForCloneResolution = ({ id, name, own, external }: Member): Wait => ({
+const waitForCloneResolution = ({ id, name, own, external }: Member): Wait => ({
   kind: 'clone',
   key: `clone@${id}`,
   reason: createMessage('wait.clone'),
@@ -293,3 +297,60 @@ export const expiredWaits = (
   since: PlannerInput['waiting'],
   now: Time,
 ): readonly Wait[] => waits.filter((wait) => now - (since[wait.key] ?? now) > wait.limit)
+
+/** The members that aren't voting, and the code of the message that explains the wait. */
+type MissingVotes = {
+  readonly nonVoters: readonly Member[]
+  readonly code: 'wait.quorum' | 'wait.quorum.leave'
+}
+
+/**
+ * Builds the wait before a server is restarted or removed. Both take away an etcd vote, so all other members
+ * must be voting first.
+ */
+export const waitForOtherVoters = (
+  input: PlannerInput,
+  server: Member,
+  { nonVoters, code }: MissingVotes,
+): Wait => {
+  const voters = startedServers(input).length
+  const args = {
+    others: nonVoters.map(({ name }) => name).join(', '),
+    left: voters - nonVoters.length - 1,
+    voters,
+    quorum: quorumOf(voters),
+  }
+  return {
+    kind: 'quorum',
+    key: `quorum@${server.id}`,
+    reason: createMessage(code, args),
+    on: [server.id],
+    endsWhen: createMessage('wait.quorum.ends'),
+    limit: WAIT_LIMITS_MS.quorum,
+    assume: { hosts: Object.fromEntries(nonVoters.map(({ id }) => [id, { etcd: 'voter' as const }])) },
+  }
+}
+
+/**
+ * Turns each fatal finding that appears while a plan is executing into a wait, instead of asking the operator
+ * at once. It may clear on its own, e.g. when a port is freed or a clock is set. Before approval there are no
+ * such waits, because a fatal finding prevents approval.
+ */
+export const withFindingWaits = (plan: Round): Round => {
+  const waits = plan.findings.flatMap(({ level, said: message, on }): readonly Wait[] =>
+    level === 'fatal'
+      ? [
+          {
+            kind: 'finding',
+            key: `finding@${message.code}@${on.join()}`,
+            reason: message,
+            on,
+            endsWhen: createMessage('wait.finding.ends', { step: remedyFor(message) ?? '' }),
+            limit: WAIT_LIMITS_MS.finding,
+            assume: {},
+          },
+        ]
+      : [],
+  )
+  return waits.length === 0 ? plan : { ...plan, waits: [...waits, ...plan.waits] }
+}

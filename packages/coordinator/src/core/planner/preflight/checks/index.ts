@@ -1,26 +1,28 @@
 import type { HostCheckCode } from '@drover/protocol'
 import type { HostCheck } from './check.ts'
-import { checkStorage, checkDiskLatency, checkNoexec, checkReadOnlyFolders, checkDiskSpace } from './disk.ts'
+import { checkDiskLatency, checkDiskSpace, checkNoexec, checkReadOnlyFolders, checkStorage } from './disk.ts'
 import {
+  checkCgroupControllers,
   checkClock,
   checkClockSkew,
-  checkCgroupControllers,
+  checkContainer,
   checkInotify,
-  checkMemory,
   checkKernelModules,
+  checkMemory,
+  checkNvidiaRestart,
+  checkNvidiaRuntime,
+  checkPageSize,
   checkSwap,
 } from './machine.ts'
-import { checkNvidiaRestart, checkNvidiaRuntime, checkPageSize } from './gpu.ts'
 import {
-  checkCloudSetup,
-  checkOtherFirewall,
   checkCidrOverlap,
+  checkCloudSetup,
   checkDefaultRoute,
+  checkOtherFirewall,
   checkWebPorts,
 } from './network.ts'
 import { checkForeignK3s, checkHostname, checkOtherKubernetes, checkUsedPorts } from './conflicts.ts'
 import { checkCgroupVersion } from './cgroup-version.ts'
-import { checkContainer } from './container.ts'
 import { checkFapolicyd, checkSelinux, checkSelinuxFolders } from './security-modules.ts'
 
 /** The implementation of each host check that the protocol package lists in `HOST_CHECKS`. */

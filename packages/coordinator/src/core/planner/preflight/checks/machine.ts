@@ -1,6 +1,7 @@
-import { type Role } from '@drover/protocol'
-import { podNetworkOf } from '@drover/protocol/spec'
-import type { HostCheck } from './check.ts'
+import { type HostCheckCode, k3sUnitOf, type Role } from '@drover/protocol'
+import { k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
+import { unmetContainerRequirements } from '@drover/protocol/systems'
+import { faultsWithCode, type HostCheck } from './check.ts'
 
 /** The minimum memory from the k3s requirements page. */
 export const MIN_MEMORY_MB: Readonly<Record<Role, number>> = { server: 2_048, agent: 512 }
@@ -87,4 +88,37 @@ export const checkSwap: HostCheck = ({ measured: { traits } }) => {
   const mb = traits?.swapMb
   if (mb === undefined) return null
   return mb === 0 ? [] : [['note', { mb }]]
+}
+
+export const checkContainer =
+  (code: HostCheckCode): HostCheck =>
+  ({ spec, role, host, measured: { traits } }) =>
+    traits?.container === undefined
+      ? []
+      : faultsWithCode(
+          code,
+          unmetContainerRequirements(traits.container, k3sOptionsFor(spec, role, host.name), spec.files),
+        )
+
+export const checkPageSize: HostCheck = ({ measured: { traits } }) => {
+  const kb = traits?.pageKb
+  if (kb === undefined) return null
+  return kb > 4 ? [['note', { kb }]] : []
+}
+
+export const checkNvidiaRuntime: HostCheck = ({ measured: { traits } }) => {
+  if (traits?.gpus === undefined || traits.nvidia === undefined) return null
+  return traits.gpus.includes('nvidia') && !traits.nvidia.runtime ? [['note']] : []
+}
+
+/**
+ * Reports that k3s needs a restart to detect an installed NVIDIA runtime. Passes if k3s has never started,
+ * because it will detect it then.
+ */
+export const checkNvidiaRestart: HostCheck = ({ measured: { traits }, role }) => {
+  if (traits?.gpus === undefined || traits.nvidia === undefined) return null
+  const { runtime, known } = traits.nvidia
+  return traits.gpus.includes('nvidia') && runtime && known === false
+    ? [['note', { unit: k3sUnitOf(role) }]]
+    : []
 }

@@ -1,13 +1,14 @@
 import {
   type Address,
   cidrContains,
-  type HostView,
+  createMessage,
+  FALLBACK_ROUTE,
   type HostMeasurements,
+  type HostView,
+  isInAny,
+  type Message,
   parseAddress,
   parseCidr,
-  FALLBACK_ROUTE,
-  type Message,
-  createMessage,
 } from '@drover/protocol'
 
 /** The address chosen for a node, with its interface and the reason for the choice. */
@@ -104,4 +105,14 @@ export const chooseNodeAddress = (host: HostView, wanted: AddressCriteria): Chos
       evidence: measured.defaultEvidence ?? `default dev ${iface}`,
     }),
   }
+}
+
+/** Compares addresses by value, because IPv6 has several spellings. */
+export const isSameAddress = (a: string, b: string): boolean =>
+  a.includes(':') === b.includes(':') && parseAddress(a)?.value === parseAddress(b)?.value
+
+/** True if the address is in one of the host's networks, or the host has a route to it other than the default. */
+export const hasRouteTo = ({ measured }: HostView, ip: string): boolean => {
+  const { addresses = [], routes = [] } = measured?.value ?? {}
+  return isInAny([...addresses.map((own) => `${own.ip}/${String(own.prefix)}`), ...routes], ip)
 }

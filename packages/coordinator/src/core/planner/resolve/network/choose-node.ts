@@ -13,9 +13,9 @@ import {
   chooseNodeAddress,
   type ChosenAddress,
   formatAddresses,
+  isSameAddress,
   rankAddresses,
 } from './choose-address.ts'
-import { isSameAddress } from './reachability.ts'
 
 /** Explains why a host has no suitable node address: it has the wrong IP family, or is in another network. */
 const noAddressMessage = (host: HostView, wanted: AddressCriteria, isDualStack = false): Message => {

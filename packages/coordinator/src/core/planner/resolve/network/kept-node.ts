@@ -10,7 +10,7 @@ import {
   type ResolvedNode,
   withSecondAddress,
 } from './choose-node.ts'
-import { isSameAddress } from './reachability.ts'
+import { isSameAddress } from './choose-address.ts'
 
 /** A member's addresses. With an `error`, they are the previous ones. */
 export type KeptNode = { readonly node: ResolvedNode; readonly why: Message | null; readonly error?: Message }
