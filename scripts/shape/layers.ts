@@ -9,8 +9,9 @@ export const LAYERS: Readonly<Record<string, string>> = {
     'adoption planner backups logs notify paths etcd diff run reconciler health rollouts',
   'packages/coordinator/src/core/planner': `cluster-state waits desired-state actions vip upgrade drift encryption firewall addons
     cni host-setup adoption invariants rotation snapshots restore os-updates preflight membership resolve maintenance etcd`,
-  'packages/protocol/src': `errors wire text secrets schedule net backups firewall k3s inventory facts wire-messages etcd requests
-    resources messages systems kubeconfig health rollouts agent-update maintenance files spec options steps routes summary node`,
+  'packages/protocol/src': `base errors api wire text secrets schedule net backups firewall k3s inventory facts
+    wire-messages etcd requests resources messages systems kubeconfig health rollouts agent-update maintenance steps
+    planner files spec options routes summary node`,
   'packages/agent/src':
     'core host schedule facts drift-repair health inventory steps runner link resident main',
   'packages/cli/src': `input client queries render bundle lists completion kubeconfig follow actions maintenance agent-updates ssh

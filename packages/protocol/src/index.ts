@@ -14,18 +14,23 @@ export {
   type Time,
   type Ms,
   type Role,
-} from './ids.ts'
-export { API_LEVEL, API_LEVEL_HEADER } from './api-level.ts'
+} from './base/ids.ts'
+export { API_LEVEL, API_LEVEL_HEADER } from './api/level.ts'
 export { type ApiLevels, type TaskResponse } from './resources/coordinator.ts'
-export { once } from './once.ts'
-export { AGENT_CAPABILITY, Capability, encodeCapabilityLevel, readCapabilityLevel } from './capability.ts'
+export { once } from './base/once.ts'
+export {
+  AGENT_CAPABILITY,
+  Capability,
+  encodeCapabilityLevel,
+  readCapabilityLevel,
+} from './base/capability.ts'
 export { paramsForAgent, requiredCapability, STEP_CAPABILITIES } from './steps/step-capabilities.ts'
-export { ClusterClaimSchema, type ClusterClaim } from './claim.ts'
-export { type Json, JsonSchema, canonicalJson } from './json.ts'
-export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors.ts'
+export { ClusterClaimSchema, type ClusterClaim } from './k3s/claim.ts'
+export { type Json, JsonSchema, canonicalJson } from './base/json.ts'
+export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors/index.ts'
 export { type MessageCode, MessageSchema, type Message } from './message.ts'
 export { isKnownMessageCode, createMessage, formatMessage } from './messages/format-message.ts'
-export { redactSecrets } from './redact-secrets.ts'
+export { redactSecrets } from './secrets/redact-secrets.ts'
 export { explainCheck, remedyFor } from './messages/remedies.ts'
 export { HOST_CHECKS, type HostCheckCode, type HostCheckText } from './messages/catalog/check-messages.ts'
 export { compareNames, formatNameList } from './messages/host-names.ts'
@@ -33,24 +38,18 @@ export { groupSimilar, formatMessageGroup } from './messages/group-similar.ts'
 export { type PlanStepGroup, buildPlanStepGroups, planRiskWarnings } from './summary/step-lines.ts'
 export { latestStepAttempts } from './summary/step-states.ts'
 export { FINDINGS, MESSAGES } from './messages/catalog/all-messages.ts'
-export { type StepClass, type StepDefinition, type StepQueue } from './step.ts'
+export { type StepClass, type StepDefinition, type StepQueue } from './steps/define-step.ts'
+export { splitFactsBySource } from './facts/view.ts'
+export type { Fact, ExternalFacts, HostFacts, HostView, View, ClusterViewPatch } from './facts/view.ts'
 export {
-  type Fact,
-  type ExternalFacts,
-  type HostFacts,
-  type HostView,
-  type View,
-  type ClusterViewPatch,
-  splitFactsBySource,
-} from './view.ts'
-export { etcdStaleAfterMs, maxDurationMs, pacedMs, STALE_AFTER_MS, TIME_LIMITS_MS } from './time-limits.ts'
-export {
-  REQUESTS,
-  type RequestKind,
-  type RequestParams,
-  type RequestOfKind,
-  type Request,
-} from './requests/index.ts'
+  etcdStaleAfterMs,
+  maxDurationMs,
+  pacedMs,
+  STALE_AFTER_MS,
+  TIME_LIMITS_MS,
+} from './base/time-limits.ts'
+export { REQUESTS } from './requests/index.ts'
+export type { RequestKind, RequestParams, RequestOfKind, Request } from './requests/index.ts'
 export {
   type CredentialGenerations,
   CredentialGenerationsSchema,
@@ -59,7 +58,7 @@ export {
   ROTATABLE_CREDENTIALS,
   type RotationCounts,
   type RotatableCredential,
-} from './rotation.ts'
+} from './k3s/rotation.ts'
 export {
   type ActionKey,
   type ActionOfKind,
@@ -84,7 +83,7 @@ export {
   type AttemptCounts,
   type RunState,
   type Run,
-} from './plan.ts'
+} from './planner/plan.ts'
 export {
   copyPathSchema,
   HOST_COPY_FILES_PATH,
@@ -95,8 +94,8 @@ export {
   renderReleaseChecksums,
 } from './backups/host-copies.ts'
 export { type BackupHosts, type BackupHostsBody } from './resources/backup-hosts.ts'
-export { NO_CLUSTER, OrderSchema, type Order, type TypedOrder, toTypedOrder } from './order.ts'
-export { type Datastore, MAX_ETCD_MEMBERS } from './datastore.ts'
+export { NO_CLUSTER, OrderSchema, type Order, type TypedOrder, toTypedOrder } from './steps/order.ts'
+export { type Datastore, MAX_ETCD_MEMBERS } from './base/datastore.ts'
 export {
   SnapshotNameSchema,
   SnapshotSchema,
@@ -104,7 +103,7 @@ export {
   isRestorableSnapshot,
   type SnapshotFact,
   MAX_REPORTED_SNAPSHOTS,
-} from './snapshot.ts'
+} from './backups/snapshot.ts'
 export {
   BACKUP_FRAME_BYTES,
   MAX_BACKUP_HEADER_BYTES,
@@ -116,7 +115,7 @@ export {
   BackupUploadStatusSchema,
   frameIndexAtOffset,
   parseContentRange,
-} from './backup-layout.ts'
+} from './backups/layout.ts'
 export { normalizePastedJson, normalizePastedYaml } from './text/normalize-pasted-text.ts'
 export {
   type Cidr,
@@ -128,15 +127,10 @@ export {
   isInAny,
 } from './net/cidr.ts'
 export { completeHttpsUrl } from './net/complete-url.ts'
-export { shellLine, shellQuote } from './shell-quote.ts'
+export { shellLine, shellQuote } from './text/shell-quote.ts'
 export { canonicalAddress, cidrsForRange, mergeCidrs, formatIpAddress } from './net/merge-cidrs.ts'
-export {
-  type ProxySettings,
-  parseProxy,
-  proxySettingsFromEnv,
-  proxyFor,
-  formatProxyUrl,
-} from './net/proxy.ts'
+export { parseProxy, proxySettingsFromEnv, proxyFor, formatProxyUrl } from './net/proxy.ts'
+export type { ProxySettings } from './net/proxy.ts'
 export { resolvePortEntry, NAMED_PORTS } from './firewall/ports.ts'
 export { type PortOrRange, includesPort, portBounds, mergePorts, subtractPorts } from './firewall/ports.ts'
 export {
@@ -172,7 +166,7 @@ export {
   type SshSession,
   UNREADABLE_RULESET_DIGESTS,
 } from './facts/firewall.ts'
-export { DISTRO_FIREWALLS, type DistroFirewall, SAVED_IPTABLES, FIREWALL_LAYOUT } from './firewall/paths.ts'
+export { DISTRO_FIREWALLS, type DistroFirewall, SAVED_IPTABLES, FIREWALL_LAYOUT } from './firewall/layout.ts'
 export {
   sqliteRollbackPath,
   K3S_LAYOUT,
@@ -215,7 +209,7 @@ export {
   differingSysctls,
   type SysctlValues,
   SysctlValuesSchema,
-} from './k3s/kubelet-sysctls.ts'
+} from './k3s/kubelet.ts'
 export {
   k3sAddonName,
   EMPTY_MANIFEST,
@@ -309,7 +303,7 @@ export {
   etcdQuotaMb,
   desiredServerCount,
 } from './resources/cluster-spec.ts'
-export { closestMatch } from './spec/errors/edit-distance.ts'
+export { closestMatch } from './spec/errors/suggestions.ts'
 export { SPEC_SCHEMA_COMMENT, SPEC_SCHEMA_FILE } from './resources/spec-schema-file.ts'
 export { type EtcdResponse, EtcdResponseSchema } from './resources/cluster.ts'
 export { ClusterResponseSchema, type ClusterResponse, type RequestResponse } from './resources/cluster.ts'
@@ -323,10 +317,10 @@ export {
   type Diff,
 } from './resources/plan.ts'
 export { type CertificatesResponse } from './resources/cluster.ts'
-export { type PortsResponse, PortsResponseSchema } from './resources/ports.ts'
-export { type NetworkCheck, NetworkCheckSchema, type NetworkPath } from './resources/ports.ts'
+export { type PortsResponse, PortsResponseSchema } from './resources/network.ts'
+export { type NetworkCheck, NetworkCheckSchema, type NetworkPath } from './resources/network.ts'
 export { PATH_PROBE_LIMITS } from './wire-messages/network-paths.ts'
-export { type Topology, TopologySchema } from './resources/ports.ts'
+export { type Topology, TopologySchema } from './resources/network.ts'
 export { type VersionResponse } from './resources/cluster.ts'
 export {
   ScheduledJobResponseSchema,
@@ -361,7 +355,7 @@ export {
   type JoinCommandResponse,
   type TokenRevoked,
 } from './resources/token.ts'
-export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission } from './roles.ts'
+export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission } from './api/roles.ts'
 export { type RateLimitClass, type Route, routeErrorCodes, type RouteSubject } from './routes/route.ts'
 export {
   type FileUploadRoute,
@@ -374,7 +368,7 @@ export {
   ROUTES,
   routeUrl,
 } from './routes/table.ts'
-export { STRICT_JSON_LIMITS, parseStrictJson } from './strict-json.ts'
+export { STRICT_JSON_LIMITS, parseStrictJson } from './base/strict-json.ts'
 export { type Cron, parseCron } from './schedule/cron.ts'
 export {
   type ScheduledJob,
@@ -392,7 +386,7 @@ export {
 } from './schedule/schedule.ts'
 export { wallClockOf } from './schedule/wall-clock.ts'
 export { nextWindowOpening } from './schedule/window.ts'
-export { userSecretSealContext, orderSecretSealContext, clusterTokensSealContext } from './order.ts'
+export { userSecretSealContext, orderSecretSealContext, clusterTokensSealContext } from './steps/order.ts'
 export type { CauseFix } from './health/cause.ts'
 export { HEALTH_CHECKS, type HealthCheck, type HealthResult, type RestartReason } from './facts/health.ts'
 export {

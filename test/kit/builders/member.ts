@@ -17,7 +17,7 @@ import {
 import { desiredSysctls } from '../../../packages/coordinator/src/core/planner/desired-state/host-status.ts'
 import { desiredLabelsAndTaints } from '../../../packages/coordinator/src/core/planner/desired-state/node-labels.ts'
 import { hostConfig } from '../../../packages/coordinator/src/core/planner/desired-state/host-config.ts'
-import { serverIndexOf } from '../../../packages/coordinator/src/core/planner/snapshots/take-snapshot-action.ts'
+import { serverIndexOf } from '../../../packages/coordinator/src/core/planner/snapshots/snapshot-actions.ts'
 import { desiredSnapshotSchedules } from '../../../packages/coordinator/src/core/planner/snapshots/set-schedule.ts'
 import { desiredVip } from '../../../packages/coordinator/src/core/planner/vip/desired-vip.ts'
 

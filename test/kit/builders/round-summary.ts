@@ -1,6 +1,6 @@
 import { type HostId, type PlannerInput, formatMessage } from '@drover/protocol'
 import { planRound } from '../../../packages/coordinator/src/core/planner/plan-round.ts'
-import { hostNameOf } from '../../../packages/coordinator/src/core/planner/cluster-state/name-of.ts'
+import { hostNameOf } from '../../../packages/coordinator/src/core/planner/cluster-state/names.ts'
 
 const targetSuffix = (input: PlannerInput, host: HostId, change: HostId | null): string =>
   change === null || change === host ? '' : ` for ${hostNameOf(input, change)}`

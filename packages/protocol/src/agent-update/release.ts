@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { Sha256Schema, TimeSchema } from '../ids.ts'
+import { Sha256Schema, TimeSchema } from '../base/ids.ts'
 import { textDigest } from '../text/text-digest.ts'
 
 // The schemas are functions, so that the resident Drover agent builds them only when it gets an update.

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { HostIdSchema, NameSchema, TimeSchema } from '../ids.ts'
+import { HostIdSchema, NameSchema, TimeSchema } from '../base/ids.ts'
 import { RolloutSchema, StrategyRequestSchema } from '../rollouts/index.ts'
 import { agentReleaseSchema, keyRotationsSchema, releaseKeySchema, signedReleaseSchema } from './release.ts'
 

@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { ClusterNameSchema, TimeSchema } from '../ids.ts'
-import { SnapshotNameSchema } from '../snapshot.ts'
+import { ClusterNameSchema, TimeSchema } from '../base/ids.ts'
+import { SnapshotNameSchema } from './snapshot.ts'
 import { BackupIdSchema } from './manifest.ts'
 
 /** The name of the coordinator's own disk among the locations of a backup. */

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../base/ids.ts'
 
 /** Where a host stores copies of backups and the coordinator's release. */
 export const HOST_COPY_LAYOUT = {

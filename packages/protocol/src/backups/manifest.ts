@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { Sha256Schema, type Time, TimeSchema } from '../ids.ts'
-import { SnapshotSchema } from '../snapshot.ts'
+import { Sha256Schema, type Time, TimeSchema } from '../base/ids.ts'
+import { SnapshotSchema } from './snapshot.ts'
 
 /** A backup is two files: an age-encrypted tar (the archive), and a signed manifest, which is written last. */
 export const ARCHIVE_SUFFIX = '.tar.age'

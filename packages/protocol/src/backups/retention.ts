@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
-import { SnapshotNameSchema } from '../snapshot.ts'
+import { ClusterNameSchema, NameSchema, TimeSchema } from '../base/ids.ts'
+import { SnapshotNameSchema } from './snapshot.ts'
 import { BackupIdSchema } from './manifest.ts'
 
 const count = (meaning: string) => z.int().min(0).max(1000).optional().describe(meaning)

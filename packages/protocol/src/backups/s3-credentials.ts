@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { DroverError } from '../errors.ts'
+import { DroverError } from '../errors/index.ts'
 
 const printable = (max: number) =>
   z

@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { TimeSchema } from '../ids.ts'
-import { SnapshotSchema } from '../snapshot.ts'
+import { TimeSchema } from '../base/ids.ts'
+import { SnapshotSchema } from './snapshot.ts'
 import { DrillResultSchema } from './drills.ts'
 import { TARGET_KINDS } from './target.ts'
 

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
+import { ClusterNameSchema, NameSchema, TimeSchema } from '../base/ids.ts'
 import { type RetentionPolicy, RetentionPolicySchema } from './retention.ts'
 import { S3CredentialsSchema } from './s3-credentials.ts'
 

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, TimeSchema } from '../ids.ts'
+import { ClusterNameSchema, TimeSchema } from '../base/ids.ts'
 
 const mb = z.int().min(0)
 

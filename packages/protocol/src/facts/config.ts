@@ -1,9 +1,9 @@
 import * as z from 'zod'
-import { CredentialGenerationsSchema } from '../rotation.ts'
+import { CredentialGenerationsSchema } from '../k3s/rotation.ts'
 import { writtenFilesSchema } from '../k3s/spec-files.ts'
 import { defineFact, defineFactWithView } from './define-fact.ts'
-import { Sha256Schema } from '../ids.ts'
-import { EMPTY_SYSCTL_STATE, SysctlsSchema } from '../k3s/kubelet-sysctls.ts'
+import { Sha256Schema } from '../base/ids.ts'
+import { EMPTY_SYSCTL_STATE, SysctlsSchema } from '../k3s/kubelet.ts'
 
 /**
  * What a host reports about its k3s config: the text of Drover's drop-in, the keys that later drop-ins

@@ -1,5 +1,5 @@
 import type * as z from 'zod'
-import type { DeepReadonly } from '../json.ts'
+import type { DeepReadonly } from '../base/json.ts'
 
 /**
  * Defines a fact: one part of a host's state that its Drover agent reports. `schema` is the reported shape.

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { defineFact } from './define-fact.ts'
-import type { DeepReadonly } from '../json.ts'
+import type { DeepReadonly } from '../base/json.ts'
 
 const DriftSchema = z.lazy(() =>
   z.strictObject({

@@ -1,7 +1,7 @@
 import * as z from 'zod'
-import { EtcdIdSchema, MAX_ETCD_MEMBERS } from '../datastore.ts'
+import { EtcdIdSchema, MAX_ETCD_MEMBERS } from '../base/datastore.ts'
 import { defineFact, defineFactWithView } from './define-fact.ts'
-import type { DeepReadonly } from '../json.ts'
+import type { DeepReadonly } from '../base/json.ts'
 
 const EtcdFactSchema = z.lazy(() =>
   z.strictObject({

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { DISTRO_FIREWALLS } from '../firewall/paths.ts'
+import { DISTRO_FIREWALLS } from '../firewall/layout.ts'
 import { RulesetDigestsSchema } from '../firewall/ruleset.ts'
 import { defineFact } from './define-fact.ts'
 

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import type { DeepReadonly } from '../json.ts'
+import type { DeepReadonly } from '../base/json.ts'
 import { defineFactWithView } from './define-fact.ts'
 
 /**

@@ -1,5 +1,5 @@
 import type * as z from 'zod'
-import type { DeepReadonly } from '../json.ts'
+import type { DeepReadonly } from '../base/json.ts'
 import { agentFact, canRelabelNodeFact, deniedOptionsFact } from './agent.ts'
 import { backupCopiesFact, snapshotScheduleFact, snapshotsFact } from './snapshots.ts'
 import {
@@ -16,7 +16,7 @@ import { firewallFact } from './firewall.ts'
 import { healthFact } from './health.ts'
 import { installablePackagesFact, osUpdatesFact, rebootPendingFact } from './os-updates.ts'
 import { manifestsFact } from './manifests.ts'
-import { defaultRouteFact, vipFact } from './vip.ts'
+import { defaultRouteFact, vipFact } from './network.ts'
 import { driftFact, nodePasswordFact } from './drift.ts'
 
 /**

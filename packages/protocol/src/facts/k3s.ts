@@ -1,9 +1,9 @@
 import * as z from 'zod'
-import type { DeepReadonly } from '../json.ts'
+import type { DeepReadonly } from '../base/json.ts'
 import { defineFact, defineFactWithView } from './define-fact.ts'
-import { Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../base/ids.ts'
 import { k3sFoldersShape } from '../k3s/folders.ts'
-import { ClusterClaimSchema } from '../claim.ts'
+import { ClusterClaimSchema } from '../k3s/claim.ts'
 
 const K3sFactSchema = z.lazy(() =>
   z.strictObject({

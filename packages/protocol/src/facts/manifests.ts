@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NameSchema, Sha256Schema } from '../ids.ts'
+import { NameSchema, Sha256Schema } from '../base/ids.ts'
 import { SecretRevisionsSchema } from '../secrets/references.ts'
 import { defineFact } from './define-fact.ts'
 

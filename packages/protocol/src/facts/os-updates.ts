@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { RequestIdSchema, TimeSchema } from '../ids.ts'
+import { RequestIdSchema, TimeSchema } from '../base/ids.ts'
 import { defineFact, defineFactWithView } from './define-fact.ts'
 import { AddonWithPackagesSchema } from '../k3s/packages.ts'
 

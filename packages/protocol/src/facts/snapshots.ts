@@ -1,7 +1,7 @@
 import * as z from 'zod'
-import { indexSnapshotsByName, MAX_REPORTED_SNAPSHOTS, SnapshotFactSchema } from '../snapshot.ts'
+import { indexSnapshotsByName, MAX_REPORTED_SNAPSHOTS, SnapshotFactSchema } from '../backups/snapshot.ts'
 import { defineFactWithView } from './define-fact.ts'
-import { TimeSchema } from '../ids.ts'
+import { TimeSchema } from '../base/ids.ts'
 import { ScheduleNameSchema } from '../schedule/schedule.ts'
 
 /**

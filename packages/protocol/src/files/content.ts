@@ -1,6 +1,6 @@
 // Generates and compares the content of a spec's files.
 import { parse, stringify } from 'yaml'
-import type { Hash } from '../ids.ts'
+import type { Hash } from '../base/ids.ts'
 import { type K3sConfig, renderK3sConfig } from '../k3s/config.ts'
 import type { RegistriesSpec } from '../resources/file-spec.ts'
 import { hasSecretSyntax } from '../secrets/references.ts'

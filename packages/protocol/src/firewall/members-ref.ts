@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { DroverError } from '../errors.ts'
-import { Sha256Schema } from '../ids.ts'
+import { DroverError } from '../errors/index.ts'
+import { Sha256Schema } from '../base/ids.ts'
 import {
   type FirewallMembers,
   memberAddressesDigest,

@@ -1,8 +1,8 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex } from '@noble/hashes/utils.js'
 import * as z from 'zod'
-import { type Hash, Sha256Schema } from '../ids.ts'
-import { canonicalJson } from '../json.ts'
+import { type Hash, Sha256Schema } from '../base/ids.ts'
+import { canonicalJson } from '../base/json.ts'
 import { canonicalAddress, mergeCidrs } from '../net/merge-cidrs.ts'
 import { mergePorts, portBounds } from './ports.ts'
 

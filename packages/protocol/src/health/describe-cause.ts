@@ -1,4 +1,4 @@
-import type { Role } from '../ids.ts'
+import type { Role } from '../base/ids.ts'
 import { k3sUnitOf } from '../k3s/paths.ts'
 import { ensureFullStop } from '../messages/format-text.ts'
 import type { Cause, CauseFix, Causes } from './cause.ts'

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../base/ids.ts'
 
 const name = z.string().min(1).max(253)
 

@@ -1,4 +1,4 @@
-import type { Json } from '../json.ts'
+import type { Json } from '../base/json.ts'
 import { k3sAddonName } from './manifest.ts'
 import { K3S_LAYOUT } from './paths.ts'
 

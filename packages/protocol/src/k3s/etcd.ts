@@ -1,4 +1,4 @@
-import type { Ms } from '../ids.ts'
+import type { Ms } from '../base/ids.ts'
 
 export type EtcdTiming = { readonly heartbeatMs: Ms; readonly electionMs: Ms }
 

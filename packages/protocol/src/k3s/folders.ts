@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { K3S_LAYOUT } from './paths.ts'
-import { kubeletArgOf } from './kubelet-sysctls.ts'
+import { kubeletArgOf } from './kubelet.ts'
 
 /** Where k3s's programs go. As with k3s's installer, the second is for hosts where the first is read-only. */
 export const BIN_FOLDERS = ['/usr/local/bin', '/opt/bin'] as const

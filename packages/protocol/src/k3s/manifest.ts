@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { canonicalJson } from '../json.ts'
+import { canonicalJson } from '../base/json.ts'
 import { textDigest } from '../text/text-digest.ts'
 import { K3S_LAYOUT } from './paths.ts'
 

@@ -1,4 +1,4 @@
-import type { Role } from '../ids.ts'
+import type { Role } from '../base/ids.ts'
 
 /**
  * Paths of k3s on a host. The standard ones match those of the k3s installer. With another `data-dir`, `data`

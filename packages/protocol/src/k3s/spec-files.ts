@@ -1,7 +1,7 @@
 // How orders and host reports describe a spec's files. Neither holds a file's content.
 import * as z from 'zod'
-import { Sha256Schema } from '../ids.ts'
-import { canonicalJson, type DeepReadonly } from '../json.ts'
+import { Sha256Schema } from '../base/ids.ts'
+import { canonicalJson, type DeepReadonly } from '../base/json.ts'
 import { SecretRevisionsSchema } from '../secrets/references.ts'
 
 /** A spec's 32 files, `registries.yaml` and the drop-in with secret options. */

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import type { Time } from '../ids.ts'
+import type { Time } from '../base/ids.ts'
 
 const TAG_PATTERN = /^v(\d{1,3})\.(\d{1,3})\.(\d{1,3})\+k3s(\d{1,3})$/
 

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { NicNameSchema } from '../firewall/ruleset.ts'
-import { canonicalJson } from '../json.ts'
+import { canonicalJson } from '../base/json.ts'
 
 /**
  * Settings for the servers' virtual IP. Drover runs its own keepalived instance, separate from any other on

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NameSchema, OrderIdSchema, TimeSchema } from '../ids.ts'
+import { NameSchema, OrderIdSchema, TimeSchema } from '../base/ids.ts'
 import { MAX_ROLLOUT_ITEMS, StrategyRequestSchema } from '../rollouts/strategy.ts'
 import { MAX_REBOOT_TIMEOUT_MINUTES } from './reboot-timeout.ts'
 

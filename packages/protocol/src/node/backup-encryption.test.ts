@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { backupFrameAt, BACKUP_FRAME_BYTES, BACKUP_TAG_BYTES } from '../backup-layout.ts'
-import type { Snapshot } from '../snapshot.ts'
+import { backupFrameAt, BACKUP_FRAME_BYTES, BACKUP_TAG_BYTES } from '../backups/layout.ts'
+import type { Snapshot } from '../backups/snapshot.ts'
 import { STEPS } from '../steps/index.ts'
 import {
   encodeBackupHeader,

@@ -1,12 +1,12 @@
 import { createCipheriv, createDecipheriv, createHash, hkdfSync } from 'node:crypto'
-import { canonicalJson, type Json } from '../json.ts'
+import { canonicalJson, type Json } from '../base/json.ts'
 import {
   BACKUP_TAG_BYTES,
   backupLayout,
   type BackupLayout,
   MAX_BACKUP_HEADER_BYTES,
-} from '../backup-layout.ts'
-import { type Snapshot, SnapshotSchema } from '../snapshot.ts'
+} from '../backups/layout.ts'
+import { type Snapshot, SnapshotSchema } from '../backups/snapshot.ts'
 import { fromUtf8, utf8 } from './bytes.ts'
 import { parseJsonBytesAs } from './json-bytes.ts'
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { CLOSE_CODES } from '../wire/limits.ts'
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
-import { FRAME_OFFSETS } from '../wire/frame-layout.ts'
+import { FRAME_OFFSETS } from '../wire/layout.ts'
 import { concatBytes, dataViewOf, utf8 } from './bytes.ts'
 import { createFrameChannel, decodeFrame, encodeFrame, type FrameContent } from './frame.ts'
 import { sign, signingKeyFromSeed } from './sign.ts'

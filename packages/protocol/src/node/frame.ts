@@ -10,7 +10,7 @@ import {
   type FrameKind,
   MIN_FRAME_BYTES,
   SIGNATURE_LENGTH,
-} from '../wire/frame-layout.ts'
+} from '../wire/layout.ts'
 import { concatBytes, dataViewOf, utf8 } from './bytes.ts'
 import { encodeJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
 import { sign, type SigningKey, verify, type VerifyKey } from './sign.ts'

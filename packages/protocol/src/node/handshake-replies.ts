@@ -1,6 +1,6 @@
 import type * as z from 'zod'
 import { SIGNATURE_DOMAINS, type SignatureDomain } from '../wire/domains.ts'
-import { HANDSHAKE_MAGIC, SIGNATURE_LENGTH } from '../wire/frame-layout.ts'
+import { HANDSHAKE_MAGIC, SIGNATURE_LENGTH } from '../wire/layout.ts'
 import {
   type AcceptMessage,
   acceptSchema,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { CLOSE_CODES } from '../wire/limits.ts'
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
-import { HELLO_OFFSETS } from '../wire/frame-layout.ts'
+import { HELLO_OFFSETS } from '../wire/layout.ts'
 import { encodeAccept, encodeRefuse } from './handshake-replies.ts'
 import { toBase32 } from './base32.ts'
 import { concatBytes, fromBase64Url, fromUtf8, toBase64Url, utf8 } from './bytes.ts'

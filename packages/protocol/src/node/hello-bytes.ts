@@ -8,7 +8,7 @@ import {
   KEY_LENGTH,
   SIGNATURE_LENGTH,
   TOKEN_ID_LENGTH,
-} from '../wire/frame-layout.ts'
+} from '../wire/layout.ts'
 import { concatBytes, dataViewOf, utf8 } from './bytes.ts'
 import { HANDSHAKE_HASH_PREFIXES } from '../wire/domains.ts'
 

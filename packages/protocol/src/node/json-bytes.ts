@@ -1,5 +1,5 @@
 import type * as z from 'zod'
-import { parseStrictJson } from '../strict-json.ts'
+import { parseStrictJson } from '../base/strict-json.ts'
 import { fromUtf8, utf8 } from './bytes.ts'
 
 /** A parsed value, or a short error reason that never echoes the input. */

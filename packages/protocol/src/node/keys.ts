@@ -1,6 +1,6 @@
 import { createHash, generateKeyPairSync } from 'node:crypto'
-import type { HostId } from '../ids.ts'
-import { KEY_LENGTH } from '../wire/frame-layout.ts'
+import type { HostId } from '../base/ids.ts'
+import { KEY_LENGTH } from '../wire/layout.ts'
 import { checksum, CHECKSUM_LENGTH, fromBase32, toBase32 } from './base32.ts'
 import { privateKeyObject, rawPrivateKey, rawPublicKey, validateSigningKey } from './points.ts'
 

@@ -5,7 +5,7 @@ import {
   generateKeyPairSync,
   type KeyObject,
 } from 'node:crypto'
-import { KEY_LENGTH } from '../wire/frame-layout.ts'
+import { KEY_LENGTH } from '../wire/layout.ts'
 import { concatBytes } from './bytes.ts'
 
 const fromHex = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'))

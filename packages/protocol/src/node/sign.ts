@@ -1,6 +1,6 @@
 import { sign as signNative, verify as verifyNative, type KeyObject } from 'node:crypto'
 import type { SignatureDomain } from '../wire/domains.ts'
-import { SIGNATURE_LENGTH } from '../wire/frame-layout.ts'
+import { SIGNATURE_LENGTH } from '../wire/layout.ts'
 import { concatBytes, utf8 } from './bytes.ts'
 import { privateKeyObject, publicKeyObject, rawPublicKey, validateSigningKey } from './points.ts'
 

@@ -1,5 +1,5 @@
 import { SIGNATURE_DOMAINS } from '../wire/domains.ts'
-import { SIGNATURE_LENGTH } from '../wire/frame-layout.ts'
+import { SIGNATURE_LENGTH } from '../wire/layout.ts'
 import {
   type KeyRotationRecord,
   keyRotationRecordSchema,

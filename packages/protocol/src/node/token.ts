@@ -1,5 +1,5 @@
 import { hkdfSync, randomBytes } from 'node:crypto'
-import { KEY_LENGTH, TOKEN_ID_LENGTH } from '../wire/frame-layout.ts'
+import { KEY_LENGTH, TOKEN_ID_LENGTH } from '../wire/layout.ts'
 import { checksum, CHECKSUM_LENGTH, fromBase32, toBase32 } from './base32.ts'
 import { equalBytes, utf8 } from './bytes.ts'
 import { type SigningKey, signingKeyFromSeed } from './sign.ts'

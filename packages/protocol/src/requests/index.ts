@@ -1,5 +1,5 @@
 import type * as z from 'zod'
-import type { RequestId, Time } from '../ids.ts'
+import type { RequestId, Time } from '../base/ids.ts'
 import {
   deleteClusterRequest,
   deleteSnapshotRequest,
@@ -11,7 +11,7 @@ import {
   rotateRequest,
   snapshotRequest,
   uncordonRequest,
-} from './kubeconfig.ts'
+} from './definitions.ts'
 
 /** The catalogue of one-off operations that a user can request. */
 export const REQUESTS = {

@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { NameSchema, TimeSchema } from '../ids.ts'
-import { API_ROLES } from '../roles.ts'
+import { NameSchema, TimeSchema } from '../base/ids.ts'
+import { API_ROLES } from '../api/roles.ts'
 
 /**
  * The name of a token's owner, as shown in lists and events. It is limited to ASCII to prevent look-alike

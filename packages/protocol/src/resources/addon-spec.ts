@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { NameSchema } from '../ids.ts'
-import { type Json, JsonSchema } from '../json.ts'
+import { NameSchema } from '../base/ids.ts'
+import { type Json, JsonSchema } from '../base/json.ts'
 
 export const MAX_MANIFEST_CHARS = 524_288
 /** The size limit for a request that contains a spec and its files. */

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, Sha256Schema, TimeSchema } from '../ids.ts'
+import { ClusterNameSchema, Sha256Schema, TimeSchema } from '../base/ids.ts'
 
 /**
  * A file in the coordinator's cache: a k3s binary, an image archive, a Helm chart (for any architecture), or

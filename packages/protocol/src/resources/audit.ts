@@ -1,9 +1,9 @@
 import * as z from 'zod'
-import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
+import { ClusterNameSchema, NameSchema, TimeSchema } from '../base/ids.ts'
 import { AuditCheckpointsSchema } from '../wire-messages/audit-heads.ts'
 import { EventSeqSchema } from './event.ts'
 import { ListQuerySchema } from './list-query.ts'
-import { canonicalJson } from '../json.ts'
+import { canonicalJson } from '../base/json.ts'
 import { textDigest } from '../text/text-digest.ts'
 
 /** One audit log entry. Each request has two: one written before it is executed, and one with its outcome. */

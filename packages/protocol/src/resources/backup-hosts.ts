@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NameSchema, TimeSchema } from '../ids.ts'
+import { NameSchema, TimeSchema } from '../base/ids.ts'
 
 const HostNamesSchema = z.array(NameSchema).max(1000).readonly()
 

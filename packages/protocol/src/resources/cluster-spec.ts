@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { DrillsSpecSchema } from '../backups/drills.ts'
-import { ClusterNameSchema, NameSchema, Sha256Schema } from '../ids.ts'
+import { ClusterNameSchema, NameSchema, Sha256Schema } from '../base/ids.ts'
 import { ETCD_QUOTA_MB } from '../k3s/etcd.ts'
 import { ConfigValueSchema } from '../k3s/config.ts'
 import { CronSchema, TimeZoneSchema } from '../schedule/schedule.ts'

@@ -6,9 +6,9 @@ import {
   PlanIdSchema,
   RunIdSchema,
   TimeSchema,
-} from '../ids.ts'
+} from '../base/ids.ts'
 import { type RequestKind, REQUESTS } from '../requests/index.ts'
-import { ROTATABLE_CREDENTIALS } from '../rotation.ts'
+import { ROTATABLE_CREDENTIALS } from '../k3s/rotation.ts'
 import { MessageSchema } from '../message.ts'
 import { ClusterSpecSchema } from './cluster-spec.ts'
 import { FindingResponseSchema, WaitResponseSchema } from './plan.ts'

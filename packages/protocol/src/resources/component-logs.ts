@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NameSchema, TimeSchema } from '../ids.ts'
+import { NameSchema, TimeSchema } from '../base/ids.ts'
 import { LOG_COMPONENTS, MAX_LOG_LINES } from '../wire-messages/component-logs.ts'
 import { MessageSchema } from '../message.ts'
 

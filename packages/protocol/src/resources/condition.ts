@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NameSchema, TimeSchema } from '../ids.ts'
+import { NameSchema, TimeSchema } from '../base/ids.ts'
 
 /** The conditions of each member of a cluster, with likely causes before their effects, and what True means. */
 const HOST_CONDITION_MEANINGS = {

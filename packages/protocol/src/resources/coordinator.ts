@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { TimeSchema } from '../ids.ts'
-import { API_LEVEL } from '../api-level.ts'
+import { TimeSchema } from '../base/ids.ts'
+import { API_LEVEL } from '../api/level.ts'
 
 export const CoordinatorIdSchema = z.string().regex(/^[0-9a-f]{8}$/)
 

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NameSchema } from '../ids.ts'
+import { NameSchema } from '../base/ids.ts'
 
 export const MAX_FILE_CHARS = 262_144
 

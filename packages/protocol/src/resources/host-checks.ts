@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NameSchema, TimeSchema } from '../ids.ts'
+import { NameSchema, TimeSchema } from '../base/ids.ts'
 
 const RoleSchema = z.enum(['server', 'agent'])
 

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { OsUpdateStatusSchema, RebootPendingSchema } from '../facts/os-updates.ts'
-import { ClusterNameSchema, HostIdSchema, NameSchema, TimeSchema } from '../ids.ts'
+import { ClusterNameSchema, HostIdSchema, NameSchema, TimeSchema } from '../base/ids.ts'
 import { InventorySchema } from '../inventory/index.ts'
 import { LabelsSchema } from './cluster-spec.ts'
 import { MessageSchema } from '../message.ts'

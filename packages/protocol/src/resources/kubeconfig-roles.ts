@@ -1,4 +1,4 @@
-import type { ApiRole } from '../roles.ts'
+import type { ApiRole } from '../api/roles.ts'
 
 /** The roles of a personal kubeconfig, from least to most privileged. */
 export const KUBERNETES_ROLES = ['view', 'edit', 'admin'] as const

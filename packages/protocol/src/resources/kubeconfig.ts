@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NameSchema, TimeSchema } from '../ids.ts'
+import { NameSchema, TimeSchema } from '../base/ids.ts'
 import { KUBECONFIG_MINUTES, KUBERNETES_ROLES } from './kubeconfig-roles.ts'
 import { UserNameSchema } from './access.ts'
 

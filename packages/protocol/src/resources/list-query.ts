@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, RunIdSchema } from '../ids.ts'
+import { ClusterNameSchema, RunIdSchema } from '../base/ids.ts'
 
 /** The query that all list routes accept: the maximum number of items. */
 export const ListQuerySchema = z.strictObject({

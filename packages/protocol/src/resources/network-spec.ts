@@ -1,7 +1,7 @@
 import * as z from 'zod'
-import { NodeNameSchema } from '../ids.ts'
+import { NodeNameSchema } from '../base/ids.ts'
 import { parseAddress, parseCidr } from '../net/cidr.ts'
-import { DEFAULT_NETWORK_RANGES } from '../net/public-address.ts'
+import { DEFAULT_NETWORK_RANGES } from '../net/ranges.ts'
 
 /** Any interface name that Linux accepts, unless it starts like an IP address or a command-line option. */
 const interfaceName = z.string().regex(/^(?!-|\d+\.\d+\.)[\p{L}\p{N}!-.;-@[-`{-~]{1,15}$/u)

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
+import { ClusterNameSchema, NameSchema, TimeSchema } from '../base/ids.ts'
 import { TimeZoneSchema } from '../schedule/schedule.ts'
 import { TimeWindowSchema } from '../schedule/window.ts'
 

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { TimeSchema } from '../ids.ts'
+import { TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { ConditionSchema } from './condition.ts'
 import { EventSeqSchema } from './event.ts'

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, PlanIdSchema, TimeSchema } from '../ids.ts'
+import { ClusterNameSchema, PlanIdSchema, TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { ListQuerySchema } from './list-query.ts'
 import { RunResponseSchema } from './run.ts'

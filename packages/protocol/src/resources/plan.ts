@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { PlanIdSchema, Sha256Schema, TimeSchema } from '../ids.ts'
+import { PlanIdSchema, Sha256Schema, TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 
 const HostChangeSchema = z.strictObject({

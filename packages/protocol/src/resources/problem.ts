@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ErrorCodeSchema } from '../errors.ts'
+import { ErrorCodeSchema } from '../errors/index.ts'
 
 /** A validation error at one location in a spec or request body. */
 export const FieldErrorSchema = z.strictObject({

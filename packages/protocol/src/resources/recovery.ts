@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { Sha256Schema, TimeSchema } from '../ids.ts'
+import { Sha256Schema, TimeSchema } from '../base/ids.ts'
 
 const DifferenceSchema = z.strictObject({
   host: z.string(),

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { PlanIdSchema, HostIdSchema, NameSchema, RunIdSchema, TimeSchema } from '../ids.ts'
+import { PlanIdSchema, HostIdSchema, NameSchema, RunIdSchema, TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { WaitResponseSchema } from './plan.ts'
 

@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { TimeSchema } from '../ids.ts'
-import { API_ROLES } from '../roles.ts'
+import { TimeSchema } from '../base/ids.ts'
+import { API_ROLES } from '../api/roles.ts'
 
 /** Body of POST /session-links. */
 export const SessionLinkBodySchema = z.strictObject({

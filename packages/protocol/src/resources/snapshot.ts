@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { ClusterNameSchema, NameSchema, type RequestId, TimeSchema } from '../ids.ts'
-import { SnapshotFactSchema, SnapshotNameSchema } from '../snapshot.ts'
+import { ClusterNameSchema, NameSchema, type RequestId, TimeSchema } from '../base/ids.ts'
+import { SnapshotFactSchema, SnapshotNameSchema } from '../backups/snapshot.ts'
 import { ScheduleNameSchema } from '../schedule/schedule.ts'
 
 /** A snapshot as the API returns it. It is stored on a host, as a backup on the coordinator, or both. */

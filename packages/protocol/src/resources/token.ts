@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NameSchema, TimeSchema } from '../ids.ts'
+import { NameSchema, TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { mergeCidrs } from '../net/merge-cidrs.ts'
 import { LabelsSchema } from './cluster-spec.ts'

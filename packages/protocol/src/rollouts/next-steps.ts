@@ -1,4 +1,4 @@
-import { shellQuote } from '../shell-quote.ts'
+import { shellQuote } from '../text/shell-quote.ts'
 import type { RolloutItemResponse } from './rollout.ts'
 
 type StoppedRollout = {

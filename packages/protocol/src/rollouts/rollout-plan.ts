@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, NameSchema, PlanIdSchema, Sha256Schema } from '../ids.ts'
+import { ClusterNameSchema, NameSchema, PlanIdSchema, Sha256Schema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { PlanBodySchema } from '../resources/cluster.ts'
 import { DiffSchema } from '../resources/plan.ts'

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { PlanIdSchema, TimeSchema } from '../ids.ts'
+import { PlanIdSchema, TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { RolloutStrategySchema } from './strategy.ts'
 

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NameSchema } from '../ids.ts'
+import { NameSchema } from '../base/ids.ts'
 
 /** The maximum number of items in one rollout. */
 export const MAX_ROLLOUT_ITEMS = 10_000

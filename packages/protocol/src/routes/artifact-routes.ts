@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../base/ids.ts'
 import { ArtifactQuerySchema, ArtifactRemovedSchema, ArtifactSchema } from '../resources/artifact.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
 import type { Routes } from './route.ts'

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
+import { ClusterNameSchema, RequestIdSchema } from '../base/ids.ts'
 import {
   AdoptionBodySchema,
   AdoptionResponseSchema,
@@ -25,7 +25,7 @@ import {
   PortsQuerySchema,
   PortsResponseSchema,
   TopologySchema,
-} from '../resources/ports.ts'
+} from '../resources/network.ts'
 import { SpecTextSchema } from '../resources/plan-outline.ts'
 import { PlanSchema } from '../resources/plan.ts'
 import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'

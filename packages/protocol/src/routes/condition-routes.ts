@@ -1,4 +1,4 @@
-import { ClusterNameSchema } from '../ids.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 import {
   ClusterConditionsSchema,
   ConditionTypeSchema,

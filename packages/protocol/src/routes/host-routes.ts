@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NameSchema } from '../ids.ts'
+import { NameSchema } from '../base/ids.ts'
 import {
   ComponentLogsQuerySchema,
   ComponentLogsSchema,
@@ -16,7 +16,7 @@ import {
 } from '../resources/host.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
 import { PlanSchema } from '../resources/plan.ts'
-import { HostFirewallRulesSchema } from '../resources/ports.ts'
+import { HostFirewallRulesSchema } from '../resources/network.ts'
 import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
 
 export const HOST_ROUTES = {

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../ids.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 import { UserNameSchema } from '../resources/access.ts'
 import {
   IssuedKubeconfigSchema,

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, NameSchema, OrderIdSchema } from '../ids.ts'
+import { ClusterNameSchema, NameSchema, OrderIdSchema } from '../base/ids.ts'
 import {
   HostRebootBodySchema,
   HostRebootSchema,

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { PlanIdSchema } from '../ids.ts'
+import { PlanIdSchema } from '../base/ids.ts'
 import { ApproveBodySchema } from '../resources/cluster.ts'
 import { PlanOutlineSchema, PlanOutlinesQuerySchema, SpecTextSchema } from '../resources/plan-outline.ts'
 import { PlanSchema } from '../resources/plan.ts'

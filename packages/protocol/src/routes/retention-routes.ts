@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { BackupFetchSchema, RetentionEntrySchema } from '../backups/retention.ts'
-import { ClusterNameSchema, NameSchema } from '../ids.ts'
+import { ClusterNameSchema, NameSchema } from '../base/ids.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
 import type { Routes } from './route.ts'
 

@@ -1,6 +1,6 @@
 import type * as z from 'zod'
-import type { ErrorCode } from '../errors.ts'
-import type { Permission } from '../roles.ts'
+import type { ErrorCode } from '../errors/index.ts'
+import type { Permission } from '../api/roles.ts'
 
 /**
  * The kind of resource that a route acts on. A token scoped to one cluster sees only that cluster's

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { RunIdSchema } from '../ids.ts'
+import { RunIdSchema } from '../base/ids.ts'
 import { RunsQuerySchema } from '../resources/list-query.ts'
 import { RetryQuerySchema, RunResponseSchema } from '../resources/run.ts'
 import { ProbeReportSchema } from '../wire-messages/probe.ts'

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../ids.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
 import {
   SecretBodySchema,

@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { BackupUploadStatusSchema } from '../backup-layout.ts'
-import { ClusterNameSchema } from '../ids.ts'
+import { BackupUploadStatusSchema } from '../backups/layout.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 import { RequestResponseSchema } from '../resources/cluster.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
 import { PlanSchema } from '../resources/plan.ts'
@@ -11,7 +11,7 @@ import {
   ScheduledJobResponseSchema,
   SnapshotResponseSchema,
 } from '../resources/snapshot.ts'
-import { SnapshotNameSchema } from '../snapshot.ts'
+import { SnapshotNameSchema } from '../backups/snapshot.ts'
 import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
 
 export const SNAPSHOT_ROUTES = {

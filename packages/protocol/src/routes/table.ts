@@ -1,7 +1,7 @@
 import type * as z from 'zod'
 import { ACCESS_ROUTES } from './access-routes.ts'
 import { AGENT_UPDATE_ROUTES } from './agent-update-routes.ts'
-import { ARCHIVE_ROUTES, BACKUP_HOST_ROUTES, BACKUP_STATUS_ROUTES, DRILL_ROUTES } from './archive-routes.ts'
+import { ARCHIVE_ROUTES, BACKUP_HOST_ROUTES, BACKUP_STATUS_ROUTES, DRILL_ROUTES } from './backup-routes.ts'
 import { ARTIFACT_ROUTES } from './artifact-routes.ts'
 import { CLUSTER_ROUTES } from './cluster-routes.ts'
 import { CONDITION_ROUTES } from './condition-routes.ts'

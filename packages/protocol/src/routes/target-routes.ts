@@ -5,7 +5,7 @@ import {
   TargetResponseSchema,
   TestedTargetSchema,
 } from '../backups/target.ts'
-import { NameSchema } from '../ids.ts'
+import { NameSchema } from '../base/ids.ts'
 import { ListQuerySchema } from '../resources/list-query.ts'
 import type { Routes } from './route.ts'
 

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../ids.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 import { SpecCheckBodySchema, SpecCheckSchema, UpgradeChoicesSchema } from '../resources/cluster.ts'
 import { HostUsageSchema, UsageQuerySchema } from '../resources/host.ts'
 import type { Routes } from './route.ts'

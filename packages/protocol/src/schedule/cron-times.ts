@@ -1,4 +1,4 @@
-import type { Ms, Time } from '../ids.ts'
+import type { Ms, Time } from '../base/ids.ts'
 import type { Cron } from './cron.ts'
 
 /** Converts an instant to a time zone's local time, expressed in ms since 1970 as if it were UTC. */

@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { canonicalJson, type Json } from '../json.ts'
-import { DatastoreSchema } from '../datastore.ts'
+import { canonicalJson, type Json } from '../base/json.ts'
+import { DatastoreSchema } from '../base/datastore.ts'
 import { parseCron } from './cron.ts'
 
 /** A schedule's name, which becomes part of the names of its snapshots. */

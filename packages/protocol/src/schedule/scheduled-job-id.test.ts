@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { OrderSchema } from '../order.ts'
-import { OrderIdSchema } from '../ids.ts'
+import { OrderSchema } from '../steps/order.ts'
+import { OrderIdSchema } from '../base/ids.ts'
 import { scheduledJobId, parseScheduledJobId, formatCompactTime } from './scheduled-job-id.ts'
 
 const at = Date.parse('2026-11-21T18:05:00Z')

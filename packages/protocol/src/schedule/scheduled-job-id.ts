@@ -1,4 +1,4 @@
-import { type OrderId, OrderIdSchema, type Time } from '../ids.ts'
+import { type OrderId, OrderIdSchema, type Time } from '../base/ids.ts'
 
 /**
  * The jobs that a host starts on its own: `sched` takes a scheduled snapshot, `prune` deletes one, and `tidy`

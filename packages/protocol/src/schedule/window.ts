@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import type { Time } from '../ids.ts'
+import type { Time } from '../base/ids.ts'
 import { type Cron, parseCron } from './cron.ts'
 import { nextCronTime, previousCronTime, type LocalTimeConverter } from './cron-times.ts'
 

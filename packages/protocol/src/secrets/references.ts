@@ -1,6 +1,6 @@
 // A spec refers to a named secret as ${secret:NAME}. $${secret: stands for the literal text ${secret:.
 import * as z from 'zod'
-import { DroverError } from '../errors.ts'
+import { DroverError } from '../errors/index.ts'
 
 const NAME = '[A-Za-z0-9][A-Za-z0-9_.-]{0,57}'
 

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { TimeSchema } from '../ids.ts'
+import { TimeSchema } from '../base/ids.ts'
 
 /** The largest value that an order can carry once it is encrypted. */
 export const MAX_SECRET_BYTES = 12_288

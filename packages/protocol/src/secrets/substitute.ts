@@ -1,5 +1,5 @@
 import { isCollection, isPair, isScalar, parseDocument, type Range, visit } from 'yaml'
-import { DroverError } from '../errors.ts'
+import { DroverError } from '../errors/index.ts'
 import { findSecretReferences, hasSecretSyntax, replaceReferences, type SecretValues } from './references.ts'
 
 type Replace = (text: string) => string

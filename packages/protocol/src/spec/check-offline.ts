@@ -1,6 +1,6 @@
 import { formatMessage } from '../messages/format-message.ts'
 import { remedyFor } from '../messages/remedies.ts'
-import type { Finding } from '../plan.ts'
+import type { Finding } from '../planner/plan.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
 import type { FieldError } from '../resources/problem.ts'
 import { normalizePastedYaml } from '../text/normalize-pasted-text.ts'

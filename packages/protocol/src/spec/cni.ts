@@ -1,7 +1,7 @@
-import type { Json } from '../json.ts'
+import type { Json } from '../base/json.ts'
 import type { AddonSpec } from '../resources/addon-spec.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
-import { podNetworkOf } from './host-network.ts'
+import { podNetworkOf } from './network.ts'
 
 /** What a CNI sends between nodes in any of its modes, at its default ports. */
 type KnownCni = {

@@ -27,7 +27,7 @@ export {
 export { fileDestinationError, filesNamedBy } from '../files/index.ts'
 export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
-export { addressesIn, hostSettingsOf, ipFamiliesOf, nodePrefixOf, podNetworkOf } from './host-network.ts'
+export { addressesIn, hostSettingsOf, ipFamiliesOf, nodePrefixOf, podNetworkOf } from './network.ts'
 export { specJsonSchema, specJsonSchemaText } from './json-schema/spec-json-schema.ts'
 export { bootstrapAddonsOf, knownAddon } from './known-addons.ts'
 export {

@@ -5,7 +5,7 @@ import type { NamedFile } from '../files/named-files.ts'
 import type { K3sConfig } from '../k3s/config.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
 import type { FileSpec } from '../resources/file-spec.ts'
-import type { Role } from '../ids.ts'
+import type { Role } from '../base/ids.ts'
 
 /** A host, or all hosts of a role if `name` is undefined, and its k3s options. */
 export type FileRecipient = {

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { AGENT_LAYOUT } from '../agent-update/layout.ts'
 import { keyRotationsSchema, releaseKeySchema } from '../agent-update/release.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 export const agentRekeyStep = defineStep({
   kind: 'agent.rekey',

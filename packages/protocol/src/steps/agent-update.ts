@@ -1,9 +1,9 @@
 import * as z from 'zod'
 import { AGENT_LAYOUT } from '../agent-update/layout.ts'
 import { fileNameSchema, keyRotationsSchema, signedReleaseSchema } from '../agent-update/release.ts'
-import { Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../base/ids.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 export const agentUpdateStep = defineStep({
   kind: 'agent.update',

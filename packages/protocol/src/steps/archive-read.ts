@@ -1,8 +1,8 @@
 import * as z from 'zod'
 import { copyPathSchema } from '../backups/host-copies.ts'
-import { Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../base/ids.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 export const archiveReadStep = defineStep({
   kind: 'archive.read',

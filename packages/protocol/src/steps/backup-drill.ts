@@ -1,8 +1,8 @@
 import * as z from 'zod'
-import { Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../base/ids.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { SnapshotSchema } from '../snapshot.ts'
-import { defineStep } from '../step.ts'
+import { SnapshotSchema } from '../backups/snapshot.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_SNAPSHOT } from './examples.ts'
 
 /** Proves that a backup restores, without touching the cluster. */

@@ -1,9 +1,9 @@
 import * as z from 'zod'
-import { Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../base/ids.ts'
 import { K3S_LAYOUT } from '../k3s/paths.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
 
 const ImageSchema = z.strictObject({

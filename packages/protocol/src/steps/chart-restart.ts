@@ -1,7 +1,7 @@
 import * as z from 'zod'
-import { ClusterNameSchema, NameSchema } from '../ids.ts'
+import { ClusterNameSchema, NameSchema } from '../base/ids.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 
 export const chartRestartStep = defineStep({

@@ -1,8 +1,8 @@
 import * as z from 'zod'
-import { ClusterNameSchema, NameSchema, Sha256Schema } from '../ids.ts'
+import { ClusterNameSchema, NameSchema, Sha256Schema } from '../base/ids.ts'
 import { manifestPath } from '../k3s/manifest.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 
 export const chartRollbackStep = defineStep({

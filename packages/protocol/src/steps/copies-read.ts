@@ -5,9 +5,9 @@ import {
   copyPathsSchema,
   installationIdSchema,
 } from '../backups/host-copies.ts'
-import { Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../base/ids.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 export const copiesReadStep = defineStep({
   kind: 'copies.read',

@@ -1,8 +1,8 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../ids.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { predictK3sWithoutData } from './k3s-set-aside.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 

@@ -1,7 +1,7 @@
 import * as z from 'zod'
-import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
+import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../base/ids.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_NODE } from './examples.ts'
 
 /** Removes another server's etcd member. The step runs on a voting server. */

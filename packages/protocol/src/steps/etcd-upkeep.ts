@@ -1,9 +1,9 @@
 // The steps of a defragmentation. No plan contains them, but a run doesn't change a server during `etcd.defrag`.
 import * as z from 'zod'
-import { ClusterNameSchema } from '../ids.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 import { K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 
 const mb = () => z.int().min(0)

@@ -1,6 +1,6 @@
 // Values that the steps' examples share.
-import { ClusterNameSchema, HostIdSchema, RequestIdSchema } from '../ids.ts'
-import type { Snapshot } from '../snapshot.ts'
+import { ClusterNameSchema, HostIdSchema, RequestIdSchema } from '../base/ids.ts'
+import type { Snapshot } from '../backups/snapshot.ts'
 
 export const EXAMPLE_CLUSTER = ClusterNameSchema.parse('home')
 export const EXAMPLE_HOST = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')

@@ -1,10 +1,10 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
-import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
+import { FIREWALL_LAYOUT } from '../firewall/layout.ts'
 import { RulesetDigestsSchema } from '../firewall/ruleset.ts'
-import { Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../base/ids.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 /** Makes the staged firewall rules permanent, and loads them before k3s at every boot. */
 export const firewallCommitStep = defineStep({

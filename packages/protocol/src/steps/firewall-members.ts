@@ -1,11 +1,11 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
-import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
+import { FIREWALL_LAYOUT } from '../firewall/layout.ts'
 import { EXAMPLE_RULESET, rulesDigest, RulesetDigestsSchema } from '../firewall/ruleset.ts'
 import { FIREWALL_MEMBER_PARAMS, toMemberListDigest } from '../firewall/members-ref.ts'
-import { Sha256Schema } from '../ids.ts'
+import { Sha256Schema } from '../base/ids.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 /** Adds and removes individual member addresses in the firewall, without changing the rules. */
 export const firewallMembersStep = defineStep({

@@ -1,8 +1,8 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
-import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
+import { FIREWALL_LAYOUT } from '../firewall/layout.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 /** Removes Drover's firewall completely, leaving every port as it was before. */
 export const firewallRemoveStep = defineStep({

@@ -1,8 +1,8 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
-import { DISTRO_FIREWALLS, FIREWALL_LAYOUT } from '../firewall/paths.ts'
+import { DISTRO_FIREWALLS, FIREWALL_LAYOUT } from '../firewall/layout.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 /** Disables ufw or firewalld on a host that has Drover's committed rules, or enables it again. */
 export const firewallReplaceStep = defineStep({

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
-import { FIREWALL_LAYOUT } from '../firewall/paths.ts'
+import { FIREWALL_LAYOUT } from '../firewall/layout.ts'
 import {
   EXAMPLE_RULESET,
   FirewallRulesSchema,
@@ -9,7 +9,7 @@ import {
 } from '../firewall/ruleset.ts'
 import { FIREWALL_MEMBER_PARAMS, toRulesetParams } from '../firewall/members-ref.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 /** Applies firewall rules on trial. The host rolls them back automatically unless they are committed in time. */
 export const firewallStageStep = defineStep({

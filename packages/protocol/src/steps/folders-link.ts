@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { FOLDER_LINKS, k3sFoldersShape, KUBELET_FOLDER, MOUNT_DROP_INS } from '../k3s/folders.ts'
 
 /** Prepares a host for another `data-dir` or kubelet `root-dir`. */

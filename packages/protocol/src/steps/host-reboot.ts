@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 /** The step stays open during the reboot. The Drover agent resumes it afterwards, and finds another boot. */
 export const hostRebootStep = defineStep({

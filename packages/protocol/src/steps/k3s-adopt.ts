@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import { ClusterClaimSchema } from '../claim.ts'
-import { Sha256Schema } from '../ids.ts'
+import { ClusterClaimSchema } from '../k3s/claim.ts'
+import { Sha256Schema } from '../base/ids.ts'
 import { ExistingK3sSchema } from '../inventory/existing-k3s.ts'
 import { type K3sConfig, K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT, k3sUnitFileOf, uninstallScriptOf } from '../k3s/paths.ts'
@@ -8,7 +8,7 @@ import { type FileOrder, fileOrdersSchema, writtenFilesOf } from '../k3s/spec-fi
 import { K3sVersionSchema } from '../k3s/version.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { sealedSecretNames, SecretRevisionsSchema } from '../secrets/references.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLAIM } from './examples.ts'
 
 type Settings = {

@@ -1,7 +1,7 @@
 import * as z from 'zod'
-import { Capability } from '../capability.ts'
-import { type ClusterClaim, ClusterClaimSchema } from '../claim.ts'
-import { Sha256Schema } from '../ids.ts'
+import { Capability } from '../base/capability.ts'
+import { type ClusterClaim, ClusterClaimSchema } from '../k3s/claim.ts'
+import { Sha256Schema } from '../base/ids.ts'
 import {
   type K3sConfig,
   K3sConfigSchema,
@@ -14,12 +14,12 @@ import {
   type CredentialGenerations,
   CredentialGenerationsSchema,
   hasCredentialGenerations,
-} from '../rotation.ts'
+} from '../k3s/rotation.ts'
 import { type FileOrder, fileOrdersSchema, needsRestartForFiles, writtenFilesOf } from '../k3s/spec-files.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { sealedSecretNames, SecretRevisionsSchema } from '../secrets/references.ts'
-import { defineStep } from '../step.ts'
-import type { HostView } from '../view.ts'
+import { defineStep } from './define-step.ts'
+import type { HostView } from '../facts/view.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
 import { EXAMPLE_CLAIM } from './examples.ts'
 

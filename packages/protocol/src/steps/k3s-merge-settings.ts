@@ -1,9 +1,9 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../ids.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 import { K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
 import { K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** Hands settings that an adoption left outside the spec over to it, without changing what k3s reads. */

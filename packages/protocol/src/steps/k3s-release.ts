@@ -1,10 +1,10 @@
 import * as z from 'zod'
-import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
+import { ClusterNameSchema, RequestIdSchema } from '../base/ids.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT, k3sUnitFileOf, uninstallScriptOf } from '../k3s/paths.ts'
-import { EMPTY_SYSCTL_STATE } from '../k3s/kubelet-sysctls.ts'
+import { EMPTY_SYSCTL_STATE } from '../k3s/kubelet.ts'
 import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER, EXAMPLE_REQUEST } from './examples.ts'
 
 /**

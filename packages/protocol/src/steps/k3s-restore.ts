@@ -1,9 +1,9 @@
 import * as z from 'zod'
-import { ClusterNameSchema, HostIdSchema, RequestIdSchema, Sha256Schema } from '../ids.ts'
+import { ClusterNameSchema, HostIdSchema, RequestIdSchema, Sha256Schema } from '../base/ids.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { SnapshotNameSchema } from '../snapshot.ts'
-import { defineStep } from '../step.ts'
+import { SnapshotNameSchema } from '../backups/snapshot.ts'
+import { defineStep } from './define-step.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
 import { EXAMPLE_CLUSTER, EXAMPLE_HOST, EXAMPLE_REQUEST } from './examples.ts'
 

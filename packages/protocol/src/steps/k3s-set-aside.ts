@@ -1,9 +1,9 @@
 import * as z from 'zod'
-import { ClusterNameSchema, HostIdSchema } from '../ids.ts'
+import { ClusterNameSchema, HostIdSchema } from '../base/ids.ts'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
-import type { HostFacts } from '../view.ts'
+import { defineStep } from './define-step.ts'
+import type { HostFacts } from '../facts/view.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
 import { EXAMPLE_CLUSTER, EXAMPLE_HOST } from './examples.ts'
 

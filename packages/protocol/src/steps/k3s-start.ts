@@ -1,11 +1,11 @@
 import * as z from 'zod'
 import type { SelfReportedFacts } from '../facts/index.ts'
-import { ClusterNameSchema, Sha256Schema } from '../ids.ts'
+import { ClusterNameSchema, Sha256Schema } from '../base/ids.ts'
 import { k3sUnitOf } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { predictDriftRepaired } from '../facts/drift.ts'
-import type { HostFacts, HostView } from '../view.ts'
+import type { HostFacts, HostView } from '../facts/view.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** The params that determine the state of the running unit. */

@@ -1,9 +1,9 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../ids.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 import { K3sConfigSchema, renderK3sConfig } from '../k3s/config.ts'
 import { K3S_LAYOUT, sqliteRollbackPath } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** Migrates a server from SQLite to etcd, keeping a rollback copy. k3s itself moves the data when it starts. */

@@ -1,9 +1,9 @@
 import * as z from 'zod'
-import { ClusterNameSchema, TimeSchema } from '../ids.ts'
+import { ClusterNameSchema, TimeSchema } from '../base/ids.ts'
 import { KUBECONFIG_MINUTES, KUBERNETES_ROLES } from '../resources/kubeconfig-roles.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { UserNameSchema } from '../resources/access.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 
 const certificates = (): z.ZodString =>

@@ -1,7 +1,7 @@
 import * as z from 'zod'
-import { RequestIdSchema } from '../ids.ts'
+import { RequestIdSchema } from '../base/ids.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_REQUEST } from './examples.ts'
 
 /** Reads the admin kubeconfig, rewrites its server address, and encrypts it to the requester's key. */

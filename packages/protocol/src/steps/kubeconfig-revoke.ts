@@ -1,7 +1,7 @@
 import * as z from 'zod'
-import { ClusterNameSchema, TimeSchema } from '../ids.ts'
+import { ClusterNameSchema, TimeSchema } from '../base/ids.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 
 const ids = (): z.ZodArray<z.ZodString> => z.array(z.string().regex(/^kc-[0-9a-f]{16}$/)).max(200)

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { ClusterNameSchema, NameSchema, Sha256Schema } from '../ids.ts'
+import { ClusterNameSchema, NameSchema, Sha256Schema } from '../base/ids.ts'
 import { chartFileName, STATIC_CHARTS_DIR } from '../k3s/charts.ts'
 import { EMPTY_MANIFEST, manifestPath } from '../k3s/manifest.ts'
 import { createMessage } from '../messages/format-message.ts'
@@ -9,7 +9,7 @@ import {
   SecretNameSchema,
   SecretRevisionsSchema,
 } from '../secrets/references.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { textDigest } from '../text/text-digest.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 

@@ -1,7 +1,7 @@
 import * as z from 'zod'
-import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
+import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../base/ids.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_NODE } from './examples.ts'
 
 /** Deletes the Node of a host that no longer runs k3s. The step runs on a working server. */

@@ -1,8 +1,8 @@
 import * as z from 'zod'
-import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../ids.ts'
+import { ClusterNameSchema, HostIdSchema, NodeNameSchema } from '../base/ids.ts'
 import { LabelsAndTaintsSchema } from '../k3s/labels-and-taints.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_NODE } from './examples.ts'
 
 /**

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ADDON_OS_PACKAGES, AddonWithPackagesSchema, packagesMarkerPath } from '../k3s/packages.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 /** Installs the OS packages that an add-on needs. */
 export const packagesInstallStep = defineStep({

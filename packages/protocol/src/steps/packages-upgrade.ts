@@ -1,8 +1,8 @@
 import * as z from 'zod'
 import { OsUpdateResultSchema, OsUpdateScopeSchema } from '../facts/os-updates.ts'
-import { RequestIdSchema, TimeSchema } from '../ids.ts'
+import { RequestIdSchema, TimeSchema } from '../base/ids.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_REQUEST } from './examples.ts'
 
 /** Installs a host's OS updates. */

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { FALLBACK_ROUTE } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 /**
  * Adds a persistent default route on a dedicated link if the host has none. Existing routes are never

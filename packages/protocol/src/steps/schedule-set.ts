@@ -1,9 +1,9 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../ids.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 import { DROVER_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
 import { ScheduleSchema, serializeSchedules } from '../schedule/schedule.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** Replaces all of a host's schedules. The host keeps running them while the coordinator is unreachable. */

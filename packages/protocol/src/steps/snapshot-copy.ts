@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { createMessage } from '../messages/format-message.ts'
-import { SnapshotSchema } from '../snapshot.ts'
-import { defineStep } from '../step.ts'
+import { SnapshotSchema } from '../backups/snapshot.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_SNAPSHOT } from './examples.ts'
 
 /** Uploads a snapshot to the coordinator as a backup. */

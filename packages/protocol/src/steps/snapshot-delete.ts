@@ -1,9 +1,9 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../ids.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 import { DROVER_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { SnapshotNameSchema } from '../snapshot.ts'
-import { defineStep } from '../step.ts'
+import { SnapshotNameSchema } from '../backups/snapshot.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** Deletes one snapshot, unless it is the last restorable one. */

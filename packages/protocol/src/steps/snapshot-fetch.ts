@@ -1,9 +1,9 @@
 import * as z from 'zod'
-import { RequestIdSchema } from '../ids.ts'
+import { RequestIdSchema } from '../base/ids.ts'
 import { DROVER_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { SnapshotSchema } from '../snapshot.ts'
-import { defineStep } from '../step.ts'
+import { SnapshotSchema } from '../backups/snapshot.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_REQUEST, EXAMPLE_SNAPSHOT } from './examples.ts'
 
 /** Downloads a snapshot from its backup on the coordinator. */

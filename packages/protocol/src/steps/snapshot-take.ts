@@ -1,10 +1,10 @@
 import * as z from 'zod'
-import { DatastoreSchema } from '../datastore.ts'
-import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
+import { DatastoreSchema } from '../base/datastore.ts'
+import { ClusterNameSchema, RequestIdSchema } from '../base/ids.ts'
 import { DROVER_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { SnapshotNameSchema, SnapshotSchema } from '../snapshot.ts'
-import { defineStep } from '../step.ts'
+import { SnapshotNameSchema, SnapshotSchema } from '../backups/snapshot.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER, EXAMPLE_REQUEST } from './examples.ts'
 
 /** Takes a complete, verified snapshot of a running server's datastore and stores it on the host. */

@@ -1,5 +1,5 @@
-import { Capability } from '../capability.ts'
-import type { Json } from '../json.ts'
+import { Capability } from '../base/capability.ts'
+import type { Json } from '../base/json.ts'
 import type { StepKind } from './index.ts'
 
 /** The capability level that a Drover agent needs to run a step. Agents reject unknown steps and parameters. */

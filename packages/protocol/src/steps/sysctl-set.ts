@@ -5,10 +5,10 @@ import {
   sysctlEntries,
   originalSysctls,
   SysctlValuesSchema,
-} from '../k3s/kubelet-sysctls.ts'
+} from '../k3s/kubelet.ts'
 import { DROVER_LAYOUT } from '../k3s/paths.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 
 /** Sets the sysctls that the kubelet requires, now and at every boot. */
 export const sysctlSetStep = defineStep({

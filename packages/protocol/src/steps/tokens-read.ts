@@ -1,8 +1,8 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../ids.ts'
-import { CredentialGenerationsSchema } from '../rotation.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
+import { CredentialGenerationsSchema } from '../k3s/rotation.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /**

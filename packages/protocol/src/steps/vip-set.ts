@@ -1,10 +1,10 @@
 import * as z from 'zod'
-import { ClusterNameSchema } from '../ids.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 import { DROVER_LAYOUT } from '../k3s/paths.ts'
 import { serializeVipConfig, VIP_SETTINGS, VipConfigSchema } from '../k3s/vip.ts'
 import { DEFAULT_OWN_FACTS } from '../facts/index.ts'
 import { createMessage } from '../messages/format-message.ts'
-import { defineStep } from '../step.ts'
+import { defineStep } from './define-step.ts'
 import { EXAMPLE_CLUSTER } from './examples.ts'
 
 /** Configures or removes the virtual IP service on a server. */

@@ -2,7 +2,7 @@
 export { rulesetAllows } from '../firewall/admits.ts'
 export { portBounds } from '../firewall/ports.ts'
 export { cidrContains, parseCidr } from '../net/cidr.ts'
-export { isPrivateAddress, isPublicAddress } from '../net/public-address.ts'
+export { isPrivateAddress, isPublicAddress } from '../net/ranges.ts'
 export { groupSimilar, formatMessageGroup } from '../messages/group-similar.ts'
 export {
   ensureFullStop,

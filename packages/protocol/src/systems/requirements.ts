@@ -1,7 +1,7 @@
 // What k3s needs of a container and of a file system. The plan checks it in a host's inventory, and the CLI
 // over SSH, before it installs anything.
 import type { HostTraits } from '../inventory/traits.ts'
-import { KUBELET_SYSCTLS } from '../k3s/kubelet-sysctls.ts'
+import { KUBELET_SYSCTLS } from '../k3s/kubelet.ts'
 import type { HostCheckCode } from '../messages/catalog/check-messages.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
 

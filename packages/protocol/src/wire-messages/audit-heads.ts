@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { TimeSchema } from '../ids.ts'
+import { TimeSchema } from '../base/ids.ts'
 
 /**
  * An audit checkpoint: the number and hash of the newest audit log entry at a given time on the coordinator's

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { HostIdSchema } from '../ids.ts'
+import { HostIdSchema } from '../base/ids.ts'
 
 /** The maximum number of peers that one host probes, and of ports per peer. */
 export const PATH_PROBE_LIMITS = { peers: 100, ports: 8 } as const

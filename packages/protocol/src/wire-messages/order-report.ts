@@ -1,7 +1,7 @@
 import * as z from 'zod'
-import { ErrorCodeSchema } from '../errors.ts'
-import { OrderIdSchema } from '../ids.ts'
-import { JsonSchema } from '../json.ts'
+import { ErrorCodeSchema } from '../errors/index.ts'
+import { OrderIdSchema } from '../base/ids.ts'
+import { JsonSchema } from '../base/json.ts'
 
 const base = { order: OrderIdSchema, attempt: z.int().min(1) }
 const detail = z.string().max(2000)

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { HostIdSchema } from '../ids.ts'
+import { HostIdSchema } from '../base/ids.ts'
 
 const address = () => z.union([z.ipv4(), z.ipv6()])
 const target = () => ({ host: HostIdSchema, ip: address(), port: z.int().min(1).max(65_535) })

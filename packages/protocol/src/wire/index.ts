@@ -20,7 +20,7 @@ export {
   byeBodySchema,
   HANDSHAKE_MAGIC,
   HELLO_OFFSETS,
-} from './frame-layout.ts'
+} from './layout.ts'
 export { base64UrlUpTo, base64UrlOfLength, tlsPinSchema } from './encoded-schemas.ts'
 export {
   helloFactsSchema,

@@ -14,7 +14,7 @@ import {
 import type { PlanningDeps } from '../../fleet/context.ts'
 import { withDiffs } from '../../core/diff/with-diffs.ts'
 import { buildPlan, type ResolveOutcome } from '../../core/reconciler/build-plan.ts'
-import { withAdminOnlyChanges } from '../../core/planner/admin-only-changes.ts'
+import { withAdminOnlyChanges } from '../../core/planner/admin-only.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { withCoordinatorLocation } from '../../core/planner/firewall/resolve-firewall.ts'
 import { formatSelector } from '../../core/planner/cluster-state/role-candidate.ts'

@@ -4,7 +4,7 @@ import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
 import {
   PRE_ENCRYPTION_SNAPSHOT,
   withEncryptionOfSnapshot,
-} from '../../core/planner/encryption/check-encryption.ts'
+} from '../../core/planner/encryption/change-encryption.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { intactBackupOf } from '../../fleet/state/backups.ts'

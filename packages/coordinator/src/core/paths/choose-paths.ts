@@ -1,5 +1,5 @@
 import { type ClusterSpec, type HostId, PATH_PROBE_LIMITS, type Role, type Message } from '@drover/protocol'
-import { clusterPorts } from '../planner/firewall/cluster-ports.ts'
+import { clusterPorts } from '../planner/firewall/ports.ts'
 
 /** A host that takes part in a network probe. */
 export type ProbeEndpoint = {

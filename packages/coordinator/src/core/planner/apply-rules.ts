@@ -9,7 +9,7 @@ import {
 import { deletionRequestOf } from './requests.ts'
 import { isSkippedAgentWait, withSkippedAgentWaits } from './waits/wait-skipped-agent.ts'
 import { waitForStepInFlight } from './waits/wait.ts'
-import { actionsIn } from './actions/per-member.ts'
+import { actionsIn } from './actions/rule-results.ts'
 
 /**
  * The result of a planning round so far. `isBlocked`: an earlier blocking rule has unfinished work. `now`:

@@ -1,5 +1,5 @@
 import { createMessage, type Finding, type HostId, type Message, type PlannerInput } from '@drover/protocol'
-import { hostNameOf } from './cluster-state/name-of.ts'
+import { hostNameOf } from './cluster-state/names.ts'
 
 export const finding = (level: Finding['level'], message: Message, on: readonly HostId[] = []): Finding => ({
   level,

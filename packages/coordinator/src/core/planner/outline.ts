@@ -11,7 +11,7 @@ import {
   toleratedFailures,
 } from '@drover/protocol'
 import { formatList, pluralize } from '@drover/protocol/summary'
-import { adminOnlyActionOf } from './admin-only-changes.ts'
+import { adminOnlyActionOf } from './admin-only.ts'
 import { ROTATION_KINDS } from './rotation/index.ts'
 import { targetRolesOf } from './cluster-state/role-changes.ts'
 import { describeRoleChanges } from './membership/check-role-changes.ts'

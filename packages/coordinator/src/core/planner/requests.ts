@@ -8,7 +8,7 @@ import {
   type RequestOfKind,
   REQUESTS,
 } from '@drover/protocol'
-import { hasDroverFirewall, hasClusterFiles } from './cluster-state/drift.ts'
+import { hasDroverFirewall, hasClusterFiles } from './cluster-state/host-state.ts'
 import { membersOf, type Member, firstServerOf } from './cluster-state/members.ts'
 import { hostsSkippedByRestore } from './cluster-state/old-members.ts'
 

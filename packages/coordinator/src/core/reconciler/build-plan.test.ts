@@ -11,7 +11,7 @@ import { describe, expect, it } from 'vitest'
 import { applyPredictedEffects, applyPatches } from '../planner/actions/apply-patch.ts'
 import { buildPlan, maxRoundsOf } from './build-plan.ts'
 import { planRound } from '../planner/plan-round.ts'
-import { faultToleranceOf } from '../planner/cluster-state/join-order.ts'
+import { faultToleranceOf } from '../planner/cluster-state/servers.ts'
 
 const hosts = [
   buildHost({ name: 'one' }),

@@ -19,7 +19,7 @@ import { decideRound } from './decide-round.ts'
 import { stepDefinitionOf } from '../planner/step-of.ts'
 import { advanceRoleChanges } from '../planner/membership/advance-role-changes.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
-import { faultToleranceOf } from '../planner/cluster-state/join-order.ts'
+import { faultToleranceOf } from '../planner/cluster-state/servers.ts'
 
 type Prediction = {
   readonly phases: readonly PlanPhase[]

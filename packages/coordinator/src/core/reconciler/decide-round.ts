@@ -1,7 +1,7 @@
 import type { Action, Plan, PlannerInput, ResolvedConfig, Round, Run, Wait } from '@drover/protocol'
 import { type ApprovalContext, checkApprovals } from './check-approval.ts'
 import { planRound } from '../planner/plan-round.ts'
-import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/join-order.ts'
+import { faultToleranceOf, nonVotersOf } from '../planner/cluster-state/servers.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { resolvedWithoutRemovedHosts } from '../planner/cluster-state/without-removed-hosts.ts'
 import { isWindowWait, waitedForWindow } from '../planner/upgrade/maintenance-window.ts'

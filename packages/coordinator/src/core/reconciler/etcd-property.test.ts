@@ -17,7 +17,7 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { applyPredictedEffects, applyPatches } from '../planner/actions/apply-patch.ts'
 import { buildPlan, maxRoundsOf } from './build-plan.ts'
-import { faultToleranceOf } from '../planner/cluster-state/join-order.ts'
+import { faultToleranceOf } from '../planner/cluster-state/servers.ts'
 
 const INVARIANTS = [
   'finding.two-changes',

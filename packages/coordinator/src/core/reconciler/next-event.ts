@@ -15,7 +15,7 @@ import { isSkippedAgentWait, skippedAgentsOf } from '../planner/waits/wait-skipp
 import { expiredWaits } from '../planner/waits/wait.ts'
 import { approvalNeededMessage, type RunEvent } from '../run/run.ts'
 import { isOfflinePastGrace } from '../planner/cluster-state/membership.ts'
-import { hostNameOf } from '../planner/cluster-state/name-of.ts'
+import { hostNameOf } from '../planner/cluster-state/names.ts'
 import { rebootTimeoutMessage } from '../planner/maintenance/reboot-waits.ts'
 import { serverIdsOf } from '../planner/cluster-state/members.ts'
 

@@ -8,7 +8,7 @@ import {
 import {
   DATASTORE_CREDENTIAL_KINDS,
   DATASTORE_CREDENTIALS,
-} from '../../core/planner/desired-state/rotated-credentials.ts'
+} from '../../core/planner/desired-state/rotation.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { isCloned, memberHostsOf, type FleetState } from './fleet-state.ts'
 

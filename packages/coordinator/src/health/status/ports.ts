@@ -13,11 +13,7 @@ import {
   type Role,
   type RouteResponse,
 } from '@drover/protocol'
-import {
-  hostPortOpenings,
-  type PortOpening,
-  portOpeningsOf,
-} from '../../core/planner/firewall/cluster-ports.ts'
+import { hostPortOpenings, type PortOpening, portOpeningsOf } from '../../core/planner/firewall/ports.ts'
 import { desiredFirewall, firewallMembersOf } from '../../core/planner/firewall/ruleset.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'

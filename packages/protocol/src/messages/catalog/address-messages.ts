@@ -1,4 +1,4 @@
-import { suggestNetworkRanges } from '../../net/public-address.ts'
+import { suggestNetworkRanges } from '../../net/ranges.ts'
 import { type Catalog, NO_ACTION } from './definition.ts'
 
 const IF_ROUTED = 'if a router connects the two networks, set network.node to a CIDR that contains both'

@@ -1,7 +1,7 @@
 // Settings of the built-in add-ons that are valid, but can't work as they stand.
 import type { Message } from '../../message.ts'
 import { createMessage } from '../../messages/format-message.ts'
-import type { Finding } from '../../plan.ts'
+import type { Finding } from '../../planner/plan.ts'
 import type { AddonSpec } from '../../resources/addon-spec.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import { parseAddressPool, poolsOverlap } from '../address-pool.ts'

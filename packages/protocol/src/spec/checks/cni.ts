@@ -1,6 +1,6 @@
 import type { Message } from '../../message.ts'
 import { createMessage } from '../../messages/format-message.ts'
-import type { Finding } from '../../plan.ts'
+import type { Finding } from '../../planner/plan.ts'
 import type { AddonSpec } from '../../resources/addon-spec.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import { cniAddonsOf, helmValueAt, type OtherCni, otherCniOf } from '../cni.ts'

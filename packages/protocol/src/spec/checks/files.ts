@@ -7,11 +7,11 @@ import {
   standardPathOf,
 } from '../../files/destination.ts'
 import { createMessage } from '../../messages/format-message.ts'
-import type { Finding } from '../../plan.ts'
+import type { Finding } from '../../planner/plan.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { FileSpec } from '../../resources/file-spec.ts'
 import { findYamlSecretReferences } from '../../secrets/substitute.ts'
-import { kubeletArgOf } from '../../k3s/kubelet-sysctls.ts'
+import { kubeletArgOf } from '../../k3s/kubelet.ts'
 import type { SpecIssue } from '../errors/spec-error.ts'
 import { k3sOptionsFor } from '../options/options.ts'
 import { isIndentedTooDeeply } from '../parse/read-yaml.ts'

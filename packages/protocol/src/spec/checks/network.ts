@@ -1,8 +1,8 @@
 import { type Cidr, cidrsIn, cidrStringsOverlap, familyOf, parseAddress, parseCidr } from '../../net/cidr.ts'
-import { DEFAULT_NETWORK_RANGES, suggestNetworkRanges } from '../../net/public-address.ts'
+import { DEFAULT_NETWORK_RANGES, suggestNetworkRanges } from '../../net/ranges.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { SpecIssue, SpecPath } from '../errors/spec-error.ts'
-import { addressesIn, ipFamiliesOf, nodePrefixOf } from '../host-network.ts'
+import { addressesIn, ipFamiliesOf, nodePrefixOf } from '../network.ts'
 
 const UNROUTABLE_RANGES: readonly string[] = [
   '127.0.0.0/8',

@@ -1,7 +1,7 @@
 import { fileDestinationError, registriesPathOf } from '../../files/destination.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import type { Message } from '../../message.ts'
-import type { Finding } from '../../plan.ts'
+import type { Finding } from '../../planner/plan.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { RegistriesSpec } from '../../resources/file-spec.ts'
 import type { SpecIssue, SpecPath } from '../errors/spec-error.ts'

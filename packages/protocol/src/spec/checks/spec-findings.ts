@@ -2,7 +2,7 @@
 import { quorumOf, toleratedFailures } from '../../k3s/etcd.ts'
 import type { Message } from '../../message.ts'
 import { createMessage } from '../../messages/format-message.ts'
-import type { Finding } from '../../plan.ts'
+import type { Finding } from '../../planner/plan.ts'
 import { type ClusterSpec, desiredServerCount } from '../../resources/cluster-spec.ts'
 import { isInPool, parseAddressPool } from '../address-pool.ts'
 import type { AddonSpec } from '../../resources/addon-spec.ts'

@@ -1,6 +1,6 @@
 // The short forms of `normalize/shorthands.ts` and the version aliases, in JSON Schema. Patterns avoid
 // Unicode classes and flags, which not every validator has.
-import type { Role } from '../../ids.ts'
+import type { Role } from '../../base/ids.ts'
 import { KNOWN_ADDONS } from '../known-addons.ts'
 import { appliesToRole, NEWEST_KNOWN_K3S_MINOR, optionTable } from '../options/options.ts'
 import type { K3sOption } from '../options/option.ts'

@@ -1,5 +1,5 @@
 import { createDocumentParser, type DocumentParser } from './manifest-yaml.ts'
-import { isObject } from '../../json.ts'
+import { isObject } from '../../base/json.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 

@@ -5,7 +5,7 @@ import type { SpecPath, YamlSource } from '../errors/spec-error.ts'
 import { unwrapSchema, unwrapToObject } from '../parse/schema-keys.ts'
 import { normalizeOptions } from './normalize-option.ts'
 import { expandShorthand } from './shorthands.ts'
-import { isObject } from '../../json.ts'
+import { isObject } from '../../base/json.ts'
 
 /** A field that was written in a shorthand or alternative form, and its normalized value. */
 export type NormalizedField = { readonly path: SpecPath; readonly typed: unknown; readonly read: unknown }

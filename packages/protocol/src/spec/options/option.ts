@@ -1,4 +1,4 @@
-import type { Role } from '../../ids.ts'
+import type { Role } from '../../base/ids.ts'
 
 /** A k3s option's value type. A `list` option may be repeated. */
 export type K3sOptionType = 'bool' | 'int' | 'string' | 'list'

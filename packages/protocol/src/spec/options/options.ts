@@ -1,7 +1,7 @@
 import type { ConfigValue, K3sConfig } from '../../k3s/config.ts'
 import { parseK3sVersion } from '../../k3s/version.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
-import type { Role } from '../../ids.ts'
+import type { Role } from '../../base/ids.ts'
 import type { K3sOption, K3sOptionTable } from './option.ts'
 import { componentsReplacedByAddons } from '../known-addons.ts'
 import { isAppendingKey, itemsOf, optionNameOf } from './option-names.ts'

@@ -1,4 +1,4 @@
-import { isObject } from '../../json.ts'
+import { isObject } from '../../base/json.ts'
 
 /** The contents of the files that a spec refers to, keyed by the name used in the spec. */
 export type SpecFiles = Readonly<Record<string, string>>

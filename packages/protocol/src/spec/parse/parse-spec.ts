@@ -1,4 +1,4 @@
-import type { Finding } from '../../plan.ts'
+import type { Finding } from '../../planner/plan.ts'
 import { type ClusterSpec, ClusterSpecSchema } from '../../resources/cluster-spec.ts'
 import type { FieldError } from '../../resources/problem.ts'
 import { normalizePastedYaml } from '../../text/normalize-pasted-text.ts'

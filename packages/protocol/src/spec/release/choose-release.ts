@@ -1,7 +1,7 @@
 import { compareK3sVersions } from '../../k3s/version.ts'
 import type { Message } from '../../message.ts'
 import { createMessage } from '../../messages/format-message.ts'
-import type { Finding } from '../../plan.ts'
+import type { Finding } from '../../planner/plan.ts'
 import type { VersionAliasQuery } from './version-alias.ts'
 
 /** The release that a version alias resolves to, with the note for the plan. */

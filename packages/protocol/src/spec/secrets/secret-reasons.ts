@@ -2,7 +2,7 @@
 import { secretReference } from '../../secrets/references.ts'
 import { NOT_A_SECRET, type Suspect } from './scan-for-secrets.ts'
 import { wordsOf } from './secret-keys.ts'
-import type { Finding } from '../../plan.ts'
+import type { Finding } from '../../planner/plan.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import type { SpecFiles } from '../parse/inline-files.ts'
 

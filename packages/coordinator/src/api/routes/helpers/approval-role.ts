@@ -1,6 +1,6 @@
 import { type ApiRole, DroverError, type Plan, hasPermission } from '@drover/protocol'
 import type { Context } from '../../../fleet/context.ts'
-import { adminOnlyActionOf } from '../../../core/planner/admin-only-changes.ts'
+import { adminOnlyActionOf } from '../../../core/planner/admin-only.ts'
 import { readRequest } from '../../../store/requests.ts'
 
 /**

@@ -12,7 +12,7 @@ import {
 import type { RolloutSpec } from '@drover/protocol/rollouts'
 import { buildPlanStepGroups, planRiskWarnings } from '@drover/protocol/summary'
 import type { Context } from '../../../fleet/context.ts'
-import { adminOnlyActionOf } from '../../../core/planner/admin-only-changes.ts'
+import { adminOnlyActionOf } from '../../../core/planner/admin-only.ts'
 import { outlinePlan } from '../../../core/planner/outline.ts'
 import { actionsOf, describeAction, isDestructive } from '../../../core/rollouts/compare-plans.ts'
 import { findRootFault } from '../../../core/rollouts/health-gate.ts'

@@ -6,7 +6,7 @@ import {
   isProbePending,
 } from '../../../fleet/state/firewall-trial.ts'
 import { recordRoundTrips } from '../../plans/measure-round-trips.ts'
-import { evaluateFirewallTrial } from '../../../core/planner/firewall/probers.ts'
+import { evaluateFirewallTrial } from '../../../core/planner/firewall/trial.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
 
 /** Returns the display name of the host, coordinator or CLI that tests a firewall from outside. */

@@ -6,7 +6,7 @@ import {
   MAX_PROBERS,
   portsToProbe,
   probersFor,
-} from '../../../core/planner/firewall/probers.ts'
+} from '../../../core/planner/firewall/trial.ts'
 import type { DesiredFirewall } from '../../../core/planner/firewall/ruleset.ts'
 import {
   desiredFirewallOf,
@@ -14,7 +14,7 @@ import {
   isFirewallUnreadable,
 } from '../../../core/planner/firewall/firewall-state.ts'
 import { type Member, membersOf } from '../../../core/planner/cluster-state/members.ts'
-import { areApart, externalAddressOf } from '../../../core/planner/cluster-state/server-addresses.ts'
+import { areApart, externalAddressOf } from '../../../core/planner/cluster-state/addresses.ts'
 import {
   type FirewallTrial,
   type FirewallTrialProbe,

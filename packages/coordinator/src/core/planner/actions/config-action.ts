@@ -6,7 +6,7 @@ import type {
   PlannerInput,
   Message,
 } from '@drover/protocol'
-import { credentialGenerationsFor } from '../desired-state/rotated-credentials.ts'
+import { credentialGenerationsFor } from '../desired-state/rotation.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { makeAction } from './action.ts'
 import { hostConfig } from '../desired-state/host-config.ts'

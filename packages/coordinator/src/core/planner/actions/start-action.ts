@@ -12,10 +12,10 @@ import {
 import { makeAction } from './action.ts'
 import { currentDatastoreOf, isOnEtcd } from '../cluster-state/datastore.ts'
 import { isSkippableOfflineAgent, type Member } from '../cluster-state/members.ts'
-import { certificateRotation, desiredCertificateGeneration } from '../desired-state/rotated-credentials.ts'
-import { quorumMembersOf, startedServers } from '../cluster-state/join-order.ts'
+import { certificateRotation, desiredCertificateGeneration } from '../desired-state/rotation.ts'
+import { quorumMembersOf, startedServers } from '../cluster-state/servers.ts'
 import { joinUrl } from '../desired-state/host-config.ts'
-import { hasLostData } from '../cluster-state/drift.ts'
+import { hasLostData } from '../cluster-state/host-state.ts'
 import { needsRepair, restartReasonOf } from '../cluster-state/restart-reason.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 

@@ -5,7 +5,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
-import { clusterPorts } from '../firewall/cluster-ports.ts'
+import { clusterPorts } from '../firewall/ports.ts'
 import { type AddonManifest, desiredManifests } from './index.ts'
 
 const manifestsFor = (...addons: readonly AddonSpec[]): readonly AddonManifest[] =>

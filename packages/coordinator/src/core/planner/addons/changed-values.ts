@@ -3,7 +3,7 @@ import { parse, parseAllDocuments } from 'yaml'
 import { finding } from '../finding.ts'
 import { desiredManifests } from './index.ts'
 import { resolvedChartOf } from './resolve-charts.ts'
-import { formatFirst } from '../cluster-state/name-of.ts'
+import { formatFirst } from '../cluster-state/names.ts'
 import type { ApprovedConfig } from '../desired-state/addon-file.ts'
 
 type Leaf = readonly [path: string, value: unknown]

@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { type AddressPool, checkPoolIsFree, knownAddon, parseAddressPool } from '@drover/protocol/spec'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { agentTooOldFinding } from '../agent-too-old.ts'
+import { agentTooOldFinding } from '../agent-support.ts'
 import { finding } from '../finding.ts'
 import { checkLonghorn } from './check-longhorn.ts'
 import { desiredLabelsAndTaints } from '../desired-state/node-labels.ts'

@@ -9,7 +9,7 @@ import {
 } from '@drover/protocol'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
-import { nodeNameOf } from '../cluster-state/name-of.ts'
+import { nodeNameOf } from '../cluster-state/names.ts'
 import { formatVolumes } from '../cluster-state/local-volumes.ts'
 import { isDeclaredLost } from '../cluster-state/role-candidate.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'

@@ -4,7 +4,7 @@ import { hasDesiredBinary } from '../desired-state/host-status.ts'
 import type { AddonManifest } from './index.ts'
 import { clonedInitiatorOf } from './check-longhorn.ts'
 import { isSkippableOfflineAgent, type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/rule-results.ts'
 
 const missingPackageSets = (
   { spec: { addons = [] } }: PlannerInput,

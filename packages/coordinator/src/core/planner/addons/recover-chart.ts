@@ -8,7 +8,7 @@ import {
   type Wait,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { ruleResult } from '../actions/per-member.ts'
+import { ruleResult } from '../actions/rule-results.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import type { Member } from '../cluster-state/members.ts'
 import type { AddonManifest } from './index.ts'

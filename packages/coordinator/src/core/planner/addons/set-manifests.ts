@@ -13,7 +13,7 @@ import {
 import { makeAction } from '../actions/action.ts'
 import { hasDesiredConfig, isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { type AddonManifest, addonsWithPendingUpdate, desiredManifests } from './index.ts'
-import { isApiUp } from '../cluster-state/join-order.ts'
+import { isApiUp } from '../cluster-state/servers.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
@@ -27,7 +27,7 @@ import {
   mergeResults,
   ruleResult,
   withWaits,
-} from '../actions/per-member.ts'
+} from '../actions/rule-results.ts'
 
 type File = StepParams<'manifests.set'>['files'][number]
 type ManifestStatus = HostFacts['manifests'][string]

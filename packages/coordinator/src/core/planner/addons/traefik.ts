@@ -1,6 +1,6 @@
 import { ADDON_CHARTS, type ChartValues, type ClusterSpec, type Role, subtractPorts } from '@drover/protocol'
 import { disabledComponentsOf } from '@drover/protocol/spec'
-import { portOpeningsOf } from '../firewall/cluster-ports.ts'
+import { portOpeningsOf } from '../firewall/ports.ts'
 import { helmChartFile } from './chart.ts'
 import type { AddonRenderer } from '../desired-state/addon-file.ts'
 import { blockingTaintsOf } from '../desired-state/node-labels.ts'

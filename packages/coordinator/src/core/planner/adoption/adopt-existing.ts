@@ -6,7 +6,7 @@ import { existingK3sOn, membersToAdopt } from '../cluster-state/adoption-state.t
 import { apiUrl } from '../../api-url.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { waitForMatchingCa } from '../waits/wait.ts'
-import { decideForEachMember, type HostDecision, ruleResult } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision, ruleResult } from '../actions/rule-results.ts'
 import { fileParamsOf } from '../desired-state/adopted-files.ts'
 import { linkFoldersAction } from '../host-setup/link-folders.ts'
 

@@ -8,7 +8,7 @@ import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { finding } from '../finding.ts'
 import { isSameSetting } from './merge-kept-settings.ts'
-import { formatHostNames } from '../cluster-state/name-of.ts'
+import { formatHostNames } from '../cluster-state/names.ts'
 
 /** Settings that a new host has its own value for. */
 const OF_ONE_HOST = /^(?:advertise-address|flannel-iface|node-ip|node-external-ip|node-name)$/

@@ -13,7 +13,7 @@ import {
 import { parseDocument } from 'yaml'
 import { configToFlags } from '../../adoption/effective-settings.ts'
 import { makeAction } from '../actions/action.ts'
-import { decideForEachMember } from '../actions/per-member.ts'
+import { decideForEachMember } from '../actions/rule-results.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 

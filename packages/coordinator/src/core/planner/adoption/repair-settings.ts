@@ -1,7 +1,7 @@
 import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/rule-results.ts'
 
 const decideHost = ({ spec: { cluster } }: PlannerInput, { id, name, role, own }: Member): HostDecision => {
   const keys = own.config?.repairable

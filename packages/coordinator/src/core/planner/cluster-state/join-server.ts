@@ -1,11 +1,11 @@
 import { type HostId, type PlannerInput, serverUrlFromConfig } from '@drover/protocol'
 import { apiUrl } from '../../api-url.ts'
 import { isOnEtcd } from './datastore.ts'
-import { serversInJoinOrder } from './join-order.ts'
+import { serversInJoinOrder } from './servers.ts'
 import { isLeaving } from './members.ts'
 import { membershipOf } from './membership.ts'
 import { nextRoleOf } from './role-changes.ts'
-import { serverUrlFor } from './server-addresses.ts'
+import { serverUrlFor } from './addresses.ts'
 
 /** A remaining server that other hosts can join through. */
 type JoinCandidate = { readonly id: HostId; readonly votes: boolean }

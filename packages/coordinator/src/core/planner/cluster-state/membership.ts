@@ -6,7 +6,7 @@ import {
   isVotingMember,
   isK3sRunning,
 } from '@drover/protocol'
-import { hasLostData } from './drift.ts'
+import { hasLostData } from './host-state.ts'
 import { hasFreshReport } from './freshness.ts'
 
 /** A server's status in the cluster's datastore. */

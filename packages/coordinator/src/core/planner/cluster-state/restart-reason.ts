@@ -1,7 +1,7 @@
 import { isK3sRunning, type PlannerInput, type RestartReason } from '@drover/protocol'
-import { isApiUp } from './join-order.ts'
+import { isApiUp } from './servers.ts'
 import { isOnEtcd } from './datastore.ts'
-import { hasLostData } from './drift.ts'
+import { hasLostData } from './host-state.ts'
 import { isReachable } from './freshness.ts'
 import type { Member } from './members.ts'
 

@@ -1,6 +1,6 @@
 import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
 import { isLeaving, type Member, membersOf } from './members.ts'
-import { hasDroverFirewall, hasClusterFiles } from './drift.ts'
+import { hasDroverFirewall, hasClusterFiles } from './host-state.ts'
 import { nextRoleOf } from './role-changes.ts'
 
 /**

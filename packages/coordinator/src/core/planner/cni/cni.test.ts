@@ -9,7 +9,7 @@ import { expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
 import { desiredManifests } from '../addons/index.ts'
 import { planRound } from '../plan-round.ts'
-import { checkCniChange } from './check-cni.ts'
+import { checkCniChange } from './other-cni.ts'
 
 const hosts = [
   buildHost({ name: 'one' }),

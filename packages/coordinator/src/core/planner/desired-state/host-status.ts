@@ -10,7 +10,7 @@ import {
 import { ipFamiliesOf, k3sOptionsFor } from '@drover/protocol/spec'
 import { changedFilePaths } from '@drover/protocol/files'
 import { type K3sFolders, k3sFoldersOf } from '@drover/protocol/systems'
-import { hasCurrentCredentials } from './rotated-credentials.ts'
+import { hasCurrentCredentials } from './rotation.ts'
 import { hostConfig, joinUrl } from './host-config.ts'
 import { fileOrdersFor } from './spec-files.ts'
 import type { Member } from '../cluster-state/members.ts'

@@ -2,7 +2,7 @@
 // after each: the datastore gets an encryption config without a key, and then a key. They run like a rotation.
 import type { ClusterSpec, K3sConfig, PlannerInput } from '@drover/protocol'
 import { k3sOptionsFor } from '@drover/protocol/spec'
-import { currentCredentialGeneration } from './rotated-credentials.ts'
+import { currentCredentialGeneration } from './rotation.ts'
 
 export const wantsEncryption = (spec: ClusterSpec): boolean =>
   k3sOptionsFor(spec, 'server')['secrets-encryption'] === true

@@ -1,5 +1,5 @@
 import { createMessage, type Rule, type Wait } from '@drover/protocol'
-import { ruleResult } from '../actions/per-member.ts'
+import { ruleResult } from '../actions/rule-results.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type RepairableFault, reportedFaultOf } from '../cluster-state/restart-reason.ts'
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'

@@ -7,7 +7,7 @@ import { plannedActions } from '@drover/test/kit/builders/round-summary.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 
 const SERVERS = ['one', 'two', 'three']
 

@@ -10,7 +10,7 @@ import {
 import { parseEtcdQuotaMb } from '@drover/protocol/etcd'
 import { makeAction } from '../actions/action.ts'
 import { writeK3sConfigAction } from '../actions/config-action.ts'
-import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision } from '../actions/rule-results.ts'
 import { startK3sAction } from '../actions/start-action.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'

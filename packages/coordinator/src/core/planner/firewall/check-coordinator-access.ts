@@ -12,7 +12,7 @@ import {
 import { finding } from '../finding.ts'
 import { desiredFirewall } from './ruleset.ts'
 import type { HostConnection, ResolveInput } from '../cluster-state/resolve-input.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 
 /** How many hosts a finding lists by name. */
 const MAX_LISTED = 8

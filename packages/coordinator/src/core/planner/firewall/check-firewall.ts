@@ -11,10 +11,10 @@ import { isPrivateAddress } from '@drover/protocol/summary'
 import { finding } from '../finding.ts'
 import { filteredInterfaces } from './resolve-firewall.ts'
 import { desiredFirewallOf, frontEndOf, isFirewallConfirmed } from './firewall-state.ts'
-import { hasProber, isSshOpenToAll } from './probers.ts'
-import { externalAddressOf } from '../cluster-state/server-addresses.ts'
+import { hasProber, isSshOpenToAll } from './trial.ts'
+import { externalAddressOf } from '../cluster-state/addresses.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { hasDroverFirewall } from '../cluster-state/drift.ts'
+import { hasDroverFirewall } from '../cluster-state/host-state.ts'
 
 const isLoopback = (ip: string): boolean => ip.startsWith('127.') || ip === '::1'
 

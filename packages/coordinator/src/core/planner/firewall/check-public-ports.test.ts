@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest'
 import { planRound } from '../plan-round.ts'
 import { resolveConfig } from '../resolve/resolve-config.ts'
 import { membersOf } from '../cluster-state/members.ts'
-import { probersFor } from './probers.ts'
+import { probersFor } from './trial.ts'
 
 const EVERYONE = ['0.0.0.0/0', '::/0']
 

@@ -2,8 +2,8 @@ import { createMessage, type PlannerInput, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { desiredFirewallOf, isFirewallOnTrial } from './firewall-state.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
-import { failedProbeWait, waitFirewallProbe } from './probers.ts'
+import { type HostDecision, perMemberRule } from '../actions/rule-results.ts'
+import { failedProbeWait, waitFirewallProbe } from './trial.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const wanted = desiredFirewallOf(input, member)

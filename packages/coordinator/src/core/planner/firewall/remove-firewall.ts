@@ -1,9 +1,9 @@
 import { type Action, createMessage, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision } from '../actions/rule-results.ts'
 import { isFirewallUnreadable, waitFirewallReadable } from './firewall-state.ts'
-import { hasDroverFirewall } from '../cluster-state/drift.ts'
+import { hasDroverFirewall } from '../cluster-state/host-state.ts'
 
 type Why = 'why.firewall.remove' | 'why.firewall.gone' | 'why.firewall.released'
 

@@ -2,7 +2,7 @@ import { type PlannerInput, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { isFirewallConfirmed } from './firewall-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/rule-results.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const { id, name: host, own } = member

@@ -13,10 +13,10 @@ import {
   type ResolvedFirewall,
 } from '@drover/protocol'
 import { ipFamiliesOf, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
-import { portOpeningsOf } from './cluster-ports.ts'
-import { isSshOpenToAll } from './probers.ts'
+import { portOpeningsOf } from './ports.ts'
+import { isSshOpenToAll } from './trial.ts'
 import type { CoordinatorAddress, ResolveInput } from '../cluster-state/resolve-input.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 
 /**
  * Bridges and tunnels of clusters, containers and VPNs. Their traffic has already passed another interface or

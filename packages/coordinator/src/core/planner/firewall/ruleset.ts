@@ -14,7 +14,7 @@ import {
   toMemberListDigest,
 } from '@drover/protocol'
 import { otherCniOf, podNetworkOf, splitCommaList } from '@drover/protocol/spec'
-import { essentialTcpPorts, hostPortOpenings, portOpeningsOf } from './cluster-ports.ts'
+import { essentialTcpPorts, hostPortOpenings, portOpeningsOf } from './ports.ts'
 
 /** The firewall that a host should have, with the digests of its rules and of its member list. */
 export type DesiredFirewall = {

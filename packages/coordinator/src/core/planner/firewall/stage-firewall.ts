@@ -9,9 +9,9 @@ import {
   waitFirewallReadable,
 } from './firewall-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
-import { hasDroverFirewall } from '../cluster-state/drift.ts'
-import { failedProbeWait } from './probers.ts'
+import { decideForEachMember, type HostDecision } from '../actions/rule-results.ts'
+import { hasDroverFirewall } from '../cluster-state/host-state.ts'
+import { failedProbeWait } from './trial.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 /**

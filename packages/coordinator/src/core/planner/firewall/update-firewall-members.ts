@@ -2,7 +2,7 @@ import { createMessage, type PlannerInput, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { desiredFirewallOf, hasCurrentFirewallMembers, isFirewallConfirmed } from './firewall-state.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/rule-results.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const wanted = desiredFirewallOf(input, member)

@@ -22,7 +22,7 @@ import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasDesiredConfig, isRunningCurrentConfig, optionsOfHost } from '../desired-state/host-status.ts'
 import { fileOrdersFor, hostFiles } from '../desired-state/spec-files.ts'
 import { finding } from '../finding.ts'
-import { formatFirst, idsOf } from '../cluster-state/name-of.ts'
+import { formatFirst, idsOf } from '../cluster-state/names.ts'
 
 /** A finding about one host. Equal ones are merged, and get the argument `hosts`. */
 type HostIssue = {

@@ -14,11 +14,11 @@ import { needsRestartForFiles, writtenFilesOf } from '@drover/protocol/files'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 import { hasCurrentClaim, isTokenPinnedToCa } from '../desired-state/host-status.ts'
-import { hasCurrentCredentials } from '../desired-state/rotated-credentials.ts'
+import { hasCurrentCredentials } from '../desired-state/rotation.ts'
 import { restoreRequestOf } from '../requests.ts'
 import { labelNodes } from './label-nodes.ts'
 import { writeConfig } from './write-config.ts'
-import { actionsIn } from '../actions/per-member.ts'
+import { actionsIn } from '../actions/rule-results.ts'
 
 type ConfigWrite = ActionOfKind<'k3s.config'>
 type DeferredWrites = ReadonlyMap<HostId, ConfigWrite>

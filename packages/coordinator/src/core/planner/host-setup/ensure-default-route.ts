@@ -2,7 +2,7 @@ import { createMessage, type PlannerInput, type Rule } from '@drover/protocol'
 import { cidrsIn, familyOf } from '@drover/protocol/spec'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/rule-results.ts'
 import { hasDefaultRoute, hasDesiredBinary } from '../desired-state/host-status.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {

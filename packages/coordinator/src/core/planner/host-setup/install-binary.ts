@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, decideForEachMember } from '../actions/per-member.ts'
+import { type HostDecision, decideForEachMember } from '../actions/rule-results.ts'
 import { k3sArtifactsOf, hasDesiredBinary } from '../desired-state/host-status.ts'
 import { linkFoldersAction } from './link-folders.ts'
 

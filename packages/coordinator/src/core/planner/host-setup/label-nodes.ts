@@ -8,12 +8,12 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { desiredLabelsAndTaints } from '../desired-state/node-labels.ts'
-import { isApiUp, preferredServerOf, startedServers } from '../cluster-state/join-order.ts'
+import { isApiUp, preferredServerOf, startedServers } from '../cluster-state/servers.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { firstServerOf, isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { waitForApi, waitNodeRegistered } from '../waits/wait.ts'
-import { ruleResult } from '../actions/per-member.ts'
-import { nodeParamsOf } from '../actions/force-drain.ts'
+import { ruleResult } from '../actions/rule-results.ts'
+import { nodeParamsOf } from '../actions/node-actions.ts'
 
 type LabelsAndTaints = readonly string[]
 

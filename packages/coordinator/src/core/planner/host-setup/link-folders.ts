@@ -2,7 +2,7 @@ import { type Action, createMessage, type Finding, K3S_LAYOUT, type PlannerInput
 import { type K3sFolders, k3sFoldersOf, KUBELET_FOLDER } from '@drover/protocol/systems'
 import { makeAction } from '../actions/action.ts'
 import { existingK3sOn, isToBeAdopted } from '../cluster-state/adoption-state.ts'
-import { isDropInChanged } from '../cluster-state/drift.ts'
+import { isDropInChanged } from '../cluster-state/host-state.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { desiredFolders, hasDesiredFolders } from '../desired-state/host-status.ts'
 import { finding } from '../finding.ts'

@@ -7,7 +7,7 @@ import { plannedActions, plannedWaits } from '@drover/test/kit/builders/round-su
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 import { planRound } from '../plan-round.ts'
 
 const [OLD, NEW] = ['v1.36.1+k3s1', 'v1.36.2+k3s1']

@@ -1,5 +1,5 @@
 import type { Action, PlannerInput, Rule, RuleResult } from '@drover/protocol'
-import { isApiUp, otherNonVoters, preferredServerOf } from '../cluster-state/join-order.ts'
+import { isApiUp, otherNonVoters, preferredServerOf } from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, type Member } from '../cluster-state/members.ts'
 import { drainBeforeUpgradeAction } from '../upgrade/drain.ts'
@@ -10,7 +10,7 @@ import {
   type HostDecision,
   ruleResult,
   waitsIn,
-} from '../actions/per-member.ts'
+} from '../actions/rule-results.ts'
 import { nextRestarts, serverToRestartFirst } from './restart-order.ts'
 import { startK3sAction } from '../actions/start-action.ts'
 import { waitForApi, waitForMatchingCa, waitForOtherVoters, waitForServerRestart } from '../waits/wait.ts'

@@ -1,7 +1,7 @@
 // This module decides the order of all k3s restarts, for the planner rules that start, join and restart
 // hosts.
 import { canDowngradeInPlace, compareK3sVersions, type PlannerInput, type Wait } from '@drover/protocol'
-import { certificateRotation } from '../desired-state/rotated-credentials.ts'
+import { certificateRotation } from '../desired-state/rotation.ts'
 import { isSkippableOfflineAgent, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasDesiredConfig } from '../desired-state/host-status.ts'
 import { hasOutdatedSharedSettings, needsRestart } from '../actions/start-action.ts'
@@ -9,7 +9,7 @@ import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isBeingConfigured } from '../cluster-state/orders-in-flight.ts'
 import { upgradeHealthWaits } from '../upgrade/await-upgraded.ts'
 import { agentRestartBatchOf } from '../upgrade/batch.ts'
-import { hasPendingVersionChange } from '../cluster-state/drift.ts'
+import { hasPendingVersionChange } from '../cluster-state/host-state.ts'
 import { membersWaitingForWindow, waitForMaintenanceWindow } from '../upgrade/maintenance-window.ts'
 import { skippedAgentWait } from '../waits/wait-skipped-agent.ts'
 import { waitForMatchingCa } from '../waits/wait.ts'

@@ -1,7 +1,7 @@
 import { createMessage, differingSysctls, type PlannerInput, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/rule-results.ts'
 import { desiredSysctls, hasDesiredBinary, hasSysctls } from '../desired-state/host-status.ts'
 
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {

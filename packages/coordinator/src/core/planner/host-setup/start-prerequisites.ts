@@ -5,7 +5,7 @@ import {
   type MessageCode,
   createMessage,
 } from '@drover/protocol'
-import { startedServers } from '../cluster-state/join-order.ts'
+import { startedServers } from '../cluster-state/servers.ts'
 import { desiredFirewall } from '../firewall/ruleset.ts'
 import { isFirewallReady } from '../firewall/firewall-state.ts'
 import { desiredManifests } from '../addons/index.ts'

@@ -14,9 +14,9 @@ import {
 import { changedFilePaths, needsRestartForFiles } from '@drover/protocol/files'
 import { writeK3sConfigAction } from '../actions/config-action.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { previousEtcdAddressOf } from '../cluster-state/drift.ts'
+import { previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { isPreRestoreMember, preRestoreMembersOf } from '../cluster-state/old-members.ts'
-import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/rule-results.ts'
 import {
   hasCurrentClaim,
   hasDesiredBinary,
@@ -25,7 +25,7 @@ import {
 } from '../desired-state/host-status.ts'
 import { fileOrdersFor } from '../desired-state/spec-files.ts'
 import { isSnapshotRestored } from '../requests.ts'
-import { hasCurrentCredentials } from '../desired-state/rotated-credentials.ts'
+import { hasCurrentCredentials } from '../desired-state/rotation.ts'
 
 /**
  * True if a server's config must not be written yet, because that records the new restore generation

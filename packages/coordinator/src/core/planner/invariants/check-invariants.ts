@@ -13,7 +13,7 @@ import { checkRemovalInvariants } from './removals.ts'
 import { checkEtcdMigrationInvariants } from './etcd-migration.ts'
 import { deletionRequestOf, hostsSkippedByDeletion, restoreRequestOf } from '../requests.ts'
 import { hasFreshReport } from '../cluster-state/freshness.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 import { isOfflinePastGrace, membershipOf } from '../cluster-state/membership.ts'
 
 /**

@@ -12,8 +12,8 @@ import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { membershipOf } from '../cluster-state/membership.ts'
 import { checkRestoreInvariants } from './restore.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
-import { hasLostData } from '../cluster-state/drift.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
+import { hasLostData } from '../cluster-state/host-state.ts'
 
 /** Returns the servers that are etcd members or are joining. */
 const membersIn = (input: PlannerInput): readonly Member[] =>

@@ -7,7 +7,7 @@ import {
   type PlannerInput,
 } from '@drover/protocol'
 import { finding, violation } from '../finding.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 
 /** Firewall rules are committed only after a probe from outside has succeeded. */
 const checkCommitsProbed = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>

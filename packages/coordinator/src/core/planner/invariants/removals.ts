@@ -10,8 +10,8 @@ import {
 } from '@drover/protocol'
 import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
 import { membersOf } from '../cluster-state/members.ts'
-import { nodeNameOf } from '../cluster-state/name-of.ts'
-import { hasLostData } from '../cluster-state/drift.ts'
+import { nodeNameOf } from '../cluster-state/names.ts'
+import { hasLostData } from '../cluster-state/host-state.ts'
 import { violation } from '../finding.ts'
 
 /** Returns the host that an action removes from the cluster, fully or in part. Null for other actions. */

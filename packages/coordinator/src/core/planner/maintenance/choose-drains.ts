@@ -5,7 +5,7 @@ import {
   type PlannerInput,
   type RequestParams,
 } from '@drover/protocol'
-import { isApiUp } from '../cluster-state/join-order.ts'
+import { isApiUp } from '../cluster-state/servers.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
 import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './request.ts'

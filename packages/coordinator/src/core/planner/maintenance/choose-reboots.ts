@@ -9,14 +9,14 @@ import {
   type RequestParams,
 } from '@drover/protocol'
 import { DEFAULT_REBOOT_TIMEOUT_MINUTES, type RebootOptions } from '@drover/protocol/maintenance'
-import { agentTooOldFinding } from '../agent-too-old.ts'
-import { isApiUp, quorumMembersOf } from '../cluster-state/join-order.ts'
+import { agentTooOldFinding } from '../agent-support.ts'
+import { isApiUp, quorumMembersOf } from '../cluster-state/servers.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
-import { hasPendingVersionChange } from '../cluster-state/drift.ts'
+import { hasPendingVersionChange } from '../cluster-state/host-state.ts'
 import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './request.ts'
-import { formatHostNames } from '../cluster-state/name-of.ts'
+import { formatHostNames } from '../cluster-state/names.ts'
 
 /** Which hosts to reboot, and how. Without `hosts`, all members. */
 export type RebootSelection = RebootOptions & {

@@ -1,10 +1,10 @@
 import { createMessage, type PlannerInput, type RequestParams, type RuleResult } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { mergeResults, ruleResult } from '../actions/per-member.ts'
+import { mergeResults, ruleResult } from '../actions/rule-results.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { evictPods, hasNodeOrder, needsEviction, onKubectlServer, serverWaits } from './node-steps.ts'
 import { requestedMembers } from './request.ts'
-import { nodeParamsOf } from '../actions/force-drain.ts'
+import { nodeParamsOf } from '../actions/node-actions.ts'
 
 const keepCordoned = (input: PlannerInput, member: Member): RuleResult =>
   onKubectlServer(input, member, (server) =>

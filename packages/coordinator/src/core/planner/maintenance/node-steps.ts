@@ -1,12 +1,12 @@
 // What reboots and drains share: evicting pods, uncordoning, and the waits before both.
 import type { Action, HostId, MessageCode, PlannerInput, RuleResult, Wait } from '@drover/protocol'
-import { ruleResult } from '../actions/per-member.ts'
-import { isApiUp, preferredServerOf } from '../cluster-state/join-order.ts'
+import { ruleResult } from '../actions/rule-results.ts'
+import { isApiUp, preferredServerOf } from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
 import { kubectlServerFor } from '../upgrade/drain.ts'
 import { waitEtcdVote, waitForApi, waitIfUnreachable } from '../waits/wait.ts'
-import { temporaryDrainAction, undoDrainAction } from '../actions/force-drain.ts'
+import { temporaryDrainAction, undoDrainAction } from '../actions/node-actions.ts'
 
 /** True while a step that drains, cordons or uncordons the host's Node is in flight. */
 export const hasNodeOrder = ({ open }: PlannerInput, { id }: Pick<Member, 'id'>): boolean =>

@@ -1,5 +1,5 @@
 import type { HostId, PlannerInput, Round, Rule, RuleResult, Wait } from '@drover/protocol'
-import { checkAgentCapabilities } from '../agent-too-old.ts'
+import { checkAgentCapabilities } from '../agent-support.ts'
 import { applyPlannerRules } from '../apply-rules.ts'
 import { isSkippableOfflineAgent, membersOf } from '../cluster-state/members.ts'
 import { checkInvariants } from '../invariants/check-invariants.ts'

@@ -1,6 +1,6 @@
 import { createMessage, type PlannerInput, type RequestParams, type RuleResult } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { mergeResults, ruleResult } from '../actions/per-member.ts'
+import { mergeResults, ruleResult } from '../actions/rule-results.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { restartPriorityOf } from '../host-setup/restart-order.ts'
 import { batchSizeOf } from '../upgrade/batch.ts'

@@ -8,7 +8,7 @@ import {
   type PlannerInput,
   type Wait,
 } from '@drover/protocol'
-import { isApiUp } from '../cluster-state/join-order.ts'
+import { isApiUp } from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import type { Member } from '../cluster-state/members.ts'

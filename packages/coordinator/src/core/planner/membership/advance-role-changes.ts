@@ -1,10 +1,10 @@
 import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
-import { byJoinOrder } from '../cluster-state/join-order.ts'
-import { hasClusterFiles } from '../cluster-state/drift.ts'
+import { byJoinOrder } from '../cluster-state/servers.ts'
+import { hasClusterFiles } from '../cluster-state/host-state.ts'
 import { isLeaving, type Member, membersOf, serverIdsOf } from '../cluster-state/members.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 import { isBeingChanged, nextRoleOf, targetRolesOf } from '../cluster-state/role-changes.ts'
-import { isListedInEtcd } from './clean-up-removed-host.ts'
+import { isListedInEtcd } from './removal.ts'
 
 /** A cluster that has never run has no API to report that a Node is absent. */
 const isNodeGone = (input: PlannerInput, { external: { node } }: Member): boolean =>

@@ -8,10 +8,10 @@ import {
 } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { quorumMembersOf } from '../cluster-state/join-order.ts'
+import { quorumMembersOf } from '../cluster-state/servers.ts'
 import { WAIT_LIMITS_MS, waitForFreshFacts } from '../waits/wait.ts'
-import { ruleResult } from '../actions/per-member.ts'
-import { idsOf } from '../cluster-state/name-of.ts'
+import { ruleResult } from '../actions/rule-results.ts'
+import { idsOf } from '../cluster-state/names.ts'
 import { membersOf } from '../cluster-state/members.ts'
 
 /**

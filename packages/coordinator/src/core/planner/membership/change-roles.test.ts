@@ -7,7 +7,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 import { outlinePlan } from '../outline.ts'
 import { advanceRoleChanges } from './advance-role-changes.ts'
 

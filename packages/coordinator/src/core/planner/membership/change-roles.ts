@@ -7,11 +7,11 @@ import {
   type RuleResult,
   type Wait,
 } from '@drover/protocol'
-import { decideForEachMember, type HostDecision, ruleResult } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision, ruleResult } from '../actions/rule-results.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
-import { byJoinOrder, otherNonVoters, pickEtcdChangeServer } from '../cluster-state/join-order.ts'
-import { hasClusterFiles } from '../cluster-state/drift.ts'
+import { byJoinOrder, otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.ts'
+import { hasClusterFiles } from '../cluster-state/host-state.ts'
 import {
   isLeaving,
   isSkippableOfflineAgent,
@@ -20,9 +20,9 @@ import {
   remainingMembersOf,
 } from '../cluster-state/members.ts'
 import { isOutOfEtcd, nextRoleOf } from '../cluster-state/role-changes.ts'
-import { missingSnapshot, takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
+import { missingSnapshot, takeSnapshotAction } from '../snapshots/snapshot-actions.ts'
 import { WAIT_LIMITS_MS, waitEtcdVote } from '../waits/wait.ts'
-import { isListedInEtcd } from './clean-up-removed-host.ts'
+import { isListedInEtcd } from './removal.ts'
 import { decideRemoval } from './remove-members.ts'
 
 /** A change that can't be undone any more is finished first. Servers are added before any is taken away. */

@@ -6,7 +6,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { finding } from '../finding.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 import {
   isKeptForLocalVolumes,
   LOCAL_VOLUMES_DIR,

@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { decideForEachMember } from '../actions/per-member.ts'
+import { decideForEachMember } from '../actions/rule-results.ts'
 import { deletionRequestOf, membersWithLeftoverFirewall, membersToUninstall } from '../requests.ts'
 import { asClusterDeletionWait } from '../waits/wait.ts'
 import { decideFirewallRemoval } from '../firewall/remove-firewall.ts'

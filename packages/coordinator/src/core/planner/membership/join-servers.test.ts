@@ -20,7 +20,7 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { desiredFirewall } from '../firewall/ruleset.ts'
 import { planRound } from '../plan-round.ts'
-import { faultToleranceOf } from '../cluster-state/join-order.ts'
+import { faultToleranceOf } from '../cluster-state/servers.ts'
 
 const NAMES = ['one', 'two', 'three']
 const [ONE, TWO, THREE] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three')]

@@ -8,7 +8,7 @@ import {
   type RuleResult,
   type Wait,
 } from '@drover/protocol'
-import { removeEtcdMemberAction } from './clean-up-removed-host.ts'
+import { removeEtcdMemberAction } from './removal.ts'
 import { needsRestart, startK3sAction } from '../actions/start-action.ts'
 import { restoreRequestOf } from '../requests.ts'
 import {
@@ -18,26 +18,26 @@ import {
   preferredServerOf,
   serversInJoinOrder,
   startedServers,
-} from '../cluster-state/join-order.ts'
+} from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, isLeaving, type Member } from '../cluster-state/members.ts'
 import { hostsSkippedByRestore } from '../cluster-state/old-members.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { waitEtcdVote, waitForApi, waitForMatchingCa, waitForPrerequisites } from '../waits/wait.ts'
-import { waitNodeReadyOrCni } from '../waits/wait-cni.ts'
+import { waitNodeReadyOrCni } from '../waits/wait-node.ts'
 import {
   decideForEachMember,
   type HostDecision,
   ruleResult,
   waitsIn,
   withWaits,
-} from '../actions/per-member.ts'
+} from '../actions/rule-results.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { restartPhaseOf } from '../host-setup/restart-order.ts'
-import { hasLostData } from '../cluster-state/drift.ts'
+import { hasLostData } from '../cluster-state/host-state.ts'
 import { removeWipedMembers } from './remove-wiped-members.ts'
 import { makeAction } from '../actions/action.ts'
-import { nodeParamsOf } from '../actions/force-drain.ts'
+import { nodeParamsOf } from '../actions/node-actions.ts'
 
 /**
  * Builds the action in which a voting server promotes a joining server's etcd learner. It counts as the same

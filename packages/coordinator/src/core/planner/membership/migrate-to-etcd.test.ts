@@ -8,8 +8,8 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { planRound } from '../plan-round.ts'
-import { faultToleranceOf } from '../cluster-state/join-order.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { faultToleranceOf } from '../cluster-state/servers.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
 const one = buildHost({ name: 'one' })

@@ -1,14 +1,14 @@
 import { type PlannerInput, type Rule, type RuleResult, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { isApiUp } from '../cluster-state/join-order.ts'
+import { isApiUp } from '../cluster-state/servers.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { configAfterEtcdMigration } from '../desired-state/host-config.ts'
 import { type Member, firstServerOf } from '../cluster-state/members.ts'
-import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision } from '../actions/rule-results.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { unusedSnapshotName, hasSnapshot } from '../requests.ts'
 import { needsRestart } from '../actions/start-action.ts'
-import { takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
+import { takeSnapshotAction } from '../snapshots/snapshot-actions.ts'
 import { waitForApi, waitForPrerequisites } from '../waits/wait.ts'
 
 /** The name of the snapshot taken before the migration to etcd. */

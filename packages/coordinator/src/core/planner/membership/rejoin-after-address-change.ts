@@ -1,12 +1,12 @@
 import { createMessage, type PlannerInput, type Rule, type RuleResult } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { removeEtcdMemberAction } from './clean-up-removed-host.ts'
-import { missingSnapshot, takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
-import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/join-order.ts'
+import { removeEtcdMemberAction } from './removal.ts'
+import { missingSnapshot, takeSnapshotAction } from '../snapshots/snapshot-actions.ts'
+import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { previousEtcdAddressOf } from '../cluster-state/drift.ts'
+import { previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { waitEtcdVote } from '../waits/wait.ts'
-import { decideForEachMember } from '../actions/per-member.ts'
+import { decideForEachMember } from '../actions/rule-results.ts'
 
 /** A report from the middle of `etcd.leave` can show no data, but still that k3s was active. */
 const hasLeftEtcd = ({ own: { k3s } }: Member): boolean =>

@@ -17,7 +17,7 @@ import { buildPlan } from '../../reconciler/build-plan.ts'
 import { desiredFirewall } from '../firewall/ruleset.ts'
 import { planRound } from '../plan-round.ts'
 import { resolvedWithoutRemovedHosts } from '../cluster-state/without-removed-hosts.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 
 const SERVERS = ['one', 'two', 'three', 'four']
 const AGENTS = ['w1', 'w2']

@@ -1,6 +1,6 @@
 import { createMessage, type PlannerInput, quorumOf, type Rule } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/join-order.ts'
+import { otherNonVoters, pickEtcdChangeServer } from '../cluster-state/servers.ts'
 import {
   cleanUpRemovedHost,
   drainAction,
@@ -10,7 +10,7 @@ import {
   uninstallAction,
   waitNodeStatus,
   whenServerAvailable,
-} from './clean-up-removed-host.ts'
+} from './removal.ts'
 import {
   firstServerOf,
   isLeaving,
@@ -18,8 +18,8 @@ import {
   membersOf,
   remainingMembersOf,
 } from '../cluster-state/members.ts'
-import { collectDecisions, type HostDecision } from '../actions/per-member.ts'
-import { hasClusterFiles } from '../cluster-state/drift.ts'
+import { collectDecisions, type HostDecision } from '../actions/rule-results.ts'
+import { hasClusterFiles } from '../cluster-state/host-state.ts'
 import { asHostRemovalWait, waitEtcdVote, waitForOtherVoters, waitIfUnreachable } from '../waits/wait.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'

@@ -1,8 +1,8 @@
 import type { Rule } from '@drover/protocol'
-import { uninstallAction } from './clean-up-removed-host.ts'
+import { uninstallAction } from './removal.ts'
 import { isLeaving, membersOf } from '../cluster-state/members.ts'
-import { decideForEachMember } from '../actions/per-member.ts'
-import { hasClusterFiles } from '../cluster-state/drift.ts'
+import { decideForEachMember } from '../actions/rule-results.ts'
+import { hasClusterFiles } from '../cluster-state/host-state.ts'
 import { asHostRemovalWait } from '../waits/wait.ts'
 
 /**

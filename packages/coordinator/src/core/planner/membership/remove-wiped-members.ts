@@ -1,17 +1,17 @@
 import { createMessage, isK3sRunning, type PlannerInput, type RuleResult } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { decideForEachMember, ruleResult } from '../actions/per-member.ts'
+import { decideForEachMember, ruleResult } from '../actions/rule-results.ts'
 import {
   isApiUp,
   otherNonVoters,
   pickEtcdChangeServer,
   serversInJoinOrder,
-} from '../cluster-state/join-order.ts'
-import { hasLostData } from '../cluster-state/drift.ts'
+} from '../cluster-state/servers.ts'
+import { hasLostData } from '../cluster-state/host-state.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 import { waitEtcdVote, waitForApi, waitIfUnreachable } from '../waits/wait.ts'
-import { deleteNodeAction, removeEtcdMemberAction } from './clean-up-removed-host.ts'
+import { deleteNodeAction, removeEtcdMemberAction } from './removal.ts'
 
 const mustDiscard = ({ own }: Member): boolean => isK3sRunning(own.k3s) || own.drift.datastore === 'partial'
 

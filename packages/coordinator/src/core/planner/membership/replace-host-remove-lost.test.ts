@@ -15,7 +15,7 @@ import { formatMessage } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { decideRound } from '../../reconciler/decide-round.ts'
 import { buildPlan } from '../../reconciler/build-plan.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 import { resolveConfig } from '../resolve/resolve-config.ts'
 
 const SERVERS = ['one', 'two', 'three']

@@ -1,11 +1,11 @@
 import { createMessage, formatCompactTime, type HostId, type PlannerInput, type Rule } from '@drover/protocol'
-import { missingSnapshot, takeSnapshotAction } from '../snapshots/take-snapshot-action.ts'
+import { missingSnapshot, takeSnapshotAction } from '../snapshots/snapshot-actions.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { pickEtcdChangeServer } from '../cluster-state/join-order.ts'
+import { pickEtcdChangeServer } from '../cluster-state/servers.ts'
 import { firstServerOf, isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
 import { waitEtcdVote } from '../waits/wait.ts'
-import { collectDecisions, type HostDecision } from '../actions/per-member.ts'
-import { cleanUpRemovedHost, isListedInEtcd } from './clean-up-removed-host.ts'
+import { collectDecisions, type HostDecision } from '../actions/rule-results.ts'
+import { cleanUpRemovedHost, isListedInEtcd } from './removal.ts'
 
 const isLost = ({ resolved: { lost = {} } }: PlannerInput, { id, online }: Member): boolean =>
   Object.hasOwn(lost, id) && !online.value

@@ -7,11 +7,11 @@ import {
   type RuleResult,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { isApiUp, preferredServerOf } from '../cluster-state/join-order.ts'
+import { isApiUp, preferredServerOf } from '../cluster-state/servers.ts'
 import { apiUrl } from '../../api-url.ts'
 import { firstServerOf, type Member, membersOf } from '../cluster-state/members.ts'
 import { isKubeconfigRead, isRequestOfKind } from '../requests.ts'
-import { mergeResults, ruleResult } from '../actions/per-member.ts'
+import { mergeResults, ruleResult } from '../actions/rule-results.ts'
 import { waitForApi, waitIfUnreachable } from '../waits/wait.ts'
 
 type KubeconfigRequest = RequestOfKind<'kubeconfig'>

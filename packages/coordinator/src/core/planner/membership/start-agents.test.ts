@@ -7,7 +7,7 @@ import { plannedActions, plannedWaits } from '@drover/test/kit/builders/round-su
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 
 const starts = (input: PlannerInput): readonly string[] =>
   buildPlan(input).phases.flatMap(({ lines }) =>

@@ -1,12 +1,12 @@
 import type { PlannerInput, Rule } from '@drover/protocol'
-import { isApiUp, preferredServerOf } from '../cluster-state/join-order.ts'
+import { isApiUp, preferredServerOf } from '../cluster-state/servers.ts'
 import {
   firstServerOf,
   isSkippableOfflineAgent,
   type Member,
   remainingMembersOf,
 } from '../cluster-state/members.ts'
-import { decideForEachMember, type HostDecision, ruleResult, withWaits } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision, ruleResult, withWaits } from '../actions/rule-results.ts'
 import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { isVipHeld } from '../vip/desired-vip.ts'
@@ -19,7 +19,7 @@ import {
   waitForServerRestart,
   waitForVip,
 } from '../waits/wait.ts'
-import { waitNodeReadyOrCni } from '../waits/wait-cni.ts'
+import { waitNodeReadyOrCni } from '../waits/wait-node.ts'
 
 const isUp = (member: Member): boolean =>
   isRunningCurrentConfig(member) &&

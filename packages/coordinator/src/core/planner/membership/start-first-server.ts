@@ -1,10 +1,10 @@
 import type { PlannerInput, Rule, RuleResult, Wait } from '@drover/protocol'
-import { isApiUp, startedServers } from '../cluster-state/join-order.ts'
+import { isApiUp, startedServers } from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasCurrentClaim, isRunningCurrentConfig } from '../desired-state/host-status.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
-import { ruleResult } from '../actions/per-member.ts'
+import { ruleResult } from '../actions/rule-results.ts'
 import { needsRestart, startK3sAction } from '../actions/start-action.ts'
 import {
   waitEtcdVote,
@@ -13,8 +13,8 @@ import {
   waitForPrerequisites,
   waitIfUnreachable,
 } from '../waits/wait.ts'
-import { waitNodeReadyOrCni } from '../waits/wait-cni.ts'
-import { hasLostData } from '../cluster-state/drift.ts'
+import { waitNodeReadyOrCni } from '../waits/wait-node.ts'
+import { hasLostData } from '../cluster-state/host-state.ts'
 import { needsRepair } from '../cluster-state/restart-reason.ts'
 
 /**

@@ -7,11 +7,11 @@ import {
   type PlannerInput,
 } from '@drover/protocol'
 import { wantsOsMaintenance } from '@drover/protocol/maintenance'
-import { agentTooOldFinding } from '../agent-too-old.ts'
+import { agentTooOldFinding } from '../agent-support.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
-import { formatHostNames, idsOf } from '../cluster-state/name-of.ts'
+import { formatHostNames, idsOf } from '../cluster-state/names.ts'
 
 const findOldAgents = (members: readonly Member[]): readonly Finding[] =>
   members

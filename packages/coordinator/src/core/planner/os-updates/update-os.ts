@@ -7,7 +7,7 @@ import {
   type Wait,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { ruleResult } from '../actions/per-member.ts'
+import { ruleResult } from '../actions/rule-results.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { isRequestOfKind } from '../requests.ts'
 import { batchSizeOf } from '../upgrade/batch.ts'

@@ -12,8 +12,8 @@ import { hasEncryptionFlag } from '../desired-state/secrets-encryption.ts'
 import { finding } from '../finding.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { firstServerOf } from '../cluster-state/members.ts'
-import { isDropInChanged } from '../cluster-state/drift.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { isDropInChanged } from '../cluster-state/host-state.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 
 /** k3s reads these settings at its first start only. A later change is ignored or breaks the cluster. */
 const FIRST_START_ONLY: Readonly<Record<string, string>> = {

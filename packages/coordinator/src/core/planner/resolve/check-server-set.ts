@@ -2,12 +2,12 @@ import { createMessage, datastoreOf, type Finding, type HostId, type ResolvedCon
 import { checkEvenCount } from '@drover/protocol/spec'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 import { finding } from '../finding.ts'
-import { hasClusterEverStarted } from '../cluster-state/join-order.ts'
+import { hasClusterEverStarted } from '../cluster-state/servers.ts'
 import { keepsRoleAndAddress } from '../cluster-state/role-candidate.ts'
 import { rttUsOf, type ServerPair, serverPairsOf } from './server-latency.ts'
 import { measuredEtcdTiming } from './etcd-timing.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 import { serverIdsOf } from '../cluster-state/members.ts'
 
 /**

@@ -11,7 +11,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { adoptedEtcdTimingOf } from '../adoption/resolve-adoption.ts'
-import { hasClusterEverStarted } from '../cluster-state/join-order.ts'
+import { hasClusterEverStarted } from '../cluster-state/servers.ts'
 import { serverPairsOf, slowestFsyncUs, slowestRttUs } from './server-latency.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { serverIdsOf } from '../cluster-state/members.ts'

@@ -1,10 +1,10 @@
 import { type Action, type Rule, createMessage } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { isApiUp } from '../cluster-state/join-order.ts'
+import { isApiUp } from '../cluster-state/servers.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { firstServerOf } from '../cluster-state/members.ts'
 import { waitForApi } from '../waits/wait.ts'
-import { ruleResult } from '../actions/per-member.ts'
+import { ruleResult } from '../actions/rule-results.ts'
 
 /**
  * Deletes the Nodes of former members that a restored snapshot brought back. A plan can't list them, because

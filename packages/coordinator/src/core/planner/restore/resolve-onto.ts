@@ -9,7 +9,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { replaceHostInSpec } from '@drover/protocol/spec'
-import { hostNameOf } from '../cluster-state/name-of.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
 import { mayTakeRole } from '../cluster-state/role-candidate.ts'
 import { finding } from '../finding.ts'
 

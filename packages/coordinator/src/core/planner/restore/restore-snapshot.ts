@@ -12,13 +12,10 @@ import { writeK3sConfigAction } from '../actions/config-action.ts'
 import { firstServerOf, type Member } from '../cluster-state/members.ts'
 import { unreachableOldMembersOf } from '../cluster-state/old-members.ts'
 import { installBinaryAction } from '../host-setup/install-binary.ts'
-import { decideForEachMember, ruleResult } from '../actions/per-member.ts'
+import { decideForEachMember, ruleResult } from '../actions/rule-results.ts'
 import { hasSnapshot, isSnapshotRestored, restoreRequestOf } from '../requests.ts'
-import {
-  credentialGenerationsFor,
-  desiredCredentialGeneration,
-} from '../desired-state/rotated-credentials.ts'
-import { waitForPreRestoreMembers } from './check-restore.ts'
+import { credentialGenerationsFor, desiredCredentialGeneration } from '../desired-state/rotation.ts'
+import { waitForPreRestoreMembers } from './unreachable-members.ts'
 import { currentDatastoreOf } from '../cluster-state/datastore.ts'
 
 /**

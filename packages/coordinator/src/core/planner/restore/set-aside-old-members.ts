@@ -7,8 +7,8 @@ import {
   preRestoreMembersOf,
 } from '../cluster-state/old-members.ts'
 import { isSnapshotRestored, restoreRequestOf } from '../requests.ts'
-import { ruleResult } from '../actions/per-member.ts'
-import { waitForPreRestoreMembers } from './check-restore.ts'
+import { ruleResult } from '../actions/rule-results.ts'
+import { waitForPreRestoreMembers } from './unreachable-members.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 const setAside = (input: PlannerInput, { id, name }: Member): Action => {

@@ -13,10 +13,10 @@ import { needsRestart } from '../actions/start-action.ts'
 import { ROTATION_KINDS } from './index.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { isLeaving, type Member, membersOf } from '../cluster-state/members.ts'
-import { agentTooOldFinding } from '../agent-too-old.ts'
+import { agentTooOldFinding } from '../agent-support.ts'
 import { finding } from '../finding.ts'
 import { checkK3sFeature } from '../upgrade/check-old-release.ts'
-import { idsOf } from '../cluster-state/name-of.ts'
+import { idsOf } from '../cluster-state/names.ts'
 
 type Code = Extract<MessageCode, `finding.rotate-${string}`>
 

@@ -1,10 +1,6 @@
 import type { RotatableCredential } from '@drover/protocol'
 import { k3sOptionsFor } from '@drover/protocol/spec'
-import {
-  certificateRotation,
-  credentialRotation,
-  type RotationKind,
-} from '../desired-state/rotated-credentials.ts'
+import { certificateRotation, credentialRotation, type RotationKind } from '../desired-state/rotation.ts'
 
 /** Rotation of the keys that encrypt Secrets, for clusters created with secrets encryption. */
 const encryptionKeyRotation: RotationKind = {

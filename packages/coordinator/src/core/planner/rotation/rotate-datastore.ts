@@ -8,12 +8,12 @@ import {
   type DatastoreCredentialKind,
   desiredCredentialGeneration,
   nextCredentialGeneration,
-} from '../desired-state/rotated-credentials.ts'
-import { isApiUp, otherNonVoters, preferredServerOf } from '../cluster-state/join-order.ts'
+} from '../desired-state/rotation.ts'
+import { isApiUp, otherNonVoters, preferredServerOf } from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { waitForApi, waitForOtherVoters } from '../waits/wait.ts'
-import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision } from '../actions/rule-results.ts'
 
 const rotate = (input: PlannerInput, server: Member, what: DatastoreCredentialKind): HostDecision => {
   if (!isApiUp(input)) return { wait: waitForApi(server) }

@@ -1,7 +1,7 @@
 import { createMessage, type PlannerInput, type RequestOfKind, type Rule } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/rule-results.ts'
 import { hasSnapshot, isRequestOfKind } from '../requests.ts'
 
 type Deletion = RequestOfKind<'delete-snapshot'>

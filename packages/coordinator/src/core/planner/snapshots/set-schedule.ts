@@ -8,12 +8,12 @@ import {
   serializeSchedules,
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
-import { isApiUp } from '../cluster-state/join-order.ts'
+import { isApiUp } from '../cluster-state/servers.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { decideForEachMember, type HostDecision } from '../actions/per-member.ts'
+import { decideForEachMember, type HostDecision } from '../actions/rule-results.ts'
 import { hasCurrentClaim, isRunningCurrentConfig } from '../desired-state/host-status.ts'
-import { serverIndexOf } from './take-snapshot-action.ts'
+import { serverIndexOf } from './snapshot-actions.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
 /** The maximum random delay of a snapshot, so that a site's clusters don't all write in the same minute. */

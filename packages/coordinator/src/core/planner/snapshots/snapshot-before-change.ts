@@ -7,11 +7,11 @@ import {
   type Rule,
 } from '@drover/protocol'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
-import { serversInJoinOrder } from '../cluster-state/join-order.ts'
+import { serversInJoinOrder } from '../cluster-state/servers.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
-import { decideForEachMember } from '../actions/per-member.ts'
+import { decideForEachMember } from '../actions/rule-results.ts'
 import { isEncryptionPending } from '../desired-state/secrets-encryption.ts'
-import { PRE_ENCRYPTION_SNAPSHOT } from '../encryption/check-encryption.ts'
+import { PRE_ENCRYPTION_SNAPSHOT } from '../encryption/change-encryption.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
 import { isRequestOfKind, restoreRequestOf } from '../requests.ts'
 import { ROTATION_KINDS } from '../rotation/index.ts'
@@ -21,7 +21,7 @@ import {
   snapshotCapableServers,
   type SnapshotOptions,
   takeSnapshotAction,
-} from './take-snapshot-action.ts'
+} from './snapshot-actions.ts'
 import { needsRestart } from '../actions/start-action.ts'
 import { preUpgradeSnapshotName } from '../upgrade/check-upgrade.ts'
 import { membersWaitingForWindow } from '../upgrade/maintenance-window.ts'

@@ -7,7 +7,7 @@ import {
   snapshotNameForRequest,
   type Wait,
 } from '@drover/protocol'
-import { isApiUp, serversInJoinOrder } from '../cluster-state/join-order.ts'
+import { isApiUp, serversInJoinOrder } from '../cluster-state/servers.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { firstServerOf, type Member } from '../cluster-state/members.ts'
 import { isRunningCurrentConfig } from '../desired-state/host-status.ts'
@@ -18,8 +18,8 @@ import {
   postRestoreSnapshotName,
   restoreRequestOf,
 } from '../requests.ts'
-import { ruleResult } from '../actions/per-member.ts'
-import { snapshotCapableServers, type SnapshotOptions, takeSnapshotAction } from './take-snapshot-action.ts'
+import { ruleResult } from '../actions/rule-results.ts'
+import { snapshotCapableServers, type SnapshotOptions, takeSnapshotAction } from './snapshot-actions.ts'
 import { waitEtcdVote, waitForApi, waitIfUnreachable } from '../waits/wait.ts'
 
 /** A snapshot to take and the server to take it on, or null if no server can right now. */

@@ -1,5 +1,5 @@
 import { createMessage, LATE_DEPLOYMENT_PREFIX, type PlannerInput, type Wait } from '@drover/protocol'
-import { isApiUp, preferredServerOf } from '../cluster-state/join-order.ts'
+import { isApiUp, preferredServerOf } from '../cluster-state/servers.ts'
 import {
   firstServerOf,
   isSkippableOfflineAgent,

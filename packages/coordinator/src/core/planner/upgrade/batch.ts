@@ -1,7 +1,7 @@
 import type { PlannerInput } from '@drover/protocol'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { runsSpecVersion } from './await-upgraded.ts'
-import { hasPendingVersionChange } from '../cluster-state/drift.ts'
+import { hasPendingVersionChange } from '../cluster-state/host-state.ts'
 import { drainOrderOf, hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 
 /** The default is a tenth of the agents, and at least one, so that most of the cluster keeps working. */

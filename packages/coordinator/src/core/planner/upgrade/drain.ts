@@ -1,10 +1,10 @@
 import type { Action, PlannerInput } from '@drover/protocol'
-import { startedServers } from '../cluster-state/join-order.ts'
+import { startedServers } from '../cluster-state/servers.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
-import { hasPendingVersionChange } from '../cluster-state/drift.ts'
+import { hasPendingVersionChange } from '../cluster-state/host-state.ts'
 import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
-import { temporaryDrainAction, undoDrainAction } from '../actions/force-drain.ts'
+import { temporaryDrainAction, undoDrainAction } from '../actions/node-actions.ts'
 
 /**
  * Picks the server that runs kubectl: the first server or another one, and the host itself only as a last

@@ -8,9 +8,9 @@ import {
   wallClockOf,
 } from '@drover/protocol'
 import { hasOutdatedSharedSettings } from '../actions/start-action.ts'
-import { certificateRotation } from '../desired-state/rotated-credentials.ts'
+import { certificateRotation } from '../desired-state/rotation.ts'
 import type { Member } from '../cluster-state/members.ts'
-import { idsOf } from '../cluster-state/name-of.ts'
+import { idsOf } from '../cluster-state/names.ts'
 
 const WINDOW_WAIT_KEY = 'window@upgrade'
 

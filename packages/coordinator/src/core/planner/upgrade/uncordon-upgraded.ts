@@ -1,12 +1,12 @@
 import type { PlannerInput, Rule } from '@drover/protocol'
 import { needsRestart } from '../actions/start-action.ts'
-import { isApiUp, preferredServerOf } from '../cluster-state/join-order.ts'
+import { isApiUp, preferredServerOf } from '../cluster-state/servers.ts'
 import { type Member, firstServerOf, remainingMembersOf } from '../cluster-state/members.ts'
 import { isUpAndCurrent } from './await-upgraded.ts'
 import { uncordonAction } from './drain.ts'
 import { drainOrderOf, hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 import { waitForApi } from '../waits/wait.ts'
-import { ruleResult } from '../actions/per-member.ts'
+import { ruleResult } from '../actions/rule-results.ts'
 
 /** True for a host that Drover drained, once it is upgraded or no plan is being executed any more. */
 const shouldUncordon = (input: PlannerInput, member: Member): boolean => {

@@ -9,7 +9,7 @@ import { makeAction } from '../actions/action.ts'
 import { hasCurrentClaim } from '../desired-state/host-status.ts'
 import { desiredVip } from './desired-vip.ts'
 import { isLeaving, type Member, membersOf, remainingMembersOf } from '../cluster-state/members.ts'
-import { type HostDecision, perMemberRule } from '../actions/per-member.ts'
+import { type HostDecision, perMemberRule } from '../actions/rule-results.ts'
 import { nextRoleOf } from '../cluster-state/role-changes.ts'
 
 const isSet = (input: PlannerInput, member: Member): boolean =>

@@ -19,7 +19,7 @@ import {
 import { hasFreshReport } from '../cluster-state/freshness.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { stepDefinitionOf } from '../step-of.ts'
-import { startedServers } from '../cluster-state/join-order.ts'
+import { startedServers } from '../cluster-state/servers.ts'
 
 const minutes = (count: number): Ms => count * 60_000
 

@@ -7,13 +7,13 @@ import {
 } from '@drover/protocol'
 import { k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
 import { isPublicAddress } from '@drover/protocol/summary'
-import { advertisedAddressOf } from '../../cluster-state/server-addresses.ts'
+import { advertisedAddressOf } from '../../cluster-state/addresses.ts'
 import { finding } from '../../finding.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import { rttUsOf } from '../server-latency.ts'
 import { hasOwnAddressSettings } from './choose-node.ts'
 import { isApart, isBehindNat, type Site, sitesOf } from './sites.ts'
-import { idsOf } from '../../cluster-state/name-of.ts'
+import { idsOf } from '../../cluster-state/names.ts'
 
 const namesOf = (sites: readonly Site[]): string => formatNameList(sites.map(({ host }) => host.name))
 

@@ -6,7 +6,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { hostSettingsOf } from '@drover/protocol/spec'
-import { hostNameOf, nodeNameOf } from '../../cluster-state/name-of.ts'
+import { hostNameOf, nodeNameOf } from '../../cluster-state/names.ts'
 import { finding } from '../../finding.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 

@@ -5,7 +5,7 @@ import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
 import { hostConfig } from '../../desired-state/host-config.ts'
-import { explainCloudController } from '../../waits/wait-cni.ts'
+import { explainCloudController } from '../../waits/wait-node.ts'
 import { waitForManifest } from '../../addons/wait-manifest.ts'
 
 type SpecPatch = Parameters<typeof buildSpec>[0]

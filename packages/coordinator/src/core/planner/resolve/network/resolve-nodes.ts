@@ -9,14 +9,14 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { bootstrapAddonsOf, cidrsIn, ipFamiliesOf, k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
-import { agentTooOldFinding } from '../../agent-too-old.ts'
-import { hostNameOf } from '../../cluster-state/name-of.ts'
-import { serverUrlFor, specJoinUrlOf } from '../../cluster-state/server-addresses.ts'
+import { agentTooOldFinding } from '../../agent-support.ts'
+import { hostNameOf } from '../../cluster-state/names.ts'
+import { serverUrlFor, specJoinUrlOf } from '../../cluster-state/addresses.ts'
 import type { ResolveInput } from '../../cluster-state/resolve-input.ts'
 import { checkSites } from './check-sites.ts'
 import { checkNodeNames, withNodeNames } from './node-names.ts'
 import { withSites } from './sites.ts'
-import { awaitsCloudController, kubeletArgOf } from '../../cluster-state/cloud-controller.ts'
+import { awaitsCloudController, kubeletArgOf } from '../../cluster-state/node-readiness.ts'
 import { finding } from '../../finding.ts'
 
 /** Nothing outside the cluster has a route to a unique local range, and flannel only masquerades IPv4. */

@@ -1,0 +1,141 @@
+import {
+  canonicalJson,
+  type ClusterSpec,
+  createMessage,
+  type Json,
+  type Plan,
+  type Request,
+  type RequestKind,
+} from '@drover/protocol'
+import { registriesPathOf } from '@drover/protocol/files'
+import { isHarmlessSetting, itemsOf, settingNameOf, settingsIn } from '@drover/protocol/options'
+import { k3sOptionsFor, secretUsesOf } from '@drover/protocol/spec'
+import { finding } from './finding.ts'
+import { formatFirst } from './cluster-state/names.ts'
+import type { ApprovedConfig } from './desired-state/addon-file.ts'
+
+const ROLES = ['server', 'agent'] as const
+
+type Target = readonly [role: (typeof ROLES)[number], host: string | undefined]
+
+/** `form` separates `flag+=` and `flag-=`, which add to k3s's own value, from `flag=`, which replaces it. */
+const settingsByName = (spec: ClusterSpec | undefined, [role, host]: Target) => {
+  const settings = Object.entries(spec === undefined ? {} : k3sOptionsFor(spec, role, host)).flatMap(
+    ([option, value]) =>
+      itemsOf(value).flatMap((item) =>
+        settingsIn({ [option]: item }).map((setting) => ({
+          ...setting,
+          form: `${/^[^=]*([+-])=/.exec(item)?.[1] ?? ''}=${setting.value}`,
+        })),
+      ),
+  )
+  return Map.groupBy(settings, settingNameOf)
+}
+
+/**
+ * Compares what a host would get, so that moving a setting to other hosts counts, and so does removing the
+ * override that kept it from one. The last of several arguments with one flag wins, so their order counts.
+ */
+const changedFor = (
+  spec: ClusterSpec,
+  approved: ClusterSpec | undefined,
+  target: Target,
+): readonly string[] => {
+  const before = settingsByName(approved, target)
+  return [...settingsByName(spec, target)].flatMap(([name, settings]) => {
+    const old = (before.get(name) ?? []).map(({ form }) => form)
+    const risky = settings.filter((setting) => !isHarmlessSetting(setting))
+    const isSame =
+      risky[0]?.flag === null
+        ? risky.every(({ form }) => old.includes(form))
+        : risky.length === 0 || settings.map(({ form }) => form).join('\n') === old.join('\n')
+    return isSame ? [] : [name]
+  })
+}
+
+/** Names what a spec adds or changes that only an admin may approve: options, files and registries. */
+const adminOnlyChangesOf = (spec: ClusterSpec, approved: ClusterSpec | undefined): readonly string[] => {
+  const hosts = Object.keys({ ...approved?.nodes, ...spec.nodes }).filter(
+    (host) => (spec.nodes?.[host]?.options ?? approved?.nodes?.[host]?.options) !== undefined,
+  )
+  const targets = ROLES.flatMap((role) => [undefined, ...hosts].map((host): Target => [role, host]))
+  const textOf = (value: unknown): string => canonicalJson((value ?? null) as Json)
+  const registriesFilesOf = (of: ClusterSpec | undefined): string =>
+    of?.registries === undefined
+      ? ''
+      : targets.map((target) => registriesPathOf(k3sOptionsFor(of, ...target))).join('\n')
+  const movesRegistries = registriesFilesOf(spec) !== registriesFilesOf(approved)
+  return [
+    ...new Set(targets.flatMap((target) => changedFor(spec, approved, target))),
+    ...(['files', 'registries'] as const).filter(
+      (field) =>
+        textOf(spec[field]) !== textOf(approved?.[field]) || (field === 'registries' && movesRegistries),
+    ),
+  ]
+}
+
+/** A secret's new value changes the files that hold it. */
+const rotatedSecretsOf = (
+  { spec, resolved }: Plan,
+  approved: ApprovedConfig | undefined,
+): readonly string[] => {
+  const before = new Map(Object.entries(approved?.resolved.secrets ?? {}))
+  const names = secretUsesOf(spec)
+    .filter(
+      ({ name, isHostFile }) =>
+        isHostFile && before.has(name) && before.get(name) !== resolved.secrets?.[name],
+    )
+    .map(({ name }) => `the secret ${name}`)
+  return [...new Set(names)]
+}
+
+const MAX_NAMES = 8
+
+/**
+ * Records in a plan which of its changes to the approved spec need an admin, and says so in a finding.
+ * `others` names such changes that the specs alone don't show.
+ */
+export const withAdminOnlyChanges = (
+  plan: Plan,
+  approved: ApprovedConfig | undefined,
+  others: readonly string[] = [],
+): Plan => {
+  const names = [
+    ...adminOnlyChangesOf(plan.spec, approved?.spec),
+    ...rotatedSecretsOf(plan, approved),
+    ...others,
+  ]
+  if (names.length === 0) return plan
+  const adminOnly = formatFirst(names, MAX_NAMES)
+  const note = finding('note', createMessage('finding.option.needs-admin', { changes: adminOnly }))
+  return { ...plan, adminOnly, findings: [...plan.findings, note] }
+}
+
+/**
+ * The request kinds that only an admin may approve, each with its wording for the error. Null means that an
+ * operator may approve it.
+ */
+const ADMIN_ONLY: Readonly<Record<RequestKind, string | null>> = {
+  'delete-cluster': 'delete a cluster',
+  'delete-snapshot': 'delete a snapshot',
+  'os-update': null,
+  restore: 'restore a snapshot',
+  rotate: null,
+  snapshot: null,
+  reboot: null,
+  drain: null,
+  uncordon: null,
+  kubeconfig: null,
+}
+
+/**
+ * Returns what a plan does that only an admin may approve, or null if an operator may approve it. A request
+ * of the plan that is missing from `requests` could be of any kind, so it needs an admin.
+ */
+export const adminOnlyActionOf = (
+  plan: Pick<Plan, 'requests' | 'adminOnly'>,
+  requests: readonly Pick<Request, 'kind'>[],
+): string | null =>
+  requests.map(({ kind }) => ADMIN_ONLY[kind]).find((action) => action !== null) ??
+  (plan.adminOnly === undefined ? null : `approve a change of ${plan.adminOnly}`) ??
+  (requests.length < plan.requests.length ? 'execute this plan' : null)

@@ -1,0 +1,51 @@
+import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
+import { familyOf, hostSettingsOf, ipFamiliesOf, k3sOptionsFor } from '@drover/protocol/spec'
+import { apiUrl } from '../../api-url.ts'
+import { hostNameOf } from './names.ts'
+
+type Input = Pick<PlannerInput, 'spec' | 'view'> & {
+  readonly resolved: Pick<ResolvedConfig, 'roles' | 'node' | 'apiEndpoint'>
+}
+
+/** Kubernetes requires an advertised address of the primary IP family. */
+const ofPrimaryFamily = ({ spec }: Input, addresses: readonly (string | undefined)[]): string | undefined =>
+  addresses.find((ip) => ip !== undefined && familyOf(ip) === ipFamiliesOf(spec)[0])
+
+/**
+ * Returns the address at which a server tells agents and pods to reach it. As in k3s, an external one comes
+ * first.
+ */
+export const advertisedAddressOf = (input: Input, id: HostId): string => {
+  const own = k3sOptionsFor(input.spec, 'server', hostNameOf(input, id))['advertise-address']
+  if (typeof own === 'string') return own
+  const { ip = '', secondIp, externalIps = [] } = input.resolved.node[id] ?? {}
+  return ofPrimaryFamily(input, [...externalIps, ip, secondIp]) ?? ip
+}
+
+/** Returns the URL that the spec makes an agent join through, if any. */
+export const specJoinUrlOf = (input: Input, id: HostId): string | undefined =>
+  input.resolved.roles[id] === 'server'
+    ? undefined
+    : (hostSettingsOf(input.spec, hostNameOf(input, id)).joinUrl ?? input.spec.network.joinUrl)
+
+/** Returns the URL at which a host reaches a server. */
+export const serverUrlFor = (input: Input, id: HostId, server: HostId): string => {
+  const { node, roles, apiEndpoint } = input.resolved
+  const { ip = apiEndpoint, externalIps = [] } = node[server] ?? {}
+  if (node[id]?.remote !== true || roles[id] === 'server') return apiUrl(ip)
+  return apiUrl(ofPrimaryFamily(input, externalIps) ?? externalIps[0] ?? input.spec.apiEndpoint ?? ip)
+}
+
+/** Returns a member's external address in the IP family of `like`, if it has one. */
+export const externalAddressOf = (
+  { node, external }: ResolvedConfig,
+  id: HostId,
+  like: string,
+): string | undefined =>
+  [...(node[id]?.externalIps ?? []), external?.[id]?.ip].find(
+    (ip) => ip !== undefined && familyOf(ip) === familyOf(like),
+  )
+
+/** True if two members share no node network, and reach each other only at their external addresses. */
+export const areApart = ({ node }: ResolvedConfig, one: HostId, other: HostId): boolean =>
+  node[one]?.remote === true || node[other]?.remote === true

@@ -1,0 +1,417 @@
+import type { HostId, Ms, Role, Time } from '../base/ids.ts'
+import type { EtcdTiming } from '../k3s/etcd.ts'
+import type { Request } from '../requests/index.ts'
+import type { RotationCounts } from '../k3s/rotation.ts'
+import type { Message } from '../message.ts'
+import type { StepKind, StepParams } from '../steps/index.ts'
+import type { HostChange, StepClass } from '../steps/define-step.ts'
+import type { ClusterViewPatch, View } from '../facts/view.ts'
+import type { ClusterSpec } from '../resources/cluster-spec.ts'
+import type { PlanDiffs } from '../resources/plan.ts'
+
+/**
+ * Identifies a planned step as `kind@host#` plus the canonical JSON of its params, so replanning the same
+ * situation gives the same key.
+ */
+export type ActionKey = string
+
+/** Matches the steps of one kind whose params have the given values. */
+type StepPattern = { readonly kind: StepKind; readonly params?: Readonly<Record<string, string | number>> }
+
+/**
+ * Why a step may run although the approved plan doesn't list it. The reason is checked against the step
+ * before the step is sent.
+ */
+type Authority =
+  /**
+   * The step serves a user's one-time request. Without an approved plan, only steps that disrupt nothing are
+   * allowed.
+   */
+  | { readonly kind: 'request' }
+  /** The step removes the cluster from a host that was declared permanently lost. */
+  | { readonly kind: 'cleanup' }
+  /** The step undoes a temporary change that an earlier plan made to a host, even long afterwards. */
+  | { readonly kind: 'undo' }
+  /** The step reapplies a setting of the approved spec, in case a user or a snapshot restore has changed it. */
+  | { readonly kind: 'spec' }
+  /** The step removes a stuck etcd learner, if the plan's failure policy allows that. */
+  | { readonly kind: 'compensation' }
+  /**
+   * The step is a follow-up to an approved step that matches a pattern in `after`. The plan couldn't list it
+   * because its params weren't known yet.
+   */
+  | { readonly kind: 'follow-up'; readonly after: readonly StepPattern[] }
+
+/** A step of one kind for one host. */
+export type ActionOfKind<K extends StepKind> = {
+  readonly key: ActionKey
+  readonly kind: K
+  readonly host: HostId
+  readonly params: StepParams<K>
+  readonly class: StepClass
+  readonly why: Message
+  /**
+   * Groups the steps that make up one change to the cluster's servers: all of them have the same host id
+   * here.
+   */
+  readonly change: HostId | null
+  /**
+   * Why the step may run although the approved plan doesn't list it. Omitted if the step needs approval, and
+   * in the steps stored in a plan.
+   */
+  readonly authority?: Authority
+}
+/** A step that the planner wants to run next on one host. `kind` determines the type of `params`. */
+export type Action = { readonly [K in StepKind]: ActionOfKind<K> }[StepKind]
+
+/** What the planner is waiting for. Code must branch on this kind, never on the wait's key or message. */
+type WaitKind =
+  | 'api'
+  | 'ca'
+  | 'claim'
+  | 'clone'
+  | 'cni'
+  | 'etcd-vote'
+  | 'finding'
+  | 'firewall-probe'
+  | 'firewall-probe-failed'
+  | 'firewall-unreadable'
+  | 'lost-quorum'
+  | 'manifest'
+  | 'node-ready'
+  | 'node-registered'
+  | 'offline'
+  | 'old-member'
+  | 'order'
+  | 'order-offline'
+  | 'os-update-offline'
+  | 'pods'
+  | 'prerequisites'
+  | 'quorum'
+  | 'reboot'
+  | 'reboot-offline'
+  | 'rebooted'
+  | 'recheck'
+  | 'removal-offline'
+  | 'server-restart'
+  | 'skipped-agent'
+  | 'stale-facts'
+  | 'upgraded'
+  | 'vip'
+  | 'window'
+
+/** Explains why the planner can't act yet: what it is waiting for, what ends the wait, and when it times out. */
+export type Wait = {
+  readonly kind: WaitKind
+  /** Identifies the same wait from one planner pass to the next. Its start time is stored under this key. */
+  readonly key: string
+  readonly reason: Message
+  readonly on: readonly HostId[]
+  readonly endsWhen: Message
+  readonly limit: Ms
+  /** The state changes to assume once the wait has ended, so that a plan can predict the steps that follow. */
+  readonly assume: ClusterViewPatch
+}
+
+/**
+ * A problem found by preflight or invariant checks. `fatal` stops steps from being sent to hosts, `asks`
+ * needs the operator's attention, and `note` is informational.
+ */
+export type Finding = {
+  readonly level: 'fatal' | 'asks' | 'note'
+  readonly said: Message
+  readonly on: readonly HostId[]
+}
+
+/** The result of running the planner once. */
+export type Round = {
+  readonly actions: readonly Action[]
+  readonly waits: readonly Wait[]
+  readonly findings: readonly Finding[]
+}
+
+/**
+ * A step that has been sent to a host and is still in flight. A finished step stays in flight until its host
+ * reports its state again.
+ */
+export type InFlightOrder = {
+  readonly key: ActionKey
+  readonly host: HostId
+  readonly class: StepClass
+  readonly change: HostId | null
+  readonly endedAt: Time | null
+} & OrderedStep
+
+/**
+ * The kind and params of a step in flight. The params are partial because a host's scheduled jobs are
+ * recorded without them.
+ */
+type OrderedStep = {
+  readonly [K in StepKind]: { readonly kind: K; readonly params: Partial<StepParams<K>> }
+}[StepKind]
+
+/**
+ * A permanently lost host's former role, and when it was declared lost. `unasked` means that this happened
+ * automatically, under the spec's policy.
+ */
+export type LostHost = { readonly role: Role; readonly at: Time; readonly unasked?: true }
+
+/** How the cluster knows a host. Optional fields are omitted when they don't apply. */
+type ResolvedNode = {
+  /** The node address, which etcd and joining hosts use. */
+  readonly ip: string
+  /** The interface that has `ip`. */
+  readonly iface: string
+  /** The node address of the other IP family. */
+  readonly secondIp?: string
+  /** The interface for pod traffic, if it isn't `iface`. */
+  readonly flannelIface?: string
+  /** The host's own `node-external-ip`, which need not be on any interface. */
+  readonly externalIps?: readonly string[]
+  /** Set for an agent that can't reach the servers' node addresses, and uses their external ones. */
+  readonly remote?: true
+  /** The name of the host's Node, if it isn't the host's name. */
+  readonly name?: string
+}
+
+/** The choices for a chart that must not change with a new release of Drover until a user approves that. */
+export type ResolvedChart = {
+  /** Omitted for a chart archive of unknown version. */
+  readonly version?: string
+  /** The revision of the built-in add-ons' files that was approved. */
+  readonly revision: number
+  /**
+   * Set while the add-on is as a release before 0.7.0 installed it. Its file then keeps that release's
+   * format.
+   */
+  readonly isLegacy?: true
+  /** Set once the version has changed. */
+  readonly isUpgraded?: true
+}
+
+/** All choices that Drover derived from host measurements. They are frozen when the plan is approved. */
+export type ResolvedConfig = {
+  readonly incarnation: number
+  readonly seed: HostId
+  readonly roles: Readonly<Record<HostId, Role>>
+  /**
+   * Hosts that the spec no longer selects and that are being removed from the cluster. A host is dropped from
+   * this list once nothing of the cluster remains on it. Omitted when empty.
+   */
+  readonly leaving?: readonly HostId[]
+  /**
+   * Hosts that leave the cluster and join it again in `role`, with the time of planning. Until one has left,
+   * `roles` has its old role. Omitted when empty.
+   */
+  readonly roleChanges?: Readonly<Record<HostId, { readonly role: Role; readonly at: Time }>>
+  /**
+   * Hosts declared permanently lost, with their former roles. Drover doesn't wait for them, and if one
+   * returns, removes the cluster from it. Omitted when empty.
+   */
+  readonly lost?: Readonly<Record<HostId, LostHost>>
+  /**
+   * Hosts whose existing k3s is adopted while it runs. After adoption they are treated like any other host.
+   * Omitted when empty.
+   */
+  readonly adopts?: readonly HostId[]
+  /**
+   * Hosts that the operator chose to force-drain in this run, deleting pods that can't be evicted. Omitted
+   * when empty.
+   */
+  readonly forced?: readonly HostId[]
+  readonly node: Readonly<Record<HostId, ResolvedNode>>
+  /**
+   * Each host's external address, on an interface other than the node's. Omitted if the spec has no external
+   * network.
+   */
+  readonly external?: Readonly<Record<HostId, { readonly ip: string; readonly iface: string }>>
+  /** Host name or address that kubeconfig and SANs use, without scheme and port. */
+  readonly apiEndpoint: string
+  /** The SHA-256 of the k3s binary and of each image archive, for each architecture in use. */
+  readonly artifacts: Readonly<Partial<Record<'amd64' | 'arm64', K3sArtifactHashes>>>
+  /**
+   * Counts changes to the settings that k3s agents inherit from their servers at startup. Omitted if they
+   * never changed.
+   */
+  readonly shared?: number
+  /**
+   * How many times each kind of credential was rotated. Every host is brought up to these counts. Omitted if
+   * nothing was rotated.
+   */
+  readonly rotated?: RotationCounts
+  /** The revision of each named secret that the spec uses. Omitted when empty. */
+  readonly secrets?: Readonly<Record<string, number>>
+  /**
+   * The spec's `k3s.version` if it is a channel such as `stable` or `v1.36`. The chosen release stays pinned
+   * until this value changes. Omitted for an exact release tag.
+   */
+  readonly versionWord?: string
+  /** The GPU vendor of each host that has a GPU, if the spec asks for GPU support. Omitted when empty. */
+  readonly gpus?: Readonly<Record<HostId, string>>
+  /** How each add-on's chart is installed. Omitted if there is none, and by releases before 0.7.0. */
+  readonly charts?: Readonly<Record<string, ResolvedChart>>
+  /** etcd's heartbeat and election timing. Omitted for SQLite. */
+  readonly etcd?: EtcdTiming
+  /** Omitted if the spec has no firewall. */
+  readonly firewall?: ResolvedFirewall
+  readonly why: readonly Message[]
+}
+/**
+ * Who tests new firewall rules by connecting from outside before they are made permanent: another host, the
+ * coordinator, or the operator's CLI.
+ */
+export type FirewallProber = HostId | 'coordinator' | 'operator'
+/**
+ * The firewall settings chosen for a plan: the interfaces to filter on each host, and who besides cluster
+ * members can test new rules from outside.
+ */
+export type ResolvedFirewall = {
+  /**
+   * The firewall settings of each host.
+   *
+   * - `coordinator`: the coordinator's port if it runs on this host, else null.
+   * - `outside`: filtered interfaces on which no traffic is trusted as coming from a node.
+   * - `isFlushed`: firewalld is running, and its reloads flush the rules of k3s.
+   * - `externalIp`: its address in the external network, if flannel sends pod traffic there.
+   * - `flannelIps`: its addresses on flannel's interface, if that isn't the node interface.
+   * - `vpnPort`: the UDP port of the VPN tunnel that the node address is on.
+   */
+  readonly hosts: Readonly<
+    Record<
+      HostId,
+      {
+        readonly guarded: readonly string[]
+        readonly coordinator: number | null
+        readonly outside?: readonly string[]
+        readonly isFlushed?: true
+        readonly vpnPort?: number
+        readonly externalIp?: string
+        readonly flannelIps?: readonly string[]
+      }
+    >
+  >
+  readonly witnesses: readonly FirewallProber[]
+  /**
+   * The address that the operator's CLI connects from. Set if only the CLI can test the firewall from
+   * outside.
+   */
+  readonly operator?: string
+}
+/** The hashes of the k3s binary and image archives for one architecture. */
+export type K3sArtifactHashes = {
+  readonly binary: string
+  readonly images: readonly { readonly name: string; readonly sha256: string }[]
+}
+
+/** How many times a step was sent to its host, and the host's error message from the last failure. */
+export type ActionHistory = { readonly sent: number; readonly said: string | null }
+
+/** The complete input for one pass of the planner (`planRound`). */
+export type PlannerInput = {
+  readonly now: Time
+  readonly spec: ClusterSpec
+  readonly resolved: ResolvedConfig
+  readonly view: View
+  readonly requests: readonly Request[]
+  readonly open: readonly InFlightOrder[]
+  /** When each wait started, by wait key. */
+  readonly waiting: Readonly<Record<string, Time>>
+  /**
+   * Set while Drover is changing etcd membership. Servers then report their etcd status every second, and
+   * those reports count as stale sooner.
+   */
+  readonly isPaced?: true
+  /** The history of actions that were already sent. Omitted when empty. */
+  readonly tried?: Readonly<Record<ActionKey, ActionHistory>>
+  /** Node objects of former members that exist in the cluster during a restore. Omitted when empty. */
+  readonly staleNodes?: readonly { readonly host: HostId; readonly node: string; readonly role: Role }[]
+  /**
+   * Set when no approved plan is being executed. The planner then undoes any temporary changes that earlier
+   * plans left on hosts.
+   */
+  readonly isIdle?: true
+  /**
+   * Set on the simulated passes that build a plan, after the first one. They skip the preflight checks,
+   * because host measurements haven't changed.
+   */
+  readonly isPredicted?: true
+}
+
+export type RuleResult =
+  | { readonly kind: 'done' }
+  | { readonly kind: 'wait'; readonly waits: readonly Wait[] }
+  | { readonly kind: 'act'; readonly actions: readonly Action[]; readonly waits: readonly Wait[] }
+
+/**
+ * A planner rule: the part of the planner that handles one concern, such as joining servers. An `independent`
+ * rule runs even while an earlier rule still has work to do.
+ */
+export type Rule = {
+  readonly independent: boolean
+  readonly decide: (input: PlannerInput) => RuleResult
+}
+
+/** A wait as listed in a plan. It has no `kind`, because it is only displayed. */
+type PlannedWait = Omit<Wait, 'kind'>
+
+/**
+ * One action in a plan, with what it changes on the host and how many server failures the cluster tolerates
+ * afterwards.
+ */
+export type PlannedAction = {
+  readonly action: Action
+  /** `diff` is an index into the plan's `diffs.files`. */
+  readonly touches: readonly (HostChange & { readonly diff?: number })[]
+  readonly waits: readonly PlannedWait[]
+  readonly members: number
+  readonly voters: number
+  readonly tolerates: number
+}
+/**
+ * The steps and waits that one pass of the planner adds to a plan. Their order within the phase has no
+ * meaning.
+ */
+export type PlanPhase = { readonly lines: readonly PlannedAction[]; readonly waits: readonly PlannedWait[] }
+/**
+ * All the steps that would bring a cluster to its spec. It is built by running the planner repeatedly,
+ * applying each step's predicted effect, until nothing is left to do.
+ */
+export type Plan = {
+  readonly cluster: string
+  readonly spec: ClusterSpec
+  readonly resolved: ResolvedConfig
+  readonly requests: readonly string[]
+  readonly phases: readonly PlanPhase[]
+  /**
+   * What to do if a step fails. `removesLearner` lets Drover remove an etcd learner that this plan added, if
+   * the learner gets stuck.
+   */
+  readonly ifItFails: { readonly retries: number; readonly removesLearner?: true }
+  readonly findings: readonly Finding[]
+  readonly runnersUp: readonly Message[]
+  /** For display only. Omitted in plans that were stored before 0.4.0. */
+  readonly diffs?: PlanDiffs
+  /** The changes to the spec that only an admin may approve, as a list for people. Omitted if there are none. */
+  readonly adminOnly?: string
+}
+
+/** How many times an action was sent, succeeded and failed. */
+export type AttemptCounts = { readonly sent: number; readonly done: number; readonly failed: number }
+export type RunState =
+  | { readonly kind: 'running' | 'waiting' }
+  /**
+   * `left` lists the k3s agents that were skipped because they were unreachable. They catch up when they
+   * reconnect. Omitted when empty.
+   */
+  | { readonly kind: 'done'; readonly left?: readonly HostId[] }
+  | { readonly kind: 'asking' | 'failed'; readonly said: Message }
+  /** `cause` is omitted if a user paused the run. */
+  | { readonly kind: 'paused'; readonly said: Message; readonly cause?: 'database-restore' }
+  | { readonly kind: 'cancelled' | 'superseded'; readonly by: string }
+/** The execution of an approved plan. */
+export type Run = {
+  readonly id: string
+  readonly planId: string
+  readonly attempts: Readonly<Record<ActionKey, AttemptCounts>>
+  readonly state: RunState
+}

@@ -1,0 +1,170 @@
+import * as z from 'zod'
+import { Base64Url32BytesSchema, HostIdSchema, Sha256Schema, TimeSchema } from '../base/ids.ts'
+import { SnapshotNameSchema, SnapshotSchema } from '../backups/snapshot.ts'
+import { OsUpdateScopeSchema } from '../facts/os-updates.ts'
+import { ROTATABLE_CREDENTIALS } from '../k3s/rotation.ts'
+import { once } from '../base/once.ts'
+
+/** Defines a kind of one-time operation that a user can request, such as a restore or a snapshot. */
+type RequestDefinition<K extends string, P> = {
+  readonly kind: K
+  readonly params: z.ZodType<P>
+  /**
+   * Whether a user must approve the request's plan. Requests without approval only read data or take a
+   * snapshot.
+   */
+  readonly needsApproval: boolean
+}
+
+/**
+ * Defines a request, keeping its literal kind and inferring the params type. The schema is built on first
+ * use.
+ */
+const defineRequest = <const K extends string, P>(
+  definition: Omit<RequestDefinition<K, P>, 'params'> & { readonly params: () => z.ZodType<P> },
+): RequestDefinition<K, P> => {
+  const params = once(definition.params)
+  return Object.freeze({
+    ...definition,
+    get params() {
+      return params()
+    },
+  })
+}
+
+/**
+ * A request for a kubeconfig, encrypted to the requester's key. If `server` is given, the kubeconfig points
+ * to that server instead of the cluster's API endpoint.
+ */
+export const kubeconfigRequest = defineRequest({
+  kind: 'kubeconfig',
+  needsApproval: false,
+  params: () =>
+    z.strictObject({
+      sealTo: Base64Url32BytesSchema,
+      server: HostIdSchema.optional(),
+    }),
+})
+
+/**
+ * A request to delete a cluster. `without` lists permanently lost hosts, which are left untouched. With
+ * `release`, Drover only stops managing the cluster and k3s keeps running.
+ */
+export const deleteClusterRequest = defineRequest({
+  kind: 'delete-cluster',
+  needsApproval: true,
+  params: () =>
+    z.strictObject({
+      without: z.array(HostIdSchema).default([]),
+      release: z.literal(true).optional(),
+    }),
+})
+
+/** A request to take a snapshot now. `failed` lists the servers that could not take it. */
+export const snapshotRequest = defineRequest({
+  kind: 'snapshot',
+  needsApproval: false,
+  params: () =>
+    z.strictObject({
+      failed: z.array(HostIdSchema).default([]),
+    }),
+})
+
+/** A request to delete a snapshot. If no host is given, it is deleted from every server that has it. */
+export const deleteSnapshotRequest = defineRequest({
+  kind: 'delete-snapshot',
+  needsApproval: true,
+  params: () =>
+    z.strictObject({
+      snapshot: SnapshotNameSchema,
+      host: HostIdSchema.exactOptional(),
+    }),
+})
+
+const votersSchema = () =>
+  z.array(HostIdSchema).describe('the servers that were up when it was planned, and must be for each step')
+
+const evictsSchema = () => z.boolean().describe('whether its pods are evicted')
+
+/** A request to reboot hosts. Each is done as soon as it reports another boot, so none reboots twice. */
+export const rebootRequest = defineRequest({
+  kind: 'reboot',
+  needsApproval: true,
+  params: () =>
+    z.strictObject({
+      hosts: z.array(
+        z.strictObject({
+          id: HostIdSchema,
+          boot: z.string().describe('its boot when the reboot was planned'),
+          evicts: evictsSchema(),
+        }),
+      ),
+      voters: votersSchema(),
+      timeoutMinutes: z.int().min(1),
+      inWindow: z.literal(true).optional().describe("only in the spec's upgrade window"),
+    }),
+})
+
+/** A request to drain hosts and leave their Nodes cordoned. */
+export const drainRequest = defineRequest({
+  kind: 'drain',
+  needsApproval: true,
+  params: () =>
+    z.strictObject({
+      hosts: z.array(z.strictObject({ id: HostIdSchema, evicts: evictsSchema() })),
+      voters: votersSchema(),
+    }),
+})
+
+/** A request to uncordon hosts' Nodes, whoever cordoned them. */
+export const uncordonRequest = defineRequest({
+  kind: 'uncordon',
+  needsApproval: true,
+  params: () => z.strictObject({ hosts: z.array(z.strictObject({ id: HostIdSchema })) }),
+})
+
+/** A request to install OS updates on some of a cluster's hosts. */
+export const osUpdateRequest = defineRequest({
+  kind: 'os-update',
+  needsApproval: true,
+  params: () =>
+    z.strictObject({
+      install: OsUpdateScopeSchema,
+      hosts: z.array(HostIdSchema).describe('in the order of their updates, within each role'),
+      closesAt: TimeSchema.optional().describe('no host starts after this; absent: no limit'),
+    }),
+})
+
+/**
+ * A request to replace the cluster's data with a snapshot. `fetch` holds the snapshot's metadata if it must
+ * be downloaded from a backup, and `without` lists permanently lost hosts.
+ */
+export const restoreRequest = defineRequest({
+  kind: 'restore',
+  needsApproval: true,
+  params: () =>
+    z.strictObject({
+      snapshot: SnapshotNameSchema,
+      sha256: Sha256Schema,
+      fetch: SnapshotSchema.optional(),
+      without: z.array(HostIdSchema).optional(),
+      onto: HostIdSchema.optional().describe(
+        'a free host or a k3s agent of the cluster, which becomes its only server',
+      ),
+    }),
+})
+
+/** A request to rotate a cluster's certificates, tokens or keys. */
+export const rotateRequest = defineRequest({
+  kind: 'rotate',
+  needsApproval: true,
+  params: () =>
+    z.strictObject({
+      what: z.enum(ROTATABLE_CREDENTIALS),
+      revision: z.int().min(1).describe('the how many-eth of its kind in this cluster'),
+      inWindow: z
+        .literal(true)
+        .optional()
+        .describe('only in the window of upgrades that the spec has; absent: right away'),
+    }),
+})
