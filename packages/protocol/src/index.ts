@@ -305,7 +305,7 @@ export {
 } from './resources/cluster-spec.ts'
 export { closestMatch } from './spec/errors/suggestions.ts'
 export { SPEC_SCHEMA_COMMENT, SPEC_SCHEMA_FILE } from './resources/spec-schema-file.ts'
-export { type EtcdResponse, EtcdResponseSchema } from './resources/cluster.ts'
+export { type EtcdResponse, EtcdResponseSchema } from './resources/etcd.ts'
 export { ClusterResponseSchema, type ClusterResponse, type RequestResponse } from './resources/cluster.ts'
 export { type ComponentLogs } from './resources/component-logs.ts'
 export { EventSchema, type Event, EventSeqSchema } from './resources/event.ts'
@@ -316,31 +316,22 @@ export {
   type PlanResponse,
   type Diff,
 } from './resources/plan.ts'
-export { type CertificatesResponse } from './resources/cluster.ts'
+export { type CertificatesResponse } from './resources/certificates.ts'
 export { type PortsResponse, PortsResponseSchema } from './resources/network.ts'
 export { type NetworkCheck, NetworkCheckSchema, type NetworkPath } from './resources/network.ts'
 export { PATH_PROBE_LIMITS } from './wire-messages/network-paths.ts'
 export { type Topology, TopologySchema } from './resources/network.ts'
-export { type VersionResponse } from './resources/cluster.ts'
+export { type VersionResponse } from './resources/versions.ts'
+export { ScheduledJobResponseSchema, type ScheduledJobResponse } from './resources/scheduled-job.ts'
+export { HostResponseSchema, type HostResponse } from './resources/host.ts'
+export { type CheckResponse, type HostChecks } from './resources/host-checks.ts'
+export { type FieldError, ProblemSchema, type Problem } from './resources/problem.ts'
 export {
-  ScheduledJobResponseSchema,
-  type ScheduledJobResponse,
   SnapshotResponseSchema,
   type SnapshotResponse,
   snapshotNameForRequest,
-  type RestorePoint,
 } from './resources/snapshot.ts'
-export {
-  HostResponseSchema,
-  type HostResponse,
-  type AffectedCluster,
-  conflictingLabels,
-  type HostLabelsBody,
-  HostLabelsBodySchema,
-  type HostLabelsResponse,
-} from './resources/host.ts'
-export { type CheckResponse, type HostChecks } from './resources/host-checks.ts'
-export { type FieldError, ProblemSchema, type Problem } from './resources/problem.ts'
+export type { RestorePoint } from './resources/snapshot.ts'
 export {
   type PortProbeRequest,
   type OrderResponse,
@@ -355,6 +346,13 @@ export {
   type JoinCommandResponse,
   type TokenRevoked,
 } from './resources/token.ts'
+export {
+  type AffectedCluster,
+  conflictingLabels,
+  type HostLabelsBody,
+  HostLabelsBodySchema,
+  type HostLabelsResponse,
+} from './resources/host-labels.ts'
 export { API_ROLES, type ApiRole, hasPermission, canGrantRole, type Permission } from './api/roles.ts'
 export { type RateLimitClass, type Route, routeErrorCodes, type RouteSubject } from './routes/route.ts'
 export {

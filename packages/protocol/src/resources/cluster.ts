@@ -2,8 +2,8 @@ import * as z from 'zod'
 import {
   Base64Url32BytesSchema,
   ClusterNameSchema,
-  NameSchema,
   PlanIdSchema,
+  NameSchema,
   RunIdSchema,
   TimeSchema,
 } from '../base/ids.ts'
@@ -11,49 +11,9 @@ import { type RequestKind, REQUESTS } from '../requests/index.ts'
 import { ROTATABLE_CREDENTIALS } from '../k3s/rotation.ts'
 import { MessageSchema } from '../message.ts'
 import { ClusterSpecSchema } from './cluster-spec.ts'
+import { EtcdResponseSchema } from './etcd.ts'
 import { FindingResponseSchema, WaitResponseSchema } from './plan.ts'
 import { MANIFEST_TOO_LONG, MAX_MANIFEST_CHARS } from './addon-spec.ts'
-import { FieldErrorSchema } from './problem.ts'
-
-const member = z.strictObject({
-  id: z.string().describe('as decimal text, because it can be as large as 2^64'),
-  name: z.string().describe('its name in etcd; empty until it has started'),
-  host: z.string().nullable().describe('null: no server of the cluster has claimed it'),
-  member: z.enum(['learner', 'voter']),
-  leader: z.boolean(),
-  healthy: z
-    .boolean()
-    .nullable()
-    .describe(
-      'as reported by its host; while the host is unreachable, true if a voter reaches the member, otherwise null',
-    ),
-  etcdIsVoter: z
-    .boolean()
-    .nullable()
-    .describe(
-      'the condition on its Node, which lags because k3s updates it every 15 s; null: no Node has it',
-    ),
-  peer: z.string().nullable().describe('the URL at which the other members reach it'),
-  apart: z
-    .array(z.string())
-    .nullable()
-    .describe("names of the other members that its host can't reach; null: not reported"),
-  seenAt: TimeSchema.nullable().describe('when its host last reported it'),
-})
-
-/** A cluster's etcd members, and how many of them can fail. */
-export const EtcdResponseSchema = z
-  .strictObject({
-    members: z.array(member),
-    voters: z.int().describe('members that are voters'),
-    healthy: z.int().describe('voters that are healthy and know a leader'),
-    quorum: z.int().describe('how many must agree on every write'),
-    tolerates: z.int().describe('how many more can be lost while the cluster still accepts writes'),
-    heartbeatMs: z.int(),
-    electionMs: z.int(),
-  })
-  .meta({ id: 'Etcd' })
-export type EtcdResponse = z.infer<typeof EtcdResponseSchema>
 
 export const ClusterResponseSchema = z
   .strictObject({
@@ -205,70 +165,3 @@ export const RequestResponseSchema = z
   })
   .meta({ id: 'Request' })
 export type RequestResponse = z.infer<typeof RequestResponseSchema>
-
-/** Body of POST …/spec-checks. */
-export const SpecCheckBodySchema = PlanBodySchema.extend({ spec: z.string().max(1_000_000) })
-
-export const SpecCheckSchema = z
-  .strictObject({ faults: z.array(FieldErrorSchema).describe('empty: the spec is valid') })
-  .meta({ id: 'SpecCheck' })
-
-/** The k3s releases that a cluster can be upgraded to. */
-export const UpgradeChoicesSchema = z
-  .strictObject({
-    versions: z
-      .array(z.string())
-      .describe('newer releases of the current and the next minor version, oldest first'),
-    origin: z.enum(['release', 'cache', 'file']).describe("the spec's `k3s.origin`"),
-    failure: z.string().nullable().describe("why the release channels couldn't be read"),
-  })
-  .meta({ id: 'UpgradeChoices' })
-
-/** The certificate expiry dates of one host, one cluster or the coordinator. */
-export const CertificatesResponseSchema = z
-  .strictObject({
-    cluster: ClusterNameSchema.nullable().describe("null: the coordinator's own"),
-    host: z.string().nullable().describe("null: they don't belong to one host"),
-    use: z
-      .enum(['k3s', 'api', 'ca', 'coordinator'])
-      .describe(
-        "k3s: the certificates of k3s on the host, renewed when it starts; api: the serving certificate on port 6443 of a server; ca: the cluster's CAs; coordinator: the coordinator's TLS certificate",
-      ),
-    endsAt: TimeSchema.nullable().describe('the earliest expiry time; null: unknown'),
-    unknown: z
-      .enum(['old-agent', 'not-told'])
-      .nullable()
-      .describe(
-        "why endsAt isn't known: the Drover agent is too old to report it, or there was nothing to report",
-      ),
-    certificates: z
-      .array(z.strictObject({ file: z.string(), endsAt: TimeSchema }))
-      .describe("each certificate, by its path in k3s's data directory; empty if there is only one"),
-  })
-  .meta({ id: 'Certificates' })
-export type CertificatesResponse = z.infer<typeof CertificatesResponseSchema>
-
-/** One version of a program, and the hosts that run it. */
-export const VersionResponseSchema = z
-  .strictObject({
-    cluster: ClusterNameSchema.nullable().describe('null: hosts without a cluster, or the coordinator'),
-    program: z.enum(['k3s', 'drover-agent', 'coordinator']),
-    version: z.string().nullable().describe('null: not reported yet'),
-    hosts: z.array(z.string()).describe('the hosts that run it, by name'),
-    wanted: z
-      .string()
-      .nullable()
-      .describe("the desired version: the spec's for k3s, the coordinator's for a Drover agent"),
-    later: z
-      .array(z.string())
-      .optional()
-      .describe(
-        'hosts that were unreachable during the upgrade; they get the desired version when they reconnect',
-      ),
-    newest: z
-      .string()
-      .nullable()
-      .describe('for k3s, the newest release of the same minor version; null: unknown'),
-  })
-  .meta({ id: 'Version' })
-export type VersionResponse = z.infer<typeof VersionResponseSchema>

@@ -1,11 +1,9 @@
 import * as z from 'zod'
 import { OsUpdateStatusSchema, RebootPendingSchema } from '../facts/os-updates.ts'
-import { ClusterNameSchema, HostIdSchema, NameSchema, TimeSchema } from '../base/ids.ts'
+import { HostIdSchema, NameSchema, TimeSchema } from '../base/ids.ts'
 import { InventorySchema } from '../inventory/index.ts'
 import { LabelsSchema } from './cluster-spec.ts'
 import { MessageSchema } from '../message.ts'
-import { ResourceUsageSchema } from '../wire-messages/to-coordinator.ts'
-import { ListQuerySchema } from './list-query.ts'
 
 const FirewallResponseSchema = z.strictObject({
   state: z
@@ -86,65 +84,3 @@ export const HostLogsSchema = z.strictObject({
   unit: z.string(),
   lines: z.array(z.string()),
 })
-
-/** Body of POST /hosts/:name/labels. */
-export const HostLabelsBodySchema = z
-  .strictObject({
-    set: LabelsSchema.default({}),
-    remove: z
-      .array(LabelsSchema.keyType)
-      .default([])
-      .describe("keys; one that the host doesn't have is ignored"),
-    overwrite: z.boolean().default(false).describe('allows `set` to replace the value of an existing label'),
-  })
-  .refine(({ set, remove }) => !remove.some((key) => Object.hasOwn(set, key)), {
-    path: ['remove'],
-    error: "a label can't be both set and removed",
-  })
-export type HostLabelsBody = z.infer<typeof HostLabelsBodySchema>
-
-const RoleSchema = z.enum(['server', 'agent']).nullable()
-
-const AffectedClusterSchema = z.strictObject({
-  name: z.string(),
-  changes: z
-    .array(z.strictObject({ host: z.string(), from: RoleSchema, to: RoleSchema }))
-    .describe('the roles that applying its approved spec would now change; null: not a member'),
-})
-export type AffectedCluster = z.infer<typeof AffectedClusterSchema>
-
-/** Response of POST /hosts/:name/labels. */
-export const HostLabelsResponseSchema = z
-  .strictObject({
-    host: z.string(),
-    labels: LabelsSchema,
-    changed: z.array(z.string()).describe('what changed: `key=value`, or `key-` for a removal'),
-    clusters: z.array(AffectedClusterSchema).describe('the clusters that plan differently because of it'),
-  })
-  .meta({ id: 'HostLabels' })
-export type HostLabelsResponse = z.infer<typeof HostLabelsResponseSchema>
-
-/** Returns the labels in `set` that the host has with another value, as `key=value` with that value. */
-export const conflictingLabels = (
-  labels: Readonly<Record<string, string>>,
-  set: HostLabelsBody['set'],
-): string[] =>
-  Object.entries(labels)
-    .filter(([key, value]) => Object.hasOwn(set, key) && set[key] !== value)
-    .map(([key, value]) => `${key}=${value}`)
-
-/** Query of GET …/usage. */
-export const UsageQuerySchema = ListQuerySchema.extend({
-  cluster: ClusterNameSchema.optional().describe('only the hosts of this cluster'),
-  host: NameSchema.optional().describe('only this host'),
-})
-
-export const HostUsageSchema = z
-  .strictObject({
-    host: z.string(),
-    cluster: z.string().nullable(),
-    usage: ResourceUsageSchema.nullable().describe(
-      "null: the host is unreachable, didn't respond in time, or has a Drover agent before 0.6.0",
-    ),
-  })
-  .meta({ id: 'HostUsage' })

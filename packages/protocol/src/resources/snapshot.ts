@@ -1,7 +1,6 @@
 import * as z from 'zod'
-import { ClusterNameSchema, NameSchema, type RequestId, TimeSchema } from '../base/ids.ts'
+import { NameSchema, type RequestId, TimeSchema } from '../base/ids.ts'
 import { SnapshotFactSchema, SnapshotNameSchema } from '../backups/snapshot.ts'
-import { ScheduleNameSchema } from '../schedule/schedule.ts'
 
 /** A snapshot as the API returns it. It is stored on a host, as a backup on the coordinator, or both. */
 export const SnapshotResponseSchema = z
@@ -62,23 +61,3 @@ export const RestorePointSchema = z
   })
   .meta({ id: 'RestorePoint' })
 export type RestorePoint = z.infer<typeof RestorePointSchema>
-
-/** One past or upcoming run of a snapshot schedule on a host. */
-export const ScheduledJobResponseSchema = z
-  .strictObject({
-    cluster: ClusterNameSchema,
-    host: z.string(),
-    schedule: ScheduleNameSchema,
-    planned: TimeSchema,
-    state: z
-      .enum(['due', 'done', 'failed', 'refused'])
-      .describe('due: the next planned time; failed: also if it will be retried'),
-    attempts: z.int().min(0).describe('how many attempts there were'),
-    endedAt: TimeSchema.nullable().describe(
-      "when the last attempt ended: by the host's clock for a snapshot, otherwise when it was reported",
-    ),
-    snapshot: SnapshotNameSchema.describe('the name of the snapshot'),
-    message: z.string().nullable().describe('why the last attempt took no snapshot'),
-  })
-  .meta({ id: 'Firing' })
-export type ScheduledJobResponse = z.infer<typeof ScheduledJobResponseSchema>

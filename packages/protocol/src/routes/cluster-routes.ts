@@ -3,17 +3,17 @@ import { ClusterNameSchema, RequestIdSchema } from '../base/ids.ts'
 import {
   AdoptionBodySchema,
   AdoptionResponseSchema,
-  CertificatesResponseSchema,
   ClusterResponseSchema,
   DeletionBodySchema,
-  EtcdResponseSchema,
   KubeconfigBodySchema,
   PlanBodySchema,
   PlanQuerySchema,
   RequestResponseSchema,
   RotationBodySchema,
-  VersionResponseSchema,
 } from '../resources/cluster.ts'
+import { CertificatesResponseSchema } from '../resources/certificates.ts'
+import { EtcdResponseSchema } from '../resources/etcd.ts'
+import { VersionResponseSchema } from '../resources/versions.ts'
 import {
   ComponentLogsQuerySchema,
   ComponentLogsSchema,

@@ -6,9 +6,8 @@ import {
   LogComponentSchema,
 } from '../resources/component-logs.ts'
 import { HostChecksQuerySchema, HostChecksSchema } from '../resources/host-checks.ts'
+import { HostLabelsBodySchema, HostLabelsResponseSchema } from '../resources/host-labels.ts'
 import {
-  HostLabelsBodySchema,
-  HostLabelsResponseSchema,
   HostLogsQuerySchema,
   HostLogsSchema,
   HostResponseSchema,

@@ -11,7 +11,6 @@ import { PlanSchema } from '../resources/plan.ts'
 import { RolloutSchema } from '../rollouts/rollout.ts'
 import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
 import { OsUpdateScopeSchema } from '../facts/os-updates.ts'
-import { EtcdDefragSchema, EtcdStatusSchema } from '../etcd/resources.ts'
 
 const PLANS_FOR_CLUSTER = {
   method: 'POST',
@@ -108,40 +107,5 @@ export const OS_UPDATE_ROUTES = {
     response: PlanSchema,
     returns: 'The new plan',
     errors: ['resource.conflict'],
-  },
-} as const satisfies Routes
-
-export const ETCD_ROUTES = {
-  'etcd.read': {
-    method: 'GET',
-    path: '/api/v1/clusters/:name/etcd',
-    right: 'read',
-    about: 'cluster',
-    summary: "Get the sizes, quotas and alarms of a cluster's etcd members",
-    params: { name: ClusterNameSchema },
-    response: EtcdStatusSchema,
-    returns: 'The members as they report now, and the running or last defragmentation',
-  },
-  'etcd.defrag': {
-    method: 'POST',
-    path: '/api/v1/clusters/:name/etcd/defrag',
-    right: 'operate',
-    about: 'cluster',
-    summary: 'Compact etcd, defragment its members one at a time, and clear a NOSPACE alarm',
-    status: 202,
-    params: { name: ClusterNameSchema },
-    response: EtcdDefragSchema,
-    returns: 'The defragmentation, which may be one that was already running',
-    errors: ['etcd.not-used', 'etcd.refused'],
-  },
-  'etcd.read-defrag': {
-    method: 'GET',
-    path: '/api/v1/clusters/:name/etcd/defrag',
-    right: 'read',
-    about: 'cluster',
-    summary: "Get the running or last defragmentation of a cluster's etcd",
-    params: { name: ClusterNameSchema },
-    response: EtcdDefragSchema,
-    returns: 'Its progress or result',
   },
 } as const satisfies Routes

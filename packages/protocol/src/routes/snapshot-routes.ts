@@ -8,9 +8,9 @@ import {
   BackupDeletedSchema,
   RestoreBodySchema,
   RestorePointSchema,
-  ScheduledJobResponseSchema,
   SnapshotResponseSchema,
 } from '../resources/snapshot.ts'
+import { ScheduledJobResponseSchema } from '../resources/scheduled-job.ts'
 import { SnapshotNameSchema } from '../backups/snapshot.ts'
 import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
 

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../base/ids.ts'
-import { SpecCheckBodySchema, SpecCheckSchema, UpgradeChoicesSchema } from '../resources/cluster.ts'
-import { HostUsageSchema, UsageQuerySchema } from '../resources/host.ts'
+import { SpecCheckBodySchema, SpecCheckSchema, UpgradeChoicesSchema } from '../resources/spec-editing.ts'
+import { HostUsageSchema, UsageQuerySchema } from '../resources/usage.ts'
 import type { Routes } from './route.ts'
 
 export const WEB_PAGE_ROUTES = {

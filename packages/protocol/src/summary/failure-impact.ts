@@ -1,5 +1,6 @@
 import { pluralize } from '../messages/format-text.ts'
-import type { ClusterResponse, EtcdResponse } from '../resources/cluster.ts'
+import type { ClusterResponse } from '../resources/cluster.ts'
+import type { EtcdResponse } from '../resources/etcd.ts'
 
 type Member = ClusterResponse['members'][number]
 
