@@ -70,7 +70,7 @@ it.each(SHORT_FORMS)(
     expect(long).toEqual(brief)
     expect(long).toMatchObject({ code })
     expect(long.err).not.toContain('see --help')
-    if (code === 0) expect(JSON.parse(long.out)).toBeTypeOf('object')
+    expect(code === 0 ? JSON.parse(long.out) : {}).toBeTypeOf('object')
   },
 )
 
@@ -108,7 +108,8 @@ it.each([
   ['host drian', 'drain'],
   ['verison', 'version'],
 ])('the typo `drover %s` gets the suggestion %s', async (line, meant) => {
-  expect(await run(line)).toMatchObject({ code: 2, err: expect.stringContaining(`Did you mean ${meant}?`) })
+  const { code, err } = await run(line)
+  expect([code, err]).toEqual([2, expect.stringContaining(`Did you mean ${meant}?`)])
 })
 
 it("no command has both subcommands and arguments, so a cluster's name is never taken for a subcommand", () => {

@@ -63,7 +63,6 @@ const nodeFromObject = ({ metadata, spec, status }: z.infer<typeof NodeSchema>):
   ip: truncate(status.addresses.find((one) => one.type === 'InternalIP')?.address ?? ''),
 })
 
-
 /** Maps Node names to their EtcdIsVoter condition. Nodes without the condition are omitted. */
 export const parseVoterConditions = (text: string): ReadonlyMap<string, boolean> =>
   new Map(

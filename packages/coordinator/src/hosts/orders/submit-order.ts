@@ -33,6 +33,8 @@ const claimOf = (
     ? { cluster: NO_CLUSTER, incarnation: 1 }
     : { cluster: cluster.name, incarnation: orderIncarnation(state, cluster, host) }
 
+const attemptOf = (run: RunRow | null, { key }: Action): number => run?.attempts[key]?.sent ?? 1
+
 const createOrders = async (
   context: OrderDeps,
   actions: readonly Action[],
@@ -51,7 +53,7 @@ const createOrders = async (
       ...claimOf(context, cluster, action),
       run: run?.id ?? null,
       planHash,
-      attempt: run?.attempts[action.key]?.sent ?? 1,
+      attempt: attemptOf(run, action),
       requestedBy: by,
       fence,
     })
