@@ -78,6 +78,9 @@ catalogs:
     commander:
       specifier: 15.1.0
       version: 15.1.0
+    diff:
+      specifier: 10.0.1
+      version: 10.0.1
     esbuild:
       specifier: 0.28.2
       version: 0.28.2
@@ -284,6 +287,9 @@ importers:
       better-sqlite3:
         specifier: 'catalog:'
         version: 13.2.0
+      diff:
+        specifier: 'catalog:'
+        version: 10.0.1
       fastify:
         specifier: 'catalog:'
         version: 5.12.8
@@ -383,6 +389,9 @@ importers:
   packages/protocol:
     dependencies:
       '@noble/hashes':
+        specifier: 'catalog:'
+        version: 2.4.0
+      '@scure/base':
         specifier: 'catalog:'
         version: 2.4.0
       js-yaml:
@@ -1740,6 +1749,9 @@ packages:
 
   devtools-protocol@0.0.1756183:
     resolution: {integrity: sha512-ZRO5szxXXxeeNmZUfcbfsOan1hXrnluXbFxyYUDUeXrEGn1uUEgMueLfqzOPgWHHiMj0/j67OufnzNY366ccpQ==}
+
+  diff@10.0.1:
+    resolution: {integrity: sha512-fWUzbsVHDNoW/++dd0s3nrRiidk2uU12VJYV+km5D1KrDmYeBytG2aNcdHQqB/M2dHGBtrKAV2/sFVCvk1392w==}
 
   emoji-regex@10.6.0:
     resolution: {integrity: sha512-toUI84YS5YmxW219erniWD0CIVOo46xGKColeNQRgOzDorgBi1v4D71/OFzgD9GO2UGKIv1C3Sp8DAn0+j5w7A==}
@@ -3344,6 +3356,8 @@ snapshots:
   detect-libc@2.1.2: {}
 
   devtools-protocol@0.0.1756183: {}
+
+  diff@10.0.1: {}
 
   emoji-regex@10.6.0: {}
 

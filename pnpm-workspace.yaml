@@ -39,6 +39,7 @@ catalog:
   better-sqlite3: 13.2.0
   cli-truncate: 6.2.0
   commander: 15.1.0
+  diff: 10.0.1
   esbuild: 0.28.2
   fastify: 5.12.8
   fastify-type-provider-zod: 7.0.0

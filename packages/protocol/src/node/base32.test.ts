@@ -30,7 +30,7 @@ it('every byte array round-trips through base32 and has exactly one encoding', (
   }
 })
 
-it.each(['MY', 'my======', 'm', 'mzx', 'mz1q', 'mz0q', 'mz8q', 'mz q', 'mzxr', 'mé'])(
+it.each(['MY', 'my======', 'm', 'mzx', 'mz1q', 'mz0q', 'mz8q', 'mz q', 'mzxr', 'mé', 'mı'])(
   'fromBase32 rejects the invalid text %s',
   (text) => {
     expect(fromBase32(text)).toBeNull()

@@ -1,46 +1,28 @@
+import { type ArrayChange, diffArrays } from 'diff'
+
 /** The index of a line in the old text, and the index of the same line in the new one. */
 export type LinePair = readonly [before: number, after: number]
 
-/** The search gives up after this many comparisons, which take a few milliseconds. */
-const MAX_COMPARISONS = 1_000_000
+/** The search gives up after this many added and removed lines, which take some milliseconds. */
+const MAX_EDITS = 450
 
-/** A run of equal lines that ends before index `x` of the old text, linked to the run before it. */
-type Path = { readonly x: number; readonly y: number; readonly equal: number; readonly previous: Path | null }
+/** Compares the equal start of two texts, and only as many more lines as can't exceed MAX_EDITS. */
+const diffStart = (before: string[], after: string[]): readonly ArrayChange<string>[] => {
+  const firstChange = before.findIndex((line, at) => line !== after[at])
+  const end = (firstChange < 0 ? before.length : firstChange) + MAX_EDITS / 2
+  return diffArrays(before.slice(0, end), after.slice(0, end))
+}
 
-const pairsOf = (end: Path): readonly LinePair[] => {
+const search = (before: string[], after: string[]): readonly LinePair[] => {
+  const changes = diffArrays(before, after, { maxEditLength: MAX_EDITS }) ?? diffStart(before, after)
   const pairs: LinePair[] = []
-  for (let path: Path | null = end; path !== null; path = path.previous)
-    for (let back = 1; back <= path.equal; back += 1) pairs.push([path.x - back, path.y - back])
-  return pairs.toReversed()
-}
-
-/** Continues the better of a diagonal's two neighbours, by removing or adding one line. */
-const stepOnto = (paths: ReadonlyMap<number, Path>, diagonal: number): Pick<Path, 'x' | 'previous'> => {
-  const [removing, adding] = [paths.get(diagonal - 1), paths.get(diagonal + 1)]
-  if (removing !== undefined && (adding === undefined || removing.x >= adding.x))
-    return { x: removing.x + 1, previous: removing }
-  return { x: adding?.x ?? 0, previous: adding ?? null }
-}
-
-/** Myers's algorithm. If it gives up, it returns the pairs that it has found so far. */
-const search = (before: readonly string[], after: readonly string[]): readonly LinePair[] => {
-  const paths = new Map<number, Path>()
-  let best: Path = { x: 0, y: 0, equal: 0, previous: null }
-  for (let edits = 0, comparisons = 0; comparisons < MAX_COMPARISONS; edits += 1) {
-    for (let diagonal = -edits; diagonal <= edits; diagonal += 2) {
-      const { x, previous } = stepOnto(paths, diagonal)
-      const y = x - diagonal
-      let equal = 0
-      while (x + equal < before.length && before[x + equal] === after[y + equal]) equal += 1
-      const path = { x: x + equal, y: y + equal, equal, previous }
-      if (path.x >= before.length && path.y >= after.length) return pairsOf(path)
-      paths.set(diagonal, path)
-      if (path.x + path.y > best.x + best.y) best = path
-      // A step costs about as much as ten comparisons.
-      comparisons += equal + 10
-    }
+  let [x, y] = [0, 0]
+  for (const { added, removed, count } of changes) {
+    if (!added && !removed) for (let at = 0; at < count; at += 1) pairs.push([x + at, y + at])
+    if (!added) x += count
+    if (!removed) y += count
   }
-  return pairsOf(best)
+  return pairs
 }
 
 const indexesOfShared = (lines: readonly string[], others: readonly string[]): readonly number[] => {

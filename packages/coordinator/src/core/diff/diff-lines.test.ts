@@ -43,3 +43,10 @@ it('a large insertion does not hide the lines after it', () => {
     [1, 5_001],
   ])
 })
+
+it('the equal start of two texts is found even if the rest has too many changes', () => {
+  const start = Array.from({ length: 1_000 }, (_, at) => `same ${String(at)}`)
+  const moved = Array.from({ length: 1_000 }, (_, at) => `moved ${String(at)}`)
+  const pairs = findCommonLines([...start, ...moved], [...start, ...moved.toReversed()])
+  expect(pairs.slice(0, 1_000)).toEqual(start.map((_, at) => [at, at]))
+})
