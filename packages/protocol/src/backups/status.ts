@@ -2,8 +2,9 @@ import * as z from 'zod'
 import { TimeSchema } from '../base/ids.ts'
 import { SnapshotSchema } from './snapshot.ts'
 import { DrillResultSchema } from './drills.ts'
+import { TARGET_KINDS } from './target.ts'
 
-export const BACKUP_LOCATION_KINDS = ['coordinator', 'host', 's3', 'folder'] as const
+export const BACKUP_LOCATION_KINDS = ['coordinator', 'host', ...TARGET_KINDS] as const
 
 const PlaceSchema = z.strictObject({ kind: z.enum(BACKUP_LOCATION_KINDS), name: z.string() })
 

@@ -125,8 +125,11 @@ const transformObject: SwaggerTransformObject = (document) => {
   const merged = mergeDuplicateSchemas(
     JSON.stringify(withExtensibleResponses(emitted, [...ALWAYS_KEPT_SCHEMAS, 'Problem'])),
   )
+  // They are emitted in the order in which their modules load, which any new import may change.
+  const schemas = Object.entries(merged.components.schemas).toSorted(([a], [b]) => (a < b ? -1 : 1))
   return withoutUnused({
     ...merged,
+    components: { ...merged.components, schemas: Object.fromEntries(schemas) },
     paths: describeRoutes(merged.paths),
   }) as unknown as ReturnType<SwaggerTransformObject>
 }
