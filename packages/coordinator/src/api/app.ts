@@ -1,10 +1,10 @@
 import type { Server } from 'node:https'
 import { fastify, type FastifyHttpsOptions } from 'fastify'
 import { serializerCompiler, validatorCompiler, type ZodTypeProvider } from 'fastify-type-provider-zod'
+import { COORDINATORS_HEADER } from '@drover/protocol/wire'
 import { useSlowReaderTimeout } from './middleware/slow-reader-timeout.ts'
 import { useBodyTimeout } from './middleware/body-timeout.ts'
 import { limitConnections } from './middleware/connection-limits.ts'
-import { useCoordinatorsHeader } from './middleware/coordinators-header.ts'
 import { useErrorHandler } from './middleware/error-handler.ts'
 import { useOriginCheck } from './middleware/origin-check.ts'
 import { useIdempotency } from './middleware/idempotency.ts'
@@ -19,6 +19,14 @@ import { useStrictJson } from './middleware/strict-body.ts'
 import type { Api } from './types.ts'
 import type { Context } from '../fleet/context.ts'
 import { HTTP_SERVER_LIMITS } from '../fleet/hub/policy.ts'
+
+/** On PostgreSQL, lists the addresses that clients try after a failover. */
+const useCoordinatorsHeader = (app: Api, { state, settings }: Pick<Context, 'state' | 'settings'>): void => {
+  if (state.coordinators.size === 0) return
+  app.addHook('onRequest', async (_request, reply) => {
+    reply.raw.setHeader(COORDINATORS_HEADER, settings.advertise.join(' '))
+  })
+}
 
 /**
  * Builds the HTTPS app with all routes. Tests pass their own context and limits, and call it through

@@ -131,3 +131,18 @@ export const fromOrderRow = (row: Schema['orders']): OrderRow => ({
   bytes: bytesOf(row.bytes),
   signature: bytesOf(row.signature),
 })
+
+/** Reads the newest order that rebooted a host outside a run, if it was made after `since`. */
+export const readLastHostReboot = async (db: Db, host: HostId, since: Time): Promise<OrderRow | null> => {
+  const row = await db
+    .selectFrom('orders')
+    .selectAll()
+    .where('run_id', 'is', null)
+    .where('host_id', '=', host)
+    .where('kind', '=', 'host.reboot')
+    .where('created_at', '>=', since)
+    .orderBy('created_at', 'desc')
+    .limit(1)
+    .executeTakeFirst()
+  return row === undefined ? null : fromOrderRow(row)
+}

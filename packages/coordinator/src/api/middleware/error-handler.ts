@@ -3,7 +3,7 @@ import { DroverError, type ErrorCode, ERRORS, type FieldError, type Problem } fr
 import { errorFormatForLevel } from '../levels/index.ts'
 import type { Log } from '../../system/log.ts'
 import { isDiskFault } from '../../store/is-disk-fault.ts'
-import { RateLimitError } from './rate-error.ts'
+import { RateLimitError } from './limits.ts'
 import { remedyFor } from '../responses/remedy.ts'
 
 /** An error that lists the validation faults of a spec. */

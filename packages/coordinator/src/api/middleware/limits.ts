@@ -1,4 +1,4 @@
-import type { RateLimitClass } from '@drover/protocol'
+import { DroverError, type RateLimitClass } from '@drover/protocol'
 import type { TokenBucketRate } from '@drover/protocol/wire'
 import type { ConnectionLimits } from './connection-limits.ts'
 
@@ -43,4 +43,15 @@ export const API_LIMITS: ApiLimits = {
   connections: { perAddress: 1_024, all: 4_096 },
   streams: 10,
   failedTokens: { perMinute: 20, refusedMs: 900_000 },
+}
+
+/** Thrown when a rate limit is exceeded. */
+export class RateLimitError extends DroverError {
+  /** The value of the Retry-After header: whole seconds, at least 1. */
+  readonly retryAfter: number
+  /** `message` names the limit, and `waitMs` is the time until the client may retry. */
+  constructor(message: string, waitMs: number) {
+    super('request.rate', message)
+    this.retryAfter = Math.max(1, Math.ceil(Math.min(waitMs, 86_400_000) / 1000))
+  }
 }

@@ -2,8 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { RateLimitClass, Route } from '@drover/protocol'
 import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
 import type { Context } from '../../fleet/context.ts'
-import type { ApiLimits, RateLimit } from './limits.ts'
-import { RateLimitError } from './rate-error.ts'
+import { type ApiLimits, type RateLimit, RateLimitError } from './limits.ts'
 import type { Api } from '../types.ts'
 
 /** Tracks each caller's remaining budget for one rate limit. Times are in ms on the `now` clock. */

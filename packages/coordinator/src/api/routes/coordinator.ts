@@ -1,4 +1,4 @@
-import { once } from '@drover/protocol'
+import { once, type TaskResponse } from '@drover/protocol'
 import { specJsonSchemaText } from '@drover/protocol/spec'
 import { signKeyRotationRecord, toBase64Url } from '@drover/protocol/node'
 import { isPageNavigation, sendPageFile } from '../responses/web-page.ts'
@@ -7,7 +7,19 @@ import { readSetting } from '../../store/settings.ts'
 import type { Context } from '../../fleet/context.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { isSuperseded } from '../../fleet/state/recovery.ts'
-import { tasksView } from '../views/tasks.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+
+/** Lists the background tasks with their last run and errors. */
+const tasksView = ({ tasks }: FleetState): TaskResponse[] =>
+  [...tasks].map(([name, { summary, everyMs, state, lastRun, lastError, failures }]) => ({
+    name,
+    summary,
+    everyMs,
+    state,
+    lastRun,
+    lastError,
+    failures: [...failures].map(([cluster, failure]) => ({ cluster, ...failure })),
+  }))
 
 /**
  * Handlers for the coordinator itself: the API index and web page, health, the history of its keys, and

@@ -11,6 +11,7 @@ import { formatUtcDate } from '../../system/format-date.ts'
 import { loadWebCertificate, type WebCertificate } from './load-certificate.ts'
 import { readWebTlsSettings, SET_UP_COMMAND, type WebTlsSettings } from './settings.ts'
 import { errorCodeOf, WebTlsError } from './web-tls-error.ts'
+import type { Task } from '../../fleet/task.ts'
 
 type Deps = Pick<Context, 'dataDir' | 'state' | 'log' | 'wallTime'>
 
@@ -111,3 +112,12 @@ export const createWebListener = (
   }
   return { reload, close }
 }
+
+/** It polls, because file watches miss renewals that replace a link or a mounted folder. */
+export const createWebTlsTask = ({ reload }: WebListener): Task => ({
+  name: 'reload-web-tls',
+  summary: 'Loads the certificate for browsers when its files or settings change',
+  everyMs: 5_000,
+  atStart: true,
+  run: reload,
+})

@@ -4,9 +4,32 @@ import Database from 'better-sqlite3'
 import { DroverError } from '@drover/protocol'
 import type { OpenedDatabase } from '../db.ts'
 import type { OnCommit } from '../one-connection-driver.ts'
-import { writeSqliteBackup, nativeBindingOption, markAsBackup } from './backup.ts'
+import { markAsBackup, nativeBindingOption, type SqliteSource, writeSqliteBackup } from './backup.ts'
 import { sqliteDb } from './dialect.ts'
-import { migrateDatabase } from './migrate.ts'
+import { applyMigrations } from './apply-migrations.ts'
+import { MIGRATIONS } from './migrations/index.ts'
+
+/** Applies the pending migrations. An existing database is backed up first. */
+const migrateDatabase = async (
+  source: SqliteSource,
+  options: { readonly file: string; readonly fresh: boolean; readonly now: number },
+): Promise<void> => {
+  const { raw } = source
+  const version = raw.pragma('user_version', { simple: true }) as number
+  if (version > MIGRATIONS.length) {
+    throw new DroverError(
+      'internal',
+      `${options.file} was written by a newer version of Drover (schema ${String(version)}): install that version`,
+    )
+  }
+  if (version === MIGRATIONS.length) return
+  if (!options.fresh)
+    await writeSqliteBackup(
+      source,
+      `${options.file}.before-${String(MIGRATIONS.length)}-${String(options.now)}`,
+    )
+  applyMigrations(raw)
+}
 
 export type { OpenedDatabase }
 

@@ -24,7 +24,7 @@ import {
   rebootOf,
 } from '../../../clusters/maintenance/reboot-free-host.ts'
 import { clusterOfHost, isOffline, memberHostsOf } from '../../../fleet/state/fleet-state.ts'
-import { readLastHostReboot } from '../../../store/host-reboots.ts'
+import { readLastHostReboot } from '../../../store/orders.ts'
 import type { HostRow } from '../../../store/hosts.ts'
 import { approverOf, itemRunProgress, originOf, startItemRun } from '../item-run.ts'
 import type { RolloutKind } from './kind.ts'
