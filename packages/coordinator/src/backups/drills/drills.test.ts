@@ -132,6 +132,26 @@ describe('restore drills', () => {
     expect(loaded.records.get(home().uid)).toEqual({ last, lastProved })
   })
 
+  it('a drill that a restart interrupted follows the order that is still open', async () => {
+    addTarget('offsite', [await backUp()])
+    await api(`POST ${PATH}`, {})
+    await tick()
+    const host = await vi.waitUntil(
+      () => fixture.site.hosts.find((one) => drillOrdersOf(one).length > 0),
+      20_000,
+    )
+    const { active } = context().state.drills
+    test.stop.abort()
+    await vi.waitUntil(() => active.size === 0, 20_000)
+
+    test.stop = new AbortController()
+    await api(`POST ${PATH}`, {})
+    await tick()
+    await vi.waitUntil(() => active.get(home().uid)?.order !== null, 20_000)
+    expect((await finish()).last).toMatchObject({ outcome: 'passed', host: host.name })
+    expect(host.ledger.filter(({ kind }) => kind === 'backup.drill')).toHaveLength(1)
+  })
+
   it('a changed copy or manifest fails and names its location; the last proved restore stays', async () => {
     const archive = await backUp()
     const flipped = readFileSync(archive.path)

@@ -59,7 +59,12 @@ const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<D
     const current = context.state.clusters.get(cluster.name)
     if (signal.aborted || current?.uid !== cluster.uid || isClusterChanging(context.state, cluster.name))
       return null
-    drill.order = await submitOrder(context, action, { cluster: current, by: drill.requestedBy })
+    // A restart forgets the drill, but not its order, and no second one with that key may be open.
+    const earlier = context.state.orders
+      .where('host', host.id)
+      .find(({ actionKey, endedAt }) => actionKey === action.key && endedAt === null)
+    drill.order =
+      earlier?.id ?? (await submitOrder(context, action, { cluster: current, by: drill.requestedBy }))
     return drill.order
   })
   if (order === null) return skippedVerdict('a run is changing the cluster')
