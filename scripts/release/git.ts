@@ -5,6 +5,12 @@ export const git = (root: string, args: readonly string[]) =>
 
 /** Whether the sources differ from the last commit, so that nobody else could build the same release. */
 export const hasUncommittedChanges = (root: string): boolean => {
-  const { status, stdout } = git(root, ['status', '--porcelain', '--untracked-files=normal'])
+  // Otherwise git locks the index, and a commit at that moment fails.
+  const { status, stdout } = git(root, [
+    '--no-optional-locks',
+    'status',
+    '--porcelain',
+    '--untracked-files=normal',
+  ])
   return status === 0 && stdout !== ''
 }

@@ -9,13 +9,14 @@ const checklists = readPage('docs/contributing/extend.md')
 const decisions = globRepoFiles('docs/adr/*.md')
 
 describe('contributor guide', () => {
-  it('the contributor guide covers adding a step, host fact, planner rule, scenario, check and API route', () => {
+  it('the contributor guide covers adding a step, host fact, planner rule, scenario, check, condition and API route', () => {
     expect(checklists.map(({ title }) => title)).toEqual([
       'Add a step',
       'Add a fact',
       'Add a planner rule',
       'Add a scenario',
       'Add a host check',
+      'Add a condition',
       'Add a route',
     ])
   })
