@@ -37,7 +37,7 @@ export const snapshot: CliCommand = (command, io) => {
     .argument('[cluster]', 'name of the cluster; optional for list', nameArgument)
     .argument('[name]', 'name of the snapshot to delete or download', snapshotArgument)
     .option('--confirm <name>', "the snapshot's name again, instead of typing it when asked")
-    .option('--to <file>', 'new file for the download: the decrypted datastore, in SQLite format')
+    .option('--to <file>', 'new file for the download: the decrypted SQLite database or etcd snapshot')
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
     .addOption(insufficientYesOption())
