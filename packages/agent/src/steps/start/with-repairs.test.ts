@@ -199,26 +199,29 @@ describe('repairs in k3s.start', () => {
     expect(await k3sOf(root)).toMatchObject({ state: 'starting' })
   })
 
-  it('with noWait, the step waits until the old k3s has stopped', async () => {
-    const root = await running()
-    const real = fakeHostAt(root)
-    await real.units.stop('k3s')
-    let stoppingPolls = 0
-    const units = {
-      ...real.units,
-      start: async (unit: string) => {
-        await real.units.start(unit)
-        stoppingPolls = 3
-      },
-      state: async (unit: string) => ({
-        ...(await real.units.state(unit)),
-        ...((stoppingPolls -= 1) >= 0 && { active: 'deactivating' }),
-      }),
-    }
-    const order = { ...orderOf('k3s.start', { noWait: true }), attempt: 2 }
-    expect(await executeStepOnFakeHost({ root, order, host: { ...real, units } })).toMatchObject(DONE)
-    expect(stoppingPolls).toBeLessThan(0)
-  })
+  it.each(['deactivating', 'inactive'])(
+    "a start that doesn't wait for k3s still waits while its restart is %s",
+    async (active) => {
+      const root = await running()
+      const real = fakeHostAt(root)
+      await real.units.stop('k3s')
+      let stoppingPolls = 0
+      const units = {
+        ...real.units,
+        start: async (unit: string) => {
+          await real.units.start(unit)
+          stoppingPolls = 3
+        },
+        state: async (unit: string) => ({
+          ...(await real.units.state(unit)),
+          ...((stoppingPolls -= 1) >= 0 && { active }),
+        }),
+      }
+      const order = { ...orderOf('k3s.start', { noWait: true }), attempt: 2 }
+      expect(await executeStepOnFakeHost({ root, order, host: { ...real, units } })).toMatchObject(DONE)
+      expect(stoppingPolls).toBeLessThan(0)
+    },
+  )
 
   it('a node password that differs from the saved one is restored only once it is rejected', async () => {
     const root = await running()

@@ -58,7 +58,8 @@ const startWithoutWaiting = async (host: HostWriter, { order, params: { role } }
 const STOP_POLLING = { intervalMs: 1_000, retries: 120 } as const
 
 const verifyStarted = async (host: HostReader, { params, signal }: Context): Promise<typeof NOT_AWAITED> => {
-  const until = ({ active }: UnitState): boolean => active !== 'deactivating'
+  // A restart doesn't block, and the unit is inactive between its stop and its start.
+  const until = (unit: UnitState): boolean => isUnitRunning(unit) || unit.active === 'failed'
   const unit = await poll(host, { ...STOP_POLLING, signal, until }, () =>
     host.units.state(k3sUnitOf(params.role)),
   )
