@@ -1,6 +1,6 @@
 import { DroverError, k3sUnitOf } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../../host/host.ts'
-import { poll } from '../../host/poll.ts'
+import { poll, skipRepeatedMessages } from '../../host/poll.ts'
 import { readK3sStartRecord } from '../../host/read/k3s-markers.ts'
 import { NODE_PASSWORD, NODE_PASSWORD_COPY, readNodePassword } from '../../host/read/tokens.ts'
 import { isUnitRunning, type UnitState } from '../../host/units.ts'
@@ -57,12 +57,18 @@ const startWithoutWaiting = async (host: HostWriter, { order, params: { role } }
 /** systemd gives the old k3s 90 s to stop. One whose etcd is full can take a good part of that. */
 const STOP_POLLING = { intervalMs: 1_000, retries: 120 } as const
 
-const verifyStarted = async (host: HostReader, { params, signal }: Context): Promise<typeof NOT_AWAITED> => {
+const verifyStarted = async (
+  host: HostReader,
+  { params, signal, reportProgress }: Context,
+): Promise<typeof NOT_AWAITED> => {
   // A restart doesn't block, and the unit is inactive between its stop and its start.
   const until = (unit: UnitState): boolean => isUnitRunning(unit) || unit.active === 'failed'
-  const unit = await poll(host, { ...STOP_POLLING, signal, until }, () =>
-    host.units.state(k3sUnitOf(params.role)),
-  )
+  const report = skipRepeatedMessages(reportProgress)
+  const unit = await poll(host, { ...STOP_POLLING, signal, until }, async () => {
+    const state = await host.units.state(k3sUnitOf(params.role))
+    if (!until(state)) report(`waiting for k3s to restart: its service is ${state.active}`)
+    return state
+  })
   if (!isUnitRunning(unit)) throw new DroverError('k3s.start', `its service is ${unit.active}`)
   return NOT_AWAITED
 }

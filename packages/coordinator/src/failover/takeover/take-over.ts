@@ -13,7 +13,7 @@ import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
 export type RecoveryOptions = {
   /** The highest epoch in any backup or known to this machine's Drover agent, or 0. */
   readonly highestEpoch: number
-  /** The URLs that the old coordinator advertised. It is told there that it must stop. */
+  /** The URLs that the old coordinator advertised. The takeover is announced there, so that it stops. */
   readonly previousUrls: readonly string[]
   /** The system clock. */
   readonly now: Time

@@ -17,7 +17,7 @@ import { nextRoleOf } from '../cluster-state/role-changes.ts'
 export type SnapshotOptions = { readonly name: string; readonly why: Message; readonly request?: RequestId }
 
 /**
- * Returns the online server that was already told to take this snapshot. The job stays with it, because a
+ * Returns the online server that already has an order for this snapshot. The job stays with it, because a
  * second server would store different data under the same name, and a restore could pick either.
  */
 export const serverTakingSnapshot = (input: PlannerInput, name: string): Member | undefined => {
