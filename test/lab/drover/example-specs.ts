@@ -23,6 +23,35 @@ export const addonFiles = (addon: string, ending: '.tar' | '.tgz'): readonly str
 /** Checks whether a real k3s and the add-on's chart are available on this machine. */
 export const canRunAddon = (addon: string): boolean => addonFiles(addon, '.tgz').length > 0
 
+/** k3s's own components that need an image, with the name of its archive in `K3S_IMAGES`. */
+const COMPONENT_IMAGES = {
+  coredns: 'coredns.tar',
+  'local-storage': 'local-path-provisioner.tar',
+  'metrics-server': 'metrics-server.tar',
+}
+
+const hasImage = (archive: string): boolean => {
+  const { K3S_IMAGES: folder, K3S_BIN: real } = process.env
+  return folder !== undefined && real !== undefined && existsSync(join(folder, archive))
+}
+
+/**
+ * For `describe.skipIf`: checks for a real k3s, the images of its own components and the given add-ons, and
+ * prints what is missing.
+ */
+export const skipWithoutWorkloads = (scenario: string, addons: readonly string[] = []): boolean => {
+  const missing = [
+    ...(process.env['K3S_BIN'] === undefined ? ['K3S_BIN'] : []),
+    ...Object.values(COMPONENT_IMAGES)
+      .filter((archive) => !hasImage(archive))
+      .map((archive) => `${archive} in K3S_IMAGES`),
+    ...addons.filter((addon) => !canRunAddon(addon)).map((addon) => `${addon}/ in K3S_ADDONS`),
+  ]
+  if (missing.length > 0)
+    process.stdout.write(`${scenario}: skipped, because it needs ${missing.join(', ')}\n`)
+  return missing.length > 0
+}
+
 const importArtifact = async (
   site: Site,
   kind: string,
@@ -57,7 +86,11 @@ export const loadExampleSpec = async (
       addons.push({ ...addon, chart: `sha256:${(await importArtifact(site, 'chart', chart)).sha256}` })
     else if (addon.manifest !== undefined) addons.push(addon)
   }
-  const disable = ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik']
+  const disable = [
+    ...Object.entries(COMPONENT_IMAGES).flatMap(([name, archive]) => (hasImage(archive) ? [] : [name])),
+    'servicelb',
+    'traefik',
+  ]
   return {
     ...parsed,
     k3s: { version: site.k3s.version, origin: 'cache', images: { amd64 } },
