@@ -10,7 +10,7 @@ export const LAYERS: Readonly<Record<string, string>> = {
   'packages/coordinator/src/core/planner': `cluster-state waits desired-state actions vip upgrade drift encryption firewall addons
     cni host-setup adoption invariants rotation snapshots restore os-updates preflight membership resolve maintenance etcd`,
   'packages/protocol/src': `base errors api wire text secrets schedule net backups firewall k3s inventory facts
-    wire-messages etcd requests resources messages systems kubeconfig health rollouts agent-update maintenance steps
+    wire-messages inspections etcd requests resources messages systems kubeconfig health rollouts agent-update maintenance steps
     planner files spec options routes summary node`,
   'packages/agent/src':
     'core host schedule facts drift-repair health inventory steps runner link resident main',

@@ -8,6 +8,7 @@ const HELP = `drover-agent ${VERSION}, the tasks that the Drover agent runs as s
   run-step ORDER-ID ATTEMPT  run one order from the journal
   inventory [--fresh] [SECTION...]
                              print hardware, network and state of this host as one line of JSON
+  inspect TOPIC PARAMS       print a report about this server's cluster as one line of JSON
   due HOST-ID                print what the schedules of this host have due now as one line of JSON
   open-port PORT             open the port of a coordinator on this host in Drover's firewall
   end-trial FROM TO MARKER   roll an update of the Drover agent back, unless it is connected
@@ -19,6 +20,7 @@ const HELP = `drover-agent ${VERSION}, the tasks that the Drover agent runs as s
 dispatchCommand(
   {
     'run-step': async (args) => (await import('./main/run-step.ts')).runStepCommand(args),
+    inspect: async (args) => (await import('./main/inspect.ts')).runInspectCommand(args),
     due: async (args) => (await import('./main/due.ts')).runDueJobsCommand(args),
     'open-port': async (args) => (await import('./main/open-port.ts')).runOpenPortCommand(args),
     'end-trial': async (args) => (await import('./main/end-trial.ts')).runEndTrialCommand(args),

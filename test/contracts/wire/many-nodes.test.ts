@@ -122,6 +122,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
         hello: async () => DEFAULT_HELLO_FACTS,
         queries: {
           usage: async () => null,
+          inspect: async () => ({ report: null, error: 'there is no cluster' }),
           logs: {
             read: async () => ({ code: 0, stdout: '', stderr: '', timedOut: false }),
             list: async () => null,

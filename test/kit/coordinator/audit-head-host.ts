@@ -27,6 +27,9 @@ export const enableAuditHashStorage = (
       await handlers['audit.heads'](session, answer, { id: 'heads', waitedMs: 0 })
     } else await originalSend(t, body)
   }
-  Object.assign(session, { send, hello: { ...hello, takes: Object.keys(TO_AGENT_SCHEMAS) } })
+  Object.assign(session, {
+    send,
+    hello: { ...hello, takes: Object.keys(TO_AGENT_SCHEMAS).filter((t) => t !== 'cluster.inspect') },
+  })
   return { heads, told }
 }

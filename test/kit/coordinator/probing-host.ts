@@ -34,6 +34,9 @@ export const enablePathProbes = (
       await handlers['paths.probed'](session, TO_COORDINATOR_SCHEMAS['paths.probed'].parse(result), ARRIVAL)
     } else await originalSend(t, body)
   }
-  Object.assign(session, { send, hello: { ...hello, takes: Object.keys(TO_AGENT_SCHEMAS) } })
+  Object.assign(session, {
+    send,
+    hello: { ...hello, takes: Object.keys(TO_AGENT_SCHEMAS).filter((t) => t !== 'cluster.inspect') },
+  })
   return prober
 }

@@ -155,6 +155,8 @@ const answerForOthers: Forgery = async (coordinator, rogue) => {
     await coordinator.handlers['paths.listening'](sessionOf(coordinator, rogue), deaf, arrival)
     await coordinator.handlers['paths.probed'](sessionOf(coordinator, rogue), { re: id, paths: [] }, arrival)
     await coordinator.handlers['audit.heads'](sessionOf(coordinator, rogue), { re: id, heads: [] }, arrival)
+    const lie = { re: id, report: null, error: 'a lie' }
+    await coordinator.handlers['cluster.inspected'](sessionOf(coordinator, rogue), lie, arrival)
     await coordinator.handlers['usage.report'](
       sessionOf(coordinator, rogue),
       { re: id, usage: null },
@@ -201,4 +203,5 @@ export const FORGED_MESSAGES: Readonly<Record<ToCoordinatorName, Forgery>> = {
   'paths.probed': answerForOthers,
   'audit.heads': answerForOthers,
   'usage.report': answerForOthers,
+  'cluster.inspected': answerForOthers,
 }

@@ -136,6 +136,7 @@ const hubOf = (self: Pick<TestHubServer, 'key' | 'pin' | 'url'>, recorder: Recor
       'paths.listening': take('paths.listening'),
       'paths.probed': take('paths.probed'),
       'audit.heads': take('audit.heads'),
+      'cluster.inspected': take('cluster.inspected'),
       'usage.report': take('usage.report'),
     },
     policy: { classes: { inventory: 'inventory', 'logs.chunk': 'log' } },

@@ -36,6 +36,7 @@ import { readJournalHead } from '../runner/journal-head.ts'
 import { repairClaimFile, repairFencesFile } from '../runner/repair-state-files.ts'
 import { openJournalStore } from '../runner/journal-store.ts'
 import { startDriftRepairs } from '../drift-repair/index.ts'
+import { createClusterInspector } from './spawn-inspection.ts'
 import { createInventoryCollector } from './spawn-inventory.ts'
 import { createOrderService } from './create-orders.ts'
 import { AGENT_PATHS, type AgentPaths } from './paths.ts'
@@ -141,6 +142,7 @@ const serve = async ({ version, paths, config, keys, store, identities }: ServeO
       paths: createPathProber(createHostNetworkInfo(host)),
       heads: openAuditHashStore(`${paths.state}/audit-heads.json`, log),
       usage: createUsageReader(host.files),
+      inspect: createClusterInspector(host.units, children),
     },
     orders: ({ onReport, serverNow }) =>
       createOrderService({

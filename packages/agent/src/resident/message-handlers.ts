@@ -1,4 +1,4 @@
-import type { ToAgentBody, ToAgentName, ToCoordinatorBody, ToCoordinatorName } from '@drover/protocol'
+import type { Json, ToAgentBody, ToAgentName, ToCoordinatorBody, ToCoordinatorName } from '@drover/protocol'
 import type { HealthMonitor } from '../health/health-monitor.ts'
 import type { LogSources } from '../host/log-sources.ts'
 import type { TakeoverStore } from '../link/index.ts'
@@ -15,11 +15,18 @@ import { readLogMask, readLogs, searchLogs } from './logs.ts'
 /** One handler per coordinator message type. A handler resolves once the message can be acknowledged. */
 export type MessageHandlers = { readonly [T in ToAgentName]: (body: ToAgentBody<T>) => Promise<void> }
 
+/** Answers a question about this server's cluster. It reports a failure instead of throwing. */
+export type ClusterInspector = (
+  topic: string,
+  params: Json,
+) => Promise<Omit<ToCoordinatorBody<'cluster.inspected'>, 're'>>
+
 type HandlerDependencies = {
   readonly logs: LogSources
   readonly paths: PathProber
   readonly heads: AuditHashStore
   readonly usage: UsageReader
+  readonly inspect: ClusterInspector
   readonly takeover: TakeoverStore | undefined
   readonly orders: OrderService
   readonly facts: ReturnType<typeof startFactsReporter>
@@ -34,6 +41,7 @@ export const createMessageHandlers = ({
   paths,
   heads,
   usage,
+  inspect,
   takeover,
   orders,
   facts,
@@ -82,6 +90,11 @@ export const createMessageHandlers = ({
       respond(
         'audit.heads',
         heads.read().then((kept) => [{ re: id, heads: kept }]),
+      ),
+    'cluster.inspect': ({ id, topic, params }) =>
+      respond(
+        'cluster.inspected',
+        inspect(topic, params).then((result) => [{ re: id, ...result }]),
       ),
     'usage.read': ({ id }) =>
       respond(

@@ -23,7 +23,7 @@ import {
 import type { AuditHashStore } from './state/audit-heads.ts'
 import { runMinorGc } from './minor-gc.ts'
 import { startFactsReporter } from './reporting/facts-reporter.ts'
-import { type MessageHandlers, createMessageHandlers } from './message-handlers.ts'
+import { type ClusterInspector, type MessageHandlers, createMessageHandlers } from './message-handlers.ts'
 import { startInventoryReporter } from './reporting/inventory-reporter.ts'
 import { createInventoryWatch, readCertificateTimes, readNetwork } from './reporting/inventory-watch.ts'
 import type { PathProber } from './probing/path-prober.ts'
@@ -43,6 +43,7 @@ export type AgentDaemonOptions = {
     readonly paths: PathProber
     readonly heads: AuditHashStore
     readonly usage: UsageReader
+    readonly inspect: ClusterInspector
   }
   /**
    * Creates the step executor, given a callback that sends its reports and the coordinator's clock (ms, null

@@ -57,6 +57,7 @@ export const createMessageHandlers = (context: Deps): HubHandlers<typeof TO_COOR
     'paths.probed': responseHandler('paths.probed'),
     'audit.heads': responseHandler('audit.heads'),
     'usage.report': responseHandler('usage.report'),
+    'cluster.inspected': responseHandler('cluster.inspected'),
     'logs.found': responseHandler('logs.found'),
   }
 }

@@ -8,6 +8,7 @@ export const QUERY_RESPONSE_TYPES = {
   'paths.probe': 'paths.probed',
   'audit.read': 'audit.heads',
   'usage.read': 'usage.report',
+  'cluster.inspect': 'cluster.inspected',
   probe: 'probed',
 } as const
 export type HostQueryType = keyof typeof QUERY_RESPONSE_TYPES

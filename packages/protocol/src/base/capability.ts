@@ -103,6 +103,12 @@ export const Capability = {
   osUpdates: 8,
   /** From level 8, the Drover agent compacts and defragments etcd, and clears its NOSPACE alarm. */
   etcdMaintenance: 8,
+
+  /**
+   * From level 9 (0.12.0), a server's Drover agent inspects its cluster on request, and keeps a replica of
+   * each workload ready during a drain.
+   */
+  workloadChecks: 9,
 } as const
 
 /** The capability level of this build's Drover agent. */

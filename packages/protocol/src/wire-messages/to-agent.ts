@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { JsonSchema } from '../base/json.ts'
 import { takeoverInfoSchema } from '../wire/takeover.ts'
 import { AuditCheckpointSchema } from './audit-heads.ts'
 import { LogSearchRequestSchema } from './component-logs.ts'
@@ -30,6 +31,14 @@ export const TO_AGENT_SCHEMAS = {
   'audit.keep': AuditCheckpointSchema,
   'audit.read': z.strictObject({ id: z.string().max(64) }),
   'usage.read': z.strictObject({ id: z.string().max(64) }),
+  /** Asks a server about its cluster; see `INSPECTIONS`. */
+  'cluster.inspect': z.lazy(() =>
+    z.strictObject({
+      id: z.string().max(64),
+      topic: z.string().regex(/^[a-z][a-z-]{0,63}$/),
+      params: JsonSchema,
+    }),
+  ),
 } as const
 export type ToAgentName = keyof typeof TO_AGENT_SCHEMAS
 export type ToAgentBody<T extends ToAgentName> = z.infer<(typeof TO_AGENT_SCHEMAS)[T]>

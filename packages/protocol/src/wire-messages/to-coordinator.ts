@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { JsonSchema } from '../base/json.ts'
 import { INVENTORY_SECTIONS, InventorySchema } from '../inventory/index.ts'
 import { AuditCheckpointsSchema } from './audit-heads.ts'
 import { LogSearchResultSchema } from './component-logs.ts'
@@ -65,6 +66,10 @@ export const TO_COORDINATOR_SCHEMAS = {
   'audit.heads': z.strictObject({ re: z.string().max(64), heads: AuditCheckpointsSchema }),
   'usage.report': z.lazy(() =>
     z.strictObject({ re: z.string().max(64), usage: ResourceUsageSchema.nullable() }),
+  ),
+  /** The report is null if there is an error. */
+  'cluster.inspected': z.lazy(() =>
+    z.strictObject({ re: z.string().max(64), report: JsonSchema, error: z.string().max(400).nullable() }),
   ),
 } as const
 export type ToCoordinatorName = keyof typeof TO_COORDINATOR_SCHEMAS

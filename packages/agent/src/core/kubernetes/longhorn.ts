@@ -12,11 +12,13 @@ export const LonghornReplicaSchema = z.object({
 })
 export type LonghornReplica = z.infer<typeof LonghornReplicaSchema>
 
-/** The fields of a `volumes.longhorn.io` object that name its PersistentVolumeClaim. */
+/** The fields of a `volumes.longhorn.io` object that name its PersistentVolumeClaim and its health. */
 export const LonghornVolumeSchema = z.object({
   metadata: z.object({ name: z.string() }),
   status: z
     .object({
+      robustness: z.string().optional(),
+      currentNodeID: z.string().optional(),
       kubernetesStatus: z
         .object({ namespace: z.string().default(''), pvcName: z.string().default('') })
         .optional(),
@@ -83,6 +85,22 @@ export const longhornVolumes = ({ replicas, volumes, nodes }: LonghornLists): re
       }
     })
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+}
+
+/**
+ * Returns each volume's robustness, which is `unknown` while it is detached, and the Nodes that have one of
+ * its replicas or are using it.
+ */
+export const volumeHealthOf = ({ replicas, volumes }: LonghornLists) => {
+  const byVolume = Map.groupBy(replicas, ({ spec }) => spec.volumeName)
+  return volumes.map((volume) => ({
+    name: claimOf(volume),
+    robustness: volume.status?.robustness ?? 'unknown',
+    nodes: [
+      volume.status?.currentNodeID,
+      ...(byVolume.get(volume.metadata.name) ?? []).map(({ spec }) => spec.nodeID),
+    ],
+  }))
 }
 
 /** Returns the Longhorn volumes that have data on this Node and on no other available Node. */

@@ -19,6 +19,7 @@ import { openRequests } from '../../fleet/state/fleet-state.ts'
 import { withMaintenanceFacts } from '../../fleet/state/maintenance-facts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'
+import { inspectForPlan } from '../plans/inspect-for-plan.ts'
 import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
 
@@ -53,12 +54,16 @@ type Maintenance<K extends MaintenanceRequest['kind']> = MaintenanceOptions & {
   readonly choose: (input: PlannerInput) => Choice<RequestParams<K>>
 }
 
-const planMaintenance = <K extends MaintenanceRequest['kind']>(
+const planMaintenance = async <K extends MaintenanceRequest['kind']>(
   context: OperationDeps,
   found: ClusterRow,
   { kind, choose, by, dryRun = false }: Maintenance<K>,
-): Promise<StoredPlan> =>
-  planWhenIdle(context, found, async () => {
+): Promise<StoredPlan> => {
+  const review =
+    kind === 'uncordon'
+      ? () => []
+      : await inspectForPlan(context, { kind, spec: found.spec, resolved: found.resolved })
+  return planWhenIdle(context, found, async () => {
     const cluster = context.state.clusters.get(found.name)
     if (cluster === undefined)
       throw new DroverError('resource.unknown', `there is no cluster called ${found.name}`)
@@ -70,9 +75,10 @@ const planMaintenance = <K extends MaintenanceRequest['kind']>(
     return storeAndPlanRequest(
       context,
       { ...cluster, resolved },
-      { kind, params, by, findings: all, isDryRun: dryRun },
+      { kind, params, by, findings: all, review, isDryRun: dryRun },
     )
   })
+}
 
 /** Stores a request to reboot a cluster's hosts, and creates its plan. */
 export const planReboot = (

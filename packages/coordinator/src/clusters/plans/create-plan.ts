@@ -24,6 +24,7 @@ import {
   withKeptDatastore,
 } from '../../core/planner/resolve/resolve-config.ts'
 import type { HostConnection } from '../../core/planner/cluster-state/resolve-input.ts'
+import type { PlanReview } from '../../core/planner/plan-check.ts'
 import { newId } from '../../system/ids.ts'
 import { isNoOpPlan } from '../../fleet/state/no-op-plan.ts'
 import { withHostIncarnation } from '../../fleet/state/host-incarnation.ts'
@@ -76,6 +77,7 @@ export type PlanRequest = {
   readonly artifacts?: ResolvedConfig['artifacts']
   /** Findings from parsing the spec's text. */
   readonly notes?: readonly Finding[]
+  readonly review?: PlanReview
   /** The channel or alias by which the spec names its k3s release. Null or omitted if it names an exact tag. */
   readonly versionWord?: string | null | undefined
 }
@@ -166,8 +168,11 @@ export const createPlan = async (
   const added = [...unlisted.map(unlistedBinaryFinding), ...findRenderingChanges(config, base)]
   const adminOnly = unlisted.length === 0 ? [] : ['the imported k3s binary']
   const plan = planWithDiffs(context, config, { runnersUp, findings: [...findings, ...added], adminOnly })
-  return storePlan(context, plan, { ...options, base })
+  return storePlan(context, withReview(plan, config, options.review), { ...options, base })
 }
+
+const withReview = (plan: Plan, input: PlannerInput, review: PlanReview | undefined): Plan =>
+  review === undefined ? plan : { ...plan, findings: [...plan.findings, ...review(plan, input)] }
 
 const planWithDiffs = (
   { state }: PlanningDeps,
@@ -199,6 +204,7 @@ export type RequestPlanOptions = {
   readonly requests: readonly Request[]
   readonly by: string
   readonly findings?: readonly Finding[]
+  readonly review?: PlanReview
   /** Use `all` if a host joins the cluster through this plan. */
   readonly hosts?: 'all' | 'members'
   readonly isDryRun?: boolean
@@ -213,11 +219,8 @@ export const createRequestPlan = async (
   const approved = buildPlannerInput(context, cluster.name, { ...cluster, hosts, requests })
   const view = candidates(context, cluster.name, 'all')
   const input = { ...approved, resolved: withCoordinatorLocation({ ...approved, view }, context.location) }
-  return storePlan(context, planWithDiffs(context, input, { runnersUp: [], findings }), {
-    by,
-    base: cluster,
-    isDryRun,
-  })
+  const plan = planWithDiffs(context, input, { runnersUp: [], findings })
+  return storePlan(context, withReview(plan, input, options.review), { by, base: cluster, isDryRun })
 }
 
 /** Resolves a spec against the current state without storing anything. */

@@ -4,6 +4,7 @@ import { findBlockedJoins } from '../../hosts/queries/check-network.ts'
 import { type SubmittedSpec, writeSpecText } from '../../store/plan-notes.ts'
 import { createPlan, type PlanRequest, previewResolvedConfig, type StoredPlan } from './create-plan.ts'
 import { findAddressConflicts } from './find-address-conflicts.ts'
+import { inspectForPlan } from './inspect-for-plan.ts'
 import { measureRoundTrips } from './measure-round-trips.ts'
 import { refreshHostsForSpec } from './refresh-hosts.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -34,16 +35,18 @@ export const planSpec = async (
   written: SubmittedSpec | null,
 ): Promise<StoredPlan> => {
   const { spec, among, isAdoption, notes = [] } = request
-  const [used, blocked] = await Promise.all([
+  const resolved = previewResolvedConfig(context, spec, among)
+  const [used, blocked, review] = await Promise.all([
     findAddressConflicts(context, spec, among),
-    isAdoption === true ? [] : findBlockedJoins(context, spec, previewResolvedConfig(context, spec, among)),
+    isAdoption === true ? [] : findBlockedJoins(context, spec, resolved),
+    inspectForPlan(context, { kind: 'spec', spec, resolved }),
     refreshHostsForSpec(context, spec, among),
     measureRoundTrips(context, spec, among),
     waitForLeftoverOrders(context, spec.cluster),
   ])
   const stored = await createPlan(
     context,
-    { ...request, notes: [...notes, ...used, ...blocked], followsAddresses: true },
+    { ...request, notes: [...notes, ...used, ...blocked], review, followsAddresses: true },
     configWithReturnedHosts(context.state, spec.cluster),
   )
   if (written !== null) await writeSpecText(context.db, stored.row.id, written)

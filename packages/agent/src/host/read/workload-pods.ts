@@ -1,0 +1,48 @@
+import * as z from 'zod'
+import {
+  parseWorkloadName,
+  type WorkloadPod,
+  WorkloadPodSchema,
+} from '../../core/kubernetes/workload-pods.ts'
+import type { ClusterApi } from './addons/cluster-api.ts'
+
+/** Leaves out the pods that have ended, of which a cluster may keep thousands. */
+export const runningPodsQuery = (...more: readonly string[]): string =>
+  `fieldSelector=${encodeURIComponent(['status.phase!=Succeeded', 'status.phase!=Failed', ...more].join(','))}`
+
+/** Lists the pods in the namespaces of these workloads. */
+export const listPodsBeside = async (
+  api: ClusterApi,
+  workloads: readonly string[],
+): Promise<readonly WorkloadPod[]> => {
+  const pods: WorkloadPod[] = []
+  for (const namespace of new Set(workloads.map((workload) => parseWorkloadName(workload).namespace)))
+    pods.push(
+      ...(await api.list(`/api/v1/namespaces/${namespace}/pods?${runningPodsQuery()}`, WorkloadPodSchema)),
+    )
+  return pods
+}
+
+const SCALED_KINDS: Readonly<Record<string, `/${string}`>> = {
+  Deployment: '/apis/apps/v1',
+  StatefulSet: '/apis/apps/v1',
+  ReplicaSet: '/apis/apps/v1',
+  ReplicationController: '/api/v1',
+}
+
+const ScaledSchema = z.object({
+  metadata: z.object({ deletionTimestamp: z.string().optional() }),
+  spec: z.object({ replicas: z.number().default(1) }),
+})
+
+/** Returns how many pods a workload is meant to have: 0 if it is gone, and null for a kind without replicas. */
+export const readDesiredReplicas = async (api: ClusterApi, workload: string): Promise<number | null> => {
+  const { kind, namespace, name } = parseWorkloadName(workload)
+  const group = SCALED_KINDS[kind]
+  if (group === undefined) return null
+  const found = await api.object(
+    `${group}/namespaces/${namespace}/${kind.toLowerCase()}s/${name}`,
+    ScaledSchema,
+  )
+  return found === null || found.metadata.deletionTimestamp !== undefined ? 0 : found.spec.replicas
+}

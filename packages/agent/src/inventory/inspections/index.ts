@@ -1,0 +1,31 @@
+import type { Json } from '@drover/protocol'
+import {
+  type InspectionParams,
+  type InspectionReport,
+  INSPECTIONS,
+  type InspectionTopic,
+  MAX_REPORT_BYTES,
+} from '@drover/protocol/inspections'
+import type { HostReader } from '../../host/host.ts'
+import { inspectNodeWorkloads } from './node-workloads.ts'
+
+/** Each throws if it can't read what it needs. The error's message is shown to the user. */
+const INSPECTORS: {
+  readonly [T in InspectionTopic]: (
+    host: HostReader,
+    params: InspectionParams<T>,
+  ) => Promise<InspectionReport<T>>
+} = {
+  'node-workloads': inspectNodeWorkloads,
+}
+
+const isTopic = (name: string): name is InspectionTopic => Object.hasOwn(INSPECTIONS, name)
+
+/** Answers one of the coordinator's questions about this server's cluster. */
+export const inspectCluster = async (host: HostReader, topic: string, params: unknown): Promise<Json> => {
+  if (!isTopic(topic)) throw new Error(`this Drover agent can't inspect ${topic}`)
+  const inspect = INSPECTORS[topic] as (host: HostReader, params: unknown) => Promise<Json>
+  const report = await inspect(host, INSPECTIONS[topic].params.parse(params))
+  if (Buffer.byteLength(JSON.stringify(report)) > MAX_REPORT_BYTES) throw new Error('the report is too large')
+  return report
+}

@@ -1,0 +1,66 @@
+import { Capability, createMessage, type Finding, formatNameList } from '@drover/protocol'
+import type { InspectionTopic } from '@drover/protocol/inspections'
+import { finding } from '../../core/planner/finding.ts'
+import type { PlanCheck, PlanIntent, PlanReview } from '../../core/planner/plan-check.ts'
+import { buildPlannerView } from '../../fleet/state/planner-view.ts'
+import {
+  type InspectDeps,
+  inspectingServersOf,
+  inspectServer,
+  serversOf,
+} from '../../hosts/queries/inspect-cluster.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+
+type Check = (context: InspectDeps, cluster: ClusterRow, intent: PlanIntent) => Promise<PlanReview>
+
+const noteOldAgents = (context: InspectDeps, cluster: ClusterRow, what: string): readonly Finding[] => {
+  const old = serversOf(context, cluster).filter(({ capability }) => capability < Capability.workloadChecks)
+  const args = { what, cluster: cluster.name, hosts: formatNameList(old.map(({ name }) => name)) }
+  return old.length === 0 ? [] : [finding('note', createMessage('finding.not-inspected.old-agent', args))]
+}
+
+/** Runs a check on the servers. One that can't answer gives a note, and never a refusal. */
+export const onServers =
+  <T extends InspectionTopic>({ topic, what, servers, params: paramsOf, findings }: PlanCheck<T>): Check =>
+  async (context, cluster, intent) => {
+    const params = paramsOf(intent)
+    if (params === null) return () => []
+    const asked = inspectingServersOf(context, cluster).slice(0, servers === 'one' ? 1 : Infinity)
+    const answers = await Promise.all(
+      asked.map(async (host) => ({
+        server: host.id,
+        ...(await inspectServer(context, host, { topic, params })),
+      })),
+    )
+    const reports = answers.flatMap(({ server, report }) => (report === null ? [] : [{ server, report }]))
+    const notes = [
+      ...(servers === 'all' || asked.length === 0 ? noteOldAgents(context, cluster, what) : []),
+      ...answers
+        .flatMap(({ error }) => error ?? [])
+        .map((why) =>
+          finding('note', createMessage('finding.not-inspected', { what, cluster: cluster.name, why })),
+        ),
+    ]
+    return (plan, input) => [...notes, ...(reports.length === 0 ? [] : findings(reports, { plan, input }))]
+  }
+
+/** Add a check as `onServers(CHECK)`. */
+const CHECKS: readonly Check[] = []
+
+/** Asks an existing cluster's servers what a plan needs to know. Call it without the global lock. */
+export const inspectForPlan = async (
+  context: InspectDeps,
+  intent: Omit<PlanIntent, 'approved' | 'view'>,
+): Promise<PlanReview> => {
+  const cluster = context.state.clusters.get(intent.spec.cluster)
+  if (cluster === undefined) return () => []
+  const view = buildPlannerView(context.state, {
+    cluster: cluster.name,
+    hosts: 'members',
+    now: context.now(),
+  })
+  const reviews = await Promise.all(
+    CHECKS.map((check) => check(context, cluster, { ...intent, approved: cluster, view })),
+  )
+  return (plan, input) => reviews.flatMap((review) => review(plan, input))
+}

@@ -1,0 +1,32 @@
+import type { ClusterSpec, Finding, HostId, Plan, PlannerInput, ResolvedConfig } from '@drover/protocol'
+import type { InspectionParams, InspectionReport, InspectionTopic } from '@drover/protocol/inspections'
+
+type Config = { readonly spec: ClusterSpec; readonly resolved: ResolvedConfig }
+
+/** What is about to be planned for an existing cluster. `resolved` is a preview. */
+export type PlanIntent = Config & {
+  readonly kind: 'spec' | 'reboot' | 'drain'
+  /** What was approved last. */
+  readonly approved: Config
+  /** The cluster's members as they are now. */
+  readonly view: PlannerInput['view']
+}
+
+/** Findings for a plan that need a report about the live cluster. */
+export type PlanCheck<T extends InspectionTopic> = {
+  readonly topic: T
+  /** Completes "… of home couldn't be checked". */
+  readonly what: string
+  /** `all` is for what differs between servers, such as their metrics. */
+  readonly servers: 'one' | 'all'
+  /** Returns null if the plan doesn't need the check. */
+  readonly params: (intent: PlanIntent) => InspectionParams<T> | null
+  /** Gets the reports of the servers that have answered, and isn't called if none has. */
+  readonly findings: (
+    reports: readonly { readonly server: HostId; readonly report: InspectionReport<T> }[],
+    planned: { readonly plan: Plan; readonly input: PlannerInput },
+  ) => readonly Finding[]
+}
+
+/** Returns the findings to add to a finished plan. */
+export type PlanReview = (plan: Plan, input: PlannerInput) => readonly Finding[]

@@ -1,0 +1,61 @@
+import { DroverError, type Json } from '@drover/protocol'
+import {
+  type InspectionParams,
+  type InspectionReport,
+  INSPECTIONS,
+  type InspectionTopic,
+} from '@drover/protocol/inspections'
+import type { Context, QueryDeps } from '../../fleet/context.ts'
+import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { queryHost } from './query-host.ts'
+
+export type InspectDeps = QueryDeps & Pick<Context, 'hostWaitTimeoutMs'>
+
+/** A server's report, or why there is none. */
+export type Inspected<T extends InspectionTopic> =
+  | { readonly report: InspectionReport<T>; readonly error: null }
+  | { readonly report: null; readonly error: string }
+
+export const serversOf = ({ state }: Pick<Context, 'state'>, { resolved }: ClusterRow): readonly HostRow[] =>
+  serverIdsIn(resolved.roles).flatMap((id) => state.hosts.get(id) ?? [])
+
+const isApiReady = ({ facts }: HostRow): boolean => facts?.value.cluster?.ready === true
+
+/** Returns the connected servers that can inspect their cluster, those with a working API first. */
+export const inspectingServersOf = (
+  context: Pick<Context, 'state' | 'hub'>,
+  cluster: ClusterRow,
+): readonly HostRow[] =>
+  serversOf(context, cluster)
+    .filter(
+      ({ id, state }) =>
+        state === 'active' && context.hub().session(id)?.hello.takes?.includes('cluster.inspect'),
+    )
+    .toSorted((a, b) => Number(isApiReady(b)) - Number(isApiReady(a)))
+
+/** Asks a server about its cluster. Don't hold the global lock, which the server's other messages wait for. */
+export const inspectServer = async <T extends InspectionTopic>(
+  context: InspectDeps,
+  server: HostRow,
+  { topic, params }: { readonly topic: T; readonly params: InspectionParams<T> },
+): Promise<Inspected<T>> => {
+  try {
+    const { report, error } = await queryHost(context, server, {
+      t: 'cluster.inspect',
+      body: { topic, params: params as Json },
+      take: (part) => part,
+      // Listing a large cluster takes longer than other queries.
+      timeoutS: (4 * context.hostWaitTimeoutMs) / 1000,
+    })
+    if (error !== null) return { report: null, error: `on ${server.name}, ${error}` }
+    const parsed = INSPECTIONS[topic].report.safeParse(report)
+    return parsed.success
+      ? { report: parsed.data as InspectionReport<T>, error: null }
+      : { report: null, error: `${server.name} sent an invalid report` }
+  } catch (error) {
+    if (error instanceof DroverError) return { report: null, error: error.message }
+    throw error
+  }
+}

@@ -1,0 +1,17 @@
+// An inspection is a read-only question that the coordinator asks a server about its cluster.
+import type * as z from 'zod'
+import { NODE_WORKLOADS } from './workloads.ts'
+
+/** The params and the report of each topic. Released topics never change, and numbers are integers. */
+export const INSPECTIONS = {
+  'node-workloads': NODE_WORKLOADS,
+} as const
+
+export type InspectionTopic = keyof typeof INSPECTIONS
+export type InspectionParams<T extends InspectionTopic> = z.infer<(typeof INSPECTIONS)[T]['params']>
+export type InspectionReport<T extends InspectionTopic> = z.infer<(typeof INSPECTIONS)[T]['report']>
+
+/** A report must fit into one control message, so each topic limits its lists. */
+export const MAX_REPORT_BYTES = 60_000
+
+export type { NodeWorkloads } from './workloads.ts'
