@@ -72,6 +72,8 @@ type Layer = { readonly options: K3sConfig; readonly isCommon?: true }
  * doesn't know, so it gets an unknown one only if the spec means it for agents.
  */
 const overlay = (base: K3sConfig, { options, isCommon }: Layer, role: Role): K3sConfig => {
+  // Most sections are empty, and the planner asks for each host's options many times a round.
+  if (Object.keys(options).length === 0) return base
   const merged = new Map(Object.entries(base))
   const entries = Object.entries(options).toSorted(
     ([a], [b]) => Number(isAppendingKey(a)) - Number(isAppendingKey(b)),
