@@ -21,6 +21,7 @@ import type { OpenDatabaseOptions } from '../../../packages/coordinator/src/stor
 import { createTestDatabase, dropTestDatabase, isOnPostgres } from '../postgres/test-databases.ts'
 import { createTestClock, type TestClock } from './clock.ts'
 import { createMemoryLog, type LogLine } from './memory-log.ts'
+import { writeMigratedDatabase } from './migrated-database.ts'
 import { createStubHub, type StubHub } from './stub-hub.ts'
 
 /**
@@ -98,6 +99,7 @@ const initTestDataDir = async (dataDir: DataDir): Promise<void> => {
     advertise: ['https://10.0.0.1:8443'],
   })
   if (isOnPostgres()) writeDatabaseUrl(dataDir, await createTestDatabase())
+  else await writeMigratedDatabase(dataDir.database)
 }
 
 const removeTestDataDir = async (dataDir: DataDir): Promise<void> => {

@@ -6,6 +6,7 @@ import type { OpenedDatabase } from '../../../packages/coordinator/src/store/db.
 import { connectPostgres } from '../../../packages/coordinator/src/store/postgres/open.ts'
 import { type OpenDatabaseOptions, openSqlite } from '../../../packages/coordinator/src/store/sqlite/open.ts'
 import { createTestDatabase, dropTestDatabase, isOnPostgres } from '../postgres/test-databases.ts'
+import { writeMigratedDatabase } from './migrated-database.ts'
 
 type Options = Pick<OpenDatabaseOptions, 'onCommit'>
 
@@ -35,6 +36,7 @@ export const useTestDatabase = (only?: 'sqlite'): TestDatabaseFixture => {
     fixture.folder = mkdtempSync(join(tmpdir(), 'drover-store-'))
     fixture.file = join(fixture.folder, 'drover.db')
     url = only === undefined && isOnPostgres() ? await createTestDatabase() : null
+    if (url === null && only === undefined) await writeMigratedDatabase(fixture.file)
     fixture.opened = await open()
   })
   afterEach(async () => {

@@ -6,6 +6,7 @@ import { DROVER_LAYOUT, HostIdSchema, type Order } from '@drover/protocol'
 import { fromBase64Url, fromUtf8, hostIdOf, signingKeyFromSeed, toVerifyKey } from '@drover/protocol/node'
 import { dataDirAt, initDataDir } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { seededRandom } from '../builders/random.ts'
+import { writeMigratedDatabase } from '../coordinator/migrated-database.ts'
 import { createTestHost } from '../wire/identity.ts'
 import { startSimAgentProcess } from './agent.ts'
 import type { SimAgent } from './agent-state.ts'
@@ -42,7 +43,7 @@ const TICK_MS = 500
 /** Use tmpfs if possible, because the simulation doesn't test disk speed. */
 const folder = (): string => (existsSync('/dev/shm') ? '/dev/shm' : tmpdir())
 
-/** Creates a coordinator data directory with keys, to be copied for each simulation. */
+/** Creates a coordinator data directory with keys and a database, to be copied for each simulation. */
 export const createSimDataDirTemplate = async (): Promise<string> => {
   const root = mkdtempSync(join(folder(), 'drover-sim-'))
   await initDataDir(dataDirAt(root), {
@@ -50,6 +51,7 @@ export const createSimDataDirTemplate = async (): Promise<string> => {
     listen: { host: '127.0.0.1', port: 8443 },
     advertise: ['https://10.0.0.1:8443'],
   })
+  await writeMigratedDatabase(dataDirAt(root).database)
   return root
 }
 

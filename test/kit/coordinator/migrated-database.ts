@@ -1,0 +1,21 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { openSqlite } from '../../../packages/coordinator/src/store/sqlite/open.ts'
+
+const cache: { bytes?: Promise<Uint8Array> } = {}
+
+const migrateNewDatabase = async (): Promise<Uint8Array> => {
+  const folder = mkdtempSync(join(tmpdir(), 'drover-migrated-'))
+  const file = join(folder, 'drover.db')
+  await (await openSqlite(file, { now: 1 })).close()
+  const bytes = readFileSync(file)
+  rmSync(folder, { recursive: true })
+  return bytes
+}
+
+/** Writes a new SQLite database. The migrations take longer than most tests, so they run once per process. */
+export const writeMigratedDatabase = async (file: string): Promise<void> => {
+  cache.bytes ??= migrateNewDatabase()
+  writeFileSync(file, await cache.bytes, { mode: 0o600 })
+}
