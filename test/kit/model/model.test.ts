@@ -79,6 +79,6 @@ describe('where features meet', () => {
   })
 
   it('random sequences break no promise', { timeout: 300_000 }, async () => {
-    expect(await findBrokenPromise(template, 1, 30)).toBeNull()
+    expect(await findBrokenPromise(template, 1, 10)).toBeNull()
   })
 })

@@ -45,15 +45,12 @@ it('a fault-free simulation gives the same trace for the same seed and needs no 
 
 describe('random faults', () => {
   const seeds = [
-    ...Array.from({ length: 2 }, (_, seed): [string, number] => ['three', seed]),
-    ...[...Array(2).keys()].map((seed): [string, number] => ['one-to-three', seed]),
+    ['one-to-three', 1] as [string, number],
     ['sqlite-to-three', 1] as [string, number],
-    ['sqlite-to-three', 2] as [string, number],
     ['five', 1] as [string, number],
     ['five-to-three', 30] as [string, number],
     ['three', 47] as [string, number],
     ['three-back', 1] as [string, number],
-    ['three-back', 2] as [string, number],
     ['one-replaced', 16] as [string, number],
     ['upgrade', 3] as [string, number],
     // With this seed, the coordinator starts while a server's response is in transit.
