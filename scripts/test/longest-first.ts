@@ -2,13 +2,16 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 /** The slowest test files, slowest first. Starting one of them last would leave the other cores idle. */
 export const SLOWEST_TEST_FILES = [
-  'test/kit/sim/every-crash-point.slow.test.ts',
+  'test/kit/sim/every-crash-point/coordinator.slow.test.ts',
+  'test/kit/sim/every-crash-point/power.slow.test.ts',
+  'test/kit/sim/every-crash-point/agent.slow.test.ts',
   'test/kit/sim/seeds.slow.test.ts',
   'test/lab/ha-partitions.slow.test.ts',
   'test/lab/ha-lifecycle.slow.test.ts',
   'test/lab/tour.test.ts',
   'test/lab/steps/etcd.test.ts',
   'test/lab/install.test.ts',
+  'test/lab/bring-up.test.ts',
   'test/page/keyboard-flows.test.ts',
   'test/contracts/step/crash.test.ts',
   'test/contracts/step/lifecycle.test.ts',

@@ -6,13 +6,13 @@ const GUESTS = 'test/lab/guest-*'
 
 /** The named groups of slow tests. Each is a list of glob patterns, without the suffix `.slow.test.ts`. */
 export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
-  simulation: ['test/kit/sim/*'],
+  simulation: ['test/kit/sim/**/*'],
   model: ['test/kit/model/*'],
   crash: ['packages/**/crash', 'test/contracts/step/*'],
   tools: ['test/contracts/*', 'test/docs/*', 'test/page/*', 'scripts/release/*'],
   postgres: ['test/contracts/store/*'],
   install: [
-    'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,agent-update*}',
+    'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,agent-update*}',
   ],
   ha: ['test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved,etcd-full}'],
   'stand-in': ['test/lab/k3s-*contract'],
@@ -64,7 +64,9 @@ const stage = (parallel: number, names: readonly string[]): TestStage => ({
  */
 export const RELEASE_GATE: readonly TestStage[] = [
   stage(2, [
-    'test/kit/sim/every-crash-point',
+    'test/kit/sim/every-crash-point/coordinator',
+    'test/kit/sim/every-crash-point/power',
+    'test/kit/sim/every-crash-point/agent',
     'test/contracts/step/crash',
     'packages/coordinator/src/clusters/reconciler/crash',
     'packages/coordinator/src/app/commands/recovery/crash',

@@ -1,0 +1,3 @@
+import { describeEveryCrashPoint } from './suite.ts'
+
+describeEveryCrashPoint('process')
