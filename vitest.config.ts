@@ -6,10 +6,6 @@ import { TEST_FILES_RUN_ALONE } from './scripts/test/slow-parts.ts'
 
 const built = ['**/node_modules/**', '**/dist/**']
 const notQuick = [...built, '**/*.slow.test.ts']
-const ofPackage = (name: string) => ({
-  extends: true as const,
-  test: { name, include: [`packages/${name}/**/*.test.ts`], exclude: notQuick },
-})
 
 // Settings for tests on lab hosts (systemd containers), which need root. Each file has its own process and
 // its own networks.
@@ -44,13 +40,13 @@ export default defineConfig({
       thresholds: { lines: 90, '**/core/**': { lines: 100 } },
     },
     projects: [
-      ...['protocol', 'agent', 'coordinator', 'cli', 'dashboard'].map(ofPackage),
+      // One project, because each project starts its own workers, which load and compile the sources again.
       {
         extends: true,
         test: {
-          name: 'kit',
+          name: 'unit',
           include: [
-            '{test/kit,test/contracts,test/scenarios,test/docs,test/page,scripts,deploy,bench}/**/*.test.ts',
+            '{packages,test/kit,test/contracts,test/scenarios,test/docs,test/page,scripts,deploy,bench}/**/*.test.ts',
           ],
           exclude: notQuick,
         },

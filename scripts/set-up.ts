@@ -106,7 +106,9 @@ const installS3Server = ({ tool, conda }: (typeof S3_SERVERS)[number]): void => 
   ])
 }
 
-for (const server of subset === undefined ? S3_SERVERS : []) {
+// `--quick` leaves out what only the slow tests use.
+const servers = S3_SERVERS.filter(({ tool }) => tool !== 'rclone' || !process.argv.includes('--quick'))
+for (const server of subset === undefined ? servers : []) {
   if (mayInstall && findS3Tool(server.tool) === null) installS3Server(server)
   if (findS3Tool(server.tool) === null)
     console.log(

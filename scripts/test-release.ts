@@ -25,7 +25,7 @@ const main = async (): Promise<void> => {
   const commit = readCleanCommit(root)
   if (process.getuid?.() !== 0)
     throw new ReleaseError('the lab needs root. Run:\n  sudo -E env "PATH=$PATH" npm run test:release')
-  const k3s = setUpTests({ withGuests: true })
+  const k3s = setUpTests('guests')
   process.on('exit', shareLabBuilds())
   const began = performance.now()
   const isOk = await runGate({ root, commit, k3s }, { stages: RELEASE_GATE, runFile, print: console.log })

@@ -25,6 +25,6 @@ const { guests, ...others }: ParallelCommands = Object.fromEntries(
     ['vitest', 'run', '--project=slow*', ...paths] as const,
   ]),
 )
-setUpTests({ withGuests: guests !== undefined })
+setUpTests(guests === undefined ? 'slow' : 'guests')
 const stages = guests === undefined ? [others] : [others, { guests }]
 process.exitCode = (await runCommandStages(stages, console.log)) ? 0 : 1

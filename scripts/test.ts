@@ -1,13 +1,17 @@
 // Runs `npm test`. Lab tests run last, because they need both cores and a CPU-starved etcd loses its leader.
-import { runCommandStages } from './test/run-lanes.ts'
+import { createMemoryTmpdir } from './test/memory-tmpdir.ts'
+import { runCommandStages, runLane } from './test/run-lanes.ts'
 import { setUpTests } from './test/set-up-tests.ts'
 
-setUpTests({ withGuests: false })
+// Only the shell checks need a Debian package, so the others run during the set-up.
+const verify = runLane('verify', [process.execPath, 'scripts/verify.ts', '!shell'], console.log)
+setUpTests('quick')
 const isOk = await runCommandStages(
   [
     {
-      verify: [process.execPath, 'scripts/verify.ts'],
-      unit: ['vitest', 'run', '--project=!slow*', '--project=!lab'],
+      verify,
+      shell: [process.execPath, 'scripts/verify.ts', 'shell'],
+      unit: ['env', `TMPDIR=${createMemoryTmpdir()}`, 'vitest', 'run', '--project=unit'],
       image: [process.execPath, 'test/lab/build-image.ts'],
     },
     { lab: ['vitest', 'run', '--project=lab'] },

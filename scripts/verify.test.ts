@@ -18,3 +18,8 @@ it.each([[['typse']], [['shell: c']], [['shell: ci', 'lnit']]])(
 it('verify runs only the check that is named on the command line', () => {
   expect(verify('shell: ci').stdout).toMatch(/^verify: shell: ci \w+ \([\d.]+ s\)\n$/)
 })
+
+it('verify runs the other groups when some are excluded', () => {
+  const { stdout } = verify('!types', '!format', '!lint', '!shape', '!generated')
+  expect(new Set(stdout.match(/^verify: \w+/gm))).toEqual(new Set(['verify: shell']))
+})

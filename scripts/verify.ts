@@ -1,5 +1,5 @@
 // Runs and times all static checks, and exits with 1 if any failed. Arguments select individual passes: `npm
-// run verify -- types lint`.
+// run verify -- types lint`, and `!shell` selects all other groups.
 import { spawnSync } from 'node:child_process'
 import { globSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
@@ -51,7 +51,8 @@ const env = {
 
 const groupOf = (name: string): string => name.replace(/:.*/, '')
 const groups = [...new Set(Object.keys(PASSES).map(groupOf))]
-const wanted = process.argv.length > 2 ? process.argv.slice(2) : groups
+const named = process.argv.slice(2).filter((name) => !groups.some((group) => name === `!${group}`))
+const wanted = named.length > 0 ? named : groups.filter((group) => !process.argv.includes(`!${group}`))
 
 const unknown = wanted.find((name) => !groups.includes(name) && !Object.hasOwn(PASSES, name))
 if (unknown !== undefined) {

@@ -39,16 +39,21 @@ export const runLane = async (
 
 /**
  * Runs the stages in sequence and each stage's commands in parallel, then prints the test totals. A failure
- * doesn't stop the other commands. Returns true if all passed.
+ * doesn't stop the other commands. A promise stands for a command that was started earlier. Returns true if
+ * all passed.
  */
 export const runCommandStages = async (
-  stages: readonly ParallelCommands[],
+  stages: readonly Readonly<Record<string, ParallelCommands[string] | Promise<LaneResult>>>[],
   print: Print,
 ): Promise<boolean> => {
   const results: LaneResult[] = []
   for (const lanes of stages)
     results.push(
-      ...(await Promise.all(Object.entries(lanes).map(([name, argv]) => runLane(name, argv, print)))),
+      ...(await Promise.all(
+        Object.entries(lanes).map(([name, lane]) =>
+          lane instanceof Promise ? lane : runLane(name, lane, print),
+        ),
+      )),
     )
   const total = (index: number): string =>
     String(results.reduce((sum, { counts }) => sum + (counts[index] ?? 0), 0))

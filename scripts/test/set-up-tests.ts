@@ -11,8 +11,8 @@ const describeK3s = (): string => {
 }
 
 /** Installs what the tests need. Prints and returns the name of the k3s that they will use. */
-export const setUpTests = ({ withGuests }: { readonly withGuests: boolean }): string => {
-  const args = [join(import.meta.dirname, '../set-up.ts'), ...(withGuests ? ['--guests'] : [])]
+export const setUpTests = (tests: 'quick' | 'slow' | 'guests'): string => {
+  const args = [join(import.meta.dirname, '../set-up.ts'), ...(tests === 'slow' ? [] : [`--${tests}`])]
   const { status } = spawnSync(process.execPath, args, { stdio: 'inherit' })
   if (status !== 0) process.exit(status ?? 1)
   const k3s = describeK3s()
