@@ -31,7 +31,9 @@ export async function createHostFilesystem(plan: HostFilesystemSpec): Promise<vo
   writeHostState(plan.lab, plan.needs.state)
   if (plan.copyOf !== undefined) await copyLayers(labHostFolder(plan.lab, plan.copyOf), folder)
   const layers = `lowerdir=${plan.image},upperdir=${join(folder, 'upper')},workdir=${join(folder, 'work')}`
-  await runOrThrow(['mount', '-t', 'overlay', `drover-lab-${name}`, '-o', layers, join(folder, 'root')])
+  const mount = ['mount', '-t', 'overlay', `drover-lab-${name}`, join(folder, 'root'), '-o']
+  // A container's power cut loses no writes, so syncing would only wait for the disk. `volatile` needs Linux 5.10.
+  if ((await runCommand([...mount, `${layers},volatile`])).code !== 0) await runOrThrow([...mount, layers])
   for (const path of plan.without) rmSync(join(folder, 'root', path), { recursive: true, force: true })
   for (const extra of hostExtrasFor(plan.needs)) await addExtra(folder, extra, plan)
   if (guest !== undefined) await createGuestDisk(folder, plan.image, guest)
