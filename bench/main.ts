@@ -16,6 +16,7 @@ import { measureFirewallFlush } from './firewall-flush.ts'
 import { measureGrowToHa } from './grow-to-ha.ts'
 import { measureHistory } from './history.ts'
 import { measureInputValidation } from './input.ts'
+import { measureMaintenance } from './maintenance.ts'
 import { measureWebPage } from './page.ts'
 import { measurePathProbes } from './paths.ts'
 import { measurePlanner } from './planner.ts'
@@ -48,6 +49,7 @@ const BENCHES = [
   { name: 'grown', takes: '4 min', measure: measureGrowToHa },
   { name: 'history', takes: '5 min', measure: measureHistory },
   { name: 'input', takes: '1 min', measure: measureInputValidation },
+  { name: 'maintenance', takes: '25 min', measure: measureMaintenance },
   { name: 'page', takes: '6 min', measure: measureWebPage },
   { name: 'paths', takes: '1 min', measure: measurePathProbes },
   { name: 'planner', takes: 'seconds', measure: measurePlanner },

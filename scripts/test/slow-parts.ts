@@ -18,7 +18,9 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'stand-in': ['test/lab/k3s-*contract'],
   kills: ['test/lab/*kills'],
   backup: ['test/lab/{backup*,*restore*,disaster-recovery,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],
-  lifecycle: ['test/lab/{upgrade*,rotate*,adopt*,reboot*,kubeconfig,labels-and-drain,options,other-systems}'],
+  lifecycle: [
+    'test/lab/{upgrade*,rotate*,adopt*,reboot*,kubeconfig,labels-and-drain,workloads,options,other-systems}',
+  ],
   firewall: ['test/lab/{firewall*,front-ends,port-matrix,up-firewall}', 'test/lab/steps/firewall*'],
   network: [
     'test/lab/{cloud-networks,cni,flannel,network-check,no-route,three-nics,two-sites,wireguard-native,*vip*}',

@@ -84,6 +84,7 @@ export {
   type RunState,
   type Run,
 } from './planner/plan.ts'
+export type { InterruptedHost, RunWorkloads, WorkloadReading } from './planner/workloads.ts'
 export {
   copyPathSchema,
   HOST_COPY_FILES_PATH,

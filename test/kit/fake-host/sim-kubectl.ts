@@ -48,7 +48,7 @@ export const runSimKubectl = (root: string, args: readonly string[]): RunResult 
 const LISTS: Readonly<Record<string, string>> = {
   pods: 'default/web-1\tRunning\tReplicaSet\tcache\t\t{"app":"web"}\n',
   poddisruptionbudgets:
-    'default/web\t0\t2026-12-20T14:03:00Z\t{"matchLabels":{"app":"web"}}\ndefault/roomy\t1\t\t{"matchLabels":{"app":"web"}}\n',
+    'default/web\t0\t2026-12-20T14:03:00Z\t{"matchLabels":{"app":"web"}}\ndefault/roomy\t1\t\t{"matchLabels":{"app":"shop"}}\n',
 }
 
 /** Returns the next injected drain failure. A forced drain ignores everything that could block an eviction. */

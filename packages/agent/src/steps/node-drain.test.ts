@@ -53,7 +53,7 @@ describe('node.drain', () => {
       Array.from(
         { length: 2 },
         () =>
-          'PodDisruptionBudget default/web (disruptionsAllowed: 0 since 2026-12-20T14:03:00Z) holds default/web-1; the run needs attention after 5 min',
+          'the run needs attention in 5 min unless this ends: PodDisruptionBudget default/web (disruptionsAllowed: 0 since 2026-12-20T14:03:00Z) holds default/web-1. To fix that, run more replicas elsewhere, or relax the budget: kubectl edit pdb -n default web',
       ),
     )
   })
@@ -70,7 +70,7 @@ describe('node.drain', () => {
     expect(error).toMatchObject({
       code: 'node.drain',
       message:
-        "two hasn't been drained after 300 s: PodDisruptionBudget default/web (disruptionsAllowed: 0 since 2026-12-20T14:03:00Z) holds default/web-1. Forcing it would delete default/web-1; lost with the host: data of default/web-1 (emptyDir cache)",
+        "two hasn't been drained after 300 s: PodDisruptionBudget default/web (disruptionsAllowed: 0 since 2026-12-20T14:03:00Z) holds default/web-1. To fix that, run more replicas elsewhere, or relax the budget: kubectl edit pdb -n default web. Forcing it would delete default/web-1; lost with the host: data of default/web-1 (emptyDir cache)",
     })
   })
 
@@ -91,7 +91,7 @@ describe('node.drain', () => {
       code: 'node.drain',
       undone: 'undone',
       message:
-        "no controller would start these pods of two elsewhere: default/bare. Delete them if you don't need them. Forcing it would delete default/web-1; lost with the host: data of default/web-1 (emptyDir cache)",
+        "no controller would start these pods of two elsewhere: default/bare. Delete them if you don't need them: kubectl delete pod -n default bare. Forcing it would delete default/web-1; lost with the host: data of default/web-1 (emptyDir cache)",
     })
     expect(cordons(root)).toEqual(['cordon two', 'uncordon two'])
   })

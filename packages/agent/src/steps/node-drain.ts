@@ -1,16 +1,18 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
 import {
-  describeBlockedPods,
   describeForcedDrain,
   DRAIN_QUERIES,
   parseDrainOutput,
   parseEvictedPods,
-  parseExhaustedBudgets,
+  parseBudgets,
+  formatNameList,
 } from '../core/kubernetes/drain-blockers.ts'
+import { type DrainObstacle, findDrainObstacles, kubectlTargetOf } from '../core/kubernetes/stuck-drain.ts'
 import type { HostWriter } from '../host/host.ts'
 import type { RunResult } from '../host/tools.ts'
 import { poll } from '../host/poll.ts'
+import { moveReplicasFirst } from './kubernetes/keep-ready.ts'
 import { addDrainLabel, checkNodeStepTarget, uncordonAndUnlabel } from './kubernetes/nodes.ts'
 import {
   endLonghornEviction,
@@ -23,8 +25,11 @@ type Context = StepContext<'node.drain'>
 
 /** The timeout of one `kubectl drain`. The blockers are reported after each attempt. */
 const ATTEMPT_TIMEOUT_SECONDS = 15
-/** The time limit for all attempts together. */
+/** How long a drain goes on while no pod leaves, and none is within its grace period. */
 const DRAIN_TIMEOUT_MS = 300_000
+/** The time limit for everything, just below that of the step. */
+const MAX_DRAIN_MS = 1_200_000
+const MAX_OBSTACLES = 3
 
 /**
  * Returns kubectl's output, or an empty string if it fails. The output only adds detail to the message about
@@ -41,43 +46,59 @@ const podsOn = async (host: HostWriter, node: string): Promise<ReturnType<typeof
     await queryKubectl(host, DRAIN_QUERIES.volumes),
   )
 
-/** Two messages: what keeps pods on a Node, and what force-deleting them would do. */
-type DrainBlockers = { readonly waits: string; readonly forced: string }
+/** What keeps pods on a Node, how many are left, and what force-deleting them would do. */
+type DrainBlockers = {
+  readonly obstacles: readonly DrainObstacle[]
+  readonly left: number
+  readonly forced: string
+}
 
-/** Explains what keeps pods on the Node. Throws if retrying won't help. */
-const explainBlockers = async (host: HostWriter, node: string, ran: RunResult): Promise<DrainBlockers> => {
+/** Finds what keeps pods on the Node. Throws if retrying won't help. */
+const findBlockers = async (host: HostWriter, node: string, ran: RunResult): Promise<DrainBlockers> => {
   const { withoutController, blocked } = parseDrainOutput(ran.stderr)
-  const pods = withoutController.length + blocked.length === 0 ? [] : await podsOn(host, node)
-  const forced = pods.length === 0 ? '' : describeForcedDrain(pods, await readLastReplicaVolumes(host, node))
-  if (withoutController.length > 0) {
+  const [pods, lastReplicas] = [await podsOn(host, node), await readLastReplicaVolumes(host, node)]
+  const forced = describeForcedDrain(pods, lastReplicas)
+  const [bare] = withoutController
+  if (bare !== undefined)
     throw new DroverError(
       'node.drain',
-      `no controller would start these pods of ${node} elsewhere: ${withoutController.join(', ')}. Delete them if you don't need them${forced}`,
+      `no controller would start these pods of ${node} elsewhere: ${formatNameList(withoutController)}. Delete them if you don't need them: kubectl delete pod ${kubectlTargetOf(bare)}${forced}`,
       { evidence: ran.stderr.slice(-4000) },
     )
-  }
-  if (blocked.length > 0) {
-    const budgets = parseExhaustedBudgets(await queryKubectl(host, DRAIN_QUERIES.budgets))
-    return { waits: describeBlockedPods(blocked, { pods, budgets }), forced }
-  }
-  const isSlow = /timeout|timed out/i.test(ran.stderr) || ran.timedOut
-  const last = ran.stderr.trim().split('\n').at(-1)?.slice(0, 300) ?? ''
-  return { waits: isSlow ? 'evicted pods are still shutting down' : last, forced }
+  const budgets = parseBudgets(await queryKubectl(host, DRAIN_QUERIES.budgets))
+  const obstacles = findDrainObstacles({ pods, budgets, blocked, lastReplicas, now: Date.now() })
+  return { obstacles: obstacles.slice(0, MAX_OBSTACLES), left: pods.length, forced }
+}
+
+/** Falls back on kubectl's last line. */
+const describeBlockers = ({ obstacles }: DrainBlockers, { stderr }: RunResult): string =>
+  obstacles.map(({ reason, remedy }) => `${reason}. To fix that, ${remedy}`).join('. Also, ') ||
+  (stderr.trim().split('\n').at(-1)?.slice(0, 300) ?? '')
+
+/** Longhorn's budget protects data, so its error doesn't offer to force the drain. */
+const stuckDrainError = (intro: string, blockers: DrainBlockers, ran: RunResult): DroverError => {
+  const { obstacles, forced } = blockers
+  const isLonghorn = obstacles.length > 0 && obstacles.every(({ kind }) => kind === 'longhorn')
+  const message = `${intro}: ${describeBlockers(blockers, ran)}${isLonghorn ? '' : forced}`
+  return new DroverError(isLonghorn ? 'node.last-replica' : 'node.drain', message, {
+    evidence: ran.stderr.slice(-4000),
+  })
 }
 
 const NotesSchema = z.strictObject({ cordoned: z.boolean() })
 
 /**
  * When the operator forces the drain, pods are deleted regardless of their PodDisruptionBudgets. They still
- * get their grace period.
+ * get their grace period, but aren't awaited beyond it.
  */
-const FORCE_FLAGS = ['--force', '--disable-eviction']
+const FORCE_FLAGS = ['--force', '--disable-eviction', '--skip-wait-for-delete-timeout=10']
 
 /** Evicts the Node's pods. Returns how many seconds the drain has taken. */
 const evictPods = async (host: HostWriter, context: Context, began: number): Promise<number> => {
-  const { node, force } = context.params
-  let ms = 0
-  await poll(host, { intervalMs: 1000 }, async () => {
+  const { node, force, keepReady } = context.params
+  await moveReplicasFirst(host, context)
+  let [ms, fewest, progressAt] = [0, Infinity, keepReady === undefined ? 0 : context.elapsed() - began]
+  await poll(host, { intervalMs: 1000 }, async (attempt) => {
     const ran = await host.kube.kubectl([
       'drain',
       node,
@@ -88,14 +109,23 @@ const evictPods = async (host: HostWriter, context: Context, began: number): Pro
     ])
     ms = context.elapsed() - began
     if (ran.code === 0) return true
-    const { waits, forced } = await explainBlockers(host, node, ran)
-    if (context.signal.aborted || ms >= DRAIN_TIMEOUT_MS)
-      throw new DroverError(
-        'node.drain',
-        `${node} hasn't been drained after ${String(Math.round(ms / 1000))} s: ${waits}${forced}`,
-        { evidence: ran.stderr.slice(-4000) },
+    const blockers = await findBlockers(host, node, ran)
+    const { obstacles, left } = blockers
+    if (attempt > 0 && left < fewest) progressAt = ms
+    fewest = Math.min(fewest, left)
+    const isInGrace = obstacles.some(({ kind }) => kind === 'grace')
+    const limit = Math.min(MAX_DRAIN_MS, isInGrace ? Infinity : progressAt + DRAIN_TIMEOUT_MS)
+    if (context.signal.aborted || ms >= limit)
+      throw stuckDrainError(
+        `${node} hasn't been drained after ${String(Math.round(ms / 1000))} s`,
+        blockers,
+        ran,
       )
-    context.reportProgress(`${waits}; the run needs attention after ${String(DRAIN_TIMEOUT_MS / 60_000)} min`)
+    const minutes = String(Math.ceil((limit - ms) / 60_000))
+    // The text changes each minute, so that the step doesn't count as stalled.
+    context.reportProgress(
+      `the run needs attention in ${minutes} min unless this ends: ${describeBlockers(blockers, ran)}`,
+    )
     return false
   })
   return Math.round(ms / 1000)

@@ -65,7 +65,7 @@ export const resume: CliCommand = (command, io) => {
     )
 }
 
-/** `drover retry RUN [--force-drain HOST]` */
+/** `drover retry RUN [--force-drain HOST] [--skip-wait]` */
 export const retry: CliCommand = (command, io) => {
   command
     .description('continue a run that needs attention, has failed or was cancelled')
@@ -75,12 +75,19 @@ export const retry: CliCommand = (command, io) => {
       "delete the pods of a host that can't be drained, ignoring their PodDisruptionBudgets; the run lists them",
       nameArgument,
     )
+    .option(
+      '--skip-wait',
+      'go on without the workloads, or else the Longhorn volumes, that the run waits for',
+    )
     .option(...WAIT_FLAG)
     .option(...VERBOSE_OPTION)
     .addHelpText('after', '\nExample: drover retry run-abcdefghijklmnop --wait')
-    .action(async (id: string, options: { forceDrain?: string; wait?: boolean }) => {
-      const { forceDrain } = options
-      const query = forceDrain === undefined ? {} : { forceDrain }
+    .action(async (id: string, options: { forceDrain?: string; skipWait?: boolean; wait?: boolean }) => {
+      const { forceDrain, skipWait } = options
+      const query = {
+        ...(forceDrain === undefined ? {} : { forceDrain }),
+        ...(skipWait === true ? { skipWait: 'true' as const } : {}),
+      }
       await reportAndFollow(io, await io.client().call('run.retry', { params: { id }, query }), options)
     })
 }

@@ -9,6 +9,7 @@ import { overviewFeedOf } from '../health/overview/feed.ts'
 import { DRILL_TASK } from '../backups/drills/drill-task.ts'
 import { AUTOMATIC_DEFRAG_TASK, DEFRAG_TASK } from '../clusters/etcd/tasks.ts'
 import { KUBECONFIG_TASK } from '../clusters/kubeconfigs/revoke.ts'
+import { READ_WORKLOADS_TASK } from '../clusters/workloads/read-workloads.ts'
 import { expireOrders } from '../hosts/orders/expire-orders.ts'
 import { sendDueAlerts } from '../health/notify/send-alerts.ts'
 import { flushHostReportsTask } from '../fleet/host-reports.ts'
@@ -43,6 +44,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   DEFRAG_TASK,
   KUBECONFIG_TASK,
   ROLLOUT_TASK,
+  READ_WORKLOADS_TASK,
   {
     name: 'end-orders',
     summary: 'Abandons steps whose host was removed or lost, or whose deadline has passed',

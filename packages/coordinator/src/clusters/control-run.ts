@@ -1,4 +1,4 @@
-import { DroverError, type Message, createMessage, type Time } from '@drover/protocol'
+import { DroverError, formatNameList, type Message, createMessage, type Time } from '@drover/protocol'
 import { commit } from '../fleet/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../fleet/context.ts'
 import { canRetryRun, isRunActive, isRunOver, transitionRun } from '../core/run/run.ts'
@@ -9,6 +9,8 @@ import { clearFirewallTrials } from '../fleet/state/firewall-trial.ts'
 import { hostByName, memberIdsIn } from '../fleet/state/fleet-state.ts'
 import { requestInventoryRefresh } from '../hosts/queries/request-reports.ts'
 import { supersedeQueuedOrders } from '../hosts/orders/dispatch.ts'
+import { hostNameOf } from '../fleet/state/host-name.ts'
+import { skipWorkloadWaits } from './workloads/watch.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'hostWaitTimeoutMs' | 'hub'>
 
@@ -82,6 +84,27 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
     // The operator may have just fixed the cause, so refresh the hosts' inventories.
     await requestInventoryRefresh(context, memberIdsIn(cluster.resolved.roles))
     return updated
+  })
+
+/**
+ * Lets a run go on without the workloads or volumes that it waits for. One that has stopped needs a retry
+ * too.
+ */
+export const skipRunWait = (context: Deps, found: RunRow): Promise<void> =>
+  context.withLock(async () => {
+    const run = currentRun(context, found)
+    if (isRunOver(run) || context.state.runs.get(run.cluster)?.id !== run.id)
+      throw new DroverError('run.not-open', `run ${run.id} is ${run.state.kind}`)
+    const hosts = (await skipWorkloadWaits(context, run)).map((id) => hostNameOf(context.state, id))
+    if (hosts.length > 0)
+      await commitRun(context, run, {
+        message: createMessage('run.skipped-wait', { hosts: formatNameList(hosts) }),
+      })
+    else if (isRunActive(run))
+      throw new DroverError(
+        'resource.conflict',
+        `run ${run.id} isn't waiting for workloads or volumes: see drover status ${run.cluster}`,
+      )
   })
 
 /** Returns the cluster with a forced drain set for the named host. Throws if the host isn't a member. */

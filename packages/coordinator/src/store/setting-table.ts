@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { HostIdSchema } from '@drover/protocol'
+import { HostIdSchema, type InterruptedHost } from '@drover/protocol'
 import { keyRotationsSchema, signedReleaseSchema } from '@drover/protocol/agent-update'
 import { BackupTargetSchema, DrillResultSchema, type RecoveryKeyResponse } from '@drover/protocol/backups'
 import type { Defrag } from '../core/etcd/defrag.ts'
@@ -100,6 +100,19 @@ export const SETTINGS = {
       state: text,
       members: z.array(z.looseObject({ hostId: text, state: text })),
       step: z.looseObject({ kind: text, host: text, order: text }).nullable(),
+    }),
+  ),
+  /**
+   * For each cluster name: the hosts whose workloads its run waits for. After a restore, that run is paused,
+   * and any other ignores them.
+   */
+  'workload-waits': defineSetting(
+    'keep',
+    z.object({
+      run: text,
+      interrupted: storedMapSchema(
+        recordWith<InterruptedHost>({ before: z.looseObject({}), returns: z.boolean(), boot: text }),
+      ),
     }),
   ),
   /** The file `removed` lists the revoked ones. */

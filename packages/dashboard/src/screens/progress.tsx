@@ -78,6 +78,16 @@ const summarizeActiveRun = ({ run, outline }: Props, now: number): ProgressSumma
   ]
 }
 
+const SKIPPABLE =
+  /^(?:wait\.(?:workloads|volumes)(?:\.shared|\.unreadable)?|finding\.(?:workloads|volumes)-\w+)$/
+
+const SkipWaitButton = ({ run: { id, said: message, waits }, again }: Props) =>
+  [message, ...waits.map(({ reason }) => reason)].some((one) => SKIPPABLE.test(one?.code ?? '')) ? (
+    <ActionButton route="run.retry" request={{ params: { id }, query: { skipWait: 'true' } }} onDone={again}>
+      Go on without waiting
+    </ActionButton>
+  ) : null
+
 const Buttons = ({ run: { id, state, said: message }, again }: Props) => {
   const request = { params: { id } }
   const blockedHost = message?.code === 'finding.drain-held' ? String(message.args['host']) : undefined
@@ -136,6 +146,7 @@ export const RunProgress = (props: Props) => {
       )}
       <p class="does">
         <Buttons {...props} />
+        <SkipWaitButton {...props} />
         <span class="soft">
           Approved by {run.approvedBy} at {formatDateTime(run.startedAt, now)}.
           {isActive && run.dials.length === 0 && ' Nothing for you to do.'}

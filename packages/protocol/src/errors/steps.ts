@@ -260,13 +260,12 @@ export const STEP_ERRORS = {
     retryable: false,
     cause: "Some pods on a host that is being drained can't be evicted; the host accepts pods again.",
     remedy:
-      'The message names them and the PodDisruptionBudgets that hold them: run more replicas elsewhere or relax the budget, then run `drover retry RUN`. To delete these pods anyway, run `drover retry RUN --force-drain HOST`.',
+      'The message names them, and what holds each. Remove that cause, then run `drover retry RUN`. To delete these pods anyway, run `drover retry RUN --force-drain HOST`.',
   },
   'node.last-replica': {
     status: 409,
     retryable: false,
-    cause:
-      'A host that is leaving has the last healthy replica of a Longhorn volume, so it stays in the cluster.',
+    cause: "The host has the last healthy replica of a Longhorn volume, so it isn't drained.",
     remedy:
       "Watch Longhorn rebuild it with `kubectl get replicas.longhorn.io -A`, then run `drover retry RUN`. If no new replica appears, give another host enough free disk space, or delete the volume if you don't need it.",
   },

@@ -1,10 +1,12 @@
 // An inspection is a read-only question that the coordinator asks a server about its cluster.
 import type * as z from 'zod'
-import { NODE_WORKLOADS } from './workloads.ts'
+import { INTERRUPTIONS, LATE_WORKLOADS, NODE_WORKLOADS } from './workloads.ts'
 
 /** The params and the report of each topic. Released topics never change, and numbers are integers. */
 export const INSPECTIONS = {
+  interruptions: INTERRUPTIONS,
   'node-workloads': NODE_WORKLOADS,
+  'late-workloads': LATE_WORKLOADS,
 } as const
 
 export type InspectionTopic = keyof typeof INSPECTIONS
@@ -14,4 +16,4 @@ export type InspectionReport<T extends InspectionTopic> = z.infer<(typeof INSPEC
 /** A report must fit into one control message, so each topic limits its lists. */
 export const MAX_REPORT_BYTES = 60_000
 
-export type { NodeWorkloads } from './workloads.ts'
+export type { Interruption, LateWorkloads, NodeWorkloads } from './workloads.ts'

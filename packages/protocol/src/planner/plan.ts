@@ -7,6 +7,7 @@ import type { StepKind, StepParams } from '../steps/index.ts'
 import type { HostChange, StepClass } from '../steps/define-step.ts'
 import type { ClusterViewPatch, View } from '../facts/view.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
+import type { RunWorkloads } from './workloads.ts'
 import type { PlanDiffs } from '../resources/plan.ts'
 
 /**
@@ -98,7 +99,11 @@ type WaitKind =
   | 'stale-facts'
   | 'upgraded'
   | 'vip'
+  | 'volumes'
   | 'window'
+  | 'workloads'
+  | 'workloads-before'
+  | 'workloads-shared'
 
 /** Explains why the planner can't act yet: what it is waiting for, what ends the wait, and when it times out. */
 export type Wait = {
@@ -321,6 +326,8 @@ export type PlannerInput = {
    * those reports count as stale sooner.
    */
   readonly isPaced?: true
+  /** Set only during a run. */
+  readonly workloads?: RunWorkloads
   /** The history of actions that were already sent. Omitted when empty. */
   readonly tried?: Readonly<Record<ActionKey, ActionHistory>>
   /** Node objects of former members that exist in the cluster during a restore. Omitted when empty. */

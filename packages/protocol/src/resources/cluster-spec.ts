@@ -128,6 +128,20 @@ const UpgradeSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe('true: drain each node before k3s restarts; default: pods keep running'),
+  workloadTimeoutMinutes: z
+    .int()
+    .min(0)
+    .max(1440)
+    .optional()
+    .describe(
+      "how long to wait for a host's workloads after its drain, reboot or OS update; 0: don't wait; default: 10",
+    ),
+  volumeTimeoutMinutes: z
+    .int()
+    .min(0)
+    .max(10_080)
+    .optional()
+    .describe("how long to wait for its Longhorn volumes to be healthy again; 0: don't wait; default: 120"),
   window: TimeWindowSchema.optional().describe(
     'when hosts may be upgraded and expiring certificates renewed, such as Sat 02:00-05:00; default: upgrades at any time, certificate renewal only on request',
   ),

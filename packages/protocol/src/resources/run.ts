@@ -81,4 +81,8 @@ export const RetryQuerySchema = z.strictObject({
   forceDrain: NameSchema.optional().describe(
     "name of a host that can't be drained: in this run its pods are deleted, whatever their PodDisruptionBudgets say",
   ),
+  skipWait: z
+    .literal('true')
+    .optional()
+    .describe('go on without the workloads, or else the Longhorn volumes, that the run is waiting for'),
 })

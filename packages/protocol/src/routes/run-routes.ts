@@ -88,6 +88,6 @@ export const RUN_ROUTES = {
     query: RetryQuerySchema,
     response: RunResponseSchema,
     returns: 'The updated run',
-    errors: ['run.not-open'],
+    errors: ['resource.conflict', 'run.not-open'],
   },
 } as const satisfies Routes

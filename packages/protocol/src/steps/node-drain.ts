@@ -28,12 +28,16 @@ export const nodeDrainStep = defineStep({
         .describe(
           'delete its pods without regard to disruption budgets; only where a person has asked for that',
         ),
+      keepReady: z
+        .strictObject({ workloads: z.array(z.string().max(400)), seconds: z.int().min(1) })
+        .exactOptional()
+        .describe("wait this long for a replacement before evicting one of these workloads' last ready pod"),
     }),
   result: () => z.strictObject({ seconds: z.int().min(0) }),
   class: () => 'disrupt',
-  // `force` needn't match the approved plan, because the operator sets it after the approval. For an upgrade,
+  // `force` and `keepReady` needn't match the approved plan, because they are set after the approval. For an upgrade,
   // the executing host needn't match either, because any server may do the drain.
-  approvalIdentity: ({ force: _force, ...params }, host) =>
+  approvalIdentity: ({ force: _force, keepReady: _keepReady, ...params }, host) =>
     params.returns === true ? [params] : [host, params],
   describe: ({ node, force }) =>
     createMessage(force ? 'step.node.drain.force' : 'step.node.drain', { host: node }),

@@ -55,7 +55,11 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'k3s.rotate': { min: Capability.rotation, required: { 'what.encryption': Capability.anyOption } },
   'k3s.to-etcd': BASE,
   'etcd.promote': BASE,
-  'node.drain': { ...BASE, required: { returns: Capability.upgradeDrain, force: Capability.upgradeDrain } },
+  'node.drain': {
+    ...BASE,
+    required: { returns: Capability.upgradeDrain, force: Capability.upgradeDrain },
+    optional: { keepReady: Capability.workloadChecks },
+  },
   'node.uncordon': { min: Capability.upgradeDrain, required: { always: Capability.reboot } },
   'node.cordon': { min: Capability.reboot },
   'host.reboot': { min: Capability.reboot },

@@ -5,7 +5,7 @@ import {
   DRAIN_QUERIES,
   parseDrainOutput,
   parseEvictedPods,
-  parseExhaustedBudgets,
+  parseBudgets,
 } from '../../../../packages/agent/src/core/kubernetes/drain-blockers.ts'
 import { podWithDisruptionBudget } from '../../../kit/builders/pod-with-budget.ts'
 import type { Host } from '../../../lab/host.ts'
@@ -57,7 +57,7 @@ const blocked: K3sCheck = {
       await read(server, DRAIN_QUERIES.pods(server.name)),
       await read(server, DRAIN_QUERIES.volumes),
     )
-    const budgets = parseExhaustedBudgets(await read(server, DRAIN_QUERIES.budgets))
+    const budgets = parseBudgets(await read(server, DRAIN_QUERIES.budgets))
     expect(describeBlockedPods(words.blocked, { pods, budgets })).toMatch(
       /^PodDisruptionBudget default\/web \(disruptionsAllowed: 0 since 20\d\d-\S+Z\) holds default\/web-1$/,
     )

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import {
   budgetSelectsPod,
-  parseExhaustedBudgets,
+  parseBudgets,
   parseEvictedPods,
   describeForcedDrain,
   describeBlockedPods,
@@ -24,7 +24,7 @@ const BUDGETS = [
 ].join('\n')
 
 const pods = parseEvictedPods(PODS, VOLUMES)
-const budgets = parseExhaustedBudgets(BUDGETS)
+const budgets = parseBudgets(BUDGETS)
 
 describe('pods that block a drain', () => {
   it('lists the pods that a drain evicts, with their host-local data', () =>
@@ -53,7 +53,7 @@ describe('pods that block a drain', () => {
   ])(
     'a PodDisruptionBudget selects pods correctly with the label selector operator %s',
     (operator, values, wanted) => {
-      const [budget] = parseExhaustedBudgets(
+      const [budget] = parseBudgets(
         `shop/x\t0\t\t${JSON.stringify({ matchExpressions: [{ key: 'app', operator, values }] })}`,
       )
       const [, db] = pods

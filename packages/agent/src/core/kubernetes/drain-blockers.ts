@@ -1,5 +1,6 @@
 import * as z from 'zod'
 import { parseJsonAs } from '../json.ts'
+import { type LabelSelector, LabelSelectorSchema, LabelsSchema, matchesSelector } from './label-selector.ts'
 
 /** Builds a kubectl jsonpath that prints one line per item, with tab-separated fields. */
 const tabularJsonPath = (...fields: readonly string[]): string =>
@@ -25,6 +26,8 @@ export const DRAIN_QUERIES = {
       '{.spec.volumes[?(@.emptyDir)].name}',
       '{.spec.volumes[*].persistentVolumeClaim.claimName}',
       '{.metadata.labels}',
+      '{.metadata.deletionTimestamp}',
+      '{.metadata.finalizers}',
     ),
   ],
   budgets: [
@@ -56,28 +59,17 @@ export type EvictedPod = {
   readonly name: string
   readonly labels: Readonly<Record<string, string>>
   readonly data: readonly string[]
+  /** Set once the pod has been deleted. `due` is when its grace period ends. */
+  readonly terminating?: { readonly due: string; readonly finalizers: readonly string[] }
 }
 
-/** A PodDisruptionBudget that allows no disruptions. `since` is when that started, if Kubernetes reports it. */
-export type ExhaustedBudget = {
+/** A PodDisruptionBudget. An exhausted one allows no disruptions; `since` is when that started, if known. */
+export type Budget = {
   readonly name: string
+  readonly isExhausted: boolean
   readonly since: string | null
-  readonly selector: z.infer<typeof SelectorSchema>
+  readonly selector: LabelSelector
 }
-
-const LabelsSchema = z.record(z.string(), z.string())
-const SelectorSchema = z.looseObject({
-  matchLabels: LabelsSchema.default({}),
-  matchExpressions: z
-    .array(
-      z.looseObject({
-        key: z.string(),
-        operator: z.enum(['In', 'NotIn', 'Exists', 'DoesNotExist']),
-        values: z.array(z.string()).default([]),
-      }),
-    )
-    .default([]),
-})
 
 const rowsOf = (text: string): readonly (readonly string[])[] =>
   text
@@ -100,50 +92,44 @@ const localVolumes = (text: string): ReadonlyMap<string, string> =>
 /** Pods with these owners stay on a drained Node and disappear with the host. */
 const UNEVICTED_OWNER_KINDS: readonly string[] = ['DaemonSet', 'Node']
 
+const terminationOf = (due: string, finalizers: string | undefined): Pick<EvictedPod, 'terminating'> =>
+  due === '' ? {} : { terminating: { due, finalizers: jsonOf(z.array(z.string()), finalizers) ?? [] } }
+
 /** Parses the pods that a drain must evict from the output of {@link DRAIN_QUERIES}. */
 export const parseEvictedPods = (pods: string, volumes: string): readonly EvictedPod[] => {
   const local = localVolumes(volumes)
-  return rowsOf(pods).flatMap(([name = '', phase = '', owners, dirs, claims, labels]) => {
-    if (
-      ['Succeeded', 'Failed'].includes(phase) ||
-      wordsOf(owners).some((kind) => UNEVICTED_OWNER_KINDS.includes(kind))
-    )
-      return []
-    const [namespace = ''] = name.split('/')
-    const data = [
-      ...wordsOf(dirs).map((dir) => `emptyDir ${dir}`),
-      ...wordsOf(claims).flatMap((claim) => {
-        const volume = local.get(`${namespace}/${claim}`)
-        return volume === undefined ? [] : [`PersistentVolume ${volume}`]
-      }),
-    ]
-    return [{ name, labels: jsonOf(LabelsSchema, labels) ?? {}, data }]
-  })
+  return rowsOf(pods).flatMap(
+    ([name = '', phase = '', owners, dirs, claims, labels, due = '', finalizers]) => {
+      // A pod that a finalizer holds has usually ended, and still blocks the drain.
+      if (
+        (['Succeeded', 'Failed'].includes(phase) && due === '') ||
+        wordsOf(owners).some((kind) => UNEVICTED_OWNER_KINDS.includes(kind))
+      )
+        return []
+      const [namespace = ''] = name.split('/')
+      const data = [
+        ...wordsOf(dirs).map((dir) => `emptyDir ${dir}`),
+        ...wordsOf(claims).flatMap((claim) => {
+          const volume = local.get(`${namespace}/${claim}`)
+          return volume === undefined ? [] : [`PersistentVolume ${volume}`]
+        }),
+      ]
+      return [{ name, labels: jsonOf(LabelsSchema, labels) ?? {}, data, ...terminationOf(due, finalizers) }]
+    },
+  )
 }
 
-/** Parses the PodDisruptionBudgets that currently allow no disruptions. */
-export const parseExhaustedBudgets = (text: string): readonly ExhaustedBudget[] =>
+export const parseBudgets = (text: string): readonly Budget[] =>
   rowsOf(text).flatMap(([name = '', allowed, since = '', selector]) => {
-    const read = jsonOf(SelectorSchema, selector)
-    return allowed !== '0' || read === null
+    const read = jsonOf(LabelSelectorSchema, selector)
+    return read === null
       ? []
-      : [{ name, since: since === '' ? null : since, selector: read }]
+      : [{ name, since: since === '' ? null : since, selector: read, isExhausted: allowed === '0' }]
   })
-
-const matchesExpression = (
-  labels: EvictedPod['labels'],
-  { key, operator, values }: ExhaustedBudget['selector']['matchExpressions'][number],
-): boolean => {
-  const value = labels[key]
-  const isIn = value !== undefined && values.includes(value)
-  return { In: isIn, NotIn: !isIn, Exists: value !== undefined, DoesNotExist: value === undefined }[operator]
-}
 
 /** Returns true if a PodDisruptionBudget is in the pod's namespace and selects its labels. */
-export const budgetSelectsPod = ({ name, selector }: ExhaustedBudget, pod: EvictedPod): boolean =>
-  name.split('/')[0] === pod.name.split('/')[0] &&
-  Object.entries(selector.matchLabels).every(([key, value]) => pod.labels[key] === value) &&
-  selector.matchExpressions.every((rule) => matchesExpression(pod.labels, rule))
+export const budgetSelectsPod = ({ name, selector }: Budget, pod: EvictedPod): boolean =>
+  name.split('/')[0] === pod.name.split('/')[0] && matchesSelector(pod.labels, selector)
 
 const MAX_LISTED_NAMES = 10
 
@@ -156,17 +142,21 @@ export const formatNameList = (names: readonly string[]): string =>
 /** Describes which PodDisruptionBudgets block which pods from eviction, and since when. */
 export const describeBlockedPods = (
   blocked: readonly string[],
-  { pods, budgets }: { readonly pods: readonly EvictedPod[]; readonly budgets: readonly ExhaustedBudget[] },
+  { pods, budgets }: { readonly pods: readonly EvictedPod[]; readonly budgets: readonly Budget[] },
 ): string => {
-  const found = budgets.flatMap((budget) => {
-    const names = pods
-      .filter((pod) => blocked.includes(pod.name) && budgetSelectsPod(budget, pod))
-      .map(({ name }) => name)
-    const since = budget.since === null ? '' : ` since ${budget.since}`
-    return names.length === 0
-      ? []
-      : [`PodDisruptionBudget ${budget.name} (disruptionsAllowed: 0${since}) holds ${formatNameList(names)}`]
-  })
+  const found = budgets
+    .filter(({ isExhausted }) => isExhausted)
+    .flatMap((budget) => {
+      const names = pods
+        .filter((pod) => blocked.includes(pod.name) && budgetSelectsPod(budget, pod))
+        .map(({ name }) => name)
+      const since = budget.since === null ? '' : ` since ${budget.since}`
+      return names.length === 0
+        ? []
+        : [
+            `PodDisruptionBudget ${budget.name} (disruptionsAllowed: 0${since}) holds ${formatNameList(names)}`,
+          ]
+    })
   return found.length === 0 ? `a PodDisruptionBudget holds ${formatNameList(blocked)}` : found.join('; ')
 }
 

@@ -7,7 +7,8 @@ import {
   MAX_REPORT_BYTES,
 } from '@drover/protocol/inspections'
 import type { HostReader } from '../../host/host.ts'
-import { inspectNodeWorkloads } from './node-workloads.ts'
+import { inspectInterruptions } from './interruptions.ts'
+import { inspectLateWorkloads, inspectNodeWorkloads } from './node-workloads.ts'
 
 /** Each throws if it can't read what it needs. The error's message is shown to the user. */
 const INSPECTORS: {
@@ -16,7 +17,9 @@ const INSPECTORS: {
     params: InspectionParams<T>,
   ) => Promise<InspectionReport<T>>
 } = {
+  interruptions: inspectInterruptions,
   'node-workloads': inspectNodeWorkloads,
+  'late-workloads': inspectLateWorkloads,
 }
 
 const isTopic = (name: string): name is InspectionTopic => Object.hasOwn(INSPECTIONS, name)

@@ -1,18 +1,27 @@
-import type { InspectionParams, NodeWorkloads } from '@drover/protocol/inspections'
+import type { InspectionParams, LateWorkloads, NodeWorkloads } from '@drover/protocol/inspections'
 import { volumeHealthOf } from '../../core/kubernetes/longhorn.ts'
 import {
   containerOf,
   isDaemonSet,
+  isLive,
   isServing,
+  isUnschedulable,
+  type WorkloadPod,
   podsOfWorkload,
   workloadOf,
   WorkloadPodSchema,
 } from '../../core/kubernetes/workload-pods.ts'
+import { truncateText } from '../../core/text.ts'
 import type { HostReader } from '../../host/host.ts'
 import { ApiUnavailableError } from '../../host/kube.ts'
-import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
+import { type ClusterApi, createClusterApi } from '../../host/read/addons/cluster-api.ts'
 import { readLonghornObjects } from '../../host/read/longhorn.ts'
-import { listPodsBeside, runningPodsQuery } from '../../host/read/workload-pods.ts'
+import {
+  explainMissingPods,
+  listPodsBeside,
+  readDesiredReplicas,
+  runningPodsQuery,
+} from '../../host/read/workload-pods.ts'
 
 const readVolumeHealth = async (host: HostReader): Promise<ReturnType<typeof volumeHealthOf>> => {
   const lists = await readLonghornObjects(host.kube)
@@ -39,5 +48,55 @@ export const inspectNodeWorkloads = async (
       .filter(({ nodes }) => nodes.includes(node))
       .map(({ name, robustness }) => ({ name, isHealthy: robustness === 'healthy' })),
     containers: here.flatMap((pod) => containerOf(pod) ?? []),
+  }
+}
+
+type LateParams = InspectionParams<'late-workloads'>
+
+const MAX_EXPLAINED = 3
+
+/** Without a number of replicas, only the pods that the workload's controller has created can be missing. */
+const countExpected = async (
+  api: ClusterApi,
+  { name, ready }: NodeWorkloads['workloads'][number],
+  { pods, returns }: { readonly pods: readonly WorkloadPod[]; readonly returns: boolean },
+): Promise<number> => {
+  const desired = (await readDesiredReplicas(api, name)) ?? pods.filter(isLive).length
+  return Math.min(ready, desired - (returns ? 0 : pods.filter(isUnschedulable).length))
+}
+
+const findLateWorkloads = async (
+  api: ClusterApi,
+  { node, before, hasRebooted, returns }: LateParams,
+): Promise<LateWorkloads['workloads']> => {
+  const all = await listPodsBeside(
+    api,
+    before.workloads.map(({ name }) => name),
+  )
+  const isStale = (pod: WorkloadPod): boolean =>
+    hasRebooted && before.containers.includes(containerOf(pod) ?? '')
+  const late: LateWorkloads['workloads'] = []
+  for (const workload of before.workloads) {
+    const pods = podsOfWorkload(all, workload.name, node)
+    const ready = pods.filter((pod) => isServing(pod) && !isStale(pod)).length
+    const expected = ready >= workload.ready ? 0 : await countExpected(api, workload, { pods, returns })
+    if (ready >= expected) continue
+    const problem =
+      late.length < MAX_EXPLAINED
+        ? `has ${String(ready)} of ${String(expected)} pods ready (${await explainMissingPods(api, workload.name, pods)})`
+        : ''
+    late.push({ name: workload.name, problem: truncateText(problem, 300) })
+  }
+  return late
+}
+
+/** Reports what is less healthy than before. What was deleted, scaled down or detached since doesn't count. */
+export const inspectLateWorkloads = async (host: HostReader, params: LateParams): Promise<LateWorkloads> => {
+  const healthy = new Set(params.before.volumes.filter(({ isHealthy }) => isHealthy).map(({ name }) => name))
+  return {
+    workloads: await findLateWorkloads(createClusterApi(host), params),
+    volumes: (healthy.size === 0 ? [] : await readVolumeHealth(host))
+      .filter(({ name, robustness }) => healthy.has(name) && ['degraded', 'faulted'].includes(robustness))
+      .map(({ name, robustness }, at) => ({ name, problem: at < MAX_EXPLAINED ? `is ${robustness}` : '' })),
   }
 }

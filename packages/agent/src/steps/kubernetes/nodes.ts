@@ -43,9 +43,12 @@ const removeDrainLabel = async (host: HostWriter, node: string): Promise<void> =
   await kubectl(host, ['label', 'node', node, `${DRAINED_LABEL}-`], `Node ${node} still has its label`)
 }
 
+export const cordon = (host: HostWriter, node: string): Promise<void> =>
+  kubectl(host, ['cordon', node], `Node ${node} still accepts pods`)
+
 /** Cordons a Node and then removes Drover's drain label, if it has one. */
 export const cordonAndUnlabel = async (host: HostWriter, node: string): Promise<void> => {
-  await kubectl(host, ['cordon', node], `Node ${node} still accepts pods`)
+  await cordon(host, node)
   await removeDrainLabel(host, node)
 }
 

@@ -2,7 +2,7 @@ import { type ApiRole, DroverError } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
 import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
 import { handleFirewallProbeResult } from '../../clusters/reconciler/firewall/handle-probe-result.ts'
-import { cancelRun, pauseRun, resumeRun, retryRun } from '../../clusters/control-run.ts'
+import { cancelRun, pauseRun, resumeRun, retryRun, skipRunWait } from '../../clusters/control-run.ts'
 import { runView, runsView } from '../views/run.ts'
 import { readRun, readRuns, type RunRow } from '../../store/runs.ts'
 import { requireApprovalRole } from './helpers/approval-role.ts'
@@ -43,8 +43,9 @@ export const runHandlers: Handlers<'run'> = {
     return runView(context, run)
   },
 
-  'run.retry': async (context, { params, principal, query: { forceDrain = null } }) => {
+  'run.retry': async (context, { params, principal, query: { forceDrain = null, skipWait } }) => {
     const run = await requireContinuableRun(context, params.id, principal.role)
+    if (skipWait !== undefined) await skipRunWait(context, run)
     return runView(context, await retryRun(context, run, forceDrain))
   },
 }

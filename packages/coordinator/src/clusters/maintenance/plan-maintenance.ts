@@ -57,12 +57,12 @@ type Maintenance<K extends MaintenanceRequest['kind']> = MaintenanceOptions & {
 const planMaintenance = async <K extends MaintenanceRequest['kind']>(
   context: OperationDeps,
   found: ClusterRow,
-  { kind, choose, by, dryRun = false }: Maintenance<K>,
+  { kind, choose, hosts, by, dryRun = false }: Maintenance<K>,
 ): Promise<StoredPlan> => {
   const review =
     kind === 'uncordon'
       ? () => []
-      : await inspectForPlan(context, { kind, spec: found.spec, resolved: found.resolved })
+      : await inspectForPlan(context, { kind, hosts, spec: found.spec, resolved: found.resolved })
   return planWhenIdle(context, found, async () => {
     const cluster = context.state.clusters.get(found.name)
     if (cluster === undefined)

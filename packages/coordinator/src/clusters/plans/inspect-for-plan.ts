@@ -1,6 +1,7 @@
 import { Capability, createMessage, type Finding, formatNameList } from '@drover/protocol'
 import type { InspectionTopic } from '@drover/protocol/inspections'
 import { finding } from '../../core/planner/finding.ts'
+import { INTERRUPTIONS_CHECK } from '../../core/planner/maintenance/check-interruptions.ts'
 import type { PlanCheck, PlanIntent, PlanReview } from '../../core/planner/plan-check.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import {
@@ -13,17 +14,25 @@ import type { ClusterRow } from '../../store/clusters.ts'
 
 type Check = (context: InspectDeps, cluster: ClusterRow, intent: PlanIntent) => Promise<PlanReview>
 
-const noteOldAgents = (context: InspectDeps, cluster: ClusterRow, what: string): readonly Finding[] => {
+const noteOldAgents = (
+  context: InspectDeps,
+  cluster: ClusterRow,
+  {
+    what,
+    oldAgentMessage = 'finding.not-inspected.old-agent',
+  }: Pick<PlanCheck<InspectionTopic>, 'what' | 'oldAgentMessage'>,
+): readonly Finding[] => {
   const old = serversOf(context, cluster).filter(({ capability }) => capability < Capability.workloadChecks)
   const args = { what, cluster: cluster.name, hosts: formatNameList(old.map(({ name }) => name)) }
-  return old.length === 0 ? [] : [finding('note', createMessage('finding.not-inspected.old-agent', args))]
+  return old.length === 0 ? [] : [finding('note', createMessage(oldAgentMessage, args))]
 }
 
 /** Runs a check on the servers. One that can't answer gives a note, and never a refusal. */
 export const onServers =
-  <T extends InspectionTopic>({ topic, what, servers, params: paramsOf, findings }: PlanCheck<T>): Check =>
+  <T extends InspectionTopic>(check: PlanCheck<T>): Check =>
   async (context, cluster, intent) => {
-    const params = paramsOf(intent)
+    const { topic, what, servers, findings } = check
+    const params = check.params(intent)
     if (params === null) return () => []
     const asked = inspectingServersOf(context, cluster).slice(0, servers === 'one' ? 1 : Infinity)
     const answers = await Promise.all(
@@ -34,7 +43,7 @@ export const onServers =
     )
     const reports = answers.flatMap(({ server, report }) => (report === null ? [] : [{ server, report }]))
     const notes = [
-      ...(servers === 'all' || asked.length === 0 ? noteOldAgents(context, cluster, what) : []),
+      ...(servers === 'all' || asked.length === 0 ? noteOldAgents(context, cluster, check) : []),
       ...answers
         .flatMap(({ error }) => error ?? [])
         .map((why) =>
@@ -44,8 +53,7 @@ export const onServers =
     return (plan, input) => [...notes, ...(reports.length === 0 ? [] : findings(reports, { plan, input }))]
   }
 
-/** Add a check as `onServers(CHECK)`. */
-const CHECKS: readonly Check[] = []
+const CHECKS: readonly Check[] = [onServers(INTERRUPTIONS_CHECK)]
 
 /** Asks an existing cluster's servers what a plan needs to know. Call it without the global lock. */
 export const inspectForPlan = async (

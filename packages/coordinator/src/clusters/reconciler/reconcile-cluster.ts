@@ -21,6 +21,7 @@ import { requestHealthChecks } from '../../hosts/queries/request-reports.ts'
 import { requestFirewallProbes } from './firewall/request-probes.ts'
 import { executePlanningRound } from './execute-round.ts'
 import { reconcileBackups } from './reconcile-backups.ts'
+import { recordWorkloads, withWorkloads } from '../workloads/watch.ts'
 import { buildPlannerInput } from '../planner-input.ts'
 import { changesEtcdMembers, requestFastReporting } from '../../hosts/orders/fast-reporting.ts'
 import { restrictStepsAfterDbRestore } from './restrict-round.ts'
@@ -144,9 +145,11 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   const isPaced = plan !== null && needsFastReporting(context, cluster, plan)
   // Don't plan on stale etcd status. The servers' next reports wake the loop again.
   if (isPaced && awaitsServers(context, cluster, plan)) return
-  const input = await withStaleNodes(context, inputOf(context, cluster, { plan, isPaced }))
+  const observed = await withStaleNodes(context, inputOf(context, cluster, { plan, isPaced }))
+  const input = await withWorkloads(context, observed, { cluster, run })
   const decision = await restrictStepsAfterDbRestore(context, cluster, decideRound(input, run, plan))
   recordRound(context, name, decision)
+  await recordWorkloads(context, input, decision)
   await executePlanningRound(context, { cluster, run, decision })
   checkHealthAfterRun(context, name, decision)
   // Start backup uploads only while no run is making progress, because an upload keeps its host busy.

@@ -1,4 +1,12 @@
-import type { ClusterSpec, Finding, HostId, Plan, PlannerInput, ResolvedConfig } from '@drover/protocol'
+import type {
+  ClusterSpec,
+  Finding,
+  HostId,
+  MessageCode,
+  Plan,
+  PlannerInput,
+  ResolvedConfig,
+} from '@drover/protocol'
 import type { InspectionParams, InspectionReport, InspectionTopic } from '@drover/protocol/inspections'
 
 type Config = { readonly spec: ClusterSpec; readonly resolved: ResolvedConfig }
@@ -6,6 +14,8 @@ type Config = { readonly spec: ClusterSpec; readonly resolved: ResolvedConfig }
 /** What is about to be planned for an existing cluster. `resolved` is a preview. */
 export type PlanIntent = Config & {
   readonly kind: 'spec' | 'reboot' | 'drain'
+  /** The hosts to reboot or drain, if not all. */
+  readonly hosts?: readonly HostId[] | undefined
   /** What was approved last. */
   readonly approved: Config
   /** The cluster's members as they are now. */
@@ -17,6 +27,8 @@ export type PlanCheck<T extends InspectionTopic> = {
   readonly topic: T
   /** Completes "… of home couldn't be checked". */
   readonly what: string
+  /** Replaces the usual note about Drover agents that can't answer. */
+  readonly oldAgentMessage?: MessageCode
   /** `all` is for what differs between servers, such as their metrics. */
   readonly servers: 'one' | 'all'
   /** Returns null if the plan doesn't need the check. */

@@ -14,6 +14,7 @@ import { commitFirewall } from './firewall/commit-firewall.ts'
 import { deleteSnapshots } from './snapshots/delete-snapshots.ts'
 import { deleteStaleNodes } from './restore/delete-stale-nodes.ts'
 import { planMaintenanceRound } from './maintenance/plan-maintenance-round.ts'
+import { awaitWorkloads } from './maintenance/await-workloads.ts'
 import { maintenanceRequestOf } from './maintenance/request.ts'
 import { migrateToEtcd } from './membership/migrate-to-etcd.ts'
 import { installBinary } from './host-setup/install-binary.ts'
@@ -147,7 +148,7 @@ export const planRound = (rawInput: PlannerInput): Round => {
   const draft = rules.includes(writeConfig)
     ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, rules))
     : applyPlannerRules(input, rules)
-  const { actions, waits } = awaitLateReports(input, draft)
+  const { actions, waits } = awaitWorkloads(input, awaitLateReports(input, draft))
   const before = input.isPredicted === true ? [] : runPreflight(withKeptSettingsMerged(input))
   return {
     actions: actions.map((action) => withCleanupAuthority(rawInput.resolved, action)),

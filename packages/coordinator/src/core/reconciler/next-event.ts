@@ -17,6 +17,7 @@ import { approvalNeededMessage, type RunEvent } from '../run/run.ts'
 import { isOfflinePastGrace } from '../planner/cluster-state/membership.ts'
 import { hostNameOf } from '../planner/cluster-state/names.ts'
 import { rebootTimeoutMessage } from '../planner/maintenance/reboot-waits.ts'
+import { workloadTimeoutMessage } from '../planner/maintenance/workload-waits.ts'
 import { serverIdsOf } from '../planner/cluster-state/members.ts'
 
 /**
@@ -92,7 +93,8 @@ export const nextRunEvent = (input: PlannerInput, outcome: RoundOutcome): RunEve
   const [expired] = expiredWaits(waits, input.waiting, input.now)
   if (expired !== undefined) {
     const of = { cluster: input.spec.cluster, run: outcome.run.id }
-    return { kind: 'asks', said: rebootTimeoutMessage(expired, of) ?? timeoutMessage(input, expired) }
+    const specific = rebootTimeoutMessage(expired, of) ?? workloadTimeoutMessage(expired, of.cluster)
+    return { kind: 'asks', said: specific ?? timeoutMessage(input, expired) }
   }
   const [first] = asks
   if (first !== undefined && sent === 0 && !hasOrdersInProgress(input))

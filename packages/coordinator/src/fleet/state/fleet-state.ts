@@ -39,6 +39,7 @@ import type { KnownCoordinator } from './coordinators.ts'
 import { emptyRecoveryState, type RecoveryState } from './recovery.ts'
 import type { TaskStatus } from './tasks.ts'
 import type { WebTlsState } from './web-tls.ts'
+import type { WorkloadWatch } from './workload-watches.ts'
 import type { FirewallTrials } from './firewall-trial.ts'
 import { hasCondition } from './host-conditions.ts'
 import { IndexedMap, type ReadonlyIndexedMap } from '../../system/indexed-map.ts'
@@ -109,6 +110,8 @@ export type FleetState = {
   readonly backupDelays: BackupDelays
   /** New firewall rules that are being tested from outside, by host. */
   readonly trials: FirewallTrials
+  /** By cluster, for those with an unfinished run. */
+  readonly workloadWatches: Map<string, WorkloadWatch>
   /** Each cluster's latest network check result. */
   readonly networkChecks: Map<string, NetworkCheckResult>
   /** Upload attempts for snapshots that aren't backed up yet. */
@@ -211,6 +214,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   waiting: new Map(),
   scheduledJobs: new Map(),
   trials: new Map(),
+  workloadWatches: new Map(),
   networkChecks: new Map(),
   backups: new IndexedMap<string, CachedBackup, 'cluster'>({ cluster: ({ snapshot }) => [snapshot.cluster] }),
   backupOwners: new Map(),

@@ -21,6 +21,7 @@ import { SPEC_MESSAGES } from './spec-messages.ts'
 import { STEP_MESSAGES } from './step-messages.ts'
 import { UPGRADE_MESSAGES } from './upgrade-messages.ts'
 import { WAIT_MESSAGES } from './wait-messages.ts'
+import { WORKLOAD_MESSAGES } from './workload-messages.ts'
 
 const CATALOG = {
   ...STEP_MESSAGES,
@@ -38,6 +39,7 @@ const CATALOG = {
   ...ROTATION_MESSAGES,
   ...FIREWALL_MESSAGES,
   ...MAINTENANCE_MESSAGES,
+  ...WORKLOAD_MESSAGES,
   ...HOST_HEALTH_MESSAGES,
   ...RESTORE_MESSAGES,
   ...BACKUP_MESSAGES,

@@ -6,7 +6,7 @@ export const UPGRADE_MESSAGES = {
     'this snapshot lets you recover the data as it was before the upgrade from k3s {have} to {want}',
   'finding.drain-held': {
     text: "{host} can't be drained in run {run}, and accepts pods again: {message}",
-    fix: 'run more replicas elsewhere or relax the budget, then run drover retry {run}; or have its pods deleted anyway: drover retry {run} --force-drain {host}',
+    fix: 'remove the cause, then run drover retry {run}; or have its pods deleted anyway: drover retry {run} --force-drain {host}',
   },
   'finding.late-pods': {
     text: "pods that were ready on {host} before its k3s was upgraded aren't now: {pods}",

@@ -139,13 +139,16 @@ const fieldOf = (item: KubeObject, path: string): unknown => {
 
 async function list(objects: ObjectStore, target: ApiTarget, call: RouteRequest): Promise<RouteResponse> {
   const wanted = (call.query.get('labelSelector') ?? '').split(',').filter((rule) => rule !== '')
-  const [field = '', ...value] = (call.query.get('fieldSelector') ?? '').split('=')
+  const fields = [...(call.query.get('fieldSelector') ?? '').matchAll(/([^,!=]+)(!?)==?([^,]*)/g)]
   const items = (await objects.list(target)).filter((item) => {
     const labels = objectAt(item, 'metadata', 'labels')
     const matchesLabels = wanted.every((rule) =>
       rule.includes('=') ? labels[rule.split(/==?/)[0] ?? ''] === rule.split(/==?/)[1] : rule in labels,
     )
-    return matchesLabels && (field === '' || fieldOf(item, field) === value.join('='))
+    return (
+      matchesLabels &&
+      fields.every(([, field = '', not, value]) => (fieldOf(item, field) === value) === (not === ''))
+    )
   })
   const asTable = String(call.headers['accept'] ?? '').includes('as=Table')
   const table = asTable ? tableOf(target.resource.name, items) : null

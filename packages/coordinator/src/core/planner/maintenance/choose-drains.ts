@@ -8,6 +8,7 @@ import {
 import { isApiUp } from '../cluster-state/servers.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
+import { takesPodsOf } from '../upgrade/takes-pods.ts'
 import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './request.ts'
 
 type Hosts = readonly HostId[] | undefined
@@ -28,7 +29,12 @@ const checkDrains = (input: PlannerInput, targets: readonly Member[]): readonly 
   ...targets
     .filter((member) => !isNodeWorking(member))
     .map((member) => hostFinding(input, ['note', 'finding.drain.not-ready'], member)),
-  ...(membersOf(input).some((other) => other.external.node === 'ready' && !targets.includes(other))
+  ...(targets.every((target) =>
+    membersOf(input).some(
+      (other) =>
+        other.external.node === 'ready' && !targets.includes(other) && takesPodsOf(input, target, other),
+    ),
+  )
     ? []
     : [finding('asks', createMessage('finding.drain.last-node', { cluster: input.spec.cluster }))]),
 ]

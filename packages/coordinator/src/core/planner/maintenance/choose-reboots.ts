@@ -14,6 +14,7 @@ import { isApiUp, quorumMembersOf } from '../cluster-state/servers.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
+import { takesPodsOf } from '../upgrade/takes-pods.ts'
 import { hasPendingVersionChange } from '../cluster-state/host-state.ts'
 import { type Choice, chosenMembers, hostFinding, isNodeWorking, votersOf } from './request.ts'
 import { formatHostNames } from '../cluster-state/names.ts'
@@ -29,7 +30,7 @@ export type RebootSelection = RebootOptions & {
 const hasOtherNode = (input: PlannerInput, member: Member, targets: readonly Member[]): boolean =>
   membersOf(input).some(
     (other) =>
-      other.id !== member.id &&
+      takesPodsOf(input, member, other) &&
       (other.external.node === 'ready' ||
         (other.external.node === 'notReady' && other.role === member.role && targets.includes(other))),
   )

@@ -6,6 +6,7 @@ import { checkInvariants } from '../invariants/check-invariants.ts'
 import { serveKubeconfig } from '../membership/serve-kubeconfig.ts'
 import { takeSnapshots } from '../snapshots/take-snapshots.ts'
 import { isSkippedAgentWait } from '../waits/wait-skipped-agent.ts'
+import { awaitWorkloads } from './await-workloads.ts'
 import { drainHosts, uncordonHosts } from './drain-hosts.ts'
 import { rebootHosts } from './reboot-hosts.ts'
 import type { MaintenanceRequest } from './request.ts'
@@ -40,7 +41,10 @@ export const planMaintenanceRound = (
   specRules: readonly Rule[],
 ): Round => {
   const rule: Rule = { independent: true, decide: (now) => serve(now, request) }
-  const { actions, waits } = applyPlannerRules(input, [rule, takeSnapshots, serveKubeconfig])
+  const { actions, waits } = awaitWorkloads(
+    input,
+    applyPlannerRules(input, [rule, takeSnapshots, serveKubeconfig]),
+  )
   const rebooted = new Set(request.kind === 'reboot' ? request.params.hosts.map(({ id }) => id) : [])
   // A rebooting host has a wait of its own, with the request's time limit, and must never be skipped.
   const isReplaced = ({ kind, on }: Wait): boolean =>

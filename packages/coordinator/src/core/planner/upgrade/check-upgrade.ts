@@ -8,6 +8,7 @@ import {
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
+import { takesPodsOf } from './takes-pods.ts'
 
 /**
  * The name of the snapshot taken before a cluster upgrades to a release. A server may already have one with
@@ -49,7 +50,10 @@ export const checkUpgrade = (input: PlannerInput): readonly Finding[] => {
         cluster: input.spec.cluster,
         snapshot: preUpgradeSnapshotName(want, input.resolved.incarnation),
       })
-  const alone = input.spec.upgrade?.drain === true && all.length === 1 ? all : []
+  const alone =
+    input.spec.upgrade?.drain === true
+      ? all.filter((one) => !all.some((other) => takesPodsOf(input, one, other)))
+      : []
   return [
     finding('note', message),
     ...all.flatMap(checkOtherUpgraders),

@@ -4,6 +4,7 @@ import { isReachable } from '../cluster-state/freshness.ts'
 import { isLeaving, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasPendingVersionChange } from '../cluster-state/host-state.ts'
 import { drainOrderOf } from '../cluster-state/orders-in-flight.ts'
+import { takesPodsOf } from './takes-pods.ts'
 import { temporaryDrainAction, undoDrainAction } from '../actions/node-actions.ts'
 
 /**
@@ -20,8 +21,10 @@ export const kubectlServerFor = (input: PlannerInput, member: Member): Member | 
 }
 
 /** Evicted pods need another Node that is Ready and not cordoned. */
-const hasOtherReadyNode = (input: PlannerInput, { id }: Member): boolean =>
-  remainingMembersOf(input).some((other) => other.id !== id && other.external.node === 'ready')
+const hasOtherReadyNode = (input: PlannerInput, member: Member): boolean =>
+  remainingMembersOf(input).some(
+    (other) => other.external.node === 'ready' && takesPodsOf(input, member, other),
+  )
 
 /** A cordoned Node is skipped, because it is already drained or a user has dealt with it. */
 const needsDrain = (input: PlannerInput, member: Member): boolean =>

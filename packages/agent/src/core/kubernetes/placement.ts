@@ -1,0 +1,120 @@
+// Estimates whether the scheduler could put a pod on a Node. It ignores host ports and spread constraints.
+import * as z from 'zod'
+import { LabelSelectorSchema, LabelsSchema, matchesSelector } from './label-selector.ts'
+import { WorkloadPodSchema } from './workload-pods.ts'
+
+const text = z.string().default('')
+const listOf = <T extends z.ZodType>(item: T) => z.array(item).default([])
+const ResourcesSchema = z.record(z.string(), z.string()).default({})
+const TermSchema = LabelSelectorSchema.extend({ matchFields: LabelSelectorSchema.shape.matchExpressions })
+const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution'
+
+export const PlacedPodSchema = WorkloadPodSchema.extend({
+  spec: WorkloadPodSchema.shape.spec.extend({
+    terminationGracePeriodSeconds: z.number().default(30),
+    nodeSelector: LabelsSchema.default({}),
+    tolerations: listOf(z.object({ key: text, operator: text, value: text, effect: text })),
+    containers: listOf(z.object({ resources: z.object({ requests: ResourcesSchema }).prefault({}) })),
+    volumes: listOf(z.object({ persistentVolumeClaim: z.object({ claimName: text }).optional() })),
+    affinity: z
+      .object({
+        nodeAffinity: z
+          .object({ [REQUIRED]: z.object({ nodeSelectorTerms: listOf(TermSchema) }).prefault({}) })
+          .prefault({}),
+        podAntiAffinity: z
+          .object({
+            [REQUIRED]: listOf(
+              z.object({ labelSelector: LabelSelectorSchema.optional(), topologyKey: text }),
+            ),
+          })
+          .prefault({}),
+      })
+      .prefault({}),
+  }),
+})
+export type PlacedPod = z.infer<typeof PlacedPodSchema>
+
+export const PlacementNodeSchema = z.object({
+  metadata: z.object({ name: z.string(), labels: LabelsSchema.default({}) }),
+  spec: z
+    .object({
+      unschedulable: z.boolean().default(false),
+      taints: listOf(z.object({ key: text, value: text, effect: text })),
+    })
+    .prefault({}),
+  status: z.object({ allocatable: ResourcesSchema }).prefault({}),
+})
+export type PlacementNode = z.infer<typeof PlacementNodeSchema>
+
+/** A Node with the pods on it. */
+export type Candidate = { readonly node: PlacementNode; readonly pods: readonly PlacedPod[] }
+
+/** Converts a quantity such as `500m` or `2Gi` to a number. */
+const amountOf = (quantity = '0'): number => {
+  const [, prefix, binary] = /([mkKMGTP])(i?)$/.exec(quantity) ?? []
+  const power = prefix === undefined ? 0 : prefix === 'm' ? -1 : 'KMGTP'.indexOf(prefix.toUpperCase()) + 1
+  return Number.parseFloat(quantity) * (binary === 'i' ? 1024 : 1000) ** power
+}
+
+const requestOf = (pods: readonly PlacedPod[], resource: string): number =>
+  pods
+    .flatMap(({ spec }) => spec.containers)
+    .reduce((sum, { resources }) => sum + amountOf(resources.requests[resource]), 0)
+
+const hasRoom = (pod: PlacedPod, { node, pods }: Candidate): boolean =>
+  pod.spec.containers
+    .flatMap(({ resources }) => Object.keys(resources.requests))
+    .every((name) => requestOf([pod, ...pods], name) <= amountOf(node.status.allocatable[name]))
+
+/** A Node that isn't Ready has taints too, which the default tolerations cover only for running pods. */
+const toleratesTaints = ({ spec: { tolerations } }: PlacedPod, { spec }: PlacementNode): boolean =>
+  spec.taints.every(
+    (taint) =>
+      taint.effect === 'PreferNoSchedule' ||
+      tolerations.some(
+        ({ key, operator, value, effect }) =>
+          ['', taint.key].includes(key) &&
+          ['', taint.effect].includes(effect) &&
+          (operator === 'Exists' || value === taint.value),
+      ),
+  )
+
+const selectsNode = ({ spec }: PlacedPod, { metadata: { name, labels } }: PlacementNode): boolean => {
+  const terms = spec.affinity.nodeAffinity[REQUIRED].nodeSelectorTerms
+  const matches = (term: (typeof terms)[number]): boolean =>
+    matchesSelector(labels, term) &&
+    matchesSelector({ 'metadata.name': name }, { matchLabels: {}, matchExpressions: term.matchFields })
+  return (
+    matchesSelector(labels, { matchLabels: spec.nodeSelector, matchExpressions: [] }) &&
+    (terms.length === 0 || terms.some(matches))
+  )
+}
+
+const isRepelled = (
+  pod: PlacedPod,
+  { metadata: { labels } }: PlacementNode,
+  all: readonly Candidate[],
+): boolean =>
+  pod.spec.affinity.podAntiAffinity[REQUIRED].some(
+    ({ labelSelector, topologyKey }) =>
+      labelSelector !== undefined &&
+      labels[topologyKey] !== undefined &&
+      all
+        .filter(({ node }) => node.metadata.labels[topologyKey] === labels[topologyKey])
+        .flatMap(({ pods }) => pods)
+        .some(
+          ({ metadata }) =>
+            metadata.namespace === pod.metadata.namespace && matchesSelector(metadata.labels, labelSelector),
+        ),
+  )
+
+/** True if one of these Nodes, which don't include the pod's own, would take its replacement. */
+export const fitsOnAny = (pod: PlacedPod, others: readonly Candidate[]): boolean =>
+  others.some(
+    (other) =>
+      !other.node.spec.unschedulable &&
+      toleratesTaints(pod, other.node) &&
+      selectsNode(pod, other.node) &&
+      hasRoom(pod, other) &&
+      !isRepelled(pod, other.node, others),
+  )

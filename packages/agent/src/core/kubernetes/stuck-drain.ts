@@ -1,0 +1,110 @@
+// Why pods are still on a Node after an attempt to drain it, and what helps in each case.
+import {
+  type Budget,
+  budgetSelectsPod,
+  describeBlockedPods,
+  type EvictedPod,
+  formatNameList,
+} from './drain-blockers.ts'
+
+export type DrainObstacle = {
+  readonly kind: 'budget' | 'longhorn' | 'grace' | 'stuck'
+  readonly reason: string
+  readonly remedy: string
+}
+
+/** A Node's remaining pods. `blocked` names those whose eviction a budget has refused. */
+export type DrainState = {
+  readonly pods: readonly EvictedPod[]
+  readonly budgets: readonly Budget[]
+  readonly blocked: readonly string[]
+  readonly lastReplicas: readonly string[] | null
+  readonly now: number
+}
+
+/** The kubelet needs a moment to kill a pod and clean up after it. */
+const CLEANUP_MS = 30_000
+
+/** Converts `namespace/name` to kubectl's arguments. */
+export const kubectlTargetOf = (name: string): string => `-n ${name.replace('/', ' ')}`
+
+export const isInstanceManager = (name: string): boolean => name.includes('/instance-manager-')
+
+const explainTermination = ({ name, terminating }: EvictedPod, now: number): readonly DrainObstacle[] => {
+  if (terminating === undefined) return []
+  const [{ due, finalizers }, pod] = [terminating, `pod ${kubectlTargetOf(name)}`]
+  if (now < Date.parse(due) + CLEANUP_MS) {
+    const reason = `${name} is shutting down, and its grace period lasts until ${due}`
+    return [{ kind: 'grace', reason, remedy: `wait, or end it now: kubectl delete ${pod} --grace-period=1` }]
+  }
+  const since = `${name} has been terminating since ${due}`
+  return [
+    finalizers.length === 0
+      ? {
+          kind: 'stuck',
+          reason: `${since}, and its kubelet hasn't stopped it`,
+          remedy: `kubectl describe ${pod} shows why; to drop it although it may still run: kubectl delete ${pod} --force`,
+        }
+      : {
+          kind: 'stuck',
+          reason: `${since}, held by the finalizer ${finalizers.join(', ')}`,
+          remedy: `repair the controller that owns it, or remove it: kubectl patch ${pod} --type=merge -p '{"metadata":{"finalizers":null}}'`,
+        },
+  ]
+}
+
+const explainOverlap = (pod: EvictedPod, budgets: readonly Budget[]): readonly DrainObstacle[] => {
+  const names = budgets.filter((budget) => budgetSelectsPod(budget, pod)).map(({ name }) => name)
+  const [, second] = names
+  if (second === undefined || pod.terminating !== undefined) return []
+  const reason = `Kubernetes can't evict ${pod.name}, because it has several PodDisruptionBudgets: ${names.join(', ')}`
+  return [
+    {
+      kind: 'budget',
+      reason,
+      remedy: `keep only one, for example: kubectl delete pdb ${kubectlTargetOf(second)}`,
+    },
+  ]
+}
+
+const explainBudgets = (state: DrainState): readonly DrainObstacle[] => {
+  const blocked = state.blocked.filter((name) => !isInstanceManager(name))
+  if (blocked.length === 0) return []
+  const held = state.pods.filter(({ name }) => blocked.includes(name))
+  const budget = state.budgets.find(
+    (one) => one.isExhausted && held.some((pod) => budgetSelectsPod(one, pod)),
+  )
+  const command =
+    budget === undefined ? 'kubectl get pdb -A' : `kubectl edit pdb ${kubectlTargetOf(budget.name)}`
+  const remedy = `run more replicas elsewhere, or relax the budget: ${command}`
+  return [{ kind: 'budget', reason: describeBlockedPods(blocked, state), remedy }]
+}
+
+const explainLonghorn = ({ blocked, lastReplicas }: DrainState): readonly DrainObstacle[] => {
+  const manager = blocked.find(isInstanceManager)
+  if (manager === undefined) return []
+  const held = `Longhorn's budget holds ${manager}`
+  if (lastReplicas === null || lastReplicas.length === 0) {
+    const remedy = 'detach it; kubectl get volumes.longhorn.io -A shows which one'
+    return [{ kind: 'budget', reason: `${held} while a volume is attached to the host`, remedy }]
+  }
+  const setting = `settings.longhorn.io -n ${manager.split('/')[0] ?? ''} node-drain-policy`
+  return [
+    {
+      kind: 'longhorn',
+      reason: `${held}, because the host has the last healthy replica of ${formatNameList(lastReplicas)}`,
+      remedy: `add a replica on another host, or let such volumes go offline with their host: kubectl patch ${setting} --type=merge -p '{"value":"allow-if-replica-is-stopped"}'`,
+    },
+  ]
+}
+
+/** Lists what keeps pods on the Node. What needs a person comes first. */
+export const findDrainObstacles = (state: DrainState): readonly DrainObstacle[] =>
+  [
+    ...explainBudgets(state),
+    ...state.pods.flatMap((pod) => [
+      ...explainOverlap(pod, state.budgets),
+      ...explainTermination(pod, state.now),
+    ]),
+    ...explainLonghorn(state),
+  ].toSorted((a, b) => Number(a.kind === 'grace') - Number(b.kind === 'grace'))

@@ -1,0 +1,110 @@
+import type { HostId, WorkloadReading } from '@drover/protocol'
+import type { LateWorkloads } from '@drover/protocol/inspections'
+import type { ChangeDeps } from '../../fleet/context.ts'
+import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import { type WorkloadWatch, WORKLOADS_TASK } from '../../fleet/state/workload-watches.ts'
+import type { Task } from '../../fleet/task.ts'
+import { type InspectDeps, inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { saveInterrupted } from './watch.ts'
+
+type Deps = ChangeDeps & InspectDeps
+type Subject = { readonly cluster: ClusterRow; readonly watch: WorkloadWatch; readonly id: HostId }
+
+const REFRESH_MS = 4_000
+/** How long servers get to reconnect to a coordinator that has just started. */
+const RECONNECT_MS = 60_000
+/** Each reading is a process on the server. */
+const MAX_CONCURRENT = 4
+
+const askServer = async (
+  context: Deps,
+  { cluster, watch, id }: Subject,
+  { server, phase }: { readonly server: HostRow; readonly phase: WorkloadReading['phase'] },
+): Promise<WorkloadReading> => {
+  const [host, interrupted] = [context.state.hosts.get(id), watch.interrupted[id]]
+  const node = host === undefined ? '' : nodeNameOfHost(cluster.resolved, host)
+  if (interrupted === undefined) {
+    const { report, error } = await inspectServer(context, server, {
+      topic: 'node-workloads',
+      params: { node },
+    })
+    return report === null ? { phase, error } : { phase, found: report }
+  }
+  const { before, returns, boot } = interrupted
+  const params = { node, before, returns, hasRebooted: (host?.facts?.boot ?? '') !== boot }
+  const { report, error } = await inspectServer(context, server, { topic: 'late-workloads', params })
+  return report === null ? { phase, error } : { phase, late: report }
+}
+
+const read = async (
+  context: Deps,
+  { cluster, watch, id }: Subject,
+  { phase, error: lastError }: WorkloadReading,
+): Promise<WorkloadReading | null> => {
+  const servers = inspectingServersOf(context, cluster)
+  const server =
+    servers[lastError === undefined ? 0 : Math.floor(context.now() / REFRESH_MS) % servers.length]
+  if (server === undefined)
+    return context.now() - watch.loadedAt < RECONNECT_MS
+      ? null
+      : { phase, error: 'no server that can report on them is connected' }
+  return askServer(context, { cluster, watch, id }, { server, phase })
+}
+
+/** Forgets a host's workloads once they are back, and the host once its volumes are too. */
+const forgetRecovered = async (
+  context: Deps,
+  { cluster, watch, id }: Subject,
+  late: LateWorkloads,
+): Promise<void> => {
+  const { [id]: host, ...others } = watch.interrupted
+  if (host === undefined || late.workloads.length > 0) return
+  if (late.volumes.length === 0) await saveInterrupted(context, cluster.name, others)
+  else if (host.before.workloads.length > 0)
+    await saveInterrupted(context, cluster.name, {
+      ...others,
+      [id]: { ...host, before: { ...host.before, workloads: [] } },
+    })
+}
+
+const refresh = async (context: Deps, subject: Subject, asked: WorkloadReading): Promise<void> => {
+  const { cluster, watch, id } = subject
+  const reading = await read(context, subject, asked)
+  if (reading === null) return
+  await context.withLock(async () => {
+    if (context.state.workloadWatches.get(cluster.name) !== watch || watch.readings[id] !== asked) return
+    if (reading.phase === 'back' && reading.late !== undefined)
+      await forgetRecovered(context, subject, reading.late)
+    if (reading.phase === 'before' && reading.error !== undefined) watch.unreadable.add(id)
+    else watch.unreadable.delete(id)
+    watch.readings = { ...watch.readings, [id]: reading }
+    watch.readAt.set(reading, context.now())
+    context.wake(cluster.name)
+  })
+}
+
+const refreshCluster = (context: Deps, name: string, watch: WorkloadWatch): readonly Promise<void>[] => {
+  const cluster = context.state.clusters.get(name)
+  if (cluster === undefined) return []
+  const ageOf = (reading: WorkloadReading): number => context.now() - (watch.readAt.get(reading) ?? 0)
+  return (Object.entries(watch.readings) as [HostId, WorkloadReading][])
+    .filter(([, reading]) => ageOf(reading) >= REFRESH_MS)
+    .toSorted(([, a], [, b]) => ageOf(b) - ageOf(a))
+    .slice(0, MAX_CONCURRENT)
+    .map(([id, reading]) => refresh(context, { cluster, watch, id }, reading))
+}
+
+/** Asks servers for the reports on workloads that runs are waiting for. */
+export const readWorkloads = async (context: Deps): Promise<void> =>
+  void (await Promise.all(
+    [...context.state.workloadWatches].flatMap(([name, watch]) => refreshCluster(context, name, watch)),
+  ))
+
+export const READ_WORKLOADS_TASK: Task = {
+  name: WORKLOADS_TASK,
+  summary: 'Asks servers about the workloads that runs are waiting for',
+  everyMs: 2_000,
+  run: readWorkloads,
+}

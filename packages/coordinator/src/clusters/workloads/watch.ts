@@ -1,0 +1,114 @@
+// Connects the planner's waits for workloads to the database. Call all of this under the global lock.
+import type { HostId, InterruptedHost, PlannerInput, RunWorkloads } from '@drover/protocol'
+import {
+  baselineFor,
+  hostInterruptedBy,
+  readingsWantedBy,
+} from '../../core/planner/maintenance/await-workloads.ts'
+import type { RoundDecision } from '../../core/reconciler/decide-round.ts'
+import { commit } from '../../fleet/commit.ts'
+import type { CommitDeps, Context } from '../../fleet/context.ts'
+import { wakeTask } from '../../fleet/state/tasks.ts'
+import { type WorkloadWatch, WORKLOADS_TASK } from '../../fleet/state/workload-watches.ts'
+import { inspectingServersOf } from '../../hosts/queries/inspect-cluster.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { RunRow } from '../../store/runs.ts'
+import { readSetting } from '../../store/settings.ts'
+
+const watchOf = async (
+  { db, state, now }: CommitDeps,
+  { id: run, cluster }: RunRow,
+): Promise<WorkloadWatch> => {
+  const cached = state.workloadWatches.get(cluster)
+  if (cached?.run === run) return cached
+  const stored = await readSetting(db, `workload-waits/${cluster}`)
+  const interrupted = stored?.run === run ? stored.interrupted : {}
+  const watch: WorkloadWatch = {
+    run,
+    loadedAt: now(),
+    interrupted,
+    readings: {},
+    readAt: new WeakMap(),
+    unreadable: new Set(),
+  }
+  state.workloadWatches.set(cluster, watch)
+  return watch
+}
+
+/** Stores the hosts whose workloads a cluster's run waits for. */
+export const saveInterrupted = async (
+  context: CommitDeps,
+  cluster: string,
+  interrupted: RunWorkloads['interrupted'],
+): Promise<void> => {
+  const watch = context.state.workloadWatches.get(cluster)
+  if (watch === undefined) return
+  await commit(context, {
+    settings: [{ key: `workload-waits/${cluster}`, value: { run: watch.run, interrupted } }],
+  })
+  watch.interrupted = interrupted
+}
+
+/** Adds what an active run knows about workloads to the planner's input. */
+export const withWorkloads = async (
+  context: CommitDeps & Pick<Context, 'hub'>,
+  input: PlannerInput,
+  { cluster, run }: { readonly cluster: ClusterRow; readonly run: RunRow | null },
+): Promise<PlannerInput> => {
+  if (run === null) return input
+  const { interrupted, readings } = await watchOf(context, run)
+  const canInspect = inspectingServersOf(context, cluster).length > 0
+  return { ...input, workloads: { run: run.id, canInspect, interrupted, readings } }
+}
+
+/** Stores the baseline of each host that a round interrupts, so call it before that round's steps are sent. */
+export const recordWorkloads = async (
+  context: CommitDeps,
+  input: PlannerInput,
+  decision: RoundDecision,
+): Promise<void> => {
+  const { state } = context
+  const { cluster } = input.spec
+  const watch = state.workloadWatches.get(cluster)
+  if (watch === undefined) return
+  const begun = decision.send.flatMap((action) => {
+    const id = hostInterruptedBy(action)
+    const baseline = id === undefined || id in watch.interrupted ? null : baselineFor(input, action, id)
+    return id === undefined || baseline === null
+      ? []
+      : [[id, { ...baseline, boot: state.hosts.get(id)?.facts?.boot ?? '' }] as const]
+  })
+  if (begun.length > 0)
+    await saveInterrupted(context, cluster, { ...watch.interrupted, ...Object.fromEntries(begun) })
+  // Whatever begins now makes all readings out of date.
+  watch.readings = begun.length > 0 ? {} : readingsWantedBy(input, decision.round.waits)
+  if (Object.values(watch.readings).some((reading) => !watch.readAt.has(reading)))
+    wakeTask(state, WORKLOADS_TASK)
+  if (decision.run?.state.kind === 'done') state.workloadWatches.delete(cluster)
+}
+
+const UNCHECKED: InterruptedHost = {
+  before: { workloads: [], volumes: [], containers: [] },
+  returns: true,
+  boot: '',
+}
+
+/**
+ * Stops waiting for what a run waits for now, and returns the hosts concerned. Volumes hold data, so they are
+ * skipped only once no workloads are left to skip.
+ */
+export const skipWorkloadWaits = async (context: CommitDeps, run: RunRow): Promise<readonly HostId[]> => {
+  const watch = await watchOf(context, run)
+  const all = Object.entries(watch.interrupted) as [HostId, InterruptedHost][]
+  const kind = all.some(([, { before }]) => before.workloads.length > 0) ? 'workloads' : 'volumes'
+  const skipped = [
+    ...[...watch.unreadable].map((id) => [id, UNCHECKED] as const),
+    ...all
+      .filter(([, { before }]) => before[kind].length > 0)
+      .map(([id, host]) => [id, { ...host, before: { ...host.before, [kind]: [] } }] as const),
+  ]
+  await saveInterrupted(context, run.cluster, { ...watch.interrupted, ...Object.fromEntries(skipped) })
+  watch.readings = {}
+  watch.unreadable.clear()
+  return skipped.map(([id]) => id)
+}

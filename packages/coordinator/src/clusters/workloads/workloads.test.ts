@@ -1,0 +1,137 @@
+import { Capability, type Json } from '@drover/protocol'
+import type { InspectionParams, Interruption } from '@drover/protocol/inspections'
+import { beforeEach, describe, expect, it } from 'vitest'
+import {
+  enrolThreeServersAndWorker,
+  runStateOf,
+  SMALL_SPEC,
+} from '../../../../../test/kit/coordinator/drive.ts'
+import { enableInspections } from '../../../../../test/kit/coordinator/inspecting-host.ts'
+import { maintenanceSiteOf } from '../../../../../test/kit/coordinator/maintenance-site.ts'
+import { useSite } from '../../../../../test/kit/coordinator/use-site.ts'
+import { patchState } from '../../fleet/state/patch-state.ts'
+import { readWorkloads } from './read-workloads.ts'
+
+const WEB = 'Deployment shop/web'
+const flat = (text: string): string => text.replaceAll(/\s+/g, ' ')
+
+describe('a server and three agents in one batch', () => {
+  const fixture = useSite(enrolThreeServersAndWorker)
+  let site: ReturnType<typeof maintenanceSiteOf>
+  let cluster: { web: string[]; late: string[]; degraded: boolean; items: Interruption[]; error?: Error }
+
+  const answer = (topic: string, params: Json): Json | Error => {
+    const { node, before } = params as InspectionParams<'late-workloads'>
+    if (cluster.error) return cluster.error
+    if (topic === 'interruptions') return { items: cluster.items, omitted: 0 }
+    const hasWeb = cluster.web.includes(node)
+    if (topic === 'node-workloads')
+      return {
+        workloads: hasWeb ? [{ name: WEB, ready: 2, isDaemonSet: false }] : [],
+        volumes: hasWeb ? [{ name: `shop/${node}`, isHealthy: true }] : [],
+        containers: [],
+      }
+    return {
+      workloads: before.workloads.flatMap(({ name }) =>
+        cluster.late.includes(node) ? [{ name, problem: 'has 1 of 2' }] : [],
+      ),
+      volumes: before.volumes.flatMap(({ name }) =>
+        cluster.degraded ? [{ name, problem: 'is degraded' }] : [],
+      ),
+    }
+  }
+  const pass = async (rounds: number, seconds = 5): Promise<void> => {
+    for (let round = 0; round < rounds; round += 1) {
+      await site.pass(seconds)
+      const { hub, context } = fixture.coordinator
+      for (const { id } of fixture.site.hosts)
+        if (hub.session(id)?.hello.takes?.includes('cluster.inspect') !== true && hub.session(id))
+          enableInspections(fixture.coordinator, id, answer)
+      await readWorkloads(context)
+    }
+  }
+  const status = async (): Promise<string> => flat((await site.drover('status home')).out)
+
+  beforeEach(async () => {
+    const spec = `${SMALL_SPEC.replace(/^servers.*\n.*/m, 'servers: { names: [node-1] }\nagents: { names: [node-2, node-3, node-4] }')}upgrade: { batch: 3 }\n`
+    await fixture.approve(await fixture.forecast(spec))
+    await fixture.until('done')
+    site = maintenanceSiteOf(fixture)
+    cluster = { web: ['node-2', 'node-3'], late: [], degraded: false, items: [] }
+    await pass(1)
+  })
+
+  it('late workloads hold the next host across a restart and stop the run; each skip covers one wait', async () => {
+    Object.assign(cluster, { late: ['node-2'], degraded: true })
+    await site.drover('reboot node-2 node-3 --yes')
+    await pass(10)
+    expect(site.log).toEqual(['drain node-2', 'reboot node-2', 'uncordon node-2'])
+    const drain = fixture.site.hosts.flatMap(({ ledger }) => ledger).find(({ kind }) => kind === 'node.drain')
+    expect(drain?.params).toMatchObject({ keepReady: { workloads: [WEB], seconds: 600 } })
+    expect(await status()).toContain(`its workloads are not back yet: ${WEB} has 1 of 2`)
+
+    await site.restartCoordinator(1200)
+    await pass(3)
+    expect(await status()).toContain(
+      `the workloads of node-2 aren't back after 10 min, so run ${site.runId()} has stopped: ${WEB}`,
+    )
+    await site.drover(`retry ${site.runId()} --skip-wait`)
+    await pass(3)
+    expect(await status()).toContain("its Longhorn volumes aren't healthy yet: shop/node-2 is degraded")
+    expect(site.log).not.toContain('drain node-3')
+
+    Object.assign(cluster, { late: ['node-3'], degraded: false })
+    await pass(10)
+    expect([site.log.at(-1), runStateOf(fixture.coordinator)]).toEqual(['uncordon node-3', 'waiting'])
+    cluster.late = []
+    await pass(2)
+    expect(runStateOf(fixture.coordinator)).toBe('done')
+  })
+
+  it('without a drain, only hosts that share no workload reboot together', async () => {
+    site.stuck.add('node-2')
+    await site.drover('reboot node-2 node-3 node-4 --no-drain --yes')
+    await pass(5)
+    expect(site.log.toSorted()).toEqual(['reboot node-2', 'reboot node-4'])
+    expect(await status()).toContain(`node-3 shares ${WEB} with node-2`)
+  })
+
+  it('a failed inspection gives the plan a note, and stops the run before its first drain until it is skipped', async () => {
+    cluster.error = new Error('the API is slow')
+    expect(flat((await site.drover('reboot node-2 --yes')).out)).toContain(
+      "the workloads of home couldn't be checked: on node-1, the API is slow",
+    )
+    await pass(8, 30)
+    expect([site.log, await status()]).toEqual([
+      [],
+      expect.stringContaining("the workloads of node-2 in home can't be checked"),
+    ])
+    await site.drover(`retry ${site.runId()} --skip-wait`)
+    await pass(12)
+    expect([site.log.length, runStateOf(fixture.coordinator)]).toEqual([3, 'done'])
+  })
+
+  it("the plan names what its hosts' drains or reboots interrupt, and says if the Drover agents can't wait", async () => {
+    const item = { node: 'node-2', ready: 2, readyHere: 2, obstacle: null, budget: null, graceSeconds: null }
+    cluster.items = [
+      { ...item, name: WEB },
+      { ...item, name: 'StatefulSet shop/db', readyHere: 1, budget: 'db' },
+      { ...item, name: 'Deployment shop/other', node: 'node-3', obstacle: 'no-node' },
+    ]
+    const plan = async (flags = ''): Promise<string> =>
+      flat((await site.drover(`reboot node-2 --dry-run${flags}`)).out)
+    const [drained, undrained] = [await plan(), await plan(' --no-drain')]
+    expect(drained).toContain('StatefulSet shop/db (on node-2, budget db)')
+    expect(drained).not.toMatch(/shop\/(?:web|other)/)
+    expect(undrained).toMatch(/WARNING these go down, .*: Deployment shop\/web \(on node-2\)/)
+    expect(undrained).not.toContain('shop/db')
+
+    await site.restartCoordinator()
+    await site.pass()
+    const { state } = fixture.coordinator.context
+    patchState(state, {
+      hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: Capability.reboot })),
+    })
+    expect(await plan()).toContain("Drover can't check or wait for the workloads of home")
+  })
+})

@@ -1,0 +1,194 @@
+// Holds back every drain, reboot and OS update, whichever rule wants it, until the workloads can afford it.
+import type {
+  Action,
+  HostId,
+  InFlightOrder,
+  InterruptedHost,
+  Json,
+  PlannerInput,
+  Round,
+  RunWorkloads,
+  Wait,
+  WorkloadReading,
+} from '@drover/protocol'
+import type { NodeWorkloads } from '@drover/protocol/inspections'
+import { actionKey } from '../actions/action.ts'
+import { isApiUp } from '../cluster-state/servers.ts'
+import { maintenanceRequestOf } from './request.ts'
+import {
+  readingOf,
+  waitForBaseline,
+  waitForSharedWorkloads,
+  waitsForRecovery,
+  workloadLimitsOf,
+} from './workload-waits.ts'
+
+type Draft = Omit<Round, 'findings'>
+type Step = Action | InFlightOrder
+
+/** Returns the host whose pods a step may interrupt. */
+export const hostInterruptedBy = (step: Step): HostId | undefined => {
+  if (step.kind === 'node.drain') return step.params.member
+  return step.kind === 'host.reboot' || step.kind === 'packages.upgrade' ? step.host : undefined
+}
+
+const hostMaintainedBy = (step: Step): HostId | undefined =>
+  step.kind === 'k3s.start'
+    ? step.host
+    : step.kind === 'node.uncordon'
+      ? step.params.member
+      : hostInterruptedBy(step)
+
+const interruptedOf = ({ workloads }: PlannerInput) =>
+  Object.entries(workloads?.interrupted ?? {}) as [HostId, InterruptedHost][]
+
+/** Pods that can run only on the host can't come back while its maintenance lasts. */
+const isAway = (input: PlannerInput, draft: Draft, [id, { returns }]: [HostId, InterruptedHost]): boolean =>
+  [...input.open, ...draft.actions].some((step) => hostMaintainedBy(step) === id) ||
+  (returns && input.view.hosts[id]?.external.drained === true) ||
+  draft.waits.some(({ kind, on }) => (kind === 'reboot' || kind === 'rebooted') && on.includes(id))
+
+const isDraining = ({ open }: PlannerInput, id?: HostId): boolean =>
+  open.some((order) => order.kind === 'node.drain' && (id === undefined || order.params.member === id))
+
+const returnsToService = (input: PlannerInput, action: Action, id: HostId): boolean => {
+  const { node, drained } = input.view.hosts[id]?.external ?? {}
+  if (action.kind === 'node.drain' && action.params.returns !== true) return false
+  return maintenanceRequestOf(input)?.kind !== 'drain' && (node !== 'cordoned' || drained === true)
+}
+
+/** While another host is away, a workload may be below the number of pods that it has to get back to. */
+const readyBefore = (input: PlannerInput, { name, ready }: NodeWorkloads['workloads'][number]): number =>
+  Math.max(
+    ready,
+    ...interruptedOf(input).map(
+      ([, { before }]) => before.workloads.find((one) => one.name === name)?.ready ?? 0,
+    ),
+  )
+
+/**
+ * Returns what to remember when this action is sent, or null without a report. If the Node stays out of
+ * service, neither its DaemonSet pods nor its Longhorn replicas come back.
+ */
+export const baselineFor = (
+  input: PlannerInput,
+  action: Action,
+  id: HostId,
+): Omit<InterruptedHost, 'boot'> | null => {
+  const found = readingOf(input, id, 'before')?.found
+  if (found === undefined) return null
+  const [returns, limits] = [returnsToService(input, action, id), workloadLimitsOf(input.spec)]
+  const workloads = found.workloads
+    .filter(({ isDaemonSet }) => limits.workloads > 0 && (returns || !isDaemonSet))
+    .map((one) => (one.isDaemonSet ? one : { ...one, ready: readyBefore(input, one) }))
+  return {
+    returns,
+    before: { ...found, workloads, volumes: returns && limits.volumes > 0 ? found.volumes : [] },
+  }
+}
+
+/** Nothing can be learnt or protected without the API or on a dead Node, and a reboot may be their cure. */
+const needsBaseline = (input: PlannerInput, id: HostId): boolean => {
+  const node = input.view.hosts[id]?.external.node
+  const isWanted = Object.values(workloadLimitsOf(input.spec)).some((limit) => limit > 0)
+  return (
+    input.workloads?.canInspect === true &&
+    isWanted &&
+    isApiUp(input) &&
+    (node === 'ready' || node === 'cordoned')
+  )
+}
+
+/** Lists what a host shares with one that is away, unless the pods are known to be ready elsewhere. */
+const sharedWith = (
+  input: PlannerInput,
+  own: NodeWorkloads,
+  [id, other]: [HostId, NodeWorkloads],
+): readonly string[] => {
+  const late = readingOf(input, id, 'away')?.late?.workloads ?? other.workloads
+  const shared = [
+    ...own.workloads.filter(({ name, isDaemonSet }) => !isDaemonSet && late.some((one) => one.name === name)),
+    ...own.volumes.filter(({ name }) => other.volumes.some((one) => one.name === name)),
+  ]
+  return shared.map(({ name }) => name)
+}
+
+const withKeepReady = (input: PlannerInput, action: Action, before: NodeWorkloads): Action => {
+  const workloads = before.workloads.filter(({ ready }) => ready > 1).map(({ name }) => name)
+  if (action.kind !== 'node.drain' || workloads.length === 0) return action
+  const params = {
+    ...action.params,
+    keepReady: { workloads, seconds: workloadLimitsOf(input.spec).workloads / 1000 },
+  }
+  return { ...action, params, key: actionKey(action.kind, action.host, params as Json) }
+}
+
+/** `away` also gets the hosts that start in this round. */
+type Gate = { readonly away: Map<HostId, NodeWorkloads>; readonly isRecovering: boolean }
+
+const admitNewHost = (input: PlannerInput, gate: Gate, [action, id]: [Action, HostId]): Partial<Draft> => {
+  if (gate.isRecovering) return {}
+  if (!needsBaseline(input, id)) return { actions: [action] }
+  // A report from during a drain would miss pods that are about to move to this host.
+  if (isDraining(input)) return {}
+  const before = baselineFor(input, action, id)?.before
+  if (before === undefined) return { waits: [waitForBaseline(input, id)] }
+  // An OS update stops no pods, so its batch stays together.
+  const shared = [...(action.kind === 'packages.upgrade' ? [] : gate.away)]
+    .map((other) => [other[0], sharedWith(input, before, other)] as const)
+    .filter(([, names]) => names.length > 0)
+  if (shared.length > 0) return { waits: [waitForSharedWorkloads(input, id, new Map(shared))] }
+  gate.away.set(id, before)
+  return { actions: [withKeepReady(input, action, before)] }
+}
+
+const admit = (input: PlannerInput, gate: Gate, action: Action): Partial<Draft> => {
+  const id = hostInterruptedBy(action)
+  if (id === undefined) return { actions: [action] }
+  const begun = input.workloads?.interrupted[id]
+  if (begun === undefined) return admitNewHost(input, gate, [action, id])
+  // The drain in flight has other params, so the rules don't recognise it by its key.
+  const isRepeated = action.kind === 'node.drain' && isDraining(input, id)
+  return { actions: isRepeated ? [] : [withKeepReady(input, action, begun.before)] }
+}
+
+/**
+ * A host's turn begins with a report on what depends on it. It waits while an earlier host's workloads aren't
+ * back, and doesn't go together with a host that has other replicas of the same workload or volume.
+ */
+export const awaitWorkloads = <D extends Draft>(input: PlannerInput, draft: D): D => {
+  if (input.workloads === undefined) return draft
+  const { true: away = [], false: back = [] } = Object.groupBy(
+    interruptedOf(input),
+    (one) => `${isAway(input, draft, one)}` as const,
+  )
+  const recovery = back.flatMap(([id]) => waitsForRecovery(input, id))
+  const gate = {
+    away: new Map(away.map(([id, { before }]) => [id, before])),
+    isRecovering: recovery.length > 0,
+  }
+  const results = draft.actions.map((action) => admit(input, gate, action))
+  return {
+    ...draft,
+    actions: results.flatMap(({ actions = [] }) => actions),
+    waits: [...draft.waits, ...recovery, ...results.flatMap(({ waits = [] }) => waits)],
+  }
+}
+
+type Wanted = readonly [HostId, WorkloadReading['phase']]
+
+const wantedBy = (input: PlannerInput, { kind, on }: Wait): readonly Wanted[] => {
+  if (kind === 'workloads' || kind === 'volumes') return on.map((id) => [id, 'back'])
+  if (kind !== 'workloads-before' && kind !== 'workloads-shared') return []
+  // Only the pods of a drained host can be ready elsewhere before it is back.
+  const drained = on.slice(1).filter((id) => input.view.hosts[id]?.external.node === 'cordoned')
+  return [...on.slice(0, 1).map((id): Wanted => [id, 'before']), ...drained.map((id): Wanted => [id, 'away'])]
+}
+
+/** Returns the readings that a round's waits depend on, without those that were made for another phase. */
+export const readingsWantedBy = (input: PlannerInput, waits: readonly Wait[]): RunWorkloads['readings'] =>
+  Object.fromEntries(
+    waits
+      .flatMap((wait) => wantedBy(input, wait))
+      .map(([id, phase]) => [id, readingOf(input, id, phase) ?? { phase }]),
+  )

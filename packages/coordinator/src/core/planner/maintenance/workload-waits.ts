@@ -1,0 +1,120 @@
+import {
+  createMessage,
+  type HostId,
+  type Message,
+  type Ms,
+  type PlannerInput,
+  type Wait,
+  type WorkloadReading,
+} from '@drover/protocol'
+import type { LateWorkloads } from '@drover/protocol/inspections'
+import { hostNameOf } from '../cluster-state/names.ts'
+
+const MINUTE_MS = 60_000
+const UNREADABLE_LIMIT_MS = 3 * MINUTE_MS
+
+/** The spec's time limits. 0 turns a wait off. */
+export const workloadLimitsOf = ({
+  upgrade,
+}: PlannerInput['spec']): Readonly<Record<keyof LateWorkloads, Ms>> => ({
+  workloads: (upgrade?.workloadTimeoutMinutes ?? 10) * MINUTE_MS,
+  volumes: (upgrade?.volumeTimeoutMinutes ?? 120) * MINUTE_MS,
+})
+
+/** Joins the first few items, and counts the others. */
+export const formatFirst = (items: readonly string[], max: number, separator = ', '): string =>
+  `${items.slice(0, max).join(separator)}${items.length > max ? ` and ${String(items.length - max)} more` : ''}`
+
+export const readingOf = (
+  { workloads }: PlannerInput,
+  id: HostId,
+  phase: WorkloadReading['phase'],
+): WorkloadReading | undefined =>
+  workloads?.readings[id]?.phase === phase ? workloads.readings[id] : undefined
+
+type WaitTarget = Pick<Wait, 'kind' | 'limit'> & { readonly id: HostId }
+
+const buildWait = ({ kind, limit, id }: WaitTarget, reason: Message, endsWhen: Message): Wait => ({
+  kind,
+  key: `${kind}@${id}`,
+  reason,
+  on: [id],
+  endsWhen,
+  limit,
+  assume: {},
+})
+
+const argsOf = (input: PlannerInput, id: HostId) => ({
+  host: hostNameOf(input, id),
+  run: input.workloads?.run ?? '',
+})
+
+/** It can't time out before a server was asked, for example after the coordinator has been down for long. */
+const waitForReading = (input: PlannerInput, target: WaitTarget, error: string | undefined): Wait => {
+  const [args, ends] = [argsOf(input, target.id), createMessage('wait.workloads.reading.ends')]
+  if (error !== undefined)
+    return buildWait(target, createMessage('wait.workloads.unreadable', { ...args, what: error }), ends)
+  const wait = buildWait(target, createMessage('wait.workloads.reading'), ends)
+  return {
+    ...wait,
+    limit: Math.max(wait.limit, input.now - (input.waiting[wait.key] ?? input.now) + MINUTE_MS),
+  }
+}
+
+/** Waits for the report on what depends on a host whose turn has come. */
+export const waitForBaseline = (input: PlannerInput, id: HostId): Wait =>
+  waitForReading(
+    input,
+    { kind: 'workloads-before', limit: UNREADABLE_LIMIT_MS, id },
+    readingOf(input, id, 'before')?.error,
+  )
+
+/** Waits for the workloads and the volumes of a host that is through its maintenance. */
+export const waitsForRecovery = (input: PlannerInput, id: HostId): readonly Wait[] => {
+  const { late, error } = readingOf(input, id, 'back') ?? {}
+  const [before, limits] = [input.workloads?.interrupted[id]?.before, workloadLimitsOf(input.spec)]
+  const kinds = (['workloads', 'volumes'] as const).filter(
+    (kind) => ((late ?? before)?.[kind].length ?? 0) > 0,
+  )
+  if (late === undefined)
+    return kinds.slice(0, 1).map((kind) => waitForReading(input, { kind, limit: limits[kind], id }, error))
+  return kinds.map((kind) => {
+    const what = formatFirst(
+      late[kind].map(({ name, problem }) => `${name} ${problem}`),
+      3,
+      '; ',
+    )
+    const args = { ...argsOf(input, id), what }
+    const ends = createMessage(`wait.${kind}.ends`, { run: args.run })
+    return buildWait({ kind, limit: limits[kind], id }, createMessage(`wait.${kind}`, args), ends)
+  })
+}
+
+/** Waits for other hosts of a batch. Their own waits stop the run first if they don't come back. */
+export const waitForSharedWorkloads = (
+  input: PlannerInput,
+  id: HostId,
+  shared: ReadonlyMap<HostId, readonly string[]>,
+): Wait => {
+  const others = [...shared.keys()]
+  const args = {
+    ...argsOf(input, id),
+    what: formatFirst([...new Set([...shared.values()].flat())], 3),
+    others: formatFirst(
+      others.map((other) => hostNameOf(input, other)),
+      3,
+    ),
+  }
+  const target = { kind: 'workloads-shared', limit: 120 * MINUTE_MS, id } as const
+  const ends = createMessage('wait.workloads.shared.ends', { run: args.run })
+  return { ...buildWait(target, createMessage('wait.workloads.shared', args), ends), on: [id, ...others] }
+}
+
+/** Explains workloads or volumes that aren't back in time. Null for any other wait. */
+export const workloadTimeoutMessage = ({ kind, reason, limit }: Wait, cluster: string): Message | null => {
+  const args = { ...reason.args, cluster, seconds: Math.round(limit / 1000) }
+  if (kind !== 'workloads' && kind !== 'volumes' && kind !== 'workloads-before') return null
+  return kind === 'workloads-before' || reason.code === 'wait.workloads.unreadable'
+    ? createMessage('finding.workloads-unreadable', args)
+    : createMessage(`finding.${kind}-late`, args)
+}

@@ -1,0 +1,31 @@
+import type { HostId } from '../base/ids.ts'
+import type { LateWorkloads, NodeWorkloads } from '../inspections/index.ts'
+
+/** What depended on a host just before a run drained, rebooted or updated it. */
+export type InterruptedHost = {
+  readonly before: NodeWorkloads
+  /** False if its Node stays cordoned, or leaves the cluster. */
+  readonly returns: boolean
+  /** Identifies the boot that `before` is from. */
+  readonly boot: string
+}
+
+/**
+ * A server's latest report about a host's workloads. It is about the time `before` the host's turn, while it
+ * is `away`, or when it is `back`. All other fields are omitted until the server has answered.
+ */
+export type WorkloadReading = {
+  readonly phase: 'before' | 'away' | 'back'
+  readonly found?: NodeWorkloads
+  readonly late?: LateWorkloads
+  readonly error?: string
+}
+
+/** What a run knows about workloads. A host stays in `interrupted` until its workloads are back. */
+export type RunWorkloads = {
+  readonly run: string
+  /** False if no connected server can report on workloads. */
+  readonly canInspect: boolean
+  readonly interrupted: Readonly<Record<HostId, InterruptedHost>>
+  readonly readings: Readonly<Record<HostId, WorkloadReading>>
+}
