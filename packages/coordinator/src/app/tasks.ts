@@ -10,6 +10,7 @@ import { DRILL_TASK } from '../backups/drills/drill-task.ts'
 import { AUTOMATIC_DEFRAG_TASK, DEFRAG_TASK } from '../clusters/etcd/tasks.ts'
 import { KUBECONFIG_TASK } from '../clusters/kubeconfigs/revoke.ts'
 import { READ_WORKLOADS_TASK } from '../clusters/workloads/read-workloads.ts'
+import { CHECK_RELEASES_TASK } from '../hosts/releases/check-releases.ts'
 import { expireOrders } from '../hosts/orders/expire-orders.ts'
 import { sendDueAlerts } from '../health/notify/send-alerts.ts'
 import { flushHostReportsTask } from '../fleet/host-reports.ts'
@@ -33,6 +34,7 @@ const [SECOND_MS, MINUTE_MS, HOUR_MS] = [1_000, 60_000, 3_600_000]
 
 export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
   ...AUTO_APPROVING_TASKS,
+  CHECK_RELEASES_TASK,
   ...BACKUP_TASKS,
   createFetchTask(),
   ...TAKEOVER_TASKS,

@@ -2,6 +2,7 @@ import type { Context } from './context.ts'
 import { revokedIdsOf } from './revocations.ts'
 import { type Changes, writeChanges } from '../store/changes.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
+import { skippedReleaseIdsOf } from './state/patch-releases.ts'
 import { patchState } from './state/patch-state.ts'
 import type { FleetState } from './state/fleet-state.ts'
 
@@ -33,7 +34,7 @@ export const commit = async (
 ): Promise<void> => {
   if (Object.values(changes).every((rows) => rows.length === 0)) return
   const events = await trackDiskFull(state, () => writeChanges(db, changes))
-  removals.add(revokedIdsOf(changes))
+  removals.add([...revokedIdsOf(changes), ...skippedReleaseIdsOf(state.clusters, changes)])
   patchState(state, changes)
   for (const { id } of changes.hosts ?? []) state.unflushedHosts.delete(id)
   for (const event of events) publishEvent(event)

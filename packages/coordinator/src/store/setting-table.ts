@@ -11,6 +11,7 @@ import type {
   FreeSpaceSample,
   KubeconfigRecord,
   Mute,
+  ReleaseOffer,
   SupersededRecord,
   TakeoverRecord,
 } from './setting-values.ts'
@@ -192,6 +193,16 @@ export const SETTINGS = {
   'free-space': defineSetting('keep', storedMapSchema(listOf<FreeSpaceSample>(z.tuple([number, number])))),
   'holder-urls': defineSetting('keep', listOf(text)),
   'join-token-pin': defineSetting('keep', text),
+  /** By `offerKeyOf`. The releases that a cluster must not get again are in the file `removed`. */
+  'k3s-releases': defineSetting(
+    'keep',
+    storedMapSchema(
+      storedObjectSchema<ReleaseOffer>({
+        release: z.looseObject({ version: text, since: number }).nullable(),
+        failure: z.looseObject({ url: text, why: text, since: number }).nullable(),
+      }),
+    ),
+  ),
   'legacy-backups-until': defineSetting('keep', number),
 } as const
 

@@ -74,3 +74,9 @@ export type Mute = NonNullable<Condition['muted']> & {
 
 export const isMuteInForce = ({ until }: Mute, wallTime: number): boolean =>
   until === null || until > wallTime
+
+/** The newest release of one minor version in a channel or in the cache. A failed lookup keeps the last one. */
+export type ReleaseOffer = {
+  readonly release: { readonly version: string; readonly since: number } | null
+  readonly failure: { readonly url: string; readonly why: string; readonly since: number } | null
+}

@@ -45,6 +45,7 @@ export const readSettingOrDefault = async <
     | 'backup-holders'
     | 'drills'
     | 'free-space'
+    | 'k3s-releases'
     | 'kubeconfigs'
     | 'mutes',
 >(

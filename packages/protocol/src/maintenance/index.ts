@@ -11,3 +11,4 @@ export {
 } from '../facts/os-updates.ts'
 export { wantsOsMaintenance } from '../resources/cluster-spec.ts'
 export { type OpenWindow, openWindowAt } from '../schedule/window.ts'
+export { autoPatchDelayMs, type AutoPatchStatus, wantsAutoPatch } from '../resources/auto-patch.ts'

@@ -7,6 +7,7 @@ import { CronSchema, TimeZoneSchema } from '../schedule/schedule.ts'
 import { TimeWindowSchema } from '../schedule/window.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
 import { AddonSpecSchema } from './addon-spec.ts'
+import { AutoPatchSpecSchema } from './auto-patch.ts'
 import { FileSpecSchema, RegistriesSpecSchema } from './file-spec.ts'
 import { FirewallSpecSchema } from './firewall-spec.ts'
 import { NetworkSpecSchema, nodeNetworkFields } from './network-spec.ts'
@@ -146,6 +147,12 @@ const UpgradeSchema = z.strictObject({
     'when hosts may be upgraded and expiring certificates renewed, such as Sat 02:00-05:00; default: upgrades at any time, certificate renewal only on request',
   ),
   timeZone: TimeZoneSchema.default('UTC').describe("the window's IANA time zone, such as Europe/Berlin"),
+  autoPatch: z
+    .union([z.literal(false), AutoPatchSpecSchema])
+    .optional()
+    .describe(
+      "true: install the patch releases of the cluster's minor version in the window; default: false",
+    ),
 })
 
 const reason = z

@@ -10,6 +10,7 @@ import {
 import { type RequestKind, REQUESTS } from '../requests/index.ts'
 import { ROTATABLE_CREDENTIALS } from '../k3s/rotation.ts'
 import { MessageSchema } from '../message.ts'
+import { AutoPatchStatusSchema } from './auto-patch.ts'
 import { ClusterSpecSchema } from './cluster-spec.ts'
 import { EtcdResponseSchema } from './etcd.ts'
 import { FindingResponseSchema, WaitResponseSchema } from './plan.ts'
@@ -85,6 +86,7 @@ export const ClusterResponseSchema = z
       )
       .optional()
       .describe('the add-ons in the spec; absent: none'),
+    autoPatch: AutoPatchStatusSchema.optional().describe('absent: the spec has no upgrade.autoPatch'),
     why: z.array(MessageSchema),
     run: RunIdSchema.nullable().describe('the current or last run'),
     pending: PlanIdSchema.nullable().describe('a plan that is waiting for approval'),

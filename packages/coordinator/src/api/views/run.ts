@@ -8,6 +8,7 @@ import {
   type PortProbeRequest,
   type RunResponse,
 } from '@drover/protocol'
+import { wantsAutoPatch } from '@drover/protocol/maintenance'
 import type { Context } from '../../fleet/context.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { countPlanSteps, parsePlanRow, readPlanRow } from '../../store/plans.ts'
@@ -29,6 +30,9 @@ const isPartlyUpgraded = ({ hosts }: Pick<FleetState, 'hosts'>, { spec, resolved
   const isNew = ({ runs }: (typeof all)[number]): boolean => runs === spec.k3s.version
   return all.some(isNew) && all.some((k3s) => !isNew(k3s) || k3s.state !== 'active')
 }
+
+const inPlaceHint = ({ spec }: ClusterRow, have: string): Message =>
+  createMessage(wantsAutoPatch(spec) ? 'run.back.auto-patch' : 'run.back', { have })
 
 /**
  * Explains how to roll back to the previous k3s version when a run has stopped during an upgrade, based on
@@ -55,7 +59,7 @@ export const upgradeRollbackHint = (
   if (preUpgrade.at < run.startedAt && !isPartlyUpgraded(state, cluster)) return null
   const have = preUpgrade.version
   return canDowngradeInPlace({ from: want, to: have }, datastoreOf(spec) === 'etcd')
-    ? createMessage('run.back', { have })
+    ? inPlaceHint(cluster, have)
     : createMessage('run.back.snapshot', { have, cluster: run.cluster, snapshot: preUpgrade.name })
 }
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { ClusterSpec, SpecText } from '@drover/protocol'
+import { type ClusterSpec, compareK3sVersions, type SpecText } from '@drover/protocol'
+import { wantsAutoPatch } from '@drover/protocol/maintenance'
 import { HELM_YAML_OPTIONS } from '@drover/protocol/spec'
 import { stringify } from 'yaml'
 import type { Context } from '../../fleet/context.ts'
@@ -27,13 +28,20 @@ export const plannedSpecView = async ({ db }: Deps, row: PlanRow): Promise<SpecT
   return written === null ? generateSpecText(parsePlanRow(row).spec) : { ...written, isOriginal: true }
 }
 
+/** With `upgrade.autoPatch`, a text that names an earlier patch release still applies as it is. */
+const stillDescribes = (written: ClusterSpec, spec: ClusterSpec): boolean => {
+  const { version } = spec.k3s
+  const isPatched = wantsAutoPatch(spec) && compareK3sVersions(written.k3s.version, version) < 0
+  return isDeepStrictEqual(isPatched ? { ...written, k3s: { ...written.k3s, version } } : written, spec)
+}
+
 /** Returns a cluster's last approved spec text, or a generated one if Drover has changed the spec since. */
 export const approvedSpecView = async ({ db }: Deps, { name, spec }: ClusterRow): Promise<SpecText> => {
   for (const id of await readPlanIds(db, { cluster: name, isApproved: true, limit: MAX_PLANS_SEARCHED })) {
     const { written } = await readPlanMetadata(db, id)
     const row = written === null ? null : await readPlanRow(db, id)
     if (written === null || row === null) continue
-    if (isDeepStrictEqual(parsePlanRow(row).spec, spec)) return { ...written, isOriginal: true }
+    if (stillDescribes(parsePlanRow(row).spec, spec)) return { ...written, isOriginal: true }
     break
   }
   return generateSpecText(spec)

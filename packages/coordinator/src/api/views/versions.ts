@@ -1,5 +1,6 @@
 import { compareNames, displayedK3sVersion, type HostId, type VersionResponse } from '@drover/protocol'
-import { minorVersionOf, type NewestByMinorVersion } from '../../hosts/releases/newest-releases.ts'
+import { minorVersionOf } from '../../fleet/state/patch-releases.ts'
+import type { NewestByMinorVersion } from '../../hosts/releases/newest-releases.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { hostsSkippedByLastRun } from '../../health/findings/upgrades.ts'

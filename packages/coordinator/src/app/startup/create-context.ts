@@ -109,6 +109,7 @@ const loadContext = async (
   const state = await loadFleetState(db, now(), backups)
   await loadCoordinatorBackups({ state, dataDir, keys, log })
   const events = createEventBus()
+  state.patchReleases.removals = removals
   await loadRecoveryState({ db, state, removals, now, log, ...events })
   if (publisher !== null) await loadCoordinators({ db, state, removals, now, ...events }, machine)
   const hubRef: { hub: Hub | null } = { hub: null }

@@ -1,4 +1,7 @@
 import { type Action, formatMessage, type Message, type Plan, type ReportedFacts } from '@drover/protocol'
+import { wantsAutoPatch } from '@drover/protocol/maintenance'
+import { isTrue } from '../../core/health/verdict.ts'
+import { currentHealth } from '../../health/cluster-health.ts'
 import type { Context, OperationDeps } from '../../fleet/context.ts'
 import { appliesSpec, type PolicyTask, type RunKind, specHoldOf } from '../../core/run/purpose.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -54,11 +57,29 @@ export type AutomaticChange = {
   readonly precondition?: (plan: Plan) => string | null
 }
 
-/** Whether a run is open, or has failed and waits for a person to retry or cancel it. */
-export const hasUnfinishedRun = ({ runs, specRuns }: FleetState, cluster: string): boolean =>
-  [runs.get(cluster), specRuns.get(cluster)].some(
-    (run) => run !== undefined && (run.endedAt === null || run.state.kind === 'failed'),
+/** Returns why the cluster isn't healthy, or null if it is. */
+export const findUnhealthy = async (context: PolicyDeps, { name }: ClusterRow): Promise<string | null> => {
+  const [current] = await currentHealth(context, [name])
+  const failing = Object.entries(current?.cluster ?? {}).filter(([, verdict]) => !isTrue(verdict))
+  return failing.length === 0
+    ? null
+    : `the cluster isn't healthy (${failing.map(([type]) => type).join(', ')})`
+}
+
+const RECHECK_MS = 120_000
+
+/** Health checks take a moment to confirm a run, and that isn't worth an event. */
+export const hasRunJustEnded = ({ state, now }: PolicyDeps, { name }: ClusterRow): boolean =>
+  now() - (state.runs.get(name)?.endedAt ?? 0) < RECHECK_MS
+
+/** A database from a backup may predate a patch release that nobody would think of applying again. */
+const findUndonePatch = ({ spec, resolved, findings, cluster }: Plan): string | null =>
+  wantsAutoPatch(spec) &&
+  findings.some(
+    ({ said, on }) => said.code === 'finding.goes-back' && on.some((id) => resolved.roles[id] === 'server'),
   )
+    ? `that would downgrade k3s: review it with drover apply ${cluster}`
+    : null
 
 const approvablePlan = async ({ plan, precondition }: AutomaticChange): Promise<StoredPlan | string> => {
   const result = await plan()
@@ -67,7 +88,9 @@ const approvablePlan = async ({ plan, precondition }: AutomaticChange): Promise<
   if (adminOnly !== undefined)
     return `only an admin may change ${adminOnly}: review it with drover apply ${cluster}`
   const fatal = result.plan.findings.find(({ level }) => level === 'fatal')
-  return fatal === undefined ? (precondition?.(result.plan) ?? result) : formatMessage(fatal.said)
+  return fatal === undefined
+    ? (findUndonePatch(result.plan) ?? precondition?.(result.plan) ?? result)
+    : formatMessage(fatal.said)
 }
 
 /**

@@ -1,8 +1,7 @@
 import { createMessage, type Message, type Time, wallClockOf } from '@drover/protocol'
 import { type OpenWindow, openWindowAt, wantsOsMaintenance } from '@drover/protocol/maintenance'
 import { formatNameList } from '@drover/protocol/summary'
-import { currentHealth } from '../../health/cluster-health.ts'
-import { isTrue } from '../../core/health/verdict.ts'
+import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
 import { memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readRuns, type RunRow } from '../../store/runs.ts'
@@ -10,7 +9,8 @@ import { planReboot } from '../../clusters/maintenance/plan-maintenance.ts'
 import { planOsUpdate } from '../../clusters/maintenance/plan-os-update.ts'
 import {
   type AutomaticChange,
-  hasUnfinishedRun,
+  findUnhealthy,
+  hasRunJustEnded,
   planAndAutoApprove,
   type PolicyDeps,
 } from './auto-approve.ts'
@@ -19,8 +19,6 @@ type Stage = Pick<AutomaticChange, 'kind' | 'by' | 'startedMessage' | 'plan'>
 
 const UPDATE_APPROVER = 'osUpdates.install in the spec'
 const REBOOT_APPROVER = 'osUpdates.reboot in the spec'
-/** Health checks take a moment to confirm a run, and that isn't worth an event. */
-const RECHECK_MS = 120_000
 
 const windowOf = ({ spec: { upgrade } }: ClusterRow, now: Time): OpenWindow | null => {
   if (upgrade?.window === undefined) return null
@@ -70,23 +68,13 @@ export const isOsMaintenanceDue = (context: PolicyDeps, cluster: ClusterRow): bo
   return nextStage(context, cluster, last === undefined ? [] : [last]) !== null
 }
 
-/** Returns why the cluster isn't healthy, or null if it is. */
-const findUnhealthy = async (context: PolicyDeps, { name }: ClusterRow): Promise<string | null> => {
-  const [current] = await currentHealth(context, [name])
-  const failing = Object.entries(current?.cluster ?? {}).filter(([, verdict]) => !isTrue(verdict))
-  return failing.length === 0
-    ? null
-    : `the cluster isn't healthy (${failing.map(([type]) => type).join(', ')})`
-}
-
 /** Installs OS updates and then reboots hosts, each once per window, as the spec's `osUpdates` says. */
 export const maintainOs = async (context: PolicyDeps, cluster: ClusterRow): Promise<void> => {
   const runs = await readRuns(context.db, { cluster: cluster.name, origin: 'os-updates', limit: 2 })
   const stage = nextStage(context, cluster, runs)
   if (stage === null) return
   const unhealthy = await findUnhealthy(context, cluster)
-  const lastEnd = context.state.runs.get(cluster.name)?.endedAt ?? 0
-  if (unhealthy !== null && context.now() - lastEnd < RECHECK_MS) return
+  if (unhealthy !== null && hasRunJustEnded(context, cluster)) return
   await planAndAutoApprove(context, cluster, {
     ...stage,
     task: 'os-updates',

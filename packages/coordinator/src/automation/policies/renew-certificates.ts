@@ -5,7 +5,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { readCompletedRequests } from '../../store/requests.ts'
 import { certificatesNearExpiry } from '../../fleet/state/expiring-certificates.ts'
 import { isHostOnline } from '../../fleet/state/fleet-state.ts'
-import { hasUnfinishedRun, planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
+import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
+import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { planRotation } from '../../clusters/plan-rotation.ts'
 
 /** The approver recorded for automatic renewals, which the spec's upgrade window authorizes. */

@@ -1,3 +1,4 @@
+import { installPatch, isPatchDue } from './auto-patch.ts'
 import { catchUpSkippedHosts, isCatchUpDue } from './catch-up.ts'
 import { isCertificateRenewalDue, renewCertificates } from './renew-certificates.ts'
 import { isOsMaintenanceDue, maintainOs } from './os-updates.ts'
@@ -38,10 +39,18 @@ export const OS_UPDATES_TASK = policy('os-updates', {
   perCluster: maintainOs,
 })
 
+/** Installs patch releases of k3s. */
+export const AUTO_PATCH_TASK = policy('auto-patch', {
+  summary: 'Installs patch releases of k3s in the upgrade window, where the spec has upgrade.autoPatch',
+  isDue: isPatchDue,
+  perCluster: installPatch,
+})
+
 /** The tasks that approve plans automatically, as the spec or an earlier approval allows. */
 export const AUTO_APPROVING_TASKS: readonly Task[] = [
   REPAIR_TASK,
   CATCH_UP_TASK,
+  AUTO_PATCH_TASK,
   OS_UPDATES_TASK,
   RENEW_CERTIFICATES_TASK,
 ]

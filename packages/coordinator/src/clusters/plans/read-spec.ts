@@ -9,8 +9,11 @@ import {
 } from '@drover/protocol/spec'
 import type { Context } from '../../fleet/context.ts'
 import { readArtifacts } from '../../store/artifacts.ts'
+import { keepPatchRelease } from './keep-patch-release.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'releases' | 'channels' | 'specThread'>
+
+const PATCH_ALIAS = /^v\d+\.\d+\.\d+$/
 
 /**
  * Parses a user's spec. If it names its k3s release by an alias (`stable`, `1.36`), the alias is resolved
@@ -21,9 +24,19 @@ export const parseAndPinSpec = async (
   text: string,
   { upgrade, files }: { readonly upgrade: boolean; readonly files?: SpecFiles | undefined },
 ): Promise<ParsedSpec> => {
-  const parsed = await context.specThread.parse(text, null, files)
-  if (parsed.spec !== null || parsed.asked === undefined) return parsed
-  return context.specThread.parse(text, await findRelease(context, parsed.asked, upgrade), files)
+  const first = await context.specThread.parse(text, null, files)
+  const asked = first.spec === null ? first.asked : undefined
+  const parsed =
+    asked === undefined
+      ? first
+      : await context.specThread.parse(text, await findRelease(context, asked, upgrade), files)
+  if (parsed.spec === null) return parsed
+  // A new alias such as `1.36.3` asks for that release.
+  const isChannel =
+    asked !== undefined &&
+    (!PATCH_ALIAS.test(asked.word) ||
+      asked.word === context.state.clusters.get(asked.cluster)?.resolved.versionWord)
+  return { ...parsed, ...keepPatchRelease(context.state, parsed, isChannel && !upgrade) }
 }
 
 const findRelease = async (
@@ -49,7 +62,7 @@ const BUILD_NUMBERS = [5, 4, 3, 2, 1]
  * with a checksum list.
  */
 const queryUpstream = async ({ channels, releases }: Deps, alias: string): Promise<UpstreamLookup> => {
-  if (!/^v\d+\.\d+\.\d+$/.test(alias)) return channels.read(alias)
+  if (!PATCH_ALIAS.test(alias)) return channels.read(alias)
   const tags = BUILD_NUMBERS.map((build) => `${alias}+k3s${String(build)}`)
   const lists = await Promise.all(
     tags.map(async (version) => ({ version, ...(await releases.read(version, 'amd64')) })),

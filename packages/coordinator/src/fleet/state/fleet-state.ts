@@ -36,6 +36,7 @@ import type { EtcdDefrags } from './etcd-defrags.ts'
 import type { FreeSpaceSample, KubeconfigRecord, Mute } from '../../store/setting-values.ts'
 import type { CacheEntry } from './cache-entry.ts'
 import type { KnownCoordinator } from './coordinators.ts'
+import { emptyPatchReleases, type PatchReleases } from './patch-releases.ts'
 import { emptyRecoveryState, type RecoveryState } from './recovery.ts'
 import type { TaskStatus } from './tasks.ts'
 import type { WebTlsState } from './web-tls.ts'
@@ -139,6 +140,7 @@ export type FleetState = {
   readonly unflushedHosts: Set<HostId>
   readonly drills: DrillState
   readonly etcdDefrags: EtcdDefrags
+  readonly patchReleases: PatchReleases
   readonly recovery: RecoveryState
   /** By ID, the active one first. Empty on SQLite. */
   readonly coordinators: Map<string, KnownCoordinator>
@@ -236,6 +238,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   awaitedChecks: new Set(),
   tasks: new Map(),
   unflushedHosts: new Set(),
+  patchReleases: emptyPatchReleases(),
   recovery: emptyRecoveryState(),
   coordinators: new Map(),
   drills: emptyDrillState(),

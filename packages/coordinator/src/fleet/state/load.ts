@@ -99,6 +99,7 @@ const loadClusterSettings = async (db: Db, state: MutableFleetState): Promise<vo
   }
   fill(state.mutes, await readSettingOrDefault(db, 'mutes'))
   fill(state.kubeconfigs, await readSettingOrDefault(db, 'kubeconfigs'))
+  fill(state.patchReleases.offers, await readSettingOrDefault(db, 'k3s-releases'))
   fill(state.drills.records, await readSettingOrDefault(db, 'drills'))
   for (const [name, defrag] of await readSettingsById(db, 'etcd-defrag', [...state.clusters.keys()]))
     state.etcdDefrags.set(name, defrag)

@@ -17,6 +17,12 @@ export const isWaitingForUpgradeWindow = (
 export const workingRunOf = (state: Pick<FleetState, 'runs' | 'plans'>, cluster: string): RunRow | null =>
   isWaitingForUpgradeWindow(state, cluster) ? null : activeRunOf(state, cluster)
 
+/** Whether a run is open, or has failed and waits for a person to retry or cancel it. */
+export const hasUnfinishedRun = ({ runs, specRuns }: FleetState, cluster: string): boolean =>
+  [runs.get(cluster), specRuns.get(cluster)].some(
+    (run) => run !== undefined && (run.endedAt === null || run.state.kind === 'failed'),
+  )
+
 const STALLED_AFTER_MS = 60_000
 
 /**

@@ -23,6 +23,7 @@ import {
   findUnrecoveredPods,
   findUnscheduledUpgrade,
 } from './upgrades.ts'
+import { findAutoPatchNews } from '../status/auto-patch.ts'
 import { findLowEtcdSpace } from './etcd-space.ts'
 import { findFillingDisks, findLowRunTmpfsSpace } from './disk-space.ts'
 
@@ -66,6 +67,7 @@ export const findClusterProblems = (
     ...findOldCaCertificates(state, cluster),
     ...findExpiringCertificates(state, cluster, now),
     ...findBlockedOsUpdates(state, cluster, now),
+    ...findAutoPatchNews(state, cluster, now),
     ...findPendingReboots(state, cluster),
     ...findK3sEndOfLife(cluster, now),
   ]

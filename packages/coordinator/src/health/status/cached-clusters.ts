@@ -3,6 +3,7 @@ import { type ClusterResponse, type HostId, STALE_AFTER_MS, type Time } from '@d
 import { checkBackupProtection } from '../findings/backup-protection.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { POLICY_TASKS } from '../../core/run/purpose.ts'
+import { offerKeyOf } from '../../fleet/state/patch-releases.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import { backupsOfCluster } from '../../fleet/state/backups.ts'
 import { validCacheEntry, MAX_RECHECK_INTERVAL_MS, recheckIntervalOf } from '../../fleet/state/cache-entry.ts'
@@ -77,6 +78,7 @@ const sourcesOf = (
 ): readonly unknown[] => {
   const { roles, lost } = cluster.resolved
   const members = Object.keys(roles) as HostId[]
+  const offerKey = offerKeyOf(cluster.spec.k3s)
   const sources: unknown[] = [
     cluster,
     pending,
@@ -88,6 +90,7 @@ const sourcesOf = (
     backupsOfCluster(state, cluster),
     state.drills.records.get(cluster.uid),
     state.etcdDefrags.get(cluster.name),
+    state.patchReleases.checkedAt.has(offerKey) && state.patchReleases.offers.get(offerKey),
     ...POLICY_TASKS.map((task) => policyFailure(state, task, cluster.name)),
     ...rowsOf(state, Object.keys(lost ?? {})),
   ]

@@ -18,6 +18,7 @@ import {
 import { type ObservedCluster, observedClusterOf, plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import { type FleetState, isHostOnline } from '../../fleet/state/fleet-state.ts'
 import { addonsView } from './addons.ts'
+import { autoPatchView } from './auto-patch.ts'
 import { etcdView } from './etcd.ts'
 import { findRefusedBackupUploads } from '../findings/backups.ts'
 import { schedulesView } from './schedules.ts'
@@ -149,6 +150,7 @@ export const clusterView = (
     etcd,
     schedules,
     ...(cluster.spec.addons === undefined ? {} : { addons }),
+    ...autoPatchView(state, cluster, now),
     why: reasonsView(cluster.resolved.why),
     run: (state.runs.get(cluster.name)?.id ?? null) as ClusterResponse['run'],
     pending: pending as ClusterResponse['pending'],

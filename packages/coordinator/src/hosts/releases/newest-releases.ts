@@ -1,13 +1,11 @@
 import { type ClusterSpec, compareK3sVersions, parseK3sVersion, type RouteResponse } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
+import { minorVersionOf } from '../../fleet/state/patch-releases.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ReleaseChannels } from '../../system/releases/release-channels.ts'
 import { readArtifacts } from '../../store/artifacts.ts'
 
 const HOUR_MS = 3_600_000
-
-/** Returns a release's minor version in the form that channels use, such as `v1.36`. */
-export const minorVersionOf = (version: string): string => version.split('.', 2).join('.')
 
 /** The newest known k3s release for each minor version. */
 export type NewestByMinorVersion = ReadonlyMap<string, string | null>

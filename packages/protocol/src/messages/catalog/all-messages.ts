@@ -1,6 +1,7 @@
 import { ADDON_MESSAGES } from './addon-messages.ts'
 import { ADDRESS_MESSAGES } from './address-messages.ts'
 import { ADOPTION_MESSAGES } from './adoption-messages.ts'
+import { AUTO_PATCH_MESSAGES } from './auto-patch-messages.ts'
 import { BACKUP_MESSAGES } from './backup-messages.ts'
 import { HOST_CHECK_MESSAGES } from './check-messages.ts'
 import { COORDINATOR_MESSAGES } from './coordinator-messages.ts'
@@ -36,6 +37,7 @@ const CATALOG = {
   ...ADOPTION_MESSAGES,
   ...ETCD_MESSAGES,
   ...UPGRADE_MESSAGES,
+  ...AUTO_PATCH_MESSAGES,
   ...ROTATION_MESSAGES,
   ...FIREWALL_MESSAGES,
   ...MAINTENANCE_MESSAGES,

@@ -1,6 +1,7 @@
 import { type ClusterSpec, wantsOsMaintenance } from '../../resources/cluster-spec.ts'
 import type { FieldError } from '../../resources/problem.ts'
 import { checkAddons } from './addons.ts'
+import { checkAutoPatch } from './auto-patch.ts'
 import { checkCni } from './cni.ts'
 import { checkFiles } from './files.ts'
 import { checkFirewallSpec } from './firewall.ts'
@@ -126,6 +127,7 @@ const CHECKS: readonly SpecCheck[] = [
   checkOptions,
   checkTimeZones,
   checkOsUpdates,
+  checkAutoPatch,
   checkAddons,
   checkFiles,
   checkRegistries,

@@ -193,6 +193,7 @@ export const WRITTEN_FORMS: Readonly<Record<string, Form>> = {
     matching(' *(?:[0-9*,/-]+ +){4}[0-9*,/-]+ *', 'a cron expression with five fields'),
   ),
   drills: optionalFeature,
+  'upgrade.autoPatch': optionalFeature,
   'upgrade.batch': replacedBy({
     type: ['integer', 'string'],
     minimum: 1,

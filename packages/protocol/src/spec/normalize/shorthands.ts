@@ -137,6 +137,7 @@ const NORMALIZERS: Readonly<Record<string, Normalizer>> = {
   'agents.taints.*': normalizeTaint,
   snapshots: normalizeOptionalFeature,
   drills: normalizeOptionalFeature,
+  'upgrade.autoPatch': normalizeOptionalFeature,
   vip: (value) => (typeof value === 'string' ? { address: value } : value),
   'vip.address': normalizeAddress,
   'network.node': normalizeNetworks,

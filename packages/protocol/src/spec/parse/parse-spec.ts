@@ -3,6 +3,7 @@ import { type ClusterSpec, ClusterSpecSchema } from '../../resources/cluster-spe
 import type { FieldError } from '../../resources/problem.ts'
 import { normalizePastedYaml } from '../../text/normalize-pasted-text.ts'
 import { expandChartFields } from '../charts/chart-fields.ts'
+import { autoPatchWarningsOf } from '../checks/auto-patch.ts'
 import { checkSpec } from '../checks/check-spec.ts'
 import { formatValue, lineOfPath, locateIssues, type YamlSource } from '../errors/spec-error.ts'
 import { cniWarningsOf } from '../checks/cni.ts'
@@ -67,6 +68,7 @@ const specWarningsOf = (spec: ClusterSpec): readonly Finding[] => {
       ? [createMessage('spec.wildcard', { version, names: wildcards.join(', '), from: WILDCARDS_FROM })]
       : []),
     ...optionWarningsOf(spec),
+    ...autoPatchWarningsOf(spec),
   ].map((message) => ({ level: 'asks', said: message, on: [] }))
 }
 

@@ -1,5 +1,6 @@
 import { type ClusterSpec, DroverError, type Finding, type SpecText } from '@drover/protocol'
 import type { Context } from '../../../fleet/context.ts'
+import { keepPatchRelease } from '../../../clusters/plans/keep-patch-release.ts'
 import { parseAndPinSpec } from '../../../clusters/plans/read-spec.ts'
 import type { SubmittedSpec } from '../../../store/plan-notes.ts'
 import { approvedSpecView } from '../../views/spec-text.ts'
@@ -29,7 +30,8 @@ const approvedSpec = async (context: Deps, call: PlanCall): Promise<SpecToPlan> 
   const cluster = requireCluster(context, call.name)
   const { isOriginal, text, files } = await approvedSpecView(context, cluster)
   const written = isOriginal ? { text, files } : null
-  return { spec: cluster.spec, notes: [], versionWord: cluster.resolved.versionWord, written }
+  const kept = keepPatchRelease(context.state, { spec: cluster.spec, notes: [] })
+  return { ...kept, versionWord: cluster.resolved.versionWord, written }
 }
 
 /** Returns the spec in the request, or else the cluster's approved one with its manifests and k3s release. */

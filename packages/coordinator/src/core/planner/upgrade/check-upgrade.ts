@@ -5,6 +5,7 @@ import {
   type Finding,
   type PlannerInput,
 } from '@drover/protocol'
+import { wantsAutoPatch } from '@drover/protocol/maintenance'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { finding } from '../finding.ts'
@@ -43,7 +44,10 @@ export const checkUpgrade = (input: PlannerInput): readonly Finding[] => {
   const [have] = all.flatMap((member) => runningVersionOf(member) ?? []).toSorted(compareK3sVersions)
   if (have === undefined || compareK3sVersions(have, want) >= 0) return []
   const message = canDowngradeInPlace({ from: want, to: have }, isOnEtcd(input))
-    ? createMessage('finding.way-back', { have, want })
+    ? createMessage(wantsAutoPatch(input.spec) ? 'finding.way-back.auto-patch' : 'finding.way-back', {
+        have,
+        want,
+      })
     : createMessage('finding.no-way-back', {
         have,
         want,

@@ -23,7 +23,8 @@ export const isWindowWait = ({ kind }: Wait): boolean => kind === 'window'
 export const waitedForWindow = (waiting: PlannerInput['waiting']): boolean =>
   Object.hasOwn(waiting, WINDOW_WAIT_KEY)
 
-const nextOpening = ({ upgrade }: Spec, now: Time): Time | null => {
+/** Returns when the spec's window next opens, or null if it is open or there is none. */
+export const nextOpening = ({ upgrade }: Spec, now: Time): Time | null => {
   const clock = upgrade?.window === undefined ? null : wallClockOf(upgrade.timeZone)
   return upgrade?.window === undefined || clock === null
     ? null
@@ -42,7 +43,7 @@ const opensAt = ({ spec, view, now }: PlannerInput): Time | null =>
   view.facts.window?.value === 'open' ? null : nextOpening(spec, now)
 
 /** Formats a time as `2026-12-26 at 02:00` in the window's time zone. */
-const formatDate = (timeZone: string, at: Time): string =>
+export const formatWindowTime = (timeZone: string, at: Time): string =>
   new Date(wallClockOf(timeZone)?.(at) ?? at).toISOString().slice(0, 16).replace('T', ' at ')
 
 const isNewer = ({ own: { k3s, binary } }: Member): boolean =>
@@ -87,7 +88,7 @@ export const waitForMaintenanceWindow = (input: PlannerInput, waiting: readonly 
       ? createMessage('wait.window', { version: input.spec.k3s.version, window, timeZone })
       : createMessage('wait.window.renew', { window, timeZone }),
     on: idsOf(waiting),
-    endsWhen: createMessage('wait.window.ends', { opens: formatDate(timeZone, opens) }),
+    endsWhen: createMessage('wait.window.ends', { opens: formatWindowTime(timeZone, opens) }),
     limit: opens - (input.waiting[WINDOW_WAIT_KEY] ?? input.now),
     assume: { cluster: { window: 'open' } },
   }

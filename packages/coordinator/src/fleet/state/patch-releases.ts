@@ -1,0 +1,63 @@
+import { createHash } from 'node:crypto'
+import { type ClusterSpec, compareK3sVersions, type Time } from '@drover/protocol'
+import type { Changes } from '../../store/changes.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { RunRow } from '../../store/runs.ts'
+import type { ReleaseOffer } from '../../store/setting-values.ts'
+
+/** What `upgrade.autoPatch` knows about k3s releases. The maps are by `offerKeyOf`. */
+export type PatchReleases = {
+  /** They are stored, and changed only after a commit. */
+  readonly offers: Map<string, ReleaseOffer>
+  /** When this process last looked. An offer from before its start may have been withdrawn since. */
+  readonly checkedAt: Map<string, Time>
+  /** The file `removed`, which outlasts a restore of the database. */
+  removals: { readonly has: (id: string) => boolean }
+}
+
+export const emptyPatchReleases = (): PatchReleases => ({
+  offers: new Map(),
+  checkedAt: new Map(),
+  removals: new Set(),
+})
+
+/** Returns a release's minor version in the form that channels use, such as `v1.36`. */
+export const minorVersionOf = (version: string): string => version.split('.', 2).join('.')
+
+/** Clusters with the same origin and minor version share one lookup. */
+export const offerKeyOf = ({ origin, version }: ClusterSpec['k3s']): string =>
+  `${origin}/${minorVersionOf(version)}`
+
+const skipIdOf = ({ uid }: ClusterRow, version: string): string =>
+  `k3s-${createHash('sha256').update(`${uid}/${version}`).digest('hex').slice(0, 32)}`
+
+/** True for a release that the cluster must not get automatically. */
+export const isReleaseSkipped = (
+  { removals }: PatchReleases,
+  cluster: ClusterRow,
+  version: string,
+): boolean => removals.has(skipIdOf(cluster, version))
+
+/** True if a run was cancelled, has failed or needs attention. */
+export const hasGivenUp = ({ state: { kind } }: RunRow): boolean =>
+  kind === 'cancelled' || kind === 'failed' || kind === 'asking'
+
+/**
+ * Returns the IDs of the releases that these changes give up: by a spec that goes back, or by an automatic
+ * upgrade that stops. `before` has the clusters as they were.
+ */
+export const skippedReleaseIdsOf = (
+  before: ReadonlyMap<string, ClusterRow>,
+  { clusters = [], runs = [] }: Changes,
+): readonly string[] =>
+  [
+    ...clusters.flatMap(({ name, spec }) => {
+      const old = before.get(name)
+      return old !== undefined && compareK3sVersions(spec.k3s.version, old.spec.k3s.version) < 0 ? [old] : []
+    }),
+    ...runs
+      .filter((run) => run.origin === 'auto-patch' && hasGivenUp(run))
+      .flatMap(({ id, cluster }) =>
+        [before.get(cluster) ?? []].flat().filter(({ specRun }) => specRun === id),
+      ),
+  ].map((cluster) => skipIdOf(cluster, cluster.spec.k3s.version))

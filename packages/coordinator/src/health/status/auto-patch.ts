@@ -1,0 +1,127 @@
+import { compareK3sVersions, createMessage, type Finding, type Message, type Time } from '@drover/protocol'
+import { autoPatchDelayMs, type AutoPatchStatus } from '@drover/protocol/maintenance'
+import { formatWindowTime, nextOpening } from '../../core/planner/upgrade/maintenance-window.ts'
+import { isRunActive } from '../../core/run/run.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { findPatchHold } from '../../fleet/state/patch-holds.ts'
+import { isReleaseSkipped, minorVersionOf, offerKeyOf } from '../../fleet/state/patch-releases.ts'
+import { MIN_REPORTED_FAILURE_MS } from '../../fleet/state/tasks.ts'
+import { describeReleaseSource } from '../../hosts/releases/check-releases.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { ReleaseOffer } from '../../store/setting-values.ts'
+
+type Release = NonNullable<ReleaseOffer['release']>
+type Subject = { readonly state: FleetState; readonly cluster: ClusterRow; readonly now: Time }
+
+/** `due` includes a release that the policy has tried and failed to start, because it tries again. */
+export type PatchOutlook = {
+  readonly state: AutoPatchStatus['state']
+  readonly message: Message
+  readonly release?: Pick<AutoPatchStatus, 'version' | 'since'>
+  readonly installAt?: Time
+  readonly isWarning?: boolean
+}
+
+/** A channel may be down for a while without harm. */
+const CHANNEL_WARNING_MS = 86_400_000
+
+const formatTime = ({ spec }: ClusterRow, at: Time): string => {
+  const zone = spec.upgrade?.timeZone ?? 'UTC'
+  return `${formatWindowTime(zone, at)} (${zone})`
+}
+
+const outlookOfRun = ({ state, cluster: { name, spec } }: Subject): PatchOutlook | null => {
+  const [run, { version }] = [state.specRuns.get(name), spec.k3s]
+  if (run?.origin !== 'auto-patch' || run.state.kind === 'done') return null
+  const seen = state.patchReleases.offers.get(offerKeyOf(spec.k3s))?.release
+  const release = seen?.version === version ? seen : { version, since: null }
+  const args = { cluster: name, version, run: run.id }
+  return isRunActive(run)
+    ? { state: 'installing', release, message: createMessage('finding.patch-installing', args) }
+    : { state: 'stopped', release, message: createMessage('finding.patch-stopped', args) }
+}
+
+const outlookOfNewer = ({ state, cluster, now }: Subject, release: Release): PatchOutlook => {
+  const { version } = release
+  if (isReleaseSkipped(state.patchReleases, cluster, version))
+    return { state: 'skipped', release, message: createMessage('finding.patch-skipped', { version }) }
+  const earliest = Math.max(now, release.since + (autoPatchDelayMs(cluster.spec) ?? 0))
+  const installAt = nextOpening(cluster.spec, earliest) ?? earliest
+  const args = { version, have: cluster.spec.k3s.version, since: formatTime(cluster, release.since) }
+  const [why, at] = [findPatchHold(state, cluster, version), formatTime(cluster, installAt)]
+  if (why !== null)
+    return { state: 'blocked', release, message: createMessage('finding.patch-held', { ...args, why, at }) }
+  return installAt > now
+    ? {
+        state: 'waiting',
+        release,
+        installAt,
+        message: createMessage('finding.patch-waiting', { ...args, at }),
+      }
+    : { state: 'due', release, message: createMessage('finding.patch-due', args) }
+}
+
+const outlookOfOffer = (subject: Subject, { release, failure }: ReleaseOffer): PatchOutlook => {
+  const { cluster, now } = subject
+  const [{ version: have }, source] = [cluster.spec.k3s, describeReleaseSource(cluster.spec.k3s)]
+  if (failure !== null) {
+    const args = { ...failure, channel: minorVersionOf(have), since: formatTime(cluster, failure.since) }
+    const isWarning = now - failure.since >= CHANNEL_WARNING_MS
+    return { state: 'unknown', isWarning, message: createMessage('finding.patch-channel', args) }
+  }
+  if (release === null || release.version === have)
+    return { state: 'current', message: createMessage('finding.patch-current', { source, have }) }
+  return compareK3sVersions(release.version, have) > 0
+    ? outlookOfNewer(subject, release)
+    : {
+        state: 'current',
+        message: createMessage('finding.patch-older', { source, have, version: release.version }),
+      }
+}
+
+/** Decides what `upgrade.autoPatch` does next, for the policy and the status alike. Null if it is off. */
+export const patchOutlookOf = (state: FleetState, cluster: ClusterRow, now: Time): PatchOutlook | null => {
+  const { spec } = cluster
+  if (autoPatchDelayMs(spec) === null) return null
+  const [{ offers, checkedAt }, key, subject] = [
+    state.patchReleases,
+    offerKeyOf(spec.k3s),
+    { state, cluster, now },
+  ]
+  const offer = checkedAt.has(key) ? offers.get(key) : undefined
+  const channel = minorVersionOf(spec.k3s.version)
+  return (
+    outlookOfRun(subject) ??
+    (offer === undefined
+      ? { state: 'unknown', message: createMessage('finding.patch-checking', { channel }) }
+      : outlookOfOffer(subject, offer))
+  )
+}
+
+/** Adds why a due release hasn't started, which becomes a warning if it lasts. */
+const reportedOutlookOf = (state: FleetState, cluster: ClusterRow, now: Time): PatchOutlook | null => {
+  const outlook = patchOutlookOf(state, cluster, now)
+  const failure = state.tasks.get('auto-patch')?.failures.get(cluster.name)
+  if (outlook?.state !== 'due' || failure === undefined) return outlook
+  const message = createMessage('finding.patch-blocked', { ...outlook.message.args, why: failure.message })
+  return { ...outlook, state: 'blocked', message, isWarning: now - failure.since >= MIN_REPORTED_FAILURE_MS }
+}
+
+export const autoPatchView = (
+  state: FleetState,
+  cluster: ClusterRow,
+  now: Time,
+): { readonly autoPatch?: AutoPatchStatus } => {
+  const outlook = reportedOutlookOf(state, cluster, now)
+  if (outlook === null) return {}
+  const { release: { version = null, since = null } = {}, installAt = null, message } = outlook
+  const channel = minorVersionOf(cluster.spec.k3s.version)
+  return { autoPatch: { state: outlook.state, channel, version, since, installAt, message } }
+}
+
+export const findAutoPatchNews = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
+  const outlook = reportedOutlookOf(state, cluster, now)
+  return outlook === null
+    ? []
+    : [{ level: outlook.isWarning === true ? 'asks' : 'note', said: outlook.message, on: [] }]
+}
