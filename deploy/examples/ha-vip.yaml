@@ -8,7 +8,7 @@ servers:                       # 192.168.20.221 to 223
 vip: 192.168.20.225            # free, in the same network, outside the DHCP range
 agents:
   names: [rtx, pi]
-  labels: { gpu: auto }        # gpu=nvidia on those that have such a card
+  labels: { gpu: auto }        # gpu=nvidia on those that have such a card; the plan says what it lacks
 nodes:
   pi:
     labels: { edge: "true" }

@@ -3,6 +3,10 @@ import { foundFilesSchema } from '../k3s/spec-files.ts'
 
 const shortText = z.string().max(200)
 
+/** The vendors whose GPUs pods can use, most widely supported first. */
+export const GPU_VENDORS = ['nvidia', 'amd', 'intel'] as const
+export type GpuVendor = (typeof GPU_VENDORS)[number]
+
 /**
  * Host properties that commonly cause problems for k3s. Every field is optional, because an agent omits what
  * it can't determine or is too old to know. A missing field never fails a check.
@@ -150,9 +154,24 @@ export const HostTraitsSchema = z.strictObject({
     .describe("its cloud, where that is one whose network doesn't pass ARP")
     .optional(),
   gpus: z
-    .array(z.enum(['nvidia', 'amd', 'intel']))
+    .array(z.enum(GPU_VENDORS))
     .max(3)
     .describe('who made its GPUs, without those that can only show a picture')
+    .optional(),
+  gpuDrivers: z
+    .array(
+      z.strictObject({
+        vendor: z.enum(GPU_VENDORS),
+        driver: z.string().max(64).nullable().describe('null: no driver has taken the GPU'),
+      }),
+    )
+    .max(16)
+    .describe('the kernel drivers of the GPUs on its PCI bus')
+    .optional(),
+  gpuPlugins: z
+    .array(z.enum(GPU_VENDORS))
+    .max(3)
+    .describe('whose GPUs a device plugin or DRA driver offers to the kubelet')
     .optional(),
   nvidia: z
     .strictObject({

@@ -1,28 +1,3 @@
-/** PCI IDs of vendors whose GPUs support compute. Server console and virtual machine display adapters don't. */
-const GPU_VENDORS: Readonly<Record<string, 'nvidia' | 'amd' | 'intel'>> = {
-  '0x10de': 'nvidia',
-  '0x1002': 'amd',
-  '0x8086': 'intel',
-}
-
-/** A PCI device as listed in /sys, with its IDs in hex. */
-export type PciDevice = { readonly class: string; readonly vendor: string }
-
-/**
- * Returns the host's GPU vendors, most widely supported first. `compatible` is the board's device tree
- * string, needed because a Jetson's GPU isn't on the PCI bus.
- */
-export const gpuVendors = (
-  devices: readonly PciDevice[],
-  compatible: string,
-): ('nvidia' | 'amd' | 'intel')[] => {
-  const found = new Set(
-    devices.flatMap((device) => (device.class.startsWith('0x03') ? (GPU_VENDORS[device.vendor] ?? []) : [])),
-  )
-  if (compatible.includes('nvidia,tegra')) found.add('nvidia')
-  return (['nvidia', 'amd', 'intel'] as const).filter((vendor) => found.has(vendor))
-}
-
 /**
  * Parses the memory page size in KiB from a 64-bit process's auxiliary vector. Returns null if it isn't
  * there.

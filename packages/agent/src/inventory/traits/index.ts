@@ -2,7 +2,8 @@ import type { HostTraits } from '@drover/protocol'
 import { type CollectorContext, withTimeoutOrNull } from '../collector.ts'
 import { readOtherK3sManagers } from '../read-existing-k3s.ts'
 import { readForeignIngressClass, readLonghornVolumes, readStuckCharts } from './cluster.ts'
-import { detectCloudProvider, readGpus, readNvidiaRuntime, readPageSizeKb } from './hardware.ts'
+import { readGpuDrivers, readGpuPlugins, readGpus, readNvidiaRuntime } from './gpus.ts'
+import { detectCloudProvider, readPageSizeKb } from './hardware.ts'
 import {
   findOtherKubernetesInstalls,
   readDhcpRanges,
@@ -69,6 +70,8 @@ const READERS: { readonly [K in keyof HostTraits]-?: TraitReader<K> } = {
   dhcpRanges: readDhcpRanges,
   cloud: detectCloudProvider,
   gpus: readGpus,
+  gpuDrivers: readGpuDrivers,
+  gpuPlugins: readGpuPlugins,
   nvidia: readNvidiaRuntime,
   pageKb: readPageSizeKb,
   volumes: readLocalPathVolumes,

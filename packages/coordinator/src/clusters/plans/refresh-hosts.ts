@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterSpec, HostId } from '@drover/protocol'
 import { filesNamedBy, filesNamedByRegistries, k3sOptionsFor } from '@drover/protocol/spec'
+import { labelledGpuOf } from '../../core/planner/preflight/checks/gpus.ts'
 import type { Context, PlanningDeps } from '../../fleet/context.ts'
 import { type HostScope, previewNewMembers, previewResolvedConfig } from './create-plan.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
@@ -58,6 +59,7 @@ export const refreshHostsForSpec = async (
       ...previewNewMembers(context, spec, among),
       ...replicaReporters(context, spec, among),
       ...fileReporters(context, spec),
+      ...gpuReporters(context, spec),
     ]),
     refreshMemberFacts(context, spec.cluster),
   ]))
@@ -89,6 +91,20 @@ const fileReporters = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] =>
       ...filesNamedByRegistries(spec),
     ].some(({ path }) => spec.files?.some((file) => file.path === path) !== true)
   return memberIdsIn(resolved.roles).filter((id) => isChanged || needsOwnFile(id))
+}
+
+/**
+ * Returns the members with a labelled GPU, whose driver or runtime may just have been installed as a plan
+ * asked.
+ */
+const gpuReporters = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] => {
+  const roles = state.clusters.get(spec.cluster)?.resolved.roles ?? {}
+  return memberIdsIn(roles).filter((id) => {
+    const host = state.hosts.get(id)
+    if (host === undefined) return false
+    const traits = host.inventory.sections.state?.traits
+    return labelledGpuOf({ spec, role: roles[id] ?? 'agent' }, { name: host.name, traits }) !== undefined
+  })
 }
 
 const seenAt = ({ state }: Deps, id: HostId): number => state.hosts.get(id)?.inventory.seenAt['state'] ?? 0

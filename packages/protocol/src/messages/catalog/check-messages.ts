@@ -183,17 +183,29 @@ export const HOST_CHECKS = {
     why: "images that expect 4 KiB, such as those with jemalloc, don't start there",
     fix: 'on a Raspberry Pi 5, run this on {host}, then reboot it: echo kernel=kernel8.img | sudo tee -a /boot/firmware/config.txt',
   },
+  'finding.gpu-driver': {
+    about: 'GPU driver',
+    is: 'the {vendor} GPU of {host} needs the kernel driver {wanted}, but has {driver}',
+    why: "pods can't use the GPU",
+    fix: 'install {packages} on {host}, then reboot it; see docs/guides/gpus.md',
+  },
   'finding.nvidia-runtime': {
     about: 'runtime for NVIDIA GPUs',
     is: '{host} has an NVIDIA GPU, but no nvidia-container-runtime',
     why: "pods can't use the GPU",
-    fix: 'install the NVIDIA driver and the package nvidia-container-toolkit on {host}: docs.k3s.io/advanced#nvidia-container-runtime has the commands',
+    fix: 'install the package nvidia-container-toolkit on {host}: docs.k3s.io/advanced#nvidia-container-runtime has the commands',
   },
   'finding.nvidia-restart': {
     about: 'k3s and the runtime for NVIDIA GPUs',
     is: "k3s on {host} doesn't know nvidia-container-runtime yet",
     why: 'it only looks for it when it starts, and this one was installed later',
     fix: 'run this on {host}: sudo systemctl restart {unit}',
+  },
+  'finding.gpu-plugin': {
+    about: 'GPU device plugin',
+    is: 'no device plugin offers the {vendor} GPU of {host} to Kubernetes',
+    why: 'pods that ask for {resource} stay Pending',
+    fix: "add {vendor}'s device plugin to the spec's addons, as docs/guides/gpus.md shows",
   },
   'finding.swap': {
     about: 'swap',

@@ -11,9 +11,9 @@ const sectionsOf = (spec: ClusterSpec, role: Role, name: string): readonly Label
 const labelsOf = (sections: readonly LabelsAndTaints[]): Readonly<Record<string, string>> =>
   Object.assign({}, ...sections.map(({ labels }) => labels)) as Record<string, string>
 
-/** True if the host's `gpu` label is derived from its hardware. */
-export const hasAutoGpuLabel = (spec: ClusterSpec, role: Role, name: string): boolean =>
-  labelsOf(sectionsOf(spec, role, name))['gpu'] === 'auto'
+/** Returns the host's `gpu` label as the spec has it. `auto` derives it from the hardware. */
+export const gpuLabelOf = (spec: ClusterSpec, role: Role, name: string): string | undefined =>
+  labelsOf(sectionsOf(spec, role, name))['gpu']
 
 /** Returns the labels and taints that the spec gives a host's Node, in k3s and kubectl syntax. */
 export const desiredLabelsAndTaints = (

@@ -11,6 +11,7 @@ import {
 import { isAdopted } from '../cluster-state/adoption-state.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import type { HostCheckInput } from './checks/check.ts'
+import { GPU_CHECKS, labelledGpuOf } from './checks/gpus.ts'
 import { HOST_CHECK_EVALUATORS } from './checks/index.ts'
 import { finding } from '../finding.ts'
 import { checkCgroupVersion, refusesCgroupV1 } from './checks/cgroup-version.ts'
@@ -47,10 +48,19 @@ const isShownInPlan = (code: HostCheckCode): boolean => {
   return text.isCommon !== true
 }
 
-/** Checks that a host meets the requirements of its role. Skipped once k3s runs on it. */
+/**
+ * Checks that a host meets the requirements of its role. Once k3s runs on it, only a GPU that the spec labels
+ * is checked, because k3s runs as well without what that lacks.
+ */
 export const checkHostRequirements = (input: PlannerInput, member: Member): readonly Finding[] => {
   const measured = member.measured?.value
-  if (measured === undefined || hasK3sStarted(member) || isAdopted(input, member.id)) return []
+  if (measured === undefined) return []
+  const isRunning = hasK3sStarted(member) || isAdopted(input, member.id)
+  const gpu = labelledGpuOf(
+    { spec: input.spec, role: member.role },
+    { name: member.name, traits: measured.traits },
+  )
+  if (isRunning && gpu === undefined) return []
   return runHostChecks({
     host: member,
     measured,
@@ -58,7 +68,7 @@ export const checkHostRequirements = (input: PlannerInput, member: Member): read
     spec: input.spec,
     servers: remainingMembersOf(input, 'server'),
   })
-    .filter(({ code }) => isShownInPlan(code))
+    .filter(({ code }) => (isRunning ? code in GPU_CHECKS : isShownInPlan(code)))
     .flatMap(({ faults }) => faults ?? [])
     .map(({ level, said: message }) => finding(level, message, [member.id]))
 }

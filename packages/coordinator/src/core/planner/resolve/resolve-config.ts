@@ -35,7 +35,7 @@ import { checkCniChange } from '../cni/other-cni.ts'
 import { withoutVipAddress } from '../vip/desired-vip.ts'
 import { withTargetRoles } from '../cluster-state/role-changes.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
-import { hasAutoGpuLabel } from '../desired-state/node-labels.ts'
+import { gpuLabelOf } from '../desired-state/node-labels.ts'
 import { reportedDatastoreOf } from '../cluster-state/datastore.ts'
 
 /**
@@ -48,7 +48,7 @@ const resolveGpus = (
 ): { readonly gpus: NonNullable<ResolvedConfig['gpus']>; readonly why: readonly Message[] } => {
   const found = (Object.keys(roles) as HostId[]).flatMap((id) => {
     const host = input.view.hosts[id]
-    if (host === undefined || !hasAutoGpuLabel(input.spec, roles[id] ?? 'agent', host.name)) return []
+    if (host === undefined || gpuLabelOf(input.spec, roles[id] ?? 'agent', host.name) !== 'auto') return []
     const reported = host.measured?.value.traits?.gpus
     const gpu = reported === undefined ? input.previous?.gpus?.[id] : reported[0]
     return [{ id, gpu, host: host.name, isReported: reported !== undefined }]

@@ -171,6 +171,17 @@ const FAILING: Readonly<Record<HostCheckCode, HostSetup & { readonly level: stri
       level: 'note',
       is: 'one has a kernel with pages of 16 KiB',
     },
+    'finding.gpu-driver': {
+      traits: { gpus: ['nvidia'], gpuDrivers: [{ vendor: 'nvidia', driver: 'nouveau' }] },
+      level: 'note',
+      is: 'the NVIDIA GPU of one needs the kernel driver nvidia, but has nouveau',
+    },
+    'finding.gpu-plugin': {
+      traits: { gpus: ['amd'], gpuPlugins: ['intel'] },
+      spec: { nodes: { one: { labels: { gpu: 'auto' } } } },
+      level: 'note',
+      is: 'no device plugin offers the AMD GPU of one to Kubernetes',
+    },
     'finding.nvidia-runtime': {
       traits: { gpus: ['nvidia', 'intel'], nvidia: { runtime: false } },
       level: 'note',

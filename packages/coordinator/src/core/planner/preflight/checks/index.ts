@@ -9,8 +9,6 @@ import {
   checkInotify,
   checkKernelModules,
   checkMemory,
-  checkNvidiaRestart,
-  checkNvidiaRuntime,
   checkPageSize,
   checkSwap,
 } from './machine.ts'
@@ -23,6 +21,7 @@ import {
 } from './network.ts'
 import { checkForeignK3s, checkHostname, checkOtherKubernetes, checkUsedPorts } from './conflicts.ts'
 import { checkCgroupVersion } from './cgroup-version.ts'
+import { GPU_CHECKS } from './gpus.ts'
 import { checkFapolicyd, checkSelinux, checkSelinuxFolders } from './security-modules.ts'
 
 /** The implementation of each host check that the protocol package lists in `HOST_CHECKS`. */
@@ -52,8 +51,7 @@ export const HOST_CHECK_EVALUATORS: Readonly<Record<HostCheckCode, HostCheck>> =
   'finding.no-route': checkDefaultRoute,
   'finding.inotify': checkInotify,
   'finding.page-size': checkPageSize,
-  'finding.nvidia-runtime': checkNvidiaRuntime,
-  'finding.nvidia-restart': checkNvidiaRestart,
+  ...GPU_CHECKS,
   'finding.swap': checkSwap,
   'finding.web-port': checkWebPorts,
   'finding.used-port': checkUsedPorts,

@@ -1,4 +1,4 @@
-import { type HostCheckCode, k3sUnitOf, type Role } from '@drover/protocol'
+import type { HostCheckCode, Role } from '@drover/protocol'
 import { k3sOptionsFor, podNetworkOf } from '@drover/protocol/spec'
 import { unmetContainerRequirements } from '@drover/protocol/systems'
 import { faultsWithCode, type HostCheck } from './check.ts'
@@ -104,21 +104,4 @@ export const checkPageSize: HostCheck = ({ measured: { traits } }) => {
   const kb = traits?.pageKb
   if (kb === undefined) return null
   return kb > 4 ? [['note', { kb }]] : []
-}
-
-export const checkNvidiaRuntime: HostCheck = ({ measured: { traits } }) => {
-  if (traits?.gpus === undefined || traits.nvidia === undefined) return null
-  return traits.gpus.includes('nvidia') && !traits.nvidia.runtime ? [['note']] : []
-}
-
-/**
- * Reports that k3s needs a restart to detect an installed NVIDIA runtime. Passes if k3s has never started,
- * because it will detect it then.
- */
-export const checkNvidiaRestart: HostCheck = ({ measured: { traits }, role }) => {
-  if (traits?.gpus === undefined || traits.nvidia === undefined) return null
-  const { runtime, known } = traits.nvidia
-  return traits.gpus.includes('nvidia') && runtime && known === false
-    ? [['note', { unit: k3sUnitOf(role) }]]
-    : []
 }
