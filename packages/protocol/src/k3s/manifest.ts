@@ -57,7 +57,7 @@ export const renderManifest = (watch: ManifestReadinessChecks, body: string): st
   return `${HEADER_PREFIX}${canonicalJson(head)}\n${rest}`
 }
 
-const tryParseJson = (text: string): unknown => {
+export const tryParseJson = (text: string): unknown => {
   try {
     return JSON.parse(text)
   } catch {

@@ -12,6 +12,14 @@ const HEAD = 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\n'
 const nested = (depth: number): string => `${'['.repeat(depth)}${']'.repeat(depth)}`
 
 describe('manifest parsing', () => {
+  it("puts a comment before later documents in flow style, so that k3s doesn't read them as JSON", () => {
+    const flow = (name: string): string =>
+      `{ apiVersion: v1, kind: Namespace, metadata: { name: ${name} } }\n`
+    const json = `${JSON.stringify(parse(flow('c')))}\n`
+    const [file] = validateManifest([flow('a'), flow('b'), json].join('---\n')).files
+    expect(file?.text).toContain(`instead.\n${flow('a')}---\n# YAML\n${flow('b')}---\n${json}`)
+  })
+
   it.each(Object.entries(LARGE_MANIFESTS))('accepts a large manifest with %s', (_shape, make) => {
     expect(parseManifestObjects(make(50_000)).fault).toBeNull()
   })

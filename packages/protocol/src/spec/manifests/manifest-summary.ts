@@ -1,4 +1,4 @@
-import { renderManifest } from '../../k3s/manifest.ts'
+import { renderManifest, tryParseJson } from '../../k3s/manifest.ts'
 import { textDigest } from '../../text/text-digest.ts'
 import { type KubeObject, type ParsedManifest, parseManifestObjects, fieldAt } from './manifest-objects.ts'
 import { type ManifestPort, manifestPorts } from './manifest-ports.ts'
@@ -30,10 +30,15 @@ const trimKeepingIndent = (text: string): string => {
   return /^[#{]/.test(trimmed) ? trimmed : `${indent}${trimmed}`
 }
 
+/** k3s reads a document that starts with a brace as JSON, and then rejects the whole file if it is YAML. */
+const markFlowYaml = (text: string): string =>
+  text.startsWith('{') && tryParseJson(text) === null ? `# YAML\n${text}` : text
+
 const fileOf = (suffix: string, objects: readonly KubeObject[]): readonly ManifestFile[] => {
   if (objects.length === 0) return []
   const body = [...new Set(objects.map(({ text }) => trimKeepingIndent(text)))]
-    .map((text) => `${text}\n`)
+    // The first document starts with the file's header.
+    .map((text, at) => `${at === 0 ? text : markFlowYaml(text)}\n`)
     .join('---\n')
   const text = renderManifest({ charts: objects.flatMap(chartsOf), pods: objects.flatMap(podsOf) }, body)
   return [{ suffix, text, sha256: textDigest(text) }]
