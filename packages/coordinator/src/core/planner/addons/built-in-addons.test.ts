@@ -123,6 +123,23 @@ it("limits Prometheus's size, keeps it on Longhorn, and drops the series that th
   })
 })
 
+it("Prometheus selects every rule and monitor, and doesn't alert on personal kubeconfigs, from revision 2", () => {
+  const input = inputFor({ addons: [monitoring] } as Patch)
+  const textAt = (revision: number): string =>
+    desiredManifests({ ...input, resolved: { ...input.resolved, charts: { monitoring: { revision } } } })[0]
+      ?.text ?? ''
+  expect(valuesFor('monitoring', { addons: [monitoring] } as Patch)).toMatchObject({
+    prometheus: {
+      prometheusSpec: {
+        ruleSelectorNilUsesHelmValues: false,
+        serviceMonitorSelectorNilUsesHelmValues: false,
+      },
+    },
+    defaultRules: { disabled: { KubeClientCertificateExpiration: true } },
+  })
+  expect(textAt(1)).not.toMatch(/NilUsesHelmValues|defaultRules/)
+})
+
 it('Traefik tolerates the taints of the only role that has its ports open', () => {
   const firewall = { admins: ['10.0.0.0/24'], expose: [{ ports: ['ingress'], to: 'anyone', on: 'servers' }] }
   expect(

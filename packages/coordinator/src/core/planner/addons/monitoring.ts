@@ -21,6 +21,20 @@ const KUBELET_RELABELINGS = [
   },
 ]
 
+/** By default, Prometheus silently ignores the rules and monitors that lack the label of its Helm release. */
+const SELECT_ALL = Object.fromEntries(
+  ['rule', 'serviceMonitor', 'podMonitor', 'probe', 'scrapeConfig'].map((kind) => [
+    `${kind}SelectorNilUsesHelmValues`,
+    false,
+  ]),
+)
+
+/**
+ * This alert fires whenever somebody uses a personal kubeconfig, whose certificate is short-lived on purpose.
+ * DroverCertificatesEnd watches the certificates of k3s.
+ */
+const DISABLED_RULES = { KubeClientCertificateExpiration: true }
+
 const valuesOf = ({ name, resolved: { revision } }: ChartAddon, spec: ClusterSpec): ChartValues => {
   if (revision < 1)
     return { prometheus: { prometheusSpec: { storageSpec: { volumeClaimTemplate: { spec: VOLUME } } } } }
@@ -30,9 +44,11 @@ const valuesOf = ({ name, resolved: { revision } }: ChartAddon, spec: ClusterSpe
       prometheusSpec: {
         retentionSize: RETENTION_SIZE,
         storageSpec: { volumeClaimTemplate: { spec: volume } },
+        ...(revision >= 2 && SELECT_ALL),
       },
     },
     kubelet: { serviceMonitor: { metricRelabelings: KUBELET_RELABELINGS } },
+    ...(revision >= 2 && { defaultRules: { disabled: DISABLED_RULES } }),
   }
 }
 

@@ -12,7 +12,7 @@ import type { ResolveInput } from '../cluster-state/resolve-input.ts'
  * Raise this when a release renders a built-in add-on differently. Existing clusters then keep their files
  * until a user applies the spec.
  */
-export const ADDON_REVISION = 1
+export const ADDON_REVISION = 2
 
 /** The versions that releases before 0.7.0 pinned, and didn't record. */
 const LEGACY_VERSIONS: Readonly<Record<string, string>> = {
