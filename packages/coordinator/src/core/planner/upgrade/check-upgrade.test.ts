@@ -33,3 +33,16 @@ it("the upgrade check reports that a single host won't be drained, as its pods h
     "note one isn't drained: no other host could take its pods",
   ])
 })
+
+it("the only agent isn't drained beside a server that a taint keeps its pods off", () => {
+  const hosts = ['one', 'two'].map((name) => buildHost({ name }))
+  const roles = { servers: { names: ['one'] }, agents: { names: ['two'] } }
+  const input = convergedPlannerInput(buildPlannerInput({ hosts, spec: buildSpec(roles) }).input)
+  const foundWith = (effect: 'NoExecute' | 'PreferNoSchedule'): readonly string[] => {
+    const servers = { names: ['one'], taints: [{ key: 'CriticalAddonsOnly', value: 'true', effect }] }
+    const k3s = { version: 'v1.36.3+k3s1' }
+    return found({ ...input, spec: buildSpec({ ...roles, servers, k3s, upgrade: { drain: true } }) })
+  }
+  expect(foundWith('NoExecute')).toEqual(["note two isn't drained: no other host could take its pods"])
+  expect(foundWith('PreferNoSchedule')).toEqual([])
+})
