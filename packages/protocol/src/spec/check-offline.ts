@@ -6,6 +6,7 @@ import type { FieldError } from '../resources/problem.ts'
 import { normalizePastedYaml } from '../text/normalize-pasted-text.ts'
 import { addonFindingsIn } from './checks/addon-findings.ts'
 import { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
+import { versionFindingsIn } from './checks/version-findings.ts'
 import { locateIssue, MAX_SPEC_ERRORS, type SpecPath } from './errors/spec-error.ts'
 import { NEWEST_KNOWN_K3S_MINOR } from './options/options.ts'
 import type { SpecFiles } from './parse/inline-files.ts'
@@ -58,6 +59,16 @@ const parseWithoutLookup = (
 export const parseSpecOffline = (text: string, files: SpecFiles): ClusterSpec | null =>
   parseWithoutLookup(text, files).parsed.spec
 
+/** With an alias such as `stable`, a running cluster may have an older minor version than the placeholder. */
+const findingsForVersion = (
+  spec: ClusterSpec,
+  alias: string | null,
+): readonly (readonly [SpecPath, Finding])[] =>
+  versionFindingsIn(spec).map(([path, one]) => [
+    path,
+    alias === null || alias.startsWith('v') ? one : { ...one, level: 'asks' },
+  ])
+
 const findingsIn = (spec: ClusterSpec): readonly (readonly [SpecPath, Finding])[] => {
   const at = (path: SpecPath, findings: readonly Finding[]) => findings.map((one) => [path, one] as const)
   const endpoint = spec.vip?.address ?? spec.apiEndpoint ?? ''
@@ -90,7 +101,7 @@ export const checkSpecOffline = (text: string, files: SpecFiles = {}): OfflineSp
     return { cluster: null, errors, remarks: [] }
   }
   const { source } = readYaml(normalizePastedYaml(text))
-  const findings = findingsIn(parsed.spec)
+  const findings = [...findingsIn(parsed.spec), ...findingsForVersion(parsed.spec, parsed.versionWord)]
   const notes = parsed.notes.filter(({ said }) => !said.code.startsWith('spec.release.'))
   return {
     cluster: parsed.spec.cluster,

@@ -27,6 +27,7 @@ export {
 export { fileDestinationError, filesNamedBy } from '../files/index.ts'
 export { addonFindingsIn, isLonghornBefore } from './checks/addon-findings.ts'
 export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
+export { findingsInSettings, versionFindingsIn } from './checks/version-findings.ts'
 export { addressesIn, hostSettingsOf, ipFamiliesOf, nodePrefixOf, podNetworkOf } from './network.ts'
 export { specJsonSchema, specJsonSchemaText } from './json-schema/spec-json-schema.ts'
 export { bootstrapAddonsOf, knownAddon } from './known-addons.ts'
@@ -36,6 +37,7 @@ export {
   summarizeApprovedManifest,
   validateManifest,
 } from './manifests/manifest-summary.ts'
+export { findRemovedApi, findRemovedObjects, OUTDATED_API_VERSIONS } from './manifests/removed-apis.ts'
 export { moveHostSettings, replaceHostInSpec } from './replace-host-in-spec.ts'
 export { expandShorthand } from './normalize/shorthands.ts'
 export {

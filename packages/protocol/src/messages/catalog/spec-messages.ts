@@ -49,6 +49,22 @@ export const SPEC_MESSAGES = {
     text: 'only the role admin can approve this plan, because it changes {changes}',
     fix: "apply it with an admin's token, or send the plan's id to an admin",
   },
+  'finding.option.removed': {
+    text: "Kubernetes {since} removed the {what} {name}, and k3s doesn't start with it",
+    fix: 'remove {name} from {field}',
+  },
+  'finding.option.locked': {
+    text: "the feature gate {name} can't be turned {state} since Kubernetes {since}, and k3s doesn't start with that setting",
+    fix: 'remove {name} from {field}',
+  },
+  'finding.option.too-new': {
+    text: "the {what} {name} is new in Kubernetes {since}, and a k3s that lacks it doesn't start",
+    fix: 'remove {name} from {field} until the cluster runs {since}',
+  },
+  'finding.option.k3s-removed': {
+    text: "k3s {since} removed the option {name}: a server skips it, and an agent doesn't start with it",
+    fix: 'remove {name} from {field}{hint}',
+  },
   'finding.option.denied': {
     text: 'the policy of {host} denies {denied}',
     fix: 'remove that from the spec, or change deny_options in /etc/drover/policy.json on {host}',

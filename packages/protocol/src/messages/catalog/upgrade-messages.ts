@@ -65,6 +65,10 @@ export const UPGRADE_MESSAGES = {
     text: 'going from k3s {have} to {want} skips a minor version: upgrade to {next} first',
     fix: 'set k3s.version to {next}, which means its newest release, and apply; then to {want}, and apply again',
   },
+  'finding.removed-api.manifest': {
+    text: "add-on {addon} has {objects} in {apiVersion}, which Kubernetes no longer serves from {since} on, so k3s can't apply its manifest",
+    fix: 'in the manifest of {addon}, {change}',
+  },
   'why.drain.upgrade': 'pods of {host} move elsewhere while k3s is upgraded there',
   'why.uncordon': 'Drover cordoned {host} for an upgrade',
 } satisfies Catalog

@@ -2,7 +2,7 @@ import type { Message } from '../../message.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import { closestMatch } from '../errors/suggestions.ts'
-import { COMPONENT_FLAGS } from '../options/component-flags.ts'
+import { COMPONENT_FLAGS, REMOVED_K3S_OPTIONS } from '../options/component-flags.ts'
 import { FEATURE_GATES, parseFeatureGates } from '../options/feature-gates.ts'
 import type { K3sOption } from '../options/option.ts'
 import { itemsOf, optionNameOf, parseSetting, settingsIn } from '../options/option-names.ts'
@@ -40,7 +40,7 @@ type Item = { readonly field: string; readonly name: string; readonly text: stri
 
 const unknownArgs = ({ field, name, text }: Item, component: string): readonly Message[] => {
   const { flag, value } = parseSetting(name, text)
-  const known = COMPONENT_FLAGS[name] ?? []
+  const known = [...(COMPONENT_FLAGS[name]?.keys() ?? [])]
   // Kubernetes reads an underscore in a flag as a dash, but doesn't ignore case.
   const written = /^[A-Za-z0-9_.-]*[A-Za-z0-9]/.exec(text)?.[0] ?? ''
   if (!known.includes(component === 'etcd' ? written : written.replaceAll('_', '-'))) {
@@ -51,15 +51,19 @@ const unknownArgs = ({ field, name, text }: Item, component: string): readonly M
   }
   if (flag !== 'feature-gates' || component === 'etcd') return []
   return parseFeatureGates(value)
-    .filter(([gate]) => !FEATURE_GATES.includes(gate))
+    .filter(([gate]) => !FEATURE_GATES.has(gate))
     .map(([gate]) =>
-      createMessage('spec.option.unknown-gate', { field, name: gate, hint: suggestion(gate, FEATURE_GATES) }),
+      createMessage('spec.option.unknown-gate', {
+        field,
+        name: gate,
+        hint: suggestion(gate, [...FEATURE_GATES.keys()]),
+      }),
     )
 }
 
 const unparsableArgs = ({ field, name, text }: Item, component: string): readonly Message[] => {
   const { flag, value } = parseSetting(name, text)
-  if (flag === null || hasSecretSyntax(value) || COMPONENT_FLAGS[name]?.includes(flag) !== true) return []
+  if (flag === null || hasSecretSyntax(value) || COMPONENT_FLAGS[name]?.has(flag) !== true) return []
   const why = typeMismatchOf(likelyTypeOf(name, flag), flag, value)
   return why === null ? [] : [createMessage('spec.option.bad-argument', { field, component, why })]
 }
@@ -93,7 +97,8 @@ const warningsIn = (section: OptionSection, version: string): readonly Message[]
   Object.entries(section.options).flatMap(([key, value]) => {
     const [name, field] = [optionNameOf(key), [...section.path, key].join('.')]
     const option = findOption(name, version)
-    if (option === undefined) return [unknownOption(section, name, version)]
+    if (option === undefined)
+      return REMOVED_K3S_OPTIONS.has(name) ? [] : [unknownOption(section, name, version)]
     const texts = itemsOf(value).flatMap((item) => (option.type === 'list' ? splitItem(option, item) : item))
     return texts.flatMap((text) => [
       ...(option.component === undefined

@@ -182,35 +182,6 @@ describe('options', () => {
   })
 
   it.each([
-    [
-      'v1.36.2+k3s1',
-      'ImageVolume=false',
-      "ImageVolume can't be turned off since Kubernetes v1.36: k3s wouldn't start",
-    ],
-    [
-      'v1.36.2+k3s1',
-      'GracefulNodeShutdown=false,NodeSwap=false',
-      "NodeSwap can't be turned off since Kubernetes v1.34: k3s wouldn't start",
-    ],
-    ['v1.36.2+k3s1', 'ImageVolume=true,GracefulNodeShutdown=false', null],
-    ['v1.35.5+k3s1', 'ImageVolume=false', null],
-    [
-      'v1.35.5+k3s1',
-      'InPlacePodVerticalScaling=false',
-      "InPlacePodVerticalScaling can't be turned off since Kubernetes v1.35: k3s wouldn't start",
-    ],
-  ])(
-    'on k3s %s, the feature gates %s are rejected only if they turn off a locked gate',
-    (version, gates, reason) => {
-      const text = options(`options: { kubelet-arg: ["feature-gates=${gates}"] }`).replace(
-        'v1.36.2+k3s1',
-        version,
-      )
-      expect(specErrorsOf(text)).toEqual(reason === null ? [] : [`8:26 options.kubelet-arg.0: ${reason}`])
-    },
-  )
-
-  it.each([
     'enable-admission-plugins=NodeRestriction,EventRateLimit',
     'audit-log-path=-',
     'audit-log-path=/var/log/k3s-audit.log',

@@ -80,14 +80,13 @@ type OptionEntry = {
   readonly path: SpecPath
   readonly name: string
   readonly value: ConfigValue
-  readonly version: string
 }
 
-const checkArg = ({ name, version }: OptionEntry, text: string): string | null => {
+const checkArg = ({ name }: OptionEntry, text: string): string | null => {
   if (!/^[A-Za-z][\w.-]*\+?(?:=|$)/.test(text)) return 'must be one flag=value, such as v=2'
   const { flag, value } = parseSetting(name, text)
   if (value.includes('${secret:')) return null
-  return flag === 'feature-gates' ? featureGatesError(value, version) : argTypeError(name, flag ?? '', value)
+  return flag === 'feature-gates' ? featureGatesError(value) : argTypeError(name, flag ?? '', value)
 }
 
 /** An open list takes other names, but not a known one in another case, which the normalizer corrects. */
@@ -175,7 +174,7 @@ const checkOption = (section: OptionSection, key: string, version: string): read
     roleError(section, option) ??
     unsafeValueError(name, value)
   if (reason !== undefined) return [{ path, reason }]
-  return option === undefined ? [] : checkValue({ path, name, value, version }, option)
+  return option === undefined ? [] : checkValue({ path, name, value }, option)
 }
 
 const isServiceAddress = ({ network }: ClusterSpec, text: string): boolean => {

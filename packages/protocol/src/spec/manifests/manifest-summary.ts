@@ -4,6 +4,7 @@ import { type KubeObject, type ParsedManifest, parseManifestObjects, fieldAt } f
 import { type ManifestPort, manifestPorts } from './manifest-ports.ts'
 import { parseYamlLeniently } from './manifest-yaml.ts'
 import { manifestSecretError, manifestSecretGuesses } from './manifest-secrets.ts'
+import { type ApiObject, OUTDATED_API_VERSIONS } from './removed-apis.ts'
 import { createTextCache, type TextCache } from '../text-cache.ts'
 import type { SecretGuess } from '../secrets/secret-reasons.ts'
 
@@ -69,6 +70,8 @@ export type ManifestSummary = {
   readonly ports: readonly ManifestPort[]
   /** The kind and name of each object whose deletion destroys data. */
   readonly dataObjects: readonly string[]
+  /** The objects whose API version some Kubernetes release has removed. */
+  readonly outdatedObjects: readonly ApiObject[]
 }
 
 const DATA_KINDS: readonly string[] = [
@@ -89,6 +92,9 @@ const summarize = (read: ParsedManifest): ManifestSummary => {
     dataObjects: objects
       .filter(({ kind }) => DATA_KINDS.includes(kind))
       .map(({ kind, name }) => `${kind} ${name}`),
+    outdatedObjects: objects
+      .map(({ kind, name, fields }) => ({ apiVersion: String(fields['apiVersion']), kind, name }))
+      .filter(({ apiVersion }) => OUTDATED_API_VERSIONS.includes(apiVersion)),
   }
 }
 

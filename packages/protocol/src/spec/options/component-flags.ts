@@ -1,22 +1,20 @@
-// The flags of the components that k3s embeds, from Kubernetes v1.36 and etcd v3.6, with a few that only
-// earlier supported releases have. They only decide whether a flag gets a warning.
+// The flags of the components that k3s embeds, from the source of Kubernetes v1.28 to v1.37 and etcd v3.6.
+import { type Lifetime, parseLifetimes } from './lifetime.ts'
 
-const names = (text: string): readonly string[] => text.trim().split(/\s+/)
-
-const LOGGING = names(`
+const LOGGING = `
   feature-gates log-flush-frequency log-json-info-buffer-size log-json-split-stream
-  log-text-info-buffer-size log-text-split-stream logging-format v vmodule
-`)
+  log-text-info-buffer-size+30 log-text-split-stream+30 logging-format v vmodule
+`
 
-const SERVING = names(`
-  allow-metric-labels allow-metric-labels-manifest bind-address cert-dir contention-profiling
-  disable-http2-serving disabled-metrics emulated-version http2-max-streams-per-connection
-  min-compatibility-version permit-address-sharing permit-port-sharing profiling secure-port
-  show-hidden-metrics-for-version tls-cert-file tls-cipher-suites tls-curve-preferences tls-min-version
+const SERVING = `
+  allow-metric-labels allow-metric-labels-manifest+29 bind-address cert-dir contention-profiling
+  disable-http2-serving+31 disabled-metrics emulated-version+31 http2-max-streams-per-connection
+  min-compatibility-version+35 permit-address-sharing permit-port-sharing profiling secure-port
+  show-hidden-metrics-for-version tls-cert-file tls-cipher-suites tls-curve-preferences+36 tls-min-version
   tls-private-key-file tls-sni-cert-key
-`)
+`
 
-const API_CLIENT = names(`
+const API_CLIENT = `
   authentication-kubeconfig authentication-skip-lookup authentication-token-webhook-cache-ttl
   authentication-tolerate-lookup-failure authorization-always-allow-paths authorization-kubeconfig
   authorization-webhook-cache-authorized-ttl authorization-webhook-cache-unauthorized-ttl client-ca-file
@@ -24,17 +22,17 @@ const API_CLIENT = names(`
   leader-elect-renew-deadline leader-elect-resource-lock leader-elect-resource-name
   leader-elect-resource-namespace leader-elect-retry-period master requestheader-allowed-names
   requestheader-client-ca-file requestheader-extra-headers-prefix requestheader-group-headers
-  requestheader-uid-headers requestheader-username-headers
-`)
+  requestheader-uid-headers+32 requestheader-username-headers
+`
 
-const CONTROLLERS = names(`
+const CONTROLLERS = `
   allocate-node-cidrs allow-untagged-cloud cidr-allocator-type cluster-cidr cluster-name
   configure-cloud-routes controller-start-interval controllers enable-leader-migration
   external-cloud-volume-plugin leader-migration-config min-resync-period node-monitor-period
   node-sync-period route-reconciliation-period use-service-account-credentials
-`)
+`
 
-const API_SERVER = names(`
+const API_SERVER = `
   admission-control admission-control-config-file advertise-address aggregator-reject-forwarding-redirect
   allow-privileged anonymous-auth api-audiences apiserver-count audit-log-batch-buffer-size
   audit-log-batch-max-size audit-log-batch-max-wait audit-log-batch-throttle-burst
@@ -46,55 +44,56 @@ const API_SERVER = names(`
   audit-webhook-batch-throttle-enable audit-webhook-batch-throttle-qps audit-webhook-config-file
   audit-webhook-initial-backoff audit-webhook-mode audit-webhook-truncate-enabled
   audit-webhook-truncate-max-batch-size audit-webhook-truncate-max-event-size audit-webhook-version
-  authentication-config authentication-token-webhook-cache-ttl authentication-token-webhook-config-file
-  authentication-token-webhook-version authorization-config authorization-mode authorization-policy-file
+  authentication-config+29 authentication-token-webhook-cache-ttl authentication-token-webhook-config-file
+  authentication-token-webhook-version authorization-config+29 authorization-mode authorization-policy-file
   authorization-webhook-cache-authorized-ttl authorization-webhook-cache-unauthorized-ttl
-  authorization-webhook-config-file authorization-webhook-version client-ca-file cloud-config cloud-provider
-  coordinated-leadership-lease-duration coordinated-leadership-renew-deadline
-  coordinated-leadership-retry-period cors-allowed-origins debug-socket-path default-watch-cache-size
+  authorization-webhook-config-file authorization-webhook-version client-ca-file cloud-config-33
+  cloud-provider-33 coordinated-leadership-lease-duration+34 coordinated-leadership-renew-deadline+34
+  coordinated-leadership-retry-period+34 cors-allowed-origins debug-socket-path default-watch-cache-size
   delete-collection-workers disable-admission-plugins egress-selector-config-file
-  emulation-forward-compatible enable-admission-plugins enable-aggregator-routing
+  emulation-forward-compatible+33 enable-admission-plugins enable-aggregator-routing
   enable-bootstrap-token-auth enable-garbage-collector enable-logs-handler enable-priority-and-fairness
-  encryption-provider-config encryption-provider-config-automatic-reload endpoint-reconciler-type
-  etcd-cafile etcd-certfile etcd-compaction-interval etcd-count-metric-poll-period
-  etcd-db-metric-poll-interval etcd-healthcheck-timeout etcd-keyfile etcd-prefix etcd-readycheck-timeout
-  etcd-servers etcd-servers-overrides event-ttl external-hostname goaway-chance
-  kubelet-certificate-authority kubelet-client-certificate kubelet-client-key kubelet-port
-  kubelet-preferred-address-types kubelet-read-only-port kubelet-timeout kubernetes-service-node-port
-  lease-reuse-duration-seconds livez-grace-period max-connection-bytes-per-sec
-  max-mutating-requests-inflight max-requests-inflight min-request-timeout oidc-ca-file oidc-client-id
-  oidc-groups-claim oidc-groups-prefix oidc-issuer-url oidc-required-claim oidc-signing-algs
-  oidc-username-claim oidc-username-prefix peer-advertise-ip peer-advertise-port peer-ca-file
-  proxy-client-cert-file proxy-client-key-file request-timeout requestheader-allowed-names
-  requestheader-client-ca-file requestheader-extra-headers-prefix requestheader-group-headers
-  requestheader-uid-headers requestheader-username-headers runtime-config
-  runtime-config-emulation-forward-compatible service-account-extend-token-expiration service-account-issuer
-  service-account-jwks-uri service-account-key-file service-account-lookup
-  service-account-max-token-expiration service-account-signing-endpoint service-account-signing-key-file
+  encryption-provider-config encryption-provider-config-automatic-reload endpoint-reconciler-type etcd-cafile
+  etcd-certfile etcd-compaction-interval etcd-count-metric-poll-period etcd-db-metric-poll-interval
+  etcd-healthcheck-timeout etcd-keyfile etcd-prefix etcd-readycheck-timeout etcd-servers
+  etcd-servers-overrides event-ttl external-hostname goaway-chance kubelet-certificate-authority
+  kubelet-client-certificate kubelet-client-key kubelet-port kubelet-preferred-address-types
+  kubelet-read-only-port kubelet-timeout kubernetes-service-node-port lease-reuse-duration-seconds
+  livez-grace-period max-connection-bytes-per-sec max-mutating-requests-inflight max-requests-inflight
+  min-request-timeout oidc-ca-file oidc-client-id oidc-groups-claim oidc-groups-prefix oidc-issuer-url
+  oidc-required-claim oidc-signing-algs oidc-username-claim oidc-username-prefix peer-advertise-ip
+  peer-advertise-port peer-ca-file proxy-client-cert-file proxy-client-key-file request-timeout
+  requestheader-allowed-names requestheader-client-ca-file requestheader-extra-headers-prefix
+  requestheader-group-headers requestheader-uid-headers+32 requestheader-username-headers runtime-config
+  runtime-config-emulation-forward-compatible+33 service-account-extend-token-expiration
+  service-account-issuer service-account-jwks-uri service-account-key-file service-account-lookup
+  service-account-max-token-expiration service-account-signing-endpoint+32 service-account-signing-key-file
   service-cluster-ip-range service-node-port-range shutdown-delay-duration shutdown-send-retry-after
-  shutdown-watch-termination-grace-period storage-backend storage-initialization-timeout storage-media-type
+  shutdown-watch-termination-grace-period storage-backend storage-initialization-timeout+31 storage-media-type
   strict-transport-security-directives token-auth-file tracing-config-file watch-cache watch-cache-sizes
-`)
+`
 
-const CONTROLLER_MANAGER = names(`
+const CONTROLLER_MANAGER = `
   attach-detach-reconcile-sync-period cloud-config cloud-provider cluster-signing-cert-file
   cluster-signing-duration cluster-signing-key-file cluster-signing-kube-apiserver-client-cert-file
   cluster-signing-kube-apiserver-client-key-file cluster-signing-kubelet-client-cert-file
   cluster-signing-kubelet-client-key-file cluster-signing-kubelet-serving-cert-file
   cluster-signing-kubelet-serving-key-file cluster-signing-legacy-unknown-cert-file
-  cluster-signing-legacy-unknown-key-file concurrent-cron-job-syncs concurrent-daemonset-syncs
-  concurrent-deployment-syncs concurrent-device-taint-eviction-syncs concurrent-endpoint-syncs
-  concurrent-ephemeralvolume-syncs concurrent-gc-syncs concurrent-horizontal-pod-autoscaler-syncs
-  concurrent-job-syncs concurrent-namespace-syncs concurrent-rc-syncs concurrent-replicaset-syncs
-  concurrent-resource-quota-syncs concurrent-resourceclaim-syncs concurrent-service-endpoint-syncs
-  concurrent-serviceaccount-token-syncs concurrent-statefulset-syncs concurrent-ttl-after-finished-syncs
-  concurrent-validating-admission-policy-status-syncs controller-shutdown-timeout
-  disable-attach-detach-reconcile-sync disable-force-detach-on-timeout enable-dynamic-provisioning
+  cluster-signing-legacy-unknown-key-file concurrent-cron-job-syncs concurrent-daemonset-syncs+32
+  concurrent-deployment-syncs concurrent-device-taint-eviction-syncs+35 concurrent-disruption-syncs+37
+  concurrent-endpoint-syncs concurrent-ephemeralvolume-syncs concurrent-gc-syncs
+  concurrent-horizontal-pod-autoscaler-syncs concurrent-job-syncs concurrent-namespace-syncs
+  concurrent-rc-syncs concurrent-replicaset-syncs concurrent-resource-quota-syncs
+  concurrent-resourceclaim-syncs+36 concurrent-service-endpoint-syncs concurrent-serviceaccount-token-syncs
+  concurrent-statefulset-syncs concurrent-ttl-after-finished-syncs
+  concurrent-validating-admission-policy-status-syncs controller-shutdown-timeout+35
+  disable-attach-detach-reconcile-sync disable-force-detach-on-timeout+30 enable-dynamic-provisioning
   enable-garbage-collector enable-hostpath-provisioner endpoint-updates-batch-period
   endpointslice-updates-batch-period flex-volume-plugin-dir
-  horizontal-pod-autoscaler-cpu-initialization-period horizontal-pod-autoscaler-downscale-stabilization
-  horizontal-pod-autoscaler-initial-readiness-delay horizontal-pod-autoscaler-sync-period
-  horizontal-pod-autoscaler-tolerance large-cluster-size-threshold
+  horizontal-pod-autoscaler-cpu-initialization-period horizontal-pod-autoscaler-downscale-delay-31
+  horizontal-pod-autoscaler-downscale-stabilization horizontal-pod-autoscaler-initial-readiness-delay
+  horizontal-pod-autoscaler-sync-period horizontal-pod-autoscaler-tolerance
+  horizontal-pod-autoscaler-upscale-delay-31 large-cluster-size-threshold
   legacy-service-account-token-clean-up-period max-endpoints-per-slice
   mirroring-concurrent-service-endpoint-syncs mirroring-endpointslice-updates-batch-period
   mirroring-max-endpoints-per-subset namespace-sync-period node-cidr-mask-size node-cidr-mask-size-ipv4
@@ -103,62 +102,70 @@ const CONTROLLER_MANAGER = names(`
   pv-recycler-pod-template-filepath-hostpath pv-recycler-pod-template-filepath-nfs
   pv-recycler-timeout-increment-hostpath pvclaimbinder-sync-period resource-quota-sync-period root-ca-file
   secondary-node-eviction-rate service-account-private-key-file service-cluster-ip-range
-  terminated-pod-gc-threshold unhealthy-zone-threshold
-`)
+  terminated-pod-gc-threshold unhealthy-zone-threshold volume-host-allow-local-loopback-31
+  volume-host-cidr-denylist-31
+`
 
-const CLOUD_CONTROLLER_MANAGER = names(`
-  cloud-config cloud-provider concurrent-node-status-updates concurrent-node-syncs concurrent-service-syncs
-  node-status-update-frequency webhook-bind-address webhook-cert-dir webhook-disable-http2-serving
-  webhook-secure-port webhook-tls-cert-file webhook-tls-cipher-suites webhook-tls-curve-preferences
-  webhook-tls-min-version webhook-tls-private-key-file webhook-tls-sni-cert-key webhooks
-`)
+const CLOUD_CONTROLLER_MANAGER = `
+  cloud-config cloud-provider concurrent-node-lifecycle-syncs+37 concurrent-node-status-updates+36
+  concurrent-node-syncs concurrent-service-syncs node-status-update-frequency webhook-bind-address
+  webhook-cert-dir webhook-disable-http2-serving+36 webhook-secure-port webhook-tls-cert-file
+  webhook-tls-cipher-suites+36 webhook-tls-curve-preferences+36 webhook-tls-min-version+36
+  webhook-tls-private-key-file webhook-tls-sni-cert-key+36 webhooks
+`
 
-const SCHEDULER = names(`
+const SCHEDULER = `
   config pod-max-in-unschedulable-pods-duration write-config-to
-`)
+`
 
-const KUBELET = names(`
-  address allowed-unsafe-sysctls anonymous-auth authentication-token-webhook
-  authentication-token-webhook-cache-ttl authorization-mode authorization-webhook-cache-authorized-ttl
-  authorization-webhook-cache-unauthorized-ttl bootstrap-kubeconfig cert-dir cgroup-driver cgroup-root
-  cgroups-per-qos client-ca-file cloud-config cloud-provider cluster-dns cluster-domain config config-dir
-  container-log-max-files container-log-max-size container-runtime-endpoint containerd containerd-namespace
-  contention-profiling cpu-cfs-quota cpu-cfs-quota-period cpu-manager-policy cpu-manager-policy-options
-  cpu-manager-reconcile-period enable-controller-attach-detach enable-debugging-handlers enable-server
-  enforce-node-allocatable event-burst event-qps eviction-hard eviction-max-pod-grace-period
+const KUBELET = `
+  address allowed-unsafe-sysctls anonymous-auth application-metrics-count-limit-37
+  authentication-token-webhook authentication-token-webhook-cache-ttl authorization-mode
+  authorization-webhook-cache-authorized-ttl authorization-webhook-cache-unauthorized-ttl
+  azure-container-registry-config-30 boot-id-file-37 bootstrap-kubeconfig cert-dir cgroup-driver cgroup-root
+  cgroups-per-qos client-ca-file cloud-config-34 cloud-provider cluster-dns cluster-domain config config-dir
+  container-hints-37 container-log-max-files container-log-max-size container-runtime-endpoint containerd-37
+  containerd-namespace-37 contention-profiling cpu-cfs-quota cpu-cfs-quota-period cpu-manager-policy
+  cpu-manager-policy-options cpu-manager-reconcile-period enable-controller-attach-detach
+  enable-debugging-handlers enable-load-reader-37 enable-server enforce-node-allocatable event-burst event-qps
+  event-storage-age-limit-37 event-storage-event-limit-37 eviction-hard eviction-max-pod-grace-period
   eviction-minimum-reclaim eviction-pressure-transition-period eviction-soft eviction-soft-grace-period
-  exit-on-lock-contention experimental-allocatable-ignore-eviction experimental-mounter-path fail-cgroupv1
-  fail-swap-on file-check-frequency hairpin-mode healthz-bind-address healthz-port hostname-override
-  housekeeping-interval http-check-frequency image-credential-provider-bin-dir
+  exit-on-lock-contention experimental-allocatable-ignore-eviction experimental-mounter-path fail-cgroupv1+31
+  fail-swap-on file-check-frequency global-housekeeping-interval-37 hairpin-mode healthz-bind-address
+  healthz-port hostname-override housekeeping-interval http-check-frequency image-credential-provider-bin-dir
   image-credential-provider-config image-gc-high-threshold image-gc-low-threshold image-service-endpoint
-  kernel-memcg-notification kube-api-burst kube-api-content-type kube-api-qps kube-reserved
-  kube-reserved-cgroup kubeconfig kubelet-cgroups local-storage-capacity-isolation lock-file
+  iptables-drop-bit-31 iptables-masquerade-bit-31 keep-terminated-pod-volumes-31 kernel-memcg-notification
+  kube-api-burst kube-api-content-type kube-api-qps kube-reserved kube-reserved-cgroup kubeconfig
+  kubelet-cgroups local-storage-capacity-isolation lock-file log-cadvisor-usage-37 machine-id-file-37
   make-iptables-util-chains manifest-url manifest-url-header max-open-files max-pods maximum-dead-containers
   maximum-dead-containers-per-container memory-manager-policy minimum-container-ttl-duration
   minimum-image-ttl-duration node-ip node-labels node-status-max-images node-status-update-frequency
-  oom-score-adj pod-cidr pod-infra-container-image pod-manifest-path pod-max-pids pods-per-core port
-  protect-kernel-defaults provider-id qos-reserved read-only-port register-node register-schedulable
+  oom-score-adj pod-cidr pod-infra-container-image-35 pod-manifest-path pod-max-pids pods-per-core port
+  protect-kernel-defaults provider-id qos-reserved read-only-port register-node register-schedulable-34
   register-with-taints registry-burst registry-qps reserved-cpus reserved-memory resolv-conf root-dir
   rotate-certificates rotate-server-certificates runonce runtime-cgroups runtime-request-timeout
-  seccomp-default serialize-image-pulls streaming-connection-idle-timeout sync-frequency system-cgroups
-  system-reserved system-reserved-cgroup tls-cert-file tls-cipher-suites tls-min-version
-  tls-private-key-file topology-manager-policy topology-manager-policy-options topology-manager-scope
-  volume-plugin-dir volume-stats-agg-period
-`)
+  seccomp-default serialize-image-pulls storage-driver-buffer-duration-37 storage-driver-db-37
+  storage-driver-host-37 storage-driver-password-37 storage-driver-secure-37 storage-driver-table-37
+  storage-driver-user-37 streaming-connection-idle-timeout sync-frequency system-cgroups system-reserved
+  system-reserved-cgroup tls-cert-file tls-cipher-suites tls-min-version tls-private-key-file
+  topology-manager-policy topology-manager-policy-options topology-manager-scope volume-plugin-dir
+  volume-stats-agg-period
+`
 
-const PROXY = names(`
+const PROXY = `
   bind-address bind-address-hard-fail cleanup cluster-cidr config config-sync-period conntrack-max-per-core
-  conntrack-min conntrack-tcp-be-liberal conntrack-tcp-timeout-close-wait conntrack-tcp-timeout-established
-  conntrack-udp-timeout conntrack-udp-timeout-stream detect-local-mode emulated-version healthz-bind-address
-  healthz-port hostname-override init-only iptables-localhost-nodeports iptables-masquerade-bit
-  iptables-min-sync-period iptables-sync-period ipvs-exclude-cidrs ipvs-min-sync-period ipvs-scheduler
-  ipvs-strict-arp ipvs-sync-period ipvs-tcp-timeout ipvs-tcpfin-timeout ipvs-udp-timeout kube-api-burst
-  kube-api-content-type kube-api-qps kubeconfig masquerade-all master metrics-bind-address metrics-port
-  nodeport-addresses oom-score-adj pod-bridge-interface pod-interface-name-prefix profiling proxy-mode
-  show-hidden-metrics-for-version write-config-to
-`)
+  conntrack-min conntrack-tcp-be-liberal+29 conntrack-tcp-timeout-close-wait conntrack-tcp-timeout-established
+  conntrack-udp-timeout+29 conntrack-udp-timeout-stream+29 detect-local-mode emulated-version
+  healthz-bind-address healthz-port hostname-override init-only+29 iptables-localhost-nodeports
+  iptables-masquerade-bit iptables-min-sync-period iptables-sync-period ipvs-exclude-cidrs
+  ipvs-min-sync-period ipvs-scheduler ipvs-strict-arp ipvs-sync-period ipvs-tcp-timeout ipvs-tcpfin-timeout
+  ipvs-udp-timeout kube-api-burst kube-api-content-type kube-api-qps kubeconfig masquerade-all master
+  metrics-bind-address metrics-port nodeport-addresses oom-score-adj pod-bridge-interface
+  pod-interface-name-prefix profiling proxy-mode proxy-port-range-31 show-hidden-metrics-for-version
+  write-config-to
+`
 
-const ETCD = names(`
+const ETCD = `
   advertise-client-urls auth-token auth-token-ttl auto-compaction-mode auto-compaction-retention
   backend-batch-interval backend-batch-limit backend-bbolt-freelist-type bcrypt-cost
   bootstrap-defrag-threshold-megabytes cipher-suites client-transport-security compact-hash-check-time
@@ -187,17 +194,38 @@ const ETCD = names(`
   snapshot-count socket-options strict-reconfig-check tls-max-version tls-min-version unsafe-no-fsync
   v2-deprecation wal-dir warning-apply-duration warning-unary-request-duration
   watch-progress-notify-interval
-`)
+`
 
-const CONTROL_LOOP = [...LOGGING, ...SERVING, ...API_CLIENT]
+const CONTROL_LOOP = LOGGING + SERVING + API_CLIENT
 
 /** The known flags of each option that passes arguments to a component. */
-export const COMPONENT_FLAGS: Readonly<Record<string, readonly string[]>> = {
-  'etcd-arg': ETCD,
-  'kube-apiserver-arg': [...LOGGING, ...SERVING, ...API_SERVER],
-  'kube-cloud-controller-manager-arg': [...CONTROL_LOOP, ...CONTROLLERS, ...CLOUD_CONTROLLER_MANAGER],
-  'kube-controller-manager-arg': [...CONTROL_LOOP, ...CONTROLLERS, ...CONTROLLER_MANAGER],
-  'kube-proxy-arg': [...LOGGING, ...PROXY],
-  'kube-scheduler-arg': [...CONTROL_LOOP, ...SCHEDULER],
-  'kubelet-arg': [...LOGGING, ...KUBELET],
+export const COMPONENT_FLAGS: Readonly<Record<string, ReadonlyMap<string, Lifetime>>> = {
+  'etcd-arg': parseLifetimes(ETCD),
+  'kube-apiserver-arg': parseLifetimes(LOGGING + SERVING + API_SERVER),
+  'kube-cloud-controller-manager-arg': parseLifetimes(CONTROL_LOOP + CONTROLLERS + CLOUD_CONTROLLER_MANAGER),
+  'kube-controller-manager-arg': parseLifetimes(CONTROL_LOOP + CONTROLLERS + CONTROLLER_MANAGER),
+  'kube-proxy-arg': parseLifetimes(LOGGING + PROXY),
+  'kube-scheduler-arg': parseLifetimes(CONTROL_LOOP + SCHEDULER),
+  'kubelet-arg': parseLifetimes(LOGGING + KUBELET),
 }
+
+/**
+ * The API server doesn't start if `enable-admission-plugins` or `disable-admission-plugins` names one of
+ * these.
+ */
+export const REMOVED_ADMISSION_PLUGINS: ReadonlyMap<string, Lifetime> = parseLifetimes(`
+  JobValidation-37 PersistentVolumeLabel-31 PodGroupWorkloadExists-37 PodSecurityPolicy-25
+  SecurityContextDeny-30
+`)
+
+/** Nor does it start if `runtime-config` names an API version whose code is gone, even to turn it off. */
+export const REMOVED_RUNTIME_CONFIG: ReadonlyMap<string, Lifetime> = parseLifetimes(`
+  autoscaling/v2beta1-36 autoscaling/v2beta2-36 coordination.k8s.io/v1alpha1-32
+  flowcontrol.apiserver.k8s.io/v1alpha1-29 networking.k8s.io/v1alpha1-34 resource.k8s.io/v1alpha2-31
+  scheduling.k8s.io/v1alpha1-36 scheduling.k8s.io/v1alpha2-37 storagemigration.k8s.io/v1alpha1-35
+`)
+
+/** The options that k3s itself has removed. */
+export const REMOVED_K3S_OPTIONS: ReadonlyMap<string, Lifetime> = parseLifetimes(`
+  disable-selinux-26 multi-cluster-cidr-29 no-deploy-26 no-flannel-26
+`)

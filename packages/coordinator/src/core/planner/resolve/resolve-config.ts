@@ -22,6 +22,7 @@ import { checkCoordinatorAccess } from '../firewall/check-coordinator-access.ts'
 import { resolveCharts } from '../addons/resolve-charts.ts'
 import { checkChartChanges } from '../addons/check-chart-changes.ts'
 import { checkAddonChanges, checkRemovedAddons } from '../addons/check-addon-changes.ts'
+import { checkVersionSupport } from '../upgrade/check-version-support.ts'
 import { checkLeavingHosts } from '../membership/check-leaving-hosts.ts'
 import { checkServerSet } from './check-server-set.ts'
 import { assignRoles, type RoleAssignment } from './roles/assign.ts'
@@ -292,6 +293,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ...checkVipUsable(input, withTargetRoles(resolved)),
     ...checkAnnouncedAddresses(input, resolved),
     ...checkAddonChanges(input),
+    ...checkVersionSupport(input),
     ...checkFirewallPortChanges(input, resolved),
     ...checkCniChange(input),
     ...checkLeavingHosts(input, resolved),

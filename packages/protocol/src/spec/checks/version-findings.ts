@@ -1,0 +1,200 @@
+// What a spec uses and its k3s version lacks: feature gates, flags, options and APIs. These are findings and
+// not errors of the parser, because only a plan knows whether a cluster already runs with them.
+import { isObject } from '../../base/json.ts'
+import type { K3sConfig } from '../../k3s/config.ts'
+import { parseK3sVersion } from '../../k3s/version.ts'
+import { createMessage } from '../../messages/format-message.ts'
+import type { Finding } from '../../planner/plan.ts'
+import type { ClusterSpec } from '../../resources/cluster-spec.ts'
+import type { SpecPath } from '../errors/spec-error.ts'
+import { fieldAt } from '../manifests/manifest-objects.ts'
+import { summarizeApprovedManifest } from '../manifests/manifest-summary.ts'
+import { createDocumentParser } from '../manifests/manifest-yaml.ts'
+import { findRemovedObjects } from '../manifests/removed-apis.ts'
+import {
+  COMPONENT_FLAGS,
+  REMOVED_ADMISSION_PLUGINS,
+  REMOVED_K3S_OPTIONS,
+  REMOVED_RUNTIME_CONFIG,
+} from '../options/component-flags.ts'
+import { FEATURE_GATES, parseFeatureGates } from '../options/feature-gates.ts'
+import type { Lifetime } from '../options/lifetime.ts'
+import {
+  itemsOf,
+  optionNameOf,
+  type OptionSetting,
+  parseSetting,
+  settingsIn,
+} from '../options/option-names.ts'
+import { findOption, k3sOptionsFor, type OptionSection, optionSectionsOf } from '../options/options.ts'
+
+type Located = readonly [SpecPath, Finding]
+
+/** Where a name is written, and the k3s version that has to accept it. */
+type Place = { readonly field: string; readonly version: string }
+
+type Use = {
+  readonly what: string
+  readonly name: string
+  readonly lifetime: Lifetime | undefined
+  readonly isOn?: boolean
+}
+
+const minorName = (minor: number): string => `v1.${String(minor)}`
+
+const judge = ({ what, name, lifetime = {}, isOn }: Use, { field, version }: Place): readonly Finding[] => {
+  const [{ added = 0, locked, removed = Infinity }, [, minor]] = [lifetime, parseK3sVersion(version)]
+  if (removed <= minor) {
+    const said = createMessage('finding.option.removed', { what, name, field, since: minorName(removed) })
+    return [{ level: 'fatal', said, on: [] }]
+  }
+  // Only a warning, because patch releases of an older minor version sometimes get a new gate too.
+  if (added > minor) {
+    const said = createMessage('finding.option.too-new', { what, name, field, since: minorName(added) })
+    return [{ level: 'asks', said, on: [] }]
+  }
+  if (locked === undefined || locked.since > minor || locked.to === isOn) return []
+  const args = { name, field, state: locked.to ? 'off' : 'on', since: minorName(locked.since) }
+  return [{ level: 'fatal', said: createMessage('finding.option.locked', args), on: [] }]
+}
+
+const gateUse = ([name, value]: readonly [string, unknown]): Use => ({
+  what: 'feature gate',
+  name,
+  lifetime: FEATURE_GATES.get(name),
+  isOn: /^[tT1]/.test(String(value)),
+})
+
+const usesInValue = ({ flag, value }: OptionSetting): readonly Use[] => {
+  if (flag === 'feature-gates') return [...new Map(parseFeatureGates(value))].map(gateUse)
+  const names = value.split(',').map((item) => item.replace(/=.*/, '').trim())
+  if (flag === 'enable-admission-plugins' || flag === 'disable-admission-plugins')
+    return names.map((name) => ({
+      what: 'admission plugin',
+      name,
+      lifetime: REMOVED_ADMISSION_PLUGINS.get(name),
+    }))
+  if (flag !== 'runtime-config') return []
+  return names
+    .map((name) => name.split('/').slice(0, 2).join('/'))
+    .map((name) => ({ what: 'API version', name, lifetime: REMOVED_RUNTIME_CONFIG.get(name) }))
+}
+
+const findingsInArgument = (setting: OptionSetting, place: Place): readonly Finding[] => {
+  const { option, flag } = setting
+  const component = findOption(option, '')?.component
+  if (flag === null || component === undefined || component === 'etcd') return []
+  const own = { what: `${component} flag`, name: flag, lifetime: COMPONENT_FLAGS[option]?.get(flag) }
+  return [own, ...usesInValue(setting)].flatMap((use) => judge(use, place))
+}
+
+const asWarning = (finding: Finding): Finding => ({ ...finding, level: 'asks' })
+
+const DISABLED_BY: Readonly<Record<string, string>> = {
+  'kube-cloud-controller-manager-arg': 'disable-cloud-controller',
+  'kube-controller-manager-arg': 'disable-controller-manager',
+  'kube-proxy-arg': 'disable-kube-proxy',
+  'kube-scheduler-arg': 'disable-scheduler',
+}
+
+const isDisabled = (spec: ClusterSpec, option: string, host?: string): boolean =>
+  k3sOptionsFor(spec, 'server', host)[DISABLED_BY[option] ?? ''] === true
+
+/** A component that emulates an older version has that version's locks. */
+const isEmulating = (config: K3sConfig): boolean =>
+  settingsIn(config).some(({ flag }) => flag === 'emulated-version')
+
+/** Returns the complete options of the hosts that a section is for. */
+const configsOf = (spec: ClusterSpec, { role, host }: OptionSection): readonly K3sConfig[] =>
+  (['server', 'agent'] as const)
+    .filter((one) => (role ?? one) === one && (one === 'server' || spec.agents !== undefined))
+    .map((one) => k3sOptionsFor(spec, one, host))
+
+const findingsInArguments = (spec: ClusterSpec, section: OptionSection, key: string): readonly Located[] => {
+  const [option, path, value] = [optionNameOf(key), [...section.path, key], section.options[key]]
+  const place = { field: path.join('.'), version: spec.k3s.version }
+  return itemsOf(value).flatMap((item, index) =>
+    findingsInArgument(parseSetting(option, item), place).map((finding): Located => {
+      const configs = configsOf(spec, section).filter((config) => itemsOf(config[option]).includes(item))
+      const stopsK3s =
+        !isDisabled(spec, option, section.host) &&
+        configs.some((config) => finding.said.code !== 'finding.option.locked' || !isEmulating(config))
+      return [Array.isArray(value) ? [...path, index] : path, stopsK3s ? finding : asWarning(finding)]
+    }),
+  )
+}
+
+const REPLACEMENTS: Readonly<Record<string, string>> = {
+  'no-deploy': ', and list the components under disable',
+  'no-flannel': ', and set network.flannel: none',
+}
+
+const findingsInOption = (spec: ClusterSpec, section: OptionSection, key: string): readonly Located[] => {
+  const [name, path] = [optionNameOf(key), [...section.path, key]]
+  const removed = REMOVED_K3S_OPTIONS.get(name)?.removed
+  if (removed === undefined) return findingsInArguments(spec, section, key)
+  if (removed > parseK3sVersion(spec.k3s.version)[1]) return []
+  const args = {
+    name,
+    field: section.path.join('.'),
+    since: minorName(removed),
+    hint: REPLACEMENTS[name] ?? '',
+  }
+  const level = section.role === 'agent' && spec.agents !== undefined ? 'fatal' : 'asks'
+  return [[path, { level, said: createMessage('finding.option.k3s-removed', args), on: [] }]]
+}
+
+const kubeletGatesIn = (content: string): readonly Use[] => {
+  const parsed = content.includes('KubeletConfiguration') ? createDocumentParser()(content) : { value: null }
+  const gates = 'value' in parsed ? fieldAt(parsed.value, 'featureGates') : undefined
+  return isObject(gates) ? Object.entries(gates).map(gateUse) : []
+}
+
+const isReadByKubelet = (spec: ClusterSpec, path: string): boolean =>
+  /\/kubelet\.conf\.d\/.*\.conf$/.test(path) ||
+  optionSectionsOf(spec)
+    .flatMap(({ options }) => settingsIn(options))
+    .some(({ option, flag, value }) => option === 'kubelet-arg' && flag === 'config' && value === path)
+
+const findingsInFiles = (spec: ClusterSpec): readonly Located[] =>
+  (spec.files ?? []).flatMap(({ path, content }, index) =>
+    kubeletGatesIn(content)
+      .flatMap((use) => judge(use, { field: `featureGates in ${path}`, version: spec.k3s.version }))
+      .map((one): Located => [['files', index], isReadByKubelet(spec, path) ? one : asWarning(one)]),
+  )
+
+const findingsInManifests = ({ addons = [], k3s }: ClusterSpec): readonly Located[] =>
+  addons.flatMap(({ name: addon, manifest }, index) => {
+    const all = manifest === undefined ? [] : summarizeApprovedManifest(manifest).outdatedObjects
+    return findRemovedObjects(all, k3s.version).map(({ successor, ...removed }): Located => {
+      const change =
+        successor === null
+          ? 'remove what uses this API, which has no successor'
+          : `use apiVersion: ${successor}, whose fields may differ`
+      const said = createMessage('finding.removed-api.manifest', { addon, ...removed, change })
+      return [['addons', index], { level: 'asks', said, on: [] }]
+    })
+  })
+
+/** A plan stays readable, whatever a spec holds. */
+const MAX_FINDINGS = 50
+
+/** Returns what a spec's k3s version lacks, each with its place in the spec. Only what stops k3s is fatal. */
+export const versionFindingsIn = (spec: ClusterSpec): readonly Located[] =>
+  [
+    ...optionSectionsOf(spec).flatMap((section) =>
+      Object.keys(section.options).flatMap((key) => findingsInOption(spec, section, key)),
+    ),
+    ...findingsInFiles(spec),
+    ...findingsInManifests(spec),
+  ]
+    .toSorted(([, a], [, b]) => Number(b.level === 'fatal') - Number(a.level === 'fatal'))
+    .slice(0, MAX_FINDINGS)
+
+/** Judges component arguments that a host has outside the spec. `where` names their file. */
+export const findingsInSettings = (spec: ClusterSpec, config: K3sConfig, where: string): readonly Finding[] =>
+  settingsIn(config).flatMap((setting) =>
+    findingsInArgument(setting, { field: `${setting.option} in ${where}`, version: spec.k3s.version }).map(
+      (finding) => (isDisabled(spec, setting.option) ? asWarning(finding) : finding),
+    ),
+  )
