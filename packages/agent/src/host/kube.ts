@@ -39,6 +39,8 @@ export type KubeReader = {
   readonly getAsAdmin: (
     path: '/readyz' | '/version' | `/api/v1/nodes/${string}`,
   ) => Promise<LoopbackResponse | null>
+  /** Reads the API server's metrics. Returns null if there is no response in time. */
+  readonly metrics: () => Promise<LoopbackResponse | null>
   /** Returns a Node's cordon state, or null if the API request fails. */
   readonly node: (name: string) => Promise<NodeCordonState | null>
   /** Returns true if the kubelet reports healthy in time. */
@@ -119,6 +121,9 @@ export const buildChangeRequest = ({ method, path, body }: KubeChange): Loopback
 /** The size limit of an API response, enough for several hundred pods with their metadata. */
 const MAX_LIST_BYTES = 4_194_304
 
+/** k3s serves the metrics of all its components together, which can be tens of megabytes. */
+const MAX_METRICS_BYTES = 134_217_728
+
 const HEALTHZ = { url: 'http://127.0.0.1:10248/healthz', timeoutMs: TIME_LIMITS_MS.response } as const
 
 const DRAINED_LABEL_PATTERN = new RegExp(`"${DRAINED_LABEL}"\\s*:`)
@@ -146,6 +151,8 @@ export const createKubeReader = (loopback: LoopbackClient, asKubelet = loopback)
         maxBytes: MAX_LIST_BYTES,
         ...(isTable ? { accept: TABLE_ACCEPT_HEADER } : {}),
       }),
+    metrics: () =>
+      loopback({ ...AS_ADMIN, url: 'https://127.0.0.1:6443/metrics', maxBytes: MAX_METRICS_BYTES }),
     node: async (name) => cordonStateOf(await getAsAdmin(`/api/v1/nodes/${name}`)),
     isKubeletHealthy: async () => {
       const response = await loopback(HEALTHZ)

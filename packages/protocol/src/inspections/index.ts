@@ -1,9 +1,12 @@
 // An inspection is a read-only question that the coordinator asks a server about its cluster.
 import type * as z from 'zod'
+import { DEPRECATED_REQUESTS, HELM_OBJECTS } from './api-use.ts'
 import { INTERRUPTIONS, LATE_WORKLOADS, NODE_WORKLOADS } from './workloads.ts'
 
 /** The params and the report of each topic. Released topics never change, and numbers are integers. */
 export const INSPECTIONS = {
+  'deprecated-requests': DEPRECATED_REQUESTS,
+  'helm-objects': HELM_OBJECTS,
   interruptions: INTERRUPTIONS,
   'node-workloads': NODE_WORKLOADS,
   'late-workloads': LATE_WORKLOADS,
@@ -12,6 +15,8 @@ export const INSPECTIONS = {
 export type InspectionTopic = keyof typeof INSPECTIONS
 export type InspectionParams<T extends InspectionTopic> = z.infer<(typeof INSPECTIONS)[T]['params']>
 export type InspectionReport<T extends InspectionTopic> = z.infer<(typeof INSPECTIONS)[T]['report']>
+
+export { MAX_API_NAME_LENGTH, MAX_API_USES, MAX_UNREAD_RELEASES } from './api-use.ts'
 
 /** A report must fit into one control message, so each topic limits its lists. */
 export const MAX_REPORT_BYTES = 60_000

@@ -37,7 +37,12 @@ export {
   summarizeApprovedManifest,
   validateManifest,
 } from './manifests/manifest-summary.ts'
-export { findRemovedApi, findRemovedObjects, OUTDATED_API_VERSIONS } from './manifests/removed-apis.ts'
+export {
+  apisRemovedBy,
+  findRemovedApi,
+  findRemovedObjects,
+  type RemovedApi,
+} from './manifests/removed-apis.ts'
 export { moveHostSettings, replaceHostInSpec } from './replace-host-in-spec.ts'
 export { expandShorthand } from './normalize/shorthands.ts'
 export {

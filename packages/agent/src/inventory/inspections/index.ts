@@ -9,6 +9,7 @@ import {
 import type { HostReader } from '../../host/host.ts'
 import { inspectInterruptions } from './interruptions.ts'
 import { inspectLateWorkloads, inspectNodeWorkloads } from './node-workloads.ts'
+import { inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
 
 /** Each throws if it can't read what it needs. The error's message is shown to the user. */
 const INSPECTORS: {
@@ -18,6 +19,8 @@ const INSPECTORS: {
   ) => Promise<InspectionReport<T>>
 } = {
   interruptions: inspectInterruptions,
+  'deprecated-requests': inspectDeprecatedRequests,
+  'helm-objects': inspectHelmObjects,
   'node-workloads': inspectNodeWorkloads,
   'late-workloads': inspectLateWorkloads,
 }

@@ -3,6 +3,7 @@ import type { InspectionTopic } from '@drover/protocol/inspections'
 import { finding } from '../../core/planner/finding.ts'
 import { INTERRUPTIONS_CHECK } from '../../core/planner/maintenance/check-interruptions.ts'
 import type { PlanCheck, PlanIntent, PlanReview } from '../../core/planner/plan-check.ts'
+import { API_CLIENTS_CHECK, HELM_RELEASES_CHECK } from '../../core/planner/upgrade/check-api-use.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import {
   type InspectDeps,
@@ -53,7 +54,11 @@ export const onServers =
     return (plan, input) => [...notes, ...(reports.length === 0 ? [] : findings(reports, { plan, input }))]
   }
 
-const CHECKS: readonly Check[] = [onServers(INTERRUPTIONS_CHECK)]
+const CHECKS: readonly Check[] = [
+  onServers(INTERRUPTIONS_CHECK),
+  onServers(HELM_RELEASES_CHECK),
+  onServers(API_CLIENTS_CHECK),
+]
 
 /** Asks an existing cluster's servers what a plan needs to know. Call it without the global lock. */
 export const inspectForPlan = async (

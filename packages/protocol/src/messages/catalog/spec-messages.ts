@@ -50,20 +50,20 @@ export const SPEC_MESSAGES = {
     fix: "apply it with an admin's token, or send the plan's id to an admin",
   },
   'finding.option.removed': {
-    text: "Kubernetes {since} removed the {what} {name}, and k3s doesn't start with it",
-    fix: 'remove {name} from {field}',
+    text: "Kubernetes {since} removed the {what} {name}, and k3s doesn't start with it in {field}",
+    fix: 'remove {name} there',
   },
   'finding.option.locked': {
-    text: "the feature gate {name} can't be turned {state} since Kubernetes {since}, and k3s doesn't start with that setting",
-    fix: 'remove {name} from {field}',
+    text: "the feature gate {name} can't be turned {state} since Kubernetes {since}, and k3s doesn't start with that in {field}",
+    fix: 'remove {name} there',
   },
   'finding.option.too-new': {
-    text: "the {what} {name} is new in Kubernetes {since}, and a k3s that lacks it doesn't start",
-    fix: 'remove {name} from {field} until the cluster runs {since}',
+    text: "the {what} {name} in {field} is new in Kubernetes {since}, and a k3s that lacks it doesn't start",
+    fix: 'remove {name} there until the cluster runs {since}',
   },
   'finding.option.k3s-removed': {
-    text: "k3s {since} removed the option {name}: a server skips it, and an agent doesn't start with it",
-    fix: 'remove {name} from {field}{hint}',
+    text: "k3s {since} removed the option {name}, which {field} has: a server skips it, and an agent doesn't start with it{hint}",
+    fix: 'remove {name} there',
   },
   'finding.option.denied': {
     text: 'the policy of {host} denies {denied}',

@@ -66,8 +66,24 @@ export const UPGRADE_MESSAGES = {
     fix: 'set k3s.version to {next}, which means its newest release, and apply; then to {want}, and apply again',
   },
   'finding.removed-api.manifest': {
-    text: "add-on {addon} has {objects} in {apiVersion}, which Kubernetes no longer serves from {since} on, so k3s can't apply its manifest",
-    fix: 'in the manifest of {addon}, {change}',
+    text: "add-on {addon} has {objects} in {apiVersion}, which Kubernetes {since} removed ({instead}), so k3s can't apply its manifest",
+    fix: "change the manifest of {addon}; a newer API version's fields may differ",
+  },
+  'finding.removed-api.helm': {
+    text: "Helm release {release} has {objects} in {apiVersion}, which Kubernetes {since} removed ({instead}), so Helm can't upgrade the release on that version",
+    fix: "first upgrade it to a chart that doesn't use {apiVersion}; once that API is gone, repair the release with the Helm plugin mapkubeapis",
+  },
+  'finding.removed-api.more': {
+    text: "Helm releases have more objects of removed APIs, which aren't listed ({count})",
+    fix: 'upgrade the listed releases, and then repeat this command',
+  },
+  'finding.removed-api.unread': {
+    text: "the record of Helm release {release} can't be decoded, so it wasn't checked for removed APIs",
+    fix: 'check its manifest yourself, which the get manifest command of Helm prints',
+  },
+  'finding.removed-api.client': {
+    text: 'since k3s last started on {hosts}, a client has requested {api}, which Kubernetes {since} removed ({instead})',
+    fix: "first update that client, unless it is one of Kubernetes' own controllers; an audit log names it, in the events with the annotation k8s.io/deprecated",
   },
   'why.drain.upgrade': 'pods of {host} move elsewhere while k3s is upgraded there',
   'why.uncordon': 'Drover cordoned {host} for an upgrade',

@@ -20,7 +20,7 @@ it('a removed gate is refused with its line, the version that removed it and the
     'serverOptions:\n  kube-apiserver-arg: [v=2, feature-gates=UserNamespacesPodSecurityStandards=true]'
   expect(check(34, lines)).toEqual([])
   expect(check(35, lines)).toEqual([
-    "error 6 serverOptions.kube-apiserver-arg.1: Kubernetes v1.35 removed the feature gate UserNamespacesPodSecurityStandards, and k3s doesn't start with it: remove UserNamespacesPodSecurityStandards from serverOptions.kube-apiserver-arg",
+    "error 6 serverOptions.kube-apiserver-arg.1: Kubernetes v1.35 removed the feature gate UserNamespacesPodSecurityStandards, and k3s doesn't start with it in serverOptions.kube-apiserver-arg: remove UserNamespacesPodSecurityStandards there",
   ])
 })
 
@@ -38,7 +38,7 @@ it.each([
   [
     35,
     'nodes: { b: { options: { kubelet-arg+: [pod_infra_container_image=x] } } }',
-    /from nodes.b.options.kubelet-arg\+$/,
+    /in nodes.b.options.kubelet-arg\+: remove/,
   ],
   [
     33,
@@ -61,7 +61,7 @@ it.each([
     /API version scheduling.k8s.io\/v1alpha1/,
   ],
   [29, 'agentOptions: { multi-cluster-cidr: true }', /k3s v1.29 removed the option multi-cluster-cidr/],
-  [36, kubeletFile(DROP_IN), /remove MemoryManager from featureGates in \/var/],
+  [36, kubeletFile(DROP_IN), /MemoryManager.* in featureGates in \/var/],
 ])('v1.%d is the first version that refuses %s', (minor, lines, reason) => {
   expect(check(minor - 1, lines)).toEqual([])
   expect(check(minor, lines)).toEqual([expect.stringMatching(new RegExp(`^error .*${reason.source}`))])
@@ -88,7 +88,7 @@ it.each([
     'an option that servers skip',
     36,
     'options: { no-deploy: [traefik] }',
-    /list the components under disable$/,
+    /list the components under disable instead/,
   ],
   ['an alias that may stand for an older version', 'stable', gates('MemoryManager=true'), /v1.36 removed/],
   ['a file that no kubelet reads', 36, kubeletFile('/etc/rancher/k3s/kubelet.yaml'), /v1.36 removed/],
@@ -128,23 +128,15 @@ it('a manifest with a removed API gets a warning that names the object and the A
   const lines = addon('flowcontrol.apiserver.k8s.io/v1beta3', 'FlowSchema')
   expect(check(31, lines)).toEqual([])
   expect(check(32, lines)).toEqual([
-    "warning: add-on app has FlowSchema n0 in flowcontrol.apiserver.k8s.io/v1beta3, which Kubernetes no longer serves from v1.32 on, so k3s can't apply its manifest: in the manifest of app, use apiVersion: flowcontrol.apiserver.k8s.io/v1, whose fields may differ",
+    "warning: add-on app has FlowSchema n0 in flowcontrol.apiserver.k8s.io/v1beta3, which Kubernetes v1.32 removed (use flowcontrol.apiserver.k8s.io/v1), so k3s can't apply its manifest: change the manifest of app; a newer API version's fields may differ",
   ])
 })
 
 it.each([
-  [
-    29,
-    addon('flowcontrol.apiserver.k8s.io/v1beta2', 'FlowSchema'),
-    /from v1.29 on.*use apiVersion: \S+\/v1beta3,/,
-  ],
-  [
-    32,
-    addon('flowcontrol.apiserver.k8s.io/v1beta2', 'FlowSchema'),
-    /from v1.29 on.*use apiVersion: \S+\/v1,/,
-  ],
-  [36, addon('extensions/v1beta1', 'Ingress', 7), /Ingress n4 and 2 more in .*networking.k8s.io\/v1,/],
-  [36, addon('policy/v1beta1', 'PodSecurityPolicy'), /has no successor$/],
+  [29, addon('flowcontrol.apiserver.k8s.io/v1beta2', 'FlowSchema'), /v1.29 removed \(use \S+\/v1beta3\)/],
+  [32, addon('flowcontrol.apiserver.k8s.io/v1beta2', 'FlowSchema'), /v1.29 removed \(use \S+\/v1\)/],
+  [36, addon('extensions/v1beta1', 'Ingress', 7), /Ingress n4 and 2 more in .*networking.k8s.io\/v1\)/],
+  [36, addon('policy/v1beta1', 'PodSecurityPolicy'), /has no successor/],
 ])('on v1.%d, the successor of a removed API is one that is served', (minor, lines, warning) => {
   expect(check(minor, lines)).toEqual([expect.stringMatching(warning)])
 })

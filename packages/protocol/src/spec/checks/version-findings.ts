@@ -125,8 +125,8 @@ const findingsInArguments = (spec: ClusterSpec, section: OptionSection, key: str
 }
 
 const REPLACEMENTS: Readonly<Record<string, string>> = {
-  'no-deploy': ', and list the components under disable',
-  'no-flannel': ', and set network.flannel: none',
+  'no-deploy': '; list the components under disable instead',
+  'no-flannel': '; set network.flannel: none instead',
 }
 
 const findingsInOption = (spec: ClusterSpec, section: OptionSection, key: string): readonly Located[] => {
@@ -166,12 +166,8 @@ const findingsInFiles = (spec: ClusterSpec): readonly Located[] =>
 const findingsInManifests = ({ addons = [], k3s }: ClusterSpec): readonly Located[] =>
   addons.flatMap(({ name: addon, manifest }, index) => {
     const all = manifest === undefined ? [] : summarizeApprovedManifest(manifest).outdatedObjects
-    return findRemovedObjects(all, k3s.version).map(({ successor, ...removed }): Located => {
-      const change =
-        successor === null
-          ? 'remove what uses this API, which has no successor'
-          : `use apiVersion: ${successor}, whose fields may differ`
-      const said = createMessage('finding.removed-api.manifest', { addon, ...removed, change })
+    return findRemovedObjects(all, k3s.version).map((removed): Located => {
+      const said = createMessage('finding.removed-api.manifest', { addon, ...removed })
       return [['addons', index], { level: 'asks', said, on: [] }]
     })
   })

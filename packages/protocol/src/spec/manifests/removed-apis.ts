@@ -70,14 +70,21 @@ const REMOVALS: readonly Removal[] = [
 /** The API versions from which some release has removed a kind. */
 export const OUTDATED_API_VERSIONS: readonly string[] = [...new Set(REMOVALS.map(([, version]) => version))]
 
+/** Lists the APIs that a k3s version no longer serves. `kinds` is empty if it lacks the complete API version. */
+export const apisRemovedBy = (k3sVersion: string): { apiVersion: string; kinds: string[] }[] =>
+  REMOVALS.filter(([minor]) => minor <= parseK3sVersion(k3sVersion)[1]).map(([, apiVersion, kinds]) => ({
+    apiVersion,
+    kinds: kinds === '*' ? [] : kinds.split(' '),
+  }))
+
 /** Returns the name of a kind in URLs and metrics. */
 const resourceOf = (kind: string): string => `${kind.toLowerCase().replace(/s$/, 'se').replace(/y$/, 'ie')}s`
 
 export type RemovedApi = {
   /** The minor version that removed it, such as `v1.32`. */
   readonly since: string
-  /** The API version to use instead, or null if the kind is gone. */
-  readonly successor: string | null
+  /** Names the API version to use instead, or says that there is none. */
+  readonly instead: string
 }
 
 /** Returns when an API was removed, or null if this k3s version may serve it. `kind` may be a resource name. */
@@ -89,9 +96,9 @@ export const findRemovedApi = (apiVersion: string, kind: string, k3sVersion: str
   )
   if (row === undefined || row[0] > parseK3sVersion(k3sVersion)[1]) return null
   const [since, next] = [`v1.${String(row[0])}`, row[3]]
-  if (next === null) return { since, successor: null }
+  if (next === null) return { since, instead: 'it has no successor' }
   const successor = next.includes('/') ? next : apiVersion.replace(/[^/]+$/, next)
-  return { successor, ...findRemovedApi(successor, kind, k3sVersion), since }
+  return { instead: `use ${successor}`, ...findRemovedApi(successor, kind, k3sVersion), since }
 }
 
 /** The objects of one removed API version that have the same successor. */

@@ -11,7 +11,7 @@ import { ApiUnavailableError } from '../../kube.ts'
 import { type ClusterApi, labelQuery } from './cluster-api.ts'
 import { describeUnreadyPod, isPodReady, listPodsOf, type Pod, podPathOf } from './pods.ts'
 import type { ObjectName } from './workloads.ts'
-import { parseJson } from '../../../core/json.ts'
+import { parseJson, parseJsonAs } from '../../../core/json.ts'
 
 const text = z.string().default('')
 
@@ -127,10 +127,16 @@ export const readNewestRevision = async (
 /** A record is gzipped JSON in two layers of base64. It holds the whole chart, but starts with the outcome. */
 const RECORD_HEAD_CHARS = 8_192
 
-const decodeHead = (record: string): string => {
+const MAX_RECORD_BYTES = 67_108_864
+
+/** Decodes a record or its start. Returns an empty text if that fails. */
+const decodeRecord = (record: string): string => {
   try {
-    const packed = Buffer.from(Buffer.from(record.slice(0, RECORD_HEAD_CHARS), 'base64').toString(), 'base64')
-    return gunzipSync(packed, { finishFlush: constants.Z_SYNC_FLUSH }).toString()
+    const packed = Buffer.from(Buffer.from(record, 'base64').toString(), 'base64')
+    return gunzipSync(packed, {
+      finishFlush: constants.Z_SYNC_FLUSH,
+      maxOutputLength: MAX_RECORD_BYTES,
+    }).toString()
   } catch {
     return ''
   }
@@ -142,7 +148,28 @@ export const readRevisionError = async (
   { namespace, name, labels }: Metadata,
 ): Promise<string> => {
   const secret = await api.object(`/api/v1/namespaces/${namespace}/secrets/${name}`, SecretSchema)
-  const quoted = /"description":("(?:[^"\\]|\\.)*")/.exec(decodeHead(secret?.data['release'] ?? ''))?.[1]
+  const head = decodeRecord((secret?.data['release'] ?? '').slice(0, RECORD_HEAD_CHARS))
+  const quoted = /"description":("(?:[^"\\]|\\.)*")/.exec(head)?.[1]
   const description = parseJson(quoted ?? '')
   return typeof description === 'string' ? description : `the release is ${labels['status'] ?? 'unknown'}`
+}
+
+/** Returns the newest deployed revision of every release. An interrupted upgrade can leave two as deployed. */
+export const listDeployedRevisions = async (api: ClusterApi): Promise<readonly Metadata[]> => {
+  const all = await api.metadata(`/api/v1/secrets?${labelQuery('owner=helm,status=deployed')}`)
+  const byRelease = Map.groupBy(all, ({ namespace, labels }) => `${namespace}/${labels['name'] ?? ''}`)
+  return [...byRelease.values()].flatMap((own) =>
+    own.toSorted((a, b) => numberOf(b) - numberOf(a)).slice(0, 1),
+  )
+}
+
+const RecordSchema = z.lazy(() => z.object({ manifest: z.string().default('') }))
+
+/** Returns the objects that a revision has installed, as YAML. Null if its record can't be decoded. */
+export const readRevisionManifest = async (
+  api: ClusterApi,
+  { namespace, name }: Metadata,
+): Promise<string | null> => {
+  const secret = await api.object(`/api/v1/namespaces/${namespace}/secrets/${name}`, SecretSchema)
+  return parseJsonAs(RecordSchema, decodeRecord(secret?.data['release'] ?? ''))?.manifest ?? null
 }

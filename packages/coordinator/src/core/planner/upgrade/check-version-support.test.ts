@@ -1,4 +1,4 @@
-import { type ClusterSpec, remedyFor, type SelfReportedFacts } from '@drover/protocol'
+import { type ClusterSpec, formatMessage, type SelfReportedFacts } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -6,6 +6,8 @@ import { expect, it } from 'vitest'
 import { checkVersionSupport } from './check-version-support.ts'
 
 const GATE = { 'kubelet-arg': ['feature-gates=MemoryManager=true'] }
+
+const REMOVED = "Kubernetes v1.36 removed the feature gate MemoryManager, and k3s doesn't start with it"
 
 const specOf = (version: string, options: ClusterSpec['options'] = GATE): ClusterSpec =>
   buildSpec({ k3s: { version: `${version}+k3s1`, origin: 'release' }, options })
@@ -19,9 +21,7 @@ const check = (change: Change, kept: Record<string, string[]> = {}): readonly st
     buildHost({ name: 'other', cluster: 'other', facts: { config } }),
   ]
   const { view } = buildPlannerInput({ hosts, spec: change.spec }).input
-  return checkVersionSupport({ ...change, view }).map(
-    ({ level, said }) => `${level} ${remedyFor(said) ?? ''}`,
-  )
+  return checkVersionSupport({ ...change, view }).map(({ level, said }) => `${level} ${formatMessage(said)}`)
 }
 
 it.each<[string, string, Omit<Change, 'spec'>]>([
@@ -33,12 +33,12 @@ it.each<[string, string, Omit<Change, 'spec'>]>([
   ['an adoption', 'asks', { isAdoption: true }],
 ])('a removed gate in %s has the level %s', (_title, level, before) => {
   expect(check({ ...before, spec: specOf('v1.36.2') })).toEqual([
-    `${level} remove MemoryManager from options.kubelet-arg`,
+    `${level} ${REMOVED} in options.kubelet-arg`,
   ])
 })
 
 it('a removed gate that an adoption kept on a member refuses the upgrade, and names the file', () => {
   expect(check({ approved: specOf('v1.35.4', {}), spec: specOf('v1.36.2', {}) }, GATE)).toEqual([
-    'fatal remove MemoryManager from kubelet-arg in /etc/rancher/k3s/config.yaml.d/60-adopted.yaml on one',
+    `fatal ${REMOVED} in kubelet-arg in /etc/rancher/k3s/config.yaml.d/60-adopted.yaml on one`,
   ])
 })

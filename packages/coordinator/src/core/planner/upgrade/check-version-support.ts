@@ -1,11 +1,4 @@
-import {
-  K3S_LAYOUT,
-  type ClusterSpec,
-  type Finding,
-  formatMessage,
-  type HostId,
-  remedyFor,
-} from '@drover/protocol'
+import { K3S_LAYOUT, type ClusterSpec, type Finding, formatMessage, type HostId } from '@drover/protocol'
 import { findingsInSettings, versionFindingsIn } from '@drover/protocol/spec'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
@@ -16,12 +9,10 @@ const findingsOnHosts = ({ view }: Input, spec: ClusterSpec): readonly Finding[]
   Object.entries(view.hosts).flatMap(([id, { cluster, name, own }]) => {
     const kept = cluster === spec.cluster ? Object.entries(own.config?.kept ?? {}) : []
     const config = Object.fromEntries(kept.map(([key, values]) => [key, [...values]]))
-    return findingsInSettings(spec, config, `${K3S_LAYOUT.adopted} on ${name}`).map(
-      (found) => ({
-        ...found,
-        on: [id as HostId],
-      }),
-    )
+    return findingsInSettings(spec, config, `${K3S_LAYOUT.adopted} on ${name}`).map((found) => ({
+      ...found,
+      on: [id as HostId],
+    }))
   })
 
 const findingsFor = (input: Input, spec: ClusterSpec): readonly Finding[] => [
@@ -29,7 +20,7 @@ const findingsFor = (input: Input, spec: ClusterSpec): readonly Finding[] => [
   ...findingsOnHosts(input, spec),
 ]
 
-const keyOf = ({ level, said }: Finding): string => `${level} ${formatMessage(said)} ${remedyFor(said) ?? ''}`
+const keyOf = ({ level, said }: Finding): string => `${level} ${formatMessage(said)}`
 
 /**
  * Reports the feature gates, flags and APIs that the spec's k3s version lacks. What the cluster already has

@@ -1,0 +1,64 @@
+import {
+  type InspectionParams,
+  type InspectionReport,
+  MAX_API_NAME_LENGTH,
+  MAX_API_USES,
+  MAX_UNREAD_RELEASES,
+} from '@drover/protocol/inspections'
+import { deprecatedRequestsIn, objectsInManifest } from '../../core/kubernetes/api-use.ts'
+import type { HostReader } from '../../host/host.ts'
+import { ApiUnavailableError } from '../../host/kube.ts'
+import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
+import { listDeployedRevisions, readRevisionManifest } from '../../host/read/addons/helm.ts'
+
+const shorten = (name: string): string => name.replaceAll(/[^ -~]|["\\]/g, '?').slice(0, MAX_API_NAME_LENGTH)
+
+/** Reports the objects of some APIs in the cluster's Helm releases. Nothing else of a release leaves the host. */
+export const inspectHelmObjects = async (
+  host: HostReader,
+  { apis }: InspectionParams<'helm-objects'>,
+): Promise<InspectionReport<'helm-objects'>> => {
+  const found: {
+    readonly rank: number
+    readonly object: InspectionReport<'helm-objects'>['objects'][number]
+  }[] = []
+  const unread: string[] = []
+  for (const revision of await listDeployedRevisions(createClusterApi(host))) {
+    const [namespace, release] = [revision.namespace, shorten(revision.labels['name'] ?? revision.name)]
+    // A client keeps its responses, and all records together may not fit into memory.
+    const manifest = await readRevisionManifest(createClusterApi(host), revision)
+    if (manifest === null) unread.push(shorten(`${namespace}/${release}`))
+    const objects = objectsInManifest(manifest ?? '').filter(({ apiVersion, kind }) =>
+      apis.some(
+        (api) => api.apiVersion === apiVersion && (api.kinds.length === 0 || api.kinds.includes(kind)),
+      ),
+    )
+    for (const [rank, { apiVersion, kind, name }] of objects.entries())
+      found.push({
+        rank,
+        object: { namespace, release, apiVersion, kind: shorten(kind), name: shorten(name) },
+      })
+  }
+  return {
+    objects: found
+      .toSorted((a, b) => a.rank - b.rank)
+      .slice(0, MAX_API_USES)
+      .map(({ object }) => object),
+    omitted: Math.max(0, found.length - MAX_API_USES),
+    unread: unread.slice(0, MAX_UNREAD_RELEASES),
+  }
+}
+
+/** Reports the deprecated APIs that this server's API has been asked for. */
+export const inspectDeprecatedRequests = async (
+  host: HostReader,
+): Promise<InspectionReport<'deprecated-requests'>> => {
+  const response = await host.kube.metrics()
+  if (response?.status !== 200) throw new ApiUnavailableError("the Kubernetes API doesn't return its metrics")
+  // Custom resources are in the metric too, but no Kubernetes release removes them, so they go last.
+  const requests = deprecatedRequestsIn(response.body)
+    .toSorted((a, b) => Number(a.removedIn === '') - Number(b.removedIn === ''))
+    .slice(0, MAX_API_USES)
+    .map((one) => ({ ...one, apiVersion: shorten(one.apiVersion), resource: shorten(one.resource) }))
+  return { requests }
+}
