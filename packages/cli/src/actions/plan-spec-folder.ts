@@ -18,7 +18,7 @@ export type FolderOptions = RolloutOptions & { readonly file: string; readonly u
 
 /** Reads all specs of a folder. Throws with every file's errors if any is invalid. */
 const readValidSpecs = async (io: Io, folder: string): Promise<readonly RolloutSpec[]> => {
-  const results = await validateSpecFolder(io, folder)
+  const results = await validateSpecFolder(io, folder, { mayBeRunning: true })
   const invalid = results.filter(({ valid }) => !valid)
   if (invalid.length > 0) {
     const lines = invalid.flatMap(({ file, errors }) => errors.map((error) => specErrorLine(file, error)))

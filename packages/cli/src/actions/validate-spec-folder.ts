@@ -1,6 +1,7 @@
 import { type FieldError, normalizePastedYaml } from '@drover/protocol'
 import { formatNameList, pluralize } from '@drover/protocol/summary'
 import { isScalar, isSeq, LineCounter, parseDocument } from 'yaml'
+import type { OfflineCheckOptions } from '@drover/protocol/spec'
 import { nullOnCliError } from '../cli-error.ts'
 import { readSpec } from '../input/read-spec.ts'
 import { findSpecs } from '../input/spec-folder.ts'
@@ -66,7 +67,11 @@ const createConflictCheck = (): ((file: string, text: string) => readonly FieldE
 }
 
 /** Checks each spec of a folder without a coordinator, and that no two are for one cluster or name one host. */
-export const validateSpecFolder = async (io: Io, folder: string): Promise<readonly SpecValidation[]> => {
+export const validateSpecFolder = async (
+  io: Io,
+  folder: string,
+  options: OfflineCheckOptions = {},
+): Promise<readonly SpecValidation[]> => {
   const { specs, ignored, links } = findSpecs(folder)
   for (const link of links)
     io.err(
@@ -78,7 +83,7 @@ export const validateSpecFolder = async (io: Io, folder: string): Promise<readon
   const findConflicts = createConflictCheck()
   const results: SpecValidation[] = []
   for (const file of specs) {
-    const result = await validateSpecFile(io, file)
+    const result = await validateSpecFile(io, file, options)
     const { text = '' } = (await readSpec(io, file).catch(nullOnCliError)) ?? {}
     const errors = [...result.errors, ...findConflicts(file, text)]
     results.push({ ...result, errors, valid: errors.length === 0 })

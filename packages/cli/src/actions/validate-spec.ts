@@ -1,5 +1,5 @@
 import type { FieldError } from '@drover/protocol'
-import type { OfflineSpecCheck } from '@drover/protocol/spec'
+import type { OfflineCheckOptions, OfflineSpecCheck } from '@drover/protocol/spec'
 import { filesNamedIn, readManifestFiles, readNamedFile } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
@@ -21,14 +21,14 @@ const readManifests = (text: string, folder: string) => {
   return { files: Object.fromEntries(files), failures }
 }
 
-const checkFile = async (io: Io, file: string): Promise<OfflineSpecCheck> => {
+const checkFile = async (io: Io, file: string, options: OfflineCheckOptions): Promise<OfflineSpecCheck> => {
   // Loaded on demand, so that other commands start without the spec's parser.
   const { checkSpecOffline } = await import('@drover/protocol/spec')
   const { text, folder } = await readSpec(io, file)
   const { files, failures } = readManifests(text, folder)
   // This applies the limit for the spec and its manifests together.
   if (failures.size === 0) readManifestFiles(text, folder)
-  const checked = checkSpecOffline(text, files)
+  const checked = checkSpecOffline(text, files, options)
   const withReadFailure = (error: FieldError): FieldError => {
     const reason = /\.(?:manifest|from)$/.test(error.path) ? failures.get(error.value) : undefined
     return reason === undefined ? error : { ...error, reason, value: null }
@@ -37,8 +37,12 @@ const checkFile = async (io: Io, file: string): Promise<OfflineSpecCheck> => {
 }
 
 /** Checks a spec file and its manifests without a coordinator. A file that can't be read is invalid. */
-export const validateSpecFile = async (io: Io, file: string): Promise<SpecValidation> => {
-  const checked = await checkFile(io, file).catch((error: unknown): OfflineSpecCheck => {
+export const validateSpecFile = async (
+  io: Io,
+  file: string,
+  options: OfflineCheckOptions = {},
+): Promise<SpecValidation> => {
+  const checked = await checkFile(io, file, options).catch((error: unknown): OfflineSpecCheck => {
     const unreadable = {
       path: '',
       line: null,

@@ -33,10 +33,14 @@ const checkWritable = (file: string): void => {
   }
 }
 
-const readValidSpec = async (io: Io, file: string): Promise<{ text: string; cluster: string }> => {
+const readValidSpec = async (
+  io: Io,
+  file: string,
+  mayBeRunning: boolean,
+): Promise<{ text: string; cluster: string }> => {
   const { text, cluster, folder } = await readSpec(io, file)
   const { checkSpecOffline } = await import('@drover/protocol/spec')
-  const { errors } = checkSpecOffline(text, readManifestFiles(text, folder))
+  const { errors } = checkSpecOffline(text, readManifestFiles(text, folder), { mayBeRunning })
   if (errors.length === 0) return { text, cluster }
   throw new CliError(2, `${file} isn't a valid spec`, {
     faults: errors,
@@ -106,7 +110,7 @@ const locateSpec = async (io: Io, options: UpOptions, memberOf: string | null) =
     checkWritable(file)
     return { name: usual, file, written: null }
   }
-  const { text, cluster } = await readValidSpec(io, file)
+  const { text, cluster } = await readValidSpec(io, file, memberOf !== null)
   if (cluster === usual || (options.name === undefined && options.file !== undefined))
     return { name: cluster, file, written: text }
   throw new CliError(2, `${file} is the spec of cluster ${cluster}, not ${usual}`, {

@@ -59,14 +59,18 @@ const parseWithoutLookup = (
 export const parseSpecOffline = (text: string, files: SpecFiles): ClusterSpec | null =>
   parseWithoutLookup(text, files).parsed.spec
 
+/** `mayBeRunning` leaves it to the plan to refuse what the k3s version lacks: a cluster may already have it. */
+export type OfflineCheckOptions = { readonly mayBeRunning?: boolean }
+
 /** With an alias such as `stable`, a running cluster may have an older minor version than the placeholder. */
 const findingsForVersion = (
   spec: ClusterSpec,
   alias: string | null,
+  { mayBeRunning = false }: OfflineCheckOptions,
 ): readonly (readonly [SpecPath, Finding])[] =>
   versionFindingsIn(spec).map(([path, one]) => [
     path,
-    alias === null || alias.startsWith('v') ? one : { ...one, level: 'asks' },
+    !mayBeRunning && (alias === null || alias.startsWith('v')) ? one : { ...one, level: 'asks' },
   ])
 
 const findingsIn = (spec: ClusterSpec): readonly (readonly [SpecPath, Finding])[] => {
@@ -90,7 +94,11 @@ const withRemedy = ({ said }: Finding): string =>
  * Runs every check of a spec that needs no hosts, with the code that the coordinator runs for a plan. `files`
  * has the contents of the manifest files that the spec names. It never throws.
  */
-export const checkSpecOffline = (text: string, files: SpecFiles = {}): OfflineSpecCheck => {
+export const checkSpecOffline = (
+  text: string,
+  files: SpecFiles = {},
+  options: OfflineCheckOptions = {},
+): OfflineSpecCheck => {
   const { parsed, restore } = parseWithoutLookup(text, files)
   if (parsed.spec === null) {
     const errors = parsed.faults.map((error) => ({
@@ -101,7 +109,10 @@ export const checkSpecOffline = (text: string, files: SpecFiles = {}): OfflineSp
     return { cluster: null, errors, remarks: [] }
   }
   const { source } = readYaml(normalizePastedYaml(text))
-  const findings = [...findingsIn(parsed.spec), ...findingsForVersion(parsed.spec, parsed.versionWord)]
+  const findings = [
+    ...findingsIn(parsed.spec),
+    ...findingsForVersion(parsed.spec, parsed.versionWord, options),
+  ]
   const notes = parsed.notes.filter(({ said }) => !said.code.startsWith('spec.release.'))
   return {
     cluster: parsed.spec.cluster,

@@ -20,6 +20,7 @@ export { CHART_FILE_NAMES, expandChartFields } from './charts/chart-fields.ts'
 export { HELM_YAML_OPTIONS, toHelmYaml } from './charts/helm-yaml.ts'
 export {
   checkSpecOffline,
+  type OfflineCheckOptions,
   type OfflineSpecCheck,
   parseSpecOffline,
   PLAN_ONLY_CHECKS,

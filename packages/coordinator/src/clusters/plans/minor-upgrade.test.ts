@@ -1,4 +1,4 @@
-import type { Json } from '@drover/protocol'
+import { type Finding, formatMessage, type Json } from '@drover/protocol'
 import { enrolThreeServersAndWorker, LARGE_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { enableInspections } from '@drover/test/kit/coordinator/inspecting-host.ts'
 import { edgeSpecOf, ManyClusters } from '@drover/test/kit/coordinator/many-clusters.ts'
@@ -44,7 +44,7 @@ describe('a cluster with three servers', () => {
     expect(asked).not.toContain('deprecated-requests')
 
     const plan = await fixture.forecast(atVersion(LARGE_SPEC, 'v1.37.2'))
-    const text = JSON.stringify(plan.json['findings'])
+    const text = (plan.json['findings'] as Finding[]).map(({ said }) => formatMessage(said)).join('\n')
     expect(text).toContain(`Helm release shop/web has ServiceCIDR more in ${NETWORKING}`)
     expect(text).toContain('(use networking.k8s.io/v1), so Helm')
     expect(text).toContain("the record of Helm release shop/torn can't be decoded")

@@ -76,41 +76,33 @@ it.each([
 })
 
 it.each([
-  ['a gate of a later version', 30, gates('ImageVolume=true'), /is new in Kubernetes v1.31/],
+  // A gate of a later version.
+  [30, gates('ImageVolume=true'), /is new in Kubernetes v1.31/],
+  // A flag of a later version.
+  [35, 'options: { kube-apiserver-arg: [tls-curve-preferences=23] }', /is new in Kubernetes v1.36/],
+  // An unknown gate.
+  [36, gates('Teleport=true'), /isn't a feature gate that Drover knows/],
+  // An option that servers skip.
+  [36, 'options: { no-deploy: [traefik] }', /list the components under disable instead/],
+  // An alias that may stand for an older version.
+  ['stable', gates('MemoryManager=true'), /v1.36 removed/],
+  // A file that no kubelet reads.
+  [36, kubeletFile('/etc/rancher/k3s/kubelet.yaml'), /v1.36 removed/],
+  // An emulated version.
   [
-    'a flag of a later version',
-    35,
-    'options: { kube-apiserver-arg: [tls-curve-preferences=23] }',
-    /is new in Kubernetes v1.36/,
-  ],
-  ['an unknown gate', 36, gates('Teleport=true'), /isn't a feature gate that Drover knows/],
-  [
-    'an option that servers skip',
-    36,
-    'options: { no-deploy: [traefik] }',
-    /list the components under disable instead/,
-  ],
-  ['an alias that may stand for an older version', 'stable', gates('MemoryManager=true'), /v1.36 removed/],
-  ['a file that no kubelet reads', 36, kubeletFile('/etc/rancher/k3s/kubelet.yaml'), /v1.36 removed/],
-  [
-    'an emulated version',
     36,
     'options: { kube-apiserver-arg: [emulated-version=1.35, feature-gates=ImageVolume=false] }',
     /can't be turned off/,
   ],
+  // A disabled component.
+  [36, 'options: { disable-kube-proxy: true, kube-proxy-arg: [proxy-port-range=1-2] }', /v1.31 removed/],
+  // An overridden list.
   [
-    'a disabled component',
-    36,
-    'options: { disable-kube-proxy: true, kube-proxy-arg: [proxy-port-range=1-2] }',
-    /v1.31 removed/,
-  ],
-  [
-    'an overridden list',
     36,
     `${gates('MemoryManager=true')}\nserverOptions: { kubelet-arg: [v=1] }\nagentOptions: { kubelet-arg: [v=1] }`,
     /v1.36 removed/,
   ],
-])('%s only gets a warning', (_title, minor, lines, warning) => {
+])('on version %s, %s only gets a warning', (minor, lines, warning) => {
   const found = check(minor, lines)
   expect(found).toContainEqual(expect.stringMatching(warning))
   expect(found.filter((line) => line.startsWith('error'))).toEqual([])
