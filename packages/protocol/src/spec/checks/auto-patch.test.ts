@@ -17,6 +17,7 @@ it.each([
   ['autoPatch: true', '', 'add upgrade.window'],
   [`${WINDOW}, autoPatch: true`, ', origin: file', 'set k3s.origin to release or cache'],
   [`${WINDOW}, autoPatch: true`, `, sha256: { amd64: ${'a'.repeat(64)} }`, 'with k3s.sha256'],
+  [`${WINDOW}, autoPatch: 3d`, '', 'such as { after: 3d }'],
   [`${WINDOW}, autoPatch: { after: 7 }`, '', 'such as 12h or 7d'],
   [`${WINDOW}, autoPatch: { after: 1w }`, '', 'such as 12h or 7d'],
 ])('%s%s is refused with a way forward', (upgrade, k3s, reason) =>
