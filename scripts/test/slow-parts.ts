@@ -27,7 +27,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'test/lab/steps/route',
   ],
   addons: [
-    'test/lab/{addons,bundle,charts,files,image-proxy,os-updates,packages,secrets,two-vms,two-vps}',
+    'test/lab/{addons,bundle,charts,files,image-proxy,os-updates,packages,secrets,two-vms,two-vps*}',
     'test/lab/steps/os-updates',
   ],
   guests: [GUESTS],
