@@ -3,6 +3,7 @@ import * as z from 'zod'
 import { parseJsonAs } from '../core/json.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
+import { deleteLonghornNode } from './kubernetes/longhorn-eviction.ts'
 import { checkNodeStepTarget } from './kubernetes/nodes.ts'
 import { blocked, type StepContext, type StepModule } from './shared/step.ts'
 
@@ -79,6 +80,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
   await deleteNode(host, node)
   if (role === 'server') await deleteSnapshotRecords(host, node)
   await kubectlDelete(host, ['secret', `${node.toLowerCase()}.node-password.k3s`, '-n', 'kube-system'])
+  if (context.params.longhorn === true) await deleteLonghornNode(host, context)
   return { seconds: Math.round((context.elapsed() - began) / 1000) }
 }
 

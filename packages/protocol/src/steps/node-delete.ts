@@ -16,9 +16,14 @@ export const nodeDeleteStep = defineStep({
       member: HostIdSchema.describe('the host that has left'),
       node: NodeNameSchema.describe('its Node'),
       role: z.enum(['server', 'agent']).describe('the role that it had'),
+      longhorn: z
+        .literal(true)
+        .optional()
+        .describe("also deletes its Longhorn node, unless that has a volume's last replica"),
     }),
   result: () => z.strictObject({ seconds: z.int().min(0) }),
   class: ({ role }) => (role === 'server' ? 'membership' : 'disrupt'),
+  approvalIdentity: ({ longhorn: _longhorn, ...params }, host) => [host, params],
   describe: (params) => createMessage('step.node.delete', { host: params.node }),
   touches: (params) => [
     { what: 'node', name: params.node, how: 'removed' },

@@ -64,7 +64,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'node.cordon': { min: Capability.reboot },
   'host.reboot': { min: Capability.reboot },
   'node.label': { min: Capability.nodeLabels },
-  'node.delete': BASE,
+  'node.delete': { ...BASE, optional: { longhorn: Capability.workloadChecks } },
   'etcd.remove': BASE,
   'etcd.leave': { min: Capability.addressChange },
   'etcd.discard': { min: Capability.driftRepair },

@@ -253,6 +253,37 @@ it('an emptied manifest counts as removed once its chart and running pods are go
   })
 })
 
+const named = (name: string, status: object = {}): object => ({
+  ...workload(status),
+  metadata: { name, namespace: 'apps', annotations: OWNED },
+})
+const PLUGIN = named('longhorn-csi-plugin')
+
+it.each([
+  [
+    [],
+    [],
+    "Longhorn hasn't deployed its CSI driver yet; to see why: kubectl -n apps logs deployment/longhorn-driver-deployer",
+  ],
+  [
+    [PLUGIN],
+    [named('csi-attacher', { availableReplicas: 0 })],
+    'Deployment apps/csi-attacher: 0/1 pods are available',
+  ],
+  [[PLUGIN], [named('csi-attacher')], null],
+])(
+  'Longhorn is ready only with the CSI driver that it deploys itself: %#',
+  async (daemonSets, deployments, said) => {
+    const responses = {
+      ...INSTALLED,
+      [DEPLOYMENTS]: { items: [named('longhorn-driver-deployer')] },
+      '/daemonsets.*=longhorn-manager': { items: daemonSets },
+      '/deployments.*=longhorn-manager': { items: deployments },
+    }
+    expect(await readStatus(CHART, responses)).toMatchObject({ ready: said === null, said })
+  },
+)
+
 it.each([
   ['false', true],
   ['true', undefined],

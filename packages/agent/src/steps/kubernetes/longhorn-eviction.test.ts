@@ -9,6 +9,7 @@ import type { CollectorContext } from '../../inventory/collector.ts'
 import { readLonghornVolumes } from '../../inventory/traits/cluster.ts'
 import { nodeDrainStep } from '../node-drain.ts'
 import type { StepContext } from '../shared/step.ts'
+import { deleteLonghornNode } from './longhorn-eviction.ts'
 
 const fresh = createPreparedHostFactory()
 const AT = '2026-12-20T14:00:00Z'
@@ -37,13 +38,25 @@ const VOLUMES = [
 type Longhorn = {
   readonly root: string
   readonly host: HostWriter
-  readonly state: { replicas: object[] | null; node: unknown; verbs: string[]; onPause: () => void }
+  readonly state: {
+    replicas: object[] | null
+    node: unknown
+    verbs: string[]
+    deleteCode: number
+    onPause: () => void
+  }
 }
 
 /** A server whose API serves Longhorn objects, with one replica per page. */
 const withLonghorn = async (replicas: object[] | null): Promise<Longhorn> => {
   const root = await fresh('node.drain')
-  const state: Longhorn['state'] = { replicas, node: SCHEDULABLE_NODE, verbs: [], onPause: () => undefined }
+  const state: Longhorn['state'] = {
+    replicas,
+    node: SCHEDULABLE_NODE,
+    verbs: [],
+    deleteCode: 0,
+    onPause: () => undefined,
+  }
   const ok = (value: unknown) => ({ status: 200, body: JSON.stringify(value) })
   const host = fakeHostAt(root, ({ url }) => {
     const { pathname, searchParams } = new URL(url)
@@ -58,6 +71,7 @@ const withLonghorn = async (replicas: object[] | null): Promise<Longhorn> => {
   })
   const kubectl: HostWriter['kube']['kubectl'] = async (args, ms) => {
     if (args[0] !== 'get') state.verbs.push(args[0] ?? '')
+    if (args[0] === 'delete') return { code: state.deleteCode, stdout: '', stderr: '', timedOut: false }
     if (args[1] !== 'nodes.longhorn.io') return host.kube.kubectl(args, ms)
     state.node = mergePatch(state.node, JSON.parse(args.at(-1)?.slice('--patch='.length) ?? ''))
     return { code: 0, stdout: '', stderr: '', timedOut: false }
@@ -163,6 +177,29 @@ it('a blocked upgrade drain moves no Longhorn replica, and names the volumes tha
     /these Longhorn volumes would go offline, .*: shop\/db$/,
   )
   expect(state.verbs).not.toContain('patch')
+})
+
+describe('after the Node of a host has been deleted', () => {
+  const context = contextOf() as unknown as StepContext<'node.delete'>
+  const ATTEMPT = ['delete', 'patch', 'delete']
+
+  it('deletes its replicas and its Longhorn node, again if Longhorn refuses', async () => {
+    const { host, state } = await withLonghorn([replica('pvc-1', 'two'), replica('pvc-1', 'one')])
+    state.deleteCode = 1
+    state.onPause = () => void (state.deleteCode = 0)
+    await deleteLonghornNode(host, context)
+    expect(state.verbs).toEqual([...ATTEMPT, ...ATTEMPT])
+    expect(state.node).toMatchObject({ spec: { allowScheduling: false } })
+  })
+
+  it.each([
+    ["it has a volume's last replica", [replica('pvc-1', 'two'), replica('pvc-1', 'down')]],
+    ["the replicas can't be listed", null],
+  ])('leaves its Longhorn node if %s', async (_why, replicas) => {
+    const { host, state } = await withLonghorn(replicas)
+    await deleteLonghornNode(host, context)
+    expect(state.verbs).toEqual([])
+  })
 })
 
 it('reports Longhorn volumes grouped by the Nodes that hold their data', async () => {

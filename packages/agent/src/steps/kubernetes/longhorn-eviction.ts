@@ -1,4 +1,4 @@
-import { DroverError } from '@drover/protocol'
+import { ADDON_CHARTS, DroverError } from '@drover/protocol'
 import * as z from 'zod'
 import { formatNameList } from '../../core/kubernetes/drain-blockers.ts'
 import {
@@ -85,6 +85,41 @@ export const endLonghornEviction = async (host: HostWriter, node: string): Promi
   const target = targetOf(lists, node)
   const before = (await readNode(host, target))?.metadata.annotations[EVICTION_ANNOTATION]
   if (before !== undefined) await host.kube.kubectl(patchArgs(target, stopPatch(before === 'true')))
+}
+
+/** Longhorn refuses the deletion until it has noticed that the Node is gone, and has detached its volumes. */
+const DELETE_RETRIES = 12
+
+/**
+ * Deletes Longhorn's record of a deleted Node, and its replicas. Longhorn keeps a schedulable node forever,
+ * and would refuse the disk of a later host with that name. A node with a volume's last replica stays,
+ * because its disk may be recovered. Nothing here fails the step: a broken Longhorn must not block a host's
+ * removal.
+ */
+export const deleteLonghornNode = async (
+  host: HostWriter,
+  { params: { node }, reportProgress }: StepContext<'node.delete'>,
+): Promise<void> => {
+  const target = { namespace: ADDON_CHARTS.longhorn.space, node }
+  const remove = (...what: readonly string[]) =>
+    host.kube.kubectl([
+      'delete',
+      ...what,
+      `--namespace=${target.namespace}`,
+      '--ignore-not-found',
+      '--wait=false',
+    ])
+  await poll(host, { intervalMs: POLL_MS, retries: DELETE_RETRIES }, async () => {
+    if ((await readNode(host, target)) === null) return true
+    const last = await readLastReplicaVolumes(host, node)
+    if (last === null) return false
+    if (last.length > 0) return true
+    await remove('replicas.longhorn.io', `--selector=longhornnode=${node}`)
+    await host.kube.kubectl(patchArgs(target, stopPatch(false)))
+    const { code } = await remove('nodes.longhorn.io', node)
+    if (code !== 0) reportProgress(`Longhorn is releasing its node ${node}`)
+    return code === 0
+  })
 }
 
 /** Why the Node can't be drained yet, and a hint for the timeout error. */

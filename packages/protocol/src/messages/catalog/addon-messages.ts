@@ -225,6 +225,10 @@ export const ADDON_MESSAGES = {
     text: "the cluster has an IngressClass traefik that add-on traefik can't take over; its chart would fail after k3s's Traefik is gone",
     fix: 'if nothing else uses it, run: kubectl delete ingressclass traefik; otherwise give the add-on another ingressClass.name in its values',
   },
+  'finding.longhorn-tainted': {
+    text: "every host is tainted, and Longhorn's tolerations don't apply to its CSI driver and instance managers",
+    fix: 'also set its value defaultSettings.taintToleration, such as key=value:NoSchedule',
+  },
   'finding.longhorn-encryption': {
     text: "{host} lacks cryptsetup or dmsetup, so Longhorn flags its Node and can't encrypt volumes there",
     fix: 'run this on {host}: sudo apt install cryptsetup-bin dmsetup (RHEL: sudo dnf install cryptsetup device-mapper)',

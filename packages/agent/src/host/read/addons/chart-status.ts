@@ -10,6 +10,7 @@ import {
   readRevisionError,
   releaseOf,
 } from './helm.ts'
+import { longhornDriverNotReadyReason } from './longhorn-driver.ts'
 import { listReleaseWorkloads, type ObjectName, workloadNotReadyReason } from './workloads.ts'
 
 /** Helm's last error by the UID of its job. It is kept, because a job's pod is deleted after its last attempt. */
@@ -97,7 +98,10 @@ export const readChartStatus = async (sources: Sources, name: ObjectName): Promi
   const workloads = revision === undefined ? [] : await listReleaseWorkloads(api, release)
   return {
     ...progress,
-    why: progress.why ?? (await firstReason(workloads, (workload) => workloadNotReadyReason(api, workload))),
+    why:
+      progress.why ??
+      (await firstReason(workloads, (workload) => workloadNotReadyReason(api, workload))) ??
+      (await longhornDriverNotReadyReason(api, workloads)),
     release: revision && release,
     version: versionOf(workloads),
   }

@@ -12,6 +12,7 @@ type Patch = Partial<ClusterSpec>
 
 const TAINT = { key: 'only', value: 'control', effect: 'NoSchedule' } as const
 const EXCLUDED = { 'node.kubernetes.io/exclude-from-external-load-balancers': 'true' }
+const TOLERANT = { global: { tolerations: [{ operator: 'Exists' }] } }
 const TOOLS = { iscsid: true, nfs: true, multipathd: false }
 
 const inputFor = (patch: Patch, traits: HostTraits = {}) =>
@@ -85,6 +86,14 @@ it.each([
   [{ addons: [monitoring, { name: 'longhorn' }], ...noLocal }, ['fatal monitoring-before-longhorn']],
   [{ addons: [monitoring], ...noLocal }, ['asks monitoring-no-class']],
   [{ addons: [{ name: 'longhorn' }], ...allTainted }, ['fatal addon-tainted']],
+  [{ addons: [{ name: 'longhorn', values: TOLERANT }], ...allTainted }, ['asks longhorn-tainted']],
+  [
+    {
+      addons: [{ name: 'longhorn', values: { ...TOLERANT, defaultSettings: { taintToleration: ':' } } }],
+      ...allTainted,
+    },
+    [],
+  ],
   [{ addons: [{ name: 'traefik', values: { tolerations: [{ operator: 'Exists' }] } }], ...allTainted }, []],
 ])('checks the settings of the built-in add-ons: %j', (patch, expected) => {
   expect(findingsFor(patch as Patch)).toEqual(expected)
@@ -143,7 +152,7 @@ it("Prometheus selects every rule and monitor, and doesn't alert on personal kub
 it('Traefik tolerates the taints of the only role that has its ports open', () => {
   const firewall = { admins: ['10.0.0.0/24'], expose: [{ ports: ['ingress'], to: 'anyone', on: 'servers' }] }
   expect(
-    valuesFor('traefik', { addons: [{ name: 'traefik' }], ...allTainted, firewall } as Patch),
+    valuesFor('traefik', { addons: [{ name: 'traefik' }], ...allTainted, firewall } as unknown as Patch),
   ).toMatchObject({
     tolerations: [{ key: 'only', operator: 'Exists', effect: 'NoSchedule' }],
   })
@@ -155,6 +164,15 @@ it("a host that is tainted under nodes doesn't count for a Longhorn replica", ()
   ).toMatchObject({
     defaultSettings: { defaultReplicaCount: 2 },
   })
+})
+
+it("Longhorn gets the kubelet's root-dir if all hosts have the same", () => {
+  const options = { 'kubelet-arg': ['root-dir=/srv/kubelet'] }
+  const patch = { addons: [{ name: 'longhorn' }] }
+  expect(valuesFor('longhorn', { ...patch, options } as Patch)).toMatchObject({
+    csi: { kubeletRootDir: '/srv/kubelet' },
+  })
+  expect(valuesFor('longhorn', { ...patch, nodes: { two: { options } } } as Patch)).not.toHaveProperty('csi')
 })
 
 it('MetalLB gives out no address that ends in .0 or .255', () => {

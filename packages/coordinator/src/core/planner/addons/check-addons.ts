@@ -106,7 +106,11 @@ const checkTaints = (input: PlannerInput, addon: AddonSpec): readonly Finding[] 
   const isTainted = remainingMembersOf(input).every(({ id }) =>
     desiredLabelsAndTaints(input, id).taints.some((taint) => !taint.endsWith(':PreferNoSchedule')),
   )
-  if (!isTainted || mentions(addon, 'tolerations')) return []
+  if (!isTainted) return []
+  // Longhorn creates most of its pods itself, with the tolerations of a setting.
+  if (addon.name === 'longhorn' && mentions(addon, 'tolerations') && !mentions(addon, 'taintToleration'))
+    return [finding('asks', createMessage('finding.longhorn-tainted', {}))]
+  if (mentions(addon, 'tolerations')) return []
   return [
     finding(
       isInstalled(input, addon) ? 'asks' : 'fatal',

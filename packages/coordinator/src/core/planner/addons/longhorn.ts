@@ -1,5 +1,6 @@
 import { ADDON_CHARTS, type Role } from '@drover/protocol'
-import { disabledComponentsOf } from '@drover/protocol/spec'
+import { disabledComponentsOf, k3sOptionsFor } from '@drover/protocol/spec'
+import { k3sFoldersOf } from '@drover/protocol/systems'
 import { helmChartFile } from './chart.ts'
 import type { AddonRenderer, ApprovedConfig } from '../desired-state/addon-file.ts'
 import { blockingTaintsOf } from '../desired-state/node-labels.ts'
@@ -26,6 +27,20 @@ const schedulableHostCount = ({ spec, resolved }: ApprovedConfig, revision: numb
 }
 
 /**
+ * Returns the kubelet's `root-dir` if the spec sets the same one for all hosts. On k3s, Longhorn assumes the
+ * default, and its CSI driver then registers with no kubelet.
+ */
+const kubeletRootDirOf = ({ spec, resolved }: ApprovedConfig): string | undefined => {
+  const roles = [...new Set(Object.values(resolved.roles))]
+  const [first, ...others] = roles.flatMap((role) =>
+    [undefined, ...Object.keys(spec.nodes ?? {})].map(
+      (name) => k3sFoldersOf(k3sOptionsFor(spec, role, name)).kubelet,
+    ),
+  )
+  return others.every((folder) => folder === first) ? first : undefined
+}
+
+/**
  * Renders Longhorn. Two default storage classes would conflict, so k3s's local-storage stays the default
  * unless it is disabled.
  */
@@ -35,10 +50,12 @@ export const renderLonghorn: AddonRenderer = (addon, approved) => {
     Math.max(1, schedulableHostCount(approved, addon.resolved.revision)),
   )
   const disabled = disabledComponentsOf(approved.spec)
+  const kubeletRootDir = addon.resolved.revision < 2 ? undefined : kubeletRootDirOf(approved)
   return [
     helmChartFile(addon, ADDON_CHARTS.longhorn, {
       persistence: { defaultClass: disabled.includes('local-storage'), defaultClassReplicaCount: replicas },
       defaultSettings: { defaultReplicaCount: replicas },
+      ...(kubeletRootDir === undefined ? {} : { csi: { kubeletRootDir } }),
     }),
   ]
 }

@@ -97,3 +97,12 @@ it('a host that already has its new role is not removed again after a database r
   const resolved = advanceRoleChanges(withFacts(input, { [hostIdOf('w1')]: { k3s } }))
   expect([resolved.roles[hostIdOf('w1')], resolved.leaving]).toEqual(['server', [hostIdOf('w2')]])
 })
+
+it('deleting a Node also deletes its Longhorn node, unless the host only changes its role', () => {
+  const deletions = (spec: ClusterSpec): readonly unknown[] =>
+    buildPlan(resolve(smallCluster(), { ...spec, addons: [{ name: 'longhorn' }] }).input)
+      .phases.flatMap(({ lines }) => lines)
+      .flatMap(({ action }) => (action.kind === 'node.delete' ? [action.params.longhorn] : []))
+  expect(deletions(buildSpec({ servers: { count: 1 }, agents: { names: ['w1'] } }))).toEqual([true])
+  expect(deletions(specOf(3))).toEqual([undefined, undefined])
+})

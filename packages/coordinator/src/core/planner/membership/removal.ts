@@ -36,11 +36,22 @@ export const uninstallAction = ({ input, leaver }: Pick<MemberRemoval, 'input' |
     createMessage('why.leave', { host: leaver.name }),
   )
 
+/** A host that only changes its role keeps its Longhorn node, with the disks and tags that the user gave it. */
+const longhornParams = ({ input, leaver }: MemberRemoval): { longhorn?: true } =>
+  input.spec.addons?.some(({ name }) => name === 'longhorn') === true &&
+  nextRoleOf(input.resolved, leaver.id) === undefined
+    ? { longhorn: true }
+    : {}
+
 export const deleteNodeAction = (removal: MemberRemoval): Action =>
   asChangeOf(
     makeAction(
       ['node.delete', removal.by.id],
-      { ...nodeParamsOf(removal.input, removal.leaver), role: removal.leaver.role },
+      {
+        ...nodeParamsOf(removal.input, removal.leaver),
+        role: removal.leaver.role,
+        ...longhornParams(removal),
+      },
       createMessage('why.node.delete', { host: removal.leaver.name }),
     ),
     removal.leaver,
