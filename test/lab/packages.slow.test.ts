@@ -1,9 +1,7 @@
-import { createHash } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { manifestPath, ADDON_OS_PACKAGES, packagesMarkerPath, RunResponseSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { runCommand } from './command.ts'
+import { createLocalAptRepo } from './drover/local-apt-repo.ts'
 import { listResources, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -15,38 +13,6 @@ k3s: { version: VERSION, origin: cache }
 servers: { names: [one] }
 addons: [{ name: longhorn }]
 `
-
-/**
- * Lab hosts can't reach a mirror. This downloads the missing packages with this machine's apt and sets them
- * up as a local repository on the host.
- */
-const createLocalAptRepo = async (host: Host, folder: string): Promise<void> => {
-  mkdirSync(join(folder, 'partial'), { recursive: true })
-  const asHost = [
-    `-oDir::State::status=${host.root}/var/lib/dpkg/status`,
-    `-oDir::Cache=${folder}`,
-    `-oDir::Cache::archives=${folder}`,
-  ]
-  expect(
-    await runCommand(
-      ['apt-get', ...asHost, 'install', '-y', '--download-only', '--no-install-recommends', ...PACKAGES],
-      { timeoutMs: 300_000 },
-    ),
-  ).toMatchObject({ code: 0 })
-  const entries: string[] = []
-  for (const [at, name] of readdirSync(folder)
-    .filter((one) => one.endsWith('.deb'))
-    .entries()) {
-    const [bytes, file] = [readFileSync(join(folder, name)), `${String(at)}.deb`]
-    const { stdout } = await runCommand(['dpkg-deb', '--field', join(folder, name)])
-    await host.writeFile(`/srv/debs/${file}`, bytes)
-    entries.push(
-      `${stdout}Filename: ./${file}\nSize: ${String(bytes.length)}\nSHA256: ${createHash('sha256').update(bytes).digest('hex')}\n`,
-    )
-  }
-  await host.writeFile('/srv/debs/Packages', entries.join('\n'))
-  await host.writeFile('/etc/apt/sources.list', 'deb [trusted=yes] file:/srv/debs ./\n')
-}
 
 describe.skipIf(skipOrFail())('installing the packages that Longhorn needs', () => {
   let site: Site
@@ -72,7 +38,7 @@ describe.skipIf(skipOrFail())('installing the packages that Longhorn needs', () 
   })
 
   test("installing Longhorn's OS packages completes after a power cut interrupts dpkg", async () => {
-    await createLocalAptRepo(one, join(site.adminDir, 'debs'))
+    await createLocalAptRepo(one, join(site.adminDir, 'debs'), PACKAGES)
     const [stopped] = await listResources(site, 'runs', RunResponseSchema)
     await site.must(['retry', stopped?.id ?? ''])
     await until('dpkg to be at it', async () => (await has('/usr/sbin/mount.nfs')) || null, {

@@ -5,7 +5,15 @@ import {
   type ExampleSpec,
   loadExampleSpec,
   planSpec,
+  skipWithoutWorkloads,
 } from './drover/example-specs.ts'
+import {
+  createLonghornVolume,
+  longhornKubectl,
+  prepareContainerForLonghorn,
+  waitForReplicasOn,
+  withLonghornLabValues,
+} from './drover/longhorn.ts'
 import { kubectl, startTestPod, POD_PORT } from './drover/pods.ts'
 import { udpSourcesReaching, reachablePortsFrom, httpStatusAt } from './drover/port-probes.ts'
 import { openSite, type Site } from './drover/site.ts'
@@ -13,19 +21,21 @@ import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
-const PORTS = [22, 80, 111, 443, 2379, 2380, 6443, 7946, 9100, 10_250, 30_080]
+const PORTS = [22, 80, 111, 443, 2379, 2380, 3260, 6443, 7946, 9100, 9500, 10_250, 30_080]
 const FIRST = '10.0.0.100'
 const hasPool = canRunAddon('metallb')
+const hasLonghorn = !skipWithoutWorkloads('Longhorn in the two-vms example', ['metallb', 'longhorn'])
 
-describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
+describe.skipIf(skipOrFail())('the two-vms example with MetalLB and Longhorn', () => {
   let site: Site
   let spec: ExampleSpec
   let master: Host
   let worker: Host
-  const withPool = (pool: string): object => ({
+  const withMetallb = (fields: object): object => ({
     ...spec,
-    addons: [{ ...spec.addons[0], name: 'metallb', pool: [pool] }],
+    addons: [{ ...spec.addons[0], name: 'metallb', ...fields }, ...spec.addons.slice(1)],
   })
+  const withPool = (pool: string): object => withMetallb({ pool: [pool] })
   const waitForService = (): Promise<true> =>
     until(
       'the Service to answer',
@@ -35,7 +45,10 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
   beforeAll(async () => {
     site = await openSite({ name: 'two-vms', hosts: { master: 'server', worker: 'worker' } })
     ;[master, worker] = [site.lab.host('master'), site.lab.host('worker')]
-    spec = await loadExampleSpec(site, 'two-vms', ['metallb'])
+    spec = withLonghornLabValues(
+      await loadExampleSpec(site, 'two-vms', ['metallb', ...(hasLonghorn ? ['longhorn'] : [])]),
+    )
+    if (hasLonghorn) for (const host of [master, worker]) await prepareContainerForLonghorn(site, host)
   })
   afterAll(() => site.close())
 
@@ -74,6 +87,19 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
     expect(await udpSourcesReaching(worker, 8472, [stranger, admin, master])).toEqual([master.address])
   })
 
+  test.runIf(hasLonghorn)(
+    "when the run has finished, Longhorn's CSI driver is registered on both hosts",
+    async () => {
+      const drivers = await kubectl(master, [
+        'get',
+        'csinodes',
+        '-o',
+        'jsonpath={.items[*].spec.drivers[*].name}',
+      ])
+      expect(drivers).toBe('driver.longhorn.io driver.longhorn.io')
+    },
+  )
+
   test("planning rejects a MetalLB pool that is extended to include a node's address", async () => {
     expect((await planSpec(site, withPool('10.0.0.12-10.0.0.150'))).text).toContain(
       'ERROR 10.0.0.12 in the pool 10.0.0.12-10.0.0.150 is the address of worker',
@@ -104,7 +130,7 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
 
   /** Applies the spec with changed MetalLB fields, and waits until status matches the pattern. */
   const failsWith = async (fields: object, pattern: RegExp): Promise<string> => {
-    const file = site.spec('changed', JSON.stringify({ ...spec, addons: [{ ...spec.addons[0], ...fields }] }))
+    const file = site.spec('changed', JSON.stringify(withMetallb(fields)))
     await site.must(['apply', '-f', file, '--yes'])
     const status = async (): Promise<string> =>
       (await site.drover(['status', 'home'])).stdout.replaceAll(/\s+/g, ' ')
@@ -140,9 +166,52 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
   )
 
   test.runIf(hasPool)('removing MetalLB from the spec uninstalls it completely', async () => {
-    await applySpec(site, { ...spec, addons: [] })
+    spec = { ...spec, addons: spec.addons.slice(1) }
+    await applySpec(site, spec)
     expect(await kubectl(master, ['get', 'pods', '-n', 'metallb-system', '-o', 'name'])).toBe('')
-    expect(await master.must("find /var/lib/rancher/k3s/server -name 'drover-*'")).toBe('')
+    expect(await master.must("find /var/lib/rancher/k3s/server -name 'drover-metallb*'")).toBe('')
     expect(await reachablePortsFrom(worker, master.address, [7946])).toEqual([])
+  })
+
+  /** Starts a volume's engine and replicas without a block device, for which a container's kernel lacks iSCSI. */
+  const startVolume = async (claim: string): Promise<string> => {
+    const volume = await createLonghornVolume(master, claim)
+    const lab = { id: 'lab', type: 'longhorn-api', nodeID: 'master', parameters: { disableFrontend: 'true' } }
+    const patch = JSON.stringify({ spec: { attachmentTickets: { lab } } })
+    await longhornKubectl(master, `patch volumeattachments.longhorn.io ${volume} --type=merge -p ${patch}`)
+    await waitForReplicasOn(master, volume, ['master', 'worker'])
+    return volume
+  }
+
+  test.runIf(hasLonghorn)(
+    "removing a host moves a volume's last replica first, and leaves nothing of that host in Longhorn",
+    async () => {
+      const [mirrored, single] = [await startVolume('mirrored'), await startVolume('single')]
+      await longhornKubectl(
+        master,
+        `patch volumes.longhorn.io ${single} --type=merge -p {"spec":{"numberOfReplicas":1}}`,
+      )
+      await longhornKubectl(
+        master,
+        `delete replicas.longhorn.io -l longhornvolume=${single},longhornnode=master`,
+      )
+      await waitForReplicasOn(master, single, ['worker'])
+      spec = { ...spec, agents: undefined }
+      expect((await planSpec(site, spec)).text).toContain('healthy replicas only on worker: default/single.')
+      await applySpec(site, spec)
+      for (const volume of [mirrored, single]) await waitForReplicasOn(master, volume, ['master'])
+      await longhornKubectl(master, 'wait --for=delete --timeout=60s nodes.longhorn.io/worker')
+    },
+  )
+
+  test.runIf(hasLonghorn)("removing Longhorn works after the plan's command has confirmed it", async () => {
+    spec = { ...spec, addons: [] }
+    const [command = ''] =
+      /kubectl -n longhorn-system patch .*?'\{.*?\}'/.exec((await planSpec(site, spec)).text) ?? []
+    await master.must(`k3s ${command}`)
+    await applySpec(site, spec)
+    expect(await kubectl(master, ['get', 'crds,storageclasses,csidrivers', '-o', 'name'])).not.toContain(
+      'longhorn',
+    )
   })
 })
