@@ -1,4 +1,11 @@
-import type { Fact, HostMeasurements, NetworkSection, ObservedNode, Time } from '@drover/protocol'
+import {
+  type Fact,
+  FALLBACK_ROUTE,
+  type HostMeasurements,
+  type NetworkSection,
+  type ObservedNode,
+  type Time,
+} from '@drover/protocol'
 import type { StoredInventory } from '../../store/hosts.ts'
 
 const outboundInterfacesOf = ({
@@ -17,6 +24,14 @@ const outboundInterfacesOf = ({
 const lacksIpv6DefaultRoute = ({ nics, routes }: NetworkSection): boolean =>
   nics.some(({ addresses }) => addresses.some(({ ip }) => ip.includes(':'))) &&
   !routes.some(({ dst, via }) => dst === 'default' && (via === null || via.includes(':')))
+
+/** Leaves out Drover's own route to the Service range, which would look like a network that overlaps it. */
+const routedNetworksOf = ({ routes }: NetworkSection): string[] =>
+  routes
+    .filter(
+      ({ dst, table, metric }) => table === 'main' && dst !== 'default' && metric !== FALLBACK_ROUTE.metric,
+    )
+    .map(({ dst }) => dst)
 
 /**
  * Condenses a host's inventory into the measurements that the planner reads, dated by its oldest section.
@@ -44,7 +59,7 @@ export const hostMeasurementsOf = (
     kernel: state.kernel,
     modules: state.modules,
     filesystem: state.data.filesystem,
-    routes: network.routes.flatMap(({ dst, table }) => (table === 'main' && dst !== 'default' ? [dst] : [])),
+    routes: routedNetworksOf(network),
     ...(inventory.rttUs === undefined ? {} : { rttUs: inventory.rttUs }),
     ...(state.traits === undefined ? {} : { traits: state.traits }),
     ...(state.existing === undefined ? {} : { existing: state.existing }),
