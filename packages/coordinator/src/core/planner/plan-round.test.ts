@@ -53,7 +53,7 @@ describe('two bare hosts', () => {
     expect(
       actionsOf(withFacts(bare, { [TWO]: { binary: convergedHostFacts(bare, TWO).binary ?? null } })),
     ).toEqual(['binary.install one', 'k3s.config two'])
-    expect(waits(bare)).toEqual(['claim@one', 'api@one'])
+    expect(waits(bare)).toEqual(['claim@one', 'api-unstarted@one'])
     expect(planRound(bare).findings).toEqual([])
   })
 

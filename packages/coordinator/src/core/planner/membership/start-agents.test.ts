@@ -8,6 +8,8 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { buildPlan } from '../../reconciler/build-plan.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
+import { planRound } from '../plan-round.ts'
+import { expiredWaits } from '../waits/wait.ts'
 
 const starts = (input: PlannerInput): readonly string[] =>
   buildPlan(input).phases.flatMap(({ lines }) =>
@@ -106,4 +108,15 @@ it("an agent with new settings doesn't restart while its server's config is stil
   } as const
   expect(plannedActions(written)).toContain('k3s.start w1')
   expect(plannedActions({ ...written, open: [order] })).not.toContain('k3s.start w1')
+})
+
+it("a first server that takes 20 minutes to prepare doesn't use up the time for its API", () => {
+  const apiWaits = (input: PlannerInput) => planRound(input).waits.filter(({ kind }) => kind === 'api')
+  const { input } = buildPlannerInput({ hosts, spec })
+  const preparing = apiWaits(input)
+  const k3s = { role: 'server', state: 'starting', wasActive: false, current: true, incarnation: 1 } as const
+  const starting = apiWaits(withFacts(input, { [hostIdOf('one')]: { k3s } }))
+  const since = Object.fromEntries(preparing.map(({ key }) => [key, 0]))
+  expect([preparing.length, starting.length]).toEqual([1, 1])
+  expect(expiredWaits([...preparing, ...starting], since, 20 * 60_000)).toEqual([])
 })

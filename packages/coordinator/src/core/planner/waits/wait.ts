@@ -161,13 +161,21 @@ const assumeStarted = ({ own: { k3s } }: Member): Partial<HostFacts> =>
 /** Only a k3s that was started can come up. Until then, other waits and actions come first. */
 const isStarted = ({ own: { k3s } }: Member): boolean => isK3sRunning(k3s)
 
+/**
+ * A new server's time for its API begins when its k3s starts. Until then it may still be downloading k3s or
+ * testing its firewall, which have a longer limit.
+ */
+const apiTimerOf = (member: Member): Pick<Wait, 'key' | 'limit'> =>
+  isStarted(member) || member.own.k3s?.wasActive === true
+    ? { key: `api@${member.id}`, limit: WAIT_LIMITS_MS.api }
+    : { key: `api-unstarted@${member.id}`, limit: WAIT_LIMITS_MS.prepared + WAIT_LIMITS_MS.api }
+
 export const waitForApi = (member: Member): Wait => ({
   kind: 'api',
-  key: `api@${member.id}`,
+  ...apiTimerOf(member),
   reason: createMessage('wait.api', { host: member.name }),
   on: [member.id],
   endsWhen: createMessage('wait.api.ends'),
-  limit: WAIT_LIMITS_MS.api,
   assume: isStarted(member)
     ? { ...assumeHost(member.id, assumeStarted(member)), cluster: { api: 'up' } }
     : {},
