@@ -3,6 +3,7 @@ import { effectiveRulesets, type FirewallState } from '../core/firewall/state.ts
 import { createFirewallFactReader, type FirewallObservation } from '../facts/readers/firewall.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { findMissingHostPorts, restoreHostPorts } from './host-ports.ts'
+import { findMissingMasquerading, restoreMasquerading } from './masquerade.ts'
 import type { DriftRepair } from './drift-repair.ts'
 import { isVetoed } from '../host/read/policy.ts'
 
@@ -20,9 +21,9 @@ type ObservedFirewall =
 type TableFault = 'gone' | 'differs' | 'expired'
 /**
  * A fault outside Drover's table: ufw or firewalld blocks cluster ports (`lacking`) or has rules that are no
- * longer needed (`surplus`), or pods have lost their hostPort rules (`unmapped`).
+ * longer needed (`surplus`), or pods have lost their hostPort or masquerading rules (`flushed`).
  */
-type ExternalFault = 'lacking' | 'surplus' | 'unmapped'
+type ExternalFault = 'lacking' | 'surplus' | 'flushed'
 type Fault = TableFault | ExternalFault
 
 /** Caches the digests of committed rules, which are checked every few seconds and rarely change. */
@@ -40,7 +41,8 @@ const findExternalFault = async (
 ): Promise<ExternalFault | null> => {
   const differs = await host.firewall.compare(rulesets)
   if (differs === 'lacking' || rulesets.length === 0) return differs
-  return (await findMissingHostPorts(host)).length > 0 ? 'unmapped' : differs
+  const missing = [...(await findMissingMasquerading(host)), ...(await findMissingHostPorts(host))]
+  return missing.length > 0 ? 'flushed' : differs
 }
 
 const observe = async (host: HostReader): Promise<ObservedFirewall> => {
@@ -54,9 +56,12 @@ const observe = async (host: HostReader): Promise<ObservedFirewall> => {
 const repair = async (host: HostWriter, fault: Fault): Promise<void> => {
   if (fault === 'lacking') return host.firewall.open()
   if (fault === 'surplus') return host.firewall.align()
-  return fault === 'unmapped'
-    ? restoreHostPorts(host, await findMissingHostPorts(host))
-    : host.firewall.restore()
+  if (fault !== 'flushed') return host.firewall.restore()
+  try {
+    await restoreMasquerading(host, await findMissingMasquerading(host))
+  } finally {
+    await restoreHostPorts(host, await findMissingHostPorts(host))
+  }
 }
 
 const isSame = (a: RulesetDigests, b: RulesetDigests): boolean =>
@@ -94,13 +99,13 @@ export const firewallDriftRepair: DriftRepair<'firewall', ObservedFirewall, Faul
     expired: 'restored the firewall rules: a trial had ended, but its rules were still active',
     lacking: "opened the cluster's ports in ufw or firewalld, which blocked them",
     surplus: 'took rules that are no longer needed out of ufw or firewalld',
-    unmapped: 'restored the host ports of pods: something had flushed iptables',
+    flushed: 'restored the host ports or masquerading of pods: something had flushed iptables',
   },
   // An operator who has blocked all changes by Drover may have removed the rules on purpose.
   isForbidden: isVetoed,
   repairsDuringOrders: true,
   onlyWhenIdle: ['surplus'],
-  transientFaults: ['differs', 'unmapped'],
+  transientFaults: ['differs', 'flushed'],
   monitor: {
     tool: 'nft',
     args: ['monitor', 'tables'],

@@ -2,6 +2,7 @@ import { K3S_LAYOUT } from '@drover/protocol'
 import { type PortMapping, parsePortMapping } from '../core/k3s/port-mappings.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath, joinPath } from '../host/path.ts'
+import { readNatChain } from '../host/read/nat-chain.ts'
 import { runUnconfined } from '../host/transient-units.ts'
 import { K3S_TOOLS_FOLDER, TOOL_FOLDERS } from '../host/tools.ts'
 
@@ -28,27 +29,15 @@ const readMappings = async (host: HostReader): Promise<readonly PortMapping[]> =
 }
 
 /**
- * Lists the CNI-HOSTPORT-DNAT chain with the host's iptables, or else k3s's bundled one. Null if that fails.
- * A missing chain (exit code 1) counts as empty.
- */
-const readChain = async (host: HostReader, family: 4 | 6): Promise<string | null> => {
-  const name = family === 4 ? 'iptables' : 'ip6tables'
-  const tool = (await host.tools.has(name)) ? name : (`k3s/${name}` as const)
-  if (!(await host.tools.has(tool))) return null
-  const { code, stdout } = await host.tools.read(tool, ['-t', 'nat', '-S', 'CNI-HOSTPORT-DNAT'])
-  return code === 0 || code === 1 ? stdout : null
-}
-
-/**
  * Finds running pods whose hostPort rules are missing. Nothing else recreates those rules after iptables is
  * flushed.
  */
 export const findMissingHostPorts = async (host: HostReader): Promise<readonly PortMapping[]> => {
   const [all, unmapped] = [await readMappings(host), [] as PortMapping[]]
   for (const [family, pods] of Map.groupBy(all, (one) => one.family)) {
-    const chain = await readChain(host, family)
+    const chain = await readNatChain(host, family, 'CNI-HOSTPORT-DNAT')
     for (const pod of pods)
-      if (chain?.includes(pod.id) === false && (await host.files.has(absolutePath(pod.netns))))
+      if (chain?.rules.includes(pod.id) === false && (await host.files.has(absolutePath(pod.netns))))
         unmapped.push(pod)
   }
   return unmapped
