@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=./drover-spec.schema.json
 # Hosts with two NICs: a private network for the nodes, and a public one for admins and clients.
+# It also fits hosts with more NICs, without a default route, or with firewalld or ufw.
 cluster: segregated
 k3s:
   version: v1.36.2+k3s1

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import type { LabHostState, PluggedNic } from './lab-state.ts'
-import { stripPrefixLength } from './network.ts'
+import { stripPrefixLength, withLastAddressPart } from './network.ts'
 
 /** The requested setup of a lab host. The lab adds only what `hostExtras` lists. */
 export interface LabHostRequirements {
@@ -158,10 +158,10 @@ export const hostExtras: readonly HostExtra[] = [
     why: 'without a name server, k3s makes CoreDNS forward to a public one',
     when: 'k3sReal',
     onlyContainers: true,
-    files: ({ gateway }) =>
-      gateway === null
-        ? []
-        : [{ path: '/etc/resolv.conf', text: `nameserver ${stripPrefixLength(gateway)}\n` }],
+    files: ({ state, gateway }) => {
+      const router = gateway ?? withLastAddressPart(state.nics[0]?.address ?? '', 1)
+      return [{ path: '/etc/resolv.conf', text: `nameserver ${stripPrefixLength(router)}\n` }]
+    },
   },
   {
     what: 'containerd: restrict_oom_score_adj',

@@ -24,14 +24,20 @@ export type TestPodSpec = {
  * no pods, so there the pod is imitated with a network namespace on cni0, the plugin's iptables chains and
  * flannel's masquerading.
  */
-export const startTestPod = async (spec: TestPodSpec): Promise<TestPod> => {
-  const [ip, namespace] = spec.isReal ? await startPod(spec) : await imitatePod(spec)
-  return { ip, exec: (argv, options) => spec.on.exec(['ip', 'netns', 'exec', namespace, ...argv], options) }
+export const startTestPod = async (spec: TestPodSpec): Promise<TestPod> =>
+  enterPodNetwork(spec.on, spec.isReal ? await startPod(spec) : await imitatePod(spec))
+
+/** Finds the network namespace of the pod that has this address, to run the host's programs in it. */
+export const enterPodNetwork = async (on: Host, ip: string): Promise<TestPod> => {
+  const found = await on.must(
+    `for ns in $(ip netns list | cut -d' ' -f1); do ip -n "$ns" addr | grep -q ' ${ip}/' && echo "$ns"; done; true`,
+  )
+  return { ip, exec: (argv, options) => on.exec(['ip', 'netns', 'exec', found.trim(), ...argv], options) }
 }
 
 const LISTEN = `require("node:net").createServer((socket) => socket.on("error", () => {}).end("hello")).listen(${String(POD_PORT)}, "0.0.0.0")`
 
-const imitatePod = async ({ on, index, hostPorts }: TestPodSpec): Promise<[string, string]> => {
+const imitatePod = async ({ on, index, hostPorts }: TestPodSpec): Promise<string> => {
   const net = `10.42.${String(index)}`
   const ip = `${net}.5`
   const dnat = hostPorts.map(
@@ -50,7 +56,7 @@ const imitatePod = async ({ on, index, hostPorts }: TestPodSpec): Promise<[strin
     iptables -t nat -A POSTROUTING -s 10.42.0.0/16 ! -d 10.42.0.0/16 -j MASQUERADE
     systemd-run --quiet --unit=pod-listener --collect ip netns exec pod /usr/lib/drover-lab/node -e '${LISTEN}'
     until ip netns exec pod ss -tlnH 'sport = :${String(POD_PORT)}' | grep -q .; do sleep 0.05; done`)
-  return [ip, 'pod']
+  return ip
 }
 
 const manifest = ({ on, node = on.name, hostPorts }: TestPodSpec): string =>
@@ -88,7 +94,7 @@ export const kubectl = async (server: Host, args: readonly string[], stdin?: str
   return stdout
 }
 
-const startPod = async (spec: TestPodSpec): Promise<[string, string]> => {
+const startPod = async (spec: TestPodSpec): Promise<string> => {
   const { on, server } = spec
   await until('the default service account', async () =>
     (await server.exec(['/usr/local/bin/k3s', 'kubectl', 'get', 'serviceaccount', 'default'])).code === 0
@@ -96,7 +102,7 @@ const startPod = async (spec: TestPodSpec): Promise<[string, string]> => {
       : null,
   )
   await kubectl(server, ['apply', '-f', '-'], manifest(spec))
-  const ip = await until(`the pod on ${on.name}`, async () => {
+  return until(`the pod on ${on.name}`, async () => {
     const [phase, address = ''] = (
       await kubectl(server, [
         'get',
@@ -108,8 +114,4 @@ const startPod = async (spec: TestPodSpec): Promise<[string, string]> => {
     ).split(' ')
     return phase === 'Running' ? address : null
   })
-  const found = await on.must(
-    `for ns in $(ip netns list | cut -d' ' -f1); do ip -n "$ns" addr | grep -q ' ${ip}/' && echo "$ns"; done; true`,
-  )
-  return [ip, found.trim()]
 }
