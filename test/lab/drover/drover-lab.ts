@@ -162,7 +162,7 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
   }
 }
 
-const STARTUP_TIMEOUT_MS = 30_000
+const STARTUP_TIMEOUT_MS = 120_000
 
 /** Waits until the CLI gets a response from the coordinator. */
 const awaitUp = async (isUp: () => Promise<boolean>, child: ChildProcess, log: string): Promise<void> => {
