@@ -184,9 +184,7 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('workloads'))(
       await runRemedy(await untilStatus(/no controller would start these pods of two/), 'delete pod')
       await site.must(['retry', await runId()])
       const [, slow = ''] =
-        /(delete pod -n default slow-\S+ --grace-period=1)/.exec(
-          await untilStatus(/slow-\S+ --grace-period=1/),
-        ) ?? []
+        /(delete pod -n default slow-\S+ --force)/.exec(await untilStatus(/slow-\S+ --force/)) ?? []
       await kubectl(host('one'), slow.split(' '))
 
       const stopped = await untilStatus(/two hasn't been drained after/)

@@ -11,7 +11,7 @@ it.each([
   {
     pod: row('shop/db-0', 'Running', '2026-12-20T15:00:00Z'),
     kind: 'grace',
-    command: 'delete pod -n shop db-0 --grace-period=1',
+    command: 'delete pod -n shop db-0 --force',
   },
   {
     pod: row('shop/db-0', 'Running', '2026-12-20T13:00:00Z'),

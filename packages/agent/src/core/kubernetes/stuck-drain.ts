@@ -35,7 +35,9 @@ const explainTermination = ({ name, terminating }: EvictedPod, now: number): rea
   const [{ due, finalizers }, pod] = [terminating, `pod ${kubectlTargetOf(name)}`]
   if (now < Date.parse(due) + CLEANUP_MS) {
     const reason = `${name} is shutting down, and its grace period lasts until ${due}`
-    return [{ kind: 'grace', reason, remedy: `wait, or end it now: kubectl delete ${pod} --grace-period=1` }]
+    // Deleting it again with a shorter grace period has no effect, because the kubelet keeps the first one.
+    const remedy = `wait, or drop it although it may still run: kubectl delete ${pod} --force`
+    return [{ kind: 'grace', reason, remedy }]
   }
   const since = `${name} has been terminating since ${due}`
   return [
