@@ -2,6 +2,7 @@ import type { ChildProcess } from 'node:child_process'
 import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { Arch } from '../../../scripts/package/runtime.ts'
 import type { ExecOptions, ExecResult } from '../command.ts'
 import { HOST_KINDS, type HostKind, type HostKindName } from '../host-kinds.ts'
 import { openLab, type Lab, type LabSpec } from '../lab.ts'
@@ -49,6 +50,8 @@ export type DroverLabSpec = {
   readonly perHost?: Readonly<Record<string, Partial<HostSpec>>>
   /** The number of NICs per host. The second and third are on host-only networks. */
   readonly nics?: 2 | 3
+  /** Another architecture whose hosts the coordinator can enrol. */
+  readonly otherArch?: Arch
   readonly say?: (line: string) => void
 }
 
@@ -86,7 +89,7 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
   const opening = openLab(labOf(spec))
   const [opened, built] = await Promise.allSettled([
     opening,
-    ensureSharedReleaseBuild(join(adminDir, 'out'), spec.say),
+    ensureSharedReleaseBuild(join(adminDir, 'out'), spec.say, spec.otherArch),
   ])
   if (opened.status === 'rejected') throw opened.reason
   if (built.status === 'rejected')

@@ -3,19 +3,22 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundleAll } from '../../../scripts/bundle/bundle.ts'
 import { makePackages } from '../../../scripts/package/make-packages.ts'
-import { nativeArch } from '../../../scripts/package/runtime.ts'
+import { type Arch, nativeArch } from '../../../scripts/package/runtime.ts'
 import { withFileLock } from '../file-lock.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
 /**
  * Returns the release directory, which is built from source once for all labs of a test run (see
- * `run-folder.ts`). Outside a test run, it is built into `out`.
+ * `run-folder.ts`). Outside a test run, it is built into `out`. `otherArch` adds Drover agents for a guest of
+ * that architecture.
  */
 export const ensureSharedReleaseBuild = async (
   out: string,
   log?: (line: string) => void,
+  otherArch?: Arch,
 ): Promise<string> => {
+  if (otherArch !== undefined) return buildRelease(out, log, [...new Set([nativeArch(), otherArch])])
   const run = process.env['DROVER_LAB_RUN']
   if (run === undefined) return buildRelease(out, log)
   const folder = join(run, 'release')
@@ -25,7 +28,11 @@ export const ensureSharedReleaseBuild = async (
   return folder
 }
 
-const buildRelease = async (out: string, log?: (line: string) => void): Promise<string> => {
+const buildRelease = async (
+  out: string,
+  log?: (line: string) => void,
+  arches = [nativeArch()],
+): Promise<string> => {
   log?.('building coordinator, CLI and agent from the sources')
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
   const programs = await bundleAll(out, version)
@@ -34,7 +41,7 @@ const buildRelease = async (out: string, log?: (line: string) => void): Promise<
     places,
     out,
     version,
-    arches: [nativeArch()],
+    arches,
     fast: true,
     programs,
     say: () => undefined,

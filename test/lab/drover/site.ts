@@ -8,7 +8,7 @@ import type { Host } from '../host.ts'
 import type { HostKindName } from '../host-kinds.ts'
 import type { HostSpec } from '../host-spec.ts'
 import { until } from '../until.ts'
-import { openDroverLab, type DroverLab } from './drover-lab.ts'
+import { openDroverLab, type DroverLab, type DroverLabSpec } from './drover-lab.ts'
 import { prepareK3sBinary, type K3sBinary } from './k3s-binary.ts'
 
 /**
@@ -47,7 +47,7 @@ export type LabSiteOptions = {
   readonly perHost?: Readonly<Record<string, Partial<HostSpec>>>
   /** The number of NICs per host. The second and third are on host-only networks. */
   readonly nics?: 2 | 3
-}
+} & Pick<DroverLabSpec, 'otherArch'>
 
 /** Creates a lab, imports k3s into the coordinator's cache and enrols the hosts with join commands. */
 export const openSite = async ({ name, hosts, ...options }: LabSiteOptions): Promise<Site> => {

@@ -1,12 +1,17 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Host } from '../host.ts'
 import { until } from '../until.ts'
 import type { Site } from './site.ts'
 
 /**
- * The virtual IP provider to test. It is kube-vip only with real k3s, because kube-vip runs as a pod and the
- * fake k3s runs none.
+ * The virtual IP provider to test. kube-vip runs as a pod, so it needs a real k3s and `kube-vip.tar` in
+ * `K3S_IMAGES`.
  */
-export const VIP_PROVIDER = process.env['K3S_BIN'] === undefined ? 'keepalived' : 'kube-vip'
+export const VIP_PROVIDER =
+  process.env['K3S_BIN'] !== undefined && existsSync(join(process.env['K3S_IMAGES'] ?? '', 'kube-vip.tar'))
+    ? 'kube-vip'
+    : 'keepalived'
 
 /** Returns the Debian packages that hosts need for a virtual IP provider. */
 export const vipPackagesFor = (provider: string): readonly string[] =>
