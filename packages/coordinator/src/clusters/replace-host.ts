@@ -51,7 +51,7 @@ export const planHostReplacement = async (
     : []
   return createPlan(
     context,
-    { ...options, spec, notes, base: cluster, unasked },
+    { ...options, spec, notes, base: cluster, unasked, versionWord: cluster.resolved.versionWord },
     withLost(cluster, host.id, {
       role: cluster.resolved.roles[host.id] ?? 'agent',
       at: context.now(),

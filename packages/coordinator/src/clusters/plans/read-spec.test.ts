@@ -9,6 +9,7 @@ import {
   type ScriptedFleet,
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
+import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { type PlanResponse, formatMessage } from '@drover/protocol'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { writeArtifact } from '../../store/artifacts.ts'
@@ -105,6 +106,21 @@ it('replacing a k3s version with an alias for the same release needs approval, a
   publish('v1.36.3+k3s1', 'b')
   expect((await plan(spec('stable'))).quiet).toBe(true)
   expect((await plan(spec('v1.36.2+k3s1'))).quiet).toBe(false)
+})
+
+it('keeps a version alias pinned when a dead host is replaced', async () => {
+  publish('v1.36.2+k3s1', 'a')
+  await apply(await plan(spec('stable')))
+  const { coordinator, site } = fixture
+  await disconnectHost(coordinator, site.hosts[1])
+  delete site.nodes[site.hosts[1].name]
+  coordinator.clock.advance(90_000)
+  await connectHost(coordinator, site.hosts[0], site.nodes)
+  const replacement = await post(`hosts/${site.hosts[1].name}/replacement`, {})
+  await apply(replacement.json)
+
+  publish('v1.36.3+k3s1', 'b')
+  expect(notes(await plan(spec('stable')))).toContain('k3s v1.36.2+k3s1, as approved for stable')
 })
 
 it('resolves a patch version to its latest k3s build', async () => {
