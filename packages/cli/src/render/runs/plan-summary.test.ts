@@ -1,3 +1,4 @@
+import { createMessage } from '@drover/protocol'
 import { buildPlanResponse, buildLabelledHosts } from '@drover/test/kit/cli/plan-response.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
@@ -78,5 +79,16 @@ describe('plan summary', () => {
       "       next: free up space for k3s's data folder on node-1, set data-dir under options to a folder on a larger disk, or choose another host; likewise for the others",
     ])
     expect(text).not.toContain('A failed step is undone')
+  })
+
+  it("a note's next step is printed only if the plan has no steps, and so no link to its details", () => {
+    const said = createMessage('finding.nvidia-restart', { host: 'node-1', unit: 'k3s' })
+    const plan = {
+      ...buildPlanResponse(buildLabelledHosts(3, 0), buildSpec({ servers })),
+      findings: [{ level: 'note', said, on: [] }],
+    }
+    const next = 'next: run this on node-1: sudo systemctl restart k3s'
+    expect(renderPlanSummary(plan, 0)).not.toContain(next)
+    expect(renderPlanSummary({ ...plan, phases: [] }, 0)).toContain(next)
   })
 })

@@ -130,7 +130,8 @@ export const renderPlanSummary = (
           ].map((line) => [line]),
     ),
     joinLines(wrapLines(waitLines(notableWaitsOf(plan)), columns)),
-    text(findingRows(findingsOf(plan, lines), !hasFatalFinding(plan))),
+    // Without steps, no line above leads to the details, which have the next step of each note.
+    text(findingRows(findingsOf(plan, lines), steps > 0 && !hasFatalFinding(plan))),
   ]
   return sanitizeText(parts.filter((part) => part !== '').join('\n'))
 }
