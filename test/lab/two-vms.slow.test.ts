@@ -146,21 +146,17 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB and Longhorn', (
     async () => {
       await failsWith(
         { chart: 'https://%{KUBERNETES_API}%/static/charts/metallb-9.9.9.tgz' },
-        /helm says: .*metallb-9\.9\.9\.tgz.*404/,
+        /Helm: .*metallb-9\.9\.9\.tgz.*404/,
       )
       expect(await waitForService()).toBe(true)
     },
   )
 
   test.runIf(hasPool)(
-    'a failed Helm upgrade uninstalls nothing, and the command shown in status recovers it',
+    'a failed Helm upgrade uninstalls nothing, and applying the earlier spec recovers it',
     async () => {
-      const command = await failsWith(
-        { values: { controller: { priorityClassName: 'No_Name' } } },
-        /kubectl delete secrets .*?status=failed/,
-      )
+      await failsWith({ values: { controller: { priorityClassName: 'No_Name' } } }, /Helm: .*No_Name/)
       expect(await waitForService()).toBe(true)
-      await master.must(`k3s ${command}`)
       await applySpec(site, spec)
     },
   )
