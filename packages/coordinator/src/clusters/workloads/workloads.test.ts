@@ -8,7 +8,12 @@ import {
 } from '../../../../../test/kit/coordinator/drive.ts'
 import { enableInspections } from '../../../../../test/kit/coordinator/inspecting-host.ts'
 import { maintenanceSiteOf } from '../../../../../test/kit/coordinator/maintenance-site.ts'
+import {
+  copyDatabaseManually,
+  restoreDatabaseBackup,
+} from '../../../../../test/kit/coordinator/restore-backup.ts'
 import { useSite } from '../../../../../test/kit/coordinator/use-site.ts'
+import { advanceRollouts } from '../../automation/rollouts/advance-rollouts.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
 import { readWorkloads } from './read-workloads.ts'
 
@@ -86,6 +91,67 @@ describe('a server and three agents in one batch', () => {
     cluster.late = []
     await pass(2)
     expect(runStateOf(fixture.coordinator)).toBe('done')
+  })
+
+  const cycleOf = (node: string): string[] => ['drain', 'reboot', 'uncordon'].map((step) => `${step} ${node}`)
+
+  const waitAfterNode2 = async (): Promise<void> => {
+    cluster.late = ['node-2']
+    await site.drover('reboot node-2 node-3 --yes')
+    await pass(10)
+    expect(site.log).toEqual(cycleOf('node-2'))
+  }
+
+  it('a run that is cancelled during the wait touches no other host, and leaves no cordon', async () => {
+    await waitAfterNode2()
+    expect(await site.drover(`cancel ${site.runId()}`)).toMatchObject({ code: 0 })
+    cluster.late = []
+    await pass(4)
+    expect([runStateOf(fixture.coordinator), site.log, site.cordoned()]).toEqual([
+      'cancelled',
+      cycleOf('node-2'),
+      [],
+    ])
+  })
+
+  it('a database that was saved during the wait goes on waiting once its run is resumed', async () => {
+    await waitAfterNode2()
+    await restoreDatabaseBackup(fixture, await copyDatabaseManually(fixture))
+    await pass(3)
+    expect(await site.drover('recovery confirm --yes')).toMatchObject({ code: 0 })
+    await site.drover(`resume ${site.runId()}`)
+    await pass(4)
+    expect([site.log, await status()]).toEqual([
+      cycleOf('node-2'),
+      expect.stringContaining(`${WEB} has 1 of 2`),
+    ])
+    cluster.late = []
+    await pass(12)
+    expect(site.log).toEqual([...cycleOf('node-2'), ...cycleOf('node-3')])
+  })
+
+  it("a rollout's reboots wait for workloads too", async () => {
+    Object.assign(cluster, { web: ['node-1', 'node-2'], late: ['node-1'] })
+    await site.drover('reboot --all --yes --wave-wait 0')
+    for (let round = 0; round < 14; round += 1) {
+      await advanceRollouts(fixture.coordinator.context, new AbortController().signal)
+      await pass(1)
+    }
+    expect([site.log, await status()]).toEqual([
+      cycleOf('node-1'),
+      expect.stringContaining(`${WEB} has 1 of 2`),
+    ])
+  })
+
+  it("an OS update doesn't go on while a workload of an updated host is missing a pod", async () => {
+    Object.assign(cluster, { web: ['node-1', 'node-2'], late: ['node-1'] })
+    const updated = (): string[] => fixture.ledger().filter((line) => line.endsWith('packages.upgrade'))
+    await site.drover('upgrade os home --install all --yes')
+    await pass(8)
+    expect(updated()).toEqual(['node-1 packages.upgrade'])
+    cluster.late = []
+    await pass(12)
+    expect([updated().length, runStateOf(fixture.coordinator)]).toEqual([4, 'done'])
   })
 
   it('without a drain, only hosts that share no workload reboot together', async () => {
