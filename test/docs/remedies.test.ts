@@ -16,11 +16,13 @@ const ADVICE: readonly string[] = [
 ]
 
 /**
- * Words that only look like spec fields: a setting of the coordinator, values of charts, a protocol and a
+ * Words that only look like spec fields: settings of the coordinator, values of charts, a protocol and a
  * file.
  */
 const NON_SPEC_FIELDS = [
   'releaseBase',
+  'channelBase',
+  'defaultSettings.taintToleration',
   'speaker.ignoreExcludeLB',
   'prometheus.prometheusSpec.storageSpec',
   'ingressClass.name',

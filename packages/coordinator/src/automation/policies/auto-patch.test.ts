@@ -138,7 +138,7 @@ it('a release is installed in the first window after its wait, and the old file 
   const waiting = { state: 'waiting', version: NEW, since, installAt: fixture.opensAt + 2 * DAY }
   expect(await statusOf()).toMatchObject(waiting)
   expect(await drover('status edge-1')).toMatch(
-    /edge-1 is healthy.*k3s1, first seen on .* will be installed on /,
+    /edge-1 is healthy.*k3s1, first seen on .* will replace \S+ on /,
   )
   await fixture.fleet.restart()
   useUpstream()

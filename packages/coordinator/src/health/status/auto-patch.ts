@@ -50,7 +50,7 @@ const outlookOfNewer = ({ state, cluster, now }: Subject, release: Release): Pat
   const args = { version, have: cluster.spec.k3s.version, since: formatTime(cluster, release.since) }
   const [why, at] = [findPatchHold(state, cluster, version), formatTime(cluster, installAt)]
   if (why !== null)
-    return { state: 'blocked', release, message: createMessage('finding.patch-held', { ...args, why, at }) }
+    return { state: 'blocked', release, message: createMessage('finding.patch-held', { ...args, why }) }
   return installAt > now
     ? {
         state: 'waiting',

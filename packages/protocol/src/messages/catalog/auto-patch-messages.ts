@@ -27,7 +27,7 @@ export const AUTO_PATCH_MESSAGES = {
     fix: 'nothing to do, unless the release notes of k3s say that {have} was withdrawn',
   },
   'finding.patch-waiting': {
-    text: 'k3s {version}, first seen on {since}, will be installed on {at} if the cluster is healthy then',
+    text: 'k3s {version}, first seen on {since}, will replace {have} on {at} if the cluster is healthy then',
     fix: `nothing to do; to prevent it, ${PIN}`,
   },
   'finding.patch-due': {
@@ -36,7 +36,7 @@ export const AUTO_PATCH_MESSAGES = {
   },
   'finding.patch-held': {
     text: "k3s {version}, first seen on {since}, isn't installed for now: {why}",
-    fix: 'once that is over, Drover installs it in the window, on {at} at the earliest',
+    fix: 'once that is over, Drover installs it in the window',
   },
   'finding.patch-blocked': {
     text: "the window is open, but k3s {version}, first seen on {since}, can't be installed: {why}",
@@ -47,7 +47,7 @@ export const AUTO_PATCH_MESSAGES = {
     fix: NO_ACTION,
   },
   'finding.patch-stopped': {
-    text: "the automatic upgrade to k3s {version} has stopped (run {run}), and Drover won't continue it by itself",
+    text: "the automatic upgrade of {cluster} to k3s {version} has stopped (run {run}), and Drover won't continue it by itself",
     fix: 'to finish it, run drover apply {cluster}; to give it up, set k3s.version to the earlier release and upgrade.autoPatch to false, and apply the spec',
   },
   'finding.patch-skipped': {

@@ -13,6 +13,11 @@ import { hostNameOf } from '../cluster-state/names.ts'
 const MINUTE_MS = 60_000
 const UNREADABLE_LIMIT_MS = 3 * MINUTE_MS
 
+const CODES = {
+  workloads: { wait: 'wait.workloads', ends: 'wait.workloads.ends', late: 'finding.workloads-late' },
+  volumes: { wait: 'wait.volumes', ends: 'wait.volumes.ends', late: 'finding.volumes-late' },
+} as const
+
 /** The spec's time limits. 0 turns a wait off. */
 export const workloadLimitsOf = ({
   upgrade,
@@ -85,8 +90,8 @@ export const waitsForRecovery = (input: PlannerInput, id: HostId): readonly Wait
       '; ',
     )
     const args = { ...argsOf(input, id), what }
-    const ends = createMessage(`wait.${kind}.ends`, { run: args.run })
-    return buildWait({ kind, limit: limits[kind], id }, createMessage(`wait.${kind}`, args), ends)
+    const ends = createMessage(CODES[kind].ends, { run: args.run })
+    return buildWait({ kind, limit: limits[kind], id }, createMessage(CODES[kind].wait, args), ends)
   })
 }
 
@@ -116,5 +121,5 @@ export const workloadTimeoutMessage = ({ kind, reason, limit }: Wait, cluster: s
   if (kind !== 'workloads' && kind !== 'volumes' && kind !== 'workloads-before') return null
   return kind === 'workloads-before' || reason.code === 'wait.workloads.unreadable'
     ? createMessage('finding.workloads-unreadable', args)
-    : createMessage(`finding.${kind}-late`, args)
+    : createMessage(CODES[kind].late, args)
 }
