@@ -6,6 +6,10 @@ import { TEST_FILES_RUN_ALONE } from './scripts/test/slow-parts.ts'
 
 const built = ['**/node_modules/**', '**/dist/**']
 const notQuick = [...built, '**/*.slow.test.ts']
+const unitTests = (name: string, folders: string) => ({
+  extends: true as const,
+  test: { name: `unit-${name}`, include: [`${folders}/**/*.test.ts`], exclude: notQuick },
+})
 
 // Settings for tests on lab hosts (systemd containers), which need root. Each file has its own process and
 // its own networks.
@@ -40,17 +44,10 @@ export default defineConfig({
       thresholds: { lines: 90, '**/core/**': { lines: 100 } },
     },
     projects: [
-      // One project, because each project starts its own workers, which load and compile the sources again.
-      {
-        extends: true,
-        test: {
-          name: 'unit',
-          include: [
-            '{packages,test/kit,test/contracts,test/scenarios,test/docs,test/page,scripts,deploy,bench}/**/*.test.ts',
-          ],
-          exclude: notQuick,
-        },
-      },
+      // Few projects, because each starts its own workers, which load and compile the sources again. With only
+      // one, the tests of automatic repair have failed after a file of the kit; the cause isn't known.
+      unitTests('packages', 'packages'),
+      unitTests('kit', '{test/kit,test/contracts,test/scenarios,test/docs,test/page,scripts,deploy,bench}'),
       {
         extends: true,
         test: {
