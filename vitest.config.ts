@@ -44,8 +44,7 @@ export default defineConfig({
       thresholds: { lines: 90, '**/core/**': { lines: 100 } },
     },
     projects: [
-      // Few projects, because each starts its own workers, which load and compile the sources again. With only
-      // one, the tests of automatic repair have failed after a file of the kit; the cause isn't known.
+      // Few projects, because each starts its own workers, which load and compile the sources again.
       unitTests('packages', 'packages'),
       unitTests('kit', '{test/kit,test/contracts,test/scenarios,test/docs,test/page,scripts,deploy,bench}'),
       {

@@ -94,7 +94,7 @@ export const makeScriptedHost = (options: {
     labels: options.labels ?? {},
     keys,
     id: HostIdSchema.parse(hostIdOf(keys.node.publicKey)),
-    facts: DEFAULT_OWN_FACTS,
+    facts: structuredClone(DEFAULT_OWN_FACTS), // tests change these in place
     ledger: [],
     outbox: new Map(),
     probeOutcome: () => 'refused',
