@@ -29,7 +29,7 @@ const noteOldAgents = (
 }
 
 /** Runs a check on the servers. One that can't answer gives a note, and never a refusal. */
-export const onServers =
+const onServers =
   <T extends InspectionTopic>(check: PlanCheck<T>): Check =>
   async (context, cluster, intent) => {
     const { topic, what, servers, findings } = check

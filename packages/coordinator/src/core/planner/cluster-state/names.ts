@@ -17,5 +17,5 @@ export const formatHostNames = (hosts: readonly { readonly name: string }[]): st
   formatNameList(hosts.map(({ name }) => name))
 
 /** Lists the first `max` items, and counts the others. */
-export const formatFirst = (items: readonly string[], max: number): string =>
-  `${items.slice(0, max).join(', ')}${items.length > max ? ` and ${String(items.length - max)} more` : ''}`
+export const formatFirst = (items: readonly string[], max: number, separator = ', '): string =>
+  `${items.slice(0, max).join(separator)}${items.length > max ? ` and ${String(items.length - max)} more` : ''}`

@@ -7,10 +7,10 @@ import {
   type PlannerInput,
 } from '@drover/protocol'
 import type { Interruption } from '@drover/protocol/inspections'
-import { hostNameOf, nodeNameOf } from '../cluster-state/names.ts'
+import { formatFirst, hostNameOf, nodeNameOf } from '../cluster-state/names.ts'
 import { finding } from '../finding.ts'
 import type { PlanCheck, PlanIntent } from '../plan-check.ts'
-import { formatFirst, workloadLimitsOf } from './workload-waits.ts'
+import { workloadLimitsOf } from './workload-waits.ts'
 
 /** What a plan does to a host's pods. A host that leaves has its Longhorn replicas moved first. */
 type Treatment = 'drained' | 'removed' | 'stopped'

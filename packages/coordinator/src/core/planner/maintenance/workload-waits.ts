@@ -8,7 +8,7 @@ import {
   type WorkloadReading,
 } from '@drover/protocol'
 import type { LateWorkloads } from '@drover/protocol/inspections'
-import { hostNameOf } from '../cluster-state/names.ts'
+import { formatFirst, hostNameOf } from '../cluster-state/names.ts'
 
 const MINUTE_MS = 60_000
 const UNREADABLE_LIMIT_MS = 3 * MINUTE_MS
@@ -25,10 +25,6 @@ export const workloadLimitsOf = ({
   workloads: (upgrade?.workloadTimeoutMinutes ?? 10) * MINUTE_MS,
   volumes: (upgrade?.volumeTimeoutMinutes ?? 120) * MINUTE_MS,
 })
-
-/** Joins the first few items, and counts the others. */
-export const formatFirst = (items: readonly string[], max: number, separator = ', '): string =>
-  `${items.slice(0, max).join(separator)}${items.length > max ? ` and ${String(items.length - max)} more` : ''}`
 
 export const readingOf = (
   { workloads }: PlannerInput,
