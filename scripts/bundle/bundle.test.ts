@@ -45,6 +45,11 @@ describe('an agent bundle', () => {
     expect(stdout).toContain('9.8.7')
   })
 
+  test("a lazily loaded module's constants fail the build, instead of being undefined on hosts", async () => {
+    const contents = "import { constants } from 'node:zlib'; console.log(constants.Z_SYNC_FLUSH)"
+    await expect(bundleSource('agent', contents)).rejects.toThrow(/No matching export.*"constants"/)
+  })
+
   test('the agent bundle excludes the code that only its child processes run', async () => {
     const [agent, children] = [join(folder, 'whole-agent.cjs'), join(folder, 'children.cjs')]
     await bundle({ program: 'agent', outFile: agent, version: '9.8.7' })

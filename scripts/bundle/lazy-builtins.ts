@@ -46,8 +46,10 @@ const names = (name: string): string =>
     ...namesOf(name).map((key) => `export const ${key} = /* @__PURE__ */ (() => whole.${key})()`),
   ].join('\n')
 
+/** Only a function can be forwarded. Other exports are left out, so that importing one fails the build. */
 const forwarders = (name: string): string =>
   namesOf(name)
+    .filter((key) => typeof Reflect.get(process.getBuiltinModule(name) ?? {}, key) === 'function')
     .map(
       (key) =>
         `export const ${key} = function (...args) { return new.target ? new (${load(name)}.${key})(...args) : ${load(name)}.${key}(...args) }`,

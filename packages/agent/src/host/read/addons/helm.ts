@@ -1,4 +1,4 @@
-import { constants, gunzipSync } from 'node:zlib'
+import { gunzipSync } from 'node:zlib'
 import * as z from 'zod'
 import { parseHelmError } from '../../../core/kubernetes/addon-errors.ts'
 import {
@@ -128,13 +128,15 @@ export const readNewestRevision = async (
 const RECORD_HEAD_CHARS = 8_192
 
 const MAX_RECORD_BYTES = 67_108_864
+/** Accepts truncated input. Importing zlib's `constants` would load that module into the idle agent. */
+const Z_SYNC_FLUSH = 2
 
 /** Decodes a record or its start. Returns an empty text if that fails. */
 const decodeRecord = (record: string): string => {
   try {
     const packed = Buffer.from(Buffer.from(record, 'base64').toString(), 'base64')
     return gunzipSync(packed, {
-      finishFlush: constants.Z_SYNC_FLUSH,
+      finishFlush: Z_SYNC_FLUSH,
       maxOutputLength: MAX_RECORD_BYTES,
     }).toString()
   } catch {
