@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
+import { finished } from 'node:stream/promises'
 import {
   type ApiTokenResponse,
   type JsonRoute,
@@ -96,7 +97,11 @@ export const createFakeIo = (options: FakeIoOptions = {}): FakeIo => {
   }
   const client: Client = {
     call: async (name, ...given) => respond(name, given),
-    upload: async (name, ask) => respond(name, [ask]),
+    upload: async (name, ask, { data }) => {
+      // An unread stream would open its file after the test has deleted it, and fail another test.
+      await finished(data.resume())
+      return respond(name, [ask])
+    },
     open: (name, ...[ask]) => {
       const bytes = options.streams?.[routeUrl<RouteName>(name, ask ?? {})]
       return bytes === undefined
