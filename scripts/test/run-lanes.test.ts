@@ -6,7 +6,7 @@ import { type ParallelCommands, runCommandStages } from './run-lanes.ts'
 
 const run = async (...stages: ParallelCommands[]): Promise<{ isOk: boolean; lines: readonly string[] }> => {
   const lines: string[] = []
-  const isOk = await runCommandStages(stages, (line) => lines.push(line.replace(/ \(\d+ s\)$/, '')))
+  const isOk = await runCommandStages(stages, (line) => lines.push(line.replace(/ \(\d+ s\)$/m, '')))
   return { isOk, lines }
 }
 
@@ -39,4 +39,12 @@ it.each<[string, ParallelCommands[string]]>([
     false,
     ['verify: FAILED', 'unit: ok', '1 passed, 0 failed, 0 skipped'],
   ])
+})
+
+it("the summary repeats a stage's failed tests, which the later stages' output has pushed out of sight", async () => {
+  const { lines } = await run(
+    { unit: ['sh', '-c', 'echo FAILED a.test.ts: no; false'] },
+    { lab: ['echo', 'more'] },
+  )
+  expect(lines.slice(-3, -1)).toEqual(['unit: FAILED\n  FAILED a.test.ts: no', 'lab: ok'])
 })

@@ -16,6 +16,7 @@ export type LaneResult = {
 
 /** Matches the last line that `TotalsReporter` prints. */
 const COUNTS = /^(\d+) passed, (\d+) failed, (\d+) skipped$/
+const MAX_LISTED_FAILURES = 10
 
 /** Runs one command, and prints its output with `name` as a prefix. */
 export const runLane = async (
@@ -26,15 +27,18 @@ export const runLane = async (
   const began = performance.now()
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] })
   let counts: readonly number[] = []
+  const failures: string[] = []
   for (const input of [child.stdout, child.stderr])
     createInterface({ input }).on('line', (line) => {
       counts = COUNTS.exec(line)?.slice(1).map(Number) ?? counts
+      if (line.startsWith('FAILED ')) failures.push(`  ${line}`)
       print(`[${name}] ${line}`)
     })
   await once(child, 'close').catch((error: unknown) => print(`[${name}] ${String(error)}`))
   const isOk = child.exitCode === 0
   const seconds = Math.round((performance.now() - began) / 1000)
-  return { isOk, seconds, counts, summary: `${name}: ${isOk ? 'ok' : 'FAILED'} (${String(seconds)} s)` }
+  const outcome = `${name}: ${isOk ? 'ok' : 'FAILED'} (${String(seconds)} s)`
+  return { isOk, seconds, counts, summary: [outcome, ...failures.slice(0, MAX_LISTED_FAILURES)].join('\n') }
 }
 
 /**
