@@ -1,5 +1,8 @@
 import type { Browser, Page } from 'puppeteer-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { readWorkloads } from '../../packages/coordinator/src/clusters/workloads/read-workloads.ts'
+import { runStateOf } from '../kit/coordinator/drive.ts'
+import { enableInspections } from '../kit/coordinator/inspecting-host.ts'
 import { maintenanceSiteOf } from '../kit/coordinator/maintenance-site.ts'
 import type { SiteFixture } from '../kit/coordinator/use-site.ts'
 import { hasNoBrowser, openBrowser, pageTextOf, tabToAndPress, waitForText } from '../kit/page/browser.ts'
@@ -17,12 +20,14 @@ describe.skipIf(hasNoBrowser())('maintenance on the web page', { timeout: 120_00
     await tabToAndPress(page, button)
     await waitForText(page, headline)
   }
-  const approve = async (): Promise<void> => {
+  const hosts = () => maintenanceSiteOf({ coordinator: site.coordinator, site } as unknown as SiteFixture)
+  const start = async (): Promise<void> => {
     await tabToAndPress(page, /^Approve/)
     await waitForText(page, /steps? (?:is|are) done/)
-    await maintenanceSiteOf({ coordinator: site.coordinator, site } as unknown as SiteFixture).untilRun(
-      'done',
-    )
+  }
+  const approve = async (): Promise<void> => {
+    await start()
+    await hosts().untilRun('done')
   }
   const stepsOn = (name: string): readonly string[] =>
     site.hosts.find((host) => host.name === name)?.ledger.map(({ kind }) => kind) ?? []
@@ -88,6 +93,27 @@ describe.skipIf(hasNoBrowser())('maintenance on the web page', { timeout: 120_00
     await approve()
     await visit('/h/node-5', /It is cordoned/)
     expect(stepsOn('node-4')).not.toContain('packages.upgrade')
+  })
+
+  it('a run that waits for a workload names it, and a button skips the wait', async () => {
+    const name = 'Deployment shop/<i>web</i>'
+    const reports = {
+      interruptions: { items: [], omitted: 0 },
+      'node-workloads': { workloads: [{ name, ready: 2, isDaemonSet: false }], volumes: [], containers: [] },
+      'late-workloads': { workloads: [{ name, problem: 'has 1 of 2' }], volumes: [] },
+    }
+    for (const { id } of site.hosts.slice(0, 1))
+      enableInspections(site.coordinator, id, (topic) => reports[topic as keyof typeof reports])
+    await visit('/h/node-4', /Drain…/)
+    await plan(/^Drain…/, /^This plan drains 1 host/)
+    await start()
+    const { pass } = hosts()
+    for (let round = 0; round < 6; round += 1)
+      await pass(5).then(() => readWorkloads(site.coordinator.context))
+    await waitForText(page, /not back yet: Deployment shop.<i>web<.i> has 1 of 2/, 'main')
+    expect(runStateOf(site.coordinator)).toBe('waiting')
+    await tabToAndPress(page, /^Go on without waiting/)
+    await expect.poll(() => pass(0).then(() => runStateOf(site.coordinator))).toBe('done')
   })
 
   it('a free host reboots after a second press', async () => {

@@ -2,6 +2,7 @@ import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { sql } from 'kysely'
 import { restoreDatabase } from '../../../packages/coordinator/src/app/commands/restore.ts'
+import { markDatabaseRecovered } from '../../../packages/coordinator/src/failover/takeover/take-over.ts'
 import { isPostgres } from '../../../packages/coordinator/src/store/catalog.ts'
 import { copyDatabase } from '../../../packages/coordinator/src/store/copy-database.ts'
 import { readDatabaseUrl } from '../../../packages/coordinator/src/store/database-url.ts'
@@ -40,6 +41,13 @@ export const restartCoordinatorWith = async (
   await work(root)
   clock.advance(60_000)
   fixture.coordinator = await startTestCoordinator({ root, clock })
+}
+
+/** Restarts the coordinator as one that has taken over from a lost one with the same database. */
+export const restartAsTakeover = async (fixture: Fixture): Promise<void> => {
+  const { db, wallTime } = fixture.coordinator.context
+  await markDatabaseRecovered(db, { highestEpoch: 0, previousUrls: [], now: wallTime() })
+  await restartCoordinatorWith(fixture)
 }
 
 /** Runs `drover-coordinator restore FILE --yes` during a restart, and returns its output. */

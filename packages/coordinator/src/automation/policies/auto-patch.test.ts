@@ -3,7 +3,11 @@ import type { AddressInfo } from 'node:net'
 import { ClusterResponseSchema, formatMessage } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { ManyClusters } from '@drover/test/kit/coordinator/many-clusters.ts'
-import { copyDatabaseManually, restoreDatabaseBackup } from '@drover/test/kit/coordinator/restore-backup.ts'
+import {
+  copyDatabaseManually,
+  restartAsTakeover,
+  restoreDatabaseBackup,
+} from '@drover/test/kit/coordinator/restore-backup.ts'
 import { processOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { failing } from '@drover/test/kit/coordinator/use-health.ts'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
@@ -124,13 +128,14 @@ const runId = (name = 'edge-1'): string => context().state.runs.get(name)?.id ??
 const failToStart = (name: string): void => {
   hostOf(name).script = ({ kind }) => (kind === 'k3s.start' ? { code: 'k3s.rolled-back' } : null)
 }
-const restore = async (backup: string): Promise<void> => {
-  await restoreDatabaseBackup(fixture.fleet, backup)
+const reconnect = async (): Promise<void> => {
   useUpstream()
   // A scripted snapshot names a token that no coordinator has, which blocks plans after a restore.
   hostOf().facts = { ...hostOf().facts, snapshots: {} }
   await fixture.fleet.connect('edge-1')
 }
+const restore = (backup: string): Promise<void> =>
+  restoreDatabaseBackup(fixture.fleet, backup).then(reconnect)
 
 it('a release is installed in the first window after its wait, and the old file then changes nothing', async () => {
   await create()
@@ -210,6 +215,17 @@ it('a database from before a patch release holds the policy, and applying downgr
   expect(await drover('apply edge-1 --yes')).toContain(`keeps k3s ${NEW}`)
   await settle()
   expect([runs(), approved()]).toEqual([NEW, [NEW]])
+})
+
+it('a takeover keeps the day on which a release was first seen, and installs it only once confirmed', async () => {
+  await create()
+  const since = context().now()
+  await restartAsTakeover(fixture.fleet).then(reconnect)
+  await tickInWindow(2)
+  expect([approved(), (await statusOf()).text]).toEqual([[OLD], expect.stringContaining('recovery confirm')])
+  await drover('recovery confirm --yes')
+  await tickInWindow(3)
+  expect(await statusOf()).toMatchObject({ state: 'installing', version: NEW, since })
 })
 
 it('a cancelled upgrade never starts again, not even from an older database, unless the spec names it', async () => {

@@ -10,6 +10,7 @@ import { enableInspections } from '../../../../../test/kit/coordinator/inspectin
 import { maintenanceSiteOf } from '../../../../../test/kit/coordinator/maintenance-site.ts'
 import {
   copyDatabaseManually,
+  restartAsTakeover,
   restoreDatabaseBackup,
 } from '../../../../../test/kit/coordinator/restore-backup.ts'
 import { useSite } from '../../../../../test/kit/coordinator/use-site.ts'
@@ -19,6 +20,8 @@ import { readWorkloads } from './read-workloads.ts'
 
 const WEB = 'Deployment shop/web'
 const flat = (text: string): string => text.replaceAll(/\s+/g, ' ')
+const specWith = (agents: string): string =>
+  `${SMALL_SPEC.replace(/^servers.*\n.*/m, `servers: { names: [node-1] }\nagents: { names: [${agents}] }`)}upgrade: { batch: 3 }\n`
 
 describe('a server and three agents in one batch', () => {
   const fixture = useSite(enrolThreeServersAndWorker)
@@ -58,8 +61,7 @@ describe('a server and three agents in one batch', () => {
   const status = async (): Promise<string> => flat((await site.drover('status home')).out)
 
   beforeEach(async () => {
-    const spec = `${SMALL_SPEC.replace(/^servers.*\n.*/m, 'servers: { names: [node-1] }\nagents: { names: [node-2, node-3, node-4] }')}upgrade: { batch: 3 }\n`
-    await fixture.approve(await fixture.forecast(spec))
+    await fixture.approve(await fixture.forecast(specWith('node-2, node-3, node-4')))
     await fixture.until('done')
     site = maintenanceSiteOf(fixture)
     cluster = { web: ['node-2', 'node-3'], late: [], degraded: false, items: [] }
@@ -114,9 +116,12 @@ describe('a server and three agents in one batch', () => {
     ])
   })
 
-  it('a database that was saved during the wait goes on waiting once its run is resumed', async () => {
+  it.each([
+    ['a database restore', async () => restoreDatabaseBackup(fixture, await copyDatabaseManually(fixture))],
+    ['a takeover', () => restartAsTakeover(fixture)],
+  ])('after %s during the wait, the resumed run goes on waiting', async (_what, recover) => {
     await waitAfterNode2()
-    await restoreDatabaseBackup(fixture, await copyDatabaseManually(fixture))
+    await recover()
     await pass(3)
     expect(await site.drover('recovery confirm --yes')).toMatchObject({ code: 0 })
     await site.drover(`resume ${site.runId()}`)
@@ -128,6 +133,20 @@ describe('a server and three agents in one batch', () => {
     cluster.late = []
     await pass(12)
     expect(site.log).toEqual([...cycleOf('node-2'), ...cycleOf('node-3')])
+  })
+
+  it("removing two hosts drains the second only when the first one's pods are ready elsewhere", async () => {
+    const drains = (): string[] => site.log.filter((line) => line.startsWith('drain'))
+    cluster.late = ['node-2', 'node-3']
+    await fixture.approve(await fixture.forecast(specWith('node-4')))
+    await pass(12)
+    expect([drains().length, await status()]).toEqual([1, expect.stringContaining(`${WEB} has 1 of 2`)])
+    cluster.late = []
+    await pass(20)
+    expect([drains().toSorted(), runStateOf(fixture.coordinator)]).toEqual([
+      ['drain node-2', 'drain node-3'],
+      'done',
+    ])
   })
 
   it("a rollout's reboots wait for workloads too", async () => {

@@ -8,7 +8,7 @@ import {
   LARGE_SPEC,
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
-import { restartCoordinatorWith } from '@drover/test/kit/coordinator/restore-backup.ts'
+import { restartAsTakeover, restartCoordinatorWith } from '@drover/test/kit/coordinator/restore-backup.ts'
 import { connectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { type SiteFixture, useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, vi } from 'vitest'
@@ -16,7 +16,6 @@ import { commit } from '../../fleet/commit.ts'
 import { writeArtifact } from '../../store/artifacts.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { supersededAlertCauses } from '../../fleet/leadership/supersede.ts'
-import { markDatabaseRecovered } from './take-over.ts'
 
 const helpersOf = (fixture: SiteFixture) => {
   const api = (line: Parameters<typeof callApi>[1], body?: object) =>
@@ -33,11 +32,7 @@ const helpersOf = (fixture: SiteFixture) => {
       await fixture.approve(await fixture.forecast(spec))
       await fixture.until('done')
     },
-    recover: async (): Promise<void> => {
-      const { db, wallTime } = fixture.coordinator.context
-      await markDatabaseRecovered(db, { highestEpoch: 0, previousUrls: [], now: wallTime() })
-      await restartCoordinatorWith(fixture)
-    },
+    recover: () => restartAsTakeover(fixture),
     connect: async (...names: string[]): Promise<void> => {
       for (const host of fixture.site.hosts.filter(({ name }) => names.includes(name)))
         await connectHost(fixture.coordinator, host, fixture.site.nodes)
