@@ -9,7 +9,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   simulation: ['test/kit/sim/**/*'],
   model: ['test/kit/model/*'],
   crash: ['packages/**/crash', 'test/contracts/step/*'],
-  tools: ['test/contracts/*', 'test/docs/*', 'test/page/*', 'scripts/release/*'],
+  tools: ['test/contracts/*', 'test/docs/*', 'test/page/*', 'scripts/{package,release}/*'],
   postgres: ['test/contracts/store/*'],
   install: [
     'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,agent-update*}',

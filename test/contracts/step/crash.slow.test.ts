@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { createStepCrashHarness } from './crash-harness.ts'
+import { expectFailuresToBeUndone } from './inject-failures.ts'
+import { createPreparedHostFactory } from './prepared-hosts.ts'
 import { STEP_TEST_CASES } from './step-case.ts'
 
 const harness = createStepCrashHarness()
+const fresh = createPreparedHostFactory()
 /** These steps make at most one change to the host, in a single call. */
 const ONE_CHANGE = new Set([
   'snapshot.copy',
@@ -19,6 +22,10 @@ describe.each(STEP_TEST_CASES)('step %s', (kind) => {
     const { crashPoints, mismatches } = await harness.crashAtEachPoint(kind, 'append', 1)
     expect(mismatches).toEqual([])
     expect(crashPoints).toBeGreaterThan(8)
+  })
+
+  it("a step that fails at any host change is undone or can be rerun, and k3s stays marked as Drover's", async () => {
+    await expectFailuresToBeUndone(() => fresh(kind), kind, Infinity)
   })
 })
 

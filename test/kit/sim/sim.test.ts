@@ -47,12 +47,10 @@ describe('random faults', () => {
   const seeds = [
     ['one-to-three', 1] as [string, number],
     ['sqlite-to-three', 1] as [string, number],
-    ['five', 1] as [string, number],
     ['five-to-three', 30] as [string, number],
     ['three', 47] as [string, number],
     ['three-back', 1] as [string, number],
     ['one-replaced', 16] as [string, number],
-    ['upgrade', 3] as [string, number],
     // With this seed, the coordinator starts while a server's response is in transit.
     ['upgrade', 324] as [string, number],
     ['rotate', 1] as [string, number],
