@@ -41,7 +41,7 @@ const specOf = (version: string, args: readonly string[]): string => `cluster: m
 k3s: { version: ${version} }
 servers: { names: [one] }
 agents: { names: [two] }
-options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik], v: 1 }
+options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 serverOptions: { kube-apiserver-arg: ${JSON.stringify(args)} }
 `
 
@@ -125,7 +125,6 @@ describe.skipIf(lacksBinaries || skipOrFail())('upgrading k3s by one minor versi
     ])
     expect(installed).toMatchObject({ code: 0 })
     const plan = await site.must(['plan', '-f', specFile(next, NEW_ARGS)])
-    process.stdout.write(plan)
     expect(plan).toContain('Helm release default/batch has Workload batch-gang in scheduling.k8s.io/v1alpha1')
     expect(plan).not.toContain('be checked')
   })
@@ -152,7 +151,6 @@ describe.skipIf(lacksBinaries || skipOrFail())('upgrading k3s by one minor versi
     const hashes = `{ amd64: ${'a'.repeat(64)}, arm64: ${'a'.repeat(64)} }`
     const file = site.spec('later', specOf(`${release}, origin: file, sha256: ${hashes}`, NEW_ARGS))
     const { stdout } = await site.drover(['plan', '-f', file])
-    process.stdout.write(stdout)
     expect(stdout).toContain('on one, a client has requested ipaddresses in networking.k8s.io/v1beta1')
     expect(stdout).not.toContain('requested endpoints')
   })

@@ -253,6 +253,23 @@ it('an emptied manifest counts as removed once its chart and running pods are go
   })
 })
 
+it('a HelmChart that outlives its release and its job is reported with the command that makes k3s try again', async () => {
+  const metadata = {
+    name: 'drover-apps',
+    namespace: 'kube-system',
+    deletionTimestamp: '2026-01-01T00:00:00Z',
+  }
+  const leaving = { '/helmcharts/drover-apps': { metadata, spec: {} } }
+  expect(await readStatus(EMPTY_MANIFEST, leaving)).toMatchObject({
+    said: expect.stringContaining(
+      'kubectl -n kube-system annotate helmchart drover-apps --overwrite',
+    ) as string,
+  })
+  expect(await readStatus(EMPTY_MANIFEST, { ...INSTALLED, ...leaving })).toMatchObject(
+    notReady('Helm is uninstalling its chart'),
+  )
+})
+
 const named = (name: string, status: object = {}): object => ({
   ...workload(status),
   metadata: { name, namespace: 'apps', annotations: OWNED },

@@ -1,7 +1,15 @@
 import { ADDON_CHARTS, k3sAddonName } from '@drover/protocol'
 import * as z from 'zod'
 import { type ClusterApi, labelQuery } from './cluster-api.ts'
-import { hasJobCondition, readHelmChart, readHelmJob, readJobTrouble } from './helm.ts'
+import {
+  hasJobCondition,
+  type HelmChart,
+  readHelmChart,
+  readHelmJob,
+  readJobTrouble,
+  readNewestRevision,
+  releaseOf,
+} from './helm.ts'
 import { hasPodEnded, isOnUnreachableNode, PodSchema } from './pods.ts'
 import type { ObjectName } from './workloads.ts'
 
@@ -11,10 +19,17 @@ export const helmChartNameOf = (addon: string): ObjectName => ({
   name: k3sAddonName(addon),
 })
 
-const uninstallProgress = async (api: ClusterApi, chart: ObjectName): Promise<string> => {
-  const job = await readHelmJob(api, chart, 'delete')
+const uninstallProgress = async (api: ClusterApi, chart: HelmChart): Promise<string> => {
+  const job = await readHelmJob(api, chart.metadata, 'delete')
   if (job !== null && hasJobCondition(job, 'Failed'))
     return `the job that uninstalls its chart has failed; to run it again: kubectl -n kube-system delete job ${job.metadata.name}`
+  // k3s v1.36.2 can replace a finished job, and doubles its pause each time. Any change to the HelmChart ends the pause.
+  if (
+    job === null &&
+    chart.metadata.deletionTimestamp !== undefined &&
+    (await readNewestRevision(api, releaseOf(chart))) === undefined
+  )
+    return `Helm has uninstalled its chart, and k3s will confirm that with another job; to start it now: kubectl -n kube-system annotate helmchart ${chart.metadata.name} --overwrite retry=$(date +%s)`
   const trouble = job === null ? null : await readJobTrouble(api, job)
   return ['Helm is uninstalling its chart', ...Object.values(trouble ?? {})].join(': ')
 }
@@ -22,7 +37,8 @@ const uninstallProgress = async (api: ClusterApi, chart: ObjectName): Promise<st
 /** Returns why the objects of an add-on whose manifest was emptied still exist, or null if they are gone. */
 export const notRemovedReason = async (api: ClusterApi, addon: string): Promise<string | null> => {
   const chart = helmChartNameOf(addon)
-  if ((await readHelmChart(api, chart)) !== null) return uninstallProgress(api, chart)
+  const remaining = await readHelmChart(api, chart)
+  if (remaining !== null) return uninstallProgress(api, remaining)
   // Traefik's chart appends the namespace to the release's name.
   const instances = [
     chart.name,
