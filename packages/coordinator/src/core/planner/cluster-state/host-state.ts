@@ -16,7 +16,7 @@ export const isDropInChanged = ({ own }: HostView): boolean =>
   own.drift.files?.includes(K3S_LAYOUT.dropIn) === true
 
 /** True if the host still has anything of this cluster, or a k3s binary that Drover installed. */
-export const hasClusterFiles = ({ own }: Member, cluster: string): boolean =>
+export const hasClusterFiles = ({ own }: HostView, cluster: string): boolean =>
   own.claim === null || own.claim.cluster === cluster
     ? [own.k3s, own.config, own.claim, own.binary].some((fact) => fact !== null) ||
       Object.keys(own.sysctls.kept).length > 0
@@ -26,7 +26,7 @@ export const hasClusterFiles = ({ own }: Member, cluster: string): boolean =>
  * True if the host has Drover's firewall rules, confirmed or on trial, or has their files but can't read the
  * rules.
  */
-export const hasDroverFirewall = ({ own: { firewall } }: Member): boolean =>
+export const hasDroverFirewall = ({ own: { firewall } }: HostView): boolean =>
   firewall.active !== null || firewall.staged !== null || firewall.unread?.traces === true
 
 const isMember = ({ own, external }: HostView): boolean =>

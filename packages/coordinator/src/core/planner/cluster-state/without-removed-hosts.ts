@@ -1,20 +1,22 @@
 import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
-import { isLeaving, type Member, membersOf } from './members.ts'
 import { hasDroverFirewall, hasClusterFiles } from './host-state.ts'
 import { nextRoleOf } from './role-changes.ts'
 
+type RemovalState = Pick<PlannerInput, 'spec' | 'resolved' | 'view'>
+
 /**
- * True once a host's removal is complete, as far as is known: its Node and etcd member are gone, and it has
- * no cluster files or Drover firewall left. A host that changes its role stays a member.
+ * True once a leaving host's removal is complete, as far as is known: its Node and etcd member are gone, and
+ * it has no cluster files or Drover firewall left. A host that changes its role stays a member.
  */
-const hasLeft = (input: PlannerInput, member: Member): boolean => {
+const hasLeft = ({ spec, resolved, view }: RemovalState, id: HostId): boolean => {
+  const member = view.hosts[id]
+  if (member === undefined) return false
   const { node, listed = 'none' } = member.external
   const isOut = node === 'absent' && listed === 'none'
   return (
-    isLeaving(input, member.id) &&
-    nextRoleOf(input.resolved, member.id) === undefined &&
+    nextRoleOf(resolved, id) === undefined &&
     isOut &&
-    !hasClusterFiles(member, input.spec.cluster) &&
+    !hasClusterFiles(member, spec.cluster) &&
     !hasDroverFirewall(member)
   )
 }
@@ -42,11 +44,9 @@ const drop = (resolved: ResolvedConfig, { gone, cleaned }: RemovedHosts): Resolv
 }
 
 /** Returns the resolved config without the hosts that have left. The result is cached per set of such hosts. */
-export const resolvedWithoutRemovedHosts = (input: PlannerInput): ResolvedConfig => {
+export const resolvedWithoutRemovedHosts = (input: RemovalState): ResolvedConfig => {
   if (input.resolved.leaving === undefined) return input.resolved
-  const gone = membersOf(input)
-    .filter((member) => hasLeft(input, member))
-    .map(({ id }) => id)
+  const gone = input.resolved.leaving.filter((id) => hasLeft(input, id))
   if (gone.length === 0) return input.resolved
   // A lost host is forgotten only after it has come back and been cleaned up.
   const cleaned = gone.filter((id) => input.view.hosts[id]?.online.value === true)
