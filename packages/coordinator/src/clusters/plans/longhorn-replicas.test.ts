@@ -1,6 +1,7 @@
-import type { HostTraits } from '@drover/protocol'
+import { type HostTraits, STEPS } from '@drover/protocol'
 import { SMALL_SPEC, advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { maintenanceSiteOf } from '@drover/test/kit/coordinator/maintenance-site.ts'
 import { scriptedInventoryOf } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
@@ -24,8 +25,8 @@ beforeEach(async () => {
   await advanceOneSecond(fixture.coordinator, fixture.site)
 })
 
-const refreshes = (): number =>
-  (fixture.coordinator.hub.sent.get(fixture.site.hosts[0].id) ?? []).filter(
+const refreshes = (host: 0 | 1 = 0): number =>
+  (fixture.coordinator.hub.sent.get(fixture.site.hosts[host].id) ?? []).filter(
     ({ t }) => t === 'inventory.refresh',
   ).length
 
@@ -59,4 +60,22 @@ it('a drain blocked by a last Longhorn replica needs attention, without offering
   expect(run.text).toContain(message)
   expect(run.text).not.toMatch(/force-drain|drain-held/)
   expect(fixture.ledger()).not.toContain('node-2 k3s.uninstall')
+})
+
+it("a server can download Longhorn's manifest with fewer replicas while the removal's run is still open", async () => {
+  const { coordinator, site } = fixture
+  await fixture.approve(await fixture.forecast(`${WITHOUT_AGENTS}addons: [longhorn]\n`))
+  const { pass } = maintenanceSiteOf(fixture)
+  for (let second = 0; second < 20; second += 1) await pass()
+  expect(coordinator.context.state.clusters.get('home')?.resolved.leaving).toHaveLength(1)
+  const write = site.hosts[0].ledger.findLast(({ kind }) => kind === 'manifests.set')
+  const [file] = STEPS['manifests.set'].params.parse(write?.params).files
+  const { status, text } = await callApi(coordinator, `GET /artifacts/sha256/${file?.sha256 ?? ''}`)
+  expect([status, text]).toEqual([200, expect.stringContaining('defaultClassReplicaCount: 1')])
+})
+
+it('a plan asks a host that would leave which local volumes it has now', async () => {
+  const before = refreshes(1)
+  await fixture.forecast(WITHOUT_AGENTS)
+  expect(refreshes(1)).toBe(before + 1)
 })

@@ -57,18 +57,19 @@ export const refreshHostsForSpec = async (
   void (await Promise.all([
     refreshInventories(context, [
       ...previewNewMembers(context, spec, among),
-      ...replicaReporters(context, spec, among),
       ...fileReporters(context, spec),
       ...gpuReporters(context, spec),
     ]),
+    // A warning about lost data is worth a longer wait for a busy host.
+    refreshInventories(
+      { ...context, hostWaitTimeoutMs: 4 * context.hostWaitTimeoutMs },
+      volumeReporters(context, spec, among),
+    ),
     refreshMemberFacts(context, spec.cluster),
   ]))
 
-/**
- * Returns the servers to ask where Longhorn's replicas are. Empty unless the cluster runs Longhorn and a host
- * would leave it.
- */
-const replicaReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): readonly HostId[] => {
+/** Returns the hosts that would leave, for their local volumes, and then also the servers, for Longhorn's. */
+const volumeReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): readonly HostId[] => {
   const { clusters, hosts } = context.state
   const cluster = clusters.get(spec.cluster)
   if (cluster === undefined) return []
@@ -76,7 +77,8 @@ const replicaReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): 
   const hasLonghorn =
     cluster.spec.addons?.some(({ name }) => name === 'longhorn') === true ||
     servers.some((id) => hosts.get(id)?.inventory.sections.state?.traits?.longhornVolumes !== undefined)
-  return hasLonghorn && (previewResolvedConfig(context, spec, among).leaving ?? []).length > 0 ? servers : []
+  const { leaving = [] } = previewResolvedConfig(context, spec, among)
+  return hasLonghorn && leaving.length > 0 ? [...new Set([...leaving, ...servers])] : leaving
 }
 
 /** Returns the members to ask which files they have: those whose files change, or that need one of their own. */
