@@ -25,11 +25,11 @@ const uninstallProgress = async (api: ClusterApi, chart: HelmChart): Promise<str
     return `the job that uninstalls its chart has failed; to run it again: kubectl -n kube-system delete job ${job.metadata.name}`
   // k3s v1.36.2 can replace a finished job, and doubles its pause each time. Any change to the HelmChart ends the pause.
   if (
-    job === null &&
+    (job === null || hasJobCondition(job, 'Complete')) &&
     chart.metadata.deletionTimestamp !== undefined &&
     (await readNewestRevision(api, releaseOf(chart))) === undefined
   )
-    return `Helm has uninstalled its chart, and k3s will confirm that with another job; to start it now: kubectl -n kube-system annotate helmchart ${chart.metadata.name} --overwrite retry=$(date +%s)`
+    return `Helm has uninstalled its chart, but k3s hasn't noticed yet; to make it check now: kubectl -n kube-system annotate helmchart ${chart.metadata.name} --overwrite retry=$(date +%s)`
   const trouble = job === null ? null : await readJobTrouble(api, job)
   return ['Helm is uninstalling its chart', ...Object.values(trouble ?? {})].join(': ')
 }
