@@ -88,7 +88,13 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('guest-longhorn', ['longhor
       })
       master = site.lab.host('master')
       await prepareContainerForLonghorn(site, master)
-      spec = withLonghornLabValues(await loadExampleSpec(site, 'two-vms', ['longhorn']), 2)
+      const example = await loadExampleSpec(site, 'two-vms', ['longhorn'])
+      // The lab reaches its guests over SSH from its router.
+      const admins = [site.lab.admin, site.lab.router].map(({ address }) => `${address}/32`)
+      spec = withLonghornLabValues(
+        { ...example, firewall: { ...(example['firewall'] as object), admins } },
+        2,
+      )
       // The server comes first, so that it gets all pods that can run anywhere.
       await applyWithAgent()
     }, GUEST_TIMEOUT_MS)

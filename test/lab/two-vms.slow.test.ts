@@ -161,9 +161,25 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB and Longhorn', (
     },
   )
 
+  /** Applies the spec, and runs the command that status offers if k3s is late to notice the uninstall. */
+  const applyRemoval = async (): Promise<void> => {
+    await site.must(['apply', '-f', site.spec('removal', JSON.stringify(spec)), '--yes'])
+    const status = async (): Promise<string> =>
+      (await site.drover(['status', 'home'])).stdout.replaceAll(/\s+/g, ' ')
+    const isOver = async (): Promise<true | null> => {
+      const text = await status()
+      const [command] = /kubectl -n kube-system annotate .*?\)/.exec(text) ?? []
+      if (command !== undefined) await master.exec(['sh', '-c', `k3s ${command}`])
+      return text.includes('Drover is changing') ? null : true
+    }
+    await until('the removal to end', isOver, { limitMs: 900_000, everyMs: 10_000, saw: status })
+    expect((await planSpec(site, spec)).text).toContain('Nothing to do')
+  }
+
   test.runIf(hasPool)('removing MetalLB from the spec uninstalls it completely', async () => {
+    await kubectl(master, ['delete', 'pod', 'web-worker'])
     spec = { ...spec, addons: spec.addons.slice(1) }
-    await applySpec(site, spec)
+    await applyRemoval()
     expect(await kubectl(master, ['get', 'pods', '-n', 'metallb-system', '-o', 'name'])).toBe('')
     expect(await master.must("find /var/lib/rancher/k3s/server -name 'drover-metallb*'")).toBe('')
     expect(await reachablePortsFrom(worker, master.address, [7946])).toEqual([])
@@ -179,10 +195,28 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB and Longhorn', (
     return volume
   }
 
+  let mirrored: string
+  test.runIf(hasLonghorn)("a reboot ends only when Longhorn has rebuilt the host's replica", async () => {
+    mirrored = await startVolume('mirrored')
+    const { code, stdout, stderr } = await site.drover(['reboot', 'worker', '--yes', '--wait'], {
+      timeoutMs: 900_000,
+    })
+    const state = await longhornKubectl(
+      master,
+      `get volumes.longhorn.io ${mirrored} -o jsonpath={.status.robustness}`,
+    )
+    expect({ code, state, output: stdout + stderr }).toMatchObject({
+      code: 0,
+      state: 'healthy',
+      output: expect.stringMatching(/reboot/) as string,
+    })
+    process.stdout.write(stdout + stderr)
+  })
+
   test.runIf(hasLonghorn)(
     "removing a host moves a volume's last replica first, and leaves nothing of that host in Longhorn",
     async () => {
-      const [mirrored, single] = [await startVolume('mirrored'), await startVolume('single')]
+      const single = await startVolume('single')
       await longhornKubectl(
         master,
         `patch volumes.longhorn.io ${single} --type=merge -p {"spec":{"numberOfReplicas":1}}`,
@@ -205,9 +239,9 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB and Longhorn', (
     const [command = ''] =
       /kubectl -n longhorn-system patch .*?'\{.*?\}'/.exec((await planSpec(site, spec)).text) ?? []
     await master.must(`k3s ${command}`)
-    await applySpec(site, spec)
-    expect(await kubectl(master, ['get', 'crds,storageclasses,csidrivers', '-o', 'name'])).not.toContain(
-      'longhorn',
-    )
+    await applyRemoval()
+    const left = await kubectl(master, ['get', 'crds,storageclasses,csidrivers', '-o', 'name'])
+    // Longhorn's uninstaller leaves this one.
+    expect(left.match(/.*longhorn.*/g)).toEqual(['storageclass.storage.k8s.io/longhorn-static'])
   })
 })

@@ -52,7 +52,8 @@ export const withLonghornLabValues = (spec: ExampleSpec, replicas?: number): Exa
 export const prepareContainerForLonghorn = async (site: Site, host: Host): Promise<void> => {
   await createLocalAptRepo(host, join(site.adminDir, 'debs'), LONGHORN_PACKAGES)
   await host.must(
-    'mkdir /var/lib/longhorn /var/lib/rancher/longhorn; mount --bind /var/lib/rancher/longhorn /var/lib/longhorn',
+    `mkdir /var/lib/longhorn /var/lib/rancher/longhorn
+echo '/var/lib/rancher/longhorn /var/lib/longhorn none bind' >>/etc/fstab; mount /var/lib/longhorn`,
   )
 }
 

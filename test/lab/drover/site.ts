@@ -79,6 +79,9 @@ export const openSite = async ({ name, hosts, ...options }: LabSiteOptions): Pro
   }
 }
 
+/** Long enough for an emulated guest. */
+const INVENTORY_WAIT = { limitMs: 600_000, everyMs: 1000 }
+
 const siteOf = (drover: DroverLab, k3s: K3sBinary, close: Site['close']): Site => ({
   ...drover,
   k3s,
@@ -91,10 +94,16 @@ const siteOf = (drover: DroverLab, k3s: K3sBinary, close: Site['close']): Site =
     return done
   },
   inventory: (host) =>
-    until(`the inventory of ${host}`, async () => {
-      const described = await describeHost(drover, host)
-      return Object.keys(described.inventory).length === 3 && described.stale.length === 0 ? described : null
-    }),
+    until(
+      `the inventory of ${host}`,
+      async () => {
+        const described = await describeHost(drover, host)
+        return Object.keys(described.inventory).length === 3 && described.stale.length === 0
+          ? described
+          : null
+      },
+      INVENTORY_WAIT,
+    ),
   spec: (file, text) => {
     const path = join(drover.adminDir, `${file}.yaml`)
     writeFileSync(path, text.replaceAll('VERSION', k3s.version))
