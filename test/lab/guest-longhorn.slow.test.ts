@@ -89,10 +89,10 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('guest-longhorn', ['longhor
       master = site.lab.host('master')
       await prepareContainerForLonghorn(site, master)
       const example = await loadExampleSpec(site, 'two-vms', ['longhorn'])
-      // The lab reaches its guests over SSH from its router.
+      // The lab reaches its guests over SSH from its router, and a step there can take a minute.
       const admins = [site.lab.admin, site.lab.router].map(({ address }) => `${address}/32`)
       spec = withLonghornLabValues(
-        { ...example, firewall: { ...(example['firewall'] as object), admins } },
+        { ...example, firewall: { ...(example['firewall'] as object), admins, window: 600 } },
         2,
       )
       // The server comes first, so that it gets all pods that can run anywhere.

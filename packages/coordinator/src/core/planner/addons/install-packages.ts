@@ -2,6 +2,7 @@ import { type AddonWithPackages, createMessage, type PlannerInput, type Rule } f
 import { makeAction } from '../actions/action.ts'
 import { hasDesiredBinary } from '../desired-state/host-status.ts'
 import type { AddonManifest } from './index.ts'
+import { isFirewallConfirmed, isFirewallUnreadable } from '../firewall/firewall-state.ts'
 import { clonedInitiatorOf } from './check-longhorn.ts'
 import { isSkippableOfflineAgent, type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type HostDecision, perMemberRule } from '../actions/rule-results.ts'
@@ -32,6 +33,8 @@ export const manifestsWithPackagesReady = (
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const [addon] = missingPackageSets(input, member)
   if (addon === undefined || !hasDesiredBinary(input, member)) return null
+  // A host runs one step at a time, so the trial of its firewall would expire behind this one.
+  if (!isFirewallConfirmed(input, member) && !isFirewallUnreadable(member)) return null
   const why = createMessage('why.packages', { name: addon, host: member.name })
   const clonedInitiator = clonedInitiatorOf(input, member)
   const params = clonedInitiator === undefined ? { addon } : { addon, clonedInitiator }
