@@ -43,7 +43,7 @@ describe('k3s startup progress', () => {
     ['Preparing data dir /var/lib/rancher/k3s/data/e53722aa', 'unpacking its files'],
     ['Starting etcd for new cluster, cluster-reset=false', 'starting etcd'],
     ['ETCD server is now running', 'waiting for its API server'],
-    ['Importing images from /var/lib/rancher/k3s/agent/images/a.tar.zst', 'importing images'],
+    ['Importing images from /var/lib/rancher/k3s/agent/images/a.tar.zst', 'importing images from a.tar.zst'],
   ])('the k3s startup stage is recognised from the log line: %s', (text, words) => {
     expect(describeStartProgress([line('Adding member two'), line(text), ...NOISE])).toBe(words)
   })

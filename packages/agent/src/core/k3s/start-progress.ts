@@ -28,14 +28,16 @@ const STAGES: readonly (readonly [RegExp, string])[] = [
   [/^Adding member /, 'joining etcd'],
   [/^Migrating /, 'moving the data from SQLite to etcd'],
   [/^(?:ETCD server is now running|Running kube-apiserver )/, 'waiting for its API server'],
-  [/^Importing images from /, 'importing images'],
+  // With the archive's name, each one counts as progress and renews the step's time limit.
+  [/^Importing images from (?:.*\/)?([^/]{0,100})/, 'importing images from $1'],
   [/^Running kubelet /, 'starting the kubelet'],
   [/^Kube API server is now running/, 'its API server is up; the rest is starting'],
 ]
 
 const stageOf = (line: string): string | undefined => {
   const message = lastLogMessage([line])
-  return STAGES.find(([pattern]) => pattern.test(message))?.[1]
+  const [pattern, stage] = STAGES.find(([one]) => one.test(message)) ?? []
+  return stage?.replace('$1', () => pattern?.exec(message)?.[1] ?? '')
 }
 
 /** Describes what a starting k3s is doing or waiting for. Returns '' if its log doesn't show that. */
