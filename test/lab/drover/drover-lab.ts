@@ -7,7 +7,6 @@ import type { ExecOptions, ExecResult } from '../command.ts'
 import { HOST_KINDS, type HostKind, type HostKindName } from '../host-kinds.ts'
 import { openLab, type Lab, type LabSpec } from '../lab.ts'
 import type { Host } from '../host.ts'
-import type { HostSpec } from '../host-spec.ts'
 import { toUrlHost } from '../network.ts'
 import { dialTcpOnce } from './port-probes.ts'
 import { ensureSharedReleaseBuild } from './release.ts'
@@ -46,8 +45,6 @@ export type DroverLabSpec = {
   readonly kind?: HostKindName
   /** Extra Debian packages to preinstall on all hosts. */
   readonly installed?: readonly string[]
-  /** Makes single hosts different from the others, by name, for example guests. */
-  readonly perHost?: Readonly<Record<string, Partial<HostSpec>>>
   /** The number of NICs per host. The second and third are on host-only networks. */
   readonly nics?: 2 | 3
   /** Another architecture whose hosts the coordinator can enrol. */
@@ -77,7 +74,6 @@ const labOf = (spec: DroverLabSpec): LabSpec => {
       k3sReal: spec.isReal,
       ...(spec.defaultRoute === false ? { defaultRoute: false } : {}),
       ...(spec.installed === undefined ? {} : { installed: spec.installed }),
-      ...spec.perHost?.[name],
     })),
     ...(spec.say === undefined ? {} : { say: spec.say }),
   }

@@ -7,7 +7,7 @@ import { createLocalAptRepo } from './local-apt-repo.ts'
 import { kubectl } from './pods.ts'
 import type { Site } from './site.ts'
 
-export const LONGHORN_PACKAGES = ADDON_OS_PACKAGES.longhorn.packages['apt-get']
+const LONGHORN_PACKAGES = ADDON_OS_PACKAGES.longhorn.packages['apt-get']
 
 /** Few pods, no web UI, no reports to Longhorn's makers, and room on a disk that is mostly full. */
 const LAB_VALUES = {
@@ -29,21 +29,11 @@ const LAB_VALUES = {
   },
 }
 
-/** Gives the spec's Longhorn the values that a lab needs. Without `replicas`, Drover chooses their number. */
-export const withLonghornLabValues = (spec: ExampleSpec, replicas?: number): ExampleSpec => {
-  const values =
-    replicas === undefined
-      ? LAB_VALUES
-      : {
-          ...LAB_VALUES,
-          persistence: { defaultClassReplicaCount: replicas },
-          defaultSettings: { ...LAB_VALUES.defaultSettings, defaultReplicaCount: replicas },
-        }
-  return {
-    ...spec,
-    addons: spec.addons.map((addon) => (addon.name === 'longhorn' ? { ...addon, values } : addon)),
-  }
-}
+/** Gives the spec's Longhorn the values that a lab needs. */
+export const withLonghornLabValues = (spec: ExampleSpec): ExampleSpec => ({
+  ...spec,
+  addons: spec.addons.map((addon) => (addon.name === 'longhorn' ? { ...addon, values: LAB_VALUES } : addon)),
+})
 
 /**
  * Gives a container a repository with Longhorn's packages, and a folder for replicas that isn't on an

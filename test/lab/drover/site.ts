@@ -6,7 +6,6 @@ import * as z from 'zod'
 import type { ExecResult } from '../command.ts'
 import type { Host } from '../host.ts'
 import type { HostKindName } from '../host-kinds.ts'
-import type { HostSpec } from '../host-spec.ts'
 import { until } from '../until.ts'
 import { openDroverLab, type DroverLab, type DroverLabSpec } from './drover-lab.ts'
 import { prepareK3sBinary, type K3sBinary } from './k3s-binary.ts'
@@ -43,8 +42,6 @@ export type LabSiteOptions = {
   readonly kind?: HostKindName
   /** Extra Debian packages to preinstall on all hosts. */
   readonly installed?: readonly string[]
-  /** Makes single hosts different from the others, by name, for example guests. */
-  readonly perHost?: Readonly<Record<string, Partial<HostSpec>>>
   /** The number of NICs per host. The second and third are on host-only networks. */
   readonly nics?: 2 | 3
 } & Pick<DroverLabSpec, 'otherArch'>
