@@ -198,19 +198,10 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB and Longhorn', (
   let mirrored: string
   test.runIf(hasLonghorn)("a reboot ends only when Longhorn has rebuilt the host's replica", async () => {
     mirrored = await startVolume('mirrored')
-    const { code, stdout, stderr } = await site.drover(['reboot', 'worker', '--yes', '--wait'], {
-      timeoutMs: 900_000,
-    })
-    const state = await longhornKubectl(
-      master,
-      `get volumes.longhorn.io ${mirrored} -o jsonpath={.status.robustness}`,
-    )
-    expect({ code, state, output: stdout + stderr }).toMatchObject({
-      code: 0,
-      state: 'healthy',
-      output: expect.stringMatching(/reboot/) as string,
-    })
-    process.stdout.write(stdout + stderr)
+    await site.must(['reboot', 'worker', '--yes', '--wait'], { timeoutMs: 900_000 })
+    expect(
+      await longhornKubectl(master, `get volumes.longhorn.io ${mirrored} -o jsonpath={.status.robustness}`),
+    ).toBe('healthy')
   })
 
   test.runIf(hasLonghorn)(
