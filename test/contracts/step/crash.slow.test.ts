@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { createStepCrashHarness } from './crash-harness.ts'
-import { expectFailuresToBeUndone } from './inject-failures.ts'
+import { findUnrecoveredFailures } from './inject-failures.ts'
 import { createPreparedHostFactory } from './prepared-hosts.ts'
 import { STEP_TEST_CASES } from './step-case.ts'
 
@@ -25,7 +25,7 @@ describe.each(STEP_TEST_CASES)('step %s', (kind) => {
   })
 
   it("a step that fails at any host change is undone or can be rerun, and k3s stays marked as Drover's", async () => {
-    await expectFailuresToBeUndone(() => fresh(kind), kind, Infinity)
+    expect(await findUnrecoveredFailures(() => fresh(kind), kind, Infinity)).toEqual([])
   })
 })
 

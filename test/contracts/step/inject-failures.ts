@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
 import { DROVER_LAYOUT } from '@drover/protocol'
 import {
   type HostMutationName,
@@ -57,30 +58,29 @@ const afterFailure = async (root: string, kind: StepTestCase): Promise<unknown> 
     : (await executeStepOnFakeHost({ root, order: orderForCase(kind, 1) })).type
 
 /**
- * Makes up to `limit` of a step's changes fail, evenly spread, each on a fresh host. Asserts that the step is
- * then undone, or can be run again.
+ * Makes up to `limit` of a step's changes fail, evenly spread, each on a fresh host. Returns the failures
+ * after which the step wasn't undone, or couldn't be run again.
  */
-export const expectFailuresToBeUndone = async (
+export const findUnrecoveredFailures = async (
   fresh: () => Promise<string>,
   kind: StepTestCase,
   limit: number,
-): Promise<void> => {
+): Promise<readonly object[]> => {
   const counted = await runWithFailure(await fresh(), kind, { at: 0, after: false })
   expect(counted.end.type).toBe('DONE')
   const wanted =
     typeof stepModuleOf(stepKindOf(kind)).undo === 'function' ? captureHostState(await fresh()) : 'DONE'
   const stride = Math.max(1, Math.ceil(counted.changes / limit))
+  const found: object[] = []
   for (const after of [false, true]) {
     for (let at = counted.changes; at >= 1; at -= stride) {
       const root = await fresh()
       const { end } = await runWithFailure(root, kind, { at, after })
       if (end.type === 'DONE') continue // The step succeeded despite the injected failure, for example because it hit a cleanup.
-      expect({ at, after, end: end.type, left: await afterFailure(root, kind) }).toEqual({
-        at,
-        after,
-        end: 'FAILED',
-        left: wanted,
-      })
+      const left = await afterFailure(root, kind)
+      if (end.type !== 'FAILED' || !isDeepStrictEqual(left, wanted))
+        found.push({ at, after, end: end.type, left, wanted })
     }
   }
+  return found
 }

@@ -3,7 +3,7 @@ import { stepModuleOf, DEFAULT_RELEASE_URL, type StepContext } from '@drover/age
 import { describe, expect, it } from 'vitest'
 import { readK3sEventLog } from '../../kit/fake-host/fake-host.ts'
 import { executeStepOnFakeHost, captureHostState } from './execute-order.ts'
-import { expectFailuresToBeUndone } from './inject-failures.ts'
+import { findUnrecoveredFailures } from './inject-failures.ts'
 import { createPreparedHostFactory } from './prepared-hosts.ts'
 import {
   STEP_TEST_CASES,
@@ -53,6 +53,6 @@ describe.each(STEP_TEST_CASES)('step %s', (kind) => {
   })
 
   it("a step that fails at a host change is undone or can be rerun, and k3s stays marked as Drover's", async () => {
-    await expectFailuresToBeUndone(() => fresh(kind), kind, SAMPLED_CHANGES)
+    expect(await findUnrecoveredFailures(() => fresh(kind), kind, SAMPLED_CHANGES)).toEqual([])
   })
 })
