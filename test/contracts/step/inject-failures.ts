@@ -16,7 +16,7 @@ import { fakeHostAt, stepKindOf, orderForCase, type StepTestCase } from './step-
  * Returns the files that would make the host's inventory report a k3s installation that Drover doesn't
  * manage.
  */
-const foreignOn = (root: string): readonly string[] => {
+const unmanagedK3sFilesOn = (root: string): readonly string[] => {
   const exists = (path: string): boolean => existsSync(`${root}${path}`)
   return findUnmanagedK3sFiles(
     new Set(K3S_INSTALL_INDICATORS.filter(exists)),
@@ -34,7 +34,7 @@ const runWithFailure = async (root: string, kind: StepTestCase, fault: { at: num
   const changes: HostMutationName[] = []
   let undoing = false
   const host = interceptMutations(fakeHostAt(root), async (name, _what, go) => {
-    foreign.push(...foreignOn(root))
+    foreign.push(...unmanagedK3sFilesOn(root))
     if (undoing) return go()
     changes.push(name)
     if (changes.length !== fault.at) return go()
@@ -47,7 +47,10 @@ const runWithFailure = async (root: string, kind: StepTestCase, fault: { at: num
   const end = await executeStepOnFakeHost({ root, order: orderForCase(kind), host, hook })
   // k3s is legitimately unmanaged before adoption and after release.
   if (kind !== 'k3s.adopt' && kind !== 'k3s.release')
-    expect({ ...fault, foreign: [...foreign, ...foreignOn(root)] }).toEqual({ ...fault, foreign: [] })
+    expect({ ...fault, foreign: [...foreign, ...unmanagedK3sFilesOn(root)] }).toEqual({
+      ...fault,
+      foreign: [],
+    })
   return { end, changes: changes.length }
 }
 

@@ -76,9 +76,6 @@ export const openSite = async ({ name, hosts, ...options }: LabSiteOptions): Pro
   }
 }
 
-/** Long enough for an emulated guest. */
-const INVENTORY_WAIT = { limitMs: 600_000, everyMs: 1000 }
-
 const siteOf = (drover: DroverLab, k3s: K3sBinary, close: Site['close']): Site => ({
   ...drover,
   k3s,
@@ -91,16 +88,10 @@ const siteOf = (drover: DroverLab, k3s: K3sBinary, close: Site['close']): Site =
     return done
   },
   inventory: (host) =>
-    until(
-      `the inventory of ${host}`,
-      async () => {
-        const described = await describeHost(drover, host)
-        return Object.keys(described.inventory).length === 3 && described.stale.length === 0
-          ? described
-          : null
-      },
-      INVENTORY_WAIT,
-    ),
+    until(`the inventory of ${host}`, async () => {
+      const described = await describeHost(drover, host)
+      return Object.keys(described.inventory).length === 3 && described.stale.length === 0 ? described : null
+    }),
   spec: (file, text) => {
     const path = join(drover.adminDir, `${file}.yaml`)
     writeFileSync(path, text.replaceAll('VERSION', k3s.version))
