@@ -74,6 +74,7 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'packages/coordinator/src/app/commands/recovery/crash',
     'test/kit/sim/rollout',
     'scripts/release/release',
+    'scripts/package/npm-folder',
     'test/contracts/failover',
     'test/contracts/shared-files',
   ]),

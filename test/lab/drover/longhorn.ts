@@ -23,6 +23,7 @@ const LAB_VALUES = {
     upgradeChecker: false,
     allowCollectingLonghornUsageMetrics: false,
     storageMinimalAvailablePercentage: 1,
+    // Two cores are shared by all hosts, so a probe can take long.
     engineImagePodLivenessProbePeriod: 60,
     engineImagePodLivenessProbeTimeout: 50,
     instanceManagerPodLivenessProbeTimeout: 60,

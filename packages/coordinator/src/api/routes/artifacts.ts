@@ -15,14 +15,13 @@ import {
 } from '@drover/protocol'
 import { openAgentFile } from '../../hosts/agent-updates/releases.ts'
 import { isInCache, PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/artifact-cache.ts'
-import { type AddonManifest, desiredManifests } from '../../core/planner/addons/index.ts'
-import { resolvedWithoutRemovedHosts } from '../../core/planner/cluster-state/without-removed-hosts.ts'
+import { desiredManifests } from '../../core/planner/addons/index.ts'
 import { findSpecFile } from '../../core/planner/desired-state/spec-files.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import { deleteArtifact, readArtifacts, writeArtifact } from '../../store/artifacts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { buildPlannerView } from '../../fleet/state/planner-view.ts'
+import { plannedManifests } from '../../fleet/state/planned-manifests.ts'
 import type { Handlers } from '../types.ts'
 import { renderInstaller } from '../../system/assets.ts'
 
@@ -105,21 +104,12 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
   },
 }
 
-/** The planner renders manifests without the hosts that have left, which stay in the row until the run ends. */
-const plannedManifests = (state: FleetState, cluster: ClusterRow, now: Time): readonly AddonManifest[] => {
-  if (cluster.resolved.leaving === undefined) return desiredManifests(cluster)
-  const view = buildPlannerView(state, { cluster: cluster.name, hosts: 'members', now })
-  const resolved = resolvedWithoutRemovedHosts({ ...cluster, view })
-  return [...desiredManifests({ ...cluster, resolved }), ...desiredManifests(cluster)]
-}
-
 /** Finds an add-on manifest or a spec's file by its hash. They aren't cached, but come from the specs. */
 const findManifest = (state: FleetState, sha256: string, now: Time): string | undefined => {
   if (sha256 === textDigest(EMPTY_MANIFEST)) return EMPTY_MANIFEST
   for (const cluster of state.clusters.values()) {
-    const found =
-      plannedManifests(state, cluster, now).find((one) => one.sha256 === sha256)?.text ??
-      findSpecFile(cluster, sha256)
+    const manifests = [...plannedManifests(state, cluster, now), ...desiredManifests(cluster)]
+    const found = manifests.find((one) => one.sha256 === sha256)?.text ?? findSpecFile(cluster, sha256)
     if (found !== undefined) return found
   }
   return undefined

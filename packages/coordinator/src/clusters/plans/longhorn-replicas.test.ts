@@ -72,6 +72,12 @@ it("a server can download Longhorn's manifest with fewer replicas while the remo
   const [file] = STEPS['manifests.set'].params.parse(write?.params).files
   const { status, text } = await callApi(coordinator, `GET /artifacts/sha256/${file?.sha256 ?? ''}`)
   expect([status, text]).toEqual([200, expect.stringContaining('defaultClassReplicaCount: 1')])
+  const report = { sha256: file?.sha256, changed: false, applied: true, ready: true, said: null }
+  Object.assign(coordinator.context.state.hosts.get(site.hosts[0].id)?.facts?.value.facts ?? {}, {
+    manifests: { [file?.name ?? '']: report },
+  })
+  const { json } = await callApi(coordinator, 'GET /api/v1/clusters/home', { token: fixture.admin })
+  expect(json['addons'], 'the status compares with the same manifest').toMatchObject([{ applied: true }])
 })
 
 it('a plan asks a host that would leave which local volumes it has now', async () => {

@@ -1,16 +1,14 @@
-import type { AddonSpec, ClusterResponse, HostId, ReportedFacts } from '@drover/protocol'
-import {
-  type AddonManifest,
-  addonsWithPendingUpdate,
-  desiredManifests,
-} from '../../core/planner/addons/index.ts'
+import type { AddonSpec, ClusterResponse, HostId, ReportedFacts, Time } from '@drover/protocol'
+import { type AddonManifest, addonsWithPendingUpdate } from '../../core/planner/addons/index.ts'
 import { resolvedChartOf } from '../../core/planner/addons/resolve-charts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { plannedManifests } from '../../fleet/state/planned-manifests.ts'
 
 type ManifestReport = ReportedFacts['manifests'][string]
 type AddonView = NonNullable<ClusterResponse['addons']>[number]
+type AddonFiles = readonly [AddonSpec, readonly AddonManifest[]]
 type Server = { readonly host: string; readonly manifests: ReportedFacts['manifests'] }
 
 const serversOf = (state: FleetState, { resolved: { roles } }: ClusterRow): readonly Server[] =>
@@ -53,8 +51,11 @@ const rollbackOf = (servers: readonly Server[], files: readonly AddonManifest[])
       }
 }
 
-const addonView = (cluster: ClusterRow, servers: readonly Server[], addon: AddonSpec): AddonView => {
-  const files = desiredManifests(cluster).filter((manifest) => manifest.addon === addon.name)
+const addonView = (
+  cluster: ClusterRow,
+  servers: readonly Server[],
+  [addon, files]: AddonFiles,
+): AddonView => {
   const hasUpdate = addonsWithPendingUpdate(
     cluster,
     servers.map(({ manifests }) => manifests),
@@ -80,5 +81,11 @@ const addonView = (cluster: ClusterRow, servers: readonly Server[], addon: Addon
  * Builds the view of a cluster's add-ons: those in the spec, with their status from the servers' last
  * reports.
  */
-export const addonsView = (state: FleetState, cluster: ClusterRow): NonNullable<ClusterResponse['addons']> =>
-  (cluster.spec.addons ?? []).map((addon) => addonView(cluster, serversOf(state, cluster), addon))
+export const addonsView = (state: FleetState, cluster: ClusterRow, now: Time): AddonView[] => {
+  const { addons = [] } = cluster.spec
+  if (addons.length === 0) return []
+  const [servers, manifests] = [serversOf(state, cluster), plannedManifests(state, cluster, now)]
+  return addons.map((addon) =>
+    addonView(cluster, servers, [addon, manifests.filter((one) => one.addon === addon.name)]),
+  )
+}

@@ -116,7 +116,7 @@ export const inspectCluster = (state: FleetState, cluster: ClusterRow, now: numb
   const status = {
     schedules: schedulesView(state, cluster, now),
     etcd: etcdView(state, cluster, now),
-    addons: addonsView(state, cluster),
+    addons: addonsView(state, cluster, now),
   }
   return { ...status, problems: findClusterProblems(state, cluster, { ...status, now }) }
 }
