@@ -172,6 +172,13 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('segregated.yaml'))(
       expect(await Promise.all(hosts.map(portsOf))).toEqual(EXPECTED_PORTS)
     })
 
+    test('Services come back on a host where a reload has interrupted kube-proxy', async () => {
+      const two = site.lab.host('two')
+      await two.must('iptables -t nat -F KUBE-SERVICES')
+      const hasRules = async () => (await two.must('iptables -t nat -S KUBE-SERVICES')).includes('KUBE-SVC')
+      expect(await until("kube-proxy's rules", async () => (await hasRules()) || null)).toBe(true)
+    })
+
     test('all of that holds after a reboot of each host', async () => {
       const before = hosts.map(readBootCount)
       await site.must(['reboot', 'segregated', '--yes', '--wait'], { timeoutMs: 1_200_000 })

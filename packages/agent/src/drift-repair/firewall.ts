@@ -3,6 +3,7 @@ import { effectiveRulesets, type FirewallState } from '../core/firewall/state.ts
 import { createFirewallFactReader, type FirewallObservation } from '../facts/readers/firewall.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { findMissingHostPorts, restoreHostPorts } from './host-ports.ts'
+import { findStalledKubeProxy, resyncKubeProxy } from './kube-proxy.ts'
 import { findMissingMasquerading, restoreMasquerading } from './masquerade.ts'
 import type { DriftRepair } from './drift-repair.ts'
 import { isVetoed } from '../host/read/policy.ts'
@@ -21,7 +22,7 @@ type ObservedFirewall =
 type TableFault = 'gone' | 'differs' | 'expired'
 /**
  * A fault outside Drover's table: ufw or firewalld blocks cluster ports (`lacking`) or has rules that are no
- * longer needed (`surplus`), or pods have lost their hostPort or masquerading rules (`flushed`).
+ * longer needed (`surplus`), or pods have lost their hostPort, masquerading or Service rules (`flushed`).
  */
 type ExternalFault = 'lacking' | 'surplus' | 'flushed'
 type Fault = TableFault | ExternalFault
@@ -41,7 +42,11 @@ const findExternalFault = async (
 ): Promise<ExternalFault | null> => {
   const differs = await host.firewall.compare(rulesets)
   if (differs === 'lacking' || rulesets.length === 0) return differs
-  const missing = [...(await findMissingMasquerading(host)), ...(await findMissingHostPorts(host))]
+  const missing = [
+    ...(await findMissingMasquerading(host)),
+    ...(await findMissingHostPorts(host)),
+    ...(await findStalledKubeProxy(host)),
+  ]
   return missing.length > 0 ? 'flushed' : differs
 }
 
@@ -58,6 +63,7 @@ const repair = async (host: HostWriter, fault: Fault): Promise<void> => {
   if (fault === 'surplus') return host.firewall.align()
   if (fault !== 'flushed') return host.firewall.restore()
   try {
+    await resyncKubeProxy(host, await findStalledKubeProxy(host))
     await restoreMasquerading(host, await findMissingMasquerading(host))
   } finally {
     await restoreHostPorts(host, await findMissingHostPorts(host))
@@ -99,7 +105,7 @@ export const firewallDriftRepair: DriftRepair<'firewall', ObservedFirewall, Faul
     expired: 'restored the firewall rules: a trial had ended, but its rules were still active',
     lacking: "opened the cluster's ports in ufw or firewalld, which blocked them",
     surplus: 'took rules that are no longer needed out of ufw or firewalld',
-    flushed: 'restored the host ports or masquerading of pods: something had flushed iptables',
+    flushed: 'restored the host ports, masquerading or Services of pods: something had flushed iptables',
   },
   // An operator who has blocked all changes by Drover may have removed the rules on purpose.
   isForbidden: isVetoed,

@@ -11,3 +11,5 @@ export const readNatChain = async ({ tools }: HostReader, family: 4 | 6, chain: 
   const { code, stdout } = await tools.read(tool, ['-t', 'nat', '-S', chain])
   return code === 0 || code === 1 ? ({ tool, rules: stdout } as const) : null
 }
+
+export type NatChain = NonNullable<Awaited<ReturnType<typeof readNatChain>>>

@@ -30,3 +30,13 @@ it("the Longhorn check doesn't report missing OS packages that Drover can instal
   const measured = { traits: { volumeTools: { iscsid: false, nfs: false, multipathd: false } } }
   expect(found({ measured, facts: { ...BARE_HOST_FACTS, installable: ['longhorn'] } })).toEqual([])
 })
+
+it("a host's iSCSI initiator name isn't taken for a clone of itself", () => {
+  const volumeTools = {
+    iscsid: true,
+    nfs: true,
+    multipathd: false,
+    initiator: 'iqn.1993-08.org.debian:01:ab',
+  }
+  expect(found({ measured: { traits: { volumeTools } } })).toEqual([])
+})
