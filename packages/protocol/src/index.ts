@@ -284,7 +284,12 @@ export {
   type NodeListReport,
 } from './wire-messages/nodes.ts'
 export { OrderReportSchema, type OrderReport } from './wire-messages/order-report.ts'
-export { TO_AGENT_SCHEMAS, type ToAgentName, type ToAgentBody } from './wire-messages/to-agent.ts'
+export {
+  MAX_WATCHED_CHANNELS,
+  TO_AGENT_SCHEMAS,
+  type ToAgentName,
+  type ToAgentBody,
+} from './wire-messages/to-agent.ts'
 export {
   TO_COORDINATOR_SCHEMAS,
   type ToCoordinatorName,

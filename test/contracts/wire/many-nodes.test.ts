@@ -123,6 +123,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
         queries: {
           usage: async () => null,
           inspect: async () => ({ report: null, error: 'there is no cluster' }),
+          watch: { renew: () => undefined, onLink: () => undefined },
           logs: {
             read: async () => ({ code: 0, stdout: '', stderr: '', timedOut: false }),
             list: async () => null,

@@ -80,6 +80,7 @@ export const startResidentAgent = async (
     queries: {
       usage: async () => null,
       inspect: async () => ({ report: null, error: 'there is no cluster' }),
+      watch: { renew: () => undefined, onLink: () => undefined },
       logs: NO_LOGS,
       paths: createPathProber(loopbackHost()),
       heads: openAuditHashStore(join(folder, 'audit-heads.json'), ignore),

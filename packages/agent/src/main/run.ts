@@ -36,6 +36,8 @@ import { readJournalHead } from '../runner/journal-head.ts'
 import { repairClaimFile, repairFencesFile } from '../runner/repair-state-files.ts'
 import { openJournalStore } from '../runner/journal-store.ts'
 import { startDriftRepairs } from '../drift-repair/index.ts'
+import { startCoordinatorWatch } from '../resident/coordinator-watch.ts'
+import { createAlertSender } from './spawn-alert.ts'
 import { createClusterInspector } from './spawn-inspection.ts'
 import { createInventoryCollector } from './spawn-inventory.ts'
 import { createOrderService } from './create-orders.ts'
@@ -143,6 +145,11 @@ const serve = async ({ version, paths, config, keys, store, identities }: ServeO
       heads: openAuditHashStore(`${paths.state}/audit-heads.json`, log),
       usage: createUsageReader(host.files),
       inspect: createClusterInspector(host.units, children),
+      watch: startCoordinatorWatch({
+        file: `${paths.state}/coordinator-watch.json`,
+        send: createAlertSender(host.units, children),
+        log,
+      }),
     },
     orders: ({ onReport, serverNow }) =>
       createOrderService({

@@ -4,6 +4,7 @@ import type { LogSources } from '../host/log-sources.ts'
 import type { TakeoverStore } from '../link/index.ts'
 import type { OrderService } from '../runner/executor.ts'
 import type { AuditHashStore } from './state/audit-heads.ts'
+import type { CoordinatorWatch } from './coordinator-watch.ts'
 import { runMinorGc } from './minor-gc.ts'
 import type { startFactsReporter } from './reporting/facts-reporter.ts'
 import type { startInventoryReporter } from './reporting/inventory-reporter.ts'
@@ -27,6 +28,7 @@ type HandlerDependencies = {
   readonly heads: AuditHashStore
   readonly usage: UsageReader
   readonly inspect: ClusterInspector
+  readonly watch: CoordinatorWatch
   readonly takeover: TakeoverStore | undefined
   readonly orders: OrderService
   readonly facts: ReturnType<typeof startFactsReporter>
@@ -42,6 +44,7 @@ export const createMessageHandlers = ({
   heads,
   usage,
   inspect,
+  watch,
   takeover,
   orders,
   facts,
@@ -79,6 +82,7 @@ export const createMessageHandlers = ({
       ),
     'logs.search': (body) => respond('logs.found', searchLogs(logs, body, Date.now())),
     'takeover.keep': async (info) => takeover?.update(info),
+    'coordinator.watch': async (body) => watch.renew(body),
     probe: (body) => respond('probed', asSingleChunk(probeTcpTargets(body))),
     'paths.listen': (body) =>
       respond('paths.listening', asSingleChunk(paths.listen(body, orders.open() === 0))),

@@ -92,6 +92,7 @@ describe('the agent daemon against a minimal coordinator', () => {
       queries: {
         usage: async () => null,
         inspect: async () => ({ report: null, error: 'there is no cluster' }),
+        watch: { renew: () => undefined, onLink: () => undefined },
         logs: {
           read: async () => ({ code: 0, stdout: 'one\ntwo\n', stderr: '', timedOut: false }),
           list: async () => null,

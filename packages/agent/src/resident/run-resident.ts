@@ -21,6 +21,7 @@ import {
   type LinkState,
 } from '../link/index.ts'
 import type { AuditHashStore } from './state/audit-heads.ts'
+import type { CoordinatorWatch } from './coordinator-watch.ts'
 import { runMinorGc } from './minor-gc.ts'
 import { startFactsReporter } from './reporting/facts-reporter.ts'
 import { type ClusterInspector, type MessageHandlers, createMessageHandlers } from './message-handlers.ts'
@@ -44,6 +45,7 @@ export type AgentDaemonOptions = {
     readonly heads: AuditHashStore
     readonly usage: UsageReader
     readonly inspect: ClusterInspector
+    readonly watch: CoordinatorWatch
   }
   /**
    * Creates the step executor, given a callback that sends its reports and the coordinator's clock (ms, null
@@ -231,6 +233,7 @@ const linkPartsOf = ({
   },
   onState: (state) => {
     options.output.onLink(state)
+    options.queries.watch.onLink(state)
     if (state.kind === 'open') onSessionOpen()
   },
 })

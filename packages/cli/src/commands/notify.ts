@@ -1,6 +1,8 @@
 import { Argument, Option } from 'commander'
 import {
+  formatNameList,
   NOTIFICATION_FORMATS,
+  type NotificationChannelResponse,
   type NotificationChannelBody,
   NotificationChannelBodySchema,
 } from '@drover/protocol'
@@ -16,6 +18,13 @@ type Options = Partial<Omit<NotificationChannelBody, 'name'>> & {
   readonly format?: NotificationChannelBody['form']
 }
 
+const hostsNote = ({ hosts }: NotificationChannelResponse): string => {
+  if (hosts === undefined) return ''
+  return hosts.length === 0
+    ? 'No host can alert for the coordinator yet: that takes one on another machine, with a current Drover agent.\n'
+    : `If the coordinator dies, the alert comes from ${formatNameList(hosts)}.\n`
+}
+
 const addChannel = async (io: Io, name: string, { format, ...options }: Options): Promise<void> => {
   if (options.to === undefined) throw new CliError(2, `where to? drover notify add ${name} --to URL`)
   const to = options.to === '-' ? (await io.readInput()).trim() : options.to
@@ -29,7 +38,9 @@ const addChannel = async (io: Io, name: string, { format, ...options }: Options)
     const [issue] = error.issues
     throw new CliError(
       2,
-      `--${String(issue?.path[0]).replace('timeZone', 'time-zone')} ${String(issue?.message)}`,
+      `--${String(issue?.path[0])
+        .replace(/^form$/, 'format')
+        .replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)} ${String(issue?.message)}`,
     )
   }
   const { receiver, secret } = await io.client().call('receiver.add', { body })
@@ -40,7 +51,7 @@ const addChannel = async (io: Io, name: string, { format, ...options }: Options)
   printResult(
     io,
     { channel: receiver, ...(receiver.form === 'webhook' && { secret }) },
-    `Drover now sends alerts to ${name} (${receiver.at}). Try it with: drover notify test ${name}\n${secretNote}`,
+    `Drover now sends ${receiver.form === 'heartbeat' ? 'a ping every 45 s' : 'alerts'} to ${name} (${receiver.at}). Try it with: drover notify test ${name}\n${hostsNote(receiver)}${secretNote}`,
   )
 }
 
@@ -87,6 +98,10 @@ export const notify: CliCommand = (command, io) => {
     )
     .addOption(new Option('--form <format>').choices(NOTIFICATION_FORMATS).conflicts('format').hideHelp())
     .option('--cluster <name>', 'only alerts about this cluster', nameArgument)
+    .option(
+      '--from-hosts',
+      "give the address to two hosts, which alert when they can't reach the coordinator",
+    )
     .option('--quiet <hours>', 'quiet hours, in which only critical alerts are sent, such as 22:00-07:00')
     .option('--time-zone <zone>', 'time zone of the quiet hours (default: UTC)')
     .addHelpText(

@@ -12,7 +12,9 @@ import { KUBECONFIG_TASK } from '../clusters/kubeconfigs/revoke.ts'
 import { READ_WORKLOADS_TASK } from '../clusters/workloads/read-workloads.ts'
 import { CHECK_RELEASES_TASK } from '../hosts/releases/check-releases.ts'
 import { expireOrders } from '../hosts/orders/expire-orders.ts'
-import { sendDueAlerts } from '../health/notify/send-alerts.ts'
+import { SEND_ALERTS_TASK } from '../health/notify/send-alerts.ts'
+import { SEND_HEARTBEATS_TASK } from '../health/notify/send-heartbeats.ts'
+import { createWatchTask } from '../health/notify/watching-hosts.ts'
 import { flushHostReportsTask } from '../fleet/host-reports.ts'
 import { createHostCopyTasks } from '../backups/host-copies/reconcile-copies.ts'
 import { createAgentUpdateTasks } from '../automation/rollouts/start-agent-update.ts'
@@ -67,12 +69,9 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
     // Refreshing the overview evaluates them, and leaves little to do for whoever reads it next.
     run: (deps) => overviewFeedOf(deps).current(),
   },
-  {
-    name: 'send-alerts',
-    summary: 'Sends the alerts that are due',
-    everyMs: 5 * SECOND_MS,
-    run: sendDueAlerts,
-  },
+  SEND_ALERTS_TASK,
+  SEND_HEARTBEATS_TASK,
+  createWatchTask(),
   {
     name: 'check-network',
     summary: 'Probes the paths between hosts: after a run, and hourly',

@@ -153,5 +153,6 @@ export const startTasks = (context: Context, tasks: readonly Task[]): (() => Pro
     abort.abort()
     abortIfSuperseded.abort()
     await Promise.all(running.values())
+    for (const task of tasks) if (task.atStop === true) await runTask(context, task)
   }
 }

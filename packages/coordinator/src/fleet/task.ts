@@ -21,6 +21,8 @@ export type Task = (GlobalWork | PerClusterWork) & {
   readonly everyMs: number
   /** The first run is at start-up instead of after one period. */
   readonly atStart?: true
+  /** It runs once more when the coordinator stops, while hosts are still connected. */
+  readonly atStop?: true
   /**
    * Set for a task that acts on the database's contents, so that it doesn't run until a restored database is
    * confirmed.

@@ -18,6 +18,7 @@ const FORMAT_LABELS: Readonly<Record<NotificationFormat, string>> = {
   discord: 'Discord',
   ntfy: 'ntfy',
   email: 'e-mail',
+  heartbeat: 'heartbeat',
 }
 
 const ChannelForm = ({ onAdded }: { readonly onAdded: (added: Added) => void }) => {
@@ -81,13 +82,18 @@ const Delivery = ({ sentAt, failure }: NotificationChannelResponse) => {
 }
 
 const rowOf = (channel: NotificationChannelResponse, again: () => void, mayChange: boolean): TableRow => {
-  const { name, form, at, cluster, quiet, timeZone } = channel
+  const { name, form, at, cluster, quiet, timeZone, hosts } = channel
   const request = { params: { name } }
   return {
     key: name,
     cells: () => [
       name,
-      [`${FORMAT_LABELS[form]} to ${at}`, cluster && `only ${cluster}`, quiet && `quiet ${quiet} ${timeZone}`]
+      [
+        `${FORMAT_LABELS[form]} to ${at}`,
+        cluster && `only ${cluster}`,
+        quiet && `quiet ${quiet} ${timeZone}`,
+        hosts && hosts.length > 0 && `also from ${formatList(hosts)}`,
+      ]
         .filter(Boolean)
         .join(', '),
       <span role="status">

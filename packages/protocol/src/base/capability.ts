@@ -109,6 +109,9 @@ export const Capability = {
    * each workload ready during a drain.
    */
   workloadChecks: 9,
+
+  /** From level 10 (0.13.0), the Drover agent sends an alert when it can't reach the coordinator. */
+  coordinatorWatch: 10,
 } as const
 
 /** The capability level of this build's Drover agent. */

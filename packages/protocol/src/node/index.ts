@@ -26,6 +26,7 @@ export { generateToken, parseToken, tokenSigningKey, formatToken, type TokenPart
 export { dial, createTcpDialer, type Dial, type DialResult } from './dial.ts'
 export { tunnelIfProxied } from './tunnel.ts'
 export { sendHttpRequest, followRedirects, isInsecureUrl } from './http-request.ts'
+export { postAlert } from './post-alert.ts'
 export { trustSystemCas } from './system-cas.ts'
 export {
   encodeBackupHeader,

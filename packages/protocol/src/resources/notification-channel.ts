@@ -3,8 +3,8 @@ import { ClusterNameSchema, NameSchema, TimeSchema } from '../base/ids.ts'
 import { TimeZoneSchema } from '../schedule/schedule.ts'
 import { TimeWindowSchema } from '../schedule/window.ts'
 
-/** The formats in which Drover can send alerts. */
-export const NOTIFICATION_FORMATS = ['webhook', 'slack', 'discord', 'ntfy', 'email'] as const
+/** The formats in which Drover can send alerts. A heartbeat gets none: its service alerts when the pings stop. */
+export const NOTIFICATION_FORMATS = ['webhook', 'slack', 'discord', 'ntfy', 'email', 'heartbeat'] as const
 export type NotificationFormat = (typeof NOTIFICATION_FORMATS)[number]
 
 const WebAddress = z.url({ protocol: /^https?$/ })
@@ -20,7 +20,23 @@ export const NotificationChannelBodySchema = z
       'quiet hours, such as 22:00-07:00, in which only urgent alerts are sent',
     ),
     timeZone: TimeZoneSchema.default('UTC'),
+    fromHosts: z
+      .boolean()
+      .optional()
+      .describe("two hosts get its address, and alert when they can't reach the coordinator"),
   })
+  .refine(({ form, cluster, quiet }) => form !== 'heartbeat' || (cluster ?? quiet) === undefined, {
+    path: ['form'],
+    message: 'heartbeat is about the coordinator, so it takes no cluster and no quiet hours',
+  })
+  .refine(
+    ({ form, cluster, fromHosts }) =>
+      fromHosts !== true || (!/email|heartbeat/.test(form) && cluster === undefined),
+    {
+      path: ['fromHosts'],
+      message: "works only with a webhook, Slack, Discord or ntfy channel that isn't limited to a cluster",
+    },
+  )
   .refine(({ form, to }) => (form === 'email' ? z.email() : WebAddress).safeParse(to).success, {
     path: ['to'],
     message: 'must be an http:// or https:// URL, or for the form email an e-mail address',
@@ -38,6 +54,8 @@ export const NotificationChannelResponseSchema = z
     timeZone: z.string(),
     sentAt: TimeSchema.nullable().describe('when an alert was last delivered'),
     failure: z.string().nullable().describe('why the last delivery failed'),
+    fromHosts: z.literal(true).optional().describe("hosts alert when they can't reach the coordinator"),
+    hosts: z.array(z.string()).optional().describe('with fromHosts: the hosts that do so now'),
   })
   .meta({ id: 'Receiver' })
 export type NotificationChannelResponse = z.infer<typeof NotificationChannelResponseSchema>

@@ -8,6 +8,9 @@ import { ProbeRequestSchema } from './probe.ts'
 
 const base64url = z.string().regex(/^[A-Za-z0-9_-]*$/)
 
+/** The most notification channels that hosts alert, so that all fit in one frame. */
+export const MAX_WATCHED_CHANNELS = 4
+
 /** The body schema of each message from the coordinator to an agent. */
 export const TO_AGENT_SCHEMAS = {
   /** A step for the host to run (an order): its exact bytes, and the coordinator's signature over them. */
@@ -31,6 +34,16 @@ export const TO_AGENT_SCHEMAS = {
   'audit.keep': AuditCheckpointSchema,
   'audit.read': z.strictObject({ id: z.string().max(64) }),
   'usage.read': z.strictObject({ id: z.string().max(64) }),
+  /** Tells a host to alert these channels unless this is sent again within `afterMs`. No channels end that. */
+  'coordinator.watch': z.lazy(() =>
+    z.strictObject({
+      url: z.string().max(256),
+      afterMs: z.int().min(1).max(86_400_000),
+      channels: z
+        .array(z.strictObject({ name: z.string().max(64), sealed: base64url.max(12_000) }))
+        .max(MAX_WATCHED_CHANNELS),
+    }),
+  ),
   /** Asks a server about its cluster; see `INSPECTIONS`. */
   'cluster.inspect': z.lazy(() =>
     z.strictObject({

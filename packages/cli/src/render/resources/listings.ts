@@ -273,6 +273,7 @@ export const notificationChannelListing = (now: number): ResourceListing<Notific
     ['TO', ({ at }) => at],
     ['CLUSTER', ({ cluster }) => cluster ?? 'all'],
     ['QUIET', ({ quiet, timeZone }) => (quiet === null ? '-' : `${quiet} ${timeZone}`)],
+    ['ALSO FROM', ({ hosts }) => (hosts === undefined ? '-' : hosts.join(', ') || 'no host')],
     ['LAST ALERT', (channel) => lastAlertText(channel, now)],
   ],
 })

@@ -24,6 +24,8 @@ const NEAREST: Readonly<Record<string, readonly string[]>> = {
   planner: ['viewer'],
   // Old clients see a cached Helm chart as an image archive.
   chart: ['images'],
+  // A heartbeat is a URL that gets requests too.
+  heartbeat: ['webhook'],
 }
 
 /** The generic error code for each HTTP status. The message and remedy keep the details. */

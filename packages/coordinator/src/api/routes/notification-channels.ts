@@ -1,7 +1,9 @@
-import { randomBytes, randomUUID } from 'node:crypto'
-import { DroverError } from '@drover/protocol'
+import { randomBytes } from 'node:crypto'
+import { DroverError, MAX_WATCHED_CHANNELS, type NotificationChannelResponse } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { deliverAlert } from '../../health/notify/deliver.ts'
+import { wakeTask } from '../../fleet/state/tasks.ts'
+import { deliverAlert, testAlertOf } from '../../health/notify/deliver.ts'
+import { WATCH_TASK, watchingHostNames } from '../../health/notify/watching-hosts.ts'
 import {
   encryptChannelAddress,
   deleteNotificationChannel,
@@ -14,7 +16,7 @@ import { requireCluster } from './helpers/lookups.ts'
 import type { Handlers } from '../types.ts'
 import { RECORD_NAMES } from '../../fleet/revocations.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'settings' | 'proxies' | 'version' | 'wallTime'>
+type Deps = Pick<Context, 'db'>
 
 const requireChannel = async ({ db }: Deps, name: string): Promise<NotificationChannelRow> => {
   const row = (await readNotificationChannels(db)).find(({ shown }) => shown.name === name)
@@ -23,11 +25,31 @@ const requireChannel = async ({ db }: Deps, name: string): Promise<NotificationC
   return row
 }
 
+const viewOf = async (
+  context: Context,
+  shown: NotificationChannelResponse,
+): Promise<NotificationChannelResponse> =>
+  shown.fromHosts === true ? { ...shown, hosts: await watchingHostNames(context) } : shown
+
+const checkRoomOnHosts = async ({ db }: Deps): Promise<void> => {
+  const others = (await readNotificationChannels(db)).filter(({ shown }) => shown.fromHosts === true)
+  if (others.length >= MAX_WATCHED_CHANNELS)
+    throw new DroverError(
+      'resource.conflict',
+      `hosts alert at most ${String(MAX_WATCHED_CHANNELS)} channels: leave out --from-hosts, or run drover notify remove ${others[0]?.shown.name ?? ''}`,
+    )
+}
+
 /** Handlers for notification channels: list, add, test and remove. */
 export const notificationChannelHandlers: Handlers<'receiver'> = {
-  'receiver.list': async ({ db }) => (await readNotificationChannels(db)).map(({ shown }) => shown),
+  'receiver.list': async (context) =>
+    Promise.all((await readNotificationChannels(context.db)).map(({ shown }) => viewOf(context, shown))),
 
-  'receiver.add': async (context, { body: { name, form, to, cluster, quiet = null, timeZone } }) => {
+  'receiver.add': async (
+    context,
+    { body: { name, form, to, cluster, quiet = null, timeZone, fromHosts } },
+  ) => {
+    if (fromHosts === true) await checkRoomOnHosts(context)
     const receiver = {
       name,
       form,
@@ -37,27 +59,23 @@ export const notificationChannelHandlers: Handlers<'receiver'> = {
       timeZone,
       sentAt: null,
       failure: null,
+      ...(fromHosts === true && { fromHosts }),
     }
     const secret = `whsec_${randomBytes(32).toString('base64')}`
     await insertNotificationChannel(context.db, {
       shown: receiver,
       boxed: await encryptChannelAddress(name, { to, secret }, context.keys.kek),
     })
-    return { receiver, secret }
+    wakeTask(context.state, WATCH_TASK)
+    return { receiver: await viewOf(context, receiver), secret }
   },
 
   'receiver.test': async (context, { params, principal }) => {
-    const row = await deliverAlert(context, await requireChannel(context, params.name), {
-      type: 'test',
-      cause: randomUUID(),
-      at: context.wallTime(),
-      kind: 'well',
-      mark: 'well',
-      cluster: null,
-      sentence: `This is a test alert from Drover, sent by ${principal.name}.`,
-      lines: [],
-      url: `${context.settings.advertise[0] ?? ''}/`,
-    })
+    const row = await deliverAlert(
+      context,
+      await requireChannel(context, params.name),
+      testAlertOf(context, principal.name),
+    )
     await updateNotificationChannel(context.db, row)
     return row.shown
   },
@@ -66,6 +84,7 @@ export const notificationChannelHandlers: Handlers<'receiver'> = {
     const { shown, boxed } = await requireChannel(context, params.name)
     await deleteNotificationChannel(context.db, shown.name)
     context.removals.addRecord(RECORD_NAMES.channel(boxed))
+    wakeTask(context.state, WATCH_TASK)
     return shown
   },
 }

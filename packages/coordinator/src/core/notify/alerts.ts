@@ -1,3 +1,4 @@
+import { isUrgent } from '@drover/protocol/alerts'
 import { type Summary, SUMMARY_KINDS } from '@drover/protocol/summary'
 
 /** One problem, and the state of its delivery to a notification channel. */
@@ -40,10 +41,6 @@ const isWorse = (now: Summary, previous: Summary): boolean =>
 /** True if a summary describes a problem that needs the operator. */
 export const needsAlert = ({ mark }: Summary): boolean =>
   mark === 'lost' || mark === 'silent' || mark === 'ask'
-
-/** A cluster whose hosts are all unreachable may be lost entirely, so it counts as urgent. */
-export const isUrgent = ({ mark, kind }: Pick<Summary, 'mark' | 'kind'>): boolean =>
-  mark === 'lost' || kind === 'all-silent'
 
 const createAlert = (cause: Summary, now: number, id: string): TrackedAlert => ({
   id,

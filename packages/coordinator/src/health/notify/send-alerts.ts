@@ -18,9 +18,10 @@ import {
   UNREACHABLE_AFTER_MS,
   utcTimeFormatter,
 } from '@drover/protocol/summary'
+import type { AlertPayload } from '@drover/protocol/alerts'
 import { nextStepsOf } from '@drover/protocol/rollouts'
 import type { Context } from '../../fleet/context.ts'
-import type { AlertPayload } from '../../core/notify/alert-formats.ts'
+import type { Task } from '../../fleet/task.ts'
 import {
   afterDeliveryAttempt,
   isAlertDue,
@@ -203,8 +204,10 @@ const sendDueAlertsTo = async (
  */
 export const sendDueAlerts = async (context: Context): Promise<void> => {
   const reconnectMs = Math.max(UNREACHABLE_AFTER_MS, context.state.hosts.size * RECONNECT_MS_PER_HOST)
-  const channels =
-    context.now() - context.startedAt < reconnectMs ? [] : await readNotificationChannels(context.db)
+  if (context.now() - context.startedAt < reconnectMs) return
+  const channels = (await readNotificationChannels(context.db)).filter(
+    ({ shown }) => shown.form !== 'heartbeat',
+  )
   if (channels.length === 0) return
   const overview = await overviewFeedOf(context).current()
   const backups = findCoordinatorBackupProblems(context.state, context.now())
@@ -218,4 +221,11 @@ export const sendDueAlerts = async (context: Context): Promise<void> => {
   )
   const others = [...joinTokens, ...standbys]
   await Promise.all(channels.map((row) => sendDueAlertsTo(context, row, { overview, backups, others })))
+}
+
+export const SEND_ALERTS_TASK: Task = {
+  name: 'send-alerts',
+  summary: 'Sends the alerts that are due',
+  everyMs: 5_000,
+  run: sendDueAlerts,
 }

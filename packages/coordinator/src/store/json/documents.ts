@@ -63,6 +63,7 @@ const receiver = storedObjectSchema<NotificationChannelResponse>({
   timeZone: text,
   sentAt: numberOrNull,
   failure: textOrNull,
+  fromHosts: z.literal(true).optional(),
 })
 
 const notice = storedObjectSchema<TrackedAlert>({

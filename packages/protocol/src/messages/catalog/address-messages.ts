@@ -46,8 +46,8 @@ export const ADDRESS_MESSAGES = {
     fix: 'give one of them another address, or set network.node to another network',
   },
   'finding.endpoint': {
-    text: "kubeconfigs point only to {host} ({endpoint}): while it's down they don't work, even if the cluster does",
-    fix: 'set apiEndpoint to a DNS name that covers all servers, or to a floating IP; until then, drover kubeconfig CLUSTER --server HOST gives you one for another server',
+    text: "plain kubeconfigs point only to {host} ({endpoint}): while it's down they don't work, even if the cluster does",
+    fix: 'drover up and drover kubeconfig CLUSTER --failover write one that switches servers; for all clients, set apiEndpoint to a DNS name that covers all servers, or to a floating IP',
   },
 
   // Node names, dual stack and cloud controllers.

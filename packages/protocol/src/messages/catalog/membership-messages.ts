@@ -101,7 +101,7 @@ export const MEMBERSHIP_MESSAGES = {
   },
   'finding.lost-named': {
     text: 'the spec still names {host}, which is permanently lost',
-    fix: 'put another host in its place in the spec and apply it; or run drover replace host {host} --with HOST',
+    fix: "run drover replace host {host} --with HOST, with a free host or a new machine's ssh login; or put another host in its place in the spec and apply it",
   },
   'finding.last-server': {
     text: "{host} can't leave cluster {cluster}: no other server has its data. Its replacement has to become a voter first: name both, apply, then remove {host} from the spec",

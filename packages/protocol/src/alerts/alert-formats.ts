@@ -1,6 +1,5 @@
-import type { NotificationFormat } from '@drover/protocol'
-import type { Summary } from '@drover/protocol/summary'
-import { isUrgent } from './alerts.ts'
+import type { NotificationFormat } from '../resources/notification-channel.ts'
+import type { Summary } from '../summary/concern.ts'
 
 /**
  * An alert sent to a notification channel. `cause` is the same in the alert that opens a problem and the one
@@ -15,6 +14,10 @@ export type AlertPayload = {
 
 /** An alert ready for delivery. For e-mail, the headers are mail headers. */
 export type FormattedAlert = { readonly headers: Readonly<Record<string, string>>; readonly body: string }
+
+/** A cluster whose hosts are all unreachable may be lost entirely, so it counts as urgent. */
+export const isUrgent = ({ mark, kind }: Pick<Summary, 'mark' | 'kind'>): boolean =>
+  mark === 'lost' || kind === 'all-silent'
 
 /** Hosts can influence these texts, so line breaks are removed and the length is capped to fit chat services. */
 const oneLine = (text: string): string => text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ').slice(0, 500)
@@ -40,7 +43,7 @@ const SLACK_ESCAPES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&l
 
 /** Formats an alert for each type of notification channel. None of them lets the text @-mention anyone. */
 export const ALERT_FORMATTERS: Readonly<
-  Record<NotificationFormat, (message: AlertPayload) => FormattedAlert>
+  Record<Exclude<NotificationFormat, 'heartbeat'>, (message: AlertPayload) => FormattedAlert>
 > = {
   webhook: json,
   slack: (message) =>

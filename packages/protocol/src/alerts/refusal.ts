@@ -1,7 +1,8 @@
-import { type NotificationFormat, redactSecrets } from '@drover/protocol'
+import type { NotificationFormat } from '../resources/notification-channel.ts'
+import { redactSecrets } from '../secrets/redact-secrets.ts'
 
 /** A service's response to an alert that it didn't accept. */
-export type RefusedResponse = {
+type RefusedResponse = {
   readonly status: number
   /** The start of the response's body. */
   readonly body: string
@@ -48,3 +49,12 @@ export const explainRefusal = (
     isPermanent: (format === 'discord' || format === 'slack') && (status === 404 || status === 410),
   }
 }
+
+/** Explains a delivery that got no response. */
+export const failureOfError = ({
+  name,
+  message,
+  code,
+}: Error & { readonly code?: string | undefined }): DeliveryFailure => ({
+  text: name === 'AbortError' ? 'no answer within 10 s' : message || String(code),
+})

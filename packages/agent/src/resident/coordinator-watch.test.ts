@@ -1,0 +1,98 @@
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import type { LinkState } from '../link/index.ts'
+import { startCoordinatorWatch, type WatchAlert } from './coordinator-watch.ts'
+
+const OPEN = { kind: 'open' } as LinkState
+const LOST = { kind: 'waiting', cause: { code: 'timeout' } } as LinkState
+const REFUSED = { kind: 'waiting', cause: { code: 'refused' } } as LinkState
+const WATCH = {
+  url: 'https://10.0.0.11:8443',
+  afterMs: 180_000,
+  channels: ['phone', 'chat'].map((name) => ({ name, sealed: 'AA' })),
+}
+
+let folder = ''
+let sent: WatchAlert[] = []
+let failing: string[] = []
+const start = () => {
+  vi.clearAllTimers()
+  return startCoordinatorWatch({
+    file: `${folder}/watch.json`,
+    send: async (alert) =>
+      failing.includes(alert.channel.name) ? 'it answered 503' : (sent.push(alert), null),
+    log: () => undefined,
+  })
+}
+const startAndLoseCoordinator = () => {
+  const watch = start()
+  watch.onLink(OPEN)
+  watch.renew(WATCH)
+  watch.onLink(LOST)
+  return watch
+}
+const after = async (seconds: number): Promise<string[]> => {
+  await vi.advanceTimersByTimeAsync(seconds * 1000)
+  return sent.map(({ type, channel }) => `${type} ${channel.name}`)
+}
+
+beforeEach(() => {
+  vi.useFakeTimers()
+  ;[folder, sent, failing] = [mkdtempSync(`${tmpdir()}/drover-watch-`), [], []]
+})
+afterEach(() => {
+  vi.useRealTimers()
+  rmSync(folder, { recursive: true })
+})
+
+it('a lost coordinator causes one alert for each channel and one resolution, also across a restart', async () => {
+  startAndLoseCoordinator()
+  expect(await after(179)).toEqual([])
+  expect(await after(2)).toEqual(['begun phone', 'begun chat'])
+  const restarted = start()
+  expect(await after(3600)).toHaveLength(2)
+  restarted.onLink(OPEN)
+  // This host now runs the coordinator, so it no longer watches it.
+  restarted.renew({ ...WATCH, channels: [] })
+  expect((await after(3600)).slice(2)).toEqual(['over phone', 'over chat'])
+  expect([new Set(sent.map(({ cause }) => cause)).size, existsSync(`${folder}/watch.json`)]).toEqual([
+    1,
+    false,
+  ])
+})
+
+it('a short outage raises nothing, and an announced reboot gets its longer limit', async () => {
+  const watch = startAndLoseCoordinator()
+  await after(170)
+  watch.onLink(OPEN)
+  await after(15)
+  watch.renew({ ...WATCH, afterMs: 600_000 })
+  watch.onLink(LOST)
+  expect(await after(599)).toEqual([])
+  expect(await after(2)).toHaveLength(2)
+})
+
+it('a failed delivery is retried, and a channel that never got the alert gets no resolution', async () => {
+  failing = ['phone', 'chat']
+  const watch = startAndLoseCoordinator()
+  await after(200)
+  failing = ['chat']
+  expect(await after(600)).toEqual(['begun phone'])
+  failing = ['phone']
+  watch.onLink(OPEN)
+  await after(1)
+  failing = []
+  expect(await after(3600)).toEqual(['begun phone', 'over phone'])
+})
+
+it.each([
+  ['has chosen another host', OPEN],
+  ['has removed this host', REFUSED],
+])('a host forgets its channels if the coordinator answers and %s', async (_what, state) => {
+  const watch = startAndLoseCoordinator()
+  watch.onLink(state)
+  await after(181)
+  watch.onLink(LOST)
+  expect([await after(3600), existsSync(`${folder}/watch.json`)]).toEqual([[], false])
+})

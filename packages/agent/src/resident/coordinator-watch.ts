@@ -1,0 +1,127 @@
+import { randomUUID } from 'node:crypto'
+import type { ToAgentBody } from '@drover/protocol'
+import type { LinkState } from '../link/index.ts'
+import { readWatchFile, type StoredWatch, writeWatchFile } from './state/watch-file.ts'
+
+type Watch = ToAgentBody<'coordinator.watch'>
+
+/** One alert or resolution for one channel, which is still sealed. */
+export type WatchAlert = Omit<Watch, 'channels'> & {
+  readonly type: 'begun' | 'over'
+  readonly cause: string
+  readonly channel: Watch['channels'][number]
+}
+
+type Options = {
+  readonly file: string
+  /** Resolves with why the alert didn't arrive, or with null. */
+  readonly send: (alert: WatchAlert) => Promise<string | null>
+  readonly log: (line: string) => void
+}
+
+/** Alerts when the coordinator stops renewing its request, and sends a resolution when it is back. */
+export type CoordinatorWatch = {
+  readonly renew: (watch: Watch) => void
+  readonly onLink: (state: LinkState) => void
+}
+
+const RETRY_MS = { first: 30_000, max: 600_000 } as const
+
+/** Keeps the state in memory too, so that a full disk doesn't stop an alert. */
+const openStore = ({ file, log }: Options) => {
+  let stored = readWatchFile(file, log)
+  return {
+    read: (): StoredWatch => stored,
+    update: (fields: StoredWatch): void => {
+      const before = JSON.stringify(stored)
+      stored = { ...stored, ...fields }
+      try {
+        if (JSON.stringify(stored) !== before) writeWatchFile(file, stored)
+      } catch (error) {
+        log(`${file} can't be written: ${error instanceof Error ? error.message : String(error)}`)
+      }
+    },
+  }
+}
+type Store = ReturnType<typeof openStore>
+
+const deliver = async ({ send, log }: Options, alert: WatchAlert): Promise<boolean> => {
+  const failure = await send(alert)
+  const what = `the ${alert.type === 'over' ? 'resolution' : 'alert'} about the coordinator`
+  log(
+    failure === null
+      ? `sent ${what} to ${alert.channel.name}`
+      : `${what} didn't reach ${alert.channel.name}: ${failure}`,
+  )
+  return failure === null
+}
+
+/** Alerts the channels that haven't received the alert. Returns true once all have. */
+const raise = async (options: Options, store: Store, { channels, ...about }: Watch): Promise<boolean> => {
+  const { cause = randomUUID(), watch } = store.read().alert ?? {}
+  let reached = watch?.channels ?? []
+  const missing = (): Watch['channels'] =>
+    channels.filter(({ name }) => !reached.some((one) => one.name === name))
+  for (const channel of missing()) {
+    if (await deliver(options, { ...about, type: 'begun', cause, channel })) reached = [...reached, channel]
+    store.update({ alert: { cause, watch: { ...about, channels: reached } } })
+  }
+  return missing().length === 0
+}
+
+/** Sends the resolution to the channels that got the alert. Returns true once all have it. */
+const resolve = async (options: Options, store: Store): Promise<boolean> => {
+  const { alert } = store.read()
+  if (alert === undefined) return true
+  const [{ channels, ...about }, left] = [alert.watch, [] as Watch['channels']]
+  for (const channel of channels)
+    if (!(await deliver(options, { ...about, type: 'over', cause: alert.cause, channel }))) left.push(channel)
+  store.update({ alert: left.length === 0 ? undefined : { ...alert, watch: { ...about, channels: left } } })
+  return left.length === 0
+}
+
+export const startCoordinatorWatch = (options: Options): CoordinatorWatch => {
+  const store = openStore(options)
+  const timers: { expiry?: NodeJS.Timeout; retry?: NodeJS.Timeout } = {}
+  const seen = { isAnswering: false, hasExpired: false, retryMs: RETRY_MS.first as number }
+  let queue = Promise.resolve()
+
+  const reconcile = async (): Promise<void> => {
+    clearTimeout(timers.retry)
+    const { watch } = store.read()
+    const isDown = seen.hasExpired && watch !== undefined
+    const isDone = seen.isAnswering
+      ? await resolve(options, store)
+      : !isDown || (await raise(options, store, watch))
+    if (!isDone) timers.retry = setTimeout(enqueue, seen.retryMs).unref()
+    seen.retryMs = isDone ? RETRY_MS.first : Math.min(2 * seen.retryMs, RETRY_MS.max)
+  }
+  const enqueue = (): void => void (queue = queue.then(reconcile))
+  const expire = (): void => {
+    // A coordinator that answers and doesn't renew has chosen another host, or has removed this one.
+    if (seen.isAnswering) return store.update({ watch: undefined })
+    seen.hasExpired = true
+    enqueue()
+  }
+  const restartTimer = (): void => {
+    clearTimeout(timers.expiry)
+    seen.hasExpired = false
+    const { watch } = store.read()
+    if (watch !== undefined) timers.expiry = setTimeout(expire, watch.afterMs).unref()
+  }
+  restartTimer()
+  return {
+    renew: (watch) => {
+      store.update({ watch: watch.channels.length === 0 ? undefined : watch })
+      restartTimer()
+    },
+    onLink: (state) => {
+      if (state.kind === 'connecting') return
+      const wasAnswering = seen.isAnswering
+      seen.isAnswering = state.kind === 'open' || (state.kind === 'waiting' && state.cause.code === 'refused')
+      if (!seen.isAnswering || wasAnswering) return
+      restartTimer()
+      enqueue()
+    },
+  }
+}

@@ -1,0 +1,113 @@
+// A dead coordinator sends nothing, so two hosts hold some channels, and alert when it stops renewing them.
+import { Capability, type HostId, MAX_WATCHED_CHANNELS, type ToAgentBody } from '@drover/protocol'
+import { watchedChannelSealContext } from '@drover/protocol/alerts'
+import { DEFAULT_REBOOT_TIMEOUT_MINUTES } from '@drover/protocol/maintenance'
+import { encodeJsonBytes, sealSecret, toBase64Url } from '@drover/protocol/node'
+import { findLocalHosts } from '../../backups/host-copies/update-placement.ts'
+import type { Context } from '../../fleet/context.ts'
+import type { HubSession } from '../../fleet/hub/index.ts'
+import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
+import { clusterOfHost, type FleetState, isCloned } from '../../fleet/state/fleet-state.ts'
+import type { Task } from '../../fleet/task.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import {
+  decryptChannelAddress,
+  type NotificationChannelRow,
+  readNotificationChannels,
+} from '../../store/notification-channels.ts'
+import { readMachineIdHash } from '../../system/machine-id.ts'
+
+type Deps = Pick<Context, 'db' | 'state' | 'hub' | 'location' | 'now' | 'startedAt' | 'keys' | 'settings'>
+type SealedChannels = ToAgentBody<'coordinator.watch'>['channels']
+
+export const WATCH_TASK = 'renew-coordinator-watch'
+
+const WATCHING_HOSTS = 2
+/** Longer than an upgrade of the coordinator, or an ordinary reboot. */
+const ALERT_AFTER_MS = 180_000
+/** A host stays chosen while it reboots or reconnects, so that no further host gets the channels' secrets. */
+const REPLACE_AFTER_MS = 300_000
+
+const localHostsOf = async (context: Deps): Promise<ReadonlySet<HostId>> =>
+  findLocalHosts(context, await readMachineIdHash())
+
+/** Prefers servers, which are the most likely to stay up, and then the hosts that were enrolled first. */
+const chooseHosts = ({ state, now, startedAt }: Deps, local: ReadonlySet<HostId>): readonly HostRow[] => {
+  const isAvailable = ({ id }: HostRow): boolean => {
+    const { online = false, onlineAt = startedAt } = state.live.get(id) ?? {}
+    return online || now() - onlineAt < REPLACE_AFTER_MS
+  }
+  const isServer = ({ id }: HostRow): boolean => clusterOfHost(state, id)?.resolved.roles[id] === 'server'
+  const candidates = [...state.hosts.values()]
+    .filter((host) => host.state === 'active' && host.capability >= Capability.coordinatorWatch)
+    .filter((host) => !local.has(host.id) && !isCloned(host) && isAvailable(host))
+    .toSorted((a, b) => a.enrolledAt - b.enrolledAt || a.name.localeCompare(b.name))
+  return [...new Set([...candidates.filter(isServer), ...candidates])].slice(0, WATCHING_HOSTS)
+}
+
+/** Returns the names of the hosts that would alert if the coordinator stopped now. */
+export const watchingHostNames = async (context: Deps): Promise<string[]> =>
+  chooseHosts(context, await localHostsOf(context)).map(({ name }) => name)
+
+const rebootLimitMs = (state: FleetState, host: HostId): number => {
+  const limits = [...state.requests.values()].flatMap(({ cluster, params }) =>
+    'timeoutMinutes' in params && cluster === clusterOfHost(state, host)?.name ? params.timeoutMinutes : [],
+  )
+  return Math.max(DEFAULT_REBOOT_TIMEOUT_MINUTES, ...limits) * 60_000
+}
+
+const sealChannels = (
+  { keys }: Deps,
+  channels: readonly NotificationChannelRow[],
+  { sealKey }: HostRow,
+): Promise<SealedChannels> =>
+  Promise.all(
+    channels.map(async (row) => {
+      const { name, form: format } = row.shown
+      const channel = encodeJsonBytes({ format, ...(await decryptChannelAddress(row, keys.kek)) })
+      return {
+        name,
+        sealed: toBase64Url(await sealSecret(channel, watchedChannelSealContext(name), sealKey)),
+      }
+    }),
+  )
+
+export const createWatchTask = (): Task => {
+  /** What each session was last sent. Sealing again would make its host rewrite a file every time. */
+  const sent = new Map<HubSession, { readonly version: string; readonly channels: SealedChannels }>()
+  const renew = async (context: Deps): Promise<void> => {
+    const { state, hub, settings, now } = context
+    const all = await readNotificationChannels(context.db)
+    const wanted = all.filter(({ shown }) => shown.fromHosts === true).slice(0, MAX_WATCHED_CHANNELS)
+    const local = wanted.length === 0 ? null : await localHostsOf(context)
+    const hosts = local === null ? [] : chooseHosts(context, local)
+    const rebooting = [...(local ?? [])].find((id) => isRebootExpected(state, id, now()))
+    const afterMs = rebooting === undefined ? ALERT_AFTER_MS : rebootLimitMs(state, rebooting)
+    // A host that misses a message forgets its channels, or gets them again, after it has reconnected.
+    const send = (session: HubSession, channels: SealedChannels): Promise<void> =>
+      session
+        .send('coordinator.watch', { url: settings.advertise[0] ?? '', afterMs, channels })
+        .catch(() => undefined)
+    for (const session of sent.keys())
+      if (!hosts.some(({ id }) => hub().session(id) === session) && sent.delete(session))
+        void send(session, [])
+    const version = wanted.map(({ boxed }) => boxed.toString('base64')).join()
+    for (const host of hosts) {
+      const session = hub().session(host.id)
+      if (session?.state !== 'active') continue
+      const before = sent.get(session)
+      const channels =
+        before?.version === version ? before.channels : await sealChannels(context, wanted, host)
+      sent.set(session, { version, channels })
+      void send(session, channels)
+    }
+  }
+  return {
+    name: WATCH_TASK,
+    summary: 'Tells the hosts that alert for the coordinator that it is alive',
+    everyMs: 15_000,
+    // A planned reboot of this machine begins between two runs.
+    atStop: true,
+    run: renew,
+  }
+}

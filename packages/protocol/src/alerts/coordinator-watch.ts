@@ -1,0 +1,35 @@
+import * as z from 'zod'
+import { formatDuration } from '../messages/format-text.ts'
+import type { SealContext } from '../wire/signed-bytes.ts'
+import type { AlertPayload } from './alert-formats.ts'
+
+/** A notification channel as it is sealed to a host that watches the coordinator. */
+export const watchedChannelSchema = () =>
+  z.object({ format: z.enum(['webhook', 'slack', 'discord', 'ntfy']), to: z.string(), secret: z.string() })
+
+export const watchedChannelSealContext = (channel: string): SealContext => ({
+  purpose: `channel/${channel}`,
+  clusterId: '',
+  nodeId: '',
+  orderId: '',
+  notAfter: 0,
+  sealSerial: 0,
+})
+
+type Outage = Pick<AlertPayload, 'type' | 'cause' | 'at' | 'url'> & {
+  readonly host: string
+  readonly afterMs: number
+}
+
+/** The alert of a host that has lost its coordinator. It can't tell an outage from a partition. */
+export const coordinatorAlertOf = ({ host, afterMs, ...alert }: Outage): AlertPayload => ({
+  ...alert,
+  kind: 'finding',
+  mark: 'lost',
+  cluster: null,
+  sentence: `${host} can't reach the Drover coordinator at ${alert.url}.`,
+  lines: [
+    `Its machine, or the network to it, has been down for ${formatDuration(afterMs)}. Clusters don't need it to run, but changes, backups and other alerts have stopped.`,
+    'On your own machine, `drover status` checks the servers. If the coordinator is lost, run `drover coordinator restore`.',
+  ],
+})
