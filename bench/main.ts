@@ -16,6 +16,7 @@ import { measureFirewallFlush } from './firewall-flush.ts'
 import { measureGrowToHa } from './grow-to-ha.ts'
 import { measureHistory } from './history.ts'
 import { measureInputValidation } from './input.ts'
+import { measureKubectlFailover } from './kubectl-failover.ts'
 import { measureMaintenance } from './maintenance.ts'
 import { measureWebPage } from './page.ts'
 import { measurePathProbes } from './paths.ts'
@@ -49,6 +50,7 @@ const BENCHES = [
   { name: 'grown', takes: '4 min', measure: measureGrowToHa },
   { name: 'history', takes: '5 min', measure: measureHistory },
   { name: 'input', takes: '1 min', measure: measureInputValidation },
+  { name: 'kubectl', takes: '9 min', measure: measureKubectlFailover },
   { name: 'maintenance', takes: '25 min', measure: measureMaintenance },
   { name: 'page', takes: '6 min', measure: measureWebPage },
   { name: 'paths', takes: '1 min', measure: measurePathProbes },

@@ -15,7 +15,7 @@ export const LAYERS: Readonly<Record<string, string>> = {
   'packages/agent/src':
     'core host schedule facts drift-repair health inventory steps runner link resident main',
   'packages/cli/src': `input client queries render bundle lists completion kubeconfig follow actions maintenance agent-updates ssh
-    support-bundle up commands`,
+    direct support-bundle up coordinator commands`,
   'packages/dashboard/src': 'live on-demand parts screens',
 }
 

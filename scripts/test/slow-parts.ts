@@ -12,9 +12,11 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   tools: ['test/contracts/*', 'test/docs/*', 'test/page/*', 'scripts/{package,release}/*'],
   postgres: ['test/contracts/store/*'],
   install: [
-    'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,agent-update*}',
+    'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,agent-update*,update-drover}',
   ],
-  ha: ['test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved,etcd-full}'],
+  ha: [
+    'test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved,etcd-full,host-loss}',
+  ],
   'stand-in': ['test/lab/k3s-*contract'],
   kills: ['test/lab/*kills'],
   backup: ['test/lab/{backup*,*restore*,disaster-recovery,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],

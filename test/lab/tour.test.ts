@@ -47,6 +47,7 @@ describe.skipIf(skipOrFail())(
       await lab.host('one').reboot()
       const { code, screen } = await terminal.ended
       expect(screen).toMatch(/This is your recovery key[^]*Plan for cluster home[^]*home is up: .*3 servers/)
+      expect(screen).toMatch(/switches to another server[^]*No alerts are set up/)
       expect(screen.match(/\[y\/N\]/g)).toHaveLength(1)
       expect(code).toBe(0)
     })
@@ -55,6 +56,19 @@ describe.skipIf(skipOrFail())(
       const stdout = await tour.type(tour.blocks.use)
       expect(stdout.match(/^(?:one|two|three) +Ready/gm)).toHaveLength(3)
       expect(stdout).toContain('API up')
+    })
+
+    test('kubectl goes through the jump host when no server answers directly, and hosts pin a release key', async () => {
+      await tour.laptop.block(
+        'ip daddr 10.0.0.13',
+        'tcp dport 6443 ip daddr 10.0.0.0/24',
+        'tcp dport 22 ip daddr 10.0.0.11',
+      )
+      expect(await tour.type('kubectl get nodes')).toMatch(/^three +Ready/m)
+      await tour.laptop.block('ip daddr 10.0.0.13')
+      expect(await lab.host('three').readFile('/etc/drover/release-key')).toBe(
+        await tour.type('drover release-key show'),
+      )
     })
 
     test("the coordinator's unit has a watchdog, a memory limit and less CPU weight than k3s", async () => {

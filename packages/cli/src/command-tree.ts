@@ -2,6 +2,7 @@ import { type Command, Help } from 'commander'
 import { type CommandEntry, pathOf, subcommandsOf } from './command.ts'
 import { addCompleteCommand } from './commands/completion.ts'
 import { COMMANDS, FOOTER_COMMANDS } from './commands/index.ts'
+import { addKubectlPluginCommands } from './commands/kubectl-plugin.ts'
 import type { Io } from './io.ts'
 
 const DESCRIPTION = `Turns bare Linux hosts into highly available k3s clusters and keeps them healthy.
@@ -71,5 +72,6 @@ export const addCommands = (program: Command, io: Io): void => {
   for (const [name, entry] of Object.entries(FOOTER_COMMANDS))
     defineEntry(program, program.command(name), { ...entry, io })
   addCompleteCommand(program, io)
+  addKubectlPluginCommands(program, io)
   program.description(DESCRIPTION).addHelpText('after', FOOTER).configureHelp(MAIN_HELP)
 }

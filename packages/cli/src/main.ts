@@ -2,6 +2,7 @@ import { createInterface } from 'node:readline/promises'
 import { CliError } from './cli-error.ts'
 import { createClient } from './client/client.ts'
 import { decodeText, dial } from '@drover/protocol/node'
+import { rememberingClusters } from './direct/known-fleet.ts'
 import { promptSecret } from './input/prompt-secret.ts'
 import type { Io } from './io.ts'
 import { type Profile, readPinnedProfile, writeProfile } from './client/profile.ts'
@@ -55,13 +56,11 @@ const io: Io = {
   },
   now: Date.now,
   profile: readPinnedProfile,
-  client: () =>
-    createClient(readPinnedProfile(), {
-      err: io.err,
-      sleep: io.sleep,
-      onPinChange: (profile) => writeProfile(profile),
-      onUrlsChange: saveUrls,
-    }),
+  client: () => {
+    const profile = readPinnedProfile()
+    const hooks = { err: io.err, sleep: io.sleep, onPinChange: writeProfile, onUrlsChange: saveUrls }
+    return rememberingClusters(createClient(profile, hooks), profile)
+  },
   ask: (question) => (process.stdin.isTTY ? promptOnTerminal(question) : Promise.resolve(null)),
   readInput: async () => decodeText(await readStandardInput()),
   readSecret: async (prompt) =>

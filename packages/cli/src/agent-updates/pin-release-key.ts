@@ -1,7 +1,8 @@
+import { existsSync } from 'node:fs'
 import type { AgentUpdateSettings } from '@drover/protocol/agent-update'
-import { asCliError, isNotFoundError } from '../cli-error.ts'
+import { asCliError, isNotFoundError, nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { readReleaseKey, type ReleaseKey } from './release-key-file.ts'
+import { createReleaseKey, readReleaseKey, type ReleaseKey } from './release-key-file.ts'
 
 /** Sends the coordinator the key's public half and its rotations. */
 export const registerKey = (io: Io, { publicKey, rotations }: ReleaseKey): Promise<AgentUpdateSettings> =>
@@ -13,6 +14,22 @@ export const isKeyAhead = ({ rotations }: ReleaseKey, registered: string | null)
 
 export const otherKeyWarning = ({ path, publicKey }: ReleaseKey, registered: string): string =>
   `The coordinator has the release key ${registered}, but ${path} is ${publicKey}. This command uses yours. If yours is the right one, run: drover release-key register\n`
+
+const COORDINATOR_DATA = '/var/lib/drover-coordinator'
+
+/**
+ * Creates the release key before a coordinator's first host is enrolled, so that all hosts pin it. Not on a
+ * coordinator's own machine, because whoever has both can run anything on the hosts.
+ */
+export const createFirstReleaseKey = async (io: Io): Promise<void> => {
+  if (readReleaseKey() !== null || (await io.client().call('host.list')).length > 0) return
+  if ((await io.client().call('agent-update.read').catch(nullOnCliError))?.key !== null) return
+  io.out(
+    existsSync(COORDINATOR_DATA)
+      ? 'Hosts get no release key, because this machine runs a coordinator. To let them update themselves, see docs/guides/agent-updates.md\n'
+      : `Created the release key ${createReleaseKey().path}, which signs updates of the Drover agent. Keep a copy.\n`,
+  )
+}
 
 const KEY_OPTION = / --release-key (drvr1_\w+)$/
 

@@ -14,6 +14,11 @@ import { CliError, errorMessageOf } from '../cli-error.ts'
 import type { Profile } from './profile.ts'
 
 const TIMEOUT_MS = 30_000
+/** A kernel accepts a connection however busy the coordinator is, so a dead machine shows sooner. */
+const TCP_TIMEOUT_MS = 10_000
+
+/** No coordinator has answered. */
+export class UnreachableError extends CliError {}
 
 /**
  * Handles a changed TLS key. Returns the updated profile if the coordinator proves with its signing key that
@@ -77,13 +82,14 @@ export const connectTls = async (profile: Profile, timeoutMs: number): Promise<T
       rejectUnauthorized: false,
       minVersion: 'TLSv1.3',
     })
-    socket.setTimeout(timeoutMs)
+    socket.setTimeout(through === null ? Math.min(timeoutMs, TCP_TIMEOUT_MS) : timeoutMs)
+    socket.once('connect', () => socket.setTimeout(timeoutMs))
     socket.once('secureConnect', () => {
       socket.setTimeout(0)
       resolve(socket)
     })
     socket.once('timeout', () =>
-      socket.destroy(new Error(`no response within ${String(timeoutMs / 1000)} s`)),
+      socket.destroy(new Error(`no response within ${String((socket.timeout ?? timeoutMs) / 1000)} s`)),
     )
     socket.once('error', (error: Error) => reject(unreachableError(profile, error)))
   })
@@ -93,7 +99,7 @@ const pinOf = (certificate: X509Certificate | undefined): string =>
   certificate === undefined ? '' : certificatePin(certificate)
 
 export const unreachableError = (profile: Profile, error: Error): CliError =>
-  new CliError(1, `can't reach the coordinator at ${profile.url}: ${error.message}`, {
+  new UnreachableError(1, `can't reach the coordinator at ${profile.url}: ${error.message}`, {
     remedy:
-      'Check that drover-coordinator.service is running there and that this machine can reach its port.',
+      'Check that drover-coordinator.service is running there and that this machine can reach its port. To check your clusters without it, and to recover it: drover status',
   })

@@ -3,7 +3,7 @@ import type { TLSSocket } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
 import { COORDINATORS_HEADER, STANDBY_HEADER } from '@drover/protocol/wire'
 import { CliError } from '../cli-error.ts'
-import { connectPinned, connectTls } from './connect.ts'
+import { connectPinned, connectTls, UnreachableError } from './connect.ts'
 import { type Profile, ProfileSchema } from './profile.ts'
 
 /**
@@ -147,7 +147,7 @@ const exchangeWithActive = async <T>(session: Session, exchange: Exchange<T>): P
     spentMs += performance.now() - began
     const { misses } = outcome
     if (spentMs > PATIENCE_MS[misses.some(({ isStandby }) => isStandby) ? 'standby' : 'unreachable'])
-      throw new CliError(
+      throw new UnreachableError(
         1,
         `no coordinator is active: ${misses.map(({ error }) => error.message).join('; ')}`,
         {

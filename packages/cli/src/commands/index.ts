@@ -31,6 +31,7 @@ import { releaseKey } from './release-key.ts'
 import { replace } from './replace.ts'
 import { drain, reboot, uncordon } from './maintenance.ts'
 import { restore } from './restore.ts'
+import { restoreCoordinator } from './restore-coordinator.ts'
 import { rollout } from './rollout.ts'
 import { rotate } from './rotate.ts'
 import { secret } from './secret.ts'
@@ -121,6 +122,10 @@ const COORDINATOR: CommandEntry = {
       summary: 'list the active coordinator and its standbys',
     },
     init: { define: init, short: 'init', summary: 'set up the coordinator on this machine' },
+    restore: {
+      define: restoreCoordinator,
+      summary: 'bring back a coordinator that is down or lost, over ssh',
+    },
     recovery: { define: recovery, short: 'recovery', summary: 'finish the restore of a coordinator' },
     audit: { define: audit, short: 'audit', summary: 'list, verify or export the audit log' },
     'api-level': { define: apiLevel, short: 'api-level', summary: 'set the API level for older clients' },
@@ -175,7 +180,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
     rollout: { define: rollout, summary: 'follow, pause, resume or cancel a change to many clusters' },
     upgrade: {
       define: upgrade,
-      summary: "update the Drover agents, or hosts' OS packages",
+      summary: "update Drover itself, or hosts' OS packages",
       subcommands: {
         key: {
           define: releaseKey,

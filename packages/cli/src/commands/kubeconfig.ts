@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { resolve } from 'node:path'
 import { Option } from 'commander'
+import { shellLine } from '@drover/protocol'
 import {
   CLUSTER_ROLES,
   KUBECONFIG_MINUTES,
@@ -10,6 +11,8 @@ import {
 import { formatDuration, isApiEndpoint } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
+import { describeCheck } from '../direct/server-link.ts'
+import { failoverLines, mergeWithFailover, usesFailover } from '../direct/set-up-failover.ts'
 import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
@@ -69,6 +72,7 @@ export const kubeconfigExpiresAt = (text: string): number | null => {
 
 type Options = {
   readonly merge?: boolean
+  readonly failover?: boolean
   readonly to?: string
   readonly server?: string
   readonly role?: KubernetesRole
@@ -161,23 +165,54 @@ const store = (text: string, { merge, to }: Options): { path: string; context: s
   return to === undefined ? null : saveKubeconfig(text, to)
 }
 
+const renewCommand = (cluster: string, { role, user, for: minutes, to }: Options): string => {
+  const given = { role, user, for: minutes && `${String(minutes)}m`, to: to && resolve(to) }
+  const flags = Object.entries(given).flatMap(([name, value]) => (value ? [`--${name}`, value] : []))
+  return shellLine(['drover', 'kubeconfig', cluster, '--failover', ...flags])
+}
+
+const storeWithFailover = async (
+  io: Io,
+  { name, text }: { name: string; text: string },
+  options: Options,
+) => {
+  const request = { profile: io.profile(), text, renew: renewCommand(name, options), path: options.to }
+  const { merged, servers } = await mergeWithFailover({ ...request, cluster: await fetchCluster(io, name) })
+  if (merged !== null) return { ...merged, lines: failoverLines(merged.context, servers) }
+  const causes = servers.map((server) => `\n  ${server.name} is ${describeCheck(server.check)}`)
+  throw new CliError(
+    1,
+    `this machine reaches no server of ${name}; the kubeconfig is unchanged${causes.join('')}`,
+    {
+      remedy: `Open TCP port 6443 to it, or give Drover an ssh login for each server with drover add host root@HOST. For a plain kubeconfig: drover kubeconfig ${name} --merge --no-failover`,
+    },
+  )
+}
+
+/** A merge keeps the failover that a kubeconfig has, because its contexts share one address. */
+const wantsFailover = (io: Io, cluster: string, { failover, merge, server, to }: Options): boolean =>
+  failover ?? (merge === true && server === undefined && usesFailover(io.profile(), cluster, to))
+
 const getKubeconfig = async (io: Io, cluster: string, options: Options): Promise<void> => {
   // Check first, so that no certificate is issued that has nowhere to go.
-  if (options.merge === true) checkMergeTarget(options.to)
+  if (options.merge === true || options.failover === true) checkMergeTarget(options.to)
   else if (options.to !== undefined) checkSaveTarget(options.to)
   const { text, details, notes } = await (isPersonal(options) ? fetchPersonal : fetchAdmin)(
     io,
     cluster,
     options,
   )
-  const stored = store(text, options)
+  const { lines, ...location } = wantsFailover(io, cluster, options)
+    ? await storeWithFailover(io, { name: cluster, text }, options)
+    : { lines: null, ...store(text, options) }
+  const stored = location.context === undefined ? null : location
   printResult(
     io,
     { ...details, ...(stored ?? { kubeconfig: text }) },
     stored === null ? text : sanitizeText(`wrote context ${stored.context} to ${stored.path}\n`),
   )
-  for (const note of notes) io.err(sanitizeText(`${note}\n`))
-  if (options.server === undefined) await warnIfServerOffline(io, cluster, options)
+  for (const note of [...(lines ?? []), ...notes]) io.err(sanitizeText(`${note}\n`))
+  if (options.server === undefined && lines === null) await warnIfServerOffline(io, cluster, options)
 }
 
 const run = async (io: Io, cluster: string, options: Options & ListOptions): Promise<void> => {
@@ -190,12 +225,13 @@ const run = async (io: Io, cluster: string, options: Options & ListOptions): Pro
   printResult(io, kubeconfigs, renderList(kubeconfigs, kubeconfigListing(cluster, io.now()), 'table'))
 }
 
-const FOR_GETTING = ['merge', 'to', 'server', 'role', 'user', 'for']
+const FOR_GETTING = ['merge', 'failover', 'to', 'server', 'role', 'user', 'for']
 
 const EXAMPLES = `
 Without --role, this is the cluster's own admin kubeconfig, which can't be revoked.
 
 Example: drover kubeconfig home --merge
+Example: drover kubeconfig home --failover
 Example: drover kubeconfig home --role view --user anna --for 2h --to anna.kubeconfig
 Example: drover kubeconfig home --revoke anna`
 
@@ -204,6 +240,13 @@ export const kubeconfig: CliCommand = (command, io) => {
     .description('get, list or revoke kubeconfigs of a cluster')
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .option('--merge', 'add it to $KUBECONFIG or ~/.kube/config, and switch to its context')
+    .addOption(
+      new Option(
+        '--failover',
+        'merge a context that switches to another server if one fails; it needs drover',
+      ).conflicts('server'),
+    )
+    .option('--no-failover', 'with --merge, replace such a context with a plain one')
     .option(
       '--to <file>',
       'write it to this file, with mode 0600; with --merge, add it to this file',

@@ -1,7 +1,10 @@
-import { addApprovalOptions, type ApprovalOptions, executePlan } from '../actions/execute-plan.ts'
+import { addApprovalOptions, type ApprovalOptions } from '../actions/execute-plan.ts'
 import { nounArgument } from '../input/nouns.ts'
 import { type CliCommand, isTopLevel } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
+import { addSshOptions, commandLineOf, type SshOptions } from '../up/options.ts'
+import { enrolOverSsh, parseReplacement, replaceHost } from '../up/replace-host.ts'
+import { withSession } from '../up/session.ts'
 
 /** `drover host replace NAME [--with HOST]`, `drover replace host …` */
 export const replace: CliCommand = (command, io) => {
@@ -9,16 +12,21 @@ export const replace: CliCommand = (command, io) => {
   command
     .description('replace a permanently lost host with a free host: the best match, or the one you name')
     .argument('<name>', 'name of the lost host', nameArgument)
-    .option('--with <host>', 'the host that takes its place, if the spec names its hosts', nameArgument)
-  addApprovalOptions(command)
-    .addHelpText('after', '\nExample: drover replace host node-2 --with node-4')
+    .option(
+      '--with <host>',
+      'the host that takes its place, or the ssh login of a new machine',
+      parseReplacement,
+    )
+  addApprovalOptions(addSshOptions(command))
+    .addHelpText('after', '\nExample: drover replace host node-2 --with root@10.0.0.14')
     .action(async () => {
       const name = command.processedArgs.at(-1) as string
-      const options = command.opts<ApprovalOptions & { readonly with?: string }>()
-      const plan = await io.client().call('host.replace', {
-        params: { name },
-        body: options.with === undefined ? {} : { with: options.with },
-      })
-      await executePlan(io, plan, options)
+      const options = command.opts<ApprovalOptions & SshOptions & { readonly with?: string }>()
+      const commandLine = commandLineOf(command, ['replace', 'host', name])
+      const enrol = (login: string): Promise<string> =>
+        withSession(io, { options, commandLine }, (session) =>
+          enrolOverSsh(session, login, session.progress.io),
+        )
+      await replaceHost(io, name, { ...options, enrol })
     })
 }

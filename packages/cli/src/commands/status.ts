@@ -2,6 +2,8 @@ import { Option } from 'commander'
 import { type ClusterResponse, formatNameList, type RouteResponse } from '@drover/protocol'
 import { sanitizeText } from '../sanitize-text.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
+import { UnreachableError } from '../client/connect.ts'
+import { reportWithoutCoordinator } from '../direct/offline-status.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { fetchClusterRun, fetchClusters } from '../queries/resources.ts'
@@ -90,13 +92,24 @@ const printStatus = async (io: Io, name: string | undefined): Promise<void> => {
     printResult(io, await fetchClustersWithSummary(io, name))
     return warnIfTokenExpiresSoon(io)
   }
-  const findings = name === undefined ? await fetchCoordinatorFindings(io) : []
   const [clusters, coordinators] = [await buildStatusText(io, name), await buildCoordinatorsLine(io, name)]
+  const findings = name === undefined ? await fetchCoordinatorFindings(io) : []
   io.out(`${clusters}${coordinators}${renderCoordinatorFindings(findings, io.columns)}`)
   await warnIfTokenExpiresSoon(
     io,
     findings.map(({ said: message }) => message.args['id']),
   )
+}
+
+const NOTICE_AFTER_MS = 4_000
+
+const printStatusOrCheckServers = async (io: Io, name: string | undefined): Promise<void> => {
+  const notice = setTimeout(() => io.err('waiting for the coordinator\n'), NOTICE_AFTER_MS)
+  try {
+    await printStatus(io, name).finally(() => clearTimeout(notice))
+  } catch (error) {
+    throw error instanceof UnreachableError ? await reportWithoutCoordinator(io, name, error) : error
+  }
 }
 
 /** Returns the clusters that aren't healthy, or null if there is no cluster. */
@@ -123,6 +136,7 @@ const throwUnlessHealthy = async (io: Io, name: string | undefined): Promise<voi
 
 const HELP = `
 Exit codes with --check: 0 healthy, 3 not healthy or no cluster, 1 the health couldn't be read.
+If the coordinator is down, this checks the servers directly, and exits with 1.
 --watch doesn't stop when the run ends; drover apply -f SPEC --wait does, with the result as its exit code.
 
 Example: drover status home --check`
@@ -146,7 +160,7 @@ export const status: CliCommand = (command, io) => {
       ) => {
         if (watch === true)
           return watchStatus(io, { cluster: name, fetchStatuses: () => fetchStatuses(io, name), output })
-        await printStatus(io, name)
+        await printStatusOrCheckServers(io, name)
         if (check === true) await throwUnlessHealthy(io, name)
       },
     )

@@ -10,6 +10,7 @@ import { readK3sFiles } from '../up/k3s-files.ts'
 import { addHostOptions, commandLineOf, listOption, parseAdvertise, type UpOptions } from '../up/options.ts'
 import { reportCluster } from '../up/report.ts'
 import { withSession } from '../up/session.ts'
+import { addAlertOptions, checkAlertOptions, setUpAlerts } from '../up/set-up-alerts.ts'
 import { checkKubeconfig, setUpKubectl } from '../up/set-up-kubectl.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
@@ -53,13 +54,14 @@ const run = async (io: Io, command: Command, names: readonly string[]): Promise<
   const commandLineFor = (hosts: readonly string[]): string => commandLineOf(command, ['up', ...hosts])
   const commandLine = commandLineFor(names)
   checkOptions(names, options)
+  checkAlertOptions(options)
   checkKubeconfig(commandLine)
   await withSession(io, { options, commandLine }, async (session) => {
     const files = await readK3sFiles(options)
     const result = await bringUp(session, { names, options, files, commandLineFor })
     const { coordinator, target, hosts } = result
     const kubectl = await setUpKubectl(session, coordinator.io, { name: target.name, hosts })
-    const { lines, json } = await reportCluster(result, kubectl)
+    const { lines, json } = await reportCluster(result, kubectl, await setUpAlerts(coordinator.io, options))
     for (const line of lines) session.progress.print(line)
     printResult(io, json)
   })
@@ -86,7 +88,7 @@ export const up: CliCommand = (command, io) => {
     .option(...RECOVERY_KEY_FILE_OPTION)
     .option(...VERBOSE_OPTION)
   addHostOptions(
-    command,
+    addAlertOptions(command),
     "host that runs, or gets, the coordinator (default: your profile's, else the first host)",
   )
     .addHelpText(

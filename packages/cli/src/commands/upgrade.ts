@@ -9,6 +9,10 @@ import { addRolloutOptions, splitNames } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
+import { YES_OPTION } from '../actions/execute-plan.ts'
+import { upgradeCoordinator, type UpgradeCoordinatorOptions } from '../coordinator/upgrade.ts'
+import { addSshOptions, commandLineOf } from '../up/options.ts'
+import { withSession } from '../up/session.ts'
 import { upgradeOs } from './upgrade-os.ts'
 
 const DAY_MINUTES = 1440
@@ -66,6 +70,33 @@ const addAgentsCommand = (group: Command, io: Io): void => {
     .action((options: UpgradeOptions) => upgradeAgents(io, options))
 }
 
+const addCoordinatorCommand = (group: Command, io: Io): void => {
+  const command = group
+    .command('coordinator')
+    .description("upgrade the coordinator over ssh to this command's release, and then the Drover agents")
+    .argument('[host]', "the coordinator's machine, as you name it to ssh (default: found among your hosts)")
+    .option('--rollback', 'return both to the release from before the last upgrade')
+  addSshOptions(command)
+    .option(...YES_OPTION)
+    .addHelpText(
+      'after',
+      '\nThe database is backed up first, and k3s keeps running.\nExample: drover upgrade coordinator',
+    )
+    .action(async (name: string | undefined, options: UpgradeCoordinatorOptions) => {
+      const commandLine = commandLineOf(command, [
+        'upgrade',
+        'coordinator',
+        ...(name === undefined ? [] : [name]),
+      ])
+      printResult(
+        io,
+        await withSession(io, { options, commandLine }, (session) =>
+          upgradeCoordinator(session, name, options),
+        ),
+      )
+    })
+}
+
 const policyText = ({ policy, policyHeld, signed }: AgentUpdateSettings, now: number): string => {
   const left = (signed?.expiresAt ?? 0) - now
   return [
@@ -80,14 +111,15 @@ const policyText = ({ policy, policyHeld, signed }: AgentUpdateSettings, now: nu
   ].join('\n')
 }
 
-/** `drover upgrade agents` and `drover upgrade policy [auto|manual]` */
+/** `drover upgrade coordinator|agents|os|policy` */
 export const upgrade: CliCommand = (group, io) => {
   group
-    .description("update the Drover agents, or hosts' OS packages")
+    .description("update Drover itself, or hosts' OS packages")
     .addHelpText(
       'after',
       '\nTo upgrade k3s, change k3s.version in the spec and apply it.\nExample: drover upgrade agents --dry-run',
     )
+  addCoordinatorCommand(group, io)
   addAgentsCommand(group, io)
   upgradeOs(group.command('os'), io)
   group

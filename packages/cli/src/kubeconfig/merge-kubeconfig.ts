@@ -73,6 +73,12 @@ export const checkMergeTarget = (path?: string): void => {
   assertWritable(main)
 }
 
+/** True if the files that `mergeKubeconfig` would use have a cluster at this address. */
+export const hasServer = (url: string, path?: string): boolean =>
+  findFiles(path).paths.some((one) =>
+    readKubeconfigFile(one).clusters.some(({ settings }) => settings['server'] === url),
+  )
+
 /**
  * Merges a kubeconfig that Drover made into the user's own. As in kubectl, an existing entry is updated in
  * the first file that has it. Returns the context's name, which has a suffix if another cluster has the usual

@@ -47,6 +47,8 @@ const connectError = (host: string, login: string, stderr: string): CliError => 
 export type SshConnection = {
   /** The host as the user typed it. */
   readonly label: string
+  /** The arguments with which ssh reaches it again. */
+  readonly args: readonly string[]
   readonly user: string
   /** The name or address that ssh connects to. Null behind a jump host or a forwarded local port. */
   readonly hostname: string | null
@@ -140,6 +142,7 @@ export const createSshClient = (options: readonly string[], canPrompt: boolean):
   const connect: SshClient['connect'] = async ({ text: label, args }, onMayPrompt) => {
     const target = [...options, ...args]
     const config = await readConfig(target)
+    if (!existsSync(folder)) throw new CliError(1, `${label}: the connection was closed`)
     const isProxied = config('proxyjump') !== 'none' || config('proxycommand') !== 'none'
     // A timeout would also run while the user answers the jump host's prompts.
     const mayPromptAtOnce = isProxied && canPrompt
@@ -159,7 +162,7 @@ export const createSshClient = (options: readonly string[], canPrompt: boolean):
     }
     const isDirect = !isProxied && !/^(?:localhost|127\..*|::1)$/.test(config('hostname'))
     const hostname = isDirect ? config('hostname') : null
-    return { label, user: config('user'), hostname, loginLine, ...overSocket(socket, label) }
+    return { label, args: target, user: config('user'), hostname, loginLine, ...overSocket(socket, label) }
   }
   return {
     connect,

@@ -1,4 +1,5 @@
 import { formatNameList, type PlanResponse, shellLine } from '@drover/protocol'
+import { createFirstReleaseKey } from '../agent-updates/pin-release-key.ts'
 import { asProblem, CliError } from '../cli-error.ts'
 import { applyPlan, confirm, followOpenRun } from './apply-plan.ts'
 import { checkHosts, type SshHost } from './check-hosts.ts'
@@ -167,6 +168,7 @@ const withNewCoordinator = async (
   await installNft(session, protection)
   const coordinator = await startNewCoordinator(session, planned, { hosts, options })
   const { io } = coordinator
+  await createFirstReleaseKey(io)
   return withEnrolment(session, { io, hosts, label: options.label }, async (enrolment) => {
     const target = await chooseCluster(session, { io, known: [...enrolment.known.values()] }, request)
     // Data that an earlier coordinator left may hold a cluster, of which the overview knew nothing.
@@ -192,6 +194,7 @@ export const bringUp = async (session: Session, request: UpRequest): Promise<UpR
     return withNewCoordinator(session, request, { host: host as SshHost, hosts, networks })
   }
   const { io, url } = coordinator
+  await createFirstReleaseKey(io)
   return withEnrolment(session, { io, hosts, label: options.label }, async (enrolment) => {
     const { known, joins } = enrolment
     const target = await chooseCluster(session, { io, known: [...known.values()] }, request)

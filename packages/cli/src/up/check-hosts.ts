@@ -91,6 +91,16 @@ const duplicateProblems = (hosts: readonly SshHost[]): readonly CliError[] =>
     return [new CliError(2, message, { remedy: `Name each machine once: leave out ${host.label}.` })]
   })
 
+/** Connects to each host and reads its facts, or returns why that failed. */
+export const reachHosts = async (
+  session: Session,
+  destinations: readonly Destination[],
+): Promise<readonly (SshHost | CliError)[]> => {
+  const logins = await connectAll(session, destinations)
+  session.progress.stage('Checking the hosts')
+  return Promise.all(logins.map(async (login) => (login instanceof CliError ? login : inspect(login))))
+}
+
 /** Connects to all hosts and reads their facts, without changing any. Throws with the problems of all. */
 export const checkHosts = async (
   session: Session,
@@ -98,11 +108,7 @@ export const checkHosts = async (
   coordinator: string | undefined,
 ): Promise<CheckedHosts> => {
   const all = coordinator === undefined || names.includes(coordinator) ? names : [...names, coordinator]
-  const logins = await connectAll(session, all.map(parseDestination))
-  session.progress.stage('Checking the hosts')
-  const results = await Promise.all(
-    logins.map(async (login) => (login instanceof CliError ? login : inspect(login))),
-  )
+  const results = await reachHosts(session, all.map(parseDestination))
   const listed = results.slice(0, names.length).filter((host): host is SshHost => !(host instanceof CliError))
   const checked = throwProblems<SshHost>(session, [
     ...results,

@@ -3,7 +3,8 @@ import { BlockList, isIPv6 } from 'node:net'
 import { shellQuote } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { SshHost } from './check-hosts.ts'
-import { addressOf, COORDINATOR_PORT, urlOf } from './options.ts'
+import { addressOf, urlOf } from '../client/urls.ts'
+import { COORDINATOR_PORT } from './options.ts'
 import { outputExcerpt, type Session, throwProblems } from './session.ts'
 
 /** The URLs of a new coordinator. `fromHere` is null if this machine reaches none of them. */

@@ -7,9 +7,10 @@ import {
 } from '@drover/protocol'
 import { createKeyPinner } from '../agent-updates/pin-release-key.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
+import { fleetFolderOf, type KnownHost, rememberHosts } from '../direct/known-fleet.ts'
 import type { Io } from '../io.ts'
 import { rootCommandLine, type SshHost } from './check-hosts.ts'
-import { firstPassing, unreachableProblem } from './choose-addresses.ts'
+import { firstPassing, ipOf, unreachableProblem } from './choose-addresses.ts'
 import { HOST_LOCK, outputExcerpt, type Session, throwProblems } from './session.ts'
 import { mapLimited } from '../map-limited.ts'
 import { labelsOf } from './options.ts'
@@ -39,6 +40,14 @@ export type Enrolment = {
   readonly joins: readonly Join[]
   /** The coordinator's first URL for hosts, if there is a join command. */
   readonly url: string | undefined
+}
+
+type EnrolmentRequest = {
+  readonly io: Io
+  readonly hosts: readonly SshHost[]
+  readonly label: readonly string[]
+  /** Runs the join command on every host, which also replaces a newer Drover agent. */
+  readonly rejoinsAll?: boolean
 }
 
 /** `isUpdated`: the host was enrolled already, and has run the join command again. */
@@ -89,11 +98,7 @@ const reachProblem = async ({ host, line }: Join, pin: string): Promise<CliError
  */
 export const withEnrolment = async <T>(
   session: Session,
-  {
-    io,
-    hosts,
-    label,
-  }: { readonly io: Io; readonly hosts: readonly SshHost[]; readonly label: readonly string[] },
+  { io, hosts, label, rejoinsAll = false }: EnrolmentRequest,
   work: (enrolment: Enrolment) => Promise<T>,
 ): Promise<T> => {
   const client = io.client()
@@ -111,7 +116,8 @@ export const withEnrolment = async <T>(
   const joins: Join[] = []
   const pinKey = createKeyPinner(io)
   const outdated = known.size === 0 ? new Set<string>() : await findHostsToRejoin(io)
-  const needsJoin = (host?: HostResponse): boolean => host?.online !== true || outdated.has(host.id)
+  const needsJoin = (host?: HostResponse): boolean =>
+    rejoinsAll || host?.online !== true || outdated.has(host.id)
   try {
     for (const host of hosts.filter((one) => needsJoin(known.get(one)))) {
       const { token, line } = await client.call('token.make', { body })
@@ -179,12 +185,19 @@ const awaitInventories = async (session: Session, io: Io, ids: ReadonlyMap<SshHo
     const listed = await io.client().call('host.list')
     const hostOf = (ssh: SshHost) => listed.find(({ id }) => id === ids.get(ssh))
     missing = [...ids.keys()].filter((ssh) => !isReported(hostOf(ssh)))
-    if (missing.length === 0) return hostOf
+    if (missing.length === 0) return listed
     if (io.now() - began < INVENTORY_TIMEOUT_MS) continue
     const problems = await mapLimited(missing, MAX_PARALLEL_INSTALLS, missingInventoryProblem)
     throwProblems(session, problems, 'The hosts stay enrolled.')
   }
 }
+
+const knownHostOf = ({ host, ssh: { label, args, hostname, facts } }: EnrolledHost): KnownHost => ({
+  name: host.name,
+  ssh: { text: label, args },
+  hostname,
+  addresses: facts.addresses.map(ipOf),
+})
 
 /** Installs the Drover agent on the hosts in parallel, and returns them in the order given. */
 export const enrolHosts = async (
@@ -209,10 +222,16 @@ export const enrolHosts = async (
   })
   throwProblems(session, results, 'An installation that fails is rolled back. The other hosts stay enrolled.')
   ifInterrupted(`${formatNameList(hosts.map(({ label }) => label))}: enrolled. k3s wasn't changed.`)
-  const hostOf = await awaitInventories(session, io, ids)
-  return hosts.flatMap((ssh) => {
-    const host = hostOf(ssh)
+  const listed = await awaitInventories(session, io, ids)
+  const enrolled = hosts.flatMap((ssh) => {
+    const host = listed.find(({ id }) => id === ids.get(ssh))
     const isUpdated = known.has(ssh) && joins.some((join) => join.host === ssh)
     return host === undefined ? [] : [{ ssh, host, isNew: !known.has(ssh), isUpdated }]
   })
+  rememberHosts(
+    fleetFolderOf(io.profile()),
+    enrolled.map(knownHostOf),
+    listed.map(({ name }) => name),
+  )
+  return enrolled
 }

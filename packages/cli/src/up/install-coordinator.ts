@@ -6,9 +6,11 @@ import { shellLine } from '@drover/protocol'
 import * as z from 'zod'
 import { CliError } from '../cli-error.ts'
 import { formatSize } from '../render/text/units.ts'
+import type { ProcessResult } from '../ssh/spawn-process.ts'
 import type { SshHost } from './check-hosts.ts'
 import { HOST_LOCK, outputExcerpt, type Session } from './session.ts'
-import { addressOf, COORDINATOR_PORT } from './options.ts'
+import { addressOf } from '../client/urls.ts'
+import { COORDINATOR_PORT } from './options.ts'
 
 /** The release that this CLI belongs to. It has no Node: a host takes its own from an agent archive. */
 export type Release = {
@@ -102,7 +104,7 @@ const initCommand = (advertise: readonly string[]): string => {
 }
 
 /** Runs under the host's lock, so any other staging folder is what a power cut has left. */
-const unpackScript = ({ facts }: SshHost): string => `
+export const unpackScript = ({ facts }: SshHost): string => `
 rm -rf /opt/.drover-release.*
 mkdir -p /opt && work=$(mktemp -d /opt/.drover-release.XXXXXX) || exit
 trap 'rm -rf "$work"' EXIT
@@ -134,25 +136,23 @@ printf '%s\\n' "$output" | grep -v drvp1_ >&2
 exit 1`
 }
 
-/**
- * Sends the release to a host, and installs, initialises and starts the coordinator, as far as each is
- * missing. Returns the output, which has the login details.
- */
-export const installCoordinator = async (
-  { progress, ifInterrupted, commandLine }: Session,
+/** Runs a script on a host, with the release as a tar stream on its standard input. */
+export const sendRelease = (
+  { progress }: Session,
   host: SshHost,
-  { release, advertise }: { readonly release: Release | null; readonly advertise: readonly string[] },
-): Promise<string> => {
+  {
+    release,
+    stage,
+    script,
+  }: { readonly release: Release | null; readonly stage: string; readonly script: string },
+): Promise<ProcessResult> => {
   let sent = 0
-  ifInterrupted(
-    `${host.label} finishes installing the coordinator if the upload was complete, and otherwise discards it.`,
-  )
-  progress.stage(`Installing the coordinator on ${host.label}`, () =>
+  progress.stage(stage, () =>
     release === null || sent >= release.bytes
       ? ''
       : `${formatSize(sent)} of ${formatSize(release.bytes)} sent`,
   )
-  const { child, ended } = host.root.start(installScript(host, advertise))
+  const { child, ended } = host.root.start(script)
   if (release === null) child.stdin.end()
   else {
     // COPYFILE_DISABLE keeps macOS from adding a ._ file beside each file.
@@ -164,7 +164,24 @@ export const installCoordinator = async (
     tar.stdout.on('data', (chunk: Buffer) => (sent += chunk.length)).pipe(child.stdin)
     void ended.then(() => tar.kill())
   }
-  const result = await ended
+  return ended
+}
+
+/**
+ * Sends the release to a host, and installs, initialises and starts the coordinator, as far as each is
+ * missing. Returns the output, which has the login details.
+ */
+export const installCoordinator = async (
+  session: Session,
+  host: SshHost,
+  { release, advertise }: { readonly release: Release | null; readonly advertise: readonly string[] },
+): Promise<string> => {
+  const { ifInterrupted, commandLine } = session
+  ifInterrupted(
+    `${host.label} finishes installing the coordinator if the upload was complete, and otherwise discards it.`,
+  )
+  const stage = `Installing the coordinator on ${host.label}`
+  const result = await sendRelease(session, host, { release, stage, script: installScript(host, advertise) })
   if (result.code === 0) return result.stdout
   const excerpt = outputExcerpt({ ...result, stdout: '' })
   throw new CliError(1, `${host.label}: the coordinator couldn't be installed:${excerpt}`, {

@@ -5,10 +5,11 @@ import { asProblem, CliError, nullOnCliError } from '../cli-error.ts'
 import { createClient } from '../client/client.ts'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
 import { contextNotice, type Profile, profilePath, writeProfile } from '../client/profile.ts'
+import { rememberingClusters } from '../direct/known-fleet.ts'
 import type { Io } from '../io.ts'
 import { type CheckedHosts, rootCommandLine, type SshHost } from './check-hosts.ts'
 import { firstPassing } from './choose-addresses.ts'
-import { addressOf, urlOf } from './options.ts'
+import { addressOf, urlOf } from '../client/urls.ts'
 import { overrideIo } from './progress.ts'
 import { outputExcerpt, type Session } from './session.ts'
 
@@ -41,7 +42,7 @@ const localUrlOf = ({ listen: { host, port } }: CoordinatorPlace): string =>
   urlOf(['0.0.0.0', '::'].includes(host) ? '127.0.0.1' : host, port)
 
 /** Polls less often after the first seconds, because on a slow host the polls would starve the coordinator. */
-const awaitStart = async (place: CoordinatorPlace): Promise<void> => {
+export const awaitStart = async (place: CoordinatorPlace): Promise<void> => {
   const { host } = place
   const result = await host.root.run(`systemctl start drover-coordinator || exit
 restarts() { systemctl show -p NRestarts --value drover-coordinator; }
@@ -60,7 +61,7 @@ done`)
 
 /** Throws unless the coordinator at the URL has the pinned key, and accepts the token. */
 const loginAt = async (io: Io, credentials: Credentials, url: string): Promise<Login> => {
-  const client = createClient({ ...credentials, url }, io)
+  const client = rememberingClusters(createClient({ ...credentials, url }, io), credentials)
   const { epoch } = await client.call('health.read')
   await client.call('cluster.list')
   const profile = { ...credentials, url, epoch }
@@ -81,7 +82,7 @@ const reach = async (io: Io, credentials: Credentials, place: CoordinatorPlace):
   return { ...login, url: later, tunnel, profile: { ...login.profile, url: later } }
 }
 
-const currentProfile = (io: Io): Profile | null => (existsSync(profilePath()) ? io.profile() : null)
+export const currentProfile = (io: Io): Profile | null => (existsSync(profilePath()) ? io.profile() : null)
 
 /**
  * Logs in with the details in the output of `drover-coordinator init` or `recover`, creates the recovery key
@@ -120,7 +121,7 @@ export const logIn = async (
 }
 
 /** Returns null unless the host has a coordinator that is installed and initialised. */
-const placeOf = (host: SshHost): CoordinatorPlace | null => {
+export const placeOf = (host: SshHost): CoordinatorPlace | null => {
   const { hasCoordinator, coordinatorConfig: config } = host.facts
   if (!hasCoordinator || config === null) return null
   const viaSsh = host.hostname === null ? [] : [urlOf(host.hostname, config.listen.port)]
@@ -129,6 +130,29 @@ const placeOf = (host: SshHost): CoordinatorPlace | null => {
     listen: config.listen,
     urls: [...config.advertise, ...viaSsh].filter((url) => URL.canParse(url)),
   }
+}
+
+/**
+ * Starts the service if it is stopped, and logs in with the profile's token. Throws if it is another
+ * coordinator.
+ */
+export const startAndReach = async (
+  { progress }: Session,
+  profile: Profile,
+  place: CoordinatorPlace,
+): Promise<Login> => {
+  await awaitStart(place)
+  return reach(progress.io, profile, place)
+}
+
+/** Logs in with a new admin token, which root on the coordinator's machine can create. */
+export const logInAsRoot = async (
+  session: Session,
+  place: CoordinatorPlace,
+  recoveryKeyFile?: string,
+): Promise<Coordinator> => {
+  const { stdout: output } = await place.host.root.run('drover-coordinator recover')
+  return logIn(session, place, { output, recoveryKeyFile })
 }
 
 /** Uses the profile if it is for this host's coordinator, and corrects its URL. */
@@ -172,7 +196,5 @@ export const findCoordinator = async (
   if (place === undefined) return null
   session.progress.stage(`Logging in to the coordinator on ${place.host.label}`)
   const resumed = profile === null ? null : await resumeLogin(session, profile, place)
-  if (resumed !== null) return resumed
-  const { stdout: output } = await place.host.root.run('drover-coordinator recover')
-  return logIn(session, place, { output, recoveryKeyFile })
+  return resumed ?? logInAsRoot(session, place, recoveryKeyFile)
 }

@@ -7,7 +7,8 @@ import { foreignHostProblem } from './enrol-hosts.ts'
 import type { HostFirewall, HostNetworks } from './host-network.ts'
 import { findRelease, installCoordinator, type Release, releaseProblems } from './install-coordinator.ts'
 import { type Coordinator, type CoordinatorPlace, logIn } from './login.ts'
-import { addressOf, COORDINATOR_PORT, type UpOptions } from './options.ts'
+import { addressOf } from '../client/urls.ts'
+import { COORDINATOR_PORT, type UpOptions } from './options.ts'
 import { type Session, throwProblems } from './session.ts'
 
 /** A coordinator that can be installed. `release` is null if only its initialisation is missing. */

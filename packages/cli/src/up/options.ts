@@ -1,17 +1,18 @@
-import { isIPv6 } from 'node:net'
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { type Command, Option } from 'commander'
-import { completeHttpsUrl, JoinTokenBodySchema, shellLine } from '@drover/protocol'
+import { completeHttpsUrl, JoinTokenBodySchema, type NotificationFormat, shellLine } from '@drover/protocol'
 import { YES_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import { CONTEXT_VARIABLE } from '../client/profile.ts'
 import { parseDestination } from '../ssh/destination.ts'
 
+export type SshOptions = { readonly identity?: string; readonly sshConfig?: string }
+
 /** The options of `drover add host`, which `drover up` has too. */
-export type HostOptions = {
+export type HostOptions = SshOptions & {
   readonly label: readonly string[]
   readonly coordinator?: string
-  readonly identity?: string
-  readonly sshConfig?: string
   readonly yes?: boolean
 }
 
@@ -25,6 +26,9 @@ export type UpOptions = HostOptions & {
   readonly advertise: readonly string[]
   readonly recoveryKeyFile?: string
   readonly adopt?: boolean
+  readonly alertUrl?: string
+  readonly alertFormat?: NotificationFormat
+  readonly heartbeatUrl?: string
   /** False with --no-firewall. */
   readonly firewall: boolean
   /** False with --no-wireguard. */
@@ -50,9 +54,14 @@ const checkLabel = (pair: string): string => {
   })
 }
 
+export const addSshOptions = (command: Command): Command =>
+  command
+    .option('-i, --identity <file>', 'private key for ssh')
+    .option('-F, --ssh-config <file>', 'ssh config to use instead of ~/.ssh/config')
+
 /** Adds the hosts and the options that `drover up` and `drover add host` share. */
 export const addHostOptions = (command: Command, coordinatorHelp: string): Command =>
-  command
+  addSshOptions(command)
     .argument(
       '<host...>',
       '[user@]host[:port], or an alias from your ssh config',
@@ -60,22 +69,15 @@ export const addHostOptions = (command: Command, coordinatorHelp: string): Comma
     )
     .addOption(listOption('--label <key=value>', 'label to put on the new hosts', checkLabel))
     .option('--coordinator <host>', coordinatorHelp, (text) => parseDestination(text).text)
-    .option('-i, --identity <file>', 'private key for ssh')
-    .option('-F, --ssh-config <file>', 'ssh config to use instead of ~/.ssh/config')
     .option(...YES_OPTION)
 
-export const sshOptionsOf = ({ identity, sshConfig }: HostOptions): readonly string[] => [
-  ...(sshConfig === undefined ? [] : ['-F', sshConfig]),
-  ...(identity === undefined ? [] : ['-i', identity]),
+/** These options are saved for later commands, which run in other folders. */
+const absolute = (file: string): string => (existsSync(file) ? resolve(file) : file)
+
+export const sshOptionsOf = ({ identity, sshConfig }: SshOptions): readonly string[] => [
+  ...(sshConfig === undefined ? [] : ['-F', absolute(sshConfig)]),
+  ...(identity === undefined ? [] : ['-i', absolute(identity)]),
 ]
-
-export const urlOf = (address: string, port: number): string =>
-  `https://${isIPv6(address) ? `[${address}]` : address}:${String(port)}`
-
-export const addressOf = (url: string): { readonly ip: string; readonly port: number } => {
-  const { hostname, port } = new URL(url)
-  return { ip: hostname.replaceAll(/[[\]]/g, ''), port: Number(port || '443') }
-}
 
 const ADVERTISE_URL = /^https:\/\/(?:\[[\da-f:]+\]|[a-z\d](?:[a-z\d.-]{0,230}[a-z\d])?):[1-9]\d{0,4}$/i
 

@@ -5,7 +5,8 @@ import type { SshHost } from './check-hosts.ts'
 import type { Target } from './choose-cluster.ts'
 import type { Enrolment } from './enrol-hosts.ts'
 import type { NewCoordinator } from './new-coordinator.ts'
-import { addressOf, type UpOptions } from './options.ts'
+import { addressOf } from '../client/urls.ts'
+import type { UpOptions } from './options.ts'
 import { FIREWALL_NAMES, protectionLines } from './protection-lines.ts'
 import type { Protection } from './protection.ts'
 import { defaultServerCount } from './spec-text.ts'
@@ -67,6 +68,11 @@ export const renderOverview = (overview: Overview, columns: number): string => {
     clusterLine(overview),
     ...protectionLines(overview.protection, port),
     "add the cluster to your kubeconfig, as kubectl's current context",
+    ...(overview.options.alertUrl === undefined
+      ? []
+      : [
+          "send alerts to your URL, and give it to two hosts, which alert when they can't reach the coordinator",
+        ]),
   ]
   const table = alignColumns([['HOST', 'HOSTNAME', 'ARCH', 'ROLE'], ...rows], columns)
   return sanitizeText(

@@ -1,5 +1,6 @@
 import type { ClusterResponse } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
+import { failoverLines } from '../direct/set-up-failover.ts'
 import type { UpResult } from './bring-up.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import type { Coordinator } from './login.ts'
@@ -42,18 +43,24 @@ const readyLine = ({ name, members }: ClusterResponse): string => {
 }
 
 /** The result of `drover up`, as text and as JSON. */
-export const reportCluster = async ({ coordinator, target, hosts }: UpResult, kubectl: KubectlAccess) => {
+export const reportCluster = async (
+  { coordinator, target, hosts }: UpResult,
+  kubectl: KubectlAccess,
+  alerts: readonly string[],
+) => {
   const { name, file } = target
   const cluster = await fetchCluster(coordinator.io, name)
-  const { path, context, server } = kubectl
+  const { path, context, server, failover } = kubectl
   const roleOf = (host: string) => cluster.members.find((member) => member.host === host)?.role ?? null
   return {
     lines: [
       '',
       readyLine(cluster),
       `Its spec is ${file}, and kubectl now uses the context ${context} in ${path}.`,
+      ...(failover === undefined ? [] : failoverLines(context, failover)),
       ...(coordinator.isRecoveryKeyNew === true ? ['Remember to save the recovery key (see above).'] : []),
       ...tunnelLines({ coordinator, kubectl }),
+      ...alerts,
       'Next: kubectl get nodes',
     ],
     json: {
@@ -61,7 +68,7 @@ export const reportCluster = async ({ coordinator, target, hosts }: UpResult, ku
       spec: file,
       coordinator: coordinator.url,
       hosts: hostsJson(hosts).map((host) => ({ ...host, role: roleOf(host.name) })),
-      kubeconfig: { path, context, server },
+      kubeconfig: { path, context, server, failover: failover !== undefined },
       tunnels: tunnelCommands({ coordinator, kubectl }),
     },
   }

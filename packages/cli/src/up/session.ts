@@ -4,10 +4,10 @@ import type { Io } from '../io.ts'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
 import { createSshClient, type SshClient } from '../ssh/ssh-client.ts'
 import { hasControllingTerminal } from '../ssh/sudo-password.ts'
-import { type HostOptions, sshOptionsOf } from './options.ts'
+import { type SshOptions, sshOptionsOf } from './options.ts'
 import { createProgress, type Progress } from './progress.ts'
 
-/** What the stages of `drover up` and `drover add host` share. */
+/** What the stages of a command that uses ssh share. */
 export type Session = {
   readonly progress: Progress
   readonly ssh: SshClient
@@ -24,11 +24,11 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
  * Runs `work`, and closes the ssh connections afterwards. A signal ends the process at once. That is safe,
  * because each script on a host either finishes or rolls back without its connection.
  */
-export const withSession = async (
+export const withSession = async <T>(
   io: Io,
-  { options, commandLine }: { readonly options: HostOptions; readonly commandLine: string },
-  work: (session: Session) => Promise<void>,
-): Promise<void> => {
+  { options, commandLine }: { readonly options: SshOptions; readonly commandLine: string },
+  work: (session: Session) => Promise<T>,
+): Promise<T> => {
   const canPrompt = hasControllingTerminal()
   const ssh = createSshClient(sshOptionsOf(options), canPrompt)
   const progress = createProgress(io)
@@ -43,7 +43,7 @@ export const withSession = async (
     return { signal, handler }
   })
   try {
-    await work({ progress, ssh, canPrompt, commandLine, ifInterrupted: (text) => void (state = text) })
+    return await work({ progress, ssh, canPrompt, commandLine, ifInterrupted: (text) => void (state = text) })
   } finally {
     for (const { signal, handler } of handlers) process.off(signal, handler)
     progress.stop()

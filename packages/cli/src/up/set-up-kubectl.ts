@@ -1,11 +1,15 @@
-import { asProblem, CliError } from '../cli-error.ts'
+import type { ClusterResponse } from '@drover/protocol'
+import { asCliError, asProblem, CliError } from '../cli-error.ts'
+import { API_PORT } from '../direct/known-fleet.ts'
+import type { CheckedServer } from '../direct/server-link.ts'
+import { mergeWithFailover } from '../direct/set-up-failover.ts'
 import type { Io } from '../io.ts'
 import { fetchAdminKubeconfig } from '../kubeconfig/fetch-kubeconfig.ts'
 import { checkMergeTarget, mergeKubeconfig } from '../kubeconfig/merge-kubeconfig.ts'
 import type { SshHost } from './check-hosts.ts'
 import { firstPassing, ipOf } from './choose-addresses.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
-import { addressOf, urlOf } from './options.ts'
+import { addressOf, urlOf } from '../client/urls.ts'
 import type { Session } from './session.ts'
 import { fetchCluster } from '../queries/resources.ts'
 
@@ -15,9 +19,10 @@ export type KubectlAccess = {
   readonly server: string
   /** Set if this machine reaches the API only through an ssh tunnel to this host. */
   readonly tunnel: { readonly host: SshHost; readonly forward: string } | null
+  /** Set if the context switches between these servers. */
+  readonly failover?: readonly CheckedServer[]
 }
 
-const API_PORT = 6443
 const SERVER_LINE = /^(\s*server: )"?(https:[^\s"]+)"?$/m
 
 /** Refuses a kubeconfig that can't take the cluster, before any host is changed. */
@@ -31,19 +36,17 @@ export const checkKubeconfig = (commandLine: string): void => {
   }
 }
 
+type Kubeconfig = { readonly text: string; readonly cluster: ClusterResponse }
+
 /**
- * Merges the admin kubeconfig, with an address that works from this machine: the cluster's own, a server's
- * address or name in ssh if the certificate has it, or else the local end of a tunnel.
+ * Merges the kubeconfig with an address that works from this machine: the cluster's own, a server's address
+ * or name in ssh if the certificate has it, or else the local end of a tunnel.
  */
-export const setUpKubectl = async (
-  { progress, ifInterrupted }: Session,
+const mergePlain = async (
   io: Io,
-  { name, hosts }: { readonly name: string; readonly hosts: readonly EnrolledHost[] },
+  { text, cluster: { spec, members } }: Kubeconfig,
+  hosts: readonly EnrolledHost[],
 ): Promise<KubectlAccess> => {
-  ifInterrupted(`Cluster ${name} is running. Only your kubeconfig is missing.`)
-  progress.stage('Fetching the kubeconfig')
-  const text = await fetchAdminKubeconfig(io, name)
-  const { spec, members } = await fetchCluster(io, name)
   const servers = hosts
     .filter(({ host }) => members.some((member) => member.host === host.name && member.role === 'server'))
     .map(({ ssh }) => ssh)
@@ -58,14 +61,39 @@ export const setUpKubectl = async (
   const server = direct ?? (host === undefined ? own : urlOf('127.0.0.1', API_PORT))
   const tunnel =
     host === undefined ? null : { host, forward: `${String(API_PORT)}:127.0.0.1:${String(API_PORT)}` }
+  return {
+    ...mergeKubeconfig(text.replace(SERVER_LINE, `$1${server}`), { useContext: true }),
+    server,
+    tunnel,
+  }
+}
+
+/** Returns null if the cluster has one server or an endpoint of its own, or no server can be reached. */
+const mergeIfSeveralServers = async (
+  io: Io,
+  { text, cluster }: Kubeconfig,
+): Promise<KubectlAccess | null> => {
+  const { name, spec, members } = cluster
+  const hasEndpoint = (spec?.apiEndpoint ?? spec?.vip) !== undefined
+  if (hasEndpoint || members.filter(({ role }) => role === 'server').length < 2) return null
+  const renew = `drover kubeconfig ${name} --failover`
+  const { merged, servers } = await mergeWithFailover({ profile: io.profile(), cluster, text, renew })
+  return merged === null ? null : { ...merged, tunnel: null, failover: servers }
+}
+
+/** Merges the admin kubeconfig into the user's own. */
+export const setUpKubectl = async (
+  { progress, ifInterrupted }: Session,
+  io: Io,
+  { name, hosts }: { readonly name: string; readonly hosts: readonly EnrolledHost[] },
+): Promise<KubectlAccess> => {
+  ifInterrupted(`Cluster ${name} is running. Only your kubeconfig is missing.`)
+  progress.stage('Fetching the kubeconfig')
+  const kubeconfig = { text: await fetchAdminKubeconfig(io, name), cluster: await fetchCluster(io, name) }
   try {
-    return {
-      ...mergeKubeconfig(text.replace(SERVER_LINE, `$1${server}`), { useContext: true }),
-      server,
-      tunnel,
-    }
+    return (await mergeIfSeveralServers(io, kubeconfig)) ?? (await mergePlain(io, kubeconfig, hosts))
   } catch (error) {
-    throw new CliError(1, `${name} is running, but ${asProblem(error).message}`, {
+    throw new CliError(1, `${name} is running, but ${asCliError(error).message}`, {
       remedy: `To get the kubeconfig in a file of its own: drover kubeconfig ${name} --to ${name}.kubeconfig`,
     })
   }

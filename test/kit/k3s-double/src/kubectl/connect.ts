@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process'
 import { parse } from 'yaml'
 import {
   type ServerAccess,
@@ -17,7 +18,25 @@ export class KubectlError extends Error {
 const decoded = (value: unknown): string =>
   typeof value === 'string' ? Buffer.from(value, 'base64').toString() : ''
 
-/** Reads the current context of a kubeconfig, whose user must have an embedded client certificate. */
+function runCredentialPlugin(exec: ReturnType<typeof objectAt>): { cert: string; key: string } {
+  const [command, args] = [String(exec['command']), [exec['args'] ?? []].flat().map(String)]
+  const { status, stdout } = spawnSync(command, args, {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
+  const answer: unknown = status === 0 ? JSON.parse(stdout) : null
+  if (!isJsonObject(answer))
+    throw new KubectlError(
+      `Unable to connect to the server: getting credentials: exec: executable ${command} failed with exit code ${String(status)}`,
+    )
+  const { clientCertificateData: cert, clientKeyData: key } = objectAt(answer, 'status')
+  return { cert: String(cert), key: String(key) }
+}
+
+/**
+ * Reads the current context of a kubeconfig, whose user must have a client certificate, embedded or from a
+ * plugin.
+ */
 export function readKubeconfigAccess(file: string): ServerAccess {
   const text = readText(file)
   if (text === undefined)
@@ -38,7 +57,10 @@ export function readKubeconfigAccess(file: string): ServerAccess {
   return {
     url: String(at['server']),
     ca: decoded(at['certificate-authority-data']),
-    certificate: { cert: decoded(who['client-certificate-data']), key: decoded(who['client-key-data']) },
+    certificate:
+      'exec' in who
+        ? runCredentialPlugin(objectAt(who, 'exec'))
+        : { cert: decoded(who['client-certificate-data']), key: decoded(who['client-key-data']) },
   }
 }
 

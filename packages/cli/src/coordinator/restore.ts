@@ -1,0 +1,132 @@
+import { formatDuration } from '@drover/protocol/summary'
+import { asProblem, CliError, nullOnCliError } from '../cli-error.ts'
+import { UnreachableError } from '../client/connect.ts'
+import { type Profile, writeProfile } from '../client/profile.ts'
+import { addressOf } from '../client/urls.ts'
+import { parseDestination } from '../ssh/destination.ts'
+import { createShell } from '../ssh/remote-shell.ts'
+import { confirm } from '../up/apply-plan.ts'
+import type { SshHost } from '../up/check-hosts.ts'
+import { openCoordinatorPort } from '../up/coordinator-port.ts'
+import { readHostFacts } from '../up/host-facts.ts'
+import { readHostNetworks } from '../up/host-network.ts'
+import { type Coordinator, currentProfile, logInAsRoot, placeOf, startAndReach } from '../up/login.ts'
+import { COORDINATOR_PORT, type HostOptions } from '../up/options.ts'
+import type { Session } from '../up/session.ts'
+import { findNewestBackup } from './find-backup.ts'
+import { knownHostsOf, reachSurvivors } from './known-hosts.ts'
+import { checkRecoveryKey, readRecoveryKey, refillCache, restoreOnHost } from './restore-on-host.ts'
+
+export type RestoreOptions = Pick<HostOptions, 'identity' | 'sshConfig' | 'yes'> & {
+  readonly recoveryKeyFile?: string
+  readonly advertise: readonly string[]
+}
+
+/** `backup` is null if the coordinator only had to be started or found. */
+export type Recovered = {
+  readonly coordinator: Coordinator
+  readonly host: SshHost
+  readonly backup: string | null
+}
+
+const refuseIfAnswering = async ({ progress }: Session, { url }: Profile): Promise<void> => {
+  progress.stage(`Checking that the coordinator at ${url} is down`)
+  const problem = await progress.io
+    .client()
+    .call('health.read')
+    .then(() => null, asProblem)
+  if (problem === null)
+    throw new CliError(3, `the coordinator at ${url} answers, so it isn't restored`, {
+      remedy:
+        "If hosts can't reach it, drover status names them. To finish an earlier restore: drover recovery",
+    })
+  if (!(problem instanceof UnreachableError)) progress.print(`  ${problem.message}`)
+}
+
+/** Starts the profile's coordinator on a host that has it, unless it was turned off or another has taken over. */
+const startExisting = async (
+  session: Session,
+  profile: Profile,
+  host: SshHost,
+): Promise<Recovered | null> => {
+  const place = placeOf(host)
+  if (place === null || (await host.root.run('systemctl is-enabled drover-coordinator')).code !== 0)
+    return null
+  session.progress.stage(`Starting the coordinator on ${host.label}`)
+  const login = await startAndReach(session, profile, place).catch((error: unknown) => {
+    session.progress.io.out(`  ${asProblem(error).message}\n`)
+    return null
+  })
+  const report = await login?.io.client().call('recovery.read').catch(nullOnCliError)
+  if (login === null || report?.superseded !== undefined) return null
+  writeProfile(login.profile)
+  return { coordinator: login, host, backup: null }
+}
+
+/** The profile's token is missing from a backup that is older than it. */
+const logInAgain = async (session: Session, host: SshHost, profile: Profile | null): Promise<Coordinator> => {
+  const place = placeOf({ ...host, facts: (await readHostFacts(host.root, createShell(host))) ?? host.facts })
+  if (place === null)
+    throw new CliError(1, `the connection to ${host.label} broke off after the restore`, {
+      remedy: `To continue: ${session.commandLine}`,
+    })
+  const login = profile === null ? null : await startAndReach(session, profile, place).catch(nullOnCliError)
+  if (login === null) return logInAsRoot(session, place)
+  writeProfile(login.profile)
+  return login
+}
+
+const restoreNewest = async (
+  session: Session,
+  { hosts, profile }: { readonly hosts: readonly SshHost[]; readonly profile: Profile | null },
+  { yes, recoveryKeyFile, advertise }: RestoreOptions,
+): Promise<Recovered> => {
+  const { io, print } = session.progress
+  const { host, manifest } = await findNewestBackup(session, hosts, profile)
+  print(
+    `The newest backup is on ${host.label}. It was taken ${formatDuration(Math.max(0, io.now() - manifest.createdAt))} ago.`,
+  )
+  if (host.facts.coordinatorConfig !== null)
+    print("That host has a coordinator's data, which will be set aside and kept.")
+  if (yes !== true)
+    await confirm(session, `Restore the coordinator on ${host.label}?`, 'Nothing was changed.')
+  const key = await readRecoveryKey(session, recoveryKeyFile)
+  await checkRecoveryKey(session, host, key)
+  const url = advertise[0] ?? profile?.url
+  const firewalls = (await readHostNetworks(session, [host])).get(host)?.firewalls ?? []
+  await openCoordinatorPort(session, host, {
+    port: url === undefined ? COORDINATOR_PORT : addressOf(url).port,
+    firewalls,
+  })
+  await restoreOnHost(session, host, { key, advertise })
+  const coordinator = await logInAgain(session, host, profile)
+  await refillCache(session, coordinator.io, host)
+  return { coordinator, host, backup: manifest.id }
+}
+
+/** Brings the coordinator back: starts it if its machine is up, and otherwise restores it on another host. */
+export const recoverCoordinator = async (
+  session: Session,
+  names: readonly string[],
+  options: RestoreOptions,
+): Promise<Recovered> => {
+  const saved = currentProfile(session.progress.io)
+  const destinations =
+    names.length > 0 ? names.map(parseDestination) : knownHostsOf(saved).map(({ ssh }) => ssh)
+  if (saved !== null) await refuseIfAnswering(session, saved)
+  if (destinations.length === 0)
+    throw new CliError(2, "this machine doesn't know how to reach the hosts", {
+      remedy: 'Name some as you would to ssh: drover coordinator restore root@10.0.0.12 root@10.0.0.13',
+    })
+  const reached = await reachSurvivors(session, destinations)
+  // A recovered coordinator runs on SQLite, without the standbys.
+  const { urls: _standbys, ...rest } = saved ?? {}
+  const profile = saved === null ? null : (rest as Profile)
+  for (const host of reached) {
+    const started = profile === null ? null : await startExisting(session, profile, host)
+    if (started !== null) return started
+  }
+  // Only a host that the user has named may have a coordinator's data replaced.
+  const hosts = reached.filter(({ facts }) => names.length > 0 || facts.coordinatorConfig === null)
+  return restoreNewest(session, { hosts, profile }, options)
+}

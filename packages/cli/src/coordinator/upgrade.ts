@@ -1,0 +1,157 @@
+import { formatNameList } from '@drover/protocol'
+import { compareVersions } from '@drover/protocol/agent-update'
+import { upgradeAgents } from '../agent-updates/upgrade-agents.ts'
+import { CliError, nullOnCliError } from '../cli-error.ts'
+import type { Profile } from '../client/profile.ts'
+import { addressOf } from '../client/urls.ts'
+import type { Io } from '../io.ts'
+import { parseDestination } from '../ssh/destination.ts'
+import { confirm } from '../up/apply-plan.ts'
+import { enrolHosts, withEnrolment } from '../up/enrol-hosts.ts'
+import { findRelease, releaseProblems } from '../up/install-coordinator.ts'
+import { type CoordinatorPlace, placeOf, startAndReach } from '../up/login.ts'
+import type { SshOptions } from '../up/options.ts'
+import { type Session, throwProblems } from '../up/session.ts'
+import { knownHostsOf, reachSurvivors } from './known-hosts.ts'
+import { installRelease, readReleases, rollBack, versionOf } from './switch-release.ts'
+
+export type UpgradeCoordinatorOptions = SshOptions & { readonly yes?: boolean; readonly rollback?: boolean }
+type Versions = { readonly from: string; readonly to: string }
+
+const RECONNECT_MS = 90_000
+const SIGNATURE_MINUTES = 90 * 1440
+
+/** Finds the machine of the profile's coordinator: the one that is named, or else among the known hosts. */
+const findPlace = async (
+  session: Session,
+  profile: Profile,
+  name: string | undefined,
+): Promise<CoordinatorPlace> => {
+  const [known, { ip }] = [knownHostsOf(profile), addressOf(profile.url)]
+  const likely = known.filter(({ hostname, addresses }) => [hostname, ...addresses].includes(ip))
+  const guesses = (likely.length > 0 ? likely : known).map(({ ssh }) => ssh)
+  const hosts = await reachSurvivors(session, name === undefined ? guesses : [parseDestination(name)])
+  const place = hosts
+    .map(placeOf)
+    .find((one) => one !== null && (ip === '127.0.0.1' || one.urls.includes(profile.url)))
+  if (place !== undefined && place !== null) return place
+  throw new CliError(1, `no host that was tried has the coordinator at ${profile.url} as a service`, {
+    remedy: `Nothing was changed. Name its machine as you would to ssh: drover upgrade coordinator root@${ip}\nFor a container, see docs/guides/install.md`,
+  })
+}
+
+const onlineHosts = async (io: Io): Promise<readonly string[]> =>
+  ((await io.client().call('host.list').catch(nullOnCliError)) ?? [])
+    .filter(({ online }) => online)
+    .map(({ name }) => name)
+
+const awaitHosts = async ({ progress }: Session, io: Io, names: readonly string[]): Promise<void> => {
+  let missing = names
+  progress.stage('Waiting for the hosts to reconnect', () => formatNameList(missing))
+  for (
+    const deadline = io.now() + RECONNECT_MS;
+    missing.length > 0 && io.now() < deadline;
+    await io.sleep(1000)
+  ) {
+    const online = new Set(await onlineHosts(io))
+    missing = names.filter((name) => !online.has(name))
+  }
+}
+
+/** A host refuses a signed update to a lower version, so this takes the join command. */
+const downgradeAgents = async (session: Session, io: Io): Promise<void> => {
+  const listNewer = async (): Promise<readonly string[]> =>
+    ((await io.client().call('agent-update.list', { query: {} }).catch(nullOnCliError)) ?? [])
+      .filter(({ state }) => state === 'newer')
+      .map(({ name }) => name)
+  const newer = await listNewer()
+  const logins = knownHostsOf(io.profile()).flatMap(({ name, ssh }) => (newer.includes(name) ? [ssh] : []))
+  const hosts = logins.length === 0 ? [] : await reachSurvivors(session, logins)
+  if (hosts.length > 0)
+    await withEnrolment(session, { io, hosts, label: [], rejoinsAll: true }, (one) =>
+      enrolHosts(session, io, one),
+    )
+  const left = await listNewer()
+  if (left.length > 0)
+    session.progress.print(
+      `These hosts keep the newer Drover agent until you run the output of drover join-command there: ${formatNameList(left)}`,
+    )
+}
+
+const chooseVersions = async (place: CoordinatorPlace, isRollback: boolean): Promise<Versions> => {
+  const { current: from, other } = await readReleases(place.host)
+  const to = isRollback ? other : findRelease().version
+  const order = compareVersions(versionOf(to ?? from), versionOf(from))
+  if (to !== undefined && (isRollback ? order <= 0 : order >= 0)) return { from, to }
+  throw isRollback
+    ? new CliError(3, `${place.host.label} has no release from before ${versionOf(from)}`, {
+        remedy: 'Nothing was changed. Only the last upgrade can be rolled back.',
+      })
+    : new CliError(3, `the coordinator has ${versionOf(from)}, which is newer than this drover command`, {
+        remedy:
+          'Install a newer drover command. To undo the last upgrade: drover upgrade coordinator --rollback',
+      })
+}
+
+const describe = (
+  { host }: CoordinatorPlace,
+  { from, to }: Versions,
+  isRollback: boolean,
+): readonly string[] =>
+  isRollback
+    ? [
+        `roll the coordinator on ${host.label} back from ${versionOf(from)} to ${versionOf(to)}`,
+        'keep its database if that version can open it, and otherwise restore the one from before the upgrade',
+        'reinstall the older Drover agent over ssh on the hosts that were enrolled from this machine',
+      ]
+    : [
+        `back up the database of the coordinator on ${host.label}`,
+        `upgrade it from ${versionOf(from)} to ${to}, and roll it back if it doesn't start`,
+        'sign the Drover agent of that release, and update all hosts to it',
+      ]
+
+/** Brings the coordinator and the Drover agents to this command's release, or back to the one before. */
+export const upgradeCoordinator = async (
+  session: Session,
+  name: string | undefined,
+  { yes, rollback: isRollback = false }: UpgradeCoordinatorOptions,
+): Promise<Versions> => {
+  const { progress } = session
+  const profile = progress.io.profile()
+  if (profile.urls !== undefined)
+    throw new CliError(3, 'the coordinator has standbys, which must be upgraded first', {
+      remedy: 'See "Upgrade the coordinators" in docs/guides/postgresql.md, then run: drover upgrade agents',
+    })
+  const place = await findPlace(session, profile, name)
+  const versions = await chooseVersions(place, isRollback)
+  if (!isRollback) throwProblems(session, releaseProblems(findRelease(), place.host, []))
+  // A rollback must also work on a coordinator that doesn't start.
+  const online = await onlineHosts(
+    isRollback ? progress.io : (await startAndReach(session, profile, place)).io,
+  )
+  for (const line of [
+    '',
+    'k3s keeps running. Drover will:',
+    ...describe(place, versions, isRollback).map((step) => `  - ${step}`),
+    '',
+  ])
+    progress.print(line)
+  if (yes !== true) await confirm(session, 'Go ahead?', 'Nothing was changed.')
+  if (!isRollback) await installRelease(session, place, findRelease())
+  else if (await rollBack(session, place, versions))
+    progress.print(
+      'The database is the one from before the upgrade. Check what differs with: drover recovery',
+    )
+  const { io } = await startAndReach(session, profile, place)
+  const result = { from: versionOf(versions.from), to: versionOf(versions.to) }
+  progress.print(
+    `The coordinator runs ${result.to}.${isRollback ? '' : ' To undo this: drover upgrade coordinator --rollback'}`,
+  )
+  session.ifInterrupted(`The coordinator runs ${result.to}.`)
+  await awaitHosts(session, io, online)
+  progress.pause()
+  await (isRollback
+    ? downgradeAgents(session, io)
+    : upgradeAgents(io, { cluster: [], host: [], validFor: SIGNATURE_MINUTES, yes: true, wait: true }))
+  return result
+}

@@ -1,0 +1,84 @@
+import { spawn } from 'node:child_process'
+import { basename } from 'node:path'
+import { CliError } from '../cli-error.ts'
+import { urlOf } from '../client/urls.ts'
+import type { Io } from '../io.ts'
+import { formatUtcMinute } from '../render/text/units.ts'
+import { readKnownServers } from './known-fleet.ts'
+import {
+  execCredentialOf,
+  type KubectlAccess,
+  type KubectlUser,
+  ownCommand,
+  readAccess,
+} from './kubectl-access.ts'
+import { checkServers, createServerLink, describeCheck, type ServerCheck, type Trust } from './server-link.ts'
+
+/** The forwarder may have to log in with ssh first. */
+const FORWARDER_TIMEOUT_MS = 15_000
+const NOTICE_AFTER_MS = 3_000
+
+/** Checks the API through a loopback port. Whoever listens there, only a server of the cluster can answer. */
+export const checkThroughPort = (port: number, trust: Trust): Promise<ServerCheck> => {
+  const link = createServerLink({ name: '', urls: [urlOf('127.0.0.1', port)] }, trust, FORWARDER_TIMEOUT_MS)
+  return link.check().finally(link.close)
+}
+
+const ensureForwarder = async (io: Io, folder: string, port: number): Promise<void> => {
+  const isOpen = async (): Promise<boolean> => (await io.dial({ ip: '127.0.0.1', port })).outcome === 'open'
+  if (await isOpen()) return
+  const [program, ...args] = ownCommand()
+  // kubectl waits until the plugin's streams are closed, so the forwarder must have none of them.
+  const child = spawn(program, [...args, '__forward', folder], { cwd: '/', detached: true, stdio: 'ignore' })
+  child.on('error', () => undefined).unref()
+  const deadline = io.now() + FORWARDER_TIMEOUT_MS
+  while (!(await isOpen()) && child.exitCode === null && io.now() < deadline) await io.sleep(20)
+}
+
+const explainFailure = async (
+  folder: string,
+  access: KubectlAccess,
+  user: KubectlUser,
+): Promise<CliError> => {
+  const servers = await checkServers(readKnownServers(folder), {
+    ca: access.ca,
+    cert: user.cert,
+    key: user.key,
+  })
+  const [cluster, port] = [basename(folder), String(access.port)]
+  if (servers.some(({ check }) => check.is !== 'unreachable'))
+    return new CliError(1, `${cluster} answers, but another program has port ${port} on this machine`, {
+      remedy: `To move to a free port: ${user.renew}\nUntil then, use one of the contexts for a single server: kubectl config get-contexts`,
+    })
+  const lines = servers.map(({ name, check }) => `\n  ${name} is ${describeCheck(check)}`)
+  return new CliError(1, `no server of ${cluster} answers${lines.join('')}`, {
+    remedy: `Check this machine's network, then run: drover status\nIf the cluster was rebuilt, or its CA rotated: ${user.renew}`,
+  })
+}
+
+/** Answers kubectl's plugin when no lease does: starts the forwarder, or explains why kubectl can't work. */
+export const printCredential = async (io: Io, folder: string, name: string): Promise<void> => {
+  const [cluster, access] = [basename(folder), readAccess(folder)]
+  const user = access?.users[name]
+  if (access === null || user === undefined)
+    throw new CliError(1, `the certificate of ${name} is missing from ${folder}`, {
+      remedy: `To get a new one: drover kubeconfig ${cluster} --failover`,
+    })
+  if (user.expiresAt <= io.now())
+    throw new CliError(1, `the certificate of ${name} expired at ${formatUtcMinute(user.expiresAt)} UTC`, {
+      remedy: `To get a new one: ${user.renew}`,
+    })
+  const notice = setTimeout(
+    () => io.err(`drover: looking for a server of ${cluster}\n`),
+    NOTICE_AFTER_MS,
+  ).unref()
+  await ensureForwarder(io, folder, access.port)
+  const check = await checkThroughPort(access.port, { ca: access.ca, cert: user.cert, key: user.key })
+  if (check.is === 'unreachable') throw await explainFailure(folder, access, user)
+  clearTimeout(notice)
+  if (check.is === 'unauthorized')
+    throw new CliError(1, `${cluster} no longer accepts the certificate of ${name}`, {
+      remedy: `To get a new one: ${user.renew}`,
+    })
+  io.out(`${execCredentialOf(user, io.now())}\n`)
+}

@@ -1,0 +1,162 @@
+// What this machine last learned about a coordinator's hosts and clusters, for when the coordinator is down.
+import { createHash } from 'node:crypto'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import * as z from 'zod'
+import type { ClusterResponse } from '@drover/protocol'
+import type { Client } from '../client/client.ts'
+import { mainProfilePath } from '../client/contexts.ts'
+import type { Profile } from '../client/profile.ts'
+import { urlOf } from '../client/urls.ts'
+import { tryParseJson } from '../input/parse-pasted-json.ts'
+
+export const API_PORT = 6443
+/** A large fleet is monitored by other means, and saving it all would slow every list down. */
+const MAX_CLUSTERS = 20
+const MAX_AGENTS = 8
+
+const KnownHostsSchema = z.array(
+  z.object({
+    name: z.string(),
+    /** `text` is the host as the user typed it, and `args` include the options for ssh. */
+    ssh: z.object({ text: z.string(), args: z.array(z.string()).readonly() }),
+    /** The name or address that ssh connects to, if it does so directly. */
+    hostname: z.string().nullable(),
+    addresses: z.array(z.string()),
+  }),
+)
+export type KnownHost = z.infer<typeof KnownHostsSchema>[number]
+
+const MembersSchema = z.array(
+  z.object({ name: z.string(), isServer: z.boolean(), urls: z.array(z.url()).min(1) }),
+)
+/** `urls` are those at which the member has, or would have, the Kubernetes API. */
+export type KnownMember = z.infer<typeof MembersSchema>[number]
+export type KnownServer = Pick<KnownMember, 'name' | 'urls'> & { readonly ssh?: KnownHost['ssh'] | undefined }
+
+export const knownRoot = (): string => resolve(dirname(mainProfilePath()), 'known')
+
+export const fleetFolderOf = ({ key }: Pick<Profile, 'key'>): string =>
+  join(knownRoot(), createHash('sha256').update(key).digest('hex').slice(0, 12))
+
+export const clusterFolderOf = (fleet: string, cluster: string): string => join(fleet, 'clusters', cluster)
+
+export const listFolder = (folder: string): readonly string[] =>
+  existsSync(folder) ? readdirSync(folder) : []
+
+/** Returns null for a file that is missing or damaged, because the next command saves it again. */
+export const readSaved = <T>(path: string, schema: z.ZodType<T>): T | null => {
+  try {
+    return schema.safeParse(tryParseJson(readFileSync(path, 'utf8'))).data ?? null
+  } catch {
+    return null
+  }
+}
+
+/** Replaces a file atomically, unless it has that text already. */
+export const saveIfChanged = (path: string, text: string, mode = 0o600): void => {
+  if (existsSync(path) && readFileSync(path, 'utf8') === text) return
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
+  const temporary = `${path}.${String(process.pid)}`
+  writeFileSync(temporary, text, { mode })
+  renameSync(temporary, path)
+}
+
+/** No command fails because its configuration folder is read-only or full. */
+export const ignoringFileErrors = (work: () => void): void => {
+  try {
+    work()
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).errno === undefined) throw error
+  }
+}
+
+export const readKnownHosts = (fleet: string): readonly KnownHost[] =>
+  readSaved(join(fleet, 'hosts.json'), KnownHostsSchema) ?? []
+
+const saveHosts = (fleet: string, hosts: readonly KnownHost[]): void =>
+  ignoringFileErrors(() => saveIfChanged(join(fleet, 'hosts.json'), JSON.stringify(hosts)))
+
+/**
+ * Saves how ssh reaches these hosts. They replace hosts with the same name or login, and those that were
+ * removed.
+ */
+export const rememberHosts = (
+  fleet: string,
+  hosts: readonly KnownHost[],
+  enrolled: readonly string[],
+): void => {
+  const isKept = ({ name, ssh }: KnownHost): boolean =>
+    enrolled.includes(name) && !hosts.some((one) => one.name === name || one.ssh.text === ssh.text)
+  saveHosts(fleet, [...readKnownHosts(fleet).filter(isKept), ...hosts])
+}
+
+export const readMembers = (folder: string): readonly KnownMember[] =>
+  readSaved(join(folder, 'members.json'), MembersSchema) ?? []
+
+export const saveMembers = (folder: string, members: readonly KnownMember[]): void =>
+  ignoringFileErrors(() => saveIfChanged(join(folder, 'members.json'), JSON.stringify(members)))
+
+export const rememberCluster = (fleet: string, { name, members }: ClusterResponse): void => {
+  const all = members.map(({ host, role, ip, externalIps = [] }) => ({
+    name: host,
+    isServer: role === 'server',
+    urls: [ip, ...externalIps].map((address) => urlOf(address, API_PORT)),
+  }))
+  const agents = all.filter(({ isServer }) => !isServer).slice(0, MAX_AGENTS)
+  saveMembers(clusterFolderOf(fleet, name), [...all.filter(({ isServer }) => isServer), ...agents])
+}
+
+export const knownClusterNames = (fleet: string): readonly string[] =>
+  listFolder(join(fleet, 'clusters')).filter((name) => readMembers(clusterFolderOf(fleet, name)).length > 0)
+
+/** Returns a cluster's servers, each with all the ways that may lead to it from this machine. */
+export const readKnownServers = (folder: string): readonly KnownServer[] => {
+  const hosts = readKnownHosts(dirname(dirname(folder)))
+  return readMembers(folder)
+    .filter(({ isServer }) => isServer)
+    .map(({ name, urls }) => {
+      const host =
+        hosts.find((one) => one.name === name) ??
+        hosts.findLast(({ addresses }) => addresses.some((ip) => urlOf(ip, API_PORT) === urls[0]))
+      const viaSsh = [host?.hostname ?? []].flat().map((hostname) => urlOf(hostname, API_PORT))
+      return {
+        name,
+        urls: [...new Set([...urls, ...viaSsh])].filter((url) => URL.canParse(url)),
+        ssh: host?.ssh,
+      }
+    })
+}
+
+const rememberClusters = (fleet: string, clusters: readonly ClusterResponse[], isComplete: boolean): void => {
+  const known = new Set(listFolder(join(fleet, 'clusters')))
+  for (const cluster of clusters)
+    if (known.has(cluster.name) || known.size < MAX_CLUSTERS) {
+      known.add(cluster.name)
+      rememberCluster(fleet, cluster)
+    }
+  // A credential stays: a token that is limited to one cluster lists only that one.
+  for (const name of isComplete ? known : []) {
+    const folder = clusterFolderOf(fleet, name)
+    if (!clusters.some((one) => one.name === name) && listFolder(folder).join() === 'members.json')
+      rmSync(folder, { recursive: true })
+  }
+}
+
+/** Wraps a client, so that the servers of the clusters that any command reads are saved. */
+export const rememberingClusters = (client: Client, profile: Pick<Profile, 'key'>): Client => ({
+  ...client,
+  call: async (name, ...given) => {
+    const response = await client.call(name, ...given)
+    const isList = name === 'cluster.list'
+    if (isList || name === 'cluster.read')
+      ignoringFileErrors(() =>
+        rememberClusters(
+          fleetFolderOf(profile),
+          [response].flat() as ClusterResponse[],
+          isList && given.length === 0,
+        ),
+      )
+    return response
+  },
+})

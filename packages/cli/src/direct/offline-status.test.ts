@@ -1,0 +1,95 @@
+import { rmSync, writeFileSync } from 'node:fs'
+import { startKnownCluster, useEmptyConfig } from '@drover/test/kit/cli/api-servers.ts'
+import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
+import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
+import { beforeEach, expect, it } from 'vitest'
+import { unreachableError } from '../client/connect.ts'
+import {
+  clusterFolderOf,
+  fleetFolderOf,
+  knownClusterNames,
+  readKnownServers,
+  rememberHosts,
+  rememberingClusters,
+} from './known-fleet.ts'
+
+beforeEach(useEmptyConfig)
+
+const profile = createFakeIo().profile()
+const status = async (...args: string[]) => {
+  const answers = { 'GET /api/v1/clusters': unreachableError(profile, new Error('no route to host')) }
+  const { code, said } = await runCliCommand(['status', ...args], { answers })
+  return { code, ...said }
+}
+const host = (name: string, text: string) => ({
+  name,
+  ssh: { text, args: [text] },
+  hostname: `${name}.example`,
+  addresses: [],
+})
+
+it('without the coordinator, drover status checks each server, and prints the command that recovers it', async () => {
+  const { servers } = await startKnownCluster()
+  servers[0].cutPower()
+  servers[1].state.status = 500
+  const { code, out, err } = await status()
+  expect(out).toMatch(
+    /home still works: its API is ready on 1 of 3 servers\.\n.*\none .* unreachable: connection refused\ntwo .* not ready\nthree .* ready\n/,
+  )
+  expect([code, err]).toEqual([
+    1,
+    expect.stringMatching(/no route to host\n[^]*\n {2}drover coordinator restore root@127/),
+  ])
+  expect((await status('-o', 'json')).out).toBe('')
+})
+
+it.each([
+  [500, true, "home doesn't work: k3s answers on 3 of 3 servers"],
+  [401, false, 'home probably still works: k3s answers on 3 of 3 servers'],
+  [null, true, 'home is down, or this machine is cut off from it'],
+])(
+  'servers that answer %s, with a certificate here: %s, give "%s"',
+  async (answer, hasCertificate, verdict) => {
+    const { folder, servers } = await startKnownCluster()
+    if (!hasCertificate) rmSync(`${folder}/access.json`)
+    for (const server of servers)
+      if (answer === null) server.cutPower()
+      else server.state.status = answer
+    expect((await status()).out).toContain(verdict)
+  },
+)
+
+it('damaged files are ignored, and the command needs no hosts once some were enrolled from here', async () => {
+  const { folder } = await startKnownCluster()
+  writeFileSync(`${folder}/members.json`, '[{"name":')
+  rememberHosts(fleetFolderOf(profile), [host('two', 'root@two')], ['two'])
+  expect(await status()).toMatchObject({
+    out: '',
+    err: expect.stringMatching(/ {2}drover coordinator restore\n$/),
+  })
+})
+
+it('any list of clusters saves their servers, which get their ssh logins, and forgets deleted ones', async () => {
+  const fleet = fleetFolderOf(profile)
+  const members = [
+    { host: 'one', role: 'server', ip: '192.0.2.1', externalIps: ['2001:db8::1'] },
+    { host: 'two', role: 'agent', ip: '192.0.2.2' },
+  ]
+  const list = (...names: string[]) =>
+    rememberingClusters(
+      { call: async () => names.map((name) => ({ name, members })) } as never,
+      profile,
+    ).call('cluster.list')
+  await list('home', 'old')
+  await list('home')
+  rememberHosts(fleet, [host('one', 'root@old'), host('gone', 'root@gone')], ['one', 'gone'])
+  rememberHosts(fleet, [host('one', 'root@one')], ['one'])
+  expect(knownClusterNames(fleet)).toEqual(['home'])
+  expect(readKnownServers(clusterFolderOf(fleet, 'home'))).toEqual([
+    {
+      name: 'one',
+      urls: ['https://192.0.2.1:6443', 'https://[2001:db8::1]:6443', 'https://one.example:6443'],
+      ssh: { text: 'root@one', args: ['root@one'] },
+    },
+  ])
+})

@@ -1,0 +1,72 @@
+import { pluralize } from '@drover/protocol/summary'
+import { shellLine } from '@drover/protocol'
+import { CliError } from '../cli-error.ts'
+import { CONTEXT_VARIABLE, type Profile, selectedContext } from '../client/profile.ts'
+import { addressOf } from '../client/urls.ts'
+import type { Io } from '../io.ts'
+import { renderTable } from '../render/text/columns.ts'
+import { sanitizeText } from '../sanitize-text.ts'
+import {
+  clusterFolderOf,
+  fleetFolderOf,
+  knownClusterNames,
+  readKnownHosts,
+  readKnownServers,
+  readMembers,
+} from './known-fleet.ts'
+import { readAccess, trustOf } from './kubectl-access.ts'
+import { type CheckedServer, checkServers, describeCheck } from './server-link.ts'
+
+const verdictOf = (name: string, servers: readonly CheckedServer[]): string => {
+  const count = (...states: readonly string[]): number =>
+    servers.filter(({ check }) => states.includes(check.is)).length
+  const of = (some: number): string => `${String(some)} of ${pluralize(servers.length, 'server')}`
+  if (count('ready') > 0) return `${name} still works: its API is ready on ${of(count('ready'))}.`
+  const answering = count('unauthorized')
+  if (answering > servers.length / 2)
+    return `${name} probably still works: k3s answers on ${of(answering)}. To be sure: kubectl get nodes`
+  return count('unreachable') === servers.length
+    ? `${name} is down, or this machine is cut off from it: no server answers.`
+    : `${name} doesn't work: k3s answers on ${of(count('not-ready', 'unauthorized'))}, and its API isn't ready.`
+}
+
+const checkCluster = async (fleet: string, name: string): Promise<string> => {
+  const folder = clusterFolderOf(fleet, name)
+  const servers = await checkServers(readKnownServers(folder), trustOf(readAccess(folder)))
+  const rows = servers.map((one) => [one.name, addressOf(one.urls[0] ?? '').ip, describeCheck(one.check)])
+  return `\n${verdictOf(name, servers)}\n${renderTable(['SERVER', 'ADDRESS', 'API'], rows)}`
+}
+
+/** Returns logins for the hosts that may hold the coordinator's backups, unless ssh has reached some before. */
+const guessLogins = (profile: Profile): readonly string[] => {
+  const fleet = fleetFolderOf(profile)
+  if (readKnownHosts(fleet).length > 0) return []
+  const addresses = knownClusterNames(fleet)
+    .flatMap((name) => readMembers(clusterFolderOf(fleet, name)))
+    .map(({ urls }) => addressOf(urls[0] ?? '').ip)
+    .filter((ip) => ip !== addressOf(profile.url).ip)
+  return (addresses.length === 0 ? ['HOST'] : addresses.slice(0, 8)).map((ip) => `root@${ip}`)
+}
+
+/** Prints what this machine can see without the coordinator, and returns the error with the way to recover it. */
+export const reportWithoutCoordinator = async (
+  io: Io,
+  only: string | undefined,
+  cause: CliError,
+): Promise<CliError> => {
+  const profile = io.profile()
+  const fleet = fleetFolderOf(profile)
+  const names = knownClusterNames(fleet).filter((name) => (only ?? name) === name)
+  if (names.length > 0) {
+    io.out("The coordinator doesn't answer. Checking the servers that it last listed …\n")
+    io.out(sanitizeText(`${(await Promise.all(names.map((name) => checkCluster(fleet, name)))).join('')}\n`))
+  }
+  if (profile.urls !== undefined) return cause
+  const context =
+    selectedContext()?.isCurrent === false ? ['--context', process.env[CONTEXT_VARIABLE] ?? ''] : []
+  return new CliError(1, cause.message, {
+    remedy: `Clusters don't need it to run, but changes, backups and alerts stop until it is back.
+This starts it again, or restores it on another host if its machine is lost:
+  ${shellLine(['drover', 'coordinator', 'restore', ...guessLogins(profile), ...context])}`,
+  })
+}

@@ -1,0 +1,175 @@
+import { Agent, request } from 'node:https'
+import { connect, type Socket } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { setTimeout as delay } from 'node:timers/promises'
+import { createTcpDialer } from '@drover/protocol/node'
+import { addressOf, urlOf } from '../client/urls.ts'
+import { createSshClient } from '../ssh/ssh-client.ts'
+import { API_PORT, type KnownServer } from './known-fleet.ts'
+
+/** The cluster's CA and a client certificate with its key, as PEM. */
+export type Trust = { readonly ca: string; readonly cert: string; readonly key: string }
+
+/** `unauthorized`: the API answers, and doesn't accept the certificate, so its readiness is unknown. */
+export type ServerCheck =
+  | { readonly is: 'ready' | 'not-ready' | 'unauthorized'; readonly url: string; readonly isTunnel: boolean }
+  | { readonly is: 'unreachable'; readonly reason: string }
+
+type Response = { readonly status: number; readonly body: string }
+
+/** The way to one server's API, directly or through ssh. It is searched again after each failure. */
+export type ServerLink = {
+  readonly name: string
+  /** Asks `/readyz`. Concurrent calls share one request. */
+  readonly check: () => Promise<ServerCheck>
+  /** How long a check may take before it counts as late. */
+  readonly patienceMs: () => number
+  readonly get: (path: string) => Promise<Response>
+  readonly hasRoute: () => boolean
+  /** Opens a TCP connection on the route that worked last, if there is one. */
+  readonly open: () => Socket | null
+  /** A kernel accepts connections however busy its machine is, so false means that the server is gone. */
+  readonly acceptsConnections: () => Promise<boolean>
+  readonly close: () => void
+}
+
+const TIMEOUT_MS = 5_000
+const SSH_TIMEOUT_MS = 12_000
+/** Direct addresses get this long before ssh is tried too. */
+const SSH_AFTER_MS = 700
+/** Just over the time after which a lost SYN is repeated. */
+const dialBriefly = createTcpDialer({ from: null, withinMs: 1_200 })
+
+/** Resolves with the first success. `fallback` starts when `first` has failed, or has taken `delayMs`. */
+export const hedge = <T>(first: Promise<T>, fallback: () => Promise<T>, delayMs: number): Promise<T> => {
+  const hasFailed = first.then(
+    () => false,
+    () => true,
+  )
+  const isNeeded = Promise.race([hasFailed, delay(delayMs, true, { ref: false })])
+  return Promise.any([first, isNeeded.then((yes) => (yes ? fallback() : first))])
+}
+
+const reasonOf = (error: unknown): string => {
+  if (error instanceof AggregateError) return reasonOf(error.errors[0])
+  const { name, code = '', message } = error as NodeJS.ErrnoException
+  if (name === 'AbortError') return 'no answer'
+  if (/CERT|VERIFY|ISSUER/.test(code))
+    return `its certificate isn't accepted (${message.split(';')[0] ?? ''})`
+  return { ECONNREFUSED: 'connection refused', EHOSTUNREACH: 'no route to host' }[code] ?? message
+}
+
+type Route = { readonly url: string; readonly isTunnel: boolean }
+
+/** One search for a route, and the connections on it. */
+const openRoute = ({ urls, ssh }: KnownServer, trust: Trust | null, timeoutMs: number) => {
+  // Every k3s server's certificate has the name `kubernetes`, whichever address leads to it.
+  const tls = {
+    ...trust,
+    rejectUnauthorized: trust !== null,
+    servername: 'kubernetes',
+    allowPartialTrustChain: true,
+  }
+  const agent = new Agent({ ...tls, keepAlive: true, timeout: 30_000 })
+  const tunnel = new AbortController()
+  const get = (url: string): Promise<Response> =>
+    new Promise((resolve, reject) => {
+      request(url, { agent, signal: AbortSignal.timeout(timeoutMs) }, (response) => {
+        text(response).then((body) => resolve({ status: response.statusCode ?? 0, body }), reject)
+      })
+        .on('error', reject)
+        .end()
+    })
+  // Unlike `/readyz`, `/ping` doesn't wait for etcd.
+  const verify = (url: string, isTunnel = false): Promise<Route> =>
+    get(`${url}/ping`).then(() => ({ url, isTunnel }))
+  const throughSsh = async (): Promise<Route> => {
+    if (ssh === undefined || tunnel.signal.aborted) throw new Error('there is no ssh login')
+    const client = createSshClient(['-o', 'BatchMode=yes', '-o', 'ConnectTimeout=5'], false)
+    tunnel.signal.addEventListener('abort', client.close)
+    const timer = setTimeout(client.close, SSH_TIMEOUT_MS).unref()
+    const connection = await client.connect(ssh, () => undefined).finally(() => clearTimeout(timer))
+    return verify(urlOf('127.0.0.1', await connection.forward(`127.0.0.1:${String(API_PORT)}`)), true)
+  }
+  const found = hedge(Promise.any(urls.map((url) => verify(url))), throughSsh, SSH_AFTER_MS).then((route) => {
+    if (!route.isTunnel) tunnel.abort()
+    return route
+  })
+  const close = (): void => {
+    tunnel.abort()
+    agent.destroy()
+  }
+  return { found, get, close }
+}
+
+const stateOf = (status: number): 'ready' | 'not-ready' | 'unauthorized' => {
+  if (status === 200) return 'ready'
+  return status === 401 || status === 403 ? 'unauthorized' : 'not-ready'
+}
+
+/** Without `trust`, the server isn't verified, and only shows that it answers. */
+export const createServerLink = (
+  server: KnownServer,
+  trust: Trust | null,
+  timeoutMs = TIMEOUT_MS,
+): ServerLink => {
+  let opened: ReturnType<typeof openRoute> | null = null
+  let route: Route | null = null
+  let checking: Promise<ServerCheck> | null = null
+  let lastMs = 0
+  const close = (): void => {
+    opened?.close()
+    ;[opened, route] = [null, null]
+  }
+  const get = async (path: string): Promise<Response & Route> => {
+    const current = (opened ??= openRoute(server, trust, timeoutMs))
+    const found = await current.found
+    const began = performance.now()
+    const response = await current.get(`${found.url}${path}`)
+    ;[route, lastMs] = [found, performance.now() - began]
+    return { ...response, ...found }
+  }
+  const check = (): Promise<ServerCheck> =>
+    get('/readyz').then(
+      ({ status, url, isTunnel }) => ({ is: stateOf(status), url, isTunnel }),
+      (error: unknown) => {
+        close()
+        return { is: 'unreachable', reason: reasonOf(error) }
+      },
+    )
+  return {
+    name: server.name,
+    check: () => (checking ??= check().finally(() => (checking = null))),
+    patienceMs: () => 300 + Math.min(2 * lastMs, 700),
+    get,
+    hasRoute: () => route !== null,
+    open: () => {
+      if (route === null) return null
+      const { ip: host, port } = addressOf(route.url)
+      return connect({ host, port, noDelay: true, allowHalfOpen: true }).on('error', () => undefined)
+    },
+    acceptsConnections: async () =>
+      route !== null && (await dialBriefly(addressOf(route.url))).outcome === 'open',
+    close,
+  }
+}
+
+export type CheckedServer = KnownServer & { readonly check: ServerCheck }
+
+/** Checks each server once. */
+export const checkServers = (
+  servers: readonly KnownServer[],
+  trust: Trust | null,
+): Promise<CheckedServer[]> =>
+  Promise.all(
+    servers.map(async (server) => {
+      const link = createServerLink(server, trust)
+      return { ...server, check: await link.check().finally(link.close) }
+    }),
+  )
+
+export const describeCheck = (check: ServerCheck): string => {
+  if (check.is === 'unreachable') return `unreachable: ${check.reason}`
+  const state = { ready: 'ready', 'not-ready': 'not ready', unauthorized: 'answers' }[check.is]
+  return `${state}${check.isTunnel ? ', through ssh' : ''}`
+}

@@ -1,0 +1,91 @@
+import type { Socket } from 'node:net'
+import { setTimeout as delay } from 'node:timers/promises'
+import { hedge, type ServerCheck, type ServerLink } from './server-link.ts'
+
+/** Passes connections to a ready server. TLS stays end to end, so exec, logs and watches need nothing special. */
+export type ServerPool = {
+  /** Resolves with the server that got the connection, or with null if none answers. */
+  readonly forward: (client: Socket) => Promise<ServerLink | null>
+  readonly isIdle: () => boolean
+  /** Closes all connections and routes. */
+  readonly reset: () => void
+}
+
+const CHECK_INTERVAL_MS = 500
+/** A server that accepts connections may just be busy, and closing them ends `exec` and `port-forward`. */
+const MAX_UNREADY_MS = 5_000
+
+const isUsable = ({ is }: ServerCheck): boolean => is === 'ready' || is === 'unauthorized'
+
+const firstUsable = (links: readonly ServerLink[]): Promise<ServerLink> =>
+  Promise.any(
+    links.map(async (link) => (isUsable(await link.check()) ? link : Promise.reject(new Error('not ready')))),
+  )
+
+/** If none is ready, one that answers at least gives kubectl the API's own error. */
+const chooseServer = async (
+  links: readonly ServerLink[],
+  last: ServerLink | null,
+): Promise<ServerLink | null> => {
+  const [first, others] = [links.filter((link) => link === last), links.filter((link) => link !== last)]
+  try {
+    return await hedge(firstUsable(first), () => firstUsable(others), last?.patienceMs() ?? 0)
+  } catch {
+    return links.find((link) => link.hasRoute()) ?? null
+  }
+}
+
+/** Closes a server's connections if it fails while another is ready, so that watches reconnect. */
+const watchServer = async (
+  link: ServerLink,
+  sockets: ReadonlySet<Socket>,
+  others: () => readonly ServerLink[],
+): Promise<void> => {
+  let readyAt = performance.now()
+  const check = async (): Promise<void> => {
+    if (isUsable(await link.check())) readyAt = performance.now()
+  }
+  for (await delay(CHECK_INTERVAL_MS); sockets.size > 0; await delay(CHECK_INTERVAL_MS)) {
+    const before = readyAt
+    await Promise.race([check(), delay(link.patienceMs())])
+    // If no other server answers either, the fault is probably in this machine's own network.
+    if (readyAt > before || (await firstUsable(others()).catch(() => null)) === null) continue
+    const hasFailed = !(await link.acceptsConnections()) || performance.now() - readyAt > MAX_UNREADY_MS
+    if (hasFailed && readyAt === before) for (const socket of sockets) socket.resetAndDestroy()
+  }
+}
+
+export const createServerPool = (links: () => readonly ServerLink[]): ServerPool => {
+  const connections = new Map<ServerLink, Set<Socket>>()
+  let last: ServerLink | null = null
+  const track = (link: ServerLink, client: Socket): void => {
+    const sockets = connections.get(link) ?? new Set()
+    connections.set(link, sockets.add(client))
+    client.once('close', () => sockets.delete(client) && sockets.size === 0 && connections.delete(link))
+    if (sockets.size === 1) void watchServer(link, sockets, () => links().filter((one) => one !== link))
+  }
+  return {
+    forward: async (client) => {
+      // Connecting during the check saves a round trip.
+      const [guess, early] = [last, last?.open() ?? null]
+      const link = await chooseServer(links(), last)
+      last = link
+      const upstream = link === guess && early?.destroyed === false ? early : (link?.open() ?? null)
+      if (upstream !== early) early?.destroy()
+      if (link === null || upstream === null || client.destroyed) {
+        for (const socket of [client, upstream]) socket?.destroy()
+        return link
+      }
+      track(link, client)
+      client.once('close', () => upstream.destroy())
+      upstream.once('close', () => client.destroySoon())
+      client.pipe(upstream).pipe(client)
+      return link
+    },
+    isIdle: () => connections.size === 0,
+    reset: () => {
+      for (const sockets of connections.values()) for (const socket of sockets) socket.destroy()
+      for (const link of links()) link.close()
+    },
+  }
+}
