@@ -11,7 +11,7 @@ export const LAYERS: Readonly<Record<string, string>> = {
     cni host-setup adoption invariants rotation snapshots restore os-updates preflight membership resolve maintenance etcd`,
   'packages/protocol/src': `base errors api wire text secrets schedule net backups firewall k3s inventory facts
     wire-messages inspections etcd requests resources messages systems kubeconfig health rollouts agent-update maintenance steps
-    planner files spec options routes summary node`,
+    planner files spec options routes summary alerts node`,
   'packages/agent/src':
     'core host schedule facts drift-repair health inventory steps runner link resident main',
   'packages/cli/src': `input client queries render bundle lists completion kubeconfig follow actions maintenance agent-updates ssh
