@@ -92,5 +92,9 @@ export const measureKubectlFailover = async (): Promise<readonly BenchRow[]> => 
     name: 'bench-kubectl',
     hosts: ['one', 'two', 'three'].map((name) => ({ name })),
   })
-  return measureOn(tour).finally(tour.close)
+  try {
+    return await measureOn(tour)
+  } finally {
+    await tour.close()
+  }
 }

@@ -37,19 +37,21 @@ const ANSWERS: Readonly<Record<string, string>> = {
   '/api/push/token?status=up&msg=OK&ping=': '{"ok":true}',
   '/hook': '',
 }
-let [base, requests] = ['', [] as string[]]
+const service = { base: '', requests: [] as string[] }
 beforeEach(async () => {
-  requests = []
-  const server = createServer(async (request, response) => {
+  service.requests = []
+  const server = createServer((request, response) => {
     const answer = ANSWERS[request.url ?? '']
-    requests.push(`${request.method ?? ''} ${request.url ?? ''} ${await text(request)}`.trim())
-    response
-      .writeHead(answer === undefined ? 404 : 200)
-      .end(answer ?? '{"ok":false,"msg":"Monitor not found or not active."}')
+    void text(request).then((body) => {
+      service.requests.push(`${request.method ?? ''} ${request.url ?? ''} ${body}`.trim())
+      return response
+        .writeHead(answer === undefined ? 404 : 200)
+        .end(answer ?? '{"ok":false,"msg":"Monitor not found or not active."}')
+    })
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())
-  base = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`
+  service.base = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`
 })
 
 /** Makes the first host the coordinator's machine, as after drover up. */
@@ -65,14 +67,14 @@ it("heartbeats are plain GETs of the URL as given, which a cluster's faults don'
     kuma: '/api/push/token?status=up&msg=OK&ping=',
     paused: '/api/push/other',
   }))
-    await drover(`notify add ${name} --format heartbeat --to ${base}${path}`)
+    await drover(`notify add ${name} --format heartbeat --to ${service.base}${path}`)
   await disconnectHost(fixture.coordinator, fixture.site.hosts[1])
   for (let minute = 0; minute < 3; minute += 1) {
     fixture.coordinator.clock.advance(60_000)
     await run(SEND_ALERTS_TASK)
   }
   await run(SEND_HEARTBEATS_TASK)
-  expect(requests.toSorted()).toEqual([
+  expect(service.requests.toSorted()).toEqual([
     'GET /api/push/other',
     'GET /api/push/token?status=up&msg=OK&ping=',
     'GET /uuid',
@@ -82,15 +84,15 @@ it("heartbeats are plain GETs of the URL as given, which a cluster's faults don'
 
 it('heartbeats stop while the alert loop is stuck, and once another coordinator has taken over', async () => {
   const { clock, context } = fixture.coordinator
-  await drover(`notify add checks --format heartbeat --to ${base}/uuid`)
+  await drover(`notify add checks --format heartbeat --to ${service.base}/uuid`)
   clock.advance(121_000)
   await run(SEND_HEARTBEATS_TASK)
-  expect(requests).toEqual([])
+  expect(service.requests).toEqual([])
   await run(SEND_ALERTS_TASK)
   await run(SEND_HEARTBEATS_TASK)
   context.state.recovery.superseded = { epoch: 1_000_001, endpoints: [], at: clock.now() }
   await run(SEND_HEARTBEATS_TASK)
-  expect(requests).toEqual(['GET /uuid'])
+  expect(service.requests).toEqual(['GET /uuid'])
 })
 
 it.each([
@@ -103,7 +105,7 @@ it.each([
 ])('a channel with %s is refused', async (options, message) => {
   expect(await drover(`notify add x ${options}`)).toMatchObject({
     code: 2,
-    err: expect.stringContaining(message),
+    err: expect.stringContaining(message) as string,
   })
 })
 
@@ -111,8 +113,8 @@ it("a host other than the coordinator's gets the channel sealed, can alert with 
   const [task, pair] = [createWatchTask(), generateEncryptionKeyPair()]
   runCoordinatorOnServer()
   Object.assign(rowOf(1) ?? {}, { sealKey: pair.publicKey })
-  await drover(`notify add private --to ${base}/other`)
-  expect((await drover(`notify add phone --to ${base}/hook --from-hosts`)).out).toContain(
+  await drover(`notify add private --to ${service.base}/other`)
+  expect((await drover(`notify add phone --to ${service.base}/hook --from-hosts`)).out).toContain(
     'comes from node-2.',
   )
   await run(task)
@@ -125,7 +127,7 @@ it("a host other than the coordinator's gets the channel sealed, can alert with 
   >[0]
   await expect(sendWatchAlert(alert, generateEncryptionKeyPair().secret)).rejects.toThrow("can't decrypt")
   await sendWatchAlert(alert, pair.secret)
-  expect(requests).toEqual([
+  expect(service.requests).toEqual([
     expect.stringMatching(
       /^POST \/hook .*can't reach the Drover coordinator at https:.*drover coordinator restore/,
     ),
@@ -138,7 +140,9 @@ it("a host other than the coordinator's gets the channel sealed, can alert with 
 it('an older Drover agent gets no channel, and the command says that no host can alert', async () => {
   runCoordinatorOnServer()
   Object.assign(rowOf(1) ?? {}, { capability: 9 })
-  expect((await drover(`notify add phone --to ${base}/hook --from-hosts`)).out).toContain('No host can alert')
+  expect((await drover(`notify add phone --to ${service.base}/hook --from-hosts`)).out).toContain(
+    'No host can alert',
+  )
   await run(createWatchTask())
   expect(watchesOf(1)).toEqual([])
 })
@@ -147,7 +151,7 @@ it("the coordinator's stop during its host's planned reboot announces that reboo
   await fixture.startRun()
   await fixture.until('done')
   runCoordinatorOnServer()
-  await drover(`notify add phone --to ${base}/hook --from-hosts`)
+  await drover(`notify add phone --to ${service.base}/hook --from-hosts`)
   const site = maintenanceSiteOf(fixture)
   const stop = startTasks(fixture.coordinator.context, [{ ...createWatchTask(), everyMs: 3_600_000 }])
   site.stuck.add('node-1')
@@ -161,11 +165,11 @@ it.each([
   ['a database restore', async () => restoreDatabaseBackup(fixture, await copyDatabaseManually(fixture))],
   ['a takeover', () => restartAsTakeover(fixture)],
 ])('after %s, the watch and the heartbeat go on before anybody confirms it', async (_what, recover) => {
-  await drover(`notify add phone --to ${base}/hook --from-hosts`)
-  await drover(`notify add checks --format heartbeat --to ${base}/uuid`)
+  await drover(`notify add phone --to ${service.base}/hook --from-hosts`)
+  await drover(`notify add checks --format heartbeat --to ${service.base}/uuid`)
   await recover()
   await connectAllHosts(fixture.coordinator, fixture.site)
   await run(createWatchTask())
   await run(SEND_HEARTBEATS_TASK)
-  expect([watchesOf(1).length, requests]).toEqual([1, ['GET /uuid']])
+  expect([watchesOf(1).length, service.requests]).toEqual([1, ['GET /uuid']])
 })

@@ -79,7 +79,7 @@ describe.skipIf(skipOrFail())('updating Drover itself after drover up', () => {
     expect(await versions()).toEqual(['9.0.0', '9.0.0', '9.0.0'])
     expect(await laptop.sh('drover upgrade coordinator -y')).toMatchObject({
       code: 3,
-      stderr: expect.stringContaining('is newer than'),
+      stderr: expect.stringContaining('is newer than') as string,
     })
   })
 

@@ -13,15 +13,13 @@ const WATCH = {
   channels: ['phone', 'chat'].map((name) => ({ name, sealed: 'AA' })),
 }
 
-let folder = ''
-let sent: WatchAlert[] = []
-let failing: string[] = []
+const site = { folder: '', sent: [] as WatchAlert[], failing: [] as string[] }
 const start = () => {
   vi.clearAllTimers()
   return startCoordinatorWatch({
-    file: `${folder}/watch.json`,
+    file: `${site.folder}/watch.json`,
     send: async (alert) =>
-      failing.includes(alert.channel.name) ? 'it answered 503' : (sent.push(alert), null),
+      site.failing.includes(alert.channel.name) ? 'it answered 503' : (site.sent.push(alert), null),
     log: () => undefined,
   })
 }
@@ -34,16 +32,16 @@ const startAndLoseCoordinator = () => {
 }
 const after = async (seconds: number): Promise<string[]> => {
   await vi.advanceTimersByTimeAsync(seconds * 1000)
-  return sent.map(({ type, channel }) => `${type} ${channel.name}`)
+  return site.sent.map(({ type, channel }) => `${type} ${channel.name}`)
 }
 
 beforeEach(() => {
   vi.useFakeTimers()
-  ;[folder, sent, failing] = [mkdtempSync(`${tmpdir()}/drover-watch-`), [], []]
+  Object.assign(site, { folder: mkdtempSync(`${tmpdir()}/drover-watch-`), sent: [], failing: [] })
 })
 afterEach(() => {
   vi.useRealTimers()
-  rmSync(folder, { recursive: true })
+  rmSync(site.folder, { recursive: true })
 })
 
 it('a lost coordinator causes one alert for each channel and one resolution, also across a restart', async () => {
@@ -56,10 +54,10 @@ it('a lost coordinator causes one alert for each channel and one resolution, als
   // This host now runs the coordinator, so it no longer watches it.
   restarted.renew({ ...WATCH, channels: [] })
   expect((await after(3600)).slice(2)).toEqual(['over phone', 'over chat'])
-  expect([new Set(sent.map(({ cause }) => cause)).size, existsSync(`${folder}/watch.json`)]).toEqual([
-    1,
-    false,
-  ])
+  expect([
+    new Set(site.sent.map(({ cause }) => cause)).size,
+    existsSync(`${site.folder}/watch.json`),
+  ]).toEqual([1, false])
 })
 
 it('a short outage raises nothing, and an announced reboot gets its longer limit', async () => {
@@ -74,15 +72,15 @@ it('a short outage raises nothing, and an announced reboot gets its longer limit
 })
 
 it('a failed delivery is retried, and a channel that never got the alert gets no resolution', async () => {
-  failing = ['phone', 'chat']
+  site.failing = ['phone', 'chat']
   const watch = startAndLoseCoordinator()
   await after(200)
-  failing = ['chat']
+  site.failing = ['chat']
   expect(await after(600)).toEqual(['begun phone'])
-  failing = ['phone']
+  site.failing = ['phone']
   watch.onLink(OPEN)
   await after(1)
-  failing = []
+  site.failing = []
   expect(await after(3600)).toEqual(['begun phone', 'over phone'])
 })
 
@@ -94,5 +92,5 @@ it.each([
   watch.onLink(state)
   await after(181)
   watch.onLink(LOST)
-  expect([await after(3600), existsSync(`${folder}/watch.json`)]).toEqual([[], false])
+  expect([await after(3600), existsSync(`${site.folder}/watch.json`)]).toEqual([[], false])
 })

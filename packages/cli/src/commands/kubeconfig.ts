@@ -159,11 +159,7 @@ const warnIfServerOffline = async (io: Io, name: string, options: Options): Prom
   )
 }
 
-/** Merges or saves the kubeconfig as the options say. Returns null if it is to be printed. */
-const store = (text: string, { merge, to }: Options): { path: string; context: string } | null => {
-  if (merge === true) return mergeKubeconfig(text, to === undefined ? {} : { path: to })
-  return to === undefined ? null : saveKubeconfig(text, to)
-}
+type Stored = { readonly path: string; readonly context: string; readonly lines?: readonly string[] }
 
 const renewCommand = (cluster: string, { role, user, for: minutes, to }: Options): string => {
   const given = { role, user, for: minutes && `${String(minutes)}m`, to: to && resolve(to) }
@@ -193,26 +189,40 @@ const storeWithFailover = async (
 const wantsFailover = (io: Io, cluster: string, { failover, merge, server, to }: Options): boolean =>
   failover ?? (merge === true && server === undefined && usesFailover(io.profile(), cluster, to))
 
+/** Merges or saves the kubeconfig as the options say. Returns null if it is to be printed. */
+const store = async (
+  io: Io,
+  kubeconfig: { name: string; text: string },
+  options: Options,
+): Promise<Stored | null> => {
+  const [{ name, text }, { merge, to }] = [kubeconfig, options]
+  if (wantsFailover(io, name, options)) return storeWithFailover(io, kubeconfig, options)
+  if (merge === true) return mergeKubeconfig(text, to === undefined ? {} : { path: to })
+  return to === undefined ? null : saveKubeconfig(text, to)
+}
+
+/** Comes first, so that no certificate is issued that has nowhere to go. */
+const checkTarget = ({ merge, failover, to }: Options): void => {
+  if (merge === true || failover === true) checkMergeTarget(to)
+  else if (to !== undefined) checkSaveTarget(to)
+}
+
 const getKubeconfig = async (io: Io, cluster: string, options: Options): Promise<void> => {
-  // Check first, so that no certificate is issued that has nowhere to go.
-  if (options.merge === true || options.failover === true) checkMergeTarget(options.to)
-  else if (options.to !== undefined) checkSaveTarget(options.to)
+  checkTarget(options)
   const { text, details, notes } = await (isPersonal(options) ? fetchPersonal : fetchAdmin)(
     io,
     cluster,
     options,
   )
-  const { lines, ...location } = wantsFailover(io, cluster, options)
-    ? await storeWithFailover(io, { name: cluster, text }, options)
-    : { lines: null, ...store(text, options) }
-  const stored = location.context === undefined ? null : location
-  printResult(
-    io,
-    { ...details, ...(stored ?? { kubeconfig: text }) },
-    stored === null ? text : sanitizeText(`wrote context ${stored.context} to ${stored.path}\n`),
-  )
-  for (const note of [...(lines ?? []), ...notes]) io.err(sanitizeText(`${note}\n`))
-  if (options.server === undefined && lines === null) await warnIfServerOffline(io, cluster, options)
+  const stored = await store(io, { name: cluster, text }, options)
+  if (stored === null) printResult(io, { ...details, kubeconfig: text }, text)
+  else {
+    const { path, context } = stored
+    printResult(io, { ...details, path, context }, sanitizeText(`wrote context ${context} to ${path}\n`))
+  }
+  const { lines = [] } = stored ?? {}
+  for (const note of [...lines, ...notes]) io.err(sanitizeText(`${note}\n`))
+  if (options.server === undefined && lines.length === 0) await warnIfServerOffline(io, cluster, options)
 }
 
 const run = async (io: Io, cluster: string, options: Options & ListOptions): Promise<void> => {

@@ -5,6 +5,7 @@ import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { Profile } from '../client/profile.ts'
 import { addressOf } from '../client/urls.ts'
 import type { Io } from '../io.ts'
+import { sanitizeText } from '../sanitize-text.ts'
 import { parseDestination } from '../ssh/destination.ts'
 import { confirm } from '../up/apply-plan.ts'
 import { enrolHosts, withEnrolment } from '../up/enrol-hosts.ts'
@@ -129,13 +130,8 @@ export const upgradeCoordinator = async (
   const online = await onlineHosts(
     isRollback ? progress.io : (await startAndReach(session, profile, place)).io,
   )
-  for (const line of [
-    '',
-    'k3s keeps running. Drover will:',
-    ...describe(place, versions, isRollback).map((step) => `  - ${step}`),
-    '',
-  ])
-    progress.print(line)
+  const steps = describe(place, versions, isRollback).map((step) => `  - ${step}\n`)
+  progress.io.out(sanitizeText(`\nk3s keeps running. Drover will:\n${steps.join('')}\n`))
   if (yes !== true) await confirm(session, 'Go ahead?', 'Nothing was changed.')
   if (!isRollback) await installRelease(session, place, findRelease())
   else if (await rollBack(session, place, versions))

@@ -109,7 +109,7 @@ it('the plugin answers by itself only while the lease is fresh and its process r
     kind: 'ExecCredential',
     status: {
       clientKeyData: access.users['home']?.key,
-      expirationTimestamp: expect.stringMatching(/:\d\dZ$/),
+      expirationTimestamp: expect.stringMatching(/:\d\dZ$/) as string,
     },
   })
   forwarder.stop()
@@ -122,7 +122,10 @@ it('the plugin answers by itself only while the lease is fresh and its process r
 
 it('without a lease, the credential is printed once a server answers through the port', async () => {
   const { folder } = await start()
-  expect(await credential(folder)).toMatchObject({ code: 0, out: expect.stringContaining('ExecCredential') })
+  expect(await credential(folder)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('ExecCredential') as string,
+  })
 })
 
 it('a port that another program has taken is named, with the command that moves to a free one', async () => {
@@ -151,6 +154,6 @@ it('an expired, a rejected and a missing certificate each name the command that 
       /expired at 1970.*\n.*old --failover/,
       /no longer accepts.*\n.*home --failover/,
       /is missing.*\n.*home --failover/,
-    ].map((pattern) => ({ code: 1, out: '', err: expect.stringMatching(pattern) })),
+    ].map((pattern) => ({ code: 1, out: '', err: expect.stringMatching(pattern) as string })),
   )
 })

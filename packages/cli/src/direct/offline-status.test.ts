@@ -65,7 +65,7 @@ it('damaged files are ignored, and the command needs no hosts once some were enr
   rememberHosts(fleetFolderOf(profile), [host('two', 'root@two')], ['two'])
   expect(await status()).toMatchObject({
     out: '',
-    err: expect.stringMatching(/ {2}drover coordinator restore\n$/),
+    err: expect.stringMatching(/ {2}drover coordinator restore\n$/) as string,
   })
 })
 

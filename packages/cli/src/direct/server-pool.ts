@@ -35,6 +35,15 @@ const chooseServer = async (
   }
 }
 
+/** Connects to the last server while it is being checked, which saves a round trip. */
+const connectToServer = async (links: readonly ServerLink[], last: ServerLink | null) => {
+  const early = last?.open()
+  const link = await chooseServer(links, last)
+  if (link === last && early?.destroyed === false) return { link, upstream: early }
+  early?.destroy()
+  return { link, upstream: link?.open() ?? null }
+}
+
 /** Closes a server's connections if it fails while another is ready, so that watches reconnect. */
 const watchServer = async (
   link: ServerLink,
@@ -66,12 +75,8 @@ export const createServerPool = (links: () => readonly ServerLink[]): ServerPool
   }
   return {
     forward: async (client) => {
-      // Connecting during the check saves a round trip.
-      const [guess, early] = [last, last?.open() ?? null]
-      const link = await chooseServer(links(), last)
+      const { link, upstream } = await connectToServer(links(), last)
       last = link
-      const upstream = link === guess && early?.destroyed === false ? early : (link?.open() ?? null)
-      if (upstream !== early) early?.destroy()
       if (link === null || upstream === null || client.destroyed) {
         for (const socket of [client, upstream]) socket?.destroy()
         return link

@@ -69,12 +69,14 @@ it("a server can download Longhorn's manifest with fewer replicas while the remo
   for (let second = 0; second < 20; second += 1) await pass()
   expect(coordinator.context.state.clusters.get('home')?.resolved.leaving).toHaveLength(1)
   const write = site.hosts[0].ledger.findLast(({ kind }) => kind === 'manifests.set')
-  const [file] = STEPS['manifests.set'].params.parse(write?.params).files
-  const { status, text } = await callApi(coordinator, `GET /artifacts/sha256/${file?.sha256 ?? ''}`)
+  const [{ name, sha256 } = { name: '', sha256: '' }] = STEPS['manifests.set'].params.parse(
+    write?.params,
+  ).files
+  const { status, text } = await callApi(coordinator, `GET /artifacts/sha256/${sha256}`)
   expect([status, text]).toEqual([200, expect.stringContaining('defaultClassReplicaCount: 1')])
-  const report = { sha256: file?.sha256, changed: false, applied: true, ready: true, said: null }
+  const report = { sha256, changed: false, applied: true, ready: true, said: null }
   Object.assign(coordinator.context.state.hosts.get(site.hosts[0].id)?.facts?.value.facts ?? {}, {
-    manifests: { [file?.name ?? '']: report },
+    manifests: { [name]: report },
   })
   const { json } = await callApi(coordinator, 'GET /api/v1/clusters/home', { token: fixture.admin })
   expect(json['addons'], 'the status compares with the same manifest').toMatchObject([{ applied: true }])

@@ -72,25 +72,34 @@ const sealChannels = (
     }),
   )
 
+/** Returns the channels that hosts should hold now, those hosts, and how long they wait before they alert. */
+const planWatch = async (context: Deps) => {
+  const { db, state, now } = context
+  const all = await readNotificationChannels(db)
+  const wanted = all.filter(({ shown }) => shown.fromHosts === true).slice(0, MAX_WATCHED_CHANNELS)
+  if (wanted.length === 0) return { wanted, hosts: [], afterMs: ALERT_AFTER_MS }
+  const local = await localHostsOf(context)
+  const rebooting = [...local].find((id) => isRebootExpected(state, id, now()))
+  const afterMs = rebooting === undefined ? ALERT_AFTER_MS : rebootLimitMs(state, rebooting)
+  return { wanted, hosts: chooseHosts(context, local), afterMs }
+}
+
 export const createWatchTask = (): Task => {
   /** What each session was last sent. Sealing again would make its host rewrite a file every time. */
   const sent = new Map<HubSession, { readonly version: string; readonly channels: SealedChannels }>()
   const renew = async (context: Deps): Promise<void> => {
-    const { state, hub, settings, now } = context
-    const all = await readNotificationChannels(context.db)
-    const wanted = all.filter(({ shown }) => shown.fromHosts === true).slice(0, MAX_WATCHED_CHANNELS)
-    const local = wanted.length === 0 ? null : await localHostsOf(context)
-    const hosts = local === null ? [] : chooseHosts(context, local)
-    const rebooting = [...(local ?? [])].find((id) => isRebootExpected(state, id, now()))
-    const afterMs = rebooting === undefined ? ALERT_AFTER_MS : rebootLimitMs(state, rebooting)
+    const { wanted, hosts, afterMs } = await planWatch(context)
+    const { hub, settings } = context
     // A host that misses a message forgets its channels, or gets them again, after it has reconnected.
-    const send = (session: HubSession, channels: SealedChannels): Promise<void> =>
-      session
+    const send = (session: HubSession, channels: SealedChannels): void =>
+      void session
         .send('coordinator.watch', { url: settings.advertise[0] ?? '', afterMs, channels })
         .catch(() => undefined)
     for (const session of sent.keys())
-      if (!hosts.some(({ id }) => hub().session(id) === session) && sent.delete(session))
-        void send(session, [])
+      if (!hosts.some(({ id }) => hub().session(id) === session)) {
+        sent.delete(session)
+        send(session, [])
+      }
     const version = wanted.map(({ boxed }) => boxed.toString('base64')).join()
     for (const host of hosts) {
       const session = hub().session(host.id)
@@ -99,7 +108,7 @@ export const createWatchTask = (): Task => {
       const channels =
         before?.version === version ? before.channels : await sealChannels(context, wanted, host)
       sent.set(session, { version, channels })
-      void send(session, channels)
+      send(session, channels)
     }
   }
   return {

@@ -46,7 +46,7 @@ export const ADDRESS_MESSAGES = {
     fix: 'give one of them another address, or set network.node to another network',
   },
   'finding.endpoint': {
-    text: "plain kubeconfigs point only to {host} ({endpoint}): while it's down they don't work, even if the cluster does",
+    text: "kubeconfigs point only to {host} ({endpoint}): while it's down they don't work, even if the cluster does",
     fix: 'drover up and drover kubeconfig CLUSTER --failover write one that switches servers; for all clients, set apiEndpoint to a DNS name that covers all servers, or to a floating IP',
   },
 
