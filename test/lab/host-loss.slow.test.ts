@@ -40,7 +40,7 @@ const openCluster = async (name: string) => {
   const terminal = tour.typeOnTerminal(`${tour.blocks.up.replace(` ${SPARE}`, '')} ${options}`)
   await terminal.answer(/Go ahead\? \[y\/N\]/, 'y\n')
   const { screen } = await terminal.ended
-  expect(screen).toMatch(/home is up[^]*has arrived[^]*the alert comes from (?:two and three|three and two)/)
+  expect(screen).toMatch(/home is up[^]*has arrived[^]*the alert comes from three and two/)
   return {
     tour,
     recoveryKey: /# Drover recovery key[^]*AGE-SECRET-KEY-\w+/.exec(screen)?.[0] ?? '',

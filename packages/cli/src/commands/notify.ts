@@ -1,11 +1,11 @@
 import { Argument, Option } from 'commander'
 import {
-  formatNameList,
   NOTIFICATION_FORMATS,
   type NotificationChannelResponse,
   type NotificationChannelBody,
   NotificationChannelBodySchema,
 } from '@drover/protocol'
+import { formatList } from '@drover/protocol/summary'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -22,7 +22,7 @@ const hostsNote = ({ hosts }: NotificationChannelResponse): string => {
   if (hosts === undefined) return ''
   return hosts.length === 0
     ? 'No host can alert for the coordinator yet: that takes one on another machine, with a current Drover agent.\n'
-    : `If the coordinator dies, the alert comes from ${formatNameList(hosts)}.\n`
+    : `If the coordinator dies, the alert comes from ${formatList(hosts)}.\n`
 }
 
 const addChannel = async (io: Io, name: string, { format, ...options }: Options): Promise<void> => {

@@ -39,7 +39,11 @@ export const knownRoot = (): string => resolve(dirname(mainProfilePath()), 'know
 export const fleetFolderOf = ({ key }: Pick<Profile, 'key'>): string =>
   join(knownRoot(), createHash('sha256').update(key).digest('hex').slice(0, 12))
 
-export const clusterFolderOf = (fleet: string, cluster: string): string => join(fleet, 'clusters', cluster)
+/** Makes a name from the coordinator safe as a file's name. Valid names of clusters and users don't change. */
+export const fileNameOf = (name: string): string => name.replaceAll(/^\.|[^\w@.-]/g, '_')
+
+export const clusterFolderOf = (fleet: string, cluster: string): string =>
+  join(fleet, 'clusters', fileNameOf(cluster))
 
 export const listFolder = (folder: string): readonly string[] =>
   existsSync(folder) ? readdirSync(folder) : []

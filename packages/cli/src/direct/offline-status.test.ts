@@ -80,7 +80,8 @@ it('any list of clusters saves their servers, which get their ssh logins, and fo
       { call: async () => names.map((name) => ({ name, members })) } as never,
       profile,
     ).call('cluster.list')
-  await list('home', 'old')
+  await list('home', '../old')
+  expect(knownClusterNames(fleet)).toEqual(['_._old', 'home'])
   await list('home')
   rememberHosts(fleet, [host('one', 'root@old'), host('gone', 'root@gone')], ['one', 'gone'])
   rememberHosts(fleet, [host('one', 'root@one')], ['one'])

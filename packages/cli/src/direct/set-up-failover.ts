@@ -10,6 +10,7 @@ import { entriesOf, hasServer, mergeKubeconfig } from '../kubeconfig/merge-kubec
 import { checkThroughPort } from './credential.ts'
 import {
   clusterFolderOf,
+  fileNameOf,
   fleetFolderOf,
   knownRoot,
   listFolder,
@@ -117,9 +118,14 @@ export const mergeWithFailover = async ({
   rememberCluster(fleet, cluster)
   const servers = await checkServers(readKnownServers(folder), trust)
   if (servers.every(({ check }) => check.is === 'unreachable')) return { servers, merged: null }
-  const { port, plugin } = await saveUser(folder, users.name, { ...trust, renew })
+  const { port, plugin } = await saveUser(folder, fileNameOf(users.name), { ...trust, renew })
   const [server, target] = [urlOf('127.0.0.1', port), path === undefined ? {} : { path }]
-  const exec = { apiVersion: EXEC_API_VERSION, command: plugin, args: [users.name], interactiveMode: 'Never' }
+  const exec = {
+    apiVersion: EXEC_API_VERSION,
+    command: plugin,
+    args: [fileNameOf(users.name)],
+    interactiveMode: 'Never',
+  }
   const names = { cluster: clusters.name, user: users.name }
   const merged = mergeKubeconfig(kubeconfigOf(names, { ...clusters.settings, server }, { exec }), target)
   for (const one of servers)

@@ -1,11 +1,11 @@
 import { type Command, Option } from 'commander'
 import {
-  formatNameList,
   NOTIFICATION_FORMATS,
   type NotificationChannelBody,
   type NotificationChannelResponse,
   type NotificationFormat,
 } from '@drover/protocol'
+import { formatList } from '@drover/protocol/summary'
 import { asProblem, CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import type { UpOptions } from './options.ts'
@@ -90,7 +90,7 @@ const addChannel = async (io: Io, body: NotificationChannelBody): Promise<string
 
 const coverageLine = (channels: readonly NotificationChannelResponse[]): string => {
   const hosts = channels.find((channel) => channel.hosts !== undefined)?.hosts ?? []
-  if (hosts.length > 0) return `If the coordinator dies, the alert comes from ${formatNameList(hosts)}.`
+  if (hosts.length > 0) return `If the coordinator dies, the alert comes from ${formatList(hosts)}.`
   if (channels.some(({ form }) => form === 'heartbeat'))
     return 'If the coordinator dies, your heartbeat service alerts you.'
   return channels.length === 0

@@ -47,7 +47,9 @@ const chooseHosts = ({ state, now, startedAt }: Deps, local: ReadonlySet<HostId>
 
 /** Returns the names of the hosts that would alert if the coordinator stopped now. */
 export const watchingHostNames = async (context: Deps): Promise<string[]> =>
-  chooseHosts(context, await localHostsOf(context)).map(({ name }) => name)
+  chooseHosts(context, await localHostsOf(context))
+    .map(({ name }) => name)
+    .toSorted()
 
 const rebootLimitMs = (state: FleetState, host: HostId): number => {
   const limits = [...state.requests.values()].flatMap(({ cluster, params }) =>
