@@ -1,5 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { moveForwarderTo, startCommandLoop, startRequestRecorder } from '../test/lab/drover/host-loss.ts'
+import {
+  moveForwarderTo,
+  startCommandLoop,
+  startRequestRecorder,
+  waitUntilWorking,
+} from '../test/lab/drover/host-loss.ts'
 import { openQuickStart, type QuickStart } from '../test/lab/drover/quick-start.ts'
 import { until } from '../test/lab/until.ts'
 import { k3sLabelOf, rowsWithoutLab } from './on-site.ts'
@@ -59,10 +64,7 @@ const measureOn = async (tour: QuickStart): Promise<readonly BenchRow[]> => {
   await tour.type(`${tour.blocks.install}\n${tour.blocks.up} -y --alert-url ${url}`)
   const rows: BenchRow[] = []
   for (const victim of SERVERS) {
-    await until('a healthy cluster', () => tour.type('drover status --check').catch(() => null), {
-      ...WAIT,
-      everyMs: 5000,
-    })
+    await waitUntilWorking(tour)
     const others = SERVERS.filter((name) => name !== victim)
     await moveForwarderTo(
       laptop,

@@ -5,6 +5,7 @@ import {
   startCommandLoop,
   startRequestRecorder,
   stopForwarders,
+  waitUntilWorking,
 } from './drover/host-loss.ts'
 import { openQuickStart, type QuickStart } from './drover/quick-start.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -71,8 +72,7 @@ const cutPower = async (tour: QuickStart, victim: string): Promise<void> => {
 }
 
 const expectThreeHealthyServers = async (tour: QuickStart, victim: string): Promise<void> => {
-  const isHealthy = () => tour.type('drover status --check').catch(() => null)
-  await until('a healthy cluster', isHealthy, { ...WAIT, saw: () => tour.type('drover doctor || true') })
+  await waitUntilWorking(tour)
   const nodes = (await tour.type('kubectl get nodes')).match(/^\w+(?= +Ready +control-plane)/gm)
   expect(nodes?.toSorted()).toEqual([...SERVERS.filter((name) => name !== victim), 'four'].toSorted())
 }
@@ -85,10 +85,9 @@ describe.skipIf(skipOrFail() || ntfy === '')("after the quick start, the coordin
   beforeAll(async () => {
     cluster = await openCluster('loss-one')
     tour = cluster.tour
-    const hasCopies = async () =>
-      (await tour.type('drover status --check').catch(() => null)) &&
-      tour.lab.host('two').sh('drover-coordinator --help')
-    await until('a healthy cluster with copies', async () => (await hasCopies())?.code === 0 || null, WAIT)
+    await waitUntilWorking(tour)
+    const hasRelease = async () => (await tour.lab.host('two').sh('drover-coordinator --help')).code === 0
+    await until("a copy of the coordinator's release", async () => (await hasRelease()) || null, WAIT)
   }, 900_000)
   afterAll(() => tour.close())
 

@@ -3,6 +3,7 @@ import type { Host } from '../host.ts'
 import type { Lab } from '../lab.ts'
 import { until } from '../until.ts'
 import type { Laptop } from './laptop.ts'
+import type { QuickStart } from './quick-start.ts'
 
 /** Answers every request with 200, as healthchecks.io does, and prints its method, path and body as a line. */
 const RECORDER = `require('node:http').createServer(async (request, response) => {
@@ -19,6 +20,20 @@ export const startRequestRecorder = (lab: Lab) => {
     requests: (pattern: RegExp): readonly string[] =>
       received.split('\n').filter((line) => pattern.test(line)),
   }
+}
+
+/** Waits until every condition is True, except that of k3s's Traefik, whose images the lab can't pull. */
+export const waitUntilWorking = ({ type }: QuickStart): Promise<true> => {
+  const faults = async (): Promise<string> =>
+    (await type('drover get conditions'))
+      .split('\n')
+      .filter((line) => / (?:False|Unknown) /.test(line) && !line.includes('ComponentsAvailable'))
+      .join('\n')
+  return until('a healthy cluster', async () => (await faults()) === '' || null, {
+    limitMs: 300_000,
+    everyMs: 5000,
+    saw: faults,
+  })
 }
 
 /** Ends the laptop's forwarders, whose process IDs are in their leases. */
