@@ -9,8 +9,11 @@ import { HOST_LOCK, outputExcerpt, type Session } from '../up/session.ts'
 const MAX_KEY_BYTES = 65_536
 
 const readKeyText = async ({ progress }: Session, file: string | undefined): Promise<string> => {
-  if (file !== undefined && file !== '-')
-    return statSync(file).size > MAX_KEY_BYTES ? '' : decodeText(readFileSync(file))
+  if (file !== undefined && file !== '-') {
+    const stats = statSync(file)
+    const isReadable = stats.isFIFO() || (stats.isFile() && stats.size <= MAX_KEY_BYTES)
+    return isReadable ? decodeText(readFileSync(file)) : ''
+  }
   progress.pause()
   return decodeText(
     await progress.io.readSecret("Paste the recovery key (it isn't shown): ").finally(progress.resume),
