@@ -71,12 +71,12 @@ it('if no server is ready, kubectl gets the answer of one that runs', async () =
 
 it("a server with another cluster's certificate is never used, and two forwarders keep their clusters apart", async () => {
   const [home, other] = [await start(), await start('other')]
-  const [own] = home.servers
-  saveMembers(
-    home.folder,
-    [other.servers[1], own].map(({ name, url }) => ({ name, isServer: true, urls: [url] })),
+  saveMembers(home.folder, [{ name: 'one', isServer: true, urls: [other.servers[0].url] }])
+  await expect(home.whoAnswers()).rejects.toMatchObject({ code: 'ECONNRESET' })
+  expect((await credential(home.folder)).err).toMatch(
+    /no server of home answers\n {2}one is unreachable: its certificate/,
   )
-  expect([await home.whoAnswers(), await other.whoAnswers()]).toEqual(['one', other.current.name])
+  expect(await other.whoAnswers()).toBe(other.current.name)
 })
 
 it('after the machine has slept, old connections are closed, and a replaced server is learned from the Nodes', async () => {
