@@ -32,9 +32,11 @@ const findPlace = async (
   const likely = known.filter(({ hostname, addresses }) => [hostname, ...addresses].includes(ip))
   const guesses = (likely.length > 0 ? likely : known).map(({ ssh }) => ssh)
   const hosts = await reachSurvivors(session, name === undefined ? guesses : [parseDestination(name)])
+  // Behind a tunnel or a load balancer, the profile's URL isn't one of the coordinator's own.
+  const acceptsAny = name !== undefined || ip === '127.0.0.1'
   const place = hosts
     .map(placeOf)
-    .find((one) => one !== null && (ip === '127.0.0.1' || one.urls.includes(profile.url)))
+    .find((one) => one !== null && (acceptsAny || one.urls.includes(profile.url)))
   if (place !== undefined && place !== null) return place
   throw new CliError(1, `no host that was tried has the coordinator at ${profile.url} as a service`, {
     remedy: `Nothing was changed. Name its machine as you would to ssh: drover upgrade coordinator root@${ip}\nFor a container, see docs/guides/install.md`,
