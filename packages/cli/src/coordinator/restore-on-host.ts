@@ -33,7 +33,7 @@ export const readRecoveryKey = async (session: Session, file: string | undefined
 
 /** The script travels on standard input and printf is the shell's own, so the key is in no file or argument. */
 const restoreLine = (key: string, args: readonly string[]): string =>
-  `printf '%s\\n' ${shellQuote(key)} | drover-coordinator restore --key - ${shellLine(args)}`
+  `printf '%s\\n' ${shellQuote(key)} | ${shellLine(['drover-coordinator', 'restore', '--key', '-', ...args])}`
 
 /** Throws unless the key opens a backup on the host. Unlike a restore, this installs nothing. */
 export const checkRecoveryKey = async ({ progress, commandLine }: Session, host: SshHost, key: string) => {
@@ -75,7 +75,7 @@ export const refillCache = async ({ progress }: Session, io: Io, host: SshHost):
   progress.stage(`Filling the cache from the files on ${host.label}`)
   const cases = missing.map(
     ({ sha256, version, arch, kind }) =>
-      `${sha256}) drover artifacts import "$file" ${shellLine(['--version', version, '--arch', arch, '--kind', kind])} ;;`,
+      `${sha256}) ${shellLine(['drover', 'artifacts', 'import', '--version', version, '--arch', arch, '--kind', kind])} "$file" ;;`,
   )
   // The report names whatever is still missing afterwards.
   await host.root.run(`sha256sum ${K3S_FILES} 2>/dev/null | while read -r sum file; do

@@ -47,7 +47,7 @@ export const ADDRESS_MESSAGES = {
   },
   'finding.endpoint': {
     text: "kubeconfigs point only to {host} ({endpoint}): while it's down they don't work, even if the cluster does",
-    fix: 'drover up and drover kubeconfig CLUSTER --failover write one that switches servers; for all clients, set apiEndpoint to a DNS name that covers all servers, or to a floating IP',
+    fix: 'for one that switches servers, as the quick start writes, run drover kubeconfig CLUSTER --failover; for all clients, set apiEndpoint to a DNS name that covers all servers, or to a floating IP',
   },
 
   // Node names, dual stack and cloud controllers.
