@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { captureHostFingerprint, type HostFingerprint, leftoversOfK3s } from './drover/host-fingerprint.ts'
+import { stopForwarders } from './drover/host-loss.ts'
 import { waitForJournalRecord } from './drover/journal-triggers.ts'
 import { openQuickStart, type QuickStart } from './drover/quick-start.ts'
 import type { Host } from './host.ts'
@@ -65,6 +66,8 @@ describe.skipIf(skipOrFail())(
         'tcp dport 22 ip daddr 10.0.0.11',
       )
       expect(await tour.type('kubectl get nodes')).toMatch(/^three +Ready/m)
+      // Its ssh session would otherwise count as a leftover of the uninstall.
+      await stopForwarders(tour.laptop)
       await tour.laptop.block('ip daddr 10.0.0.13')
       expect(await lab.host('three').readFile('/etc/drover/release-key')).toBe(
         await tour.type('drover release-key show'),
