@@ -4,7 +4,7 @@ import { decodeText } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import type { SshHost } from '../up/check-hosts.ts'
-import { HOST_LOCK, outputExcerpt, type Session } from '../up/session.ts'
+import { HOST_LOCK, outputExcerpt, type Session, withOutputAtEnd } from '../up/session.ts'
 
 const MAX_KEY_BYTES = 65_536
 
@@ -55,11 +55,7 @@ export const restoreOnHost = async (
   ifInterrupted(`${host.label} finishes the restore by itself.`)
   progress.stage(`Restoring the coordinator on ${host.label}`)
   const line = restoreLine(key, ['--yes', ...advertise.flatMap((url) => ['--advertise', url])])
-  const result = await host.root.run(`${HOST_LOCK}
-output=$(${line} 2>&1 8>&-)
-code=$?
-printf '%s\\n' "$output"
-exit $code`)
+  const result = await host.root.run(`${HOST_LOCK}\n${withOutputAtEnd(line)}`)
   if (result.code !== 0)
     throw new CliError(1, `${host.label}: the coordinator couldn't be restored:${outputExcerpt(result)}`, {
       remedy: `When the cause is fixed, run: ${commandLine}`,

@@ -4,7 +4,7 @@ import { CliError, nullOnCliError } from '../cli-error.ts'
 import { rootCommandLine, type SshHost } from '../up/check-hosts.ts'
 import { type Release, sendRelease, unpackScript } from '../up/install-coordinator.ts'
 import { awaitStart, type CoordinatorPlace } from '../up/login.ts'
-import { HOST_LOCK, outputExcerpt, type Session } from '../up/session.ts'
+import { HOST_LOCK, outputExcerpt, type Session, withOutputAtEnd } from '../up/session.ts'
 
 const OPT = '/opt/drover-coordinator'
 const BACKUPS = '/var/lib/drover-coordinator/backups'
@@ -23,13 +23,7 @@ export const readReleases = async ({ root }: SshHost): Promise<InstalledReleases
   return { current, other: others.at(-1) }
 }
 
-/** The output is printed at the end, so that a lost connection doesn't stop the command halfway. */
-const collected = (command: string): string => `output=$({ ${command}; } 2>&1 </dev/null 8>&-)
-code=$?
-printf '%s\\n' "$output"
-exit $code`
-
-const starts = async (place: CoordinatorPlace): Promise<boolean> =>
+const doesStart = async (place: CoordinatorPlace): Promise<boolean> =>
   (await awaitStart(place).catch(nullOnCliError)) !== null
 
 /**
@@ -42,16 +36,16 @@ export const rollBack = async (
   { from, to }: { readonly from: string; readonly to: string },
 ): Promise<boolean> => {
   const { host } = place
-  const run = (command: string) => host.root.run(`${HOST_LOCK}\n${collected(command)}`)
+  const run = (command: string) => host.root.run(`${HOST_LOCK}\n${withOutputAtEnd(command)}`)
   const restore = `drover-coordinator restore --yes "$(ls ${BACKUPS}/before-${shellQuote(from)}-*.db | tail -n 1)"`
   ifInterrupted(`If the coordinator then doesn't start, run this on ${host.label}: ${restore}`)
   progress.stage(`Rolling the coordinator back to ${versionOf(to)}`)
   let result = await run(`sh ${shellQuote(`${OPT}/releases/${to}/install-coordinator.sh`)}`)
   if ((await readReleases(host)).current === to) {
-    if (await starts(place)) return false
+    if (await doesStart(place)) return false
     progress.stage('Restoring the database from before the upgrade')
     result = await run(`systemctl stop drover-coordinator && ${restore}`)
-    if (result.code === 0 && (await starts(place))) return true
+    if (result.code === 0 && (await doesStart(place))) return true
   }
   throw new CliError(1, `${host.label}: the coordinator couldn't be rolled back:${outputExcerpt(result)}`, {
     remedy: `The database backups are in ${BACKUPS}. To see the log: ${rootCommandLine(host, 'journalctl -u drover-coordinator')}`,
@@ -72,11 +66,11 @@ export const installRelease = async (
   const result = await sendRelease(session, host, {
     release,
     stage: `Upgrading the coordinator on ${host.label}`,
-    script: `${HOST_LOCK}\n${unpackScript(host)}\n${collected('sh "$work/install-coordinator.sh"')}`,
+    script: `${HOST_LOCK}\n${unpackScript(host)}\n${withOutputAtEnd('sh "$work/install-coordinator.sh"')}`,
   })
   const backup = /^Database backed up to .*/m.exec(result.stdout)?.[0]
   if (backup !== undefined) session.progress.print(`  ${backup}`)
-  if (result.code === 0 && (await starts(place))) return
+  if (result.code === 0 && (await doesStart(place))) return
   const { current } = await readReleases(host)
   if (current !== before) await rollBack(session, place, { from: current, to: before })
   throw new CliError(1, `${host.label}: the upgrade to ${release.version} failed:${outputExcerpt(result)}`, {

@@ -78,9 +78,6 @@ export const ignoringFileErrors = (work: () => void): void => {
 export const readKnownHosts = (fleet: string): readonly KnownHost[] =>
   readSaved(join(fleet, 'hosts.json'), KnownHostsSchema) ?? []
 
-const saveHosts = (fleet: string, hosts: readonly KnownHost[]): void =>
-  ignoringFileErrors(() => saveIfChanged(join(fleet, 'hosts.json'), JSON.stringify(hosts)))
-
 /**
  * Saves how ssh reaches these hosts. They replace hosts with the same name or login, and those that were
  * removed.
@@ -92,7 +89,8 @@ export const rememberHosts = (
 ): void => {
   const isKept = ({ name, ssh }: KnownHost): boolean =>
     enrolled.includes(name) && !hosts.some((one) => one.name === name || one.ssh.text === ssh.text)
-  saveHosts(fleet, [...readKnownHosts(fleet).filter(isKept), ...hosts])
+  const all = [...readKnownHosts(fleet).filter(isKept), ...hosts]
+  ignoringFileErrors(() => saveIfChanged(join(fleet, 'hosts.json'), JSON.stringify(all)))
 }
 
 export const readMembers = (folder: string): readonly KnownMember[] =>

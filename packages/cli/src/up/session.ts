@@ -79,3 +79,12 @@ export const outputExcerpt = ({ stdout, stderr }: { stdout: string; stderr: stri
  */
 export const HOST_LOCK = `trap : HUP PIPE
 exec 8</run/systemd/system && flock -w 600 8 || exit`
+
+/**
+ * The end of a script. Its output is printed last, so that a lost connection doesn't stop the command
+ * halfway.
+ */
+export const withOutputAtEnd = (command: string): string => `output=$({ ${command}; } 2>&1 </dev/null 8>&-)
+code=$?
+printf '%s\\n' "$output"
+exit $code`
