@@ -30,6 +30,7 @@ catalog:
   '@types/js-yaml': 4.0.9
   '@types/node': 24.19.2
   '@types/pg': 8.23.1
+  '@types/unbzip2-stream': 1.4.3
   '@types/ws': 8.18.2
   '@vitest/coverage-v8': 5.1.0
   age-encryption: 0.3.1
@@ -66,6 +67,7 @@ catalog:
   systeminformation: 5.33.23
   tweetnacl: 1.0.3
   typescript: 7.0.2
+  unbzip2-stream: 1.4.3
   uqr: 0.1.3
   vitest: 5.1.0
   wrap-ansi: 10.0.2

@@ -18,6 +18,7 @@ import { measureHistory } from './history.ts'
 import { measureInputValidation } from './input.ts'
 import { measureKubectlFailover } from './kubectl-failover.ts'
 import { measureMaintenance } from './maintenance.ts'
+import { measureVolumeBackups } from './volumes.ts'
 import { measureWebPage } from './page.ts'
 import { measurePathProbes } from './paths.ts'
 import { measurePlanner } from './planner.ts'
@@ -65,6 +66,7 @@ const BENCHES = [
   { name: 'up', takes: '3 min', measure: measureUp },
   { name: 'upgraded', takes: '12 min', measure: measureUpgrade },
   { name: 'vip', takes: '12 min', measure: measureVipFailover },
+  { name: 'volumes', takes: '10 min', measure: measureVolumeBackups },
 ] as const satisfies readonly {
   readonly name: string
   readonly takes: string

@@ -1,9 +1,10 @@
 // Installs the Debian packages that lab hosts, verify and packaging need, when run as root on Debian. With
-// micromamba, it also installs S3 servers for the tests. It prints what it installs.
+// micromamba, it also installs S3 servers and restic for the tests. It prints what it installs.
 // Set DROVER_SET_UP=no to skip the installation.
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { findRestic } from '../test/kit/restic.ts'
 import { findS3Tool, rcloneServesS3, S3_TOOLS_CACHE } from '../test/kit/s3/s3-tools.ts'
 
 const PACKAGES = {
@@ -85,11 +86,7 @@ const debianRcloneServesS3 = (): boolean => {
   return rcloneServesS3(/Candidate: (\S+)/.exec(stdout)?.[1] ?? '')
 }
 
-const installS3Server = ({ tool, conda }: (typeof S3_SERVERS)[number]): void => {
-  if (tool === 'rclone' && isDebian && process.getuid?.() === 0 && debianRcloneServesS3()) {
-    console.log('set-up: installing the Debian package rclone')
-    return install('apt-get', ['install', '-y', '-qq', '--no-install-recommends', 'rclone'])
-  }
+const installFromConda = (tool: string, conda: string): void => {
   if (spawnSync('micromamba', ['--version']).status !== 0) return
   const folder = join(S3_TOOLS_CACHE, tool)
   console.log(`set-up: installing conda-forge's ${conda} in ${folder}`)
@@ -106,6 +103,14 @@ const installS3Server = ({ tool, conda }: (typeof S3_SERVERS)[number]): void => 
   ])
 }
 
+const installS3Server = ({ tool, conda }: (typeof S3_SERVERS)[number]): void => {
+  if (tool === 'rclone' && isDebian && process.getuid?.() === 0 && debianRcloneServesS3()) {
+    console.log('set-up: installing the Debian package rclone')
+    return install('apt-get', ['install', '-y', '-qq', '--no-install-recommends', 'rclone'])
+  }
+  installFromConda(tool, conda)
+}
+
 // `--quick` leaves out what only the slow tests use.
 const servers = S3_SERVERS.filter(({ tool }) => tool !== 'rclone' || !process.argv.includes('--quick'))
 for (const server of subset === undefined ? servers : []) {
@@ -115,3 +120,9 @@ for (const server of subset === undefined ? servers : []) {
       `set-up: ${server.tool} is missing, so ${server.tests} are skipped; with micromamba it is installed here`,
     )
 }
+
+if (subset === undefined && mayInstall && findRestic() === null) installFromConda('restic', 'restic')
+if (subset === undefined && findRestic() === null)
+  console.log(
+    'set-up: restic 0.18 is missing, so the tests of volume backups are skipped; with micromamba it is installed here',
+  )

@@ -9,7 +9,7 @@ export const LAYERS: Readonly<Record<string, string>> = {
     'adoption planner backups logs notify paths etcd diff run reconciler health rollouts',
   'packages/coordinator/src/core/planner': `cluster-state waits desired-state actions vip upgrade drift encryption firewall addons
     cni host-setup adoption invariants rotation snapshots restore os-updates preflight membership resolve maintenance etcd`,
-  'packages/protocol/src': `base errors api wire text secrets schedule net backups firewall k3s inventory facts
+  'packages/protocol/src': `base errors api wire text secrets schedule net backups volumes firewall k3s inventory facts
     wire-messages inspections etcd requests resources messages systems kubeconfig health rollouts agent-update maintenance steps
     planner files spec options routes summary alerts node`,
   'packages/agent/src':

@@ -19,7 +19,11 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   ],
   'stand-in': ['test/lab/k3s-*contract'],
   kills: ['test/lab/*kills'],
-  backup: ['test/lab/{backup*,*restore*,disaster-recovery,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],
+  backup: [
+    'test/contracts/volumes/*',
+    'test/lab/{backup*,*restore*,disaster-recovery,*snapshots,schedule,volumes}',
+    'test/lab/steps/snapshot-*',
+  ],
   lifecycle: [
     'test/lab/{upgrade*,rotate*,adopt*,reboot*,kubeconfig,labels-and-drain,workloads,options,other-systems}',
   ],

@@ -80,6 +80,8 @@ export const findUnrecoveredFailures = async (
       const root = await fresh()
       const { end } = await runWithFailure(root, kind, { at, after })
       if (end.type === 'DONE') continue // The step succeeded despite the injected failure, for example because it hit a cleanup.
+      // A dump is never loaded twice. volume-steps.test.ts covers the refusal.
+      if (kind === 'volume.load' && end.type === 'FAILED') continue
       const left = await afterFailure(root, kind)
       if (end.type !== 'FAILED' || !isDeepStrictEqual(left, wanted))
         found.push({ at, after, end: end.type, left, wanted })

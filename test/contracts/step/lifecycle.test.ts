@@ -40,7 +40,9 @@ describe.each(STEP_TEST_CASES)('step %s', (kind) => {
     expect(end).toMatchObject({ type: 'DONE', recovered: false })
     expect(STEPS[stepKindOf(kind)].result.safeParse('result' in end ? end.result : null).success).toBe(true)
     const check = await stepModuleOf(stepKindOf(kind)).check(fakeHostAt(root), contextOf(kind))
-    expect(check.is).toBe(/\.(?:read|drain|drill|compact|disarm)$/.test(kind) ? 'needed' : 'satisfied')
+    expect(check.is).toBe(
+      /\.(?:read|drain|drill|compact|disarm|backup)$|^volume\.copy/.test(kind) ? 'needed' : 'satisfied',
+    )
   })
 
   it('running a step a second time leaves the host unchanged', async () => {

@@ -43,6 +43,7 @@ import { MAINTENANCE_STEP_PARAMS, MAINTENANCE_STEP_SETUP } from './maintenance-c
 import { ETCD_STEP_PARAMS, ETCD_STEP_SETUP } from './etcd-cases.ts'
 import { fakeManifestDownload, MANIFEST } from './manifest-cases.ts'
 import { PREREQUISITES, RUNNING } from './prerequisites.ts'
+import { VOLUME_STEP_PARAMS, VOLUME_STEP_SETUP } from './volume-cases.ts'
 
 /** The host that all step test cases run on. */
 export const STEP_TEST_HOST_ID: HostId = HostIdSchema.parse('h-aaaaaaaaaaaaaaaa')
@@ -67,6 +68,7 @@ export const STEP_TEST_SECRETS = {
   'agent-token': 'agent-token-of-the-case',
   'snapshot-key': 'A'.repeat(43),
   'backup-token': 'backup-token-of-the-case',
+  'repository-password': 'password-of-the-case',
   ticket: 'ticket-of-the-case',
 } as const
 
@@ -188,6 +190,7 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'packages.upgrade': { ...STEPS['packages.upgrade'].example, install: 'all' },
   ...ETCD_STEP_PARAMS,
   ...CHART_STEP_PARAMS,
+  ...VOLUME_STEP_PARAMS,
   'firewall.stage': { ...toRulesetParams(RULESET), windowMs: 60_000, keep: [{ proto: 'tcp', port: 22 }] },
   'firewall.commit': { rules: rulesDigest(RULESET) },
   'firewall.members': { rules: rulesDigest(RULESET), members: toMemberListDigest(MEMBERS), list: MEMBERS },
@@ -358,6 +361,7 @@ const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
   ...AGENT_STEP_SETUP,
   ...ETCD_STEP_SETUP,
   ...CHART_STEP_SETUP,
+  ...VOLUME_STEP_SETUP,
   ...MAINTENANCE_STEP_SETUP,
   'k3s.adopt': makeK3sUnmanaged,
   'k3s.merge-settings': keepSetting,

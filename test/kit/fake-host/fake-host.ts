@@ -47,6 +47,7 @@ import { simDaemonReload, pollSimUnit, simSystemctl } from './sim-systemd.ts'
 import { runSimUfw } from './sim-ufw.ts'
 import { updateHostState, readHostState, type FakeHostState, ensureSimUnit } from './host-state.ts'
 import { simReboot } from './sim-reboot.ts'
+import { runSimRestic } from './sim-restic.ts'
 
 export type FakeHostOptions = {
   /** The directory that acts as `/`. */
@@ -251,6 +252,7 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
       upload: async (wanted) => upload(root, wanted),
       send: async () => undefined,
     },
+    restic: { run: async (command) => runSimRestic(root, command), copy: async () => undefined },
     pause: async () => undefined,
   })
 }

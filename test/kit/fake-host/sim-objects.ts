@@ -1,5 +1,5 @@
 import type { HostWriter, LoopbackResponse } from '@drover/agent'
-import { objectAt } from '../k3s-double/src/api/kube-object.ts'
+import { mergePatch, objectAt } from '../k3s-double/src/api/kube-object.ts'
 import { readHostState, updateHostState } from './host-state.ts'
 
 /** Stands for every certificate that a fake host's k3s has or signs. */
@@ -10,17 +10,39 @@ const respond = (status: number, body: object = {}): LoopbackResponse => ({
   body: JSON.stringify(body),
 })
 
-/** Reads RBAC objects, certificate signing requests and Helm's objects. Returns undefined for any other URL. */
+const STORED =
+  /^\/apis\/(?:rbac\.|certificates\.|helm\.|batch\/.*\/helm-)|\/persistentvolumes|\/namespaces\/shop\//
+const STOPPED = 'drover.io/stopped-replicas'
+
+const isListed = ({ pathname, searchParams }: URL, [path, item]: [string, object]): boolean =>
+  searchParams.get('labelSelector') === STOPPED
+    ? path.replace('/namespaces/shop', '').startsWith(pathname) &&
+      STOPPED in objectAt(item, 'metadata', 'labels')
+    : path.startsWith(pathname)
+
+/** Does the controllers' work: a claim is bound at once, and a workload without replicas has no pods. */
+const reconcile = (objects: Record<string, object>, key: string): void => {
+  if (key.includes('/persistentvolumeclaims/') && key in objects)
+    objects[key] = { ...objects[key], status: { phase: 'Bound' } }
+  if (objectAt(objects[key], 'spec')['replicas'] === 0)
+    for (const path of Object.keys(objects))
+      if (path.includes('/pods/')) Reflect.deleteProperty(objects, path)
+}
+
+/**
+ * Reads RBAC objects, certificate signing requests, Helm's objects, volumes and the namespace `shop`. Returns
+ * undefined for any other URL.
+ */
 export const readSimObject = (root: string, url: string): LoopbackResponse | undefined => {
   const { pathname, search } = new URL(url)
-  if (!/^\/apis\/(?:rbac\.|certificates\.|helm\.|batch\/.*\/helm-)/.test(pathname)) return undefined
+  if (!STORED.test(pathname) && !search.includes(encodeURIComponent(STOPPED))) return undefined
   const { objects } = readHostState(root)
   if (search === '') return respond(pathname in objects ? 200 : 404, objects[pathname])
-  const items = Object.entries(objects).flatMap(([path, item]) => (path.startsWith(pathname) ? [item] : []))
+  const items = Object.entries(objects).flatMap((entry) => (isListed(new URL(url), entry) ? [entry[1]] : []))
   return respond(200, { metadata: {}, items })
 }
 
-/** Creates or deletes an object, or approves and signs a certificate signing request. */
+/** Creates, patches or deletes an object, or approves and signs a certificate signing request. */
 export const changeSimObject = (
   root: string,
   { method, path, body = {} }: Parameters<HostWriter['kube']['change']>[0],
@@ -31,6 +53,8 @@ export const changeSimObject = (
     if (key in objects === (method === 'POST')) return respond(method === 'POST' ? 409 : 404)
     const status = { ...objectAt(body, 'status'), certificate: btoa(SIM_CERTIFICATE) }
     if (method === 'DELETE') Reflect.deleteProperty(objects, key)
+    else if (method === 'PATCH') objects[key] = objectAt(mergePatch(objects[key], body))
     else objects[key] = method === 'PUT' ? { ...body, status } : body
+    reconcile(objects, key)
     return respond(200)
   })

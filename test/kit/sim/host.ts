@@ -205,6 +205,7 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
       changeShared: notSimulated,
     },
     net: { ...createSimUploads({ state: sim, machine, caller }), download: notSimulated, send: notSimulated },
+    restic: { run: notSimulated, copy: notSimulated },
     pause: (ms) => sim.timeline.pause(caller.work, ms, caller.signal),
   }
   return createHostFromSubsystems(whileAlive(parts, caller))

@@ -57,9 +57,9 @@ export type K3sSupervisorCall = {
   readonly token: string
 }
 
-/** A request that creates, replaces or deletes a Kubernetes object. */
+/** A request that creates, replaces, deletes or merge-patches a Kubernetes object. */
 export type KubeChange = {
-  readonly method: 'POST' | 'PUT' | 'DELETE'
+  readonly method: 'POST' | 'PUT' | 'PATCH' | 'DELETE'
   readonly path: `/${string}`
   readonly body?: object
 }

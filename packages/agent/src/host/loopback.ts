@@ -16,7 +16,7 @@ export type LoopbackRequest = {
   readonly accept?: string
   /** The size at which the response body is truncated. Defaults to 64 KiB. */
   readonly maxBytes?: number
-  readonly method?: 'POST' | 'PUT' | 'DELETE'
+  readonly method?: 'POST' | 'PUT' | 'PATCH' | 'DELETE'
   readonly basic?: string
 }
 

@@ -7,6 +7,7 @@ import type { SubsystemReader, SubsystemWriter } from './subsystem.ts'
 import { SQLITE_MUTATIONS } from './sqlite.ts'
 import { TOOLS_MUTATIONS } from './tools.ts'
 import { UNITS_MUTATIONS } from './units.ts'
+import { RESTIC_MUTATIONS } from './restic.ts'
 
 /**
  * The subsystems that every host implementation provides, whether real, folder-backed or simulated. To add
@@ -21,6 +22,7 @@ export const HOST_SUBSYSTEMS = {
   etcd: ETCD_MUTATIONS,
   kube: KUBE_MUTATIONS,
   net: NET_MUTATIONS,
+  restic: RESTIC_MUTATIONS,
 } as const
 
 type Subsystems = typeof HOST_SUBSYSTEMS

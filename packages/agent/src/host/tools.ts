@@ -24,6 +24,7 @@ export type MutatingTool =
   | 'systemctl'
   | 'systemd-run'
   | 'umount'
+  | 'sync'
   | 'conntrack'
   | 'chcon'
   | 'restorecon'

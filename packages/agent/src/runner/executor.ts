@@ -126,7 +126,7 @@ export const createExecutor = (options: ExecutorOptions): Executor => {
       execute: (id) => superviseAttempt(supervisor, id),
       backOff: (id, options) => reportAndBackOff(supervisor, id, options),
     })
-  const queues = { main: createQueue(), side: createQueue(), urgent: createQueue() }
+  const queues = { main: createQueue(), side: createQueue(), volumes: createQueue(), urgent: createQueue() }
   const state: ExecutorState = {
     options,
     store: supervisor.store,

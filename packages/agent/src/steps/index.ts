@@ -57,6 +57,13 @@ import { etcdCompactStep } from './etcd-compact.ts'
 import { etcdDefragStep } from './etcd-defrag.ts'
 import { etcdDisarmStep } from './etcd-disarm.ts'
 import { etcdDiscardStep } from './etcd-discard.ts'
+import { volumeBackupStep } from './volume-backup.ts'
+import { volumeBindStep } from './volume-bind.ts'
+import { volumeCopyStep } from './volume-copy.ts'
+import { volumeDrillStep } from './volume-drill.ts'
+import { volumeLoadStep } from './volume-load.ts'
+import { volumeRestoreStep } from './volume-restore.ts'
+import { workloadStartStep, workloadStopStep } from './workload-stop.ts'
 
 /** The implementation of every step kind. */
 const STEP_MODULES = {
@@ -116,6 +123,14 @@ const STEP_MODULES = {
   'release.store': releaseStoreStep,
   'agent.update': agentUpdateStep,
   'agent.rekey': agentRekeyStep,
+  'volume.backup': volumeBackupStep,
+  'volume.bind': volumeBindStep,
+  'volume.copy': volumeCopyStep,
+  'volume.drill': volumeDrillStep,
+  'volume.load': volumeLoadStep,
+  'volume.restore': volumeRestoreStep,
+  'workload.stop': workloadStopStep,
+  'workload.start': workloadStartStep,
 } as const satisfies { [K in StepKind]: StepModule<K> }
 
 /**

@@ -12,7 +12,12 @@ export type ArtifactMetadata = Pick<ArtifactFile, 'arch' | 'kind'> & {
   readonly sha256?: string
 }
 
-const KINDS = { k3s: 'a k3s binary', images: 'an image archive', chart: 'a Helm chart' } as const
+const KINDS = {
+  k3s: 'a k3s binary',
+  images: 'an image archive',
+  chart: 'a Helm chart',
+  restic: 'restic',
+} as const
 
 /** Checks that a file matches its declared metadata, then uploads it to the coordinator's artifact cache. */
 export const importArtifact = async (io: Io, file: string, metadata: ArtifactMetadata): Promise<Artifact> => {

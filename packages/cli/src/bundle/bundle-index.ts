@@ -13,7 +13,7 @@ const BundleSchema = z.strictObject({
   files: z.array(
     z.strictObject({
       name: z.string().regex(FILE_NAME),
-      kind: z.enum(['k3s', 'images', 'chart']),
+      kind: z.enum(['k3s', 'images', 'chart', 'restic']),
       arch: z.enum(['amd64', 'arm64']),
       sha256: z.string().regex(/^[0-9a-f]{64}$/),
     }),

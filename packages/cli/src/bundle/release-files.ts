@@ -8,7 +8,7 @@ export type Arch = 'amd64' | 'arm64'
 /** A k3s release file or add-on file that hosts of one architecture need. */
 export type ReleaseFile = {
   readonly name: string
-  readonly kind: 'k3s' | 'images' | 'chart'
+  readonly kind: 'k3s' | 'images' | 'chart' | 'restic'
   readonly arch: Arch
   readonly sha256: string
 }

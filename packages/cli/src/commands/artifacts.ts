@@ -10,20 +10,21 @@ import { importArtifact } from '../actions/import-artifact.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { LISTS, printNounList } from '../lists/index.ts'
+import { RESTIC_VERSION } from '@drover/protocol/volumes'
 
 type Options = { readonly version?: string } & Pick<ArtifactFile, 'arch' | 'kind'>
 
 /** `drover artifacts import FILE --version …`: fills the cache that `origin: cache` installs from. */
 export const artifacts: CliCommand = (command, io) => {
   command
-    .description("manage the coordinator's cache of k3s binaries, image archives and charts")
+    .description("manage the coordinator's cache of k3s binaries, image archives, charts and restic")
     .addArgument(new Argument('<verb>', 'import or list').choices(['import', 'list']))
     .argument('[file]', 'the file to import, or a bundle folder')
     .option('--version <version>', 'the k3s release that a file belongs to, such as v1.36.2+k3s1')
     .addOption(new Option('--arch <arch>', 'architecture').choices(['amd64', 'arm64']).default('amd64'))
     .addOption(
       new Option('--kind <kind>', 'what kind of file it is')
-        .choices(['k3s', 'images', 'chart'])
+        .choices(['k3s', 'images', 'chart', 'restic'])
         .default('k3s'),
     )
     .addHelpText('after', '\nExample: drover artifacts import k3s --version v1.36.2+k3s1')
@@ -34,6 +35,10 @@ export const artifacts: CliCommand = (command, io) => {
     .action(async (_verb: string, file: string | undefined, { version, arch, kind }: Options) => {
       if (file === undefined) return printNounList(io, LISTS.artifacts)
       if (statOrThrow(file).isDirectory()) return importBundle(io, file)
+      if (kind === 'restic')
+        return printResult(io, {
+          imported: [await importArtifact(io, file, { arch, kind, version: version ?? RESTIC_VERSION })],
+        })
       if (version === undefined)
         throw new CliError(
           2,
@@ -64,7 +69,15 @@ const importBundle = async (io: Io, folder: string): Promise<void> => {
   const imported: Artifact[] = []
   for (const { name, kind, arch, sha256 } of files)
     if (cached.has(sha256)) io.out(`${name} is already in the cache\n`)
-    else imported.push(await importArtifact(io, join(folder, name), { kind, arch, sha256, version }))
+    else
+      imported.push(
+        await importArtifact(io, join(folder, name), {
+          kind,
+          arch,
+          sha256,
+          version: kind === 'restic' ? RESTIC_VERSION : version,
+        }),
+      )
   printResult(
     io,
     { imported },

@@ -11,7 +11,8 @@ import { explainMissingRoute } from '../queries/resources.ts'
 const POLL_INTERVAL_MS = 1000
 
 const HELP = `
-Starts a second, isolated k3s on the backup, on one of the cluster's servers. The cluster isn't changed.
+Starts a second, isolated k3s on the backup, on one of the cluster's servers, and restores a sample of the
+volume backups. The cluster isn't changed.
 Exits with 0 only if the backup was restored.
 Example: drover backup verify home --from coordinator`
 
@@ -50,8 +51,15 @@ const errorOf = (name: string, { outcome, backup, location, host, reason }: Dril
   })
 }
 
-const describePassed = ({ location, host, objects, recordedObjects, durationMs }: DrillResult): string =>
-  `The backup from ${location} restores: k3s started on ${host ?? ''} with ${pluralize(objects ?? 0, 'object')} (${String(recordedObjects)} recorded) and read its Secrets. The drill took ${formatDuration(durationMs)}.\n`
+const describePassed = ({
+  location,
+  host,
+  objects,
+  recordedObjects,
+  durationMs,
+  volume,
+}: DrillResult): string =>
+  `The backup from ${location} restores: k3s started on ${host ?? ''} with ${pluralize(objects ?? 0, 'object')} (${String(recordedObjects)} recorded) and read its Secrets. ${volume === undefined ? '' : `The volume backups are intact, and a sample of ${volume} restores. `}The drill took ${formatDuration(durationMs)}.\n`
 
 /** `drover backup verify CLUSTER [--backup NAME] [--from LOCATION]`, added to the `backup` group. */
 export const backupVerify: CliCommand = (command, io) => {

@@ -4,7 +4,7 @@ import { Option } from 'commander'
 import { NameSchema, proxySettingsFromEnv, K3S_RELEASES_URL, k3sReleaseUrl } from '@drover/protocol'
 import { type Bundle, BUNDLE_INDEX_FILE, bundleSpecFileName } from '../bundle/bundle-index.ts'
 import { downloadFile, sha256OfFile } from '../bundle/download-file.ts'
-import { toOfflineSpec, k3sVersionInSpec } from '../bundle/offline-spec.ts'
+import { toOfflineSpec, hasVolumeBackups, k3sVersionInSpec } from '../bundle/offline-spec.ts'
 import { packAddons } from '../bundle/pack-addons.ts'
 import {
   type Arch,
@@ -16,6 +16,7 @@ import type { CliCommand } from '../command.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../input/read-spec.ts'
+import { resticReleaseFor } from '@drover/protocol/volumes'
 
 type Options = {
   readonly file: string
@@ -41,16 +42,17 @@ const createProgressPrinter = (io: Io, name: string): ((bytes: number, total: nu
 const downloadReleaseFile = async (
   io: Io,
   folder: string,
-  of: { release: ReleaseSource; file: ReleaseFile },
+  { url, ...file }: ReleaseFile & { readonly url: string },
 ): Promise<void> => {
-  const { release, file } = of
   const path = join(folder, file.name)
   if (existsSync(path) && (await sha256OfFile(path)) === file.sha256) {
     io.err(`${file.name} is already downloaded\n`)
     return
   }
-  const url = k3sReleaseUrl(release.base, release.version, file.name)
-  const options = { proxies: release.proxies, onBytes: createProgressPrinter(io, file.name) }
+  const options = {
+    proxies: proxySettingsFromEnv(process.env),
+    onBytes: createProgressPrinter(io, file.name),
+  }
   await downloadFile({ url, path, sha256: file.sha256 }, options)
 }
 
@@ -80,7 +82,14 @@ export const bundle: CliCommand = (command, io) => {
       const k3sFiles = (await Promise.all(archs.map((one) => fetchReleaseFileList(release, one)))).flat()
       const folder = output ?? `${cluster}-bundle`
       mkdirSync(folder, { recursive: true })
-      for (const one of k3sFiles) await downloadReleaseFile(io, folder, { release, file: one })
+      for (const one of k3sFiles)
+        await downloadReleaseFile(io, folder, { ...one, url: k3sReleaseUrl(from, release.version, one.name) })
+      const restic = (hasVolumeBackups(text) ? archs : []).map((one) => ({
+        ...resticReleaseFor(one),
+        kind: 'restic' as const,
+        arch: one,
+      }))
+      for (const one of restic) await downloadReleaseFile(io, folder, one)
       const spec = bundleSpecFileName(cluster)
       const manifests = readManifestFiles(text, specFolder)
       const packed = await packAddons(io, text, { folder, archs, manifests, k3s: release.version })
@@ -90,7 +99,7 @@ export const bundle: CliCommand = (command, io) => {
         format: 1,
         cluster: NameSchema.parse(cluster),
         version: release.version,
-        files,
+        files: [...files, ...restic.map(({ url: _url, ...one }) => one)],
       }
       writeFileSync(join(folder, BUNDLE_INDEX_FILE), `${JSON.stringify(index, null, 2)}\n`)
       io.out(

@@ -44,6 +44,7 @@ import { upgrade } from './upgrade.ts'
 import { version } from './version.ts'
 import { schema, validate } from './validate.ts'
 import { listCommand, LISTS } from '../lists/index.ts'
+import { volume } from './volume.ts'
 
 const SPEC: CommandEntry = {
   summary: 'validate a spec, or print its JSON Schema',
@@ -194,6 +195,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
     snapshot: { define: snapshot, summary: 'create, list, download or delete snapshots' },
     backup: { define: backup, summary: 'manage backup targets, recovery keys and restore drills' },
     restore: { define: restore, summary: 'restore a cluster from a snapshot' },
+    volume: { define: volume, summary: 'back up and restore the data in volumes' },
     alert: ALERT,
   },
   'Administer:': {

@@ -5,6 +5,7 @@ import type { CliCommand } from '../command.ts'
 import { confirmByTypingName, insufficientYesOption } from '../input/confirm.ts'
 import { nameArgument, snapshotArgument } from '../input/arguments.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
+import { offerVolumeRestore } from '../actions/restore-volumes.ts'
 
 type Options = {
   readonly snapshot?: string
@@ -68,5 +69,6 @@ export const restore: CliCommand = (command, io) => {
         },
       )
       await approvePlan(io, plan, options.wait === true || io.isTerminal)
+      await offerVolumeRestore(io, plan, options)
     })
 }

@@ -49,6 +49,7 @@ describe('completion', () => {
       'snapshots',
       'backups',
       'backup-status',
+      'volumes',
       'members',
       'ports',
       'topology',

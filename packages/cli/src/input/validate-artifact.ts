@@ -3,7 +3,7 @@
  * are enough).
  */
 export type ArtifactFile = {
-  readonly kind: 'k3s' | 'images' | 'chart'
+  readonly kind: 'k3s' | 'images' | 'chart' | 'restic'
   readonly arch: 'amd64' | 'arm64'
   readonly name: string
   readonly size: number
@@ -15,6 +15,7 @@ const ELF_MACHINES: Readonly<Record<number, 'amd64' | 'arm64'>> = { 0x3e: 'amd64
 const ELF_MAGIC = [0x7f, 0x45, 0x4c, 0x46]
 const SHEBANG = [0x23, 0x21]
 const GZIP_MAGIC = [0x1f, 0x8b]
+const BZIP2_MAGIC = [0x42, 0x5a, 0x68]
 const ELF_HEADER_BYTES = 64
 
 /** File extensions of the image archives that k3s loads and a spec may list. */
@@ -33,7 +34,9 @@ export const artifactFileError = (file: ArtifactFile): string | null => {
   if (file.size === 0) return 'it is empty'
   if (file.kind === 'chart')
     return startsWith(file.head, GZIP_MAGIC) ? null : "it isn't a .tgz, as helm pull writes one"
-  return file.kind === 'k3s' ? binaryError(file) : imageArchiveError(file)
+  if (file.kind === 'restic' && file.name.endsWith('.bz2'))
+    return startsWith(file.head, BZIP2_MAGIC) ? null : "it isn't compressed with bzip2"
+  return file.kind === 'images' ? imageArchiveError(file) : binaryError(file)
 }
 
 const binaryError = ({ head, arch, size }: ArtifactFile): string | null => {

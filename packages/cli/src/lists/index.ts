@@ -37,6 +37,7 @@ import { planListing } from '../render/resources/plans.ts'
 import { itemList, type ListDefinition, type ListQuery } from './list-definition.ts'
 import { fetchOnlyClusterName, renderSpec } from './render-spec.ts'
 import type { CliCommand } from '../command.ts'
+import { renderVolumes } from '../render/resources/volumes.ts'
 
 const inCluster = <T extends { readonly cluster: string | null }>(
   all: readonly T[],
@@ -211,6 +212,17 @@ export const LISTS = {
           remedy: 'Upgrade it to Drover 0.5.0 or later. Until then, see: drover get backups',
         })
       return renderBackupStatus(statuses, { output, now: io.now(), columns: io.columns })
+    },
+  },
+  volumes: {
+    cluster: 'optional',
+    render: async (io, { cluster, output }) => {
+      const params = { name: cluster ?? (await fetchOnlyClusterName(io)) }
+      return renderVolumes(
+        await io.client().call('volume.list', { params, query: { refresh: 'true' } }),
+        output,
+        io.now(),
+      )
     },
   },
   members: {

@@ -7,6 +7,7 @@ import { parseDestination } from '../ssh/destination.ts'
 import { checkHosts } from './check-hosts.ts'
 import { enrolHosts, withEnrolment } from './enrol-hosts.ts'
 import type { Session } from './session.ts'
+import { offerVolumeRestore } from '../actions/restore-volumes.ts'
 
 const isLogin = (text: string): boolean => /[@:]/.test(text) || isIP(text) !== 0
 
@@ -55,4 +56,5 @@ export const replaceHost = async (io: Io, name: string, options: Options): Promi
   if (isLogin(other)) plan = await planWith({ with: await options.enrol(other) })
   else if (other !== '' && given === undefined) plan = await planWith({ with: nameArgument(other) })
   await executePlan(io, plan, options)
+  await offerVolumeRestore(io, plan, options)
 }

@@ -37,6 +37,8 @@ import { tokenHandlers } from './routes/tokens.ts'
 import { specHandlers } from './routes/specs.ts'
 import { usageHandlers } from './routes/usage.ts'
 import type { Handlers } from './types.ts'
+import { repositoryHandlers } from './routes/repositories.ts'
+import { volumeHandlers } from './routes/volumes.ts'
 
 /** The handler of every route in the route table. A missing handler is a compile error. */
 export const HANDLERS: Handlers<string> = {
@@ -67,6 +69,8 @@ export const HANDLERS: Handlers<string> = {
   ...backupHostHandlers,
   ...backupTargetHandlers,
   ...drillHandlers,
+  ...volumeHandlers,
+  ...repositoryHandlers,
   ...etcdHandlers,
   ...findingHandlers,
   ...recoveryHandlers,

@@ -25,6 +25,7 @@ import { AUTO_APPROVING_TASKS } from '../automation/policies/tasks.ts'
 import { TAKEOVER_TASKS } from '../failover/takeover/tasks.ts'
 import { ROLLOUT_TASK } from '../automation/rollouts/advance-rollouts.ts'
 import type { Task } from '../fleet/task.ts'
+import { createVolumeTask } from '../backups/volumes/volume-task.ts'
 
 type Deps = ChangeDeps &
   Pick<
@@ -43,6 +44,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   ...createHostCopyTasks(),
   ...createAgentUpdateTasks(),
   createUploadTask(),
+  createVolumeTask(),
   DRILL_TASK,
   AUTOMATIC_DEFRAG_TASK,
   DEFRAG_TASK,

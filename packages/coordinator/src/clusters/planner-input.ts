@@ -5,10 +5,27 @@ import { openOrders } from '../fleet/state/fleet-state.ts'
 import { withMaintenanceFacts } from '../fleet/state/maintenance-facts.ts'
 import { buildPlannerView } from '../fleet/state/planner-view.ts'
 import type { Context } from '../fleet/context.ts'
+import { volumeRestoreRequestOf } from '../core/planner/restore/restore-volumes.ts'
+import { restoreProgressKeyOf } from '@drover/protocol/volumes'
+import { stepParamsOf } from '../fleet/state/orders.ts'
+import { stringFieldOf } from '../system/string-field.ts'
+import type { RunRow } from '../store/runs.ts'
 
 type InputOptions = Pick<PlannerInput, 'spec' | 'resolved'> & {
   readonly hosts?: 'all' | 'members'
   readonly requests?: readonly Request[]
+}
+
+/** The run's own record says which steps of a restore of volumes are done. */
+const withRestoreProgress = (input: PlannerInput, run: RunRow | undefined): PlannerInput => {
+  const done = Object.entries(run?.attempts ?? {})
+    .filter(([key, attempts]) => key.startsWith('volume.') && attempts.done > 0)
+    .map(([actionKey]) => {
+      const volume = stringFieldOf(stepParamsOf({ actionKey }), 'volume') ?? ''
+      return [restoreProgressKeyOf(actionKey.slice(0, actionKey.indexOf('@')), volume), true] as const
+    })
+  const answered = { value: Object.fromEntries(done), seenAt: input.now }
+  return { ...input, view: { ...input.view, facts: { ...input.view.facts, answered } } }
 }
 
 /** Builds the planner's input from a cluster's spec, its resolved config and the current state. */
@@ -26,6 +43,7 @@ export const buildPlannerInput = (
     open: awaitedOrders(openOrders(state, cluster), requests),
     waiting: Object.fromEntries(state.waiting.get(cluster) ?? []),
   }
+  if (volumeRestoreRequestOf(input) !== undefined) return withRestoreProgress(input, state.runs.get(cluster))
   const maintenance = maintenanceRequestOf(input)
   return maintenance === undefined ? input : withMaintenanceFacts(state, input, maintenance.askedAt)
 }

@@ -154,7 +154,7 @@ export type Schema = {
   artifact: {
     sha256: string
     name: string
-    kind: 'k3s' | 'images' | 'agent' | 'chart'
+    kind: 'k3s' | 'images' | 'agent' | 'chart' | 'restic'
     version: string
     arch: 'amd64' | 'arm64'
     size: number

@@ -12,6 +12,7 @@ import type {
   KubeconfigRecord,
   Mute,
   ReleaseOffer,
+  StoredRepository,
   SupersededRecord,
   TakeoverRecord,
 } from './setting-values.ts'
@@ -123,6 +124,20 @@ export const SETTINGS = {
       listOf(
         recordWith<KubeconfigRecord>({ id: text, user: text, role: text, token: text, expiresAt: number }),
       ),
+    ),
+  ),
+
+  /** The list of backups is in each repository, and its copies return what the coordinator lacks. */
+  'volume-repositories': defineSetting(
+    'keep',
+    storedMapSchema(
+      recordWith<StoredRepository>({
+        name: text,
+        config: text,
+        key: text,
+        holders: hostIds,
+        prunedAt: number,
+      }),
     ),
   ),
 

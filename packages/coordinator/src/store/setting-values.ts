@@ -80,3 +80,14 @@ export type ReleaseOffer = {
   readonly release: { readonly version: string; readonly since: number } | null
   readonly failure: { readonly url: string; readonly why: string; readonly since: number } | null
 }
+
+/** A cluster's restic repository. `config` and `key` are its two files that open the others, in base64. */
+export type StoredRepository = {
+  /** Its folder, on the coordinator and in every copy. */
+  readonly name: string
+  readonly config: string
+  readonly key: string
+  /** The hosts that may have a copy. */
+  readonly holders: readonly HostId[]
+  readonly prunedAt: Time
+}

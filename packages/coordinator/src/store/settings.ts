@@ -47,7 +47,8 @@ export const readSettingOrDefault = async <
     | 'free-space'
     | 'k3s-releases'
     | 'kubeconfigs'
-    | 'mutes',
+    | 'mutes'
+    | 'volume-repositories',
 >(
   db: Db,
   name: N,

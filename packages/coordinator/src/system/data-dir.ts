@@ -62,6 +62,7 @@ export const dataDirAt = (root: string) => ({
   backups: join(root, 'backups'),
   artifacts: join(root, 'artifacts'),
   snapshots: join(root, 'snapshots'),
+  volumes: join(root, 'volumes'),
   coordinatorBackups: join(root, 'coordinator-backups'),
   keys: join(root, 'keys'),
   signing: join(root, 'keys', 'coordinator.key'),

@@ -18,6 +18,7 @@ import { Section } from '../parts/section.tsx'
 import { type TableRow, Table } from '../parts/table.tsx'
 import { FormattedText, Time } from '../parts/text.tsx'
 import { formatDay, formatDateTime } from '../format.ts'
+import { VolumeSection } from '../parts/volumes.tsx'
 
 type Props = { readonly cluster: ClusterOverview }
 type RestoreOptions = { readonly without: string[]; readonly onto?: string; readonly withK3s: boolean }
@@ -193,6 +194,7 @@ export const SnapshotsScreen = ({ cluster }: Props) => {
         <TakeSnapshotButton cluster={cluster} onTaken={again} />
       </StatusHeadline>
       <BackupSection title="Backups" of={backups} />
+      <VolumeSection cluster={cluster.name} />
       {fields.length > 0 && <Section title="Restore options">{fields}</Section>}
       {[...days].map(([day, all], at) => (
         <Section key={day} title={day}>

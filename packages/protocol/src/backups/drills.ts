@@ -47,6 +47,7 @@ export const DrillResultSchema = z
     durationMs: z.int().min(0),
     host: z.string().nullable().describe('the server that ran it'),
     objects: z.int().min(0).nullable().describe('in the restored datastore'),
+    volume: z.string().optional().describe('the claim of whose backup a sample was restored and compared'),
     recordedObjects: z.int().min(0).describe('when the snapshot was taken'),
   })
   .meta({ id: 'DrillResult' })

@@ -112,6 +112,9 @@ export const Capability = {
 
   /** From level 10 (0.13.0), the Drover agent sends an alert when it can't reach the coordinator. */
   coordinatorWatch: 10,
+
+  /** From level 11 (0.14.0), the Drover agent backs up and restores volumes. */
+  volumeBackups: 11,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -5,6 +5,7 @@ import { API_ERRORS } from './api.ts'
 import { MAINTENANCE_ERRORS } from './maintenance.ts'
 import { SNAPSHOT_ERRORS } from './snapshots.ts'
 import { STEP_ERRORS } from './steps.ts'
+import { VOLUME_ERRORS } from './volumes.ts'
 
 /**
  * All error codes: for failed API requests, steps that a host rejects, and steps that fail. The error
@@ -17,6 +18,7 @@ export const ERRORS = {
   ...SNAPSHOT_ERRORS,
   ...MAINTENANCE_ERRORS,
   ...ACCESS_ERRORS,
+  ...VOLUME_ERRORS,
 } as const
 
 export type ErrorCode = keyof typeof ERRORS

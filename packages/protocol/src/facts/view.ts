@@ -72,7 +72,7 @@ export const splitFactsBySource = (
 export type ClusterFacts = {
   /** `up` if a server's `/readyz` returns ok. */
   readonly api: 'down' | 'up'
-  /** The ids of the requests that have been fulfilled. */
+  /** The ids of the requests that have been fulfilled, and the finished steps of a restore of volumes. */
   readonly answered: Readonly<Record<string, true>>
   /** The server that is the etcd leader, or null if unknown. */
   readonly leader: HostId | null

@@ -2,6 +2,7 @@
 import type * as z from 'zod'
 import { DEPRECATED_REQUESTS, HELM_OBJECTS } from './api-use.ts'
 import { INTERRUPTIONS, LATE_WORKLOADS, NODE_WORKLOADS } from './workloads.ts'
+import { CLAIMS, VOLUME_FOLDERS } from './volumes.ts'
 
 /** The params and the report of each topic. Released topics never change, and numbers are integers. */
 export const INSPECTIONS = {
@@ -10,6 +11,8 @@ export const INSPECTIONS = {
   interruptions: INTERRUPTIONS,
   'node-workloads': NODE_WORKLOADS,
   'late-workloads': LATE_WORKLOADS,
+  claims: CLAIMS,
+  'volume-folders': VOLUME_FOLDERS,
 } as const
 
 export type InspectionTopic = keyof typeof INSPECTIONS

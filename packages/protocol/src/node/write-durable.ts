@@ -13,7 +13,7 @@ import { dirname } from 'node:path'
 import { open } from 'node:fs/promises'
 
 /** Replaces a file atomically: a power cut leaves either the old or the new content. */
-export const writeFileDurably = (path: string, text: string, mode = 0o600): void => {
+export const writeFileDurably = (path: string, text: string | Uint8Array, mode = 0o600): void => {
   const tempPath = writeTempFile(path, text, mode)
   renameSync(tempPath, path)
   fsyncFolderSync(dirname(path))
@@ -23,7 +23,7 @@ export const writeFileDurably = (path: string, text: string, mode = 0o600): void
  * Creates a file atomically, and throws EEXIST if it exists. A power cut leaves either the complete file or
  * none.
  */
-export const createFileDurably = (path: string, text: string, mode: number): void => {
+export const createFileDurably = (path: string, text: string | Uint8Array, mode: number): void => {
   const tempPath = writeTempFile(path, text, mode)
   try {
     linkSync(tempPath, path)
@@ -33,7 +33,7 @@ export const createFileDurably = (path: string, text: string, mode: number): voi
   }
 }
 
-const writeTempFile = (path: string, text: string, mode: number): string => {
+const writeTempFile = (path: string, text: string | Uint8Array, mode: number): string => {
   const tempPath = `${path}.new`
   rmSync(tempPath, { force: true })
   const file = openSync(

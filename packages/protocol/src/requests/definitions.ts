@@ -4,6 +4,7 @@ import { SnapshotNameSchema, SnapshotSchema } from '../backups/snapshot.ts'
 import { OsUpdateScopeSchema } from '../facts/os-updates.ts'
 import { ROTATABLE_CREDENTIALS } from '../k3s/rotation.ts'
 import { once } from '../base/once.ts'
+import { claimTemplateSchema, podCommandSchema } from '../volumes/claim.ts'
 
 /** Defines a kind of one-time operation that a user can request, such as a restore or a snapshot. */
 type RequestDefinition<K extends string, P> = {
@@ -166,5 +167,27 @@ export const rotateRequest = defineRequest({
         .literal(true)
         .optional()
         .describe('only in the window of upgrades that the spec has; absent: right away'),
+    }),
+})
+
+/** A request to restore volumes. Each gets a new PersistentVolume on `host`, whose name is `volume`. */
+export const restoreVolumesRequest = defineRequest({
+  kind: 'restore-volumes',
+  needsApproval: true,
+  params: () =>
+    z.strictObject({
+      storage: z.string(),
+      restic: z.record(z.string(), Sha256Schema).describe('by architecture'),
+      volumes: z.array(
+        z.strictObject({
+          claim: claimTemplateSchema(),
+          snapshot: Sha256Schema,
+          volume: z.string(),
+          host: HostIdSchema,
+          node: z.string(),
+          replaces: z.boolean().describe('false: it is restored under a new name'),
+          load: podCommandSchema().nullable().describe('set if a dump is loaded'),
+        }),
+      ),
     }),
 })

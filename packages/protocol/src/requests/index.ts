@@ -8,6 +8,7 @@ import {
   osUpdateRequest,
   rebootRequest,
   restoreRequest,
+  restoreVolumesRequest,
   rotateRequest,
   snapshotRequest,
   uncordonRequest,
@@ -25,6 +26,7 @@ export const REQUESTS = {
   'os-update': osUpdateRequest,
   restore: restoreRequest,
   rotate: rotateRequest,
+  'restore-volumes': restoreVolumesRequest,
 } as const
 
 export type RequestKind = keyof typeof REQUESTS

@@ -2,14 +2,14 @@ import * as z from 'zod'
 import { ClusterNameSchema, Sha256Schema, TimeSchema } from '../base/ids.ts'
 
 /**
- * A file in the coordinator's cache: a k3s binary, an image archive, a Helm chart (for any architecture), or
- * an agent bundle.
+ * A file in the coordinator's cache: a k3s binary, an image archive, a Helm chart (for any architecture),
+ * restic, or an agent bundle.
  */
 export const ArtifactSchema = z
   .strictObject({
     sha256: Sha256Schema,
     name: z.string().max(128),
-    kind: z.enum(['k3s', 'images', 'agent', 'chart']),
+    kind: z.enum(['k3s', 'images', 'agent', 'chart', 'restic']),
     version: z.string().max(64),
     arch: z.enum(['amd64', 'arm64']),
     size: z.int(),
@@ -32,7 +32,7 @@ export const ArtifactRemovedSchema = z.strictObject({
 /** Query of PUT /artifacts/:sha256 (the body is the file itself). */
 export const ArtifactQuerySchema = z.strictObject({
   name: z.string().regex(/^[a-z0-9][a-z0-9._-]{0,120}$/),
-  kind: z.enum(['k3s', 'images', 'chart']),
+  kind: z.enum(['k3s', 'images', 'chart', 'restic']),
   version: z.string().max(64),
   arch: z.enum(['amd64', 'arm64']),
 })

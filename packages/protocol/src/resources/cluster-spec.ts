@@ -11,6 +11,7 @@ import { AutoPatchSpecSchema } from './auto-patch.ts'
 import { FileSpecSchema, RegistriesSpecSchema } from './file-spec.ts'
 import { FirewallSpecSchema } from './firewall-spec.ts'
 import { NetworkSpecSchema, nodeNetworkFields } from './network-spec.ts'
+import { BACKUP_MODES, objectNameSchema } from '../volumes/claim.ts'
 
 /** What Drover does by itself in each upgrade window. */
 const OsUpdatesSpecSchema = z.strictObject({
@@ -120,6 +121,56 @@ const SnapshotsSchema = z.strictObject({
   keepMonthly: keepPeriods('months'),
 })
 
+const ClaimSelectorSchema = z.strictObject({
+  namespace: objectNameSchema().optional().describe("the claims' namespace; default: any"),
+  name: objectNameSchema().optional().describe("the claim's name; default: any"),
+  labels: LabelsSchema.optional().describe('labels that the claims must have'),
+})
+
+const podCommand = (meaning: string) => z.string().min(1).max(2000).optional().describe(meaning)
+
+const VolumeBackupsSchema = z.strictObject({
+  include: z
+    .array(ClaimSelectorSchema)
+    .min(1)
+    .max(64)
+    .optional()
+    .describe('the claims to back up; default: all'),
+  exclude: z.array(ClaimSelectorSchema).max(64).optional().describe('the claims to leave out'),
+  claims: z
+    .array(
+      ClaimSelectorSchema.extend({
+        mode: z
+          .enum(BACKUP_MODES)
+          .describe(
+            "live: copy the files in use; dump: store a command's output; stop: stop the workload meanwhile",
+          ),
+        dump: podCommand(
+          "a shell command in the claim's pod that prints the data, such as pg_dumpall -U postgres",
+        ),
+        restore: podCommand('a shell command there that reads the dump, such as psql -U postgres'),
+        container: objectNameSchema()
+          .optional()
+          .describe('where they run; default: the first that mounts the claim'),
+      }),
+    )
+    .max(64)
+    .optional()
+    .describe('how claims are backed up; the first match applies; default: live'),
+  schedule: CronSchema.optional().describe("when volumes are backed up; default: the snapshots' schedule"),
+  timeZone: TimeZoneSchema.optional().describe("the schedule's IANA time zone; default: the snapshots'"),
+  keep: z
+    .int()
+    .min(1)
+    .max(64)
+    .optional()
+    .describe("how many backups of each claim are kept; default: the snapshots'"),
+  keepHourly: keepPeriods('hours'),
+  keepDaily: keepPeriods('days'),
+  keepWeekly: keepPeriods('weeks'),
+  keepMonthly: keepPeriods('months'),
+})
+
 const UpgradeSchema = z.strictObject({
   batch: z
     .union([z.int().min(1).max(1000), z.string().regex(/^(?:100|[1-9][0-9]?)%$/)])
@@ -222,6 +273,10 @@ export const ClusterSpecSchema = z
       .union([z.literal(false), SnapshotsSchema])
       .prefault({})
       .describe('scheduled snapshots of the datastore; false: take snapshots only on request'),
+    volumeBackups: z
+      .union([z.literal(false), VolumeBackupsSchema])
+      .optional()
+      .describe('true: back up the data of all local-path volumes; default: no volume is backed up'),
     drills: z
       .union([z.literal(false), DrillsSpecSchema])
       .optional()

@@ -20,6 +20,7 @@ import { SECRET_ROUTES } from './secret-routes.ts'
 import { SNAPSHOT_ROUTES } from './snapshot-routes.ts'
 import { TARGET_ROUTES } from './target-routes.ts'
 import { WEB_PAGE_ROUTES } from './web-page-routes.ts'
+import { VOLUME_ROUTES } from './volume-routes.ts'
 
 const TABLE = {
   ...COORDINATOR_ROUTES,
@@ -43,6 +44,7 @@ const TABLE = {
   ...BACKUP_HOST_ROUTES,
   ...TARGET_ROUTES,
   ...DRILL_ROUTES,
+  ...VOLUME_ROUTES,
   ...ETCD_ROUTES,
   ...ACCESS_ROUTES,
   ...ARTIFACT_ROUTES,

@@ -17,9 +17,10 @@ export type StepClass = 'observe' | 'prepare' | 'disrupt' | 'membership' | 'dest
 export type RequiredHostConsent = 'allow' | 'confirm' | 'grant'
 /**
  * A host runs one order at a time from each queue: `main` for changes of the cluster, `side` for long work
- * such as transfers and drills, and `urgent` for what must wait for neither.
+ * such as transfers and drills, `volumes` for the data of volumes, which can take hours, and `urgent` for
+ * what must wait for none of them.
  */
-export type StepQueue = 'main' | 'side' | 'urgent'
+export type StepQueue = 'main' | 'side' | 'volumes' | 'urgent'
 /** A resource that a step creates, changes or removes on the host. */
 export type HostChange = {
   readonly what: 'file' | 'unit' | 'link' | 'route' | 'rule' | 'process' | 'member' | 'node'

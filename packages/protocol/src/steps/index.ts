@@ -53,6 +53,14 @@ import { snapshotTakeStep } from './snapshot-take.ts'
 import { snapshotTidyStep } from './snapshot-tidy.ts'
 import { scheduleSetStep } from './schedule-set.ts'
 import { etcdDiscardStep } from './etcd-discard.ts'
+import {
+  volumeBackupStep,
+  volumeCopyStep,
+  volumeDrillStep,
+  workloadStartStep,
+  workloadStopStep,
+} from './volume-backups.ts'
+import { volumeBindStep, volumeLoadStep, volumeRestoreStep } from './volume-restore.ts'
 
 /** The catalogue of steps. The wire format, agent registry, docs and contract tests are all derived from it. */
 export const STEPS = {
@@ -112,6 +120,14 @@ export const STEPS = {
   'backup.drill': backupDrillStep,
   'kubeconfig.issue': kubeconfigIssueStep,
   'kubeconfig.revoke': kubeconfigRevokeStep,
+  'volume.backup': volumeBackupStep,
+  'volume.copy': volumeCopyStep,
+  'volume.drill': volumeDrillStep,
+  'volume.restore': volumeRestoreStep,
+  'volume.bind': volumeBindStep,
+  'volume.load': volumeLoadStep,
+  'workload.stop': workloadStopStep,
+  'workload.start': workloadStartStep,
 } as const
 
 /** The kind of a step, such as `k3s.start`. */

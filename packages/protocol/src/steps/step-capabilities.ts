@@ -118,6 +118,14 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'firewall.members': BASE,
   'firewall.remove': BASE,
   'firewall.replace': { min: Capability.firewallInterfaces },
+  'volume.backup': { min: Capability.volumeBackups },
+  'volume.copy': { min: Capability.volumeBackups },
+  'volume.drill': { min: Capability.volumeBackups },
+  'volume.restore': { min: Capability.volumeBackups },
+  'volume.bind': { min: Capability.volumeBackups },
+  'volume.load': { min: Capability.volumeBackups },
+  'workload.stop': { min: Capability.volumeBackups },
+  'workload.start': { min: Capability.volumeBackups },
 }
 
 type Step = { readonly kind: StepKind; readonly params: unknown }

@@ -56,6 +56,11 @@ export const createLoopbackClient = (): LoopbackClient => {
   }
 }
 
+const headersOf = ({ accept, method }: LoopbackRequest): Record<string, string> => ({
+  ...(accept === undefined ? {} : { accept }),
+  ...(method === 'PATCH' ? { 'content-type': 'application/merge-patch+json' } : {}),
+})
+
 /** Creates an HTTP client for any address, which closes a TLS connection after `idleMs` without a request. */
 export const createHttpClient = (idleMs: number): LoopbackClient => {
   let keepAliveAgent: Agent | null = null
@@ -75,7 +80,7 @@ export const createHttpClient = (idleMs: number): LoopbackClient => {
         agent,
         auth: request.basic,
         ...files,
-        ...(request.accept === undefined ? {} : { headers: { accept: request.accept } }),
+        headers: headersOf(request),
       },
       request,
     })

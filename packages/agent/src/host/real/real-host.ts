@@ -142,6 +142,14 @@ export const createRealHost = (
       upload: (wanted) => uploadFile('', wanted, signal),
       send: (wanted) => sendFile('', wanted, signal),
     },
+    // Loaded on demand, so that the resident agent doesn't pay for it.
+    restic: {
+      run: async (command) => {
+        const kubectl = [k3sPrograms({ files }).binary, 'kubectl'] as const
+        return (await import('./restic/run-restic.ts')).runRestic({ root: '', kubectl, signal }, command)
+      },
+      copy: async (copy) => (await import('./restic/copy-repository.ts')).copyRepository('', copy, signal),
+    },
     pause: (ms) => wait(ms, undefined, { signal }).catch(() => undefined),
   })
 }

@@ -10,6 +10,7 @@ import type { HostReader } from '../../host/host.ts'
 import { inspectInterruptions } from './interruptions.ts'
 import { inspectLateWorkloads, inspectNodeWorkloads } from './node-workloads.ts'
 import { inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
+import { inspectClaims, inspectVolumeFolders } from './volumes.ts'
 
 /** Each throws if it can't read what it needs. The error's message is shown to the user. */
 const INSPECTORS: {
@@ -23,6 +24,8 @@ const INSPECTORS: {
   'helm-objects': inspectHelmObjects,
   'node-workloads': inspectNodeWorkloads,
   'late-workloads': inspectLateWorkloads,
+  claims: inspectClaims,
+  'volume-folders': inspectVolumeFolders,
 }
 
 const isTopic = (name: string): name is InspectionTopic => Object.hasOwn(INSPECTIONS, name)

@@ -27,7 +27,7 @@ export const readObject = async <T>(
 }
 
 /** The status with which a repeated change fails. */
-const ALREADY_DONE = { POST: 409, PUT: null, DELETE: 404 } as const
+const ALREADY_DONE = { POST: 409, PUT: null, PATCH: null, DELETE: 404 } as const
 
 /** Changes an object as the cluster admin. Creating one that exists, or deleting a missing one, succeeds. */
 export const changeObject = async (host: HostWriter, change: KubeChange): Promise<void> => {

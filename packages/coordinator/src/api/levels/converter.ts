@@ -20,10 +20,12 @@ const NEAREST: Readonly<Record<string, readonly string[]>> = {
   drain: ['snapshot'],
   uncordon: ['snapshot'],
   'os-update': ['snapshot'],
+  'restore-volumes': ['restore'],
   // The role that can only plan is shown as the nearest one with fewer permissions.
   planner: ['viewer'],
-  // Old clients see a cached Helm chart as an image archive.
+  // Old clients see a cached Helm chart or restic as an image archive.
   chart: ['images'],
+  restic: ['images'],
   // A heartbeat is a URL that gets requests too.
   heartbeat: ['webhook'],
 }

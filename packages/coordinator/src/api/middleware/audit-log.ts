@@ -34,6 +34,7 @@ type Deps = Pick<Context, 'db' | 'state' | 'log' | 'wallTime'>
 const ALLOWED_ON_FULL_DISK: readonly (RouteName | undefined)[] = [
   'artifact.remove',
   'copy.delete',
+  'volume.delete-backups',
   'session.end',
 ]
 const MAX_FIELD_CHARS = 300

@@ -1,20 +1,16 @@
-import { createHash } from 'node:crypto'
-import { createReadStream, createWriteStream, existsSync } from 'node:fs'
-import { open, rename, rm, stat } from 'node:fs/promises'
+import { createReadStream, existsSync } from 'node:fs'
+import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Transform } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
 import {
   cachedChartHash,
   type ClusterName,
   DroverError,
   EMPTY_MANIFEST,
-  ROUTES,
   textDigest,
   type Time,
 } from '@drover/protocol'
 import { openAgentFile } from '../../hosts/agent-updates/releases.ts'
-import { isInCache, PARTIAL_UPLOAD_SUFFIX } from '../../hosts/releases/artifact-cache.ts'
+import { isInCache, storeInCache } from '../../hosts/releases/artifact-cache.ts'
 import { desiredManifests } from '../../core/planner/addons/index.ts'
 import { findSpecFile } from '../../core/planner/desired-state/spec-files.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
@@ -24,8 +20,8 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { plannedManifests } from '../../fleet/state/planned-manifests.ts'
 import type { Handlers } from '../types.ts'
 import { renderInstaller } from '../../system/assets.ts'
+import { resticReleaseFor } from '@drover/protocol/volumes'
 
-const MAX_ARTIFACT_BYTES = ROUTES['artifact.import'].bodyLimit
 /** Sending a file in Node's default chunks of 64 KiB takes three times the CPU. */
 const READ_CHUNK_BYTES = 262_144
 
@@ -41,13 +37,22 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     { db, dataDir, now, wake, freeBytes, shareFiles },
     { params: { sha256 }, query, body, headers, principal },
   ) => {
+    if (
+      query.kind === 'restic' &&
+      sha256 !== resticReleaseFor(query.arch).sha256 &&
+      principal.role !== 'admin'
+    )
+      throw new DroverError(
+        'auth.forbidden',
+        'only an admin may import another restic than the pinned one, because the coordinator runs it',
+      )
     const message = describeSpaceShortage(
       await freeBytes(dataDir.artifacts),
       Number(headers['content-length'] ?? 0) + RESERVED_DISK_BYTES,
       'artifacts',
     )
     if (message !== null) throw new DroverError('storage.full', message)
-    const size = await receiveUpload(body, { path: join(dataDir.artifacts, sha256), sha256 })
+    const { size } = await storeInCache(dataDir, body, sha256)
     await shareFiles([join(dataDir.artifacts, sha256)])
     const artifact = { ...query, sha256, size, addedAt: now(), importedBy: principal.name }
     await writeArtifact(db, artifact)
@@ -124,41 +129,3 @@ const clustersUsing = ({ clusters }: FleetState, sha256: string): readonly Clust
         ({ binary, images }) => binary === sha256 || images.some((image) => image.sha256 === sha256),
       ),
   )
-
-/**
- * Streams an upload to a temporary file while hashing it, and renames it only if the hash matches. Returns
- * the size in bytes.
- */
-const receiveUpload = async (
-  body: NodeJS.ReadableStream,
-  target: { path: string; sha256: string },
-): Promise<number> => {
-  const temporary = `${target.path}.${crypto.randomUUID()}${PARTIAL_UPLOAD_SUFFIX}`
-  const hash = createHash('sha256')
-  let size = 0
-  const tap = new Transform({
-    transform(chunk: Buffer, _encoding, done) {
-      size += chunk.length
-      hash.update(chunk)
-      done(
-        size > MAX_ARTIFACT_BYTES
-          ? new DroverError('request.too-large', "an artifact can't be larger than 4 GiB")
-          : null,
-        chunk,
-      )
-    },
-  })
-  try {
-    await pipeline(body, tap, createWriteStream(temporary, { mode: 0o600 }))
-    const found = hash.digest('hex')
-    if (found !== target.sha256)
-      throw new DroverError('binary.hash', `the file has SHA-256 ${found}, not ${target.sha256}`)
-    const file = await open(temporary, 'r')
-    await file.sync()
-    await file.close()
-    await rename(temporary, target.path)
-    return size
-  } finally {
-    await rm(temporary, { force: true })
-  }
-}

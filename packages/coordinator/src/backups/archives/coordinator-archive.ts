@@ -5,6 +5,8 @@ import type { LocalArchive } from '../../fleet/state/archives.ts'
 import { readRecipients } from '../../store/recovery-keys.ts'
 import { streamFile, writeArchive } from './archive-files.ts'
 import { type ArchiveFile, smallArchiveFile } from './tar-stream.ts'
+import { repositoryPasswordOf } from '../../hosts/orders/secrets/repository-keys.ts'
+import { readSettingOrDefault } from '../../store/settings.ts'
 
 /**
  * The files in a backup of the coordinator, after RESTORE.txt. Each has the path that it has in the data
@@ -72,6 +74,17 @@ const readSmallFile = async ({ dataDir, log }: Deps, path: string): Promise<read
   }
 }
 
+/**
+ * Lets plain restic open the volume backups. A restore doesn't need the file, because the passwords are
+ * derived.
+ */
+const listVolumePasswords = async ({ db, keys }: Deps): Promise<readonly ArchiveFile[]> => {
+  const lines = Object.entries(await readSettingOrDefault(db, 'volume-repositories')).map(
+    ([uid, { name }]) => `${name} ${repositoryPasswordOf(keys.kek, uid)}\n`,
+  )
+  return lines.length === 0 ? [] : [smallArchiveFile('volume-passwords', lines.join(''))]
+}
+
 /** `database` is the path of a copy that is marked as a backup. `stagedKey` is stored as the next signing key. */
 type Contents = { readonly database: string; readonly stagedKey: string | null }
 
@@ -80,7 +93,10 @@ export const writeCoordinatorArchive = async (
   { database, stagedKey }: Contents,
 ): Promise<LocalArchive> => {
   const { dataDir, epoch, version, keys } = context
-  const files = [smallArchiveFile('RESTORE.txt', instructionsOf(context))]
+  const files = [
+    smallArchiveFile('RESTORE.txt', instructionsOf(context)),
+    ...(await listVolumePasswords(context)),
+  ]
   for (const path of COORDINATOR_SMALL_FILES)
     if (stagedKey !== null && path === relative(dataDir.root, dataDir.nextSigning))
       files.push(smallArchiveFile(path, stagedKey))

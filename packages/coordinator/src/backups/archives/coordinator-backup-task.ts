@@ -31,6 +31,9 @@ const readRevision = async ({ db, state, dataDir }: Context): Promise<string> =>
     ],
     [...state.clusters.values()].map(({ uid, generation }) => [uid, generation]),
     [...state.runs.values()].map(({ endedAt }) => endedAt),
+    [...state.volumes.values()].flatMap(({ repository }) =>
+      repository === null ? [] : [repository.name, repository.holders],
+    ),
     [dataDir.stagedSigning, ...COORDINATOR_SMALL_FILES.map((path) => join(dataDir.root, path))].map(
       (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs,
     ),

@@ -12,8 +12,9 @@ import { openBackup } from './open-backup.ts'
 import { canRunDrills, findDrillBinary, isClusterChanging, isEtcdFull, onlineServersOf } from './servers.ts'
 import { awaitOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
+import { drillVolumes } from './drill-volumes.ts'
 
-export type DrillVerdict = Pick<DrillResult, 'outcome' | 'reason' | 'host' | 'objects'>
+export type DrillVerdict = Pick<DrillResult, 'outcome' | 'reason' | 'host' | 'objects' | 'volume'>
 
 type Job = { readonly cluster: ClusterRow; readonly drill: ActiveDrill; readonly signal: AbortSignal }
 
@@ -118,7 +119,10 @@ export const runDrill = async (context: Context, job: Job): Promise<DrillVerdict
     return skippedVerdict('its servers need version 0.5.0 or later of the Drover agent')
   const folder = join(drillFolderOf(context), job.drill.id)
   try {
-    return (await open(context, job, folder)) ?? (await runOnAnyServer(context, job, servers))
+    const verdict = (await open(context, job, folder)) ?? (await runOnAnyServer(context, job, servers))
+    // A server that is too small for a second k3s can still test the volumes.
+    const volumes = verdict.outcome === 'failed' ? {} : await drillVolumes({ context, ...job })
+    return { ...verdict, ...volumes }
   } finally {
     await rm(folder, { recursive: true, force: true })
   }

@@ -3,15 +3,17 @@ import { backupSeriesOf, type BackupTarget } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/epochs.ts'
 import { type LocalArchive, localArchives } from '../../fleet/state/archives.ts'
-import { openOwnBackups, type OwnBackups } from './own-backups.ts'
+import { openOwnBackups } from './own-backups.ts'
 import { selectUploads } from './select-copies.ts'
 import { publishTargetLocation } from './target-location.ts'
 import { isDamage } from '../archives/archive-files.ts'
 import { readBackupTargets } from '../../store/backup-targets.ts'
 import { openTarget } from './drivers.ts'
 import { type BackupFailure, countFailure, isRetryDue } from '../../core/backups/backoff.ts'
+import { dueTargetSyncs, type SyncDeps, type TargetJob } from '../volumes/sync-copies.ts'
+import type { TargetStore } from './target-store.ts'
 
-type ReplicatorDeps = Pick<Context, 'db' | 'state' | 'now' | 'log' | 'epoch'>
+type ReplicatorDeps = SyncDeps & Pick<Context, 'log'>
 
 /** Lists one target of any kind, and uploads the backups that it lacks, in the background. */
 type Replicator = {
@@ -38,14 +40,15 @@ const describeFailure = (error: unknown, name: string): string => {
   return code === 'target.unusable' ? message : `${message}. To test it: drover backup target test ${name}`
 }
 
-const createReplicator = (context: ReplicatorDeps, target: BackupTarget, backups: OwnBackups): Replicator => {
+const createReplicator = (context: ReplicatorDeps, target: BackupTarget, store: TargetStore): Replicator => {
+  const backups = openOwnBackups(store, context.keys)
   const { state, now, log } = context
   const location = publishTargetLocation(context, target, backups)
   const stopped = new AbortController()
   /** The jobs that are failing, by key. The latest failure is last. */
   const failures = new Map<string, BackupFailure>()
   const isDue = (key: string): boolean => isRetryDue('target', failures.get(key), now())
-  /** The running jobs: the listing, and at most one upload for each series. */
+  /** The running jobs: the listing, at most one upload for each series, and one of volume backups. */
   const jobs = new Map<string, Promise<void>>()
   let listedAt: number | null = null
   const isSuperseded = (): boolean =>
@@ -81,23 +84,24 @@ const createReplicator = (context: ReplicatorDeps, target: BackupTarget, backups
     await confirmActive(context)
     if (!isSuperseded()) await backups.discardPartial(localArchives(state), signal)
   }
-  const upload = (archive: LocalArchive) => async (signal: AbortSignal) => {
-    await backups.upload(archive, signal)
-    location.add(archive)
-  }
-  const startUploads = (missing: readonly LocalArchive[], signal: AbortSignal): void => {
-    const failuresOf = ({ manifest }: LocalArchive): number => failures.get(manifest.id)?.failed ?? 0
-    for (const archive of missing.toSorted((a, b) => failuresOf(a) - failuresOf(b))) {
-      const [{ id }, series] = [archive.manifest, backupSeriesOf(archive.manifest)]
-      if (jobs.size < MAX_JOBS && !jobs.has(series) && isDue(id))
-        start(series, run(id, signal, upload(archive)))
-    }
+  const uploadOf = (archive: LocalArchive): TargetJob => ({
+    key: archive.manifest.id,
+    slot: backupSeriesOf(archive.manifest),
+    run: (signal) => backups.upload(archive, signal).then(() => location.add(archive)),
+  })
+  const startUploads = (missing: readonly TargetJob[], signal: AbortSignal): void => {
+    const failuresOf = ({ key }: TargetJob): number => failures.get(key)?.failed ?? 0
+    for (const { key, slot, run: work } of missing.toSorted((a, b) => failuresOf(a) - failuresOf(b)))
+      if (jobs.size < MAX_JOBS && !jobs.has(slot) && isDue(key)) start(slot, run(key, signal, work))
   }
   return {
     isCurrent: ({ updatedAt }) => updatedAt === target.updatedAt && location.isPublished(),
     advance: (signal) => {
-      const missing = selectUploads(context, target, location.current().copies)
-      const open = new Set([LIST, TARGET, ...missing.map(({ manifest }) => manifest.id)])
+      const missing = [
+        ...selectUploads(context, target, location.current().copies).map(uploadOf),
+        ...dueTargetSyncs(context, target.name, store),
+      ]
+      const open = new Set([LIST, TARGET, ...missing.map(({ key }) => key)])
       for (const key of failures.keys()) if (!open.has(key)) failures.delete(key)
       publishError()
       if (!isDue(TARGET)) return
@@ -110,7 +114,7 @@ const createReplicator = (context: ReplicatorDeps, target: BackupTarget, backups
   }
 }
 
-type Deps = ReplicatorDeps & Pick<Context, 'keys' | 'proxies' | 'withLock'>
+type Deps = ReplicatorDeps & Pick<Context, 'proxies' | 'withLock'>
 
 /**
  * The task that uploads backups to targets. A run only starts the jobs that are due and doesn't wait for
@@ -122,8 +126,7 @@ export const createUploadTask = () => {
     const before = replicators.get(target.name)
     if (before?.isCurrent(target) === true) return before
     before?.stop()
-    const backups = openOwnBackups(await openTarget(context, target), context.keys)
-    const replicator = createReplicator(context, target, backups)
+    const replicator = createReplicator(context, target, await openTarget(context, target))
     replicators.set(target.name, replicator)
     return replicator
   }

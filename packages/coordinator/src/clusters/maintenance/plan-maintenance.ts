@@ -34,7 +34,10 @@ export type MaintenanceOptions = {
  * Warns that the approval would replace an unfinished run. Throws if that is a restore or a deletion, because
  * the cluster would be left halfway.
  */
-const checkUnfinishedRun = ({ state }: OperationDeps, { name: cluster }: ClusterRow): readonly Finding[] => {
+export const checkUnfinishedRun = (
+  { state }: OperationDeps,
+  { name: cluster }: ClusterRow,
+): readonly Finding[] => {
   const run = state.runs.get(cluster)
   if (run === undefined || isRunOver(run) || run.state.kind === 'cancelled') return []
   const isFinal = openRequests(state, cluster).some(

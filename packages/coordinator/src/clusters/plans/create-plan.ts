@@ -44,6 +44,7 @@ import { buildPlannerInput } from '../planner-input.ts'
 import { forgetPendingPlans } from '../../fleet/state/pending-plans.ts'
 import { secretsRolledBackBy } from '../../fleet/state/secret-revisions.ts'
 import { findRenderingChanges } from '../../core/planner/addons/changed-values.ts'
+import { noteBackupAges } from '../volumes/backup-notes.ts'
 
 /** A plan's database row and its parsed content. */
 export type StoredPlan = { readonly row: PlanRow; readonly plan: Plan }
@@ -165,7 +166,11 @@ export const createPlan = async (
   await context.specThread.renderCharts({ spec: input.spec, resolved })
   const config = { ...input, resolved }
   const unlisted = await findUnlistedBinaries(context, config)
-  const added = [...unlisted.map(unlistedBinaryFinding), ...findRenderingChanges(config, base)]
+  const added = [
+    ...unlisted.map(unlistedBinaryFinding),
+    ...findRenderingChanges(config, base),
+    ...noteBackupAges(context, base, resolved),
+  ]
   const adminOnly = unlisted.length === 0 ? [] : ['the imported k3s binary']
   const plan = planWithDiffs(context, config, { runnersUp, findings: [...findings, ...added], adminOnly })
   return storePlan(context, withReview(plan, config, options.review), { ...options, base })

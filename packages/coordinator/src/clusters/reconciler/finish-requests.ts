@@ -11,6 +11,8 @@ import { memberIdsIn, openRequests } from '../../fleet/state/fleet-state.ts'
 import { requestInventoryRefresh } from '../../hosts/queries/request-reports.ts'
 import { closeRequest, type ClosedRequest } from '../../store/requests.ts'
 import { describeOsUpdateOutcome } from '../maintenance/plan-os-update.ts'
+import { formatNameList } from '@drover/protocol/summary'
+import { claimNameOf } from '@drover/protocol/volumes'
 
 type Deps = CommitDeps &
   PlanningDeps &
@@ -63,6 +65,13 @@ export const requestOutcomeMessages = (context: Deps, request: ClosedRequest): r
   const { cluster, kind, state, params } = request
   if (state !== 'done') return []
   if (request.kind === 'os-update') return describeOsUpdateOutcome(context.state, cluster, request)
+  if (kind === 'restore-volumes')
+    return [
+      createMessage('volumes.restored', {
+        cluster,
+        claims: formatNameList(params.volumes.map(({ claim }) => claimNameOf(claim))),
+      }),
+    ]
   if (kind === 'delete-cluster')
     return [createMessage(params.release === true ? 'cluster.released' : 'cluster.deleted', { cluster })]
   if (kind === 'rotate') {

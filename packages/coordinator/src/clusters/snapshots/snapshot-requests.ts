@@ -27,6 +27,7 @@ import { wantsEncryption } from '../../core/planner/desired-state/secrets-encryp
 import { parsePlanRow, readPlanIds, readPlanRow } from '../../store/plans.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { memberIdsIn } from '../../fleet/state/fleet-state.ts'
+import { noteVolumesOfRestore } from '../volumes/backup-notes.ts'
 
 /**
  * True if a snapshot has encrypted Secrets, by the spec that was approved when it was taken. If that plan is
@@ -89,7 +90,7 @@ export const planSnapshotRestore = async (
   return context.withLock(() => {
     assertNoActiveRun(context, cluster)
     requireBackup(context, asked.params.fetch)
-    const all = [...(asked.findings ?? []), ...findings]
+    const all = [...(asked.findings ?? []), ...findings, ...noteVolumesOfRestore(context, cluster)]
     return storeAndPlanRequest(context, { ...target, ...config }, { ...asked, findings: all })
   })
 }

@@ -10,6 +10,7 @@ const adminOnly = (approved: object | undefined, next: object, revision = 1): st
   withAdminOnlyChanges(planOf(next, revision), approved && planOf(approved, 1)).adminOnly
 
 const api = (...args: string[]) => ({ serverOptions: { 'kube-apiserver-arg': args } })
+const dumps = (dump: string) => ({ volumeBackups: { claims: [{ mode: 'dump', dump, restore: 'cat' }] } })
 const docker = { docker: true }
 const files = [{ path: '/etc/rancher/k3s/audit.yaml', content: 'a: 1\n' }]
 
@@ -26,6 +27,9 @@ it.each([
   ['an unknown option', {}, { options: { 'new-option': 1 } }, 'new-option'],
   ['an option for one host', {}, { nodes: { one: { options: docker } } }, 'docker'],
   ['a harmless neighbour', api('oidc-ca-file=/ca'), api('oidc-ca-file=/ca', 'v=2'), undefined],
+  ['volume backups', {}, { volumeBackups: {} }, undefined],
+  ['a new dump command', dumps('a'), dumps('b'), 'the commands in volumeBackups'],
+  ['an approved dump command', dumps('a'), dumps('a'), undefined],
   ['a removal', { options: docker }, {}, undefined],
   ['a move to more hosts', { serverOptions: docker }, { options: docker }, 'docker'],
   [

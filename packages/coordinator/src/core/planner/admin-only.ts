@@ -89,6 +89,15 @@ const rotatedSecretsOf = (
   return [...new Set(names)]
 }
 
+const dumpRulesOf = (spec: ClusterSpec | undefined): readonly string[] =>
+  (spec?.volumeBackups === false ? [] : (spec?.volumeBackups?.claims ?? []))
+    .filter(({ mode }) => mode === 'dump')
+    .map((rule) => canonicalJson(rule as Json))
+
+/** Such a command can run in any pod that has a claim. */
+const addsPodCommand = (spec: ClusterSpec, approved: ClusterSpec | undefined): boolean =>
+  dumpRulesOf(spec).some((rule) => !dumpRulesOf(approved).includes(rule))
+
 const MAX_NAMES = 8
 
 /**
@@ -102,6 +111,7 @@ export const withAdminOnlyChanges = (
 ): Plan => {
   const names = [
     ...adminOnlyChangesOf(plan.spec, approved?.spec),
+    ...(addsPodCommand(plan.spec, approved?.spec) ? ['the commands in volumeBackups'] : []),
     ...rotatedSecretsOf(plan, approved),
     ...others,
   ]
@@ -120,6 +130,7 @@ const ADMIN_ONLY: Readonly<Record<RequestKind, string | null>> = {
   'delete-snapshot': 'delete a snapshot',
   'os-update': null,
   restore: 'restore a snapshot',
+  'restore-volumes': 'restore a volume',
   rotate: null,
   snapshot: null,
   reboot: null,

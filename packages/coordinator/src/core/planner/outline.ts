@@ -64,7 +64,17 @@ const describeExtraHosts = (one: ClusterShape, other: ClusterShape | null): stri
     }),
   )
 
-const describeRequest = (cluster: string, { kind, params }: Request): readonly Message[] => {
+const describeBackupRequest = (cluster: string, { kind, params }: Request): readonly Message[] => {
+  if (kind === 'restore-volumes')
+    return [createMessage('outline.restore-volumes', { count: params.volumes.length })]
+  if (kind === 'restore') return [createMessage('outline.restore', { cluster, snapshot: params.snapshot })]
+  return kind === 'delete-snapshot'
+    ? [createMessage('outline.delete-snapshot', { snapshot: params.snapshot })]
+    : []
+}
+
+const describeRequest = (cluster: string, request: Request): readonly Message[] => {
+  const { kind, params } = request
   if (kind === 'delete-cluster')
     return [createMessage(params.release === true ? 'outline.release' : 'outline.delete', { cluster })]
   if (kind === 'rotate')
@@ -76,10 +86,7 @@ const describeRequest = (cluster: string, { kind, params }: Request): readonly M
   if (kind === 'reboot' || kind === 'drain' || kind === 'uncordon')
     return [createMessage(MAINTENANCE[kind], { count: params.hosts.length })]
   if (kind === 'os-update') return [createMessage(OS_UPDATE[params.install], { count: params.hosts.length })]
-  if (kind === 'restore') return [createMessage('outline.restore', { cluster, snapshot: params.snapshot })]
-  return kind === 'delete-snapshot'
-    ? [createMessage('outline.delete-snapshot', { snapshot: params.snapshot })]
-    : []
+  return describeBackupRequest(cluster, request)
 }
 
 const describeShapeChange = (before: ClusterShape, after: ClusterShape): readonly Message[] => {

@@ -59,6 +59,7 @@ import { withCleanupAuthority } from './membership/replace-host-lost-hosts.ts'
 import { explainCloudController } from './waits/wait-node.ts'
 import { awaitRecheck } from './drift/await-recheck.ts'
 import { serversWipedBeyondRepair } from './drift/check-drift.ts'
+import { volumeRestoreRequestOf } from './restore/restore-volumes.ts'
 
 /**
  * The planner rules, in the order they run. A rule with unfinished work holds back the disruptive actions of
@@ -143,7 +144,7 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
 export const planRound = (rawInput: PlannerInput): Round => {
   const input = withoutRemovedHosts(rawInput)
   const rules = rulesFor(input)
-  const maintenance = maintenanceRequestOf(input)
+  const maintenance = maintenanceRequestOf(input) ?? volumeRestoreRequestOf(input)
   if (maintenance !== undefined) return planMaintenanceRound(input, maintenance, rules)
   const draft = rules.includes(writeConfig)
     ? planWithDeferredConfig(input, (assumed) => applyPlannerRules(assumed, rules))

@@ -20,6 +20,7 @@ import { stepDefinitionOf } from '../planner/step-of.ts'
 import { advanceRoleChanges } from '../planner/membership/advance-role-changes.ts'
 import { withLostHosts } from '../planner/membership/replace-host-lost-hosts.ts'
 import { faultToleranceOf } from '../planner/cluster-state/servers.ts'
+import { volumeRestoreRequestOf } from '../planner/restore/restore-volumes.ts'
 
 type Prediction = {
   readonly phases: readonly PlanPhase[]
@@ -109,11 +110,14 @@ const distinct = (findings: readonly Finding[]): readonly Finding[] => [
 ]
 
 /**
- * The number of simulated planner passes after which building a plan gives up: several per host, plus a fixed
- * number for the cluster.
+ * The number of simulated planner passes after which building a plan gives up: several per host and per
+ * restored volume, plus a fixed number for the cluster.
  */
-export const maxRoundsOf = ({ resolved: { roles, roleChanges = {} } }: PlannerInput): number =>
-  5 * Object.keys(roles).length + 20 * Object.keys(roleChanges).length + 50
+export const maxRoundsOf = ({ resolved: { roles, roleChanges = {} }, requests }: PlannerInput): number =>
+  5 * Object.keys(roles).length +
+  20 * Object.keys(roleChanges).length +
+  3 * (volumeRestoreRequestOf({ requests })?.params.volumes.length ?? 0) +
+  50
 
 /** The results of resolving the config that a plan displays besides its steps. */
 export type ResolveOutcome = { readonly runnersUp: Plan['runnersUp']; readonly findings: readonly Finding[] }

@@ -11,11 +11,11 @@ export type PolicyTask = (typeof POLICY_TASKS)[number]
 export type RunOrigin = 'user' | PolicyTask | `rollout/${string}`
 
 /**
- * A drain, uncordon or reboot skips the spec's rules. Every other run also applies whatever the spec still
- * needs.
+ * A drain, uncordon, reboot or restore of volumes skips the spec's rules. Every other run also applies
+ * whatever the spec still needs.
  */
 export const appliesSpec = (kind: RunKind): boolean =>
-  kind !== 'drain' && kind !== 'uncordon' && kind !== 'reboot'
+  kind !== 'drain' && kind !== 'uncordon' && kind !== 'reboot' && kind !== 'restore-volumes'
 
 /**
  * Whether a new run becomes its cluster's spec run, whose state says if the spec is fully applied. OS updates

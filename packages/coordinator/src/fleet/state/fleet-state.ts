@@ -46,6 +46,7 @@ import { hasCondition } from './host-conditions.ts'
 import { IndexedMap, type ReadonlyIndexedMap } from '../../system/indexed-map.ts'
 import { createPartSharer, type PartSharer } from '../../system/share-parts.ts'
 import { isRunActive } from '../../core/run/run.ts'
+import type { ClusterVolumes } from './volumes.ts'
 
 /** A host's connection state, kept only in memory. `onlineAt` is when `online` last changed. */
 export type HostConnection = {
@@ -139,6 +140,8 @@ export type FleetState = {
   /** Hosts whose latest report hasn't been flushed to the database yet; see `host-reports.ts`. */
   readonly unflushedHosts: Set<HostId>
   readonly drills: DrillState
+  /** By cluster UID. */
+  readonly volumes: Map<string, ClusterVolumes>
   readonly etcdDefrags: EtcdDefrags
   readonly patchReleases: PatchReleases
   readonly recovery: RecoveryState
@@ -242,6 +245,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   recovery: emptyRecoveryState(),
   coordinators: new Map(),
   drills: emptyDrillState(),
+  volumes: new Map(),
   etcdDefrags: new Map(),
   disk: { isFull: false },
   webTls: { served: null, problem: null },

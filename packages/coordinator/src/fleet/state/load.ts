@@ -13,6 +13,7 @@ import { emptyFleetState, type FleetState, type MutableFleetState } from './flee
 import { readClusterIdentities } from '../../store/cluster-identities.ts'
 import { type BackupFile, backupKey, readBackupOrigins } from '../../store/backups.ts'
 import { readSettingOrDefault, readSettingsById } from '../../store/settings.ts'
+import { volumesOf } from './volumes.ts'
 
 /** The part of the backup store that lists its files. */
 type BackupLister = { readonly list: () => Promise<readonly BackupFile[]> }
@@ -101,6 +102,8 @@ const loadClusterSettings = async (db: Db, state: MutableFleetState): Promise<vo
   fill(state.kubeconfigs, await readSettingOrDefault(db, 'kubeconfigs'))
   fill(state.patchReleases.offers, await readSettingOrDefault(db, 'k3s-releases'))
   fill(state.drills.records, await readSettingOrDefault(db, 'drills'))
+  for (const [uid, repository] of Object.entries(await readSettingOrDefault(db, 'volume-repositories')))
+    volumesOf(state, { uid }).repository = repository
   for (const [name, defrag] of await readSettingsById(db, 'etcd-defrag', [...state.clusters.keys()]))
     state.etcdDefrags.set(name, defrag)
 }

@@ -26,6 +26,7 @@ import {
 import { findAutoPatchNews } from '../status/auto-patch.ts'
 import { findLowEtcdSpace } from './etcd-space.ts'
 import { findFillingDisks, findLowRunTmpfsSpace } from './disk-space.ts'
+import { findVolumeProblems } from './volumes.ts'
 
 type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
@@ -57,6 +58,7 @@ export const findClusterProblems = (
     ...findSnapshotProblems(state, cluster, { schedules, now }),
     ...findBackupProblems(state, cluster, now),
     ...checkBackupProtection(state, cluster, now).findings,
+    ...findVolumeProblems(state, cluster, now),
     ...(blocked.length === 0 ? findMissingServers(state, cluster, etcd) : []),
     ...findDeadNodes(state, cluster),
     ...findLowEtcdSpace(state, cluster, now),

@@ -17,6 +17,7 @@ import { certificatesView } from '../status/certificates.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { TaskStatus } from '../../fleet/state/tasks.ts'
 import { memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { VOLUME_GAUGES } from './volume-gauges.ts'
 
 type Source = BackupSource & {
   readonly context: Pick<Context, 'state' | 'keys' | 'now' | 'wallTime'>
@@ -245,6 +246,7 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
     perCluster(({ backupAt, snapshotDueAt }) => scaled(backupAt ?? (snapshotDueAt && 0), 1e-3)),
   ],
   ...BACKUP_GAUGES,
+  ...VOLUME_GAUGES,
   drover_hosts_reboot_pending: [
     'Hosts that report a pending reboot. Free hosts have no cluster.',
     pendingReboots,

@@ -11,6 +11,7 @@ import { type FleetState, isHostOnline, memberHostsOf } from '../../fleet/state/
 import { clusterView } from './cluster.ts'
 import type { HostRow, StoredFacts } from '../../store/hosts.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
+import { findVolumeProblems } from '../findings/volumes.ts'
 
 // A cluster is steady while no run has touched it lately and all its hosts report on time. Its view and
 // conditions then depend on what the hosts report, and not on when.
@@ -105,7 +106,8 @@ const sourcesOf = (
   if (steady !== null) return sources.concat(steady)
   // These depend on the whole fleet's copies and on time, so the result itself is compared.
   const protection = JSON.stringify(checkBackupProtection(state, cluster, now).findings)
-  return sources.concat(protection, rowsOf(state, members))
+  const volumes = state.volumes.has(cluster.uid) && JSON.stringify(findVolumeProblems(state, cluster, now))
+  return sources.concat(protection, volumes, rowsOf(state, members))
 }
 
 /** Returns when (ms) the members' reports go stale. */

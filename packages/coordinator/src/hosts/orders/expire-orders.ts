@@ -30,7 +30,9 @@ export const isDeclaredLost = (state: FleetState, name: string, host: HostId): b
   ].includes(host)
 }
 
-const canMove = (order: OrderRow): boolean => order.run === null && !isDisruptive(order.class)
+/** A volume's restore may take hours, and other runs mustn't wait that long for a dead host. */
+const canMove = (order: OrderRow): boolean =>
+  (order.run === null || order.kind.startsWith('volume.')) && !isDisruptive(order.class)
 
 /** Returns why to stop waiting for the host of a step order, or null to keep waiting. */
 const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason | null => {

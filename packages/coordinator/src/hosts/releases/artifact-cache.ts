@@ -1,6 +1,9 @@
-import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { createHash, randomUUID } from 'node:crypto'
+import { createWriteStream, existsSync, readdirSync, rmSync } from 'node:fs'
+import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type Artifact, createMessage, type Message } from '@drover/protocol'
+import { pipeline } from 'node:stream/promises'
+import { type Artifact, createMessage, DroverError, type Message, ROUTES } from '@drover/protocol'
 import type { DataDir } from '../../system/data-dir.ts'
 
 /** File name suffix of an upload in progress. */
@@ -23,3 +26,32 @@ export const isInCache = (dataDir: DataDir, { sha256 }: Artifact): boolean =>
 /** The remedy of this message is the command that imports the file. */
 export const missingArtifactMessage = ({ name, kind, version, arch }: Artifact): Message =>
   createMessage('finding.artifact-missing', { name, kind, version, arch })
+
+/** Streams a file into the cache, under its hash. With `expected`, nothing is kept unless the hash is that. */
+export const storeInCache = async (
+  { artifacts }: DataDir,
+  content: AsyncIterable<Uint8Array>,
+  expected?: string,
+): Promise<Pick<Artifact, 'sha256' | 'size'>> => {
+  const [temporary, hash] = [join(artifacts, `${randomUUID()}${PARTIAL_UPLOAD_SUFFIX}`), createHash('sha256')]
+  let size = 0
+  const measured = async function* (): AsyncGenerator<Uint8Array> {
+    for await (const chunk of content) {
+      size += chunk.length
+      if (size > ROUTES['artifact.import'].bodyLimit)
+        throw new DroverError('request.too-large', "an artifact can't be larger than 4 GiB")
+      hash.update(chunk)
+      yield chunk
+    }
+  }
+  try {
+    await pipeline(measured, createWriteStream(temporary, { mode: 0o600, flush: true }))
+    const sha256 = hash.digest('hex')
+    if (sha256 !== (expected ?? sha256))
+      throw new DroverError('binary.hash', `the file has SHA-256 ${sha256}, not ${expected ?? ''}`)
+    await rename(temporary, join(artifacts, sha256))
+    return { sha256, size }
+  } finally {
+    await rm(temporary, { force: true })
+  }
+}

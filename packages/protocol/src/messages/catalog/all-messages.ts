@@ -23,6 +23,7 @@ import { STEP_MESSAGES } from './step-messages.ts'
 import { UPGRADE_MESSAGES } from './upgrade-messages.ts'
 import { WAIT_MESSAGES } from './wait-messages.ts'
 import { WORKLOAD_MESSAGES } from './workload-messages.ts'
+import { VOLUME_MESSAGES } from './volume-messages.ts'
 
 const CATALOG = {
   ...STEP_MESSAGES,
@@ -45,6 +46,7 @@ const CATALOG = {
   ...HOST_HEALTH_MESSAGES,
   ...RESTORE_MESSAGES,
   ...BACKUP_MESSAGES,
+  ...VOLUME_MESSAGES,
   ...ROLLOUT_MESSAGES,
   ...COORDINATOR_MESSAGES,
   ...INVARIANT_MESSAGES,

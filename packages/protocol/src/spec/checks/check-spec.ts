@@ -17,6 +17,7 @@ import { k3sFoldersOf, unusableFolderReason } from '../../k3s/folders.ts'
 import { type OptionSection, optionSectionsOf } from '../options/options.ts'
 import { VIP_SETTINGS } from '../../k3s/vip.ts'
 import { cidrContains, cidrsIn, cidrStringsOverlap, familyOf, parseCidr } from '../../net/cidr.ts'
+import { checkVolumeBackups } from './volume-backups.ts'
 
 const vipError = ({ network }: ClusterSpec, address: string): string | null => {
   const own = (['pods', 'services'] as const).find((field) =>
@@ -102,10 +103,14 @@ const checkOsUpdates = (spec: ClusterSpec): readonly SpecIssue[] =>
       ]
     : []
 
-/** Rejects unknown time zones in the snapshot schedule and the maintenance window. */
-const checkTimeZones = ({ snapshots, upgrade }: ClusterSpec): readonly SpecIssue[] =>
+/** Rejects unknown time zones in the schedules and the maintenance window. */
+const checkTimeZones = ({ snapshots, volumeBackups, upgrade }: ClusterSpec): readonly SpecIssue[] =>
   [
     { path: ['snapshots', 'timeZone'], value: snapshots === false ? undefined : snapshots.timeZone },
+    {
+      path: ['volumeBackups', 'timeZone'],
+      value: volumeBackups === false ? undefined : volumeBackups?.timeZone,
+    },
     { path: ['upgrade', 'timeZone'], value: upgrade?.timeZone },
   ]
     .filter(({ value }) => value !== undefined && wallClockOf(value) === null)
@@ -128,6 +133,7 @@ const CHECKS: readonly SpecCheck[] = [
   checkTimeZones,
   checkOsUpdates,
   checkAutoPatch,
+  checkVolumeBackups,
   checkAddons,
   checkFiles,
   checkRegistries,

@@ -124,6 +124,12 @@ const taint = shortForm(
   matching('[^=: ]+(?:=[^=: ]*)?:(?:NoSchedule|PreferNoSchedule|NoExecute)', 'such as key=value:NoSchedule'),
 )
 
+const claimSelector = shortForm(
+  'NAMESPACE, or NAMESPACE/CLAIM',
+  ['string'],
+  matching('[a-z0-9.-]+(?:/[a-z0-9.-]+)?', 'such as shop or shop/data'),
+)
+
 /** A section that can also be turned on or off as a whole. */
 const optionalFeature: Form = (node) => ({
   ...withoutKeywords(node, 'anyOf'),
@@ -193,6 +199,12 @@ export const WRITTEN_FORMS: Readonly<Record<string, Form>> = {
     matching(' *(?:[0-9*,/-]+ +){4}[0-9*,/-]+ *', 'a cron expression with five fields'),
   ),
   drills: optionalFeature,
+  volumeBackups: optionalFeature,
+  'volumeBackups.include.*': claimSelector,
+  'volumeBackups.exclude.*': claimSelector,
+  'volumeBackups.include.*.labels': labels,
+  'volumeBackups.exclude.*.labels': labels,
+  'volumeBackups.claims.*.labels': labels,
   'upgrade.autoPatch': optionalFeature,
   'upgrade.batch': replacedBy({
     type: ['integer', 'string'],

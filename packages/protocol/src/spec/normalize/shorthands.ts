@@ -123,6 +123,13 @@ const normalizeOptionalFeature: Normalizer = (value) => {
   return normalized === true ? {} : normalized
 }
 
+/** Accepts `shop` for a namespace, and `shop/data` for one claim. */
+const normalizeClaimSelector: Normalizer = (value) => {
+  const [, namespace, name] =
+    (typeof value === 'string' ? /^([^/=]+)(?:\/([^/=]+))?$/.exec(value) : null) ?? []
+  return namespace === undefined ? value : { namespace, ...(name === undefined ? {} : { name }) }
+}
+
 /** The shorthand normalizer of each field, by path. `*` stands for any key or list index. */
 const NORMALIZERS: Readonly<Record<string, Normalizer>> = {
   k3s: (value) => (typeof value === 'string' && /^[\w.+%-]+$/.test(value) ? { version: value } : value),
@@ -137,6 +144,12 @@ const NORMALIZERS: Readonly<Record<string, Normalizer>> = {
   'agents.taints.*': normalizeTaint,
   snapshots: normalizeOptionalFeature,
   drills: normalizeOptionalFeature,
+  volumeBackups: normalizeOptionalFeature,
+  'volumeBackups.include.*': normalizeClaimSelector,
+  'volumeBackups.exclude.*': normalizeClaimSelector,
+  'volumeBackups.include.*.labels': normalizeLabels,
+  'volumeBackups.exclude.*.labels': normalizeLabels,
+  'volumeBackups.claims.*.labels': normalizeLabels,
   'upgrade.autoPatch': normalizeOptionalFeature,
   vip: (value) => (typeof value === 'string' ? { address: value } : value),
   'vip.address': normalizeAddress,

@@ -14,6 +14,7 @@ const SNAPSHOTS = {
   name: 'Snapshots',
   description: 'Snapshots, their backups on the coordinator, and their schedules',
 }
+const VOLUMES = { name: 'Volumes', description: 'Backups and restores of the data in local-path volumes' }
 const ACCESS = {
   name: 'Access',
   description: 'Join commands for hosts, and API tokens for people and programs',
@@ -46,6 +47,8 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   'recovery-key': SNAPSHOTS,
   'backup-host': SNAPSHOTS,
   drill: SNAPSHOTS,
+  volume: VOLUMES,
+  repository: VOLUMES,
   firing: SNAPSHOTS,
   target: SNAPSHOTS,
   token: ACCESS,

@@ -1,4 +1,4 @@
-import type { HostId, PlannerInput, Round, Rule, RuleResult, Wait } from '@drover/protocol'
+import type { HostId, PlannerInput, RequestOfKind, Round, Rule, RuleResult, Wait } from '@drover/protocol'
 import { checkAgentCapabilities } from '../agent-support.ts'
 import { applyPlannerRules } from '../apply-rules.ts'
 import { isSkippableOfflineAgent, membersOf } from '../cluster-state/members.ts'
@@ -10,8 +10,12 @@ import { awaitWorkloads } from './await-workloads.ts'
 import { drainHosts, uncordonHosts } from './drain-hosts.ts'
 import { rebootHosts } from './reboot-hosts.ts'
 import type { MaintenanceRequest } from './request.ts'
+import { restoreVolumes } from '../restore/restore-volumes.ts'
 
-const serve = (input: PlannerInput, request: MaintenanceRequest): RuleResult => {
+type Served = MaintenanceRequest | RequestOfKind<'restore-volumes'>
+
+const serve = (input: PlannerInput, request: Served): RuleResult => {
+  if (request.kind === 'restore-volumes') return restoreVolumes(input, request)
   if (request.kind === 'reboot') return rebootHosts(input, request.params)
   return request.kind === 'drain' ? drainHosts(input, request.params) : uncordonHosts(input, request.params)
 }
@@ -32,12 +36,13 @@ const missedChangeWaits = (
 }
 
 /**
- * Plans a round of a reboot, drain or uncordon. The spec's rules and checks don't apply meanwhile: they would
- * try to repair a host that is still booting, and add changes that the user didn't ask for.
+ * Plans a round of a reboot, drain, uncordon or restore of volumes. The spec's rules and checks don't apply
+ * meanwhile: they would try to repair a host that is still booting, and add changes that the user didn't ask
+ * for.
  */
 export const planMaintenanceRound = (
   input: PlannerInput,
-  request: MaintenanceRequest,
+  request: Served,
   specRules: readonly Rule[],
 ): Round => {
   const rule: Rule = { independent: true, decide: (now) => serve(now, request) }

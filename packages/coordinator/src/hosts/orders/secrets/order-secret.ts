@@ -8,6 +8,7 @@ import { createTransferTicket } from './transfer-ticket.ts'
 import { drillTokenOf } from '../../../fleet/state/drills.ts'
 import { clusterSecretId } from '../../../store/cluster-secrets.ts'
 import { encryptSecret, readSecret, secretId, type SecretRow } from '../../../store/secrets.ts'
+import { repositoryPasswordOf } from './repository-keys.ts'
 
 /** Identifies a secret by name, and the order and action that need it. */
 export type OrderSecretRef = {
@@ -19,7 +20,7 @@ export type OrderSecretRef = {
 
 /**
  * Returns a secret to send with a step: the ticket that authorizes a backup transfer, the backup's encryption
- * key, a named secret, or a k3s token.
+ * key, a repository's password, a named secret, or a k3s token.
  */
 export const resolveOrderSecret = async (
   { db, keys, state }: Pick<Context, 'db' | 'keys' | 'state'>,
@@ -32,6 +33,8 @@ export const resolveOrderSecret = async (
   }
   if (name === 'ticket') return utf8(createTransferTicket(keys.kek, order))
   if (name === 'backup-token') return utf8(drillTokenOf(state.drills, cluster))
+  if (name === 'repository-password')
+    return utf8(repositoryPasswordOf(keys.kek, state.clusters.get(cluster)?.uid ?? ''))
   if (action.kind === 'snapshot.copy')
     return utf8(toBase64Url(deriveBackupKey(keys.kek, action.params.snapshot)))
   return readSecret(db, secretId(cluster, tokenSecretName(name, tokenRevisionOf(action, name))), keys.kek)

@@ -1,0 +1,49 @@
+import { DroverError } from '@drover/protocol'
+import * as z from 'zod'
+import { MIB } from '../disk-space.ts'
+import { parseJsonAs } from '../json.ts'
+
+const count = z.number().default(0)
+
+/** A line of restic's JSON output, which leaves out zeros. */
+export const ResticLineSchema = z.object({
+  message_type: z.string().default(''),
+  bytes_done: count,
+  bytes_restored: count,
+  total_bytes: count,
+  snapshot_id: z.string().default(''),
+  total_bytes_processed: count,
+  data_added_packed: count,
+  type: z.string().default(''),
+  path: z.string().default(''),
+  size: count,
+})
+export type ResticLine = z.infer<typeof ResticLineSchema>
+
+export const describeProgress = ({ bytes_done, bytes_restored, total_bytes }: ResticLine): string => {
+  const megabytes = (bytes: number): string => String(Math.round(bytes / MIB))
+  return `${megabytes(bytes_done + bytes_restored)}${total_bytes === 0 ? '' : ` of ${megabytes(total_bytes)}`} MB`
+}
+
+const ErrorLineSchema = z.object({
+  message: z.string().optional(),
+  item: z.string().optional(),
+  error: z.object({ message: z.string().default('') }).optional(),
+})
+
+const messageIn = (line: string): string => {
+  const { message, item, error } = parseJsonAs(ErrorLineSchema, line) ?? { message: line }
+  return message ?? [item, error?.message].filter(Boolean).join(': ')
+}
+
+const DAMAGE =
+  /ciphertext verification failed|invalid data returned|hash does not match|wrong hash|not found in (?:repository|index)|unexpected EOF|too short/i
+
+/** Makes an error of what a failed restic has printed. Its last line is only a count, so two are quoted. */
+export const resticErrorOf = (stderr: string): DroverError => {
+  const messages = stderr.trim().split('\n').map(messageIn)
+  const text = `restic failed: ${messages.slice(-2).join('; ').slice(-600)}`
+  if (/no space left on device/.test(stderr))
+    return new DroverError('step.space', 'the disk is full', { evidence: stderr })
+  return new DroverError(DAMAGE.test(stderr) ? 'volume.damaged' : 'volume.failed', text, { evidence: stderr })
+}

@@ -1,0 +1,87 @@
+import { createHash } from 'node:crypto'
+import { createReadStream, createWriteStream } from 'node:fs'
+import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { DroverError } from '@drover/protocol'
+import { fsyncPath } from '@drover/protocol/node'
+import {
+  planRepositoryCopy,
+  repositoryFileAt,
+  repositoryHashOf,
+  repositoryPathOf,
+} from '@drover/protocol/volumes'
+import type { RepositoryCopy } from '../../restic.ts'
+import { nullIfMissing } from '../errno.ts'
+import { createRepositoryClient, type RepositoryClient } from './repository-client.ts'
+
+const listFiles = async (folder: string): Promise<Map<string, number>> => {
+  const sizes = new Map<string, number>()
+  for (const path of (await nullIfMissing(readdir(folder, { recursive: true }))) ?? []) {
+    const file = repositoryFileAt(path)
+    if (file !== null) sizes.set(file, (await stat(join(folder, path))).size)
+  }
+  return sizes
+}
+
+const download = async (client: RepositoryClient, folder: string, file: string): Promise<void> => {
+  const [partial, path, hash] = [
+    join(folder, '.download'),
+    join(folder, repositoryPathOf(file)),
+    createHash('sha256'),
+  ]
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 })
+  const content = (await client.read(file)).on('data', (chunk: Buffer) => hash.update(chunk))
+  await pipeline(content, createWriteStream(partial, { mode: 0o600, flush: true }))
+  const sha256 = hash.digest('hex')
+  if (sha256 !== (repositoryHashOf(file) ?? sha256))
+    throw new DroverError('volume.damaged', `the coordinator's file ${file} is damaged`)
+  await rename(partial, path)
+  await fsyncPath(dirname(path))
+}
+
+const sum = (sizes: readonly number[]): number => sizes.reduce((total, size) => total + size, 0)
+
+/** Implements `restic.copy`. */
+export const copyRepository = async (
+  root: string,
+  copy: RepositoryCopy,
+  signal: AbortSignal,
+): Promise<void> => {
+  const [folder, client] = [root + copy.folder, createRepositoryClient(copy.access, root)]
+  const pathOf = (file: string): string => join(folder, repositoryPathOf(file))
+  const forEach = async (verb: string, files: readonly string[], work: (file: string) => Promise<void>) => {
+    for (const [at, file] of files.entries()) {
+      signal.throwIfAborted()
+      copy.onProgress(`${verb} file ${String(at + 1)} of ${String(files.length)}`)
+      await work(file)
+    }
+  }
+  try {
+    const [listing, own] = [await client.list('all'), await listFiles(folder)]
+    const { recover, add, remove } = planRepositoryCopy(listing, own)
+    await forEach('returning', recover, (file) =>
+      client.write(file, createReadStream(pathOf(file)), own.get(file) ?? 0).catch((error: unknown) => {
+        if (error instanceof DroverError && error.code === 'copy.damaged') return rm(pathOf(file))
+        throw error
+      }),
+    )
+    if (!copy.updates) return
+    const total = sum(Object.values(listing.files))
+    const growth = sum(add.map((file) => listing.files[file] ?? 0))
+    const removeOld = (): Promise<void> =>
+      forEach('removing', remove, (file) => rm(pathOf(file), { force: true }))
+    // Removing first leaves the copy incomplete for a while, so it is done only if that makes the new files fit.
+    await copy.checkSpace({ total, growth }).catch(async () => {
+      await copy.checkSpace({ total, growth: growth - sum(remove.map((file) => own.get(file) ?? 0)) })
+      await removeOld()
+    })
+    await forEach('fetching', add, async (file) => {
+      await copy.checkSpace({ total, growth: listing.files[file] ?? 0 })
+      await download(client, folder, file)
+    })
+    await removeOld()
+  } finally {
+    client.close()
+  }
+}

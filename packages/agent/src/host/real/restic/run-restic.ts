@@ -1,0 +1,183 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdir, rm, statfs, writeFile } from 'node:fs/promises'
+import { createInterface } from 'node:readline'
+import { pipeline } from 'node:stream/promises'
+import { DroverError } from '@drover/protocol'
+import { MIB } from '../../../core/disk-space.ts'
+import { resticErrorOf } from '../../../core/volumes/restic-output.ts'
+import { RESTIC_ROOT, type ResticCommand, VOLUME_MOUNT } from '../../restic.ts'
+import { TOOL_FOLDERS } from '../../tools.ts'
+import { createRepositoryClient } from './repository-client.ts'
+import { createRestBackend } from './rest-backend.ts'
+
+/** `root` is prefixed to the host's paths. `kubectl` is the command that runs it as the cluster admin. */
+export type ResticHost = {
+  readonly root: string
+  readonly kubectl: readonly [string, ...string[]]
+  readonly signal: AbortSignal
+}
+
+/** In memory, for the password and the socket. */
+const RUN_FOLDER = '/run/drover/restic'
+const ENV = { PATH: TOOL_FOLDERS.join(':'), LANG: 'C', HOME: '/nonexistent' } as const
+const RESTIC_ENV = {
+  ...ENV,
+  RESTIC_REPOSITORY: 'rest:http+unix:///run/socket:/',
+  RESTIC_PASSWORD_FILE: '/run/password',
+  RESTIC_CACHE_DIR: '/cache',
+  RESTIC_PROGRESS_FPS: '0.5',
+} as const
+
+/**
+ * A pod can swap a folder for a symbolic link at any moment. So the working directory is checked after it was
+ * entered, and is what gets mounted. In the new root, a link leads to none of the host's files, except for
+ * the loader and libraries that a distribution's build of restic needs.
+ */
+const CONFINE = `set -e
+root=$1 run=$2 folder=$3 mode=$4
+shift 4
+mount --bind "$run" "$root/run"
+for library in $(ldd /bin/sh "$root/restic" 2>/dev/null | grep -o '/[^ ]* (' | tr -d '(' | sort -u); do
+  mkdir -p "$root\${library%/*}"
+  touch "$root$library"
+  mount --bind -o ro "$library" "$root$library"
+done
+if [ -n "$folder" ]; then
+  [ "$(pwd -P)" = "$folder" ] || { echo "$folder was moved" >&2; exit 1; }
+  mount --no-canonicalize --bind . "$root${VOLUME_MOUNT}"
+  mount -o "remount,bind,$mode" "$root${VOLUME_MOUNT}"
+fi
+exec chroot "$root" /restic "$@"`
+
+const LOW_PRIORITY = ['nice', '-n', '19', 'ionice', '-t', '-c', '2', '-n', '7']
+
+type Process = { readonly child: ChildProcessWithoutNullStreams; readonly ended: Promise<string | null> }
+
+/** `ended` resolves with null after a success, and otherwise with the end of the error output. */
+const start = (
+  [program = '', ...args]: readonly string[],
+  options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv; readonly signal: AbortSignal },
+): Process => {
+  const child = spawn(program, args, { ...options, killSignal: 'SIGKILL' })
+  let stderr = ''
+  child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(-8000)))
+  child.on('error', ({ message }) => (stderr += message)).stdin.on('error', () => undefined)
+  const ended = new Promise<string | null>((resolve) =>
+    child.on('close', (code, signal) =>
+      resolve(code === 0 ? null : stderr || `it ended with ${String(code ?? signal)}`),
+    ),
+  )
+  return { child, ended }
+}
+
+const startRestic = (
+  { root, signal }: ResticHost,
+  { folder, args, isLowPriority }: ResticCommand,
+): Process => {
+  const path = folder === undefined ? '' : root + folder.path
+  const confine = [root + RESTIC_ROOT, root + RUN_FOLDER, path, folder?.isReadOnly === false ? 'rw' : 'ro']
+  const command = [
+    'unshare',
+    '--mount',
+    '--propagation',
+    'private',
+    'sh',
+    '-c',
+    CONFINE,
+    'sh',
+    ...confine,
+    ...args,
+  ]
+  return start(isLowPriority ? [...LOW_PRIORITY, ...command] : command, {
+    cwd: path || '/',
+    env: RESTIC_ENV,
+    signal,
+  })
+}
+
+const commandFailed = (output: string): DroverError =>
+  new DroverError('volume.failed', `the command in the pod failed: ${output.trim().slice(-400)}`)
+
+/** Yields a dump without its trailer, and throws instead of ending unless the dump is complete. */
+async function* completeDump({ child, ended }: Process, trailer: string): AsyncGenerator<Uint8Array> {
+  let [held, bytes] = [Buffer.alloc(0), 0]
+  child.stdin.end()
+  for await (const chunk of child.stdout as AsyncIterable<Buffer>) {
+    const all = Buffer.concat([held, chunk])
+    held = all.subarray(-trailer.length)
+    bytes += chunk.length
+    yield all.subarray(0, -held.length)
+  }
+  const failure = await ended
+  if (failure !== null) throw commandFailed(failure)
+  if (held.toString() !== trailer)
+    throw new DroverError('volume.failed', `the dump was cut off after ${String(bytes)} bytes`)
+  if (bytes === trailer.length) throw new DroverError('volume.failed', 'the dump command printed nothing')
+}
+
+const runProcesses = async (host: ResticHost, command: ResticCommand, fail: (error: unknown) => void) => {
+  const { from, to } = command
+  const kubectl = (args: readonly string[]): Process =>
+    start([...host.kubectl, ...args], { cwd: '/', env: ENV, signal: host.signal })
+  const { child, ended } = startRestic(host, command)
+  // restic's input stays open after a failure, so it is killed before it can store a snapshot.
+  if (from === undefined) child.stdin.end()
+  else
+    pipeline(completeDump(kubectl(from.kubectl), from.trailer), child.stdin, { end: false }).then(
+      () => child.stdin.end(),
+      (error: unknown) => error instanceof DroverError && fail(error),
+    )
+  const reader = typeof to === 'object' ? kubectl(to) : null
+  if (typeof to === 'function') createInterface({ input: child.stdout }).on('line', to)
+  else if (reader === null) child.stdout.resume()
+  else {
+    reader.child.stdout.resume()
+    child.stdout.pipe(reader.child.stdin, { end: false })
+    void reader.ended.then((failure) => {
+      if (failure !== null || !reader.child.stdin.writableEnded)
+        fail(commandFailed(failure ?? "it didn't read the dump"))
+    })
+  }
+  const failure = await ended
+  if (failure !== null) fail(resticErrorOf(failure))
+  reader?.child.stdin.end()
+  await reader?.ended
+}
+
+const checkSpace = async (folder: string, reserveBytes: number): Promise<void> => {
+  const { bavail, bsize } = await statfs(folder)
+  if (bavail * bsize >= reserveBytes) return
+  const reserve = String(Math.ceil(reserveBytes / MIB))
+  throw new DroverError(
+    'step.space',
+    `the disk of ${folder} is nearly full, and ${reserve} MB must stay free`,
+  )
+}
+
+/** Implements `restic.run`. A host runs one command at a time, because its steps share a queue. */
+export const runRestic = async (host: ResticHost, command: ResticCommand): Promise<void> => {
+  const [jail, run] = [host.root + RESTIC_ROOT, host.root + RUN_FOLDER]
+  const written = command.folder?.isReadOnly === false ? host.root + command.folder.path : jail
+  for (const folder of [run, `${jail}/tmp`]) await rm(folder, { recursive: true, force: true })
+  for (const folder of [run, `${jail}/tmp`, `${jail}/run`, jail + VOLUME_MOUNT])
+    await mkdir(folder, { recursive: true, mode: 0o700 })
+  await checkSpace(written, command.reserveBytes)
+  await writeFile(`${run}/password`, command.password, { mode: 0o600 })
+  const stop = new AbortController()
+  const fail = (error: unknown): void => stop.abort(error)
+  const client = createRepositoryClient(command.access, host.root)
+  const server = createRestBackend(client, fail).listen(`${run}/socket`)
+  const timer = setInterval(() => void checkSpace(written, command.reserveBytes).catch(fail), 500)
+  try {
+    await once(server, 'listening')
+    await runProcesses({ ...host, signal: AbortSignal.any([host.signal, stop.signal]) }, command, fail)
+    stop.signal.throwIfAborted()
+  } finally {
+    clearInterval(timer)
+    stop.abort()
+    client.close()
+    server.close().closeAllConnections()
+    await rm(run, { recursive: true, force: true })
+  }
+}

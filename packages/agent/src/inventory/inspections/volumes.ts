@@ -1,0 +1,52 @@
+import { posix } from 'node:path'
+import { type InspectionParams, type InspectionReport, MAX_REPORT_BYTES } from '@drover/protocol/inspections'
+import { claimNameOf } from '@drover/protocol/volumes'
+import {
+  ClaimPodSchema,
+  describeClaim,
+  PvcSchema,
+  PvSchema,
+  STOPPED_WORKLOAD_LISTS,
+  VOLUMES_PATH,
+} from '../../core/volumes/claims.ts'
+import type { HostReader } from '../../host/host.ts'
+import { absolutePath } from '../../host/path.ts'
+import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
+
+export const inspectClaims = async (
+  host: HostReader,
+  { after, only }: InspectionParams<'claims'>,
+): Promise<InspectionReport<'claims'>> => {
+  const api = createClusterApi(host)
+  const scope = only === null ? '/api/v1' : (`/api/v1/namespaces/${only.namespace}` as const)
+  const query = only === null ? '' : `fieldSelector=metadata.name%3D${only.name}`
+  const [pvcs, pvs, pods, ...stopped] = await Promise.all([
+    api.list(`${scope}/persistentvolumeclaims?${query}`, PvcSchema),
+    api.list(`${VOLUMES_PATH}?`, PvSchema),
+    api.list(`${scope}/pods?`, ClaimPodSchema),
+    ...STOPPED_WORKLOAD_LISTS.map(([, path]) => api.metadata(path)),
+  ])
+  const volumes = new Map(pvs.map((pv) => [pv.metadata.name, pv]))
+  const all = pvcs
+    .filter(({ metadata }) => claimNameOf(metadata) > after)
+    .toSorted((a, b) => (claimNameOf(a.metadata) < claimNameOf(b.metadata) ? -1 : 1))
+    .map((pvc) =>
+      describeClaim(pvc, pvc.status.phase === 'Bound' ? volumes.get(pvc.spec.volumeName) : undefined, pods),
+    )
+  let bytes = 100
+  const claims = all.filter(
+    (claim) => (bytes += Buffer.byteLength(JSON.stringify(claim)) + 1) <= MAX_REPORT_BYTES,
+  )
+  return { claims, hasMore: claims.length < all.length, hasStopped: stopped.flat().length > 0 }
+}
+
+export const inspectVolumeFolders = async (
+  host: HostReader,
+  { paths }: InspectionParams<'volume-folders'>,
+): Promise<InspectionReport<'volume-folders'>> => {
+  // A path that can't be examined isn't missing, and its backup will say what is wrong with it.
+  const exists = async (path: string): Promise<boolean> =>
+    host.files.has(absolutePath(posix.resolve('/', path)))
+  const found = await Promise.all(paths.map((path) => exists(path).catch(() => true)))
+  return { missing: found.flatMap((isThere, at) => (isThere ? [] : [at])) }
+}

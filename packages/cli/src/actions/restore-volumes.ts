@@ -1,0 +1,65 @@
+import type { PlanResponse } from '@drover/protocol'
+import { formatNameList } from '@drover/protocol/summary'
+import type { ClusterVolumesResponse, VolumeRestore } from '@drover/protocol/volumes'
+import { isYes } from '../input/confirm.ts'
+import type { Io } from '../io.ts'
+import { sanitizeLines } from '../sanitize-text.ts'
+import { type ApprovalOptions, executePlan } from './execute-plan.ts'
+
+const POLL_INTERVAL_MS = 2000
+const POLLS_PER_MESSAGE = 15
+
+/** Lists a cluster's volumes, once a recovered coordinator has their backups again. */
+const listWhenRecovered = async (
+  io: Io,
+  name: string,
+  query: { refresh?: 'true' } = {},
+): Promise<ClusterVolumesResponse> => {
+  for (let polls = 0; ; polls += 1) {
+    const response = await io
+      .client()
+      .call('volume.list', { params: { name }, query: polls === 0 ? query : {} })
+    if (!response.recovering) return response
+    if (polls % POLLS_PER_MESSAGE === 0)
+      io.err(
+        `Fetching the volume backups from ${formatNameList(response.copies.map((copy) => copy.name)) || 'their copies'} …\n`,
+      )
+    await io.sleep(POLL_INTERVAL_MS)
+  }
+}
+
+export const restoreVolumes = async (
+  io: Io,
+  name: string,
+  { body, ...options }: ApprovalOptions & { readonly body: VolumeRestore },
+): Promise<void> => {
+  await listWhenRecovered(io, name)
+  await executePlan(io, await io.client().call('volume.restore', { params: { name }, body }), options)
+}
+
+const AFFECTS_VOLUMES: readonly string[] = ['finding.volume-backup-ages', 'finding.volumes-not-in-snapshot']
+
+/**
+ * After a run that was followed to its end, offers to restore the volumes that it has left without data.
+ * `--yes` approved only that run, so it gets the command instead.
+ */
+export const offerVolumeRestore = async (
+  io: Io,
+  plan: PlanResponse,
+  { yes, wait }: ApprovalOptions,
+): Promise<void> => {
+  const wasFollowed = wait === true || io.isTerminal
+  if (!wasFollowed || !plan.findings.some(({ said }) => AFFECTS_VOLUMES.includes(said.code))) return
+  const { volumes } = await listWhenRecovered(io, plan.cluster, { refresh: 'true' })
+  const lost = volumes.filter(({ state, backups }) => state === 'lost' && backups.length > 0)
+  if (lost.length === 0) return
+  io.out(
+    sanitizeLines([
+      '',
+      `These volumes have lost their data, and have backups: ${formatNameList(lost.map(({ name }) => name))}`,
+    ]),
+  )
+  if (io.isTerminal && yes !== true && isYes(await io.ask('Plan their restore now? [y/N] ')))
+    return restoreVolumes(io, plan.cluster, { body: { lost: true } })
+  io.out(`To restore them: drover volume restore ${plan.cluster} --lost\n`)
+}

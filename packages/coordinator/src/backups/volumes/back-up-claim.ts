@@ -1,0 +1,125 @@
+import { DroverError, type StepParams, STEPS } from '@drover/protocol'
+import type { Claim, PodCommand } from '@drover/protocol/volumes'
+import { countFailure } from '../../core/backups/backoff.ts'
+import { type ClaimRule, claimRuleOf, storageFolderOf } from '../../core/backups/volume-policy.ts'
+import type { VolumeStatus } from '../../fleet/state/volume-status.ts'
+import { volumesOf } from '../../fleet/state/volumes.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { createRepository, openRepository, repositoryOf } from './open-repository.ts'
+import { inspectClaims, requireServers } from './read-claims.ts'
+import { addRecord, allBackupsIn } from './records.ts'
+import { deleteFiles, listFiles, type Repository, requireSpace } from './repository-files.ts'
+import { requireRestic, runStep, type VolumeJob } from './run-step.ts'
+
+export const podCommandOf = (rule: ClaimRule | undefined, field: 'dump' | 'restore'): PodCommand | null => {
+  const command = rule?.[field]
+  return command === undefined ? null : { command, container: rule?.container ?? null }
+}
+
+export const startWorkloads = async (job: VolumeJob): Promise<void> => {
+  await runStep(job, ['workload.start', requireServers(job.context, job.cluster)[0]], {})
+  volumesOf(job.context.state, job.cluster).hasStoppedWorkloads = false
+}
+
+const requireRepository = async (job: VolumeJob): Promise<Repository> => {
+  const { context, cluster, signal } = job
+  const repository = repositoryOf(context, cluster.uid)
+  if (repository === null)
+    return createRepository(context, cluster.uid, signal).then(() => requireRepository(job))
+  if (repository.volumes.backups === null) await openRepository(context, repository)
+  return repository
+}
+
+/** The provisioner empties the folder of a deleted claim, and restic skips the files that vanish. */
+const assertUnchanged = async (
+  { context, cluster }: VolumeJob,
+  before: Claim,
+  isStopped: boolean,
+): Promise<void> => {
+  const { namespace, name } = before.template
+  const [claim] = (await inspectClaims(context, cluster, { after: '', only: { namespace, name } })).claims
+  if (claim?.uid !== before.uid || claim.volume?.name !== before.volume?.name)
+    throw new DroverError('volume.workload', 'the claim was deleted or replaced during its backup')
+  if (isStopped && claim.pods > 0)
+    throw new DroverError(
+      'volume.workload',
+      'something started its workload during the backup: use the mode dump',
+    )
+}
+
+/** A host that named another backup's snapshot could have it deleted together with its own. */
+const requireNewSnapshot = async (repository: Repository, snapshot: string): Promise<void> => {
+  const isKnown = allBackupsIn(repository).some((backup) => backup.snapshot === snapshot)
+  if (isKnown || !(`snapshots/${snapshot}` in (await listFiles(repository, ['snapshots']))))
+    throw new DroverError('volume.failed', "the host reported a snapshot that it hasn't stored")
+}
+
+type Subject = { readonly claim: Claim; readonly host: HostRow }
+
+const folderOf = ({ cluster }: VolumeJob, { volume }: Claim): StepParams<'volume.backup'>['source'] => ({
+  storage: storageFolderOf(cluster.spec),
+  path: volume?.local?.path ?? '',
+})
+
+const backUp = async (job: VolumeJob, { claim, host }: Subject): Promise<void> => {
+  const { context, cluster } = job
+  const [{ template, volume }, rule] = [claim, claimRuleOf(cluster.spec, claim.template)]
+  const [ref, dump] = [{ namespace: template.namespace, name: template.name }, podCommandOf(rule, 'dump')]
+  const [[server], mode] = [requireServers(context, cluster), rule?.mode ?? 'live']
+  const runner = dump === null ? host : server
+  // Whatever can fail early comes before the workload is stopped.
+  const restic = await requireRestic(job, runner)
+  const repository = await requireRepository(job)
+  await requireSpace(context, repository, 0)
+  const at = context.now()
+  if (mode === 'stop') await runStep(job, ['workload.stop', server], { claim: ref })
+  const source = dump ?? folderOf(job, claim)
+  const result = STEPS['volume.backup'].result.parse(
+    await runStep(job, ['volume.backup', runner], { claim: ref, restic, source }),
+  )
+  await requireNewSnapshot(repository, result.snapshot)
+  await assertUnchanged(job, claim, mode === 'stop').catch(async (error: unknown) => {
+    await deleteFiles(repository, [`snapshots/${result.snapshot}`])
+    throw error
+  })
+  await addRecord(context, repository, {
+    ...result,
+    at,
+    mode,
+    claim: template,
+    claimUid: claim.uid,
+    volume: volume?.name ?? '',
+    isRestoredVolume: volume?.restore !== null,
+    host: host.id,
+    hostName: host.name,
+    load: podCommandOf(rule, 'restore'),
+  })
+}
+
+/** Backs up one claim, and records a failure in the state instead of throwing it. */
+export const backUpClaim = async (job: VolumeJob, { name, claim, host }: VolumeStatus): Promise<void> => {
+  const { context, cluster, signal } = job
+  const volumes = volumesOf(context.state, cluster)
+  volumes.active = { claim: name, order: null }
+  // A request that arrives during this backup wants a later one.
+  volumes.requested.delete(name)
+  try {
+    if (claim !== undefined && host !== undefined) await backUp(job, { claim, host })
+    volumes.failures.delete(name)
+  } catch (error) {
+    if (signal.aborted) return
+    const message = error instanceof Error ? error.message : String(error)
+    const isDiskFull = error instanceof DroverError && error.code === 'copy.space'
+    volumes.failures.set(name, {
+      ...countFailure(volumes.failures.get(name), context.now()),
+      message,
+      isDiskFull,
+    })
+    context.log.warn({ cluster: cluster.name }, `the backup of ${name} failed: ${message}`)
+  } finally {
+    // After a failure, the next reading of the claims shows that a workload is still stopped.
+    if (claim !== undefined && claimRuleOf(cluster.spec, claim.template)?.mode === 'stop')
+      await startWorkloads(job).catch(() => (volumes.read = null))
+    volumes.active = null
+  }
+}

@@ -1,0 +1,98 @@
+import { execFile } from 'node:child_process'
+import { hash } from 'node:crypto'
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { DroverError } from '@drover/protocol'
+import { writeFileDurably } from '@drover/protocol/node'
+import { commit } from '../../fleet/commit.ts'
+import type { ChangeDeps, Context } from '../../fleet/context.ts'
+import { volumesOf } from '../../fleet/state/volumes.ts'
+import { repositoryPasswordOf } from '../../hosts/orders/secrets/repository-keys.ts'
+import { findOwnRestic, type ResticDeps } from '../../hosts/releases/restic-artifact.ts'
+import type { StoredRepository } from '../../store/setting-values.ts'
+import { loadRecords } from './records.ts'
+import type { Repository } from './repository-files.ts'
+
+type Deps = ChangeDeps & ResticDeps & Pick<Context, 'keys'>
+
+/** Returns a cluster's repository, or null before its first backup. */
+export const repositoryOf = (
+  { state, dataDir }: Pick<Context, 'state' | 'dataDir'>,
+  uid: string,
+): Repository | null => {
+  const volumes = state.volumes.get(uid)
+  const stored = volumes?.repository ?? null
+  return volumes === undefined || stored === null
+    ? null
+    : { ...stored, uid, volumes, folder: join(dataDir.volumes, stored.name) }
+}
+
+export const updateRepository = (
+  context: ChangeDeps,
+  uid: string,
+  change: (before: StoredRepository | null) => StoredRepository | null,
+): Promise<void> =>
+  context.withLock(async () => {
+    const volumes = volumesOf(context.state, { uid })
+    const changed = change(volumes.repository)
+    const all = [...context.state.volumes].flatMap(([id, { repository }]) => {
+      const stored = id === uid ? changed : repository
+      return stored === null ? [] : [[id, stored] as const]
+    })
+    await commit(context, { settings: [{ key: 'volume-repositories', value: Object.fromEntries(all) }] })
+    volumes.repository = changed
+  })
+
+type Command = { readonly args: readonly string[]; readonly signal: AbortSignal }
+
+/** Runs restic on the coordinator, with one thread and a small heap. */
+export const runOwnRestic = async (
+  context: ResticDeps & Pick<Context, 'keys'>,
+  { uid, folder }: Pick<Repository, 'uid' | 'folder'>,
+  { args, signal }: Command,
+): Promise<void> => {
+  const [program, cwd] = [await findOwnRestic(context), join(folder, 'tmp')]
+  await mkdir(cwd, { recursive: true, mode: 0o700 })
+  const env = { RESTIC_REPOSITORY: folder, TMPDIR: cwd, GOMAXPROCS: '1', GOGC: '25' }
+  await new Promise<void>((resolve, reject) => {
+    const options = { env, cwd, signal, maxBuffer: 16_777_216 }
+    const child = execFile(program, ['--quiet', '--no-cache', ...args], options, (error, _stdout, stderr) => {
+      const reason = stderr.trim().split('\n').slice(-2).join(' ').slice(-400) || error?.message
+      if (error === null) resolve()
+      else reject(new DroverError('volume.failed', `restic ${args[0] ?? ''} failed: ${reason ?? ''}`))
+    })
+    child.stdin?.on('error', () => undefined).end(repositoryPasswordOf(context.keys.kek, uid))
+  })
+}
+
+/** Writes the files that the database has, removes what a crash has left, and reads the list of backups. */
+export const openRepository = async (
+  context: Pick<Context, 'keys'>,
+  repository: Repository,
+): Promise<void> => {
+  const { folder, config, key } = repository
+  await rm(join(folder, 'tmp'), { recursive: true, force: true })
+  for (const name of ['keys', 'data', 'index', 'snapshots', 'locks'])
+    await mkdir(join(folder, name), { recursive: true, mode: 0o700 })
+  const keyFile = Buffer.from(key, 'base64')
+  writeFileDurably(join(folder, 'config'), Buffer.from(config, 'base64'))
+  writeFileDurably(join(folder, 'keys', hash('sha256', keyFile)), keyFile)
+  await loadRecords(context, repository)
+}
+
+/**
+ * Creates a cluster's repository. Its keys go into the database, so that a recovered coordinator continues
+ * it. Its name has their hash, so that a coordinator without them can't mix a second repository into its
+ * copies.
+ */
+export const createRepository = async (context: Deps, uid: string, signal: AbortSignal): Promise<void> => {
+  const folder = join(context.dataDir.volumes, `${uid}.new`)
+  await rm(folder, { recursive: true, force: true })
+  await runOwnRestic(context, { uid, folder }, { args: ['init'], signal })
+  const [keyName = ''] = await readdir(join(folder, 'keys'))
+  const config = await readFile(join(folder, 'config'), 'base64')
+  const key = await readFile(join(folder, 'keys', keyName), 'base64')
+  await rm(folder, { recursive: true })
+  const name = `${uid}-${keyName.slice(0, 8)}`
+  await updateRepository(context, uid, () => ({ name, config, key, holders: [], prunedAt: context.now() }))
+}

@@ -1,0 +1,92 @@
+import { Capability, DroverError } from '@drover/protocol'
+import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
+import { type Claim, claimNameOf } from '@drover/protocol/volumes'
+import { hostOfClaim } from '../../fleet/state/volume-status.ts'
+import { volumesOf } from '../../fleet/state/volumes.ts'
+import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
+import { type InspectDeps, inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+
+const MAX_CLAIMS = 10_000
+
+export const supportsVolumes = ({ capability }: HostRow): boolean => capability >= Capability.volumeBackups
+
+export const oldAgentError = ({ name }: HostRow): DroverError =>
+  new DroverError(
+    'resource.conflict',
+    `the Drover agent on ${name} is older than 0.14.0: update it with drover upgrade agents`,
+  )
+
+/** Returns the servers that can run the steps for volumes, those with a working API first. */
+export const requireServers = (
+  context: InspectDeps,
+  cluster: ClusterRow,
+): readonly [HostRow, ...HostRow[]] => {
+  const all = inspectingServersOf(context, cluster)
+  const [first, ...others] = all.filter(supportsVolumes)
+  if (first !== undefined) return [first, ...others]
+  throw all[0] === undefined
+    ? new DroverError('resource.conflict', 'no server is connected')
+    : oldAgentError(all[0])
+}
+
+/** Asks one server after another. Throws if none answers. */
+export const inspectClaims = async (
+  context: InspectDeps,
+  cluster: ClusterRow,
+  params: InspectionParams<'claims'>,
+): Promise<InspectionReport<'claims'>> => {
+  const errors: string[] = []
+  for (const server of requireServers(context, cluster)) {
+    const { report, error } = await inspectServer(context, server, { topic: 'claims', params })
+    if (report !== null) return report
+    errors.push(error)
+  }
+  throw new DroverError('resource.conflict', errors[0] ?? '')
+}
+
+const findMissingFolders = async (context: InspectDeps, cluster: ClusterRow, claims: readonly Claim[]) => {
+  const byHost = Map.groupBy(claims, (claim) => hostOfClaim(context.state, cluster, claim))
+  const missing = [...byHost].map(async ([host, own]) => {
+    if (host === undefined || !supportsVolumes(host) || !canTakeOrders(context.state, host)) return []
+    const paths = own.map(({ volume }) => volume?.local?.path ?? '')
+    const { report } = await inspectServer(context, host, { topic: 'volume-folders', params: { paths } })
+    return (report?.missing ?? []).flatMap((at) => own[at]?.volume?.name ?? [])
+  })
+  return new Set((await Promise.all(missing)).flat())
+}
+
+const read = async (context: InspectDeps, cluster: ClusterRow): Promise<void> => {
+  const [volumes, at, claims] = [volumesOf(context.state, cluster), context.now(), new Map<string, Claim>()]
+  try {
+    for (let hasMore = true; hasMore;) {
+      const page = await inspectClaims(context, cluster, {
+        after: [...claims.keys()].at(-1) ?? '',
+        only: null,
+      })
+      const before = claims.size
+      for (const claim of page.claims) claims.set(claimNameOf(claim.template), claim)
+      volumes.hasStoppedWorkloads = page.hasStopped
+      hasMore = page.hasMore && claims.size > before && claims.size < MAX_CLAIMS
+    }
+    const missingFolders = await findMissingFolders(context, cluster, [...claims.values()])
+    Object.assign(volumes, { claims, missingFolders, read: { at, error: null } })
+  } catch (error) {
+    volumes.read = { at, error: error instanceof Error ? error.message : String(error) }
+  }
+}
+
+/** Reads a cluster's claims into the state, unless a reading has begun since `since`. It never throws. */
+export const readClaims = async (
+  context: InspectDeps,
+  cluster: ClusterRow,
+  since = context.now(),
+): Promise<void> => {
+  const volumes = volumesOf(context.state, cluster)
+  const isFresh = (): boolean => (volumes.read?.at ?? -Infinity) >= since
+  if (!isFresh()) await volumes.reading
+  if (isFresh()) return
+  volumes.reading ??= read(context, cluster).finally(() => (volumes.reading = null))
+  await volumes.reading
+}

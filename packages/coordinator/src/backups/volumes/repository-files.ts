@@ -1,0 +1,151 @@
+import { createHash, randomUUID } from 'node:crypto'
+import { createWriteStream } from 'node:fs'
+import { appendFile, mkdir, readdir, readFile, rename, rm, stat, statfs } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { DroverError } from '@drover/protocol'
+import { fsyncPath, writeFileDurably } from '@drover/protocol/node'
+import {
+  REPOSITORY_FILE_TYPES,
+  repositoryFileAt,
+  repositoryHashOf,
+  type RepositoryListing,
+  repositoryPathOf,
+} from '@drover/protocol/volumes'
+import type { Context } from '../../fleet/context.ts'
+import type { ClusterVolumes } from '../../fleet/state/volumes.ts'
+import type { StoredRepository } from '../../store/setting-values.ts'
+import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
+import { uploadOfFile } from '../targets/upload.ts'
+
+/** A cluster's restic repository on the coordinator's disk. */
+export type Repository = StoredRepository & {
+  readonly uid: string
+  readonly folder: string
+  readonly volumes: ClusterVolumes
+}
+
+/** k3s may share the disk, and evicts pods when it is nearly full. */
+const RESERVED_SHARE_OF_DISK = 0.1
+/** Lists the files that were deleted on purpose, oldest first, so that their copies follow. */
+const DELETED = 'deleted'
+const MAX_DELETED = 50_000
+
+export const pathIn = ({ folder }: Pick<Repository, 'folder'>, file: string): string =>
+  join(folder, repositoryPathOf(file))
+
+const orEmpty =
+  <T>(empty: T) =>
+  (error: NodeJS.ErrnoException): T => {
+    if (error.code === 'ENOENT') return empty
+    throw error
+  }
+
+/** Returns the sizes of the files of some types. Those that refer to others are listed first. */
+export const listFiles = async (
+  { folder }: Pick<Repository, 'folder'>,
+  types: readonly string[] = REPOSITORY_FILE_TYPES,
+): Promise<Record<string, number>> => {
+  const sizes: Record<string, number> = {}
+  for (const type of types.toReversed())
+    for (const name of await readdir(join(folder, type), { recursive: true }).catch(orEmpty([]))) {
+      const file = repositoryFileAt(`${type}/${name}`)
+      const found = file === null ? null : await stat(join(folder, type, name)).catch(orEmpty(null))
+      if (file !== null && found !== null) sizes[file] = found.size
+    }
+  return sizes
+}
+
+const readDeleted = async ({ folder }: Repository): Promise<readonly string[]> =>
+  (await readFile(join(folder, DELETED), 'utf8').catch(orEmpty(''))).split('\n').filter((line) => line !== '')
+
+/** A damaged file isn't listed, so its copies return it. */
+export const listRepository = async (repository: Repository): Promise<RepositoryListing> => {
+  const all = { ...(await listFiles(repository)), config: Buffer.from(repository.config, 'base64').length }
+  const intact = Object.entries(all).filter(([file]) => !repository.volumes.damaged.has(file))
+  return { files: Object.fromEntries(intact), deleted: await readDeleted(repository) }
+}
+
+/** Records the deletion first, so that an interruption can't bring the files back from a copy. */
+export const deleteFiles = async (repository: Repository, files: readonly string[]): Promise<void> => {
+  if (files.length === 0) return
+  const [path, before] = [join(repository.folder, DELETED), await readDeleted(repository)]
+  if (before.length > 2 * MAX_DELETED) writeFileDurably(path, before.slice(-MAX_DELETED).join('\n'))
+  await appendFile(path, `\n${files.join('\n')}\n`, { mode: 0o600, flush: true })
+  for (const file of files) {
+    await rm(pathIn(repository, file), { force: true })
+    repository.volumes.damaged.delete(file)
+  }
+  repository.volumes.revision += 1
+}
+
+/** Throws `copy.space` unless the coordinator's disk has room for this many bytes beside its reserve. */
+export const requireSpace = async (
+  { freeBytes }: Pick<Context, 'freeBytes'>,
+  { folder, volumes }: Repository,
+  bytes: number,
+): Promise<void> => {
+  const [free, { blocks, bsize }] = [await freeBytes(folder), await statfs(folder)]
+  volumes.freeShare = free / (blocks * bsize)
+  const reserve = Math.max(RESERVED_DISK_BYTES, RESERVED_SHARE_OF_DISK * blocks * bsize)
+  const shortage = describeSpaceShortage(free, bytes + reserve, 'volume backups')
+  if (shortage !== null)
+    throw new DroverError('copy.space', `${shortage}, because 10% of its disk must stay free`)
+}
+
+export type NewFile = {
+  readonly file: string
+  readonly bytes: number
+  readonly content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>
+}
+
+/** Adds a file durably. Throws `copy.damaged` unless it has the checksum in its name, so none can be changed. */
+export const addFile = async (
+  context: Pick<Context, 'freeBytes'>,
+  repository: Repository,
+  { file, bytes, content }: NewFile,
+): Promise<void> => {
+  await requireSpace(context, repository, bytes)
+  const [partial, path, hash] = [
+    join(repository.folder, 'tmp', randomUUID()),
+    pathIn(repository, file),
+    createHash('sha256'),
+  ]
+  const hashed = async function* (): AsyncGenerator<Uint8Array> {
+    for await (const chunk of content) {
+      hash.update(chunk)
+      yield chunk
+    }
+  }
+  for (const folder of [partial, path].map((one) => dirname(one)))
+    await mkdir(folder, { recursive: true, mode: 0o700 })
+  try {
+    await pipeline(hashed, createWriteStream(partial, { mode: 0o600, flush: true, highWaterMark: 1_048_576 }))
+    if (hash.digest('hex') !== repositoryHashOf(file))
+      throw new DroverError('copy.damaged', `${file} doesn't have the checksum in its name`)
+    await rename(partial, path)
+    await fsyncPath(dirname(path))
+    repository.volumes.damaged.delete(file)
+  } finally {
+    await rm(partial, { force: true })
+  }
+}
+
+/** Reads every file, and marks those that don't have their checksum. Returns their number. */
+export const scrubRepository = async (repository: Repository, signal: AbortSignal): Promise<number> => {
+  const { volumes } = repository
+  for (const [file, bytes] of Object.entries(await listFiles(repository))) {
+    signal.throwIfAborted()
+    const hash = createHash('sha256')
+    try {
+      for await (const chunk of uploadOfFile(pathIn(repository, file), { bytes, sha256: '' }).read(0, bytes))
+        hash.update(chunk)
+    } catch {
+      if ((await stat(pathIn(repository, file)).catch(orEmpty(null))) === null) continue
+    }
+    if (hash.digest('hex') !== repositoryHashOf(file)) volumes.damaged.add(file)
+  }
+  // The copies are compared even without damage, because a file may be missing.
+  volumes.revision += 1
+  return volumes.damaged.size
+}

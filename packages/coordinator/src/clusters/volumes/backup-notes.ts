@@ -1,0 +1,49 @@
+import { createMessage, type Finding, type ResolvedConfig } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
+import { finding } from '../../core/planner/finding.ts'
+import type { Context } from '../../fleet/context.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { volumeStatusesOf } from '../../fleet/state/volume-status.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { isRecoveringVolumes } from '../../fleet/state/volume-copies.ts'
+
+const MAX_LISTED = 20
+
+const hasRepository = ({ volumes }: Context['state'], { uid }: ClusterRow): boolean =>
+  (volumes.get(uid)?.repository ?? null) !== null
+
+export const noteVolumesOfRestore = (
+  { state }: Pick<Context, 'state'>,
+  cluster: ClusterRow,
+): readonly Finding[] =>
+  hasRepository(state, cluster)
+    ? [finding('note', createMessage('finding.volumes-not-in-snapshot', { cluster: cluster.name }))]
+    : []
+
+/** Gives the age of the newest backup of each volume on the hosts that a plan removes. */
+export const noteBackupAges = (
+  { state, now }: Pick<Context, 'state' | 'now'>,
+  cluster: ClusterRow | undefined,
+  { leaving = [] }: ResolvedConfig,
+): readonly Finding[] => {
+  if (cluster === undefined || !hasRepository(state, cluster)) return []
+  const isKnown = !isRecoveringVolumes(state, cluster, now())
+  const all = volumeStatusesOf(state, cluster, now()).filter((one) => one.state !== 'deleted')
+  return leaving.flatMap((id) => {
+    const ages = all
+      .filter(({ host, claim, backups }) => (claim === undefined ? backups[0]?.host : host?.id) === id)
+      .map(
+        ({ name, backups: [newest] }) =>
+          `${name} (${newest === undefined ? 'none' : `${formatDuration(now() - newest.at)} old`})`,
+      )
+    const more = ages.length > MAX_LISTED ? ` and ${String(ages.length - MAX_LISTED)} more` : ''
+    const args = {
+      cluster: cluster.name,
+      host: hostNameOf(state, id),
+      ages: isKnown ? ages.slice(0, MAX_LISTED).join(', ') + more : 'they are still being fetched',
+    }
+    return isKnown && ages.length === 0
+      ? []
+      : [finding('note', createMessage('finding.volume-backup-ages', args), [id])]
+  })
+}

@@ -1,0 +1,189 @@
+import { randomUUID } from 'node:crypto'
+import { createMessage, DroverError, type Finding, type RequestParams } from '@drover/protocol'
+import { formatDuration } from '@drover/protocol/summary'
+import { claimNameOf, type VolumeRestore } from '@drover/protocol/volumes'
+import { podCommandOf } from '../../backups/volumes/back-up-claim.ts'
+import { archOf } from '../../backups/volumes/run-step.ts'
+import { claimRuleOf, storageFolderOf } from '../../core/backups/volume-policy.ts'
+import { finding } from '../../core/planner/finding.ts'
+import type { Context } from '../../fleet/context.ts'
+import { type FleetState, isHostOnline, memberHostsOf, serverIdsIn } from '../../fleet/state/fleet-state.ts'
+import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import { isRecoveringVolumes } from '../../fleet/state/volume-copies.ts'
+import { earlierBackupOf, type VolumeStatus } from '../../fleet/state/volume-status.ts'
+import { type VolumeBackup, volumesOf } from '../../fleet/state/volumes.ts'
+import { findRestic } from '../../hosts/releases/restic-artifact.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { checkUnfinishedRun } from '../maintenance/plan-maintenance.ts'
+import type { StoredPlan } from '../plans/create-plan.ts'
+import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
+import { selectVolumes } from './select-volumes.ts'
+
+type Restore = VolumeRestore & { readonly context: Context; readonly cluster: ClusterRow }
+type Chosen = VolumeStatus & { readonly backup: VolumeBackup }
+type Item = RequestParams<'restore-volumes'>['volumes'][number]
+
+const unknown = (message: string, { name }: ClusterRow): DroverError =>
+  new DroverError('resource.unknown', `${message}: see drover get volumes ${name} -o wide`)
+
+const chooseBackups = async (restore: Restore): Promise<readonly Chosen[]> => {
+  const { context, cluster, claims, lost, backup: id = '' } = restore
+  if ((restore.as ?? restore.backup) !== undefined && claims?.length !== 1)
+    throw new DroverError('request.invalid', 'a new name or a backup can be given for one claim only')
+  const chosen = (await selectVolumes(context, cluster, restore))
+    .filter(({ state }) => lost === undefined || state === 'lost')
+    .flatMap((status) => {
+      const backup = status.backups.find(({ snapshot }) => snapshot.startsWith(id))
+      if (backup === undefined && claims !== undefined)
+        throw unknown(`${status.name} has no backup ${id}`.trim(), cluster)
+      return backup === undefined ? [] : [{ ...status, backup }]
+    })
+  if (chosen.length === 0)
+    throw unknown(`no ${lost === undefined ? 'such' : 'lost'} claim has a backup`, cluster)
+  return chosen
+}
+
+const takesPods = (state: FleetState, cluster: ClusterRow, host: HostRow): boolean => {
+  const { servers, agents, nodes } = cluster.spec
+  const group = cluster.resolved.roles[host.id] === 'server' ? servers : agents
+  return (
+    isHostOnline(state, host) &&
+    [group?.taints, nodes?.[host.name]?.taints].every((taints = []) => taints.length === 0)
+  )
+}
+
+/** By default the host that has or had the volume, and else the newest untainted one, which has replaced it. */
+const chooseHost = ({ context: { state }, cluster, onto }: Restore, { host, backup }: Chosen): HostRow => {
+  const members = memberHostsOf(state, cluster.resolved.roles).toSorted((a, b) => b.enrolledAt - a.enrolledAt)
+  const found =
+    onto === undefined
+      ? (host ??
+        members.find(({ id }) => id === backup.host) ??
+        members.find((one) => takesPods(state, cluster, one)) ??
+        members[0])
+      : members.find(({ name }) => name === onto)
+  if (found === undefined)
+    throw new DroverError(
+      'resource.unknown',
+      `${onto ?? ''} isn't a host in cluster ${cluster.name}: see drover get hosts ${cluster.name}`,
+    )
+  if (isHostOnline(state, found)) return found
+  throw new DroverError(
+    'resource.conflict',
+    `${found.name} is unreachable: bring it back, or name another host with --onto`,
+  )
+}
+
+/** The claim as it is now, because its labels or size may have changed since the backup. */
+const templateOf = ({ context, cluster, as }: Restore, { claim, backup, state }: Chosen): Item['claim'] => {
+  const current = claim === undefined || state === 'not-covered' ? backup.claim : claim.template
+  if (as === undefined) return current
+  const renamed = { ...current, name: as, labels: {}, annotations: {} }
+  if (volumesOf(context.state, cluster).claims?.has(claimNameOf(renamed)) !== true) return renamed
+  throw new DroverError('resource.conflict', `the claim ${claimNameOf(renamed)} exists: choose another name`)
+}
+
+const itemOf = (restore: Restore, chosen: Chosen): Item => {
+  const [{ cluster, as }, { snapshot, load }] = [restore, chosen.backup]
+  const [claim, host] = [templateOf(restore, chosen), chooseHost(restore, chosen)]
+  // Under a new name there is no pod that could load a dump, so the volume gets it as a file.
+  const isLoaded = as === undefined && load !== null
+  return {
+    claim,
+    snapshot,
+    volume: `pvc-${randomUUID()}`,
+    host: host.id,
+    node: nodeNameOfHost(cluster.resolved, host),
+    replaces: as === undefined,
+    load: isLoaded ? (podCommandOf(claimRuleOf(cluster.spec, claim), 'restore') ?? load) : null,
+  }
+}
+
+const obstacleOf = ({ claim, state }: Chosen): string | null => {
+  if (state === 'not-covered') return "it isn't a local-path volume now"
+  const pod = claim?.barePod ?? null
+  return pod === null
+    ? null
+    : `its pod ${pod} has no controller that would create it again, so delete that first`
+}
+
+const DELETE_PATCH = '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'
+
+const findInPlaceEffects = (cluster: string, chosen: Chosen): readonly Finding[] => {
+  const [{ name: claim, host, state }, reason, volume] = [
+    chosen,
+    obstacleOf(chosen),
+    chosen.claim?.volume?.name,
+  ]
+  if (reason !== null)
+    return [finding('fatal', createMessage('finding.volume-not-restorable', { cluster, claim, reason }))]
+  return volume === undefined || host === undefined || state === 'lost'
+    ? []
+    : [
+        finding(
+          'note',
+          createMessage('finding.volume-retained', { claim, volume, host: host.name, patch: DELETE_PATCH }),
+        ),
+      ]
+}
+
+const findingsOf = (
+  { context, cluster: { name: cluster }, as, backup: id }: Restore,
+  chosen: Chosen,
+): readonly Finding[] => {
+  const { name: claim, backup } = chosen
+  const earlier = earlierBackupOf(chosen) ?? backup
+  const age = formatDuration(context.now() - backup.at)
+  return [
+    finding(
+      'note',
+      createMessage('finding.volume-restore', { claim, age, backup: backup.snapshot.slice(0, 8) }),
+    ),
+    ...(id === undefined && earlier !== backup
+      ? [
+          finding(
+            'asks',
+            createMessage('finding.volume-recreated', {
+              cluster,
+              claim,
+              backup: earlier.snapshot.slice(0, 8),
+            }),
+          ),
+        ]
+      : []),
+    ...(as === undefined ? findInPlaceEffects(cluster, chosen) : []),
+  ]
+}
+
+/** Stores a request to restore volumes, and creates its plan. */
+export const planVolumeRestore = async (restore: Restore, by: string): Promise<StoredPlan> => {
+  const { context, cluster } = restore
+  if (isRecoveringVolumes(context.state, cluster, context.now()))
+    throw new DroverError(
+      'volume.busy',
+      'the coordinator is still fetching the volume backups from their copies',
+    )
+  const chosen = await chooseBackups(restore)
+  const volumes = chosen.map((one) => itemOf(restore, one))
+  const runners = [
+    ...volumes.map(({ host }) => host),
+    ...(volumes.some(({ load }) => load !== null) ? serverIdsIn(cluster.resolved.roles) : []),
+  ]
+  const restic: Record<string, string> = {}
+  for (const host of memberHostsOf(context.state, cluster.resolved.roles).filter(({ id }) =>
+    runners.includes(id),
+  ))
+    restic[archOf(host)] ??= await findRestic(context, archOf(host))
+  return planWhenIdle(context, cluster, () =>
+    storeAndPlanRequest(context, cluster, {
+      kind: 'restore-volumes',
+      params: { storage: storageFolderOf(cluster.spec), restic, volumes },
+      by,
+      findings: [
+        ...chosen.flatMap((one) => findingsOf(restore, one)),
+        ...checkUnfinishedRun(context, cluster),
+      ],
+    }),
+  )
+}

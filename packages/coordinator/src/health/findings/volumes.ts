@@ -1,0 +1,174 @@
+import { createMessage, type Finding, type Time } from '@drover/protocol'
+import { formatDuration, formatNameList, pluralize } from '@drover/protocol/summary'
+import { LOW_DISK_SHARE } from '../../backups/volumes/prune-repository.ts'
+import { claimRuleOf, volumeSettingsOf } from '../../core/backups/volume-policy.ts'
+import { finding } from '../../core/planner/finding.ts'
+import { type FleetState, memberHostsOf, openRequests } from '../../fleet/state/fleet-state.ts'
+import { workingRunOf } from '../../fleet/state/run-progress.ts'
+import { type CopyLocation, copyLocationsOf, isCopyCurrent } from '../../fleet/state/volume-copies.ts'
+import {
+  earlierBackupOf,
+  OVERDUE_MS,
+  type VolumeStatus,
+  volumeStatusesOf,
+} from '../../fleet/state/volume-status.ts'
+import type { ClusterVolumes } from '../../fleet/state/volumes.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { FOREIGN_HOST } from '../foreign-hosts.ts'
+import { COPY_GRACE_MS } from './missing-copies.ts'
+
+type Input = {
+  readonly state: FleetState
+  readonly cluster: ClusterRow
+  readonly volumes: ClusterVolumes
+  readonly all: readonly VolumeStatus[]
+  readonly now: Time
+}
+
+/** The third attempt comes six minutes after the first, so a reboot raises no alert. */
+const FAILURES_BEFORE_ALERT = 3
+const RECREATED_NOTICE_MS = 7 * 86_400_000
+
+const namesOf = (volumes: readonly VolumeStatus[]): string => formatNameList(volumes.map(({ name }) => name))
+
+/** Counts the hosts' folders, so that a cluster without volume backups needn't be asked for its claims. */
+const findUnprotected = (state: FleetState, { spec, resolved }: ClusterRow): readonly Finding[] => {
+  if (spec.volumeBackups !== undefined) return []
+  const count = memberHostsOf(state, resolved.roles).reduce(
+    (sum, { inventory }) => sum + (inventory.sections.state?.traits?.volumes?.count ?? 0),
+    0,
+  )
+  return count === 0
+    ? []
+    : [finding('note', createMessage('finding.volumes-unprotected', { claims: pluralize(count, 'claim') }))]
+}
+
+const findFailures = ({ cluster, volumes, all, now }: Input): readonly Finding[] => {
+  const failed = all.filter(({ state }) => state === 'failed')
+  const isUrgent = ({ name, dueAt }: VolumeStatus): boolean => {
+    const { failed: attempts = 0, isDiskFull = false } = volumes.failures.get(name) ?? {}
+    return (
+      isDiskFull ||
+      attempts >= FAILURES_BEFORE_ALERT ||
+      (now - (dueAt ?? now) > OVERDUE_MS && volumes.active?.claim !== name)
+    )
+  }
+  const first = failed.find(isUrgent) ?? failed[0]
+  if (first === undefined) return []
+  const [newest] = first.backups
+  const last = newest === undefined ? 'no backup yet' : `last backup ${formatDuration(now - newest.at)} ago`
+  const reason = `${failed.length > 1 ? `${first.name}: ` : ''}${volumes.read?.error ?? first.reason ?? ''}`
+  const message = createMessage('finding.volume-backup-failed', {
+    cluster: cluster.name,
+    claims: namesOf(failed),
+    last,
+    reason,
+  })
+  return [finding(isUrgent(first) ? 'asks' : 'note', message)]
+}
+
+const findUnreadable = ({ state, cluster, volumes: { claims, read }, now }: Input): readonly Finding[] => {
+  const reason = read?.error ?? null
+  if (claims !== null || reason === null || volumeSettingsOf(cluster.spec) === null) return []
+  const since = Math.max(
+    ...memberHostsOf(state, cluster.resolved.roles).map(({ id }) => state.live.get(id)?.onlineAt ?? 0),
+  )
+  const message = createMessage('finding.volumes-unreadable', { cluster: cluster.name, reason })
+  return [finding(now - since > COPY_GRACE_MS ? 'asks' : 'note', message)]
+}
+
+const isRestoring = (state: FleetState, cluster: string): boolean =>
+  workingRunOf(state, cluster) !== null &&
+  openRequests(state, cluster).some(({ kind }) => kind === 'restore-volumes')
+
+const findLostData = ({ state: fleet, cluster: { name: cluster }, all, now }: Input): readonly Finding[] => {
+  if (isRestoring(fleet, cluster)) return []
+  const lost = all.filter(({ state, backups }) => state === 'lost' && backups.length > 0)
+  const recreated = all.flatMap((one) => {
+    const earlier = one.claim === undefined ? undefined : earlierBackupOf(one)
+    if (earlier === undefined || now - earlier.at > RECREATED_NOTICE_MS) return []
+    const args = { cluster, claim: one.name, backup: earlier.snapshot.slice(0, 8) }
+    return [finding('note', createMessage('finding.volume-recreated', args))]
+  })
+  const args = { cluster, claims: namesOf(lost), reason: lost[0]?.reason ?? '' }
+  return [
+    ...(lost.length === 0 ? [] : [finding('asks', createMessage('finding.volumes-to-restore', args))]),
+    ...recreated.slice(0, 3),
+  ]
+}
+
+/** A claim for which the spec names the mode `live` was chosen on purpose. */
+export const databaseIn = ({ spec }: ClusterRow, { claim, mode, backups }: VolumeStatus): string | null =>
+  claim === undefined || mode === null || claimRuleOf(spec, claim.template) !== undefined
+    ? null
+    : (backups[0]?.database ?? null)
+
+const findDatabases = ({ cluster, all }: Input): readonly Finding[] =>
+  [...Map.groupBy(all, (one) => databaseIn(cluster, one))].flatMap(([database, own]) =>
+    database === null
+      ? []
+      : [finding('note', createMessage('finding.volume-database', { claims: namesOf(own), database }))],
+  )
+
+const isBehind = ({ volumes, all, now }: Input, { isChosen, copy }: CopyLocation): boolean =>
+  isChosen &&
+  !isCopyCurrent(volumes, copy) &&
+  (copy.failure?.failed ?? 0) >= FAILURES_BEFORE_ALERT &&
+  all.some(({ backups }) => backups.some(({ at }) => at > (copy.synced?.at ?? 0) && now - at > COPY_GRACE_MS))
+
+/** A cluster's own tokens read these findings, so they name no foreign host and quote no target's error. */
+const findMissingCopies = (input: Input): readonly Finding[] =>
+  copyLocationsOf(input.state, input.cluster)
+    .filter((location) => isBehind(input, location))
+    .map(({ name, host, copy }) => {
+      const isMember = host !== null && Object.hasOwn(input.cluster.resolved.roles, host)
+      const location = host === null || isMember ? name : FOREIGN_HOST
+      const reason = isMember ? (copy.failure?.message ?? '') : 'it fails'
+      return finding(
+        'asks',
+        createMessage('finding.volume-copy-behind', { cluster: input.cluster.name, location, reason }),
+      )
+    })
+
+const findRepositoryProblems = ({
+  cluster,
+  volumes: { freeShare, pruneFailure },
+}: Input): readonly Finding[] => [
+  ...(freeShare < LOW_DISK_SHARE && volumeSettingsOf(cluster.spec) !== null
+    ? [
+        finding(
+          'asks',
+          createMessage('finding.volume-disk', { cluster: cluster.name, free: Math.floor(freeShare * 100) }),
+        ),
+      ]
+    : []),
+  ...(pruneFailure !== undefined && pruneFailure.failed >= FAILURES_BEFORE_ALERT
+    ? [
+        finding(
+          'asks',
+          createMessage('finding.volume-prune-failed', {
+            cluster: cluster.name,
+            reason: pruneFailure.message,
+          }),
+        ),
+      ]
+    : []),
+]
+
+const CHECKS = [
+  findLostData,
+  findUnreadable,
+  findFailures,
+  findRepositoryProblems,
+  findMissingCopies,
+  findDatabases,
+]
+
+export const findVolumeProblems = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
+  const volumes = state.volumes.get(cluster.uid)
+  const input = volumes && { state, cluster, volumes, now, all: volumeStatusesOf(state, cluster, now) }
+  return [
+    ...findUnprotected(state, cluster),
+    ...(input === undefined ? [] : CHECKS.flatMap((check) => check(input))),
+  ]
+}

@@ -1,0 +1,36 @@
+import type { ErrorEntry } from './entry.ts'
+
+/** Errors of volume backups and restores. */
+export const VOLUME_ERRORS = {
+  'volume.path': {
+    status: 409,
+    retryable: false,
+    cause: "A PersistentVolume's path isn't a folder below k3s's folder for local-path volumes.",
+    remedy: 'Move the data to a claim that local-path-provisioner creates, or exclude the claim in the spec.',
+  },
+  'volume.failed': {
+    status: 500,
+    retryable: false,
+    cause: "restic, or the command in the claim's pod, has failed.",
+    remedy: 'Fix what the message names, then run the command again.',
+  },
+  'volume.damaged': {
+    status: 500,
+    retryable: false,
+    cause: "A file of the volume backups is damaged or missing on the coordinator's disk.",
+    remedy:
+      'Drover now checks all files, and fetches damaged ones from their copies. Try again in a few minutes, or choose another backup.',
+  },
+  'volume.workload': {
+    status: 409,
+    retryable: false,
+    cause: "The claim or its pods aren't in a state that allows this.",
+    remedy: 'Do what the message says, then run the command again.',
+  },
+  'volume.busy': {
+    status: 503,
+    retryable: true,
+    cause: 'The coordinator is pruning the volume backups, or fetching them from their copies.',
+    remedy: 'Try again in a few minutes.',
+  },
+} as const satisfies Record<string, ErrorEntry>

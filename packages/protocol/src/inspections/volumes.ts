@@ -1,0 +1,19 @@
+import * as z from 'zod'
+import { claimRefSchema, claimSchema } from '../volumes/claim.ts'
+
+/** A page of the cluster's PersistentVolumeClaims, by `NAMESPACE/NAME`. */
+export const CLAIMS = {
+  params: z.strictObject({ after: z.string().max(400), only: claimRefSchema().nullable() }),
+  report: z.strictObject({
+    claims: z.array(claimSchema()),
+    hasMore: z.boolean(),
+    /** A workload is still scaled to zero for a backup. */
+    hasStopped: z.boolean(),
+  }),
+} as const
+
+/** Which of its volumes' folders a host lacks. Any member answers this. */
+export const VOLUME_FOLDERS = {
+  params: z.strictObject({ paths: z.array(z.string().max(4096)) }),
+  report: z.strictObject({ missing: z.array(z.int().min(0)).describe('indexes of paths') }),
+} as const

@@ -1,0 +1,89 @@
+import { type Catalog, NO_ACTION } from './definition.ts'
+
+/** Messages about backups and restores of volumes. */
+export const VOLUME_MESSAGES = {
+  'why.volume.backup': 'a backup of the volume is due',
+  'why.volume.restore': '{who} asked to restore it',
+  'step.volume.backup': 'back up the volume of {claim}',
+  'step.volume.drill': 'restore and compare a sample of the backup of {claim}',
+  'step.volume.copy': 'update the copy of the volume backups',
+  'step.workload.stop': 'stop the workloads that use {claim}',
+  'step.workload.stop.irreversible': 'a later step starts them again',
+  'step.workload.start': 'start the workloads that were stopped for a backup',
+  'step.volume.restore': 'restore backup {backup} into a new volume for {claim}, and verify it',
+  'step.volume.restore.empty': 'verify the dump {backup}, and create an empty volume for {claim}',
+  'step.volume.bind': 'create the claim {claim} for the new volume on {host}',
+  'step.volume.bind.replace': 'bind {claim} to the new volume on {host}, and restart its pods',
+  'step.volume.bind.irreversible': 'the claim stays on the new volume, and the old one is retained',
+  'step.volume.load': 'load the dump in the pod of {claim}: {command}',
+  'outline.restore-volumes': 'restores {count|volume}',
+  'volumes.restored': 'restored {claims} in cluster {cluster}',
+  'volumes.deleted': '{who} deleted the backups of {claim}',
+
+  'finding.volumes-unprotected': {
+    text: 'no backup has the data of {claims} on local-path volumes',
+    fix: 'add volumeBackups: true to the spec and apply it, or volumeBackups: false to hide this notice',
+  },
+  'finding.volumes-unreadable': {
+    text: "no volume of {cluster} is backed up, because its claims can't be read: {reason}",
+    fix: 'fix that cause, then check with drover get volumes {cluster}',
+    condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
+  },
+  'finding.volume-backup-failed': {
+    text: "{claims} in {cluster} can't be backed up ({last}): {reason}",
+    fix: 'fix that cause, then run drover volume backup {cluster}',
+    condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
+  },
+  'finding.volumes-to-restore': {
+    text: 'the data of {claims} in {cluster} is lost, and has a backup: {reason}',
+    fix: 'run drover volume restore {cluster} --lost',
+    condition: {
+      type: 'BackupRecent',
+      reason: 'VolumeLost',
+      command: 'drover volume restore {cluster} --lost',
+    },
+  },
+  'finding.volume-recreated': {
+    text: 'the claim {claim} in {cluster} was created again; backup {backup} is the newest of the earlier one',
+    fix: 'to get that data back, run drover volume restore {cluster} {claim} --backup {backup}',
+  },
+  'finding.volume-database': {
+    text: '{claims} seems to hold a database ({database}), and a copy of its files while it runs may not restore',
+    fix: 'give the claim the mode dump or stop in volumeBackups.claims, or the mode live to hide this notice',
+  },
+  'finding.volume-disk': {
+    text: "the coordinator's disk has {free}% free, and the volume backups of {cluster} stop at 10%",
+    fix: 'free space there, lower volumeBackups.keep, or exclude large claims; drover get volumes {cluster} shows their sizes',
+    condition: { type: 'BackupRecent', reason: 'BackupDiskLow' },
+  },
+  'finding.volume-copy-behind': {
+    text: 'the newest volume backups of {cluster} have no copy on {location}: {reason}',
+    fix: 'fix that cause, and Drover tries again within an hour; drover get volumes {cluster} shows the copies',
+    condition: { type: 'BackupRedundant', reason: 'VolumeCopyBehind' },
+  },
+  'finding.volume-prune-failed': {
+    text: "the volume backups of {cluster} can't be pruned or repaired: {reason}",
+    fix: 'fix that cause, then run drover backup verify {cluster}',
+    condition: { type: 'BackupRestorable', reason: 'VolumePruneFailed' },
+  },
+  'finding.volume-backup-ages': {
+    text: 'backups of the volumes on {host}: {ages}. To get them onto another host after this run: drover volume restore {cluster} --lost',
+    fix: NO_ACTION,
+  },
+  'finding.volume-restore': {
+    text: '{claim} gets its data of {age} ago, from backup {backup}',
+    fix: NO_ACTION,
+  },
+  'finding.volume-retained': {
+    text: "the current data of {claim} stays on {host}, until you run kubectl patch pv {volume} -p '{patch}'",
+    fix: NO_ACTION,
+  },
+  'finding.volume-not-restorable': {
+    text: "{claim} in {cluster} can't be restored in place: {reason}",
+    fix: 'change that, or restore it beside the original with drover volume restore {cluster} {claim} --as restored',
+  },
+  'finding.volumes-not-in-snapshot': {
+    text: 'a snapshot has no data of volumes, so those that still exist keep their current data. To get the others back after this run: drover volume restore {cluster} --lost',
+    fix: NO_ACTION,
+  },
+} as const satisfies Catalog

@@ -1,0 +1,105 @@
+import * as z from 'zod'
+import { ClusterNameSchema } from '../base/ids.ts'
+import { PlanSchema } from '../resources/plan.ts'
+import { objectNameSchema } from '../volumes/claim.ts'
+import { REPOSITORY_FILE_PATTERN, REPOSITORY_FILE_TYPES, REPOSITORY_PATH } from '../volumes/repository.ts'
+import { ClusterVolumesSchema, VolumeRestoreSchema, VolumeSelectionSchema } from '../volumes/resources.ts'
+import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
+
+const FileSchema = z.string().regex(REPOSITORY_FILE_PATTERN)
+
+export const VOLUME_ROUTES = {
+  'volume.list': {
+    method: 'GET',
+    path: '/api/v1/clusters/:name/volumes',
+    right: 'read',
+    about: 'cluster',
+    summary: "List a cluster's PersistentVolumeClaims with their backups",
+    allowsWebSession: true,
+    params: { name: ClusterNameSchema },
+    query: z.strictObject({
+      refresh: z
+        .literal('true')
+        .optional()
+        .describe('ask the cluster now; default: unless it was asked within a minute'),
+    }),
+    response: ClusterVolumesSchema,
+    returns: 'The claims, and the deleted ones that have backups',
+  },
+  'volume.backup': {
+    method: 'POST',
+    path: '/api/v1/clusters/:name/volumes/backup',
+    right: 'operate',
+    about: 'cluster',
+    summary: 'Back up volumes now',
+    status: 202,
+    params: { name: ClusterNameSchema },
+    body: VolumeSelectionSchema,
+    response: z.strictObject({ queued: z.array(z.string()) }),
+    returns: 'The claims whose backups are queued',
+    errors: ['resource.conflict'],
+  },
+  'volume.restore': {
+    method: 'POST',
+    path: '/api/v1/clusters/:name/volumes/restore',
+    right: 'admin',
+    about: 'cluster',
+    summary: 'Plan the restore of volumes from their backups',
+    status: 201,
+    rate: 'plan',
+    allowsWebSession: true,
+    params: { name: ClusterNameSchema },
+    body: VolumeRestoreSchema,
+    response: PlanSchema,
+    returns: NEW_PLAN_DESCRIPTION,
+    errors: ['resource.conflict', 'volume.busy', 'artifact.unknown'],
+  },
+  'volume.delete-backups': {
+    method: 'DELETE',
+    path: '/api/v1/clusters/:name/volumes/:namespace/:claim/backups',
+    right: 'admin',
+    about: 'cluster',
+    summary: "Delete all backups of a claim, and their copies; doesn't change the claim",
+    params: { name: ClusterNameSchema, namespace: objectNameSchema(), claim: objectNameSchema() },
+    response: z.strictObject({ deleted: z.int().min(0) }),
+    returns: 'The number of deleted backups',
+    errors: ['resource.conflict'],
+  },
+  'repository.list': {
+    method: 'GET',
+    path: `${REPOSITORY_PATH}/lists/:type`,
+    right: 'ticket',
+    summary: "List the files of a cluster's volume backups; for a host with an order that needs them",
+    rate: 'download',
+    gives: 'file',
+    params: { type: z.enum([...REPOSITORY_FILE_TYPES, 'all']) },
+    returns: 'The size of each file, and the deleted files',
+    media: 'application/octet-stream',
+    errors: ['volume.busy'],
+  },
+  'repository.read': {
+    method: 'GET',
+    path: `${REPOSITORY_PATH}/files/:file`,
+    right: 'ticket',
+    summary: 'Download one of these files, or a range of it',
+    rate: 'download',
+    gives: 'file',
+    params: { file: FileSchema },
+    returns: 'The file',
+    media: 'application/octet-stream',
+    errors: ['volume.busy', 'volume.damaged'],
+  },
+  'repository.write': {
+    method: 'PUT',
+    path: `${REPOSITORY_PATH}/files/:file`,
+    right: 'ticket',
+    summary: 'Add one of these files, which must be named after its SHA-256',
+    rate: 'download',
+    takes: 'file',
+    bodyLimit: 1_073_741_824,
+    params: { file: FileSchema },
+    response: z.strictObject({}),
+    returns: 'The file is stored',
+    errors: ['volume.busy', 'copy.damaged', 'copy.cut', 'copy.space'],
+  },
+} as const satisfies Routes

@@ -1,0 +1,65 @@
+import * as z from 'zod'
+
+/** The name of a namespace, claim, PersistentVolume, Node or container. */
+export const objectNameSchema = () =>
+  z
+    .string()
+    .max(253)
+    .regex(/^[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?$/, 'must be a Kubernetes name')
+
+export const claimRefSchema = () =>
+  z.strictObject({ namespace: objectNameSchema(), name: objectNameSchema() })
+export type ClaimRef = z.infer<ReturnType<typeof claimRefSchema>>
+
+export const claimNameOf = ({ namespace, name }: ClaimRef): string => `${namespace}/${name}`
+
+/** What it takes to create a claim and its PersistentVolume again. */
+export const claimTemplateSchema = () =>
+  claimRefSchema().extend({
+    labels: z.record(z.string(), z.string()),
+    annotations: z.record(z.string(), z.string()),
+    storageClass: z.string().max(253),
+    capacity: z.string().max(64),
+    accessModes: z.array(z.string().max(32)).max(4),
+    reclaimPolicy: z.string().max(16),
+  })
+export type ClaimTemplate = z.infer<ReturnType<typeof claimTemplateSchema>>
+
+/** A PersistentVolumeClaim, as a server reports it. */
+export const claimSchema = () =>
+  z.strictObject({
+    template: claimTemplateSchema(),
+    uid: z.string().max(64),
+    isDeleting: z.boolean(),
+    /** Null while the claim isn't bound. */
+    volume: z
+      .strictObject({
+        name: z.string().max(253),
+        /** Null unless local-path-provisioner manages the volume. */
+        local: z.strictObject({ node: z.string().max(253), path: z.string().max(4096) }).nullable(),
+        /** Set if Drover created the volume. `incomplete`: its dump hasn't been loaded. */
+        restore: z.enum(['complete', 'incomplete']).nullable(),
+      })
+      .nullable(),
+    /** How many pods that haven't ended use the claim, and one of them that has no controller. */
+    pods: z.int().min(0),
+    barePod: z.string().max(253).nullable(),
+  })
+export type Claim = z.infer<ReturnType<typeof claimSchema>>
+
+/** A shell command that runs in the pod that uses a claim. */
+export const podCommandSchema = () =>
+  z.strictObject({ command: z.string().min(1).max(2000), container: objectNameSchema().nullable() })
+export type PodCommand = z.infer<ReturnType<typeof podCommandSchema>>
+
+export const BACKUP_MODES = ['live', 'dump', 'stop'] as const
+export type BackupMode = (typeof BACKUP_MODES)[number]
+
+type NewVolume = { readonly storage: string; readonly volume: string; readonly claim: ClaimRef }
+
+/** The folder is named as local-path-provisioner would name it. */
+export const restoredFolderOf = ({ storage, volume, claim }: NewVolume): string =>
+  `${storage}/${`${volume}_${claim.namespace}_${claim.name}`.slice(0, 255)}`
+
+/** No host reports which steps of a volume's restore are done, so the planner gets them under these keys. */
+export const restoreProgressKeyOf = (kind: string, volume: string): string => `${kind} ${volume}`

@@ -1,0 +1,32 @@
+export {
+  BACKUP_MODES,
+  type BackupMode,
+  type Claim,
+  claimNameOf,
+  type ClaimRef,
+  type ClaimTemplate,
+  claimTemplateSchema,
+  type PodCommand,
+  podCommandSchema,
+  restoredFolderOf,
+  restoreProgressKeyOf,
+} from './claim.ts'
+export {
+  planRepositoryCopy,
+  REPOSITORY_COPIES_FOLDER,
+  REPOSITORY_FILE_TYPES,
+  REPOSITORY_PATH,
+  repositoryFileAt,
+  repositoryHashOf,
+  type RepositoryListing,
+  repositoryPathOf,
+} from './repository.ts'
+export {
+  ClaimNameSchema,
+  type ClusterVolumesResponse,
+  type Volume,
+  VOLUME_STATES,
+  type VolumeRestore,
+  type VolumeSelection,
+} from './resources.ts'
+export { RESTIC_VERSION, type ResticRelease, resticReleaseFor } from './restic-release.ts'

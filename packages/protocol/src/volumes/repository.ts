@@ -1,0 +1,54 @@
+// A cluster's volume backups are one restic repository. Except for `config`, each file is named after its
+// SHA-256 and never changes, so a copy is brought up to date by comparing names.
+
+/** The path that serves the repository of an order's cluster to its host. */
+export const REPOSITORY_PATH = '/backups/volumes'
+
+/** Has a folder for each repository that the host stores a copy of. */
+export const REPOSITORY_COPIES_FOLDER = '/var/lib/drover/volume-backups'
+
+/** A file refers only to files of earlier types. `records` are Drover's own, and restic ignores them. */
+export const REPOSITORY_FILE_TYPES = ['keys', 'data', 'index', 'snapshots', 'records'] as const
+
+export const REPOSITORY_FILE_PATTERN = /^(?:config|(?:keys|data|index|snapshots|records)\/[0-9a-f]{64})$/
+
+/** Returns where restic stores a file such as `data/ab12…`, relative to the repository. */
+export const repositoryPathOf = (file: string): string => file.replace(/^data\/(..)/, 'data/$1/$1')
+
+/** The inverse of {@link repositoryPathOf}. Returns null for any other path. */
+export const repositoryFileAt = (path: string): string | null => {
+  const file = path.replace(/^data\/..\//, 'data/')
+  return REPOSITORY_FILE_PATTERN.test(file) && repositoryPathOf(file) === path ? file : null
+}
+
+/** Returns the SHA-256 that a file must have, or null for `config`. */
+export const repositoryHashOf = (file: string): string | null => file.split('/')[1] ?? null
+
+/** The sizes of the coordinator's intact files, and the files that it has deleted, in that order. */
+export type RepositoryListing = {
+  readonly files: Readonly<Record<string, number>>
+  readonly deleted: readonly string[]
+}
+
+/** `recover` are the files that the coordinator has lost. In this order, an interruption breaks no backup. */
+export type CopyPlan = Readonly<Record<'recover' | 'add' | 'remove', readonly string[]>>
+
+const rankOf = (file: string): number => REPOSITORY_FILE_TYPES.findIndex((type) => file.startsWith(type))
+const referencedFirst = (files: readonly string[]): readonly string[] =>
+  files.toSorted((a, b) => rankOf(a) - rankOf(b))
+
+/**
+ * Compares a copy with the coordinator's repository. A copy loses only what the coordinator has deleted on
+ * purpose, so a coordinator with an empty disk gets everything back.
+ */
+export const planRepositoryCopy = (
+  { files, deleted }: RepositoryListing,
+  copy: ReadonlyMap<string, number>,
+): CopyPlan => {
+  const removed = new Set(deleted.filter((file) => copy.has(file) && !(file in files)))
+  return {
+    recover: referencedFirst([...copy.keys()].filter((file) => !(file in files) && !removed.has(file))),
+    add: referencedFirst(Object.keys(files).filter((file) => copy.get(file) !== files[file])),
+    remove: [...removed],
+  }
+}

@@ -1,0 +1,80 @@
+import * as z from 'zod'
+import { ClusterNameSchema, NameSchema, TimeSchema } from '../base/ids.ts'
+import { BACKUP_MODES, objectNameSchema } from './claim.ts'
+
+export const VOLUME_STATES = [
+  'saved',
+  'pending',
+  'failed',
+  'lost',
+  'deleted',
+  'excluded',
+  'not-covered',
+] as const
+
+const VolumeBackupSchema = z.strictObject({
+  id: z.string().describe("the short ID of restic's snapshot"),
+  at: TimeSchema,
+  mode: z.enum(BACKUP_MODES),
+  bytes: z.int().min(0),
+  addedBytes: z.int().min(0).describe('what it added to the repository'),
+  host: z.string().describe('where the volume was'),
+  earlierClaim: z.boolean().describe('it is of a claim that had this name before'),
+})
+
+const VolumeSchema = z
+  .strictObject({
+    name: z.string().describe('NAMESPACE/CLAIM'),
+    state: z
+      .enum(VOLUME_STATES)
+      .describe(
+        "pending: it awaits its first backup; lost: the claim exists, and its data doesn't; deleted: only backups are left",
+      ),
+    reason: z.string().nullable(),
+    host: z.string().nullable(),
+    mode: z.enum(BACKUP_MODES).nullable(),
+    progress: z.string().nullable().describe('set while its backup is queued or running'),
+    backups: z.array(VolumeBackupSchema).readonly().describe('newest first'),
+  })
+  .meta({ id: 'Volume' })
+export type Volume = z.infer<typeof VolumeSchema>
+
+export const ClusterVolumesSchema = z
+  .strictObject({
+    cluster: ClusterNameSchema,
+    error: z
+      .string()
+      .nullable()
+      .describe("why the claims couldn't be read, so that the list may be outdated"),
+    recovering: z.boolean().describe('the coordinator is fetching the backups from their copies'),
+    volumes: z.array(VolumeSchema).readonly(),
+    copies: z
+      .array(z.strictObject({ name: z.string(), current: z.boolean(), failing: z.boolean() }))
+      .readonly()
+      .describe('the hosts and targets that store a copy of all backups'),
+  })
+  .meta({ id: 'ClusterVolumes' })
+export type ClusterVolumesResponse = z.infer<typeof ClusterVolumesSchema>
+
+export const ClaimNameSchema = z
+  .string()
+  .max(317)
+  .regex(/^[a-z0-9][a-z0-9-]*\/[a-z0-9][a-z0-9.-]*$/, 'must be NAMESPACE/CLAIM, such as shop/data-postgres-0')
+
+export const VolumeSelectionSchema = z.strictObject({
+  claims: z.array(ClaimNameSchema).min(1).max(1000).optional().describe('default: all'),
+  namespace: objectNameSchema().optional(),
+})
+export type VolumeSelection = z.infer<typeof VolumeSelectionSchema>
+
+export const VolumeRestoreSchema = VolumeSelectionSchema.extend({
+  lost: z.literal(true).optional().describe('only the claims whose data is lost'),
+  backup: z
+    .string()
+    .regex(/^[0-9a-f]{8,64}$/, "must be a backup's ID, such as 4f2a9c1e")
+    .optional()
+    .describe('for one claim; default: the newest'),
+  as: objectNameSchema().optional().describe('for one claim: a new claim beside it gets the data'),
+  onto: NameSchema.optional().describe('the host that gets the data; default: where it is or was'),
+})
+export type VolumeRestore = z.infer<typeof VolumeRestoreSchema>

@@ -1,0 +1,124 @@
+import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import type { HostWriter } from '@drover/agent'
+import { DroverError, type StepKind } from '@drover/protocol'
+import { describe, expect, it } from 'vitest'
+import { readHostState } from '../../kit/fake-host/host-state.ts'
+import { withHostOverrides } from '../../kit/fake-host/override-host.ts'
+import { executeStepOnFakeHost } from './execute-order.ts'
+import { createPreparedHostFactory } from './prepared-hosts.ts'
+import { fakeHostAt, orderForCase } from './step-case.ts'
+import { PATHS, STORAGE, VOLUME_FOLDER } from './volume-cases.ts'
+
+const fresh = createPreparedHostFactory()
+
+type Options = { params?: object; restic?: HostWriter['restic']['run']; index?: number }
+type KubeObject = Record<'metadata' | 'spec', Record<string, unknown>>
+
+const run = (root: string, kind: StepKind, { params = {}, restic, index = 0 }: Options = {}) => {
+  const order = orderForCase(kind, index)
+  const host = withHostOverrides(fakeHostAt(root), restic === undefined ? {} : { restic: { run: restic } })
+  return executeStepOnFakeHost({ root, host, order: { ...order, params: { ...order.params, ...params } } })
+}
+const objectAt = (root: string, name: keyof typeof PATHS) =>
+  readHostState(root).objects[PATHS[name]] as KubeObject
+const failing = async () => {
+  throw new DroverError('volume.damaged', 'damaged')
+}
+
+describe('volume.backup', () => {
+  it.each([
+    '/',
+    '/etc',
+    STORAGE,
+    `${STORAGE}/../../../../../etc`,
+    `${STORAGE}2/data`,
+    `${VOLUME_FOLDER}/link`,
+    `${VOLUME_FOLDER}/link/drover`,
+    `${VOLUME_FOLDER}/file`,
+  ])('refuses the path %s', async (path) => {
+    const root = await fresh('volume.backup')
+    mkdirSync(`${root}${STORAGE}2/data`, { recursive: true })
+    symlinkSync('../../../../../../etc', `${root}${VOLUME_FOLDER}/link`)
+    writeFileSync(`${root}${VOLUME_FOLDER}/file`, '')
+    const end = await run(root, 'volume.backup', { params: { source: { storage: STORAGE, path } } })
+    expect(end).toMatchObject({ type: 'FAILED', code: 'volume.path' })
+  })
+
+  it('recognizes a database in a subfolder', async () => {
+    const root = await fresh('volume.backup')
+    expect(await run(root, 'volume.backup')).toMatchObject({ result: { database: null } })
+    mkdirSync(`${root}${VOLUME_FOLDER}/pgdata`)
+    writeFileSync(`${root}${VOLUME_FOLDER}/pgdata/PG_VERSION`, '15')
+    expect(await run(root, 'volume.backup', { index: 1 })).toMatchObject({
+      result: { database: 'PostgreSQL' },
+    })
+  })
+
+  it('passes a dump command as one argument, to the container that mounts the claim', async () => {
+    const [root, command, seen] = [await fresh('volume.backup'), `echo "$(id)" 'x'`, [] as string[]]
+    const restic: Options['restic'] = async ({ from }) => void seen.push(...from.kubectl)
+    await run(root, 'volume.backup', { params: { source: { command, container: null } }, restic })
+    expect([seen.slice(0, 5), seen.at(-1)]).toEqual([
+      ['exec', '--namespace=shop', '--container=db', 'db-0', '--'],
+      command,
+    ])
+  })
+})
+
+it('a failed volume.restore leaves no folder that a claim could be bound to', async () => {
+  const root = await fresh('volume.restore')
+  expect(await run(root, 'volume.restore', { restic: failing })).toMatchObject({ type: 'FAILED' })
+  expect(readdirSync(root + STORAGE)).toEqual(['pvc-1_shop_data'])
+})
+
+describe('volume.bind', () => {
+  it("retains the old volume, and restarts the claim's pods", async () => {
+    const root = await fresh('volume.bind')
+    await run(root, 'volume.bind')
+    const policyOf = (name: keyof typeof PATHS) => objectAt(root, name).spec.persistentVolumeReclaimPolicy
+    expect([policyOf('oldVolume'), policyOf('newVolume')]).toEqual(['Retain', 'Delete'])
+    expect([objectAt(root, 'claim').spec.volumeName, objectAt(root, 'pod')]).toEqual(['pvc-2', undefined])
+    expect(existsSync(root + VOLUME_FOLDER)).toBe(true)
+  })
+
+  it('leaves a claim alone that has taken the new name meanwhile', async () => {
+    const root = await fresh('volume.bind')
+    const before = readHostState(root).objects
+    expect(await run(root, 'volume.bind', { params: { replaces: false } })).toMatchObject({
+      code: 'volume.workload',
+    })
+    expect(readHostState(root).objects).toEqual(before)
+  })
+})
+
+it('volume.load refuses to load a dump again that was partly loaded', async () => {
+  const root = await fresh('volume.load')
+  await run(root, 'volume.load', { restic: failing })
+  const again = await run(root, 'volume.load', { index: 1 })
+  expect(again).toHaveProperty('message', expect.stringContaining('drover volume restore home shop/data'))
+})
+
+describe('workload.stop', () => {
+  it('records the replicas, which workload.start restores', async () => {
+    const root = await fresh('workload.stop')
+    await run(root, 'workload.stop')
+    expect(objectAt(root, 'workload').spec.replicas).toBe(0)
+    await run(root, 'workload.start')
+    const { metadata, spec } = objectAt(root, 'workload')
+    expect([metadata.labels, spec.replicas]).toEqual([{}, 2])
+  })
+
+  it.each([
+    ['pod', { metadata: { ownerReferences: [] } }, 'belongs to no Deployment'],
+    [
+      'workload',
+      { spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } } },
+      'deletes its claims',
+    ],
+  ] as const)("refuses a %s that wouldn't come back", async (name, body, reason) => {
+    const root = await fresh('workload.stop')
+    await fakeHostAt(root).kube.change({ method: 'PATCH', path: PATHS[name], body })
+    expect(await run(root, 'workload.stop')).toHaveProperty('message', expect.stringContaining(reason))
+    expect(objectAt(root, 'workload').spec.replicas).toBe(2)
+  })
+})

@@ -1,0 +1,169 @@
+import { execFileSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import {
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { drillVolumes } from '../../../packages/coordinator/src/backups/drills/drill-volumes.ts'
+import { runStateOf } from '../../kit/coordinator/drive.ts'
+import { restartCoordinatorWith } from '../../kit/coordinator/restore-backup.ts'
+import { passwordOfHome } from '../../kit/coordinator/volume-host.ts'
+import { useVolumeSite } from '../../kit/coordinator/volume-site.ts'
+import { findRestic } from '../../kit/restic.ts'
+import { STORAGE } from '../step/volume-cases.ts'
+
+const restic = findRestic()
+
+describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with a real restic', () => {
+  const site = useVolumeSite(restic)
+  const { fixture, apply, backUp, runUntil, volume } = site
+  const storage = () => site.roots['node-2'] + STORAGE
+  const write = (name: string, content: string | Buffer) =>
+    writeFileSync(join(storage(), 'data', name), content)
+  const packs = (folder = site.repository()) =>
+    globSync(`${folder}/**/data/*/*`).toSorted((a, b) => statSync(b).size - statSync(a).size)
+  const damage = (path: string) => writeFileSync(path, readFileSync(path).fill(0, 1000, 2000))
+  const check = (folder = site.repository()) =>
+    execFileSync(restic, ['-r', folder, '--no-cache', '--no-lock', 'check', '--read-data'], {
+      input: passwordOfHome(fixture.coordinator),
+      stdio: 'pipe',
+    })
+  const volumes = () => [...fixture.coordinator.context.state.volumes.values()][0]
+  const turnOn = async (settings = 'true') => {
+    await apply(`volumeBackups: ${settings}`)
+    await runUntil(async () => (await volume()).state === 'saved')
+    await site.awaitCopies()
+  }
+  const dumpWith = (dump: string) =>
+    `{ claims: [{ name: data, mode: dump, restore: cat, dump: ${JSON.stringify(dump)} }] }`
+
+  /** Returns the restored folder, or undefined if the run needs attention. */
+  const restore = async (as: string) => {
+    fixture.admin = await fixture.coordinator.token('admin')
+    await fixture.approve(
+      await site.api('POST /api/v1/clusters/home/volumes/restore', { claims: ['shop/data'], as }),
+    )
+    await runUntil(() => ['done', 'asking'].includes(runStateOf(fixture.coordinator)))
+    return globSync(`${storage()}/*_shop_${as}`)[0]
+  }
+  const drill = async () => {
+    const { context } = fixture.coordinator
+    let verdict: unknown
+    void drillVolumes({
+      context,
+      cluster: context.state.clusters.get('home'),
+      signal: new AbortController().signal,
+    }).then((ended) => (verdict = ended))
+    await runUntil(() => verdict)
+    return verdict
+  }
+
+  it('a dump is restored byte for byte, and one that fails, is cut off or is empty stores no snapshot', async () => {
+    await turnOn(dumpWith('seq 100000'))
+    const { backups } = await volume()
+    for (const [dump, reason] of [
+      ['seq 100000; echo broken >&2; exit 3', 'broken'],
+      ['seq 100000; false; seq 10', 'command in the pod failed'],
+      ['seq 100000; kill -9 $$', 'command in the pod failed'],
+      ['true', 'printed nothing'],
+    ]) {
+      await apply(`volumeBackups: ${dumpWith(dump)}`)
+      expect(await backUp()).toMatchObject({
+        state: 'failed',
+        reason: expect.stringContaining(reason) as string,
+        backups,
+      })
+    }
+    site.kubectlFilter = 'head -c 5000'
+    await apply(`volumeBackups: ${dumpWith('seq 100000')}`)
+    expect((await backUp()).reason).toContain('cut off after 5000 bytes')
+    expect(readdirSync(join(site.repository(), 'snapshots'))).toHaveLength(1)
+    expect(readFileSync(join(await restore('copy'), 'dump'))).toEqual(execFileSync('seq', ['100000']))
+  })
+
+  it("a link is stored as a link, and none of the host's files are", async () => {
+    symlinkSync('/etc', join(storage(), 'data/etc'))
+    write('file', 'text')
+    await turnOn()
+    expect((await volume()).backups[0].bytes).toBe(4)
+    expect(await drill()).toEqual({ volume: 'shop/data' })
+  })
+
+  it("a prune frees space everywhere, despite an interrupted prune's lock and an interrupted backup's files", async () => {
+    write('old', randomBytes(3_000_000))
+    await turnOn('{ keep: 1 }')
+    rmSync(join(storage(), 'data/old'))
+    write('new', 'text')
+    await backUp()
+    await runUntil(async () => (await volume()).backups.length === 1)
+    await site.restart(() =>
+      restartCoordinatorWith(fixture, () => {
+        writeFileSync(join(site.repository(), 'locks', 'a'.repeat(64)), 'stale')
+        mkdirSync(join(site.repository(), 'tmp'), { recursive: true })
+        writeFileSync(join(site.repository(), 'tmp/partial'), 'partial')
+      }),
+    )
+    fixture.coordinator.clock.advance(25 * 3_600_000)
+    const copy = join(site.roots['node-2'], 'var/lib/drover/volume-backups')
+    await runUntil(() =>
+      [site.repository(), copy].every((folder) => statSync(packs(folder)[0]).size < 10_000),
+    )
+    await site.awaitCopies()
+    expect(volumes().pruneFailure).toBeUndefined()
+    for (const folder of [site.repository(), join(copy, readdirSync(copy)[0])]) check(folder)
+    expect(readdirSync(await restore('copy'))).toEqual(['new'])
+  })
+
+  it('a restore that meets a damaged pack keeps nothing, and the pack comes back from a copy', async () => {
+    const content = randomBytes(100_000)
+    write('file', content)
+    await turnOn()
+    const [pack] = packs()
+    const intact = readFileSync(pack)
+    damage(pack)
+    expect([await restore('copy'), readdirSync(storage())]).toEqual([undefined, ['data']])
+    await runUntil(() => readFileSync(pack).equals(intact))
+    await site.drover(`retry ${fixture.coordinator.context.state.runs.get('home').id}`)
+    await runUntil(() => runStateOf(fixture.coordinator) === 'done')
+    expect(readFileSync(globSync(`${storage()}/*_shop_copy/file`)[0])).toEqual(content)
+  })
+
+  it('if all copies of a pack are damaged, the drill fails, and later backups store the data again', async () => {
+    const content = randomBytes(100_000)
+    write('file', content)
+    await turnOn()
+    const folders = [
+      site.repository(),
+      ...['node-1', 'node-2'].map((name) => `${site.roots[name]}/var/lib/drover/volume-backups`),
+    ]
+    for (const folder of folders) packs(folder).slice(0, 1).forEach(damage)
+    expect(await drill()).toMatchObject({ outcome: 'failed' })
+    await runUntil(() => volumes().damaged.size === 0 && !volumes().isPruning)
+    // restic counts the first attempt as incomplete.
+    expect((await backUp()).reason).toContain('storing the file again')
+    expect(await backUp()).toMatchObject({ state: 'saved' })
+    check()
+    expect(readFileSync(join(await restore('copy'), 'file'))).toEqual(content)
+  })
+
+  it("a backup stops when the coordinator's disk fills up, and the earlier one still restores", async () => {
+    write('file', 'earlier')
+    await turnOn()
+    write('file', randomBytes(1_000_000))
+    site.before = ({ kind }) =>
+      kind === 'volume.backup' && Object.assign(fixture.coordinator.context, { freeBytes: async () => 0 })
+    expect(await backUp()).toMatchObject({
+      state: 'failed',
+      reason: expect.stringContaining('must stay free') as string,
+    })
+    expect(readFileSync(join(await restore('copy'), 'file'), 'utf8')).toBe('earlier')
+  })
+})

@@ -1,0 +1,128 @@
+// The hosts of a volume site. They run the real steps in a folder, and reach the coordinator over HTTPS.
+import { hash, randomBytes } from 'node:crypto'
+import { createReadStream, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import type { AddressInfo } from 'node:net'
+import { dirname, join } from 'node:path'
+import { Readable } from 'node:stream'
+import type { HostWriter } from '@drover/agent'
+import type { Order, OrderReport, TypedOrder } from '@drover/protocol'
+import { copyRepository } from '../../../packages/agent/src/host/real/restic/copy-repository.ts'
+import { createRepositoryClient } from '../../../packages/agent/src/host/real/restic/repository-client.ts'
+import { runRestic } from '../../../packages/agent/src/host/real/restic/run-restic.ts'
+import { repositoryPasswordOf } from '../../../packages/coordinator/src/hosts/orders/secrets/repository-keys.ts'
+import { createTransferTicket } from '../../../packages/coordinator/src/hosts/orders/secrets/transfer-ticket.ts'
+import { storeInCache } from '../../../packages/coordinator/src/hosts/releases/artifact-cache.ts'
+import { writeArtifact } from '../../../packages/coordinator/src/store/artifacts.ts'
+import { executeStepOnFakeHost } from '../../contracts/step/execute-order.ts'
+import { fakeHostAt } from '../../contracts/step/step-case.ts'
+import { READY_POD } from '../../contracts/step/volume-cases.ts'
+import { withHostOverrides } from '../fake-host/override-host.ts'
+import type { TestCoordinator } from './coordinator.ts'
+
+type ResticCommand = Parameters<HostWriter['restic']['run']>[0]
+
+/** The coordinator's restic in tests without a real one. It can only create a repository. */
+const FAKE_RESTIC = `#!/bin/sh
+[ "$3" = init ] || exit 0
+cd "$RESTIC_REPOSITORY"; mkdir keys; echo config >config; echo key >keys/$(echo key | sha256sum | cut -c-64)`
+
+/** Runs a pod's command on this machine, and passes its output through a filter if one is given. */
+const kubectlWith = (filter: string) =>
+  ['sh', '-c', `while [ "$1" != -- ]; do shift; done; shift; "$@" ${filter && `| ${filter}`}`, 'sh'] as const
+
+/** The steps that only copy files really run. Those that change Kubernetes objects are scripted. */
+export const REAL_STEPS = /^volume\.(?:backup|copy|drill|restore)$/
+
+/** Uploads a random pack and snapshot for a backup, and restores an empty folder. */
+const runFakeRestic = async (root: string, { access, args, folder, to }: ResticCommand): Promise<void> => {
+  if (args[0] === 'restore') mkdirSync(`${root}${folder?.path ?? ''}/volume`)
+  if (args[0] !== 'backup' || typeof to !== 'function') return
+  const [client, content] = [createRepositoryClient(access, root), randomBytes(100)]
+  const id = hash('sha256', content)
+  try {
+    for (const type of ['data', 'snapshots'])
+      await client.write(`${type}/${id}`, Readable.from([content]), 100)
+  } finally {
+    client.close()
+  }
+  to(JSON.stringify({ message_type: 'summary', snapshot_id: id, total_bytes_processed: 100 }))
+}
+
+export type VolumeHost = {
+  readonly coordinator: TestCoordinator
+  readonly root: string
+  /** The path of a real restic, or null. */
+  readonly restic: string | null
+  readonly kubectlFilter: string
+  readonly signal: AbortSignal
+}
+
+export const cacheRestic = async (
+  { context: { dataDir, db } }: TestCoordinator,
+  restic: string | null,
+): Promise<void> => {
+  const content = restic === null ? Readable.from([Buffer.from(FAKE_RESTIC)]) : createReadStream(restic)
+  const program = await storeInCache(dataDir, content)
+  for (const arch of new Set(['amd64', process.arch === 'arm64' ? 'arm64' : 'amd64'] as const))
+    await writeArtifact(db, {
+      ...program,
+      name: 'restic',
+      kind: 'restic',
+      version: '0.18.1',
+      arch,
+      addedAt: 0,
+    })
+}
+
+const hostFor = ({
+  coordinator: { app, context },
+  root,
+  restic,
+  kubectlFilter,
+  signal,
+}: VolumeHost): HostWriter => {
+  const url = `https://127.0.0.1:${String((app.server.address() as AddressInfo).port)}`
+  const served = <T extends Pick<ResticCommand, 'access'>>(call: T): T => ({
+    ...call,
+    access: { ...call.access, coordinators: [url], pin: context.keys.pin.replace('sha256//', '') },
+  })
+  const pods = { status: 200, body: JSON.stringify({ items: [READY_POD] }) }
+  const host = fakeHostAt(root, (request) => (request.url.includes('/pods?') ? pods : undefined))
+  return withHostOverrides(host, {
+    files: { diskBytes: async () => 10 ** 9 },
+    net: {
+      download: async (wanted) => {
+        const content = readFileSync(join(context.dataDir.artifacts, wanted.url.slice(-64)))
+        mkdirSync(dirname(root + wanted.to), { recursive: true })
+        writeFileSync(root + wanted.to, content)
+        return { bytes: content.length, sha256: hash('sha256', content) }
+      },
+    },
+    restic: {
+      run: (command) =>
+        restic === null
+          ? runFakeRestic(root, served(command))
+          : runRestic({ root, kubectl: kubectlWith(kubectlFilter), signal }, served(command)),
+      copy: (copy) => copyRepository(root, served(copy), signal),
+    },
+  })
+}
+
+export const ticketFor = ({ context }: TestCoordinator, { id }: Order): string =>
+  createTransferTicket(context.keys.kek, id)
+
+export const passwordOfHome = ({ context: { keys, state } }: TestCoordinator): string =>
+  repositoryPasswordOf(keys.kek, state.clusters.get('home')?.uid ?? '')
+
+export const executeVolumeOrder = async (host: VolumeHost, order: Order): Promise<OrderReport> => {
+  const { type, ...fields } = await executeStepOnFakeHost({
+    root: host.root,
+    order: order as TypedOrder,
+    host: hostFor(host),
+    secrets: {
+      ticket: ticketFor(host.coordinator, order),
+      'repository-password': passwordOfHome(host.coordinator),
+    },
+  })
+  return { ...fields, order: order.id, attempt: order.attempt, state: type.toLowerCase() } as OrderReport
+}

@@ -1,0 +1,178 @@
+import { mkdirSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Order } from '@drover/protocol'
+import { type Claim, claimNameOf, type ClusterVolumesResponse, type Volume } from '@drover/protocol/volumes'
+import { afterEach, beforeEach } from 'vitest'
+import { createCopyReconciler } from '../../../packages/coordinator/src/backups/host-copies/reconcile-copies.ts'
+import { createVolumeTask } from '../../../packages/coordinator/src/backups/volumes/volume-task.ts'
+import { createFakeHostDir, removeFakeHostDir } from '../../contracts/step/step-case.ts'
+import { STORAGE } from '../../contracts/step/volume-cases.ts'
+import { runCliAgainst } from '../cli/connected-io.ts'
+import { connectAllHosts, SMALL_SPEC } from './drive.ts'
+import { enableInspections } from './inspecting-host.ts'
+import { processOrders, type ScriptedHost, unstartedOrdersOf } from './scripted-host.ts'
+import { useBackups } from './use-backups.ts'
+import { type SiteFixture, useSite } from './use-site.ts'
+import { cacheRestic, executeVolumeOrder, REAL_STEPS } from './volume-host.ts'
+import { createUploadTask } from '../../../packages/coordinator/src/backups/targets/replicator.ts'
+
+export const buildClaim = (name: string, more: Partial<Claim> = {}, uid = '1'): Claim => ({
+  template: {
+    namespace: 'shop',
+    name,
+    labels: { app: name },
+    annotations: {},
+    storageClass: 'local-path',
+    capacity: '1Gi',
+    accessModes: ['ReadWriteOnce'],
+    reclaimPolicy: 'Delete',
+  },
+  uid: `${name}-${uid}`,
+  isDeleting: false,
+  volume: {
+    name: `pvc-${name}-${uid}`,
+    local: { node: 'node-2', path: `${STORAGE}/${name}` },
+    restore: null,
+  },
+  pods: 0,
+  barePod: null,
+  ...more,
+})
+
+const initialState = () => ({
+  claims: new Map<string, Claim>(),
+  hasStopped: false,
+  kubectlFilter: '',
+  /** Called before a host runs a step. */
+  before: (_order: Order): unknown => undefined,
+  /** The hosts' folders, by name. */
+  roots: {} as Record<string, string>,
+  task: createVolumeTask(),
+  uploads: createUploadTask(),
+  stop: new AbortController(),
+})
+type Site = ReturnType<typeof initialState> & {
+  readonly fixture: SiteFixture
+  readonly restic: string | null
+}
+
+const listen = async (site: Site): Promise<void> => {
+  const { coordinator } = site.fixture
+  Object.assign(site, { task: createVolumeTask(), uploads: createUploadTask(), stop: new AbortController() })
+  Object.assign(coordinator.context, { freeBytes: async () => 10 ** 15 })
+  await coordinator.app.listen({ host: '127.0.0.1', port: 0 })
+  for (const { id } of site.fixture.site.hosts)
+    enableInspections(coordinator, id, (topic, params) => {
+      const only = (params as { only?: Claim['template'] | null }).only ?? null
+      const claims = [...site.claims.values()].filter(
+        ({ template }) => (only ?? template).name === template.name,
+      )
+      if (topic === 'claims') return { claims, hasMore: false, hasStopped: site.hasStopped }
+      return topic === 'volume-folders' ? { missing: [] } : new Error('not simulated')
+    })
+}
+
+const runOrders = async (site: Site, host: ScriptedHost): Promise<void> => {
+  const { coordinator } = site.fixture
+  for (const order of unstartedOrdersOf(coordinator, host)) {
+    await site.before(order)
+    if (!REAL_STEPS.test(order.kind) || host.script(order) !== null) continue
+    host.ledger.push(order)
+    const own = { ...site, coordinator, root: site.roots[host.name] ?? '', signal: site.stop.signal }
+    host.outbox.set(order.id, await executeVolumeOrder(own, order))
+    return runOrders(site, host)
+  }
+  await processOrders(coordinator, host, site.fixture.site.nodes)
+}
+
+/** Runs the coordinator and the hosts until the condition holds. The clock advances 10 ms in each round. */
+const runUntil = async (site: Site, condition: () => unknown): Promise<void> => {
+  const [reconcileCopies, deadline] = [createCopyReconciler(), Date.now() + 60_000]
+  for (; !(await condition()); await delay(2)) {
+    if (Date.now() > deadline) throw new Error(`never ${String(condition)}`)
+    const { context, clock, plan } = site.fixture.coordinator
+    const cluster = context.state.clusters.get('home')
+    clock.advance(10)
+    await reconcileCopies(context)
+    await site.uploads.run(context, site.stop.signal)
+    await plan()
+    if ('perCluster' in site.task && cluster !== undefined)
+      await site.task.perCluster(context, cluster, site.stop.signal)
+    for (const host of site.fixture.site.hosts) await runOrders(site, host)
+  }
+}
+
+const setClaim = ({ claims, roots }: Site, claim: Claim): void => {
+  claims.set(claimNameOf(claim.template), claim)
+  mkdirSync(`${roots['node-2'] ?? ''}${STORAGE}/${claim.template.name}`, { recursive: true })
+}
+
+const actionsOf = (site: Site) => {
+  const { fixture } = site
+  const { api, live } = useBackups(fixture)
+  const list = async (): Promise<ClusterVolumesResponse> =>
+    (await api('GET /api/v1/clusters/home/volumes')).json as ClusterVolumesResponse
+  const volume = async (name = 'data'): Promise<Volume> =>
+    (await list()).volumes.find((one) => one.name === `shop/${name}`) as Volume
+  return {
+    api,
+    list,
+    volume,
+    runUntil: (condition: () => unknown) => runUntil(site, condition),
+    setClaim: (claim: Claim) => setClaim(site, claim),
+    drover: async (line: string) =>
+      runCliAgainst({ ...fixture, token: await fixture.coordinator.token('admin') }, line.split(' ')),
+    apply: async (settings: string): Promise<void> => {
+      await fixture.approve(await fixture.forecast(`${SMALL_SPEC}${settings}`))
+      await fixture.until('done')
+    },
+    /** The codes of the cluster's findings about volumes, with their levels. */
+    findings: async (): Promise<readonly string[]> =>
+      ((await live())?.findings ?? []).flatMap(({ said: { code }, level }) =>
+        code.includes('volume') ? [`${level} ${code}`] : [],
+      ),
+    /** Requests backups, and returns the claim `data` once they have ended. */
+    backUp: async (): Promise<Volume> => {
+      await api('POST /api/v1/clusters/home/volumes/backup', {})
+      await runUntil(site, async () => (await list()).volumes.every(({ progress }) => progress === null))
+      return volume()
+    },
+    awaitCopies: () =>
+      runUntil(site, async () => {
+        const { copies } = await list()
+        return copies.length > 0 && copies.every(({ current }) => current)
+      }),
+    repository: (): string => {
+      const folder = fixture.coordinator.context.dataDir.volumes
+      return join(folder, readdirSync(folder)[0] ?? '')
+    },
+    /** Restarts the coordinator with a function of `restore-backup.ts`, and connects the hosts again. */
+    restart: async (how: (restarted: SiteFixture) => Promise<unknown>): Promise<void> => {
+      site.stop.abort()
+      await how(fixture)
+      await connectAllHosts(fixture.coordinator, fixture.site)
+      await listen(site)
+    },
+  }
+}
+
+/**
+ * Starts a listening coordinator before each test. The claims of its cluster `home` exist only in `claims`,
+ * and their folders are on node-2. With `restic`, that program runs on both sides, which needs root.
+ */
+export const useVolumeSite = (restic: string | null = null) => {
+  const site: Site = { ...initialState(), fixture: useSite(), restic }
+  beforeEach(async () => {
+    Object.assign(site, initialState())
+    await cacheRestic(site.fixture.coordinator, restic)
+    for (const { name } of site.fixture.site.hosts) site.roots[name] = createFakeHostDir()
+    setClaim(site, buildClaim('data'))
+    await listen(site)
+  })
+  afterEach(() => {
+    site.stop.abort()
+    for (const root of Object.values(site.roots)) removeFakeHostDir(root)
+  })
+  return Object.assign(site, actionsOf(site))
+}

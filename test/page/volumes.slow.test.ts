@@ -1,0 +1,59 @@
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { volumesOf } from '../../packages/coordinator/src/fleet/state/volumes.ts'
+import { enableInspections } from '../kit/coordinator/inspecting-host.ts'
+import { cacheRestic } from '../kit/coordinator/volume-host.ts'
+import { buildClaim } from '../kit/coordinator/volume-site.ts'
+import { hasNoBrowser, openBrowser, pageTextOf, tabToAndPress, waitForText } from '../kit/page/browser.ts'
+import { WebPageFixture, webPageClusterSpec } from '../kit/page/page-site.ts'
+
+describe.skipIf(hasNoBrowser())('volumes on the web page', { timeout: 120_000 }, () => {
+  it('lists each claim with its backup, and opens the plan of a restore', async () => {
+    const [browser, site] = await Promise.all([openBrowser(), WebPageFixture.open()])
+    onTestFinished(async () => {
+      await browser.close()
+      await site.close()
+    })
+    await site.enrol(6)
+    await (
+      await site.plan(`${webPageClusterSpec('node-1')}\nvolumeBackups: { exclude: [shop/cache] }\n`)
+    ).approve()
+    await site.until()
+    const { coordinator, hosts } = site
+    const { state, now } = coordinator.context
+    const local = { node: 'node-1', path: '/data' }
+    const claims = ['cache', 'data'].map((name) =>
+      buildClaim(name, { volume: { name, local, restore: null } }),
+    )
+    enableInspections(coordinator, hosts[0].id, (topic) =>
+      topic === 'claims' ? { claims, hasMore: false, hasStopped: false } : { missing: [] },
+    )
+    await cacheRestic(coordinator, null)
+    const backup = {
+      snapshot: 'a'.repeat(64),
+      at: now() - 120_000,
+      claim: claims[1].template,
+      claimUid: 'data-1',
+      volume: 'data',
+      host: hosts[0].id,
+      hostName: 'node-1',
+      mode: 'live',
+      load: null,
+      bytes: 2_500_000,
+      addedBytes: 1,
+      database: null,
+    }
+    Object.assign(volumesOf(state, state.clusters.get('home')), {
+      backups: new Map([['shop/data', [backup]]]),
+    })
+    const page = await site.signIn(browser)
+    await page.goto(`${site.url}/c/home/snapshots`)
+    await waitForText(page, /Volumes/, 'main')
+    expect(await pageTextOf(page, 'main')).toMatch(/shop\/cache.*excluded.*none.*shop\/data.*saved.*2\.5 MB/)
+    await tabToAndPress(page, /^Restore…/)
+    await waitForText(page, /^This plan restores 1 volume/)
+    expect(await pageTextOf(page, 'main')).toContain(
+      'shop/data gets its data of 2 min ago, from backup aaaaaaaa',
+    )
+    expect(site.errors).toEqual([])
+  })
+})
