@@ -361,6 +361,17 @@ const toOpenOrder = (order: OrderRow): InFlightOrder =>
 const isUnawaitedReboot = ({ runs, live }: FleetState, { kind, run, cluster, host }: OrderRow): boolean =>
   kind === 'host.reboot' && run !== runs.get(cluster)?.id && live.get(host)?.online !== true
 
+/** Such a host will never report what its last step has changed. */
+const isGone = ({ clusters, live }: FleetState, { cluster, host }: OrderRow): boolean => {
+  const { roles = {}, lost = {} } = clusters.get(cluster)?.resolved ?? {}
+  return live.get(host)?.online !== true && (!Object.hasOwn(roles, host) || Object.hasOwn(lost, host))
+}
+
+const awaitsFacts = (fleet: FleetState, order: OrderRow): boolean =>
+  order.state.kind !== 'abandoned' &&
+  (order.endedAt ?? 0) >= (fleet.hosts.get(order.host)?.facts?.seenAt ?? 0) &&
+  !isGone(fleet, order)
+
 /**
  * Returns the steps that the planner must treat as in progress on a cluster's hosts. A finished step counts
  * until its host has reported newer facts, and an abandoned one only while it may still be running.
@@ -371,11 +382,7 @@ export const openOrders = (fleet: FleetState, cluster: string): InFlightOrder[] 
     .filter(
       (order) => fleet.hosts.has(order.host) && !isBackgroundOrder(order) && !isUnawaitedReboot(fleet, order),
     )
-    .filter(
-      ({ endedAt, state, host }) =>
-        endedAt === null ||
-        (state.kind !== 'abandoned' && endedAt >= (fleet.hosts.get(host)?.facts?.seenAt ?? 0)),
-    )
+    .filter((order) => order.endedAt === null || awaitsFacts(fleet, order))
     .map(toOpenOrder)
 
 export const openRequests = (state: FleetState, cluster: string): RequestRow[] =>

@@ -59,3 +59,17 @@ it("finished steps don't count as open again when the clock is set back between 
   expect(fixture.coordinator.context.state.orders.size).toBeGreaterThan(0)
   expect(openOrders(fixture.coordinator.context.state, 'home')).toEqual([])
 })
+
+it("the finished steps of a former member that has died before its next report don't count as open", async () => {
+  const { coordinator, site } = fixture
+  await approve(await apiRequest('POST /api/v1/clusters/home/forecast', { spec: SMALL_SPEC }))
+  await advanceSecondsUntil(coordinator, site, { until: () => runStateOf(coordinator) === 'done' })
+  await approve(await apiRequest('POST /api/v1/clusters/home/deletion', { confirm: 'home' }))
+  await advanceSecondsUntil(coordinator, site, { until: () => !clusterExists() })
+  // The database has the results, and none of the reports that followed them.
+  await coordinator.stop()
+  fixture.coordinator = await startTestCoordinator({ root: coordinator.root, clock: coordinator.clock })
+  const { state } = fixture.coordinator.context
+  for (const host of state.hosts.values()) Object.assign(host, { facts: null })
+  expect([state.orders.size > 0, openOrders(state, 'home')]).toEqual([true, []])
+})
