@@ -66,7 +66,7 @@ const BENCHES = [
   { name: 'up', takes: '3 min', measure: measureUp },
   { name: 'upgraded', takes: '12 min', measure: measureUpgrade },
   { name: 'vip', takes: '12 min', measure: measureVipFailover },
-  { name: 'volumes', takes: '10 min', measure: measureVolumeBackups },
+  { name: 'volumes', takes: '9 min', measure: measureVolumeBackups },
 ] as const satisfies readonly {
   readonly name: string
   readonly takes: string
