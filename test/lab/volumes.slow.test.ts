@@ -226,13 +226,37 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volumes') || restic === nu
       expect(await rowsIn()).toEqual(['1000|500500', '1000|500500'])
     })
 
+    test('a restore resumes after its host loses power, and a prune after the coordinator does', async () => {
+      const two = site.lab.host('two')
+      await drover('volume restore home shop/files --yes')
+      await two.must('until pgrep -x restic; do :; done')
+      await two.powerCut()
+      await two.boot()
+      await awaitOutput(one, 'drover status home', /Run \S+ done 2 of 2/)
+      expect([await inPod(one, FILES, FINGERPRINT), await two.must(`ls -A ${STORAGE}`)]).toEqual([
+        fingerprint,
+        expect.not.stringContaining('.restore'),
+      ])
+      await drover('volume delete-backups home shop/scratch --confirm shop/scratch')
+      await one.must(`until ls ${REPOSITORY}/locks/* 2>/dev/null; do :; done`)
+      await one.powerCut()
+      await one.boot()
+      await awaitOutput(one, 'drover backup verify home', /a sample of \S+ restores/)
+      await awaitOutput(one, `ls -A ${REPOSITORY}/locks | wc -l`, /^0 /)
+      await awaitOutput(one, 'drover get volumes', /the coordinator and two\./)
+    })
+
     test('plain restic restores a volume from the copy on a host, with the recovery key', async () => {
       const two = site.lab.host('two')
       await two.writeFile('/root/recovery.key', key)
       await two.writeFile('/usr/local/bin/age', readFileSync('/usr/bin/age'), 0o755)
       await two.writeFile('/usr/local/bin/restic', readFileSync(restic ?? ''), 0o755)
       const guide = readFileSync(new URL('../../docs/guides/volumes.md', import.meta.url), 'utf8')
-      await runOn(two, /```sh\n([^`]*age -d[^`]*)```/.exec(guide)?.[1] ?? 'false')
+      await runOn(
+        two,
+        /```sh\n([^`]*age -d[^`]*)```/.exec(guide)?.[1]?.concat('restic --no-lock check --read-data') ??
+          'false',
+      )
       expect(await two.readFile('/root/restored/volume/plain.txt')).toBe('plain\n')
     })
 

@@ -92,6 +92,7 @@ describe('scheduled backups', () => {
     await backUp()
     fixture.coordinator.clock.advance(9 * HOUR_MS)
     expect(await volume()).toMatchObject({ state: 'failed', reason: 'its scheduled backup is overdue' })
+    expect((await site.drover('get conditions home')).out).toMatch(/BackupRecent +False .*VolumeBackupFailed/)
     expect(await findings()).toEqual(['asks finding.volume-backup-failed'])
   })
 

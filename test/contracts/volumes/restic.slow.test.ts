@@ -89,6 +89,12 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
     expect(readFileSync(join(await restore('copy'), 'dump'))).toEqual(execFileSync('seq', ['100000']))
   })
 
+  it('restic runs at the lowest priority', async () => {
+    const pid = '$(pgrep -f "^/restic backup")'
+    await turnOn(dumpWith(`until [ -n "${pid}" ]; do :; done; ps -o ni= -p ${pid}; ionice -p ${pid}`))
+    expect(readFileSync(join(await restore('copy'), 'dump'), 'utf8')).toMatch(/^ *19\nbest-effort: prio 7\n$/)
+  })
+
   it("a link is stored as a link, and none of the host's files are", async () => {
     symlinkSync('/etc', join(storage(), 'data/etc'))
     write('file', 'text')
