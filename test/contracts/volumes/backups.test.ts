@@ -13,6 +13,7 @@ import {
 } from '../../kit/coordinator/restore-backup.ts'
 import { ticketFor } from '../../kit/coordinator/volume-host.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
+import { drillVolumes } from '../../../packages/coordinator/src/backups/drills/drill-volumes.ts'
 
 type Line = Parameters<typeof callApi>[1]
 
@@ -137,12 +138,52 @@ describe('scheduled backups', () => {
   })
 })
 
+it('a requested backup shows what it waits for', async () => {
+  await apply('volumeBackups: true')
+  await untilState('saved')
+  await api('POST /api/v1/clusters/home/volumes/backup', {})
+  await fixture.approve(await api('POST /api/v1/clusters/home/drain', { hosts: ['node-2'] }))
+  expect((await volume()).progress).toBe("queued until the cluster's run has ended")
+})
+
+it("a drill that can't test the volumes keeps the outcome of the cluster's backup", async () => {
+  await apply('volumeBackups: true')
+  await backUp()
+  fixture.site.hosts[0].script = ({ kind }) => (kind === 'volume.drill' ? {} : null)
+  const { context } = fixture.coordinator
+  const [cluster] = context.state.clusters.values()
+  let verdict: unknown
+  void drillVolumes({ context, cluster, signal: site.stop.signal }).then((made) => (verdict = made))
+  await runUntil(() => verdict)
+  expect(verdict).toEqual({ reason: expect.stringContaining("shop/data wasn't tested") as string })
+})
+
 describe('the mode stop', () => {
   it('starts the workload again after a failed backup', async () => {
     failBackups(true)
     await apply(STOP)
     await runUntil(() => steps().length === 3)
     expect(steps()).toEqual(['node-1 workload.stop', 'node-1 workload.start', 'node-2 volume.backup'])
+  })
+
+  it("alerts while the workload can't be started again, and still backs up other claims", async () => {
+    const [server] = fixture.site.hosts
+    server.script = ({ kind }) => (kind === 'workload.start' ? {} : null)
+    site.hasStopped = true
+    site.setClaim(buildClaim('logs'))
+    await apply(STOP)
+    await runUntil(async () => (await volume('logs')).state === 'saved')
+    expect(await findings()).toEqual(['note finding.volume-workload-stopped'])
+    await runUntil(async () => {
+      fixture.coordinator.clock.advance(500)
+      return (await findings()).includes('asks finding.volume-workload-stopped')
+    })
+    expect(steps()).not.toContain('node-1 workload.stop')
+    server.script = () => null
+    await runUntil(async () => {
+      fixture.coordinator.clock.advance(500)
+      return (await findings()).length === 0
+    })
   })
 
   it('fails if something starts the workload during the backup', async () => {

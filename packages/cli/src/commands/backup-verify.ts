@@ -7,6 +7,7 @@ import type { Io } from '../io.ts'
 import { formatAge } from '../render/text/units.ts'
 import { printResult } from '../output.ts'
 import { explainMissingRoute } from '../queries/resources.ts'
+import { sanitizeLines } from '../sanitize-text.ts'
 
 const POLL_INTERVAL_MS = 1000
 
@@ -77,6 +78,7 @@ export const backupVerify: CliCommand = (command, io) => {
         const result = await waitForResult(io, name, drill)
         printResult(io, result, result.outcome === 'passed' ? describePassed(result) : '')
         if (result.outcome !== 'passed') throw errorOf(name, result)
+        if (result.reason !== null) io.err(sanitizeLines([`warning: ${result.reason}`]))
       },
     )
 }

@@ -42,10 +42,11 @@ const followBackups = async (io: Io, name: string, queued: readonly string[]): P
     const { volumes, error } = await io.client().call('volume.list', { params: { name }, query: {} })
     const own = volumes.filter((one) => queued.includes(one.name))
     if (own.every(({ progress }) => progress === null)) return own
-    const active = volumes.find(({ progress }) => progress !== null && progress !== 'queued')
+    const active = volumes.find(({ progress }) => progress?.startsWith('queued') === false)
+    const waiting = own.find(({ progress }) => progress !== null)?.progress ?? ''
     const line =
       active === undefined
-        ? `queued${error === null ? '' : `: ${error}`}`
+        ? `${waiting}${error === null ? '' : `: ${error}`}`
         : `${active.name}: ${active.progress ?? ''}`
     if (line !== shown) io.err(sanitizeLines([`  ${line}`]))
     shown = line

@@ -42,7 +42,10 @@ export const DrillResultSchema = z
     outcome: z
       .enum(['passed', 'failed', 'skipped'])
       .describe("skipped: the drill couldn't run, which says nothing about the backup"),
-    reason: z.string().nullable().describe('why it failed or was skipped'),
+    reason: z
+      .string()
+      .nullable()
+      .describe("why it failed or was skipped, or why a drill that passed didn't test the volumes"),
     at: TimeSchema.describe('when it ended'),
     durationMs: z.int().min(0),
     host: z.string().nullable().describe('the server that ran it'),

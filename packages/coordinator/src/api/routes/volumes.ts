@@ -2,9 +2,10 @@ import type { ClusterName } from '@drover/protocol'
 import type { Volume } from '@drover/protocol/volumes'
 import { deleteClaimBackups } from '../../backups/volumes/prune-repository.ts'
 import { readClaims } from '../../backups/volumes/read-claims.ts'
+import { backupHoldOf } from '../../backups/volumes/volume-task.ts'
 import { planVolumeRestore } from '../../clusters/volumes/plan-restore.ts'
 import { requestVolumeBackups } from '../../clusters/volumes/select-volumes.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import type { Context } from '../../fleet/context.ts'
 import { copyLocationsOf, isCopyCurrent, isRecoveringVolumes } from '../../fleet/state/volume-copies.ts'
 import { earlierBackupOf, type VolumeStatus, volumeStatusesOf } from '../../fleet/state/volume-status.ts'
 import { volumesOf } from '../../fleet/state/volumes.ts'
@@ -16,10 +17,14 @@ import { newPlanResponse, requireCluster } from './helpers/lookups.ts'
 
 const MAX_AGE_MS = 60_000
 
-const progressOf = (state: FleetState, cluster: ClusterRow, name: string): string | null => {
-  const { active, requested } = volumesOf(state, cluster)
-  if (active?.claim !== name) return requested.has(name) ? 'queued' : null
-  const order = state.orders.get(active.order ?? '')?.state
+const progressOf = (context: Context, cluster: ClusterRow, name: string): string | null => {
+  const { active, requested } = volumesOf(context.state, cluster)
+  if (active?.claim !== name) {
+    if (!requested.has(name)) return null
+    const hold = backupHoldOf(context, cluster)
+    return hold === null ? 'queued' : `queued until ${hold}`
+  }
+  const order = context.state.orders.get(active.order ?? '')?.state
   return order !== undefined && 'detail' in order && order.detail !== '' ? order.detail : 'working'
 }
 
@@ -35,13 +40,13 @@ const noteOf = (cluster: ClusterRow, status: VolumeStatus): string | null => {
   return status.reason ?? (database === null ? null : `a live copy of ${database} may not restore`)
 }
 
-const volumeView = (state: FleetState, cluster: ClusterRow, status: VolumeStatus): Volume => ({
+const volumeView = (context: Context, cluster: ClusterRow, status: VolumeStatus): Volume => ({
   name: status.name,
   state: status.state,
   reason: noteOf(cluster, status),
   host: status.host?.name ?? null,
   mode: status.mode,
-  progress: progressOf(state, cluster, status.name),
+  progress: progressOf(context, cluster, status.name),
   backups: status.backups.map(({ snapshot, at, mode, bytes, addedBytes, hostName: host, claimUid }) => ({
     id: snapshot.slice(0, 8),
     at,
@@ -62,7 +67,7 @@ export const volumeHandlers: Handlers<'volume'> = {
       cluster: cluster.name as ClusterName,
       error: volumes.read?.error ?? null,
       recovering: isRecoveringVolumes(state, cluster, now()),
-      volumes: volumeStatusesOf(state, cluster, now()).map((one) => volumeView(state, cluster, one)),
+      volumes: volumeStatusesOf(state, cluster, now()).map((one) => volumeView(context, cluster, one)),
       copies: copyLocationsOf(state, cluster)
         .filter(({ isChosen }) => isChosen)
         .map(({ name, host, copy }) => ({

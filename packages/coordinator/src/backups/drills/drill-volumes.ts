@@ -8,9 +8,11 @@ import { type Repository, scrubRepository } from '../volumes/repository-files.ts
 import { requireRestic, runStep, type VolumeJob } from '../volumes/run-step.ts'
 import type { VolumeBackup } from '../../fleet/state/volumes.ts'
 
-export type VolumeVerdict =
-  | { readonly volume?: string }
-  | { readonly outcome: 'failed' | 'skipped'; readonly reason: string }
+export type VolumeVerdict = {
+  readonly volume?: string
+  readonly outcome?: 'failed'
+  readonly reason?: string
+}
 
 const chooseBackup = ({ volumes }: Repository): VolumeBackup | undefined => {
   const series = [...(volumes.backups?.values() ?? [])]
@@ -39,7 +41,10 @@ export const drillVolumes = async (job: VolumeJob): Promise<VolumeVerdict> => {
     return { volume: claimNameOf(backup.claim) }
   } catch (error) {
     if (!(error instanceof DroverError)) throw error
-    const outcome = error.code === 'volume.damaged' ? 'failed' : 'skipped'
-    return { outcome, reason: `the backup of ${claimNameOf(backup.claim)} wasn't restored: ${error.message}` }
+    const claim = claimNameOf(backup.claim)
+    // Any other error says nothing about the backup, so the result of the cluster's backup stands.
+    return error.code === 'volume.damaged'
+      ? { outcome: 'failed', reason: `the backup of ${claim} wasn't restored: ${error.message}` }
+      : { reason: `the backup of ${claim} wasn't tested: ${error.message}` }
   }
 }

@@ -122,7 +122,8 @@ export const runDrill = async (context: Context, job: Job): Promise<DrillVerdict
     const verdict = (await open(context, job, folder)) ?? (await runOnAnyServer(context, job, servers))
     // A server that is too small for a second k3s can still test the volumes.
     const volumes = verdict.outcome === 'failed' ? {} : await drillVolumes({ context, ...job })
-    return { ...verdict, ...volumes }
+    const reason = [volumes.reason, verdict.reason].filter(Boolean).join('; ') || null
+    return { ...verdict, ...volumes, reason }
   } finally {
     await rm(folder, { recursive: true, force: true })
   }

@@ -16,9 +16,17 @@ export const podCommandOf = (rule: ClaimRule | undefined, field: 'dump' | 'resto
   return command === undefined ? null : { command, container: rule?.container ?? null }
 }
 
+/** Starts the workloads that backups have stopped, and records a failure in the state instead of throwing it. */
 export const startWorkloads = async (job: VolumeJob): Promise<void> => {
-  await runStep(job, ['workload.start', requireServers(job.context, job.cluster)[0]], {})
-  volumesOf(job.context.state, job.cluster).hasStoppedWorkloads = false
+  const { context, cluster } = job
+  const volumes = volumesOf(context.state, cluster)
+  try {
+    await runStep(job, ['workload.start', requireServers(context, cluster)[0]], {})
+    Object.assign(volumes, { hasStoppedWorkloads: false, startFailure: undefined })
+  } catch (error) {
+    const message = error instanceof Error ? error.message : String(error)
+    volumes.startFailure = { ...countFailure(volumes.startFailure, context.now()), message }
+  }
 }
 
 const requireRepository = async (job: VolumeJob): Promise<Repository> => {
@@ -117,9 +125,8 @@ export const backUpClaim = async (job: VolumeJob, { name, claim, host }: VolumeS
     })
     context.log.warn({ cluster: cluster.name }, `the backup of ${name} failed: ${message}`)
   } finally {
-    // After a failure, the next reading of the claims shows that a workload is still stopped.
     if (claim !== undefined && claimRuleOf(cluster.spec, claim.template)?.mode === 'stop')
-      await startWorkloads(job).catch(() => (volumes.read = null))
+      await startWorkloads(job)
     volumes.active = null
   }
 }

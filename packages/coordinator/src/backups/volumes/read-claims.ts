@@ -70,6 +70,7 @@ const read = async (context: InspectDeps, cluster: ClusterRow): Promise<void> =>
       volumes.hasStoppedWorkloads = page.hasStopped
       hasMore = page.hasMore && claims.size > before && claims.size < MAX_CLAIMS
     }
+    if (!volumes.hasStoppedWorkloads) volumes.startFailure = undefined
     const missingFolders = await findMissingFolders(context, cluster, [...claims.values()])
     Object.assign(volumes, { claims, missingFolders, read: { at, error: null } })
   } catch (error) {

@@ -41,15 +41,16 @@ const hasOpenBackup = (state: FleetState, { name }: ClusterRow): boolean =>
 
 /** Returns the claim to back up next: a requested one, or else the longest overdue. */
 const nextClaimOf = ({ context: { state, now }, cluster }: VolumeJob): VolumeStatus | undefined => {
-  const { requested, failures } = volumesOf(state, cluster)
+  const { requested, failures, startFailure } = volumesOf(state, cluster)
   const all = volumeStatusesOf(state, cluster, now())
   for (const name of [...requested, ...failures.keys()])
     if (all.every((one) => one.name !== name || (one.dueAt === null && one.state !== 'lost'))) {
       requested.delete(name)
       failures.delete(name)
     }
-  const isDue = ({ name, dueAt }: VolumeStatus): boolean =>
+  const isDue = ({ name, mode, dueAt }: VolumeStatus): boolean =>
     dueAt !== null &&
+    (mode !== 'stop' || startFailure === undefined) &&
     (dueAt <= now() || failures.has(name)) &&
     isRetryDue('coordinator', failures.get(name), now())
   const due = isDbRestoreUnconfirmed(state)
@@ -59,9 +60,17 @@ const nextClaimOf = ({ context: { state, now }, cluster }: VolumeJob): VolumeSta
 }
 
 const readPeriodOf = ({ context, cluster }: VolumeJob): number => {
-  if (volumesOf(context.state, cluster).read?.error !== null) return READ_EVERY_MS.failing
+  const { read, startFailure } = volumesOf(context.state, cluster)
+  if (read?.error !== null || startFailure !== undefined) return READ_EVERY_MS.failing
   const hasStops = volumeSettingsOf(cluster.spec)?.claims?.some(({ mode }) => mode === 'stop') === true
   return hasStops ? READ_EVERY_MS.withStops : READ_EVERY_MS.idle
+}
+
+/** After a failure, the next attempt follows the next reading of the claims. */
+const isStartDue = ({ context: { state }, cluster }: VolumeJob): boolean => {
+  const { hasStoppedWorkloads, read, startFailure } = volumesOf(state, cluster)
+  if (!hasStoppedWorkloads || read?.error !== null || hasOpenBackup(state, cluster)) return false
+  return (startFailure?.at ?? -Infinity) < read.at
 }
 
 /** Reads the claims periodically and after each run, and starts any workload that a backup has left stopped. */
@@ -73,26 +82,23 @@ const claimWork = (job: VolumeJob): Work => {
     context.state.runs.get(cluster.name)?.endedAt ?? 0,
   )
   if ((volumes.read?.at ?? -Infinity) < since) return () => readClaims(context, cluster)
-  if (!volumes.hasStoppedWorkloads || volumes.read?.error !== null || hasOpenBackup(context.state, cluster))
-    return null
-  return () =>
-    startWorkloads(job).catch((error: Error) => {
-      volumes.read = { at: context.now(), error: `a workload can't be started again: ${error.message}` }
-    })
+  return isStartDue(job) ? () => startWorkloads(job) : null
+}
+
+/** Returns what must end before the cluster's next backup can begin, or null. */
+export const backupHoldOf = ({ state, now }: Context, cluster: ClusterRow): string | null => {
+  if (isChanging(state, cluster)) return "the cluster's run has ended"
+  if (isRecoveringVolumes(state, cluster, now())) return 'the earlier backups are fetched from their copies'
+  if (hasOpenBackup(state, cluster)) return 'an earlier backup has ended'
+  const running = [...state.volumes.values()].filter(({ active }) => active !== null).length
+  return running >= MAX_BACKUPS ? 'a backup of another cluster has ended' : null
 }
 
 const backupWork = (job: VolumeJob): Work => {
   const { context, cluster } = job
   const { state, now } = context
   const [{ read }, next] = [volumesOf(state, cluster), nextClaimOf(job)]
-  const running = [...state.volumes.values()].filter(({ active }) => active !== null).length
-  if (next === undefined || read?.error !== null || running >= MAX_BACKUPS) return null
-  if (
-    isChanging(state, cluster) ||
-    hasOpenBackup(state, cluster) ||
-    isRecoveringVolumes(state, cluster, now())
-  )
-    return null
+  if (next === undefined || read?.error !== null || backupHoldOf(context, cluster) !== null) return null
   return now() - read.at > READ_EVERY_MS.beforeBackup
     ? () => readClaims(context, cluster)
     : () => backUpClaim(job, next)

@@ -55,6 +55,8 @@ export type ClusterVolumes = {
   /** The PersistentVolumes whose host lacks their folder. */
   missingFolders: ReadonlySet<string>
   hasStoppedWorkloads: boolean
+  /** Set while a workload that a backup has stopped can't be started. */
+  startFailure: BackupFailure | undefined
   read: { readonly at: Time; readonly error: string | null } | null
   reading: Promise<void> | null
 
@@ -83,6 +85,7 @@ export const volumesOf = (
     claims: null,
     missingFolders: new Set(),
     hasStoppedWorkloads: false,
+    startFailure: undefined,
     read: null,
     reading: null,
     requested: new Set(),

@@ -54,6 +54,8 @@ const describeSiteLoss = (loss: DataLoss, { locations }: Status, now: Time): str
     : `${text} There is no off-site target. ${ADD_TARGET}`
 }
 
+const DRILL_OUTCOMES = { passed: 'Passed', failed: 'Failed', skipped: 'Skipped' }
+
 const describeDrills = ({ cluster, lastDrill, lastProved }: Status, now: Time): readonly Line[] => {
   if (cluster === null) return []
   const proved: Line = [
@@ -62,9 +64,9 @@ const describeDrills = ({ cluster, lastDrill, lastProved }: Status, now: Time): 
       ? `None yet. To run a drill now: \`drover backup verify ${cluster}\``
       : `${formatDuration(now - lastProved.at)} ago, read from ${lastProved.location}, with ${pluralize(lastProved.objects ?? 0, 'object')}.`,
   ]
-  if (lastDrill === null || lastDrill.outcome === 'passed') return [proved]
+  if (lastDrill === null || lastDrill.reason === null) return [proved]
   const { outcome, at, reason } = lastDrill
-  const text = `${outcome === 'failed' ? 'Failed' : 'Skipped'} ${formatDuration(now - at)} ago: ${reason ?? ''}`
+  const text = `${DRILL_OUTCOMES[outcome]} ${formatDuration(now - at)} ago: ${reason}`
   return [proved, ['Last drill', ensureFullStop(text)]]
 }
 

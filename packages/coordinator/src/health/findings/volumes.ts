@@ -77,6 +77,13 @@ const findUnreadable = ({ state, cluster, volumes: { claims, read }, now }: Inpu
   return [finding(now - since > COPY_GRACE_MS ? 'asks' : 'note', message)]
 }
 
+const findStoppedWorkloads = ({ cluster, volumes: { startFailure } }: Input): readonly Finding[] => {
+  if (startFailure === undefined) return []
+  const args = { cluster: cluster.name, reason: startFailure.message }
+  const level = startFailure.failed >= FAILURES_BEFORE_ALERT ? 'asks' : 'note'
+  return [finding(level, createMessage('finding.volume-workload-stopped', args))]
+}
+
 const isRestoring = (state: FleetState, cluster: string): boolean =>
   workingRunOf(state, cluster) !== null &&
   openRequests(state, cluster).some(({ kind }) => kind === 'restore-volumes')
@@ -156,6 +163,7 @@ const findRepositoryProblems = ({
 ]
 
 const CHECKS = [
+  findStoppedWorkloads,
   findLostData,
   findUnreadable,
   findFailures,

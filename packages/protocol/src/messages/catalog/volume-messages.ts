@@ -29,6 +29,11 @@ export const VOLUME_MESSAGES = {
     fix: 'fix that cause, then check with drover get volumes {cluster}',
     condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
   },
+  'finding.volume-workload-stopped': {
+    text: "a workload in {cluster} was stopped for a volume backup, and can't be started again: {reason}",
+    fix: 'fix that cause, and Drover starts it. To list such workloads: kubectl get deployments,statefulsets -A -l drover.io/stopped-replicas',
+    condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
+  },
   'finding.volume-backup-failed': {
     text: "{claims} in {cluster} can't be backed up ({last}): {reason}",
     fix: 'fix that cause, then run drover volume backup {cluster}',
