@@ -60,7 +60,6 @@ catalog:
   pg: 8.23.1
   pino: 10.4.0
   preact: 11.3.0
-  prom-client: 15.1.3
   puppeteer-core: 26.3.0
   reflect-metadata: 0.2.2
   string-width: 8.3.0 # the version that wrap-ansi and cli-truncate use: a second copy slows the start of the CLI

@@ -23,14 +23,18 @@ import { FACTS_EVERY_MS, type SimulatedHosts, simulateHosts } from './sessions/s
 const SETTLE_MS = DEFAULT_HUB_LIMITS.times.idle + 2_000
 const MEASURE_MS = 2 * FACTS_EVERY_MS
 const MAX_RECONNECT_MS = 300_000
-/** `drover status` reads the overview and all clusters; `drover get` reads the complete list of its kind. */
+const PAGE_LIMIT = 'p99 <= 100 ms'
+/** `drover status NAME` and `drover get host NAME` send the first two. */
 const LISTS = [
-  { path: '/api/v1/live', times: 100 },
-  { path: '/api/v1/clusters?limit=100', times: 100 },
-  { path: '/api/v1/hosts?limit=500', times: 100 },
-  { path: '/api/v1/clusters', times: 10 },
-  { path: '/api/v1/hosts', times: 5 },
-  { path: '/metrics', times: 2 },
+  { path: '/api/v1/live?cluster=site-1', times: 100, limit: PAGE_LIMIT },
+  { path: '/api/v1/hosts?name=host-1', times: 100, limit: PAGE_LIMIT },
+  { path: '/api/v1/live', times: 100, limit: PAGE_LIMIT },
+  { path: '/api/v1/clusters?pageSize=100', times: 100, limit: PAGE_LIMIT },
+  { path: '/api/v1/hosts?pageSize=500', times: 100, limit: PAGE_LIMIT },
+  { path: '/api/v1/clusters?pageSize=100&health=unhealthy', times: 100, limit: PAGE_LIMIT },
+  { path: '/api/v1/clusters', times: 5, limit: '' },
+  { path: '/api/v1/hosts', times: 5, limit: '' },
+  { path: '/metrics', times: 10, limit: '<= 500 ms' },
 ] as const
 
 type Run = {
@@ -78,7 +82,7 @@ const measureConnect = async (run: Run, since: number): Promise<void> =>
 const measureRest = async (run: Run): Promise<void> => {
   const [pid, { lost }] = [pidOf(run.coordinator), run.fleet.counts]
   await statusOf(run)
-  run.add({ name: 'CPU at rest', value: await measureCpuPercent(pid, MEASURE_MS), limit: '<= 30 %' })
+  run.add({ name: 'CPU at rest', value: await measureCpuPercent(pid, MEASURE_MS), limit: '<= 20 %' })
   run.add({
     name: 'resident memory at rest',
     value: formatMegabytes(readProcessMemory(pid).resident),
@@ -95,7 +99,7 @@ const measureRest = async (run: Run): Promise<void> => {
 const measureLists = async (run: Run): Promise<void> => {
   const [client, pid] = [forkBenchProcess('ask', []), pidOf(run.coordinator)]
   try {
-    for (const { path, times } of LISTS) {
+    for (const { path, times, limit } of LISTS) {
       const ask = (count: number): Promise<ResponseTimes> => {
         client.send({ place: run.endpoint, path, times: count, pauseMs: 50 } satisfies ApiTimingJob)
         return nextChildMessage<ResponseTimes>(client)
@@ -106,7 +110,7 @@ const measureLists = async (run: Run): Promise<void> => {
       run.add({
         name: `GET ${path}: first, median, p99; size`,
         value: `${figures.join(', ')}; ${formatMegabytes(bytes / 1e6)}`,
-        ...(path === '/metrics' ? {} : { limit: 'p99 <= 100 ms' }),
+        limit,
       })
     }
     const { resident, peak } = readProcessMemory(pid)

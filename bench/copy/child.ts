@@ -4,7 +4,7 @@ import {
   getUploadStatus,
   createFileReader,
   type HostWriter,
-  stepModuleOf,
+  loadStepModule,
   type StepContext,
   type UploadRequest,
   uploadFile,
@@ -42,7 +42,7 @@ const context = {
   signal,
   elapsed: () => 0,
 } as unknown as StepContext<StepKind>
-const step = stepModuleOf(STEPS['snapshot.copy'].kind)
+const step = await loadStepModule(STEPS['snapshot.copy'].kind)
 // Call `check` first, as the agent does for every step. Its network request loads Node's TLS code before the
 // baseline is read, so that memory isn't counted against the upload.
 await step.check(host, context)

@@ -11,6 +11,10 @@ import { ignoreLinkClosed, parseCredentials } from './connect-hosts.ts'
 import type { CoordinatorEndpoint } from './messages.ts'
 import type { HostReports } from './reports.ts'
 import type { SeededHost } from './seed-fleet.ts'
+import {
+  type FactsReporter,
+  startFactsReporter,
+} from '../../packages/agent/src/resident/reporting/facts-reporter.ts'
 
 /** The Drover agent's intervals. */
 export const FACTS_EVERY_MS = 30_000
@@ -32,25 +36,25 @@ const repeat = (everyMs: number, work: () => Promise<void>): (() => void) => {
   return () => clearTimeout(timer)
 }
 
-/** As on a real host, the raft index, the age and the free disk space differ in each report. */
-const reporterOf = (link: () => Link, { facts: message, nodes, inventory }: HostReports) => ({
-  facts: async (): Promise<void> => {
-    const { facts } = message
-    if (nodes !== null) await link().send('nodes', nodes)
-    const etcd = facts.etcd && { ...facts.etcd, raftIndex: Date.now() }
-    await link().send('facts', {
-      ...message,
-      ageMs: Math.floor(Math.random() * 200),
-      facts: { ...facts, etcd },
-    })
-  },
-  inventory: async (): Promise<void> => {
-    const { state } = inventory
-    const data = state && { ...state.data, freeMb: state.data.freeMb + Math.floor(Math.random() * 1_000) }
-    const sections = { ...inventory, state: { ...state, data } }
-    await link().send('inventory', { ageMs: { hardware: 0, network: 0, state: 0 }, sections })
-  },
-})
+/** As on a real host, the free disk space differs in each inventory. */
+const sendInventory = (link: Link, { inventory }: HostReports): Promise<void> => {
+  const { state } = inventory
+  const data = state && { ...state.data, freeMb: state.data.freeMb + Math.floor(Math.random() * 1_000) }
+  const sections = { ...inventory, state: { ...state, data } }
+  return link.send('inventory', { ageMs: { hardware: 0, network: 0, state: 0 }, sections })
+}
+
+/** Runs the Drover agent's reporter on facts that never change. */
+const startReporter = (link: Link, { facts: { facts }, nodes }: HostReports): FactsReporter =>
+  startFactsReporter({
+    read: async () => ({ facts, cluster: nodes && { ready: true, nodes: nodes.nodes } }),
+    send: (body) => link.send('facts', body),
+    sendNodes: (body) => link.send('nodes', body),
+    link: () => link,
+    monotonic: () => performance.now(),
+    onError: ignoreLinkClosed,
+    onRead: () => undefined,
+  })
 
 const simulateHost = (
   { keys, reports }: SeededHost,
@@ -58,7 +62,7 @@ const simulateHost = (
   counts: SimulatedHosts['counts'],
 ): (() => Promise<void>) => {
   let [accepted, isOpen]: [AcceptedEnrolment | null, boolean] = [null, false]
-  const report = reporterOf(() => link, reports)
+  let reporter: FactsReporter | undefined
   const link: Link = connectToCoordinator({
     coordinator,
     keys: { node: keys.node, sealPub: keys.sealPub },
@@ -77,12 +81,15 @@ const simulateHost = (
       counts.open += Number(kind === 'open') - Number(isOpen)
       counts.lost += Number(kind === 'waiting')
       isOpen = kind === 'open'
-      if (isOpen) report.inventory().then(report.facts).catch(ignoreLinkClosed)
+      reporter?.stop()
+      if (!isOpen) return
+      sendInventory(link, reports).catch(ignoreLinkClosed)
+      reporter = startReporter(link, reports)
     },
   })
-  const stops = [repeat(FACTS_EVERY_MS, report.facts), repeat(INVENTORY_EVERY_MS, report.inventory)]
+  const stop = repeat(INVENTORY_EVERY_MS, () => sendInventory(link, reports))
   return () => {
-    for (const stop of stops) stop()
+    stop()
     return link.close()
   }
 }

@@ -113,11 +113,11 @@ export const bundle = async ({
     metafile: true,
     minifyWhitespace: true,
     minifySyntax: true,
-    // Class names appear in error messages, but the agent must stay small. The coordinator's names aren't
+    // Class names appear in error messages, but the agent must stay small, and its children start fast. The coordinator's names aren't
     // minified, because `keepNames` makes every closure slower and several times as large.
     minifyIdentifiers: program !== 'coordinator',
-    keepNames: program === 'cli' || program === 'children',
-    plugins: program === 'agent' ? [lazyBuiltins] : [],
+    keepNames: program === 'cli',
+    plugins: program === 'agent' || program === 'children' ? [lazyBuiltins] : [],
     // Keeps supports-color out of the bundle. `debug` imports it if it is present, which depends on how the
     // workspace was installed.
     external: ['supports-color'],

@@ -61,7 +61,8 @@ describe.skipIf(!hasPostgres)(
       site = await openFailoverSite()
       first = await site.startFirst('sqlite')
       agents = [
-        ...(await site.startAgents(1, { times: TIMES })),
+        // Only its check of the standby lets this one leave a frozen coordinator.
+        ...(await site.startAgents(1, { times: { ...TIMES, dead: 3_600_000 } })),
         ...(await site.startAgents(1, { times: TIMES, isReleased: true })),
       ]
       older = await importFile('v1.35.1+k3s1')

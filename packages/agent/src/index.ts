@@ -3,7 +3,7 @@ export { type JournalAppendHook, type AttemptId, journalFileName, openJournal } 
 export { encodeRecord, decodeRecords } from './runner/journal-encoding.ts'
 export { runJournaledOrder } from './runner/run-journaled.ts'
 export { runStepPhases } from './runner/run-step-phases.ts'
-export { stepModuleOf } from './steps/index.ts'
+export { loadStepModule } from './steps/index.ts'
 export type { StepContext, StepModule } from './steps/shared/step.ts'
 export { DEFAULT_RELEASE_URL } from './core/agent-settings.ts'
 export { type JournalRecord } from './core/journal-record.ts'

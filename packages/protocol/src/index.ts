@@ -441,3 +441,10 @@ export type { CoordinatorRecovery } from './resources/recovery.ts'
 export type { Session } from './resources/session.ts'
 export type { ResourceUsage } from './wire-messages/to-coordinator.ts'
 export { AUDIT_RETENTION_DAYS, hashAuditEntry, findAuditChainBreak } from './resources/audit.ts'
+export {
+  type FleetQuery,
+  HEALTH_FILTERS,
+  type HostsQuery,
+  MAX_PAGE_SIZE,
+  NEXT_CURSOR_HEADER,
+} from './resources/list-query.ts'

@@ -5,7 +5,7 @@ import {
   type JournalAppendHook,
   type FinalRecord,
   type HostWriter,
-  stepModuleOf,
+  loadStepModule,
   openJournal,
   DEFAULT_RELEASE_URL,
   runStepPhases,
@@ -46,7 +46,7 @@ export const executeStepOnFakeHost = async ({
   try {
     return await runStepPhases({
       order,
-      module: stepModuleOf(order.kind),
+      module: await loadStepModule(order.kind),
       host: () => host,
       journal,
       denial: async () => null,

@@ -5,7 +5,7 @@ import {
   type HostMutationName,
   findUnmanagedK3sFiles,
   K3S_INSTALL_INDICATORS,
-  stepModuleOf,
+  loadStepModule,
   interceptMutations,
 } from '@drover/agent'
 import { expect } from 'vitest'
@@ -56,7 +56,7 @@ const runWithFailure = async (root: string, kind: StepTestCase, fault: { at: num
 
 /** Returns the host's state after the undo. For a step without undo, returns the result of running it again. */
 const afterFailure = async (root: string, kind: StepTestCase): Promise<unknown> =>
-  typeof stepModuleOf(stepKindOf(kind)).undo === 'function'
+  typeof (await loadStepModule(stepKindOf(kind))).undo === 'function'
     ? captureHostState(root)
     : (await executeStepOnFakeHost({ root, order: orderForCase(kind, 1) })).type
 
@@ -72,7 +72,9 @@ export const findUnrecoveredFailures = async (
   const counted = await runWithFailure(await fresh(), kind, { at: 0, after: false })
   expect(counted.end.type).toBe('DONE')
   const wanted =
-    typeof stepModuleOf(stepKindOf(kind)).undo === 'function' ? captureHostState(await fresh()) : 'DONE'
+    typeof (await loadStepModule(stepKindOf(kind))).undo === 'function'
+      ? captureHostState(await fresh())
+      : 'DONE'
   const stride = Math.max(1, Math.ceil(counted.changes / limit))
   const found: object[] = []
   for (const after of [false, true]) {

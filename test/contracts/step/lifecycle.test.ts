@@ -1,5 +1,5 @@
 import { STEPS, type StepKind } from '@drover/protocol'
-import { stepModuleOf, DEFAULT_RELEASE_URL, type StepContext } from '@drover/agent'
+import { loadStepModule, DEFAULT_RELEASE_URL, type StepContext } from '@drover/agent'
 import { describe, expect, it } from 'vitest'
 import { readK3sEventLog } from '../../kit/fake-host/fake-host.ts'
 import { executeStepOnFakeHost, captureHostState } from './execute-order.ts'
@@ -39,7 +39,7 @@ describe.each(STEP_TEST_CASES)('step %s', (kind) => {
     const end = await executeStepOnFakeHost({ root, order: orderForCase(kind) })
     expect(end).toMatchObject({ type: 'DONE', recovered: false })
     expect(STEPS[stepKindOf(kind)].result.safeParse('result' in end ? end.result : null).success).toBe(true)
-    const check = await stepModuleOf(stepKindOf(kind)).check(fakeHostAt(root), contextOf(kind))
+    const check = await (await loadStepModule(stepKindOf(kind))).check(fakeHostAt(root), contextOf(kind))
     expect(check.is).toBe(
       /\.(?:read|drain|drill|compact|disarm|backup)$|^volume\.copy/.test(kind) ? 'needed' : 'satisfied',
     )

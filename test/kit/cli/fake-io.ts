@@ -68,6 +68,9 @@ const defaultResponse = (line: string): unknown => {
     : undefined
 }
 
+/** Without an answer of their own, these get the complete list, which the CLI filters too. */
+const FILTERED_LIST = /^GET \/api\/v1\/(?:hosts|clusters|live)\?/
+
 export const createFakeIo = (options: FakeIoOptions = {}): FakeIo => {
   const message = { out: '', err: '' }
   const sent: string[] = []
@@ -76,6 +79,7 @@ export const createFakeIo = (options: FakeIoOptions = {}): FakeIo => {
   const clock = { now: FAKE_CLOCK_START }
   const responseFor = (line: string): unknown => {
     const configured = options.answers?.[line] ?? defaultResponse(line)
+    if (configured === undefined && FILTERED_LIST.test(line)) return responseFor(line.replace(/\?.*/, ''))
     if (configured === undefined) throw new Error(`the test has no answer to ${line}`)
     if (!(configured instanceof Sequence)) return configured
     const count = callCounts.get(line) ?? 0

@@ -122,18 +122,25 @@ const never = <T>(): Promise<T> => new Promise(() => undefined)
 type Call = (...args: readonly unknown[]) => Promise<unknown>
 
 /** Wraps the host so that calls from a killed process never resolve and change nothing. */
-const whileAlive = (parts: BaseHostWriter, { work }: HostCallerProcess): BaseHostWriter => {
+const whileAlive = (
+  { stepCalls }: Simulation,
+  parts: BaseHostWriter,
+  { work, by }: HostCallerProcess,
+): BaseHostWriter => {
   const through =
-    (call: Call): Call =>
+    (call: Call, name: string): Call =>
     async (...args) => {
       if (isDead(work)) return never()
+      if (by !== null) stepCalls.set(name, (stepCalls.get(name) ?? 0) + 1)
       const result = await call(...args)
       return isDead(work) ? never() : result
     }
-  const each = (calls: object): object =>
-    Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, through(call as Call)]))
+  const each = (calls: object, part = ''): object =>
+    Object.fromEntries(
+      Object.entries(calls).map(([name, call]) => [name, through(call as Call, `${part}.${name}`)]),
+    )
   const { pause, ...rest } = parts
-  const all = Object.entries(rest).map(([name, part]) => [name, each(part)])
+  const all = Object.entries(rest).map(([name, part]) => [name, each(part, name)])
   const host = { ...each({ pause }), ...Object.fromEntries(all) } as BaseHostWriter
   // The only call that isn't asynchronous.
   return { ...host, files: { ...host.files, binFolder: parts.files.binFolder } }
@@ -208,7 +215,7 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
     restic: { run: notSimulated, copy: notSimulated },
     pause: (ms) => sim.timeline.pause(caller.work, ms, caller.signal),
   }
-  return createHostFromSubsystems(whileAlive(parts, caller))
+  return createHostFromSubsystems(whileAlive(sim, parts, caller))
 }
 
 /**

@@ -20,6 +20,7 @@ export type SimScenarioResult = {
   readonly trace: readonly string[]
   readonly seconds: number
   readonly pendingCrashes: readonly string[]
+  readonly stepCalls: Readonly<Record<string, number>>
 }
 
 /** A set of faults to inject into a simulation, and their maximum duration in simulated ms. */
@@ -202,6 +203,7 @@ export const runSimScenario = async ({
       trace: site.trace,
       seconds,
       pendingCrashes: site.pendingCrashes(),
+      stepCalls: Object.fromEntries(site.state.stepCalls),
     }
     const late = isOver
       ? []

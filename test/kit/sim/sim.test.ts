@@ -43,6 +43,19 @@ it('a fault-free simulation gives the same trace for the same seed and needs no 
   expect(one.trace).toEqual(two.trace)
 })
 
+it('the steps of a bring-up stay within their budgets', async () => {
+  const calls = Object.entries((await runNamed('three', 3)).stepCalls)
+  const count = (pattern: RegExp) =>
+    calls.reduce((sum, [name, times]) => sum + (pattern.test(name) ? times : 0), 0)
+  const used = {
+    processes: count(/^(?:units\.|tools\.(?:read|change|runVersion)|kube\.kubectl)/),
+    hashedFiles: count(/^files\.sha256/),
+    fileCalls: count(/^files\./),
+  }
+  const budgets = { processes: 130, hashedFiles: 62, fileCalls: 2_300 }
+  expect(Object.entries(used).filter(([name, times]) => times === 0 || times > budgets[name])).toEqual([])
+})
+
 describe('random faults', () => {
   const seeds = [
     ['one-to-three', 1] as [string, number],

@@ -126,6 +126,8 @@ export type Simulation = {
   readonly cuts: Set<string>
   readonly conditions: SimConditions
   readonly clock: SimClock
+  /** How often steps have made each call to their host, such as `units.state`. */
+  readonly stepCalls: Map<string, number>
   readonly recordEvent: (event: Omit<SimEvent, 'at'>) => void
   readonly note: (text: string) => void
   /** Runs work inside the coordinator. Returns null if it is down or dies meanwhile. */

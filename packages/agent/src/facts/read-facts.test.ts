@@ -10,7 +10,7 @@ import {
   NO_FIREWALL,
   renderK3sConfig,
 } from '@drover/protocol'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createFakeHost } from '../../../../test/kit/fake-host/fake-host.ts'
 import { withHostOverrides } from '../../../../test/kit/fake-host/override-host.ts'
 import { renderStateFile } from '../core/k3s/install/markers.ts'
@@ -82,6 +82,28 @@ describe('readFacts', () => {
     })
   })
   afterEach(() => rmSync(dirname(root), { recursive: true }))
+
+  it('a minute of reports every second stays within its budget of processes and file calls', async () => {
+    install()
+    put(DROVER_LAYOUT.claim, renderStateFile(claim))
+    put('/etc/systemd/system/k3s-agent.service', '')
+    put('/proc/7/stat', '')
+    unit = { ...stopped, active: 'active', sub: 'running', pid: 7 }
+    const spies = {
+      processes: [vi.spyOn(host.units, 'state'), vi.spyOn(host.units, 'log'), vi.spyOn(host.tools, 'read')],
+      files: (['stat', 'has', 'text', 'read', 'list', 'sha256'] as const).map((name) =>
+        vi.spyOn(host.files, name),
+      ),
+    }
+    let now = 0
+    const reader = createHostFactsReader({ host, cluster: async () => up, monotonic: () => now })
+    for (; now < 60_000; now += 1000) expect((await reader(false)).facts.k3s?.state).toBe('active')
+    const [processes, files] = Object.values(spies).map((all) =>
+      all.reduce((sum, { mock }) => sum + mock.calls.length, 0),
+    )
+    expect(processes).toBeLessThanOrEqual(70)
+    expect(files).toBeLessThanOrEqual(2_300)
+  })
 
   it('reports no k3s on a bare host or one with an unmanaged k3s', async () => {
     const vip = { ...DEFAULT_REPORTED_FACTS.vip, lacks: 'keepalived curl' }

@@ -4,6 +4,7 @@ import { readSecretMask } from '../host/read/secret-mask.ts'
 import { FACT_READERS, type FactReaders } from './readers/index.ts'
 import type { KubeApiPoller, KubeApiStatus } from './read-cluster.ts'
 import type { SecretMask } from '../core/secret-mask.ts'
+import { createUnitStateCache } from '../host/unit-state-cache.ts'
 
 /** The fields of facts that quote k3s, Helm or Kubernetes. */
 const MESSAGE_FIELDS: ReadonlySet<string> = new Set(['said', 'lastFatal', 'evidence'])
@@ -42,22 +43,23 @@ export type ReadFactsOptions = {
 export type ReadFacts = (refresh: boolean) => Promise<HostPollResult>
 
 /**
- * How long each host fact is cached, because reading most of them spawns a process. The etcd member and the
- * cluster CA are never cached, because joining servers depend on them.
+ * How long each host fact is cached while a host reports every second. Most change only through a step, whose
+ * end bypasses the cache. The etcd member and the cluster CA are never cached, because joining servers depend
+ * on them.
  */
-const DEFAULT_CACHE_MS = 1_000
+const DEFAULT_CACHE_MS = 10_000
+const CLUSTER_CACHE_MS = 1_000
 const CACHE_MS_BY_FACT: Partial<Record<SelfReportedFactName, number>> = {
   etcd: 0,
   trust: 0,
+  k3s: 1_000,
+  latePods: 1_000,
+  etcdFull: 1_000,
   firewall: 5_000,
   peers: 5_000,
-  sysctls: 5_000,
-  backupCopies: 5_000,
   manifests: 2_000,
   vip: 2_000,
   installable: 60_000,
-  rebootPending: 10_000,
-  osUpdates: 10_000,
 }
 
 /** The facts with messages of k3s, Helm or Kubernetes, which may quote a named secret. */
@@ -70,11 +72,13 @@ type CacheEntry = { readonly at: number; readonly value: unknown }
  * API. It can be called several times a second.
  */
 export const createHostFactsReader = ({
-  host,
+  host: uncached,
   cluster,
   readers,
   monotonic = () => performance.now(),
 }: ReadFactsOptions): ReadFacts => {
+  const unitStates = createUnitStateCache(uncached, monotonic)
+  const host = { ...uncached, units: { ...uncached.units, state: unitStates.state } }
   const allReaders: FactReaders = { ...FACT_READERS, ...readers }
   const cache = new Map<string, CacheEntry>()
   const cached = async (name: string, maxAgeMs: number, read: () => Promise<unknown>): Promise<unknown> => {
@@ -87,10 +91,10 @@ export const createHostFactsReader = ({
   }
   const readFact = async (name: SelfReportedFactName): Promise<unknown> => {
     const fact = await allReaders[name](host)
-    return QUOTING_FACTS.includes(name) ? maskFact(fact, await readSecretMask(host)) : fact
+    return fact !== null && QUOTING_FACTS.includes(name) ? maskFact(fact, await readSecretMask(host)) : fact
   }
   return async (refresh) => {
-    if (refresh) cache.clear()
+    if (refresh) for (const one of [cache, unitStates]) one.clear()
     const pending = new Map(
       OWN_FACT_NAMES.map((name) => [
         name,
@@ -100,7 +104,7 @@ export const createHostFactsReader = ({
     // The API is asked while etcd is, so that their delays don't add up.
     const readCluster = async (): Promise<KubeApiStatus | null> =>
       isApiExpected((await pending.get('k3s')) as ReportedFacts['k3s'])
-        ? ((await cached('cluster', DEFAULT_CACHE_MS, () => cluster(refresh))) as KubeApiStatus | null)
+        ? ((await cached('cluster', CLUSTER_CACHE_MS, () => cluster(refresh))) as KubeApiStatus | null)
         : null
     const [read, status] = await Promise.all([
       Promise.all([...pending].map(async ([name, value]) => [name, await value] as const)),

@@ -43,6 +43,7 @@ export const DEFAULT_LINK_TIMEOUTS: LinkTimeouts = {
   challenge: SESSION_TIMEOUTS_MS.challenge,
   accept: SESSION_TIMEOUTS_MS.accept,
   heartbeat: SESSION_TIMEOUTS_MS.heartbeat,
+  overdue: 2_500,
   dead: SESSION_TIMEOUTS_MS.dead,
   stable: 60_000,
   search: 20_000,
@@ -78,6 +79,11 @@ export const connectToCoordinator = <M extends LinkMessageSchemas>(options: Link
     send: async (t, body, sendOptions) => {
       if (running.session === null) throw new LinkClosed('no session')
       await running.session.send(t, body, sendOptions)
+    },
+    confirmEveryMs: () => running.session?.confirmEveryMs ?? null,
+    heartbeat: async (fields) => {
+      if (running.session === null) throw new LinkClosed('no session')
+      await running.session.heartbeat(fields)
     },
     serverNow: () => running.clock.at(performance.now()),
     close: async () => {
@@ -152,6 +158,27 @@ const leaveOldCoordinator = async <M extends LinkMessageSchemas>(
   return { cause: { code: 'superseded', detail }, retryAfterMs: 0, openMs: 0 }
 }
 
+/**
+ * Ends a session whose coordinator doesn't answer, if a standby has taken over. A slow coordinator or link
+ * alone isn't left before the session's time limit, because reconnecting would add to its load.
+ */
+const leaveForStandby = async <M extends LinkMessageSchemas>(
+  { options, times, search, stop }: ConnectionLoop<M>,
+  current: string,
+  { socket, accept }: HandshakeResult & { ok: true },
+): Promise<void> => {
+  const tryStandby = async (url: string): Promise<void> => {
+    const result = await attemptConnection(options, { url, signal: AbortSignal.any([stop.signal]) }, times)
+    if (!result.ok) return
+    result.socket.terminate()
+    if (socket.readyState !== socket.OPEN || result.accept.epoch <= accept.epoch) return
+    search.noteFound(url)
+    socket.terminate()
+  }
+  const { standbys = [] } = options.store.takeover?.read() ?? {}
+  await Promise.all(standbys.filter((url) => url !== current).map(tryStandby))
+}
+
 const runUntilClosed = async <M extends LinkMessageSchemas>(
   running: ConnectionLoop<M>,
   url: string,
@@ -167,7 +194,10 @@ const runUntilClosed = async <M extends LinkMessageSchemas>(
   running.search.stop()
   options.store.takeover?.update({ url })
   if (isStopped(running)) result.socket.close(1000)
-  running.session = runSession(options, result, times)
+  running.session = runSession(options, result, {
+    times,
+    onOverdue: () => void leaveForStandby(running, url, result).catch(() => undefined),
+  })
   options.onState({ kind: 'open', url, nodeId, state, epoch, skewMs })
   const close = await running.session.ended
   const hasTimedOut = running.session.hasTimedOut()

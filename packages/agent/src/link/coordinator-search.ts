@@ -12,6 +12,8 @@ export type CoordinatorSearch = {
    * at another URL than the one that is being tried.
    */
   readonly interrupted: (trying?: string) => AbortSignal
+  /** Makes this URL the next to be tried, without a pause. */
+  readonly noteFound: (url: string) => void
   /** Returns the URL that was found, once. */
   readonly takeFound: () => string | null
   /**
@@ -78,6 +80,7 @@ export const createCoordinatorSearch = (
       if (found !== null) waiter.abort.abort()
       return waiter.abort.signal
     },
+    noteFound: (url) => void (found = url),
     takeFound: () => {
       const url = found
       found = null

@@ -77,6 +77,8 @@ export const sessionTimesOf = (
 /** An open session; `ended` resolves with the close code when its connection is gone. */
 export type AgentSession = {
   send: (t: string, body: unknown, options?: SendOptions) => Promise<void>
+  confirmEveryMs: number | null
+  heartbeat: (fields: object) => Promise<void>
   bye: () => Promise<void>
   ended: Promise<number>
   /** Whether it ended because nothing arrived any more, as from a frozen coordinator. */
@@ -94,6 +96,36 @@ type SessionState<M extends LinkMessageSchemas> = {
   inbox: Promise<void>
 }
 
+/** The timer is this much later than the interval, so that it leaves the heartbeat to a reading of the facts. */
+const HEARTBEAT_SLACK = 1.05
+
+const createHeartbeats = <M extends LinkMessageSchemas>(
+  running: SessionState<M>,
+  times: LinkTimeouts,
+  onOverdue: () => void,
+) => {
+  let overdue: NodeJS.Timeout | undefined
+  const onAnswer = (): void => {
+    clearTimeout(overdue)
+    overdue = undefined
+  }
+  const sendNow = (fields: object): Promise<void> => {
+    const { t, body } = running.options.reports.heartbeat()
+    timer.refresh()
+    overdue ??= setTimeout(() => {
+      overdue = undefined
+      onOverdue()
+    }, times.overdue)
+    return send(running, { t, body: { ...body, ...fields }, options: {} })
+  }
+  const timer = setInterval(() => void sendNow({}).catch(() => undefined), times.heartbeat * HEARTBEAT_SLACK)
+  const stop = (): void => {
+    clearInterval(timer)
+    onAnswer()
+  }
+  return { send: sendNow, onAnswer, stop }
+}
+
 /**
  * Runs an accepted session. The first heartbeat is sent immediately, and the coordinator treats it as the
  * start of the session.
@@ -101,11 +133,11 @@ type SessionState<M extends LinkMessageSchemas> = {
 export const runSession = <M extends LinkMessageSchemas>(
   options: LinkOptions<M>,
   from: HandshakeResult & { ok: true },
-  defaults: LinkTimeouts,
+  { times: defaults, onOverdue }: { readonly times: LinkTimeouts; readonly onOverdue: () => void },
 ): AgentSession => {
-  const times = sessionTimesOf(defaults, from.accept.limits)
+  const times = { ...defaults, ...sessionTimesOf(defaults, from.accept.limits) }
   const { socket, sessionId } = from
-  const { keys, coordinator, reports } = options
+  const { keys, coordinator } = options
   const channel = createFrameChannel({ sends: 'a2c', sessionId, key: keys.node, peer: coordinator.key })
   const limiter = createWriteLimiter(() => performance.now())
   const running: SessionState<M> = {
@@ -121,10 +153,7 @@ export const runSession = <M extends LinkMessageSchemas>(
     hasTimedOut = true
     socket.terminate()
   }, times.dead)
-  const sendHeartbeat = (): void => {
-    const { t, body } = reports.heartbeat()
-    send(running, { t, body, options: {} }).catch(() => undefined)
-  }
+  const heartbeats = createHeartbeats(running, times, onOverdue)
   socket.on('message', (data, isBinary) => {
     if (socket.readyState !== WebSocket.OPEN) return
     const result = isBinary
@@ -132,13 +161,13 @@ export const runSession = <M extends LinkMessageSchemas>(
       : ({ ok: false, close: CLOSE_CODES.malformed } as const)
     if (!result.ok) return socket.close(result.close)
     idleTimer.refresh()
+    heartbeats.onAnswer()
     const close = handleFrame(running, result.frame)
     if (close !== null) socket.close(close)
   })
-  const timer = setInterval(sendHeartbeat, times.heartbeat)
   const ended = new Promise<number>((resolve) => {
     const end = (code: number): void => {
-      clearInterval(timer)
+      heartbeats.stop()
       clearTimeout(idleTimer)
       limiter.stop()
       for (const { reject } of [...running.unacknowledged.values()].flat())
@@ -149,8 +178,10 @@ export const runSession = <M extends LinkMessageSchemas>(
     if (socket.readyState === WebSocket.CLOSED) end(1006)
     else socket.once('close', end)
   })
-  sendHeartbeat()
+  heartbeats.send({}).catch(() => undefined)
   return {
+    confirmEveryMs: from.accept.limits.confirmsFacts === true ? times.heartbeat : null,
+    heartbeat: heartbeats.send,
     send: async (t, body, sendOptions = {}) => send(running, { t, body, options: sendOptions }),
     bye: async () => {
       await bye(running)

@@ -71,7 +71,7 @@ export type TakeoverStore = {
 /** Supplies the host's reports: once in HELLO, and every 15 s in a heartbeat. */
 export type LinkReportSources = {
   hello: () => Promise<HelloFacts>
-  heartbeat: () => { t: string; body: unknown }
+  heartbeat: () => { t: string; body: object }
 }
 
 /** Maps each message type to the schema of its body. */
@@ -112,6 +112,8 @@ export type LinkTimeouts = {
   challenge: number
   accept: number
   heartbeat: number
+  /** A heartbeat without an answer for this long makes the host try the standbys. */
+  overdue: number
   dead: number
   /** A session that lasts this long resets the backoff. */
   stable: number
@@ -149,6 +151,13 @@ export type Link = {
    * with `LinkClosed` otherwise.
    */
   send: (t: string, body: unknown, options?: SendOptions) => Promise<void>
+  /**
+   * The interval at which the coordinator wants unchanged facts confirmed. Null if it only takes full
+   * reports.
+   */
+  confirmEveryMs: () => number | null
+  /** Sends the next heartbeat now, with these fields added. */
+  heartbeat: (fields: object) => Promise<void>
   /**
    * The coordinator's time in Unix ms, extrapolated from the last ACCEPT with a monotonic clock. Null before
    * the first ACCEPT.

@@ -15,6 +15,8 @@ import { createUnitLauncher } from '../runner/launcher.ts'
 import { createScheduler, type Scheduler } from '../schedule/scheduler.ts'
 import type { DueJobs } from '../core/schedule/due.ts'
 import { runProgram } from '../host/real/exec.ts'
+import { createUnitStateCache } from '../host/unit-state-cache.ts'
+import { watchFolder } from '../runner/watch-folder.ts'
 
 const DueSchema = z.strictObject({
   fire: z.array(z.strictObject({ name: ScheduleNameSchema, at: TimeSchema })),
@@ -59,7 +61,11 @@ const executorOf = (options: OrderServiceOptions): Executor =>
     hostId: hostIdOf(options.nodeKey),
     coordinatorKey: options.coordinator,
     serverNow: options.serverNow,
-    launcher: createUnitLauncher(options.host, options.program),
+    launcher: createUnitLauncher(
+      { tools: options.host.tools, units: createUnitStateCache(options.host) },
+      options.program,
+    ),
+    watch: () => watchFolder(options.journals),
     onReport: options.onReport,
     onWarning: options.log,
   })

@@ -157,6 +157,7 @@ const assemble = (options: AgentDaemonOptions) => {
     },
     send: (body) => send('facts', body),
     sendNodes: (body) => send('nodes', body),
+    link: () => linkRef.link,
     monotonic,
     onError,
     onRead: runMinorGc,

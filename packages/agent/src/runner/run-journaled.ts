@@ -22,7 +22,7 @@ import type { FinalRecord } from '../core/step-machine.ts'
 import type { HostWriter } from '../host/host.ts'
 import { readClaimFile } from '../host/read/k3s-markers.ts'
 import { absolutePath } from '../host/path.ts'
-import { stepModuleOf } from '../steps/index.ts'
+import { loadStepModule } from '../steps/index.ts'
 import { undoDirOf } from '../steps/shared/rollback-copies.ts'
 import { checkOrderPolicy, type CoordinatorSigningKeys, readJournaledOrder } from './accept-order.ts'
 import { type AttemptId, type JournalAppendHook, openJournal } from './journal.ts'
@@ -105,7 +105,7 @@ export const runJournaledOrder = async (id: AttemptId, options: StepProcessOptio
     const order = readJournaledOrder(id, first, await options.coordinatorKey())
     const end = await runStepPhases({
       order,
-      module: stepModuleOf(order.kind),
+      module: await loadStepModule(order.kind),
       host: options.host,
       journal,
       denial: async () =>

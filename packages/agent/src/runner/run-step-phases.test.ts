@@ -6,7 +6,7 @@ import { fakeTimerClock } from '@drover/test/kit/resident/fake-timer-clock.ts'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { DEFAULT_RELEASE_URL } from '../core/agent-settings.ts'
 import type { PolicyDenial } from '../core/policy.ts'
-import { stepModuleOf } from '../steps/index.ts'
+import { k3sConfigStep } from '../steps/k3s-config.ts'
 import type { StepModule } from '../steps/shared/step.ts'
 import { openJournal } from './journal.ts'
 import {
@@ -22,7 +22,7 @@ const run = async (root: string, change: Partial<RunStepOptions>) => {
   const journal = openJournal(`${root}.journal`, { order: order.id, attempt: 1 })
   const options: RunStepOptions = {
     order,
-    module: stepModuleOf('k3s.config'),
+    module: k3sConfigStep,
     host: () => fakeHostAt(root),
     journal,
     denial: async () => null,
@@ -37,7 +37,7 @@ const run = async (root: string, change: Partial<RunStepOptions>) => {
 
 /** The k3s.config module with some phases replaced. */
 const moduleWith = (verbs: Partial<StepModule<StepKind>>): StepModule<StepKind> => ({
-  ...stepModuleOf('k3s.config'),
+  ...k3sConfigStep,
   ...verbs,
 })
 
@@ -61,7 +61,7 @@ describe('runStepPhases', () => {
           context.reportProgress(statusAt(minute))
           vi.advanceTimersByTime(60_000)
         }
-        return stepModuleOf('k3s.config').apply(host, context, notes)
+        return k3sConfigStep.apply(host, context, notes)
       }
       expect((await run(root, { module: moduleWith({ apply }), clock: fakeTimerClock })).end).toMatchObject(
         end,

@@ -18,6 +18,7 @@ import {
 import type { AttemptId, JournalAppendHook } from './journal.ts'
 import type { Launcher } from './launcher.ts'
 import { UNDO_TIMEOUT_MS } from './run-step-phases.ts'
+import type { FolderWatch } from './watch-folder.ts'
 
 /** Dependencies for launching and monitoring the child processes that execute orders. */
 export type SupervisorOptions = {
@@ -34,6 +35,8 @@ export type SupervisorOptions = {
   readonly onWarning: (text: string) => void
   /** The interval between polls of a running step. */
   readonly pollIntervalMs?: number
+  /** Watches the journal directory. Without it, a running step is polled. */
+  readonly watch?: () => FolderWatch
   /** Sleeps for the given time. Defaults to a real timer. */
   readonly pause?: (ms: number) => Promise<void>
   /** A test hook, called before and after each journal record that this process writes. */
@@ -54,11 +57,8 @@ const MAX_LAUNCHES = 5
  */
 const MAX_FAILED_STARTS = 20
 const POLL_INTERVAL_MS = 250
-/**
- * Only every Nth poll asks systemd whether the child is alive, because that spawns a process and the journal
- * already shows the result.
- */
-const POLLS_PER_UNIT_CHECK = 8
+/** A watched step that writes nothing is checked this often, in case it has died. */
+const MAX_QUIET_MS = 2_000
 const RETRY_BACKOFF = { minMs: 1000, maxMs: 30_000 } as const
 
 /** Logs the error, reports it to the coordinator, and waits with exponential backoff. */
@@ -143,20 +143,29 @@ const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
 const pause = ({ options: { pause: wait = sleep, pollIntervalMs } }: Supervisor, ms: number): Promise<void> =>
   wait(Math.min(ms, pollIntervalMs ?? ms))
 
-/** Polls a running child until it ends, reporting each change in its progress. */
+/** Reports the child's progress unless it is the same as `before`, and returns it for the next call. */
+const relayProgress = ({ options: { dir, onReport } }: Supervisor, id: AttemptId, before: string): string => {
+  const report = readProgress(dir, id)
+  const text = report === null ? '' : JSON.stringify({ ...report, elapsedMs: 0 })
+  if (report !== null && text !== before) onReport(report)
+  return text
+}
+
+/** Follows a running child until it ends, reporting each change in its progress. */
 const pollUntilExit = async (supervisor: Supervisor, id: AttemptId): Promise<void> => {
-  const { launcher, onReport, dir } = supervisor.options
-  let lastProgress = ''
-  for (let polls = 1; !supervisor.isStopped(); polls += 1) {
-    const startedAt = performance.now()
-    const report = readProgress(dir, id)
-    const text = report === null ? '' : JSON.stringify({ ...report, elapsedMs: 0 })
-    if (report !== null && text !== lastProgress) onReport(report)
-    lastProgress = text
-    if (supervisor.store.find(id)?.state.at === 'ended') return
-    if (polls % POLLS_PER_UNIT_CHECK === 0 && !(await launcher.isRunning(id))) return
-    const { pollIntervalMs = POLL_INTERVAL_MS } = supervisor.options
-    await pause(supervisor, pacedMs(pollIntervalMs, performance.now() - startedAt))
+  const { launcher, watch } = supervisor.options
+  const writes = watch?.()
+  try {
+    for (let lastProgress = ''; !supervisor.isStopped();) {
+      const startedAt = performance.now()
+      lastProgress = relayProgress(supervisor, id, lastProgress)
+      if (supervisor.store.find(id)?.state.at === 'ended') return
+      const pauseMs = pacedMs(writes === undefined ? POLL_INTERVAL_MS : 0, performance.now() - startedAt)
+      if (!(await launcher.isRunning(id))) return
+      await Promise.all([pause(supervisor, pauseMs), writes?.next(MAX_QUIET_MS)])
+    }
+  } finally {
+    writes?.close()
   }
 }
 

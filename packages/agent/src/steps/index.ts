@@ -1,141 +1,78 @@
 import type { StepKind } from '@drover/protocol'
-import { agentRekeyStep } from './agent-rekey.ts'
-import { agentUpdateStep } from './agent-update.ts'
-import { copiesStoreStep } from './copies-store.ts'
-import { copiesReadStep } from './copies-read.ts'
-import { archiveReadStep } from './archive-read.ts'
-import { releaseStoreStep } from './release-store.ts'
-import { backupDrillStep } from './backup-drill.ts'
-import { binaryInstallStep } from './binary-install.ts'
-import { etcdLeaveStep } from './etcd-leave.ts'
-import { etcdPromoteStep } from './etcd-promote.ts'
-import { etcdRemoveStep } from './etcd-remove.ts'
-import { foldersLinkStep } from './folders-link.ts'
-import { firewallCommitStep } from './firewall-commit.ts'
-import { firewallMembersStep } from './firewall-members.ts'
-import { firewallRemoveStep } from './firewall-remove.ts'
-import { firewallReplaceStep } from './firewall-replace.ts'
-import { firewallStageStep } from './firewall-stage.ts'
-import { k3sAdoptStep } from './k3s-adopt.ts'
-import { k3sConfigStep } from './k3s-config.ts'
-import { k3sReleaseStep } from './k3s-release.ts'
-import { k3sMergeSettingsStep } from './k3s-merge-settings.ts'
-import { k3sRepairSettingsStep } from './k3s-repair-settings.ts'
-import { k3sRestoreStep } from './k3s-restore.ts'
-import { k3sSetAsideStep } from './k3s-set-aside.ts'
-import { k3sRotateStep } from './k3s-rotate.ts'
-import { k3sStartStep } from './k3s-start.ts'
-import { k3sToEtcdStep } from './k3s-to-etcd.ts'
-import { k3sUninstallStep } from './k3s-uninstall.ts'
-import { tokensReadStep } from './tokens-read.ts'
-import { kubeconfigIssueStep } from './kubeconfig-issue.ts'
-import { kubeconfigReadStep } from './kubeconfig-read.ts'
-import { kubeconfigRevokeStep } from './kubeconfig-revoke.ts'
-import { manifestsSetStep } from './manifests-set.ts'
-import { hostRebootStep } from './host-reboot.ts'
-import { nodeCordonStep } from './node-cordon.ts'
-import { nodeDeleteStep } from './node-delete.ts'
-import { nodeDrainStep } from './node-drain.ts'
-import { nodeLabelStep } from './node-label.ts'
-import { chartRestartStep } from './chart-restart.ts'
-import { chartRollbackStep } from './chart-rollback.ts'
-import { nodeUncordonStep } from './node-uncordon.ts'
-import { routeKeepStep } from './route-keep.ts'
-import { snapshotCopyStep } from './snapshot-copy.ts'
-import { snapshotDeleteStep } from './snapshot-delete.ts'
-import { snapshotFetchStep } from './snapshot-fetch.ts'
-import { snapshotTakeStep } from './snapshot-take.ts'
-import { snapshotTidyStep } from './snapshot-tidy.ts'
-import { scheduleSetStep } from './schedule-set.ts'
 import type { StepModule } from './shared/step.ts'
-import { sysctlSetStep } from './sysctl-set.ts'
-import { packagesInstallStep } from './packages-install.ts'
-import { packagesUpgradeStep } from './packages-upgrade.ts'
-import { vipSetStep } from './vip-set.ts'
-import { withRepairs } from './start/with-repairs.ts'
-import { etcdCompactStep } from './etcd-compact.ts'
-import { etcdDefragStep } from './etcd-defrag.ts'
-import { etcdDisarmStep } from './etcd-disarm.ts'
-import { etcdDiscardStep } from './etcd-discard.ts'
-import { volumeBackupStep } from './volume-backup.ts'
-import { volumeBindStep } from './volume-bind.ts'
-import { volumeCopyStep } from './volume-copy.ts'
-import { volumeDrillStep } from './volume-drill.ts'
-import { volumeLoadStep } from './volume-load.ts'
-import { volumeRestoreStep } from './volume-restore.ts'
-import { workloadStartStep, workloadStopStep } from './workload-stop.ts'
 
-/** The implementation of every step kind. */
-const STEP_MODULES = {
-  'folders.link': foldersLinkStep,
-  'binary.install': binaryInstallStep,
-  'sysctl.set': sysctlSetStep,
-  'k3s.adopt': k3sAdoptStep,
-  'k3s.config': k3sConfigStep,
-  'route.keep': routeKeepStep,
-  'k3s.start': withRepairs(k3sStartStep),
-  'k3s.rotate': k3sRotateStep,
-  'k3s.to-etcd': k3sToEtcdStep,
-  'etcd.promote': etcdPromoteStep,
-  'node.drain': nodeDrainStep,
-  'node.uncordon': nodeUncordonStep,
-  'node.cordon': nodeCordonStep,
-  'host.reboot': hostRebootStep,
-  'node.label': nodeLabelStep,
-  'node.delete': nodeDeleteStep,
-  'etcd.remove': etcdRemoveStep,
-  'etcd.discard': etcdDiscardStep,
-  'etcd.compact': etcdCompactStep,
-  'etcd.defrag': etcdDefragStep,
-  'etcd.disarm': etcdDisarmStep,
-  'etcd.leave': etcdLeaveStep,
-  'kubeconfig.read': kubeconfigReadStep,
-  'tokens.read': tokensReadStep,
-  'k3s.uninstall': k3sUninstallStep,
-  'k3s.release': k3sReleaseStep,
-  'k3s.merge-settings': k3sMergeSettingsStep,
-  'k3s.repair-settings': k3sRepairSettingsStep,
-  'snapshot.take': snapshotTakeStep,
-  'snapshot.copy': snapshotCopyStep,
-  'snapshot.delete': snapshotDeleteStep,
-  'snapshot.tidy': snapshotTidyStep,
-  'snapshot.fetch': snapshotFetchStep,
-  'backup.drill': backupDrillStep,
-  'kubeconfig.issue': kubeconfigIssueStep,
-  'kubeconfig.revoke': kubeconfigRevokeStep,
-  'k3s.restore': k3sRestoreStep,
-  'k3s.set-aside': k3sSetAsideStep,
-  'schedule.set': scheduleSetStep,
-  'manifests.set': manifestsSetStep,
-  'vip.set': vipSetStep,
-  'packages.install': packagesInstallStep,
-  'packages.upgrade': packagesUpgradeStep,
-  'chart.restart': chartRestartStep,
-  'chart.rollback': chartRollbackStep,
-  'firewall.stage': firewallStageStep,
-  'firewall.commit': firewallCommitStep,
-  'firewall.members': firewallMembersStep,
-  'firewall.remove': firewallRemoveStep,
-  'firewall.replace': firewallReplaceStep,
-  'copies.store': copiesStoreStep,
-  'copies.read': copiesReadStep,
-  'archive.read': archiveReadStep,
-  'release.store': releaseStoreStep,
-  'agent.update': agentUpdateStep,
-  'agent.rekey': agentRekeyStep,
-  'volume.backup': volumeBackupStep,
-  'volume.bind': volumeBindStep,
-  'volume.copy': volumeCopyStep,
-  'volume.drill': volumeDrillStep,
-  'volume.load': volumeLoadStep,
-  'volume.restore': volumeRestoreStep,
-  'workload.stop': workloadStopStep,
-  'workload.start': workloadStartStep,
-} as const satisfies { [K in StepKind]: StepModule<K> }
+/** The implementation of every step kind. A step's process evaluates only its own, which shortens its start. */
+const STEP_MODULES: { readonly [K in StepKind]: () => Promise<StepModule<K>> } = {
+  'folders.link': async () => (await import('./folders-link.ts')).foldersLinkStep,
+  'binary.install': async () => (await import('./binary-install.ts')).binaryInstallStep,
+  'sysctl.set': async () => (await import('./sysctl-set.ts')).sysctlSetStep,
+  'k3s.adopt': async () => (await import('./k3s-adopt.ts')).k3sAdoptStep,
+  'k3s.config': async () => (await import('./k3s-config.ts')).k3sConfigStep,
+  'route.keep': async () => (await import('./route-keep.ts')).routeKeepStep,
+  'k3s.start': async () =>
+    (await import('./start/with-repairs.ts')).withRepairs((await import('./k3s-start.ts')).k3sStartStep),
+  'k3s.rotate': async () => (await import('./k3s-rotate.ts')).k3sRotateStep,
+  'k3s.to-etcd': async () => (await import('./k3s-to-etcd.ts')).k3sToEtcdStep,
+  'etcd.promote': async () => (await import('./etcd-promote.ts')).etcdPromoteStep,
+  'node.drain': async () => (await import('./node-drain.ts')).nodeDrainStep,
+  'node.uncordon': async () => (await import('./node-uncordon.ts')).nodeUncordonStep,
+  'node.cordon': async () => (await import('./node-cordon.ts')).nodeCordonStep,
+  'host.reboot': async () => (await import('./host-reboot.ts')).hostRebootStep,
+  'node.label': async () => (await import('./node-label.ts')).nodeLabelStep,
+  'node.delete': async () => (await import('./node-delete.ts')).nodeDeleteStep,
+  'etcd.remove': async () => (await import('./etcd-remove.ts')).etcdRemoveStep,
+  'etcd.discard': async () => (await import('./etcd-discard.ts')).etcdDiscardStep,
+  'etcd.compact': async () => (await import('./etcd-compact.ts')).etcdCompactStep,
+  'etcd.defrag': async () => (await import('./etcd-defrag.ts')).etcdDefragStep,
+  'etcd.disarm': async () => (await import('./etcd-disarm.ts')).etcdDisarmStep,
+  'etcd.leave': async () => (await import('./etcd-leave.ts')).etcdLeaveStep,
+  'kubeconfig.read': async () => (await import('./kubeconfig-read.ts')).kubeconfigReadStep,
+  'tokens.read': async () => (await import('./tokens-read.ts')).tokensReadStep,
+  'k3s.uninstall': async () => (await import('./k3s-uninstall.ts')).k3sUninstallStep,
+  'k3s.release': async () => (await import('./k3s-release.ts')).k3sReleaseStep,
+  'k3s.merge-settings': async () => (await import('./k3s-merge-settings.ts')).k3sMergeSettingsStep,
+  'k3s.repair-settings': async () => (await import('./k3s-repair-settings.ts')).k3sRepairSettingsStep,
+  'snapshot.take': async () => (await import('./snapshot-take.ts')).snapshotTakeStep,
+  'snapshot.copy': async () => (await import('./snapshot-copy.ts')).snapshotCopyStep,
+  'snapshot.delete': async () => (await import('./snapshot-delete.ts')).snapshotDeleteStep,
+  'snapshot.tidy': async () => (await import('./snapshot-tidy.ts')).snapshotTidyStep,
+  'snapshot.fetch': async () => (await import('./snapshot-fetch.ts')).snapshotFetchStep,
+  'backup.drill': async () => (await import('./backup-drill.ts')).backupDrillStep,
+  'kubeconfig.issue': async () => (await import('./kubeconfig-issue.ts')).kubeconfigIssueStep,
+  'kubeconfig.revoke': async () => (await import('./kubeconfig-revoke.ts')).kubeconfigRevokeStep,
+  'k3s.restore': async () => (await import('./k3s-restore.ts')).k3sRestoreStep,
+  'k3s.set-aside': async () => (await import('./k3s-set-aside.ts')).k3sSetAsideStep,
+  'schedule.set': async () => (await import('./schedule-set.ts')).scheduleSetStep,
+  'manifests.set': async () => (await import('./manifests-set.ts')).manifestsSetStep,
+  'vip.set': async () => (await import('./vip-set.ts')).vipSetStep,
+  'packages.install': async () => (await import('./packages-install.ts')).packagesInstallStep,
+  'packages.upgrade': async () => (await import('./packages-upgrade.ts')).packagesUpgradeStep,
+  'chart.restart': async () => (await import('./chart-restart.ts')).chartRestartStep,
+  'chart.rollback': async () => (await import('./chart-rollback.ts')).chartRollbackStep,
+  'firewall.stage': async () => (await import('./firewall-stage.ts')).firewallStageStep,
+  'firewall.commit': async () => (await import('./firewall-commit.ts')).firewallCommitStep,
+  'firewall.members': async () => (await import('./firewall-members.ts')).firewallMembersStep,
+  'firewall.remove': async () => (await import('./firewall-remove.ts')).firewallRemoveStep,
+  'firewall.replace': async () => (await import('./firewall-replace.ts')).firewallReplaceStep,
+  'copies.store': async () => (await import('./copies-store.ts')).copiesStoreStep,
+  'copies.read': async () => (await import('./copies-read.ts')).copiesReadStep,
+  'archive.read': async () => (await import('./archive-read.ts')).archiveReadStep,
+  'release.store': async () => (await import('./release-store.ts')).releaseStoreStep,
+  'agent.update': async () => (await import('./agent-update.ts')).agentUpdateStep,
+  'agent.rekey': async () => (await import('./agent-rekey.ts')).agentRekeyStep,
+  'volume.backup': async () => (await import('./volume-backup.ts')).volumeBackupStep,
+  'volume.bind': async () => (await import('./volume-bind.ts')).volumeBindStep,
+  'volume.copy': async () => (await import('./volume-copy.ts')).volumeCopyStep,
+  'volume.drill': async () => (await import('./volume-drill.ts')).volumeDrillStep,
+  'volume.load': async () => (await import('./volume-load.ts')).volumeLoadStep,
+  'volume.restore': async () => (await import('./volume-restore.ts')).volumeRestoreStep,
+  'workload.stop': async () => (await import('./workload-stop.ts')).workloadStopStep,
+  'workload.start': async () => (await import('./workload-stop.ts')).workloadStartStep,
+}
 
 /**
- * Returns the module for a step kind. The cast is safe because an order's params were validated against its
+ * Loads the module for a step kind. The cast is safe because an order's params were validated against its
  * kind.
  */
-export const stepModuleOf = (kind: StepKind): StepModule<StepKind> =>
-  STEP_MODULES[kind] as unknown as StepModule<StepKind>
+export const loadStepModule = (kind: StepKind): Promise<StepModule<StepKind>> =>
+  STEP_MODULES[kind]() as Promise<unknown> as Promise<StepModule<StepKind>>

@@ -7,6 +7,7 @@ import {
   ERRORS,
   type FileUploadRoute,
   type JsonRoute,
+  NEXT_CURSOR_HEADER,
   ProblemSchema,
   type RouteResponse,
   type RouteInput,
@@ -34,7 +35,7 @@ export type RouteArgs<K extends RouteName> =
 
 /** A typed client for the coordinator's API. Routes are called by name. */
 export type Client = {
-  /** Calls a JSON route and validates the response against the route's schema. */
+  /** Calls a JSON route and validates the response against the route's schema. It reads all pages of a list. */
   readonly call: <K extends Exclude<JsonRoute, FileUploadRoute>>(
     name: K,
     ...given: RouteArgs<K>
@@ -63,11 +64,20 @@ export const createClient = (given: Profile, hooks: FailoverHooks): Client => {
       send: (socket, profile) => sendOn(socket, profile, outgoing),
       read,
     })
+  const call = async <K extends JsonRoute>(
+    name: K,
+    input: RouteInput<RouteName>,
+  ): Promise<RouteResponse<K>> => {
+    const response = await withRateLimitRetry(hooks, () =>
+      exchange(buildRequest(name, [input]), readResponse),
+    )
+    const [page, { cursor }] = [parseResponse(name, response), response]
+    if (cursor === undefined) return page
+    const rest = await call(name, { ...input, query: { ...(input as { query?: object }).query, cursor } })
+    return [page, rest].flat() as RouteResponse<K>
+  }
   return {
-    call: async (name, ...input) => {
-      const outgoing = buildRequest(name, input)
-      return parseResponse(name, await withRateLimitRetry(hooks, () => exchange(outgoing, readResponse)))
-    },
+    call: (name, ...[input = {}]) => call(name, input),
     upload: async (name, input, file) => {
       // The file can be read only once, so the active coordinator is found first.
       if (coordinators.hasStandbys()) await exchange(buildRequest('health.read', []), readResponse)
@@ -87,13 +97,19 @@ const buildRequest = (name: RouteName, [input = {}]: readonly RouteInput<RouteNa
 })
 
 /** A fully read HTTP response. `retryAfter` is in seconds, or null without that header. */
-type RawResponse = { readonly status: number; readonly retryAfter: number | null; readonly text: string }
+type RawResponse = {
+  readonly status: number
+  readonly retryAfter: number | null
+  readonly cursor: string | undefined
+  readonly text: string
+}
 
 const readResponse = async (profile: Profile, response: IncomingMessage): Promise<RawResponse> => {
   const after = response.headers['retry-after'] ?? ''
   return {
     status: response.statusCode ?? 0,
     retryAfter: /^\d{1,6}$/.test(after) ? Number(after) : null,
+    cursor: response.headersDistinct[NEXT_CURSOR_HEADER]?.[0],
     text: await readBody(profile, response),
   }
 }

@@ -1,9 +1,14 @@
-import { formatList } from '@drover/protocol/summary'
+import { HEALTH_FILTERS } from '@drover/protocol'
+import {
+  formatList,
+  LABEL_SELECTOR_SYNTAX,
+  type LabelSelector,
+  parseLabelSelector,
+} from '@drover/protocol/summary'
 import { type Command, Option } from 'commander'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, snapshotArgument } from '../input/arguments.ts'
-import { parseLabelSelector } from '../input/label-selector.ts'
 import { nounArgument } from '../input/nouns.ts'
 import type { Io } from '../io.ts'
 import { fetchTopology, LISTS, printList } from '../lists/index.ts'
@@ -15,12 +20,20 @@ import { renderTopologySvg } from '../render/resources/topology-svg.ts'
 import { OUTPUT_FORMATS, type OutputFormat, renderList } from '../render/text/list-output.ts'
 
 type Kind = keyof typeof LISTS
-type Options = Pick<ListQuery, 'cluster' | 'selector' | 'from' | 'since'> & {
+type Options = Pick<ListQuery, 'cluster' | 'selector' | 'health' | 'from' | 'since'> & {
   readonly output: OutputFormat | 'svg'
   readonly probe?: true
 }
 
 const KINDS = Object.keys(LISTS) as readonly Kind[]
+
+const selectorArgument = (text: string): LabelSelector => {
+  const selector = parseLabelSelector(text)
+  if ('matches' in selector) return selector
+  throw new CliError(2, `${JSON.stringify(selector.invalid)} isn't a label selector`, {
+    remedy: `Use ${LABEL_SELECTOR_SYNTAX}.`,
+  })
+}
 
 const printProbedPorts = async (io: Io, { cluster: name = '', from, output }: ListQuery): Promise<void> => {
   if (from === undefined)
@@ -40,7 +53,7 @@ const printProbedPorts = async (io: Io, { cluster: name = '', from, output }: Li
 const rejectUnsupportedFlags = (kind: Kind, options: Options): void => {
   const accepts = (one: Kind, flag: NonNullable<ListDefinition['flags']>[number]): boolean =>
     (LISTS[one] as ListDefinition).flags?.includes(flag) === true
-  for (const flag of ['selector', 'since', 'from', 'probe'] as const)
+  for (const flag of ['selector', 'health', 'since', 'from', 'probe'] as const)
     if (options[flag] !== undefined && !accepts(kind, flag))
       throw new CliError(
         2,
@@ -92,7 +105,11 @@ const queryOf = (command: Command): Omit<ListQuery, 'output'> => {
 }
 
 /** The names of snapshots and cached files may have characters that other names can't. */
-const validateNames = (kind: Kind, { cluster, names = [] }: Omit<ListQuery, 'output'>): void => {
+const validateNames = (kind: Kind, { cluster, health, names = [] }: Omit<ListQuery, 'output'>): void => {
+  if (health !== undefined && names.length > 0)
+    throw new CliError(2, "--health doesn't go with names", {
+      remedy: 'For the hosts of one cluster, add --cluster NAME.',
+    })
   if (cluster !== undefined) nameArgument(cluster)
   if (kind !== 'artifacts') names.forEach(kind === 'snapshots' ? snapshotArgument : nameArgument)
 }
@@ -124,6 +141,7 @@ Lists, also in the singular:
 
 Example: drover get hosts -l zone=a -o wide
          drover get host node-1 -o json
+         drover get clusters --health unhealthy
          drover get spec home > home.yaml
          drover get ports home --from 203.0.113.7`
 
@@ -141,7 +159,12 @@ export const get: CliCommand = (command, io) => {
     .option(
       '-l, --selector <selector>',
       "only those with these labels, such as zone=a or 'zone in (a,b),!gpu' (hosts, tokens)",
-      parseLabelSelector,
+      selectorArgument,
+    )
+    .addOption(
+      new Option('--health <health>', 'only the healthy or the unhealthy ones (hosts, clusters)').choices(
+        HEALTH_FILTERS,
+      ),
     )
     .option('--cluster <name>', 'only those of this cluster', nameArgument)
     .option('--from <address>', 'only ports that can be reached from there (ports)')

@@ -11,6 +11,7 @@ import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
+import { fetchHosts, nameFilterOf } from '../queries/fleet-lists.ts'
 
 const EXAMPLE = 'drover label host node-1 role=worker'
 
@@ -58,7 +59,7 @@ const checkHosts = async (
   names: readonly string[],
   { set, overwrite }: HostLabelsBody,
 ): Promise<void> => {
-  const hosts = new Map((await io.client().call('host.list')).map(({ name, labels }) => [name, labels]))
+  const hosts = new Map((await fetchHosts(io, nameFilterOf(names))).map(({ name, labels }) => [name, labels]))
   for (const name of names) {
     const labels = hosts.get(name)
     if (labels === undefined)

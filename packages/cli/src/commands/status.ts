@@ -47,7 +47,7 @@ const noClustersText = async (io: Io): Promise<string> => {
 const buildStatusText = async (io: Io, name: string | undefined): Promise<string> => {
   const clusters = await fetchClusters(io, name)
   if (clusters.length === 0) return noClustersText(io)
-  const overview = await fetchOverview(io)
+  const overview = await fetchOverview(io, name)
   const statuses = await withRuns(io, clustersToShow(clusters, overview))
   const others = clusters.length - statuses.length
   return [
@@ -63,7 +63,7 @@ const buildStatusText = async (io: Io, name: string | undefined): Promise<string
 
 /** Fetches the clusters and adds the health summary to each. */
 const fetchClustersWithSummary = async (io: Io, name: string | undefined): Promise<readonly object[]> => {
-  const [clusters, overview] = [await fetchClusters(io, name), await fetchOverview(io)]
+  const [clusters, overview] = [await fetchClusters(io, name), await fetchOverview(io, name)]
   return clusters.map((cluster) => ({
     ...cluster,
     ...(overview && { answer: healthSummaryOf(overview, cluster.name) }),

@@ -1,4 +1,4 @@
-import type { Topology } from '@drover/protocol'
+import type { ClusterName, ClusterResponse, HostResponse, Topology } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { readAuditedRequests, readEvents } from '../queries/audit.ts'
@@ -38,6 +38,7 @@ import { itemList, type ListDefinition, type ListQuery } from './list-definition
 import { fetchOnlyClusterName, renderSpec } from './render-spec.ts'
 import type { CliCommand } from '../command.ts'
 import { renderVolumes } from '../render/resources/volumes.ts'
+import { fetchHosts, fetchMatchingClusters, fetchNamedHosts, nameFilterOf } from '../queries/fleet-lists.ts'
 
 const inCluster = <T extends { readonly cluster: string | null }>(
   all: readonly T[],
@@ -60,6 +61,24 @@ const fetchTokens = async (io: Io): Promise<readonly TokenWithOwner[]> => {
 export const fetchTopology = (io: Io, name = ''): Promise<Topology> =>
   io.client().call('cluster.topology', { params: { name } })
 
+const fetchListedHosts = (
+  io: Io,
+  { names = [], cluster, selector, health }: ListQuery,
+): Promise<HostResponse[]> =>
+  names.length > 0
+    ? fetchNamedHosts(io, names)
+    : fetchHosts(io, {
+        ...(cluster === undefined ? {} : { cluster: cluster as ClusterName }),
+        ...(selector && { selector: selector.text }),
+        ...(health && { health }),
+      })
+
+/** If a name is unknown, all are fetched, so that the error can suggest one. */
+const fetchListedClusters = async (io: Io, { names = [], health }: ListQuery): Promise<ClusterResponse[]> => {
+  const found = await fetchMatchingClusters(io, { ...nameFilterOf(names), ...(health && { health }) })
+  return names.every((word) => found.some(({ name }) => name === word)) ? found : fetchClusters(io, undefined)
+}
+
 const clusterQuery = ({ cluster }: ListQuery) => ({ query: cluster === undefined ? {} : { cluster } })
 
 /** A list holds only the newest runs or plans, so older ones are read by their IDs. */
@@ -73,15 +92,16 @@ export const LISTS = {
     cluster: 'optional',
     takesNames: true,
     hasUniqueNames: true,
-    flags: ['selector'],
-    fetch: (io) => io.client().call('host.list'),
+    flags: ['selector', 'health'],
+    fetch: fetchListedHosts,
     listing: hostListing,
   }),
   clusters: itemList({
     noun: 'cluster',
     takesNames: true,
     hasUniqueNames: true,
-    fetch: (io) => io.client().call('cluster.list'),
+    flags: ['health'],
+    fetch: fetchListedClusters,
     listing: clusterListing,
   }),
   'os-updates': itemList({
@@ -90,7 +110,7 @@ export const LISTS = {
     takesNames: true,
     hasUniqueNames: true,
     flags: ['selector'],
-    fetch: async (io) => (await io.client().call('host.list')).map(toOsUpdateRow),
+    fetch: async (io, query) => (await fetchListedHosts(io, query)).map(toOsUpdateRow),
     listing: osUpdateListing,
   }),
   spec: {

@@ -1,10 +1,12 @@
+import type { FleetQuery } from '@drover/protocol'
+import type { LabelSelector } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
-import type { LabelSelector } from '../input/label-selector.ts'
 import type { Io } from '../io.ts'
 import { suggestNames } from '../queries/unknown-name.ts'
 import { jsonText, yamlText } from '../render/text/json-yaml.ts'
 import { type OutputFormat, renderList, type ResourceListing } from '../render/text/list-output.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
+import { fetchMatchingClusters } from '../queries/fleet-lists.ts'
 
 /** What the user asked `drover get` for. */
 export type ListQuery = {
@@ -13,6 +15,7 @@ export type ListQuery = {
   /** The names of items, or in a list of several clusters also of clusters. */
   readonly names?: readonly string[]
   readonly selector?: LabelSelector | undefined
+  readonly health?: FleetQuery['health']
   readonly from?: string | undefined
   readonly since?: string | undefined
   /** An unknown cluster gives a warning and an empty list, as scripts expect of the older lists. */
@@ -25,7 +28,7 @@ export type ListDefinition = {
   readonly cluster?: 'optional' | 'required'
   /** Set if items can be asked for by name. Otherwise the only argument is the cluster. */
   readonly takesNames?: true
-  readonly flags?: readonly ('selector' | 'since' | 'from' | 'probe')[]
+  readonly flags?: readonly ('selector' | 'health' | 'since' | 'from' | 'probe')[]
   readonly render: (io: Io, query: ListQuery) => Promise<string>
 }
 
@@ -41,9 +44,6 @@ type ItemSource<T> = {
   readonly nameOf?: (item: T) => string
 } & Omit<ListDefinition, 'render'>
 
-const clusterNames = async (io: Io): Promise<readonly string[]> =>
-  (await io.client().call('cluster.list')).map(({ name }) => name)
-
 type Unknown = { readonly noun: string; readonly word: string; readonly known: readonly string[] }
 
 const unknownError = ({ noun, word, known }: Unknown): CliError =>
@@ -54,8 +54,8 @@ const unknownError = ({ noun, word, known }: Unknown): CliError =>
 /** Throws, or only warns, unless a word that matched no item is the name of a cluster. */
 const requireCluster = async (io: Io, query: ListQuery, item: Unknown | string): Promise<void> => {
   const word = typeof item === 'string' ? item : item.word
-  const known = await clusterNames(io)
-  if (known.includes(word)) return
+  if ((await fetchMatchingClusters(io, { name: word })).some(({ name }) => name === word)) return
+  const known = (await io.client().call('cluster.list')).map(({ name }) => name)
   const error = unknownError({ noun: 'cluster', word, known })
   if (query.toleratesUnknownCluster !== true) throw typeof item === 'string' ? error : unknownError(item)
   io.err(`${sanitizeLine(`warning: ${error.message}. ${error.remedy}`)}\n`)
@@ -96,13 +96,14 @@ const SINGLE_FORMATS: Readonly<Partial<Record<OutputFormat, (item: unknown) => s
 export const itemList = <T extends Item>(source: ItemSource<T>): ListDefinition => ({
   ...source,
   render: async (io, query) => {
-    const { output, selector, names = [] } = query
+    const { output, selector, health, names = [] } = query
     const listing = source.listing(io.now())
     const items = await selectItems(io, { nameOf: listing.name, ...source }, query)
     const named = items.find((one) => names.length === 1 && listing.name(one) === names[0])
     const single = source.hasUniqueNames === true && named !== undefined ? SINGLE_FORMATS[output] : undefined
     if (single !== undefined) return single(named)
-    const none = selector === undefined ? listing.none : sanitizeLine(`Nothing matches ${selector.text}.`)
+    const filter = selector?.text ?? (health && `--health ${health}`)
+    const none = filter === undefined ? listing.none : sanitizeLine(`Nothing matches ${filter}.`)
     return renderList(items, { ...listing, none }, output)
   },
 })

@@ -8,13 +8,17 @@ import {
 } from '@drover/protocol/summary'
 import { nullOnCliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
+import { isUnknownParameter } from './fleet-lists.ts'
 
 /**
- * Fetches the live overview of all clusters and hosts. Returns null if the coordinator is unreachable or too
- * old to have one.
+ * Fetches the live overview, which has at least the given cluster and its hosts, or else all. Returns null if
+ * the coordinator is unreachable or too old to have one.
  */
-export const fetchOverview = (io: Io): Promise<Overview | null> =>
-  io.client().call('live.read').catch(nullOnCliError)
+export const fetchOverview = (io: Io, cluster?: string): Promise<Overview | null> =>
+  io
+    .client()
+    .call('live.read', { query: cluster === undefined ? {} : { cluster } })
+    .catch((error: unknown) => (isUnknownParameter(error) ? fetchOverview(io) : nullOnCliError(error)))
 
 /** Returns the summaries of one cluster, or of all, as of `ageMs` after the overview was built. */
 export const summariesOf = (

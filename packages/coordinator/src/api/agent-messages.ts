@@ -34,17 +34,30 @@ type NodeListsBySession = WeakMap<HubSession, NodeListAssembler>
  */
 export const createMessageHandlers = (context: Deps): HubHandlers<typeof TO_COORDINATOR_SCHEMAS> => {
   const nodeLists: NodeListsBySession = new WeakMap()
+  const lastFacts = new WeakMap<HubSession, Omit<ToCoordinatorBody<'facts'>, 'ageMs'>>()
+  const takeFacts = (
+    session: HubSession,
+    body: ToCoordinatorBody<'facts'>,
+    arrival: MessageArrival,
+  ): Promise<void> =>
+    context.withLock(() =>
+      handleFacts(context, session, { body, arrival, nodes: nodesOf(nodeLists, session, body) }),
+    )
   const responseHandler =
     <T extends QueryResponseType>(t: T) =>
     async (session: HubSession, part: ToCoordinatorBody<T>): Promise<void> =>
       handleQueryResponse(context, session.nodeId, { t, part })
   return {
-    heartbeat: async (session, body, arrival) => handleHeartbeat(context, session, { body, arrival }),
+    heartbeat: async (session, body, arrival) => {
+      handleHeartbeat(context, session, { body, arrival })
+      const [last, ageMs] = [lastFacts.get(session), body.factsAgeMs]
+      if (last !== undefined && ageMs !== undefined) await takeFacts(session, { ...last, ageMs }, arrival)
+    },
     nodes: async (session, body) => handleNodes(context, nodeLists, { session, body }),
-    facts: (session, body, arrival) =>
-      context.withLock(() =>
-        handleFacts(context, session, { body, arrival, nodes: nodesOf(nodeLists, session, body) }),
-      ),
+    facts: (session, body, arrival) => {
+      lastFacts.set(session, { facts: body.facts, cluster: body.cluster })
+      return takeFacts(session, body, arrival)
+    },
     inventory: (session, body, arrival) =>
       context.withLock(() => handleInventory(context, session, { body, arrival })),
     report: (session, body) => handleOrderReport(context, session.nodeId as HostId, body),

@@ -69,7 +69,7 @@ export const shareOverviewStream = (store: Store, api: Api): SharedStream => {
   // Each tab fetches its first overview itself, which is faster than finding out whether another tab is
   // reading the stream.
   const first = api
-    .call('live.read', {})
+    .call('live.read', { query: {} })
     .then(
       (picture) => !end.signal.aborted && store.get().live === null && applyUpdate(store, { picture }),
       () => post('ask'),

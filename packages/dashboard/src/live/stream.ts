@@ -33,7 +33,7 @@ const readOnce = async (
   let lastUpdate = readClocks()
   const watchdog = setInterval(() => elapsedMs(lastUpdate) > STALE_AFTER_MS && silence.abort(), 1_000)
   try {
-    if (needsFullReload || seq() === null) publish({ picture: await api.call('live.read', {}) })
+    if (needsFullReload || seq() === null) publish({ picture: await api.call('live.read', { query: {} }) })
     const { body } = await api.follow(seq() ?? 0, AbortSignal.any([signal, silence.signal]))
     const reader = body?.pipeThrough(new TextDecoderStream()).getReader()
     // Wraps the reader in an async iterable, because Safari doesn't support `for await` on a ReadableStream.

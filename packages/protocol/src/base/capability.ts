@@ -115,6 +115,11 @@ export const Capability = {
 
   /** From level 11 (0.14.0), the Drover agent backs up and restores volumes. */
   volumeBackups: 11,
+
+  /** From level 12 (0.15.0), the Drover agent confirms unchanged facts with a heartbeat. */
+  confirmedFacts: 12,
+  /** From level 12, the Drover agent tries the standbys as soon as a heartbeat goes unanswered. */
+  standbyChecks: 12,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -57,6 +57,12 @@ export const API_ERRORS = {
     cause: 'The link has already been used, or is more than five minutes old.',
     remedy: 'Run `drover open` again.',
   },
+  'list.cursor': {
+    status: 400,
+    retryable: false,
+    cause: "The cursor has expired, or it isn't one of this list with these filters.",
+    remedy: 'Request the first page again, without a cursor.',
+  },
   'live.gone': {
     status: 410,
     retryable: false,

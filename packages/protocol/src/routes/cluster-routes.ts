@@ -19,7 +19,7 @@ import {
   ComponentLogsSchema,
   LogComponentSchema,
 } from '../resources/component-logs.ts'
-import { ListQuerySchema } from '../resources/list-query.ts'
+import { FleetQuerySchema, ListQuerySchema } from '../resources/list-query.ts'
 import {
   NetworkCheckSchema,
   PortsQuerySchema,
@@ -36,8 +36,9 @@ export const CLUSTER_ROUTES = {
     path: '/api/v1/clusters',
     right: 'read',
     about: 'cluster',
-    summary: 'List all clusters',
-    query: ListQuerySchema,
+    summary: 'List clusters',
+    query: FleetQuerySchema,
+    errors: ['list.cursor'],
     response: z.array(ClusterResponseSchema),
     returns: 'The clusters',
   },

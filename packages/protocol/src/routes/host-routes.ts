@@ -13,7 +13,7 @@ import {
   HostResponseSchema,
   ReplacementBodySchema,
 } from '../resources/host.ts'
-import { ListQuerySchema } from '../resources/list-query.ts'
+import { HostsQuerySchema } from '../resources/list-query.ts'
 import { PlanSchema } from '../resources/plan.ts'
 import { HostFirewallRulesSchema } from '../resources/network.ts'
 import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
@@ -24,8 +24,9 @@ export const HOST_ROUTES = {
     path: '/api/v1/hosts',
     right: 'read',
     about: 'host',
-    summary: 'List all hosts',
-    query: ListQuerySchema,
+    summary: 'List hosts',
+    query: HostsQuerySchema,
+    errors: ['list.cursor'],
     response: z.array(HostResponseSchema),
     returns: 'The hosts',
   },

@@ -17,6 +17,7 @@ import {
 import { OverviewChangesQuerySchema, OverviewSchema } from '../resources/overview.ts'
 import { FindingResponseSchema, RemediesQuerySchema } from '../resources/plan.ts'
 import type { Routes } from './route.ts'
+import { ClusterNameSchema } from '../base/ids.ts'
 
 export const MONITORING_ROUTES = {
   'live.read': {
@@ -27,6 +28,9 @@ export const MONITORING_ROUTES = {
     summary: 'Get an overview of all clusters and hosts',
     isCompressed: true,
     allowsWebSession: true,
+    query: z.strictObject({
+      cluster: ClusterNameSchema.optional().describe('only this cluster and its hosts'),
+    }),
     response: OverviewSchema,
     returns: 'The overview',
   },

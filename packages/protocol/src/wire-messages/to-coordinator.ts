@@ -49,7 +49,13 @@ const ages = Object.fromEntries(
 
 /** The body schema of each message from an agent to the coordinator. */
 export const TO_COORDINATOR_SCHEMAS = {
-  heartbeat: z.strictObject({ uptimeS: z.int().min(0), wallTime: z.int(), openOrders: z.int().min(0) }),
+  heartbeat: z.strictObject({
+    uptimeS: z.int().min(0),
+    wallTime: z.int(),
+    openOrders: z.int().min(0),
+    /** Set if a reading of this age found the facts and Nodes that this session has reported last. */
+    factsAgeMs: z.int().min(0).exactOptional(),
+  }),
   facts: HostFactsMessageSchema,
   nodes: NodeListReportSchema,
   inventory: z.strictObject({ ageMs: z.strictObject(ages), sections: InventorySchema }),

@@ -124,6 +124,8 @@ export const acceptSchema = z.strictObject({
     deadMs: natural,
     controlBody: natural,
     inventoryEveryMs: natural,
+    /** Allows `factsAgeMs` in heartbeats. */
+    confirmsFacts: z.literal(true).exactOptional(),
   }),
   serverTime: natural,
   succession: z.array(base64UrlUpTo(1_024)).max(64),

@@ -41,5 +41,7 @@ export const EPOCH_STATEMENT_PATH = '/takeover'
 export const takeoverInfoSchema = z.strictObject({
   fallbacks: z.array(coordinatorUrlSchema).max(16),
   signed: SignedEpochStatementSchema,
+  /** The fallbacks that take over by themselves. */
+  standbys: z.array(coordinatorUrlSchema).max(16).exactOptional(),
 })
 export type TakeoverInfo = z.infer<typeof takeoverInfoSchema>

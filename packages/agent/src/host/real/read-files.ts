@@ -47,14 +47,47 @@ const UNSIZED_BUFFER_BYTES = 4_096
 
 // These wrap node:fs by hand, because importing node:fs/promises would add 0.8 MB to the long-running agent's
 // memory.
-const fstat = promisify(fs.fstat)
-const lstat = promisify(fs.lstat)
-const open = promisify(fs.open)
-const readdir = promisify(fs.readdir)
-const readInto = promisify(fs.read)
-const readlink = promisify(fs.readlink)
 const realpath = promisify(fs.realpath.native)
 const statfs = promisify(fs.statfs)
+
+type Calls = {
+  readonly open: (path: string, flags: number) => Promise<number>
+  readonly fstat: (file: number) => Promise<Stats>
+  readonly lstat: (path: string) => Promise<Stats | undefined>
+  readonly readdir: (path: string) => Promise<string[]>
+  readonly readlink: (path: string) => Promise<string>
+  readonly read: (file: number, into: Uint8Array) => Promise<number>
+}
+
+const readInto = promisify(fs.read)
+const THREADED: Calls = {
+  open: promisify(fs.open),
+  fstat: promisify(fs.fstat),
+  lstat: promisify(fs.lstat),
+  readdir: promisify(fs.readdir),
+  readlink: promisify(fs.readlink),
+  read: async (file, into) => (await readInto(file, into, 0, into.length, null)).bytesRead,
+}
+
+const BLOCKING: Calls = {
+  open: async (path, flags) => fs.openSync(path, flags),
+  fstat: async (file) => fs.fstatSync(file),
+  lstat: async (path) => fs.lstatSync(path, { throwIfNoEntry: false }),
+  readdir: async (path) => fs.readdirSync(path),
+  readlink: async (path) => fs.readlinkSync(path),
+  read: async (file, into) => fs.readSync(file, into),
+}
+
+/**
+ * The files that are in memory, or on the disk that the Drover agent runs from. Handing their reads to a
+ * thread costs several times the read. Others need one, because k3s's data disk or another process may hang.
+ */
+const LOCAL_PATH = /^\/(?:etc|run|usr|var\/lib\/drover)\/|^\/proc\/(?!\d+\/)/
+
+const callsFor = (path: string): Calls => (LOCAL_PATH.test(path) ? BLOCKING : THREADED)
+
+/** Opening a named pipe would otherwise wait for a writer. */
+const READ_FLAGS = fs.constants.O_RDONLY | fs.constants.O_NONBLOCK
 
 const kindOf = (stats: Stats): FileStat['kind'] => {
   if (stats.isFile()) return 'file'
@@ -71,7 +104,8 @@ const toFileStat = (stats: Stats): FileStat => ({
 })
 
 const readEntireFile = async (path: string, maxBytes: number): Promise<Uint8Array> => {
-  const file = await open(path, 'r')
+  const { open, fstat } = callsFor(path)
+  const file = await open(path, READ_FLAGS)
   try {
     const stats = await fstat(file)
     // systemd masks a unit by linking its file to /dev/null.
@@ -95,9 +129,9 @@ const readToEnd = async (
 ): Promise<Uint8Array> => {
   let bytes = new Uint8Array(size === 0 ? UNSIZED_BUFFER_BYTES : size + 1)
   for (let length = 0; ;) {
-    const { bytesRead } = await readInto(file, bytes, length, bytes.length - length, null)
+    const bytesRead = await callsFor(path).read(file, bytes.subarray(length))
     length += bytesRead
-    // Each call is a round trip to another thread. A read that ends at the known size needs no second one.
+    // Each call may be a round trip to another thread. A read that ends at the known size needs no second one.
     if (bytesRead === 0 || length === size) return bytes.slice(0, length)
     if (length > maxBytes) throw new Error(`${path} has grown beyond ${String(maxBytes)} bytes`)
     if (length === bytes.length) bytes = grown(bytes)
@@ -117,11 +151,12 @@ const grown = (bytes: Uint8Array): Uint8Array<ArrayBuffer> => {
  */
 const hashOf = async (path: string, size: number, prefix = ''): Promise<string> => {
   const hash = createHash('sha256').update(prefix)
-  const file = await open(path, 'r')
+  const { open, read } = size < MIB ? callsFor(path) : THREADED
+  const file = await open(path, READ_FLAGS)
   try {
     const buffer = new Uint8Array(Math.min(MIB, size + UNSIZED_BUFFER_BYTES))
     for (;;) {
-      const { bytesRead } = await readInto(file, buffer, 0, buffer.length, null)
+      const bytesRead = await read(file, buffer)
       if (bytesRead === 0) break
       hash.update(buffer.subarray(0, bytesRead))
     }
@@ -135,8 +170,8 @@ const hashOf = async (path: string, size: number, prefix = ''): Promise<string> 
 export const createFileReader = (root: string): FilesReader => {
   const at = (path: AbsolutePath): string => `${root}${path}`
   const stat = async (path: AbsolutePath): Promise<FileStat | null> => {
-    const stats = await nullIfMissing(lstat(at(path)))
-    return stats === null ? null : toFileStat(stats)
+    const stats = await nullIfMissing(callsFor(at(path)).lstat(at(path)))
+    return stats ? toFileStat(stats) : null
   }
   const bytesIn = async (path: AbsolutePath, blocks: 'bavail' | 'blocks'): Promise<number> => {
     const space = await nullIfMissing(statfs(at(path)))
@@ -156,8 +191,9 @@ export const createFileReader = (root: string): FilesReader => {
       return bytes === null ? null : new TextDecoder().decode(bytes)
     },
     has: async (path) => (await stat(path)) !== null,
-    list: async (path) => (await nullIfMissing(readdir(at(path))))?.toSorted() ?? null,
-    readLink: async (path) => ((await stat(path))?.kind === 'link' ? readlink(at(path)) : null),
+    list: async (path) => (await nullIfMissing(callsFor(at(path)).readdir(at(path))))?.toSorted() ?? null,
+    readLink: async (path) =>
+      (await stat(path))?.kind === 'link' ? callsFor(at(path)).readlink(at(path)) : null,
     realPath: async (path) => {
       const real = await nullIfMissing(realpath(at(path)))
       if (real === null || root === '') return real === null ? null : absolutePath(real)

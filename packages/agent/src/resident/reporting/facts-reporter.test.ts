@@ -31,11 +31,13 @@ describe('startFactsReporter', () => {
   let sent: HostFactsMessage[]
   let errors: unknown[]
   let reporter: FactsReporter
+  let confirmEveryMs: number | null
+  let heartbeats: object[]
   const advance = (ms: number): Promise<unknown> => vi.advanceTimersByTimeAsync(ms)
 
   beforeEach(async () => {
     vi.useFakeTimers()
-    bypassedCache = []
+    ;[bypassedCache, confirmEveryMs, heartbeats] = [[], null, []]
     ;[finishedReads, facts, isOpen, reads, sent, errors, parts, failAfterParts, hangs] = [
       0,
       none,
@@ -61,6 +63,10 @@ describe('startFactsReporter', () => {
         if (parts.length >= failAfterParts) throw new Error('no session')
         parts.push(message)
       },
+      link: () => ({
+        confirmEveryMs: () => confirmEveryMs,
+        heartbeat: async (fields) => void heartbeats.push(fields),
+      }),
       monotonic: () => performance.now(),
       onError: (error) => errors.push(error),
       onRead: () => {
@@ -91,6 +97,33 @@ describe('startFactsReporter', () => {
     expect([reads, sent.length]).toEqual([5, 3])
   })
 
+  it.each([
+    [15_000, 39],
+    [30_000, 19],
+  ])(
+    'at a pace of %i ms, ten idle minutes take one report, one Node list and %i heartbeats',
+    async (everyMs, count) => {
+      ;[confirmEveryMs, facts] = [everyMs, readingWithNodes('a')]
+      await advance(15_000)
+      ;[sent, parts] = [[], []]
+      await advance(600_000)
+      expect([sent.length, parts.length, heartbeats.length, heartbeats[0]]).toEqual([
+        1,
+        1,
+        count,
+        { factsAgeMs: 0 },
+      ])
+    },
+  )
+
+  it("doesn't confirm facts that have changed and changed back while a report failed", async () => {
+    ;[confirmEveryMs, facts, isOpen] = [15_000, ready, false]
+    await advance(15_000)
+    ;[facts, isOpen] = [none, true]
+    await advance(15_000)
+    expect([sent.length, heartbeats]).toEqual([2, []])
+  })
+
   it('calls onRead after each read, even when sending fails', async () => {
     expect(finishedReads).toBe(1)
     isOpen = false
@@ -116,7 +149,7 @@ describe('startFactsReporter', () => {
   it('the facts reporter bypasses the cache at startup and on request, but not on regular polls', async () => {
     reporter.observe({ everyMs: 250, forMs: 60_000 })
     await advance(500)
-    expect(bypassedCache).toEqual([true, false, false, false])
+    expect(bypassedCache).toEqual([true, true, false, false])
     reporter.now()
     await advance(0)
     expect(bypassedCache.slice(4)).toEqual([true])

@@ -8,6 +8,7 @@ import {
 import type { HostPollResult } from '../../facts/read-facts.ts'
 import { createNodesReporter, type NodesReporter } from './nodes-reporter.ts'
 import { withTimeout } from '../../host/poll.ts'
+import type { Link } from '../../link/index.ts'
 
 /**
  * In ms: the idle polling interval, the age at which unchanged facts are sent again, and the timeout of one
@@ -16,6 +17,9 @@ import { withTimeout } from '../../host/poll.ts'
  */
 const FACTS_TIMING = { restMs: 15_000, resendMs: 20_000, readMs: TIME_LIMITS_MS.program } as const
 
+/** Unchanged facts are sent in full this often, in case the coordinator has dropped the Nodes. */
+const FULL_REPORT_EVERY_MS = 600_000
+
 /** Dependencies of the facts reporter. `send` resolves once written and rejects if there is no session. */
 export type FactsReporterOptions = {
   /** Reads the host's facts. With `bypassCache`, everything is read again even if it was read recently. */
@@ -23,6 +27,8 @@ export type FactsReporterOptions = {
   readonly send: (message: HostFactsMessage) => Promise<void>
   /** Sends one chunk of a server's node list, before the facts that refer to the list. */
   readonly sendNodes: (message: NodeListReport) => Promise<void>
+  /** The connection, which may be able to confirm unchanged facts with a heartbeat. */
+  readonly link?: () => Pick<Link, 'confirmEveryMs' | 'heartbeat'> | null
   /** A monotonic clock, in milliseconds. */
   readonly monotonic: () => number
   readonly onError: (error: unknown) => void
@@ -35,7 +41,7 @@ export type FactsReporterOptions = {
 export type FactsReporter = {
   /** Reads and sends immediately, even if nothing changed. Called when a step ends and when a session opens. */
   readonly now: () => void
-  /** Reads immediately, and sends if something changed. */
+  /** Reads everything immediately, and sends if something changed. */
   readonly poll: () => void
   /** Like `now`, and marks the report as the answer to `check-health`. */
   readonly healthChecked: () => void
@@ -48,11 +54,13 @@ type ReporterState = {
   readonly reportNodes: NodesReporter
   everyMs: number
   until: number
-  /** When the read of the last facts sent began. */
+  /** When the read began whose facts were last sent or confirmed, and the one whose facts were last sent. */
   sentAt: number
+  fullAt: number
   sent: string
   forced: boolean
   due: boolean
+  skipsCache: boolean
   checkedNow: boolean
   reading: boolean
   stopped: boolean
@@ -71,9 +79,11 @@ export const startFactsReporter = (options: FactsReporterOptions): FactsReporter
     everyMs: 0,
     until: 0,
     sentAt: Number.NEGATIVE_INFINITY,
+    fullAt: Number.NEGATIVE_INFINITY,
     sent: '',
     forced: true,
     due: false,
+    skipsCache: false,
     checkedNow: false,
     reading: false,
     stopped: false,
@@ -98,6 +108,7 @@ export const startFactsReporter = (options: FactsReporterOptions): FactsReporter
     },
     poll: () => {
       state.due = true
+      state.skipsCache = true
       poll()
     },
     healthChecked: () => {
@@ -108,6 +119,7 @@ export const startFactsReporter = (options: FactsReporterOptions): FactsReporter
     observe: ({ everyMs, forMs }) => {
       state.everyMs = everyMs
       state.until = options.monotonic() + forMs
+      state.skipsCache = true
       poll()
     },
     stop: () => {
@@ -132,36 +144,50 @@ const waitMs = (options: FactsReporterOptions, state: ReporterState, startedAt: 
   return isObserved(options, state) ? Math.max(state.everyMs, Math.min(pacedMs(0, readMs), idleMs)) : idleMs
 }
 
+/** etcd's raft index rises all the time, so it doesn't count as a change. */
+const textOf = ({ facts, cluster }: HostPollResult): string =>
+  JSON.stringify([{ ...facts, etcd: facts.etcd && { ...facts.etcd, raftIndex: 0 } }, cluster])
+
+/** Decides what to send for a reading that found no change. */
+const choiceForUnchanged = (
+  options: FactsReporterOptions,
+  state: ReporterState,
+): 'nothing' | 'heartbeat' | 'facts' => {
+  const [now, everyMs] = [options.monotonic(), options.link?.()?.confirmEveryMs() ?? null]
+  const resendMs =
+    everyMs === null ? FACTS_TIMING.resendMs : Math.min(FACTS_TIMING.resendMs, (everyMs * 2) / 3)
+  if (now - state.sentAt < resendMs && !isObserved(options, state)) return 'nothing'
+  return everyMs === null || now - state.fullAt >= FULL_REPORT_EVERY_MS ? 'facts' : 'heartbeat'
+}
+
 const report = async (options: FactsReporterOptions, state: ReporterState): Promise<void> => {
-  const { forced } = state
+  const { forced, skipsCache } = state
   const mark = state.checkedNow ? { checkedNow: true as const } : {}
-  Object.assign(state, { forced: false, due: false, checkedNow: false })
+  Object.assign(state, { forced: false, due: false, skipsCache: false, checkedNow: false })
   const startedAt = options.monotonic()
+  const ageMs = (): number => Math.round(options.monotonic() - startedAt)
   try {
-    const { facts, cluster } = await withTimeout('reading the facts of this host', FACTS_TIMING.readMs, () =>
-      options.read(forced),
+    const read = await withTimeout('reading the facts of this host', FACTS_TIMING.readMs, () =>
+      options.read(forced || skipsCache),
     )
-    const read = { facts, cluster: cluster === null ? null : await reportCluster(state, cluster, forced) }
-    // etcd's raft index rises all the time, so it doesn't count as a change.
-    const text = JSON.stringify({
-      ...read,
-      facts: { ...facts, etcd: facts.etcd && { ...facts.etcd, raftIndex: 0 } },
-    })
-    const sinceSentMs = options.monotonic() - state.sentAt
-    if (!forced && text === state.sent && sinceSentMs < FACTS_TIMING.resendMs && !isObserved(options, state))
-      return
-    await options.send({ ageMs: Math.round(options.monotonic() - startedAt), ...read, ...mark })
-    state.sent = text
+    const text = textOf(read)
+    const choice = forced || text !== state.sent ? 'facts' : choiceForUnchanged(options, state)
+    if (choice === 'nothing') return
+    if (choice === 'heartbeat') await options.link?.()?.heartbeat({ factsAgeMs: ageMs() })
+    else {
+      // Whatever a failure leaves at the coordinator must not be confirmed.
+      state.sent = ''
+      const cluster = read.cluster && (await reportCluster(state, read.cluster, forced))
+      await options.send({ ageMs: ageMs(), facts: read.facts, cluster, ...mark })
+      Object.assign(state, { sent: text, fullAt: startedAt })
+    }
     state.sentAt = startedAt
   } catch (error) {
     options.onError(error)
   }
 }
 
-/**
- * Sends the node list if needed and returns its version number for the facts message. A changed list gets a
- * new number, so the facts count as changed too.
- */
+/** Sends the node list if needed and returns its version number for the facts message. */
 const reportCluster = async (
   state: ReporterState,
   cluster: NonNullable<HostPollResult['cluster']>,

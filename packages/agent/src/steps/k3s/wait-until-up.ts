@@ -113,8 +113,8 @@ export const openStartLog = (host: HostReader, role: Role, from: string): K3sSta
   }
 }
 
-/** The interval between polls of the unit. Every second poll also reads its log. */
-const POLL_INTERVAL_MS = 1_000
+/** The interval between polls of the unit and its log. The marker file ends a pause early. */
+const POLL_INTERVAL_MS = 2_000
 
 const progressMessage = (unit: UnitState, restarts: number, lines: readonly string[]): string => {
   const again = restarts > 0 ? ` (restarts: ${String(restarts)})` : ''
@@ -136,11 +136,11 @@ export const waitUntilK3sUp = async (
   const pauses = await createPauseUntilReady(host)
   let polledAt = 0
   const intervalMs = (): number => pacedMs(POLL_INTERVAL_MS, context.elapsed() - polledAt)
-  await poll(pauses, { intervalMs, signal: context.signal }, async (polls) => {
+  await poll(pauses, { intervalMs, signal: context.signal }, async () => {
     polledAt = context.elapsed()
     const unit = await host.units.state(k3sUnitOf(from.role))
     if (await isK3sUp(host, from.role, unit)) return true
-    if (polls % 2 === 0 || isGone(unit)) await log.poll(unit)
+    await log.poll(unit)
     if (isGone(unit))
       throw new DroverError('k3s.start', `its service is ${unit.load}, ${unit.active}`, {
         evidence: log.lines.slice(-40).join('\n'),

@@ -26,7 +26,7 @@ it('?limit= counts only the items that the caller may see', async () => {
 
 it('the API rejects an unknown or repeated query parameter, and lists the valid ones for a typo', async () => {
   expect(await get('/api/v1/hosts?limt=1')).toBe(
-    '400 there is no query parameter "limt": this route has limit',
+    '400 there is no query parameter "limt": this route has limit, name, health, pageSize, cursor, cluster, selector',
   )
   expect(await get('/api/v1/hosts/node-1/logs?line=1')).toBe(
     '400 there is no query parameter "line": this route has unit, lines',

@@ -29,19 +29,3 @@ export const applyListLimit = ({ query }: FastifyRequest, response: unknown): un
   const { limit } = query as { readonly limit?: string }
   return limit !== undefined && Array.isArray(response) ? response.slice(0, Number(limit)) : response
 }
-
-/**
- * Drops the rows beyond `?limit=` before their views are built, unless the caller's cluster filters them
- * later.
- */
-export const rowsWithinLimit = <T>(
-  {
-    query,
-    principal,
-  }: {
-    readonly query: { readonly limit?: string | undefined }
-    readonly principal: { readonly cluster: string | null }
-  },
-  rows: readonly T[],
-): readonly T[] =>
-  query.limit === undefined || principal.cluster !== null ? rows : rows.slice(0, Number(query.limit))

@@ -67,7 +67,7 @@ const serializeByField =
     return `${JSON.stringify(convert(rest)).slice(0, -1)}${texts}}`
   }
 
-const CHUNK_BYTES = 1_048_576
+const [FIRST_CHUNK_BYTES, CHUNK_BYTES] = [65_536, 1_048_576]
 /** The maximum UTF-8 size of one UTF-16 code unit. */
 const MAX_BYTES_PER_CHAR = 3
 
@@ -75,7 +75,7 @@ async function* chunksOf(
   items: readonly unknown[],
   serialize: (item: unknown) => string,
 ): AsyncGenerator<Buffer> {
-  let [chunk, end] = [Buffer.allocUnsafe(CHUNK_BYTES), 0]
+  let [chunk, end] = [Buffer.allocUnsafe(FIRST_CHUNK_BYTES), 0]
   end += chunk.write('[')
   for (const [index, item] of items.entries()) {
     const text = serialize(item)
@@ -112,16 +112,19 @@ const MAX_VALIDATED_CHARS = 262_144
 const MAX_BUFFERED_ITEMS = 1_000
 
 /** Serialises an object with lists of entries. An entry is serialised once, because most outlast the object. */
-const createEntrySerializer = ({ convert }: ResponseFormat): ((body: object) => string) => {
+const createEntrySerializer = ({ convert }: ResponseFormat): ((body: object) => Promise<Buffer>) => {
   const write = (value: unknown): string => JSON.stringify(convert(value))
   const cached = memoizeByIdentity<object, string>(write)
   const writeEntry = (entry: unknown): string =>
     typeof entry === 'object' && entry !== null ? cached(entry) : write(entry)
-  const writeField = (value: unknown): string =>
-    Array.isArray(value) ? `[${value.map(writeEntry).join()}]` : write(value)
-  return (body) => {
-    const fields = Object.entries(body).filter(([, value]) => value !== undefined)
-    return `{${fields.map(([name, value]) => `"${name}":${writeField(value)}`).join()}}`
+  return async (body) => {
+    const parts: Buffer[] = []
+    for (const [name, value] of Object.entries(body).filter(([, field]) => field !== undefined)) {
+      parts.push(Buffer.from(`${parts.length === 0 ? '{' : ','}"${name}":`))
+      if (Array.isArray(value)) for await (const chunk of chunksOf(value, writeEntry)) parts.push(chunk)
+      else parts.push(Buffer.from(write(value)))
+    }
+    return Buffer.concat([...parts, Buffer.from('}')])
   }
 }
 
@@ -130,9 +133,9 @@ const createSenderForLevel = (name: RouteName, form: ResponseFormat): Send => {
   if (isCompressed === true) {
     const serialize = form.isCurrent
       ? createEntrySerializer(form)
-      : (body: object) => JSON.stringify(form.convert(body))
-    const bytesOf = memoizeByIdentity((body: object) => Buffer.from(serialize(body)))
-    return (reply, response) => sendCompressed(reply.type(JSON_TYPE), bytesOf(response as object))
+      : async (body: object) => Buffer.from(JSON.stringify(form.convert(body)))
+    const bytesOf = memoizeByIdentity(serialize)
+    return async (reply, response) => sendCompressed(reply.type(JSON_TYPE), await bytesOf(response as object))
   }
   const item = createListItemSerializer(name, form)
   if (item !== null)

@@ -29,7 +29,11 @@ export const isPageNavigation = ({ method, url, headers }: FastifyRequest): bool
  * Sends a file of the web page. All files except index.html have a hash in their name, so they can be cached
  * forever.
  */
-export const sendPageFile = ({ page }: Assets, reply: FastifyReply, name = 'index.html'): FastifyReply => {
+export const sendPageFile = (
+  { page }: Assets,
+  reply: FastifyReply,
+  name = 'index.html',
+): Promise<FastifyReply> => {
   const bytes = page.get(name)
   if (bytes === undefined)
     throw new DroverError(

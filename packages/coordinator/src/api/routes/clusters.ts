@@ -23,7 +23,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { readPendingPlans } from '../../store/plans.ts'
 import { specToPlan } from './helpers/spec-to-plan.ts'
 import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
-import { rowsWithinLimit } from '../middleware/query.ts'
+import { namesIn, selectPage } from '../responses/list-page.ts'
+import { clusterHealthOf } from '../../health/cluster-health.ts'
 import type { Handlers } from '../types.ts'
 import { fetchNewestReleases } from '../../hosts/releases/newest-releases.ts'
 import { versionsView } from '../views/versions.ts'
@@ -38,9 +39,18 @@ type Deps = ChangeDeps &
 
 /** Handlers for clusters, and for their versions, certificates and requests. */
 export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | 'request'> = {
-  'cluster.list': async (context, request) => {
+  'cluster.list': async (context, { query, principal }, reply) => {
     const [{ state, now }, pending] = [context, await pendingPlansOf(context)]
-    return mapYielding(rowsWithinLimit(request, [...state.clusters.values()]), (cluster) => {
+    const named = namesIn(query)?.flatMap((name) => state.clusters.get(name) ?? [])
+    const page = await selectPage(context, {
+      query,
+      reply,
+      rows: (named ?? [...state.clusters.values()]).filter(
+        ({ name }) => name === (principal.cluster ?? name),
+      ),
+      isHealthy: (row) => clusterHealthOf(context, row, pending.get(row.name) ?? null).isHealthy,
+    })
+    return mapYielding(page, (cluster) => {
       const view = cachedClusterView(state, cluster, {
         now: now(),
         pending: pending.get(cluster.name) ?? null,

@@ -14,7 +14,8 @@ import { firewallRulesView } from '../../health/status/ports.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
 import { newPlanResponse } from './helpers/lookups.ts'
-import { rowsWithinLimit } from '../middleware/query.ts'
+import { createHostHealthTest, filterHosts } from './helpers/select-hosts.ts'
+import { selectPage } from '../responses/list-page.ts'
 import type { Handlers } from '../types.ts'
 import { requireHost } from '../../fleet/state/host-name.ts'
 import { findingsWithoutCondition } from '../../fleet/state/host-conditions.ts'
@@ -25,14 +26,12 @@ type Deps = ChangeDeps &
 
 /** Handlers for hosts: list, read, approve, remove, replace, checks and logs. */
 export const hostHandlers: Handlers<'host'> = {
-  'host.list': async ({ state, now }, request) =>
-    mapYielding(
-      rowsWithinLimit(
-        request,
-        [...state.hosts.values()].filter((host) => host.state !== 'revoked'),
-      ),
-      createCachedHostViewBuilder(state, now()),
-    ),
+  'host.list': async (context, { query, principal }, reply) => {
+    const [{ state, now }, isHealthy] = [context, await createHostHealthTest(context)]
+    const rows = filterHosts(state, query, principal.cluster)
+    const page = await selectPage(context, { query, reply, rows, isHealthy })
+    return mapYielding(page, createCachedHostViewBuilder(state, now()))
+  },
 
   'host.read': async (context, { params }) =>
     hostView(context.state, requireHost(context.state, params.name), context.now()),

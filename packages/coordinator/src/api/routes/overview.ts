@@ -47,15 +47,16 @@ const missedChanges = (
 
 /** Handlers for the live overview, and for its changes as server-sent events. */
 export const overviewHandlers: Handlers<'live'> = {
-  'live.read': async (context, { principal: { cluster } }) => {
-    const overview = await overviewFeedOf(context).current()
+  'live.read': async (context, { query, principal: { cluster } }) => {
+    const feed = overviewFeedOf(context)
+    const overview = await (query.cluster === undefined ? feed.latest() : feed.ofCluster(query.cluster))
     return cluster === null ? overview : overviewForCluster(overview, cluster)
   },
 
   'live.follow': async (context, { query, principal, apiLevel }, reply) => {
     const textOf = writerOf(responseFormatsOf(ROUTES['live.follow'])(apiLevel))
     const [feed, { raw }] = [overviewFeedOf(context), reply]
-    const overview = await feed.current()
+    const overview = await feed.latest()
     let seq = Number(query.after)
     const missed = missedChanges(context, principal, seq)
     const write = (change: OverviewChange): void => {

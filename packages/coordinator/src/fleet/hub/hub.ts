@@ -1,5 +1,6 @@
 import type { IncomingMessage, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
+import { Capability, readCapabilityLevel } from '@drover/protocol'
 import {
   type AcceptMessage,
   AGENT_WEBSOCKET_PATH,
@@ -204,7 +205,12 @@ const connectionContext = <M extends HubMessageSchemas>(
     remoteAddress: origin.address,
     offer: (hello?: HelloBody) => ({
       ...options.handshake.offer(hello),
-      limits: offeredLimits(policy, roster.size()),
+      limits: {
+        ...offeredLimits(policy, roster.size()),
+        ...(readCapabilityLevel(hello ?? {}) >= Capability.confirmedFacts
+          ? { confirmsFacts: true as const }
+          : {}),
+      },
     }),
     budget: () => admission.spendSignature(rateLimitKeyOfIp(origin.address), monotonic()),
     decide: withSessionLimit(options.handshake.decide, internals),

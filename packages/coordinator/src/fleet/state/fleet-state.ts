@@ -75,7 +75,8 @@ export type NetworkCheckResult = Omit<NetworkCheck, 'cluster' | 'findings'> & {
  * process, and any code may write to them.
  */
 export type FleetState = {
-  readonly hosts: ReadonlyMap<HostId, HostRow>
+  /** Without removed hosts. */
+  readonly hosts: ReadonlyIndexedMap<HostId, HostRow, 'name'>
   readonly live: Map<HostId, HostConnection>
   readonly clusters: ReadonlyIndexedMap<string, ClusterRow, 'host'>
   /** The open run of a cluster, or its last one. */
@@ -203,7 +204,7 @@ export type MutableFleetState = {
 }
 
 export const emptyFleetState = (): MutableFleetState => ({
-  hosts: new Map(),
+  hosts: new IndexedMap<HostId, HostRow, 'name'>({ name: ({ name }) => [name] }),
   live: new Map(),
   clusters: new IndexedMap<string, ClusterRow, 'host'>({
     host: ({ resolved }) => Object.keys(resolved.roles),
@@ -328,14 +329,11 @@ export const memberHostsOf = (state: FleetState, roles: ResolvedConfig['roles'])
 export const isCloned = (host: HostRow): boolean => hasCondition(host, 'cloned')
 
 /**
- * Finds a host that isn't revoked by name, or returns null. Its id works too, because a host knows its own id
- * but not the name that it was given here.
+ * Finds a host by name, or returns null. Its id works too, because a host knows its own id but not the name
+ * that it was given here.
  */
-export const hostByName = (state: FleetState, name: string): HostRow | null => {
-  for (const host of state.hosts.values()) if (host.name === name && host.state !== 'revoked') return host
-  const host = state.hosts.get(name as HostId)
-  return host === undefined || host.state === 'revoked' ? null : host
-}
+export const hostByName = ({ hosts }: FleetState, name: string): HostRow | null =>
+  hosts.where('name', name)[0] ?? hosts.get(name as HostId) ?? null
 
 /**
  * Converts an order for the planner. Its params are parsed lazily, because they can be large and are rarely

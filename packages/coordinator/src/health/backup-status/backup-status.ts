@@ -44,6 +44,8 @@ type Source = ExposureSource & {
   readonly exposureOf: ReturnType<typeof createExposureReader>
 }
 
+export type BackupFacts = Omit<BackupStatus, 'summary'>
+
 const HIDDEN_ERROR = 'a token for all clusters shows why'
 
 const placeOf = ({ nameOf }: Source, location: BackupLocation | null): ListedBackup['locations'][number] => {
@@ -102,12 +104,12 @@ const drillsOf = (
 const isEarlierCluster = (state: FleetState, { series, cluster, row }: Subject): boolean =>
   cluster !== null && row === undefined && series !== seriesOfCluster({ uid: backupOwnerOf(state, cluster) })
 
-const statusOf = (source: Source, subject: Subject): BackupStatus => {
+const statusOf = (source: Source, subject: Subject): BackupFacts => {
   const { series, cluster, row = null } = subject
   const [backups, isDeleted] = [source.index.backupsOf(series), cluster !== null && row === null]
   const expected = isDeleted ? [] : expectedLocations(source, subject)
   const locations = new Set([null, ...expected, ...backups.flatMap(locationsOf)])
-  const status = {
+  return {
     cluster,
     ...(isEarlierCluster(source.state, subject) ? { earlierCluster: true as const } : {}),
     backups: backups.map((backup) => listedBackup(source, backup)),
@@ -116,7 +118,6 @@ const statusOf = (source: Source, subject: Subject): BackupStatus => {
     exposure: isDeleted ? null : source.exposureOf(row),
     ...drillsOf(source, subject),
   }
-  return { ...status, summary: summarizeBackupStatus(status, source.now) }
 }
 
 const subjectsOf = ({ state, index }: ExposureSource): readonly Subject[] => {
@@ -133,8 +134,8 @@ const subjectsOf = ({ state, index }: ExposureSource): readonly Subject[] => {
   return [...existing, ...deleted, { series: COORDINATOR_SERIES, cluster: null }]
 }
 
-/** Lists where the backups of each cluster and of the coordinator are, and what would be lost now. */
-export const backupStatusView = (state: FleetState, options: BackupStatusOptions): BackupStatus[] => {
+/** Yields where the backups of each cluster and of the coordinator are, and what would be lost now. */
+export function* backupStatusesOf(state: FleetState, options: BackupStatusOptions): Generator<BackupFacts> {
   const { now, recipients, scope = null } = options
   const only = options.only === undefined ? (scope ?? undefined) : options.only
   const members = state.clusters.get(scope ?? '')?.resolved.roles ?? {}
@@ -142,7 +143,12 @@ export const backupStatusView = (state: FleetState, options: BackupStatusOptions
     scope === null || Object.hasOwn(members, host) ? hostNameOf(state, host) : null
   const base = { state, recipients, now, index: indexBackups(state, now, options.isDeleted) }
   const source = { ...base, nameOf, isScoped: scope !== null, exposureOf: createExposureReader(base, nameOf) }
-  return subjectsOf(base)
-    .filter(({ cluster }) => only === undefined || cluster === only)
-    .map((subject) => statusOf(source, subject))
+  for (const subject of subjectsOf(base))
+    if (only === undefined || subject.cluster === only) yield statusOf(source, subject)
 }
+
+export const backupStatusView = (state: FleetState, options: BackupStatusOptions): BackupStatus[] =>
+  Array.from(backupStatusesOf(state, options), (status) => ({
+    ...status,
+    summary: summarizeBackupStatus(status, options.now),
+  }))

@@ -1,10 +1,11 @@
-import { BACKUP_LOCATION_KINDS, type BackupStatus, type DataLoss } from '@drover/protocol/backups'
+import { BACKUP_LOCATION_KINDS, type DataLoss } from '@drover/protocol/backups'
 import { findCoordinatorBackupProblems } from '../findings/coordinator-backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import type { BackupFacts } from '../backup-status/backup-status.ts'
 
 export type BackupSource = {
   readonly context: { readonly state: FleetState }
-  readonly backups: readonly BackupStatus[]
+  readonly backups: readonly BackupFacts[]
   readonly now: number
 }
 export type Sample = readonly [Readonly<Record<string, string>>, number]
@@ -12,7 +13,7 @@ type Measure = (source: BackupSource) => readonly Sample[]
 
 /** Deleted clusters have no samples, and the coordinator's own have an empty `cluster`. */
 const perOwner =
-  (measure: (status: BackupStatus, now: number) => readonly Sample[]): Measure =>
+  (measure: (status: BackupFacts, now: number) => readonly Sample[]): Measure =>
   ({ backups, now }) =>
     backups
       .filter(({ exposure }) => exposure !== null)
@@ -28,7 +29,7 @@ const secondsAtRisk = ({ loses, restoresTo }: DataLoss, now: number): number => 
   return loses === 'nothing' ? 0 : Infinity
 }
 
-const newestByKind = ({ locations }: BackupStatus): readonly Sample[] =>
+const newestByKind = ({ locations }: BackupFacts): readonly Sample[] =>
   BACKUP_LOCATION_KINDS.flatMap((kind): Sample[] => {
     const times = locations.filter((one) => one.kind === kind).map(({ newestAt }) => newestAt ?? 0)
     return times.length === 0 ? [] : [[{ kind }, Math.max(...times) / 1000]]

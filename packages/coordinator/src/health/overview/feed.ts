@@ -5,7 +5,7 @@ import { createLock } from '../../system/lock.ts'
 import { recheckIntervalOf } from '../../fleet/state/cache-entry.ts'
 import { diffOverview, clustersLosingHosts } from './diff.ts'
 import { startRefreshLoop } from './refresh-loop.ts'
-import { createOverviewEntryReader, type OverviewEntries } from './read-entries.ts'
+import { createOverviewEntryReader, type OverviewEntries, readClusterEntries } from './read-entries.ts'
 
 export type OverviewDeps = Pick<
   Context,
@@ -22,6 +22,10 @@ export type OverviewFeed = {
    * large fleet, it is also reused for a while after each refresh.
    */
   readonly current: () => Promise<Overview>
+  /** Like `current`, but in a large fleet it doesn't wait for a refresh, which a background task does. */
+  readonly latest: () => Promise<Overview>
+  /** Returns an up-to-date overview of one cluster and its hosts. */
+  readonly ofCluster: (name: string) => Promise<Overview>
   /**
    * Returns the changes after a sequence number, or null if they are no longer retained. With a cluster name
    * in `within`, it also returns null if a host has since left that cluster, because the changes don't record
@@ -39,6 +43,8 @@ const MAX_UNCHANGED_AGE_MS = 1_000
  * can't occupy the coordinator. A refresh takes seconds only while thousands of hosts reconnect.
  */
 const REUSE = { factor: 4, maxMs: 15_000 } as const
+/** `latest` waits for a refresh after all if the last one is this old. */
+const MAX_LATEST_AGE_MS = 30_000
 /** This many changes are retained for clients that reconnect. */
 const MAX_RETAINED_CHANGES = 64
 /**
@@ -93,6 +99,14 @@ const createOverview = (
   }
   return {
     current: () => withLock(current),
+    latest: async () =>
+      recheckIntervalOf(context.state) > 0 && context.now() - overview.at < MAX_LATEST_AGE_MS
+        ? overview
+        : withLock(current),
+    ofCluster: async (name: string): Promise<Overview> => {
+      const { clusters, hosts } = await readClusterEntries(context, name)
+      return { ...overview, at: context.now(), clusters: [...clusters], hosts: [...hosts] }
+    },
     refresh: (only?: ReadonlySet<HostId>) => withLock(() => refresh(only)),
     seq: () => overview.seq,
   }
@@ -102,13 +116,13 @@ const createOverview = (
 export const overviewFeedOf = memoizeByIdentity((context: OverviewDeps): OverviewFeed => {
   const subscribers = new Set<OverviewSubscriber>()
   const changes: { readonly change: OverviewChange; readonly left: ReadonlySet<string> }[] = []
-  const { current, refresh, seq } = createOverview(context, (change, overview, left) => {
+  const { refresh, seq, ...readers } = createOverview(context, (change, overview, left) => {
     if (changes.push({ change, left }) > MAX_RETAINED_CHANGES) changes.shift()
     for (const subscriber of subscribers) subscriber(change, overview)
   })
   let stop = (): void => undefined
   return {
-    current,
+    ...readers,
     since: (after, within) => {
       const from = changes.findIndex(({ change }) => change.after === after)
       if (from === -1) return after === seq() ? [] : null

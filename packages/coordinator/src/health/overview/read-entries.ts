@@ -3,7 +3,7 @@ import type { ClusterOverview, ClusterResponse, HostId, HostOverview } from '@dr
 import type { Context } from '../../fleet/context.ts'
 import { clusterHealthOf } from '../cluster-health.ts'
 import { overviewConditionsOf } from '../conditions/responses.ts'
-import { clusterOfHost, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost, type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import { pendingPlansOf } from '../../fleet/state/pending-plans.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { createYielder } from '../../system/map-yielding.ts'
@@ -109,6 +109,18 @@ const refreshClusters = async (
     await yieldIfDue()
   }
   return after
+}
+
+/** Builds the entries of one cluster and its hosts, at a cost that doesn't depend on the fleet. */
+export const readClusterEntries = async (context: Deps, name: string): Promise<OverviewEntries> => {
+  const [pending, row] = [(await pendingPlansOf(context)).get(name) ?? null, context.state.clusters.get(name)]
+  if (row === undefined) return { clusters: [], hosts: [] }
+  const { entry, memberships } = await refreshCluster(context, row, { cached: undefined, pending })
+  const hosts = memberHostsOf(context.state, row.resolved.roles)
+  return {
+    clusters: [entry],
+    hosts: hosts.map((host) => buildHostEntry(context.state, host, memberships.get(host.id))),
+  }
 }
 
 const hasSameK3sStates = (before: readonly HostOverview[], after: readonly HostOverview[]): boolean =>

@@ -1,7 +1,7 @@
 // Tells hosts where the coordinator is, and where a recovered one may appear.
 import { isIPv6 } from 'node:net'
 import { isDeepStrictEqual } from 'node:util'
-import type { HostId } from '@drover/protocol'
+import { Capability, type HostId, readCapabilityLevel } from '@drover/protocol'
 import { signEpochStatement } from '@drover/protocol/node'
 import { coordinatorUrlSchema, type HelloBody, type SignedEpochStatement } from '@drover/protocol/wire'
 import { commit } from '../../fleet/commit.ts'
@@ -41,7 +41,10 @@ export const sendTakeoverInfo = (context: Deps, session: HubSession): void => {
   const holders = session.state === 'pending' ? [] : context.state.recovery.holderUrls
   const standbys = urlsOf([...context.state.coordinators.values()].slice(1))
   const fallbacks = [...[...standbys, ...holders].slice(0, MAX_ENDPOINTS - 1), urlAt(context, '127.0.0.1')]
-  session.send('takeover.keep', { fallbacks, signed: epochStatementOf(context) }).catch(() => undefined)
+  const checked = readCapabilityLevel(session.hello) >= Capability.standbyChecks ? { standbys } : {}
+  session
+    .send('takeover.keep', { fallbacks, signed: epochStatementOf(context), ...checked })
+    .catch(() => undefined)
 }
 
 /** Returns the holders' addresses as the coordinator sees them, followed by their node addresses. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { parseLabelSelector } from './label-selector.ts'
+import { type LabelSelector, parseLabelSelector } from './label-selector.ts'
 
 const HOSTS = { a: { zone: 'a', 'example.com/gpu': '', disks: '2' }, b: { zone: 'b', disks: '10' }, c: {} }
 
@@ -16,7 +16,7 @@ it.each([
   ['disks<10,zone', 'a'],
   ['constructor', ''],
 ])('the selector %j matches the hosts %j', (text, expected) => {
-  const { matches } = parseLabelSelector(text)
+  const { matches } = parseLabelSelector(text) as LabelSelector
   expect(
     Object.entries(HOSTS)
       .flatMap(([name, labels]) => (matches(labels) ? name : []))
@@ -26,5 +26,5 @@ it.each([
 
 it.each(['=a', 'zone=a,', 'zone in a', 'zone in (a', 'zone=a b', '!zone=a', 'disks>x', 'zone=$(id)'])(
   'the selector %j is rejected',
-  (text) => expect(() => parseLabelSelector(text)).toThrow("isn't a label selector"),
+  (text) => expect(parseLabelSelector(text)).toHaveProperty('invalid'),
 )

@@ -1,5 +1,3 @@
-import { CliError } from '../cli-error.ts'
-
 type Labels = Readonly<Record<string, string>>
 
 /** A parsed label selector, in the syntax of kubectl. */
@@ -12,15 +10,15 @@ const VALUE = String.raw`\s*[\w.-]*\s*`
 
 const valuesIn = (list: string): readonly string[] => list.split(',').map((value) => value.trim())
 
-const isOneOf =
-  (list: string): Test =>
-  (value) =>
-    value !== undefined && valuesIn(list).includes(value)
+const isOneOf = (list: string): Test => {
+  const values = new Set<string | undefined>(valuesIn(list))
+  return (value) => values.has(value)
+}
 
-const isNoneOf =
-  (list: string): Test =>
-  (value) =>
-    !isOneOf(list)(value)
+const isNoneOf = (list: string): Test => {
+  const isListed = isOneOf(list)
+  return (value) => !isListed(value)
+}
 
 const integerOf = (value = ''): number => (/^\d+$/.test(value) ? Number(value) : Number.NaN)
 
@@ -36,21 +34,27 @@ const FORMS: readonly (readonly [pattern: string, test: (operand: string) => Tes
   [String.raw`(${KEY})\s*<\s*(\d+)`, (limit) => (value) => integerOf(value) < Number(limit)],
 ]
 
-const parseRequirement = (text: string): ((labels: Labels) => boolean) => {
+const parseRequirement = (text: string): ((labels: Labels) => boolean) | null => {
   for (const [pattern, testOf] of FORMS) {
     const [, key, operand = ''] = new RegExp(`^${pattern}$`).exec(text.trim()) ?? []
-    if (key !== undefined)
-      return (labels) => testOf(operand)(Object.hasOwn(labels, key) ? labels[key] : undefined)
+    if (key === undefined) continue
+    const test = testOf(operand)
+    return (labels) => test(Object.hasOwn(labels, key) ? labels[key] : undefined)
   }
-  throw new CliError(2, `${JSON.stringify(text.slice(0, 100))} isn't a label selector`, {
-    remedy:
-      "Use key=value, key!=value, 'key in (a,b)', 'key notin (a,b)', key or '!key', separated by commas.",
-  })
+  return null
 }
 
 const COMMA_OUTSIDE_PARENTHESES = /,(?![^(]*\))/
 
-export const parseLabelSelector = (text: string): LabelSelector => {
-  const requirements = text.split(COMMA_OUTSIDE_PARENTHESES).map(parseRequirement)
-  return { text, matches: (labels) => requirements.every((isMet) => isMet(labels)) }
+export const LABEL_SELECTOR_SYNTAX =
+  "key=value, key!=value, 'key in (a,b)', 'key notin (a,b)', key or '!key', separated by commas"
+
+/** Returns the selector, or the first part of the text that isn't one. */
+export const parseLabelSelector = (text: string): LabelSelector | { readonly invalid: string } => {
+  const parts = text.split(COMMA_OUTSIDE_PARENTHESES)
+  const requirements = parts.map(parseRequirement)
+  const invalid = parts[requirements.indexOf(null)]
+  return invalid === undefined
+    ? { text, matches: (labels) => requirements.every((isMet) => isMet?.(labels)) }
+    : { invalid: invalid.slice(0, 100) }
 }

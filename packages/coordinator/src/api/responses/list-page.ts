@@ -1,0 +1,90 @@
+import { createHmac, hkdfSync } from 'node:crypto'
+import type { FastifyReply } from 'fastify'
+import { DroverError, type HostsQuery, NEXT_CURSOR_HEADER } from '@drover/protocol'
+import { equalBytes, utf8 } from '@drover/protocol/node'
+import type { Context } from '../../fleet/context.ts'
+import { createYielder } from '../../system/map-yielding.ts'
+
+type Deps = Pick<Context, 'keys' | 'wallTime'>
+type Named = { readonly name: string }
+
+type ListRequest<T> = {
+  readonly query: HostsQuery
+  readonly reply: FastifyReply
+  /** The rows that match the other filters. */
+  readonly rows: readonly T[]
+  /** Is slow, and so only called until the page is full. */
+  readonly isHealthy: (row: T) => boolean
+}
+
+/** Pages that were read further apart wouldn't describe one state of the fleet. */
+const CURSOR_LIFETIME_MS = 900_000
+const DEFAULT_PAGE_SIZE = 100
+
+/** Binds a position to its list, filters and time, so that the coordinator needn't store cursors. */
+const cursorOf = <T>(
+  { keys }: Deps,
+  { query, reply }: ListRequest<T>,
+  [at, after]: readonly [string, string],
+): string => {
+  const key = new Uint8Array(hkdfSync('sha256', keys.kek, new Uint8Array(), 'drover list cursor 1', 32))
+  const list = [reply.request.routeOptions.url, query.name, query.cluster, query.selector, query.health]
+  return `${at}.${createHmac('sha256', key)
+    .update(JSON.stringify([list, at, after]))
+    .digest('base64url')}.${after}`
+}
+
+/** Returns the name after which the page begins. */
+const positionOf = <T>(context: Deps, request: ListRequest<T>): string => {
+  const { cursor } = request.query
+  if (cursor === undefined) return ''
+  const [, at = '', after = ''] = /^(\d+)\.[^.]+\.(.+)$/.exec(cursor) ?? []
+  if (!equalBytes(utf8(cursor), utf8(cursorOf(context, request, [at, after]))))
+    throw new DroverError('list.cursor', "the cursor isn't from this list, or the filters have changed")
+  if (context.wallTime() - Number(at) > CURSOR_LIFETIME_MS)
+    throw new DroverError('list.cursor', 'the cursor is older than 15 minutes')
+  return after
+}
+
+const firstMatching = async <T>(
+  { query: { health }, isHealthy }: ListRequest<T>,
+  rows: readonly T[],
+  max: number,
+): Promise<readonly T[]> => {
+  if (health === undefined) return rows.slice(0, max)
+  const [found, yieldIfDue] = [[] as T[], createYielder()]
+  for (const row of rows) {
+    if (isHealthy(row) === (health === 'healthy') && found.push(row) === max) break
+    await yieldIfDue()
+  }
+  return found
+}
+
+/**
+ * Returns the rows of a response, and sets the header with the next cursor. Pages are sorted by name and
+ * continue after a name, so nothing is listed twice, whatever comes and goes between them.
+ */
+export const selectPage = async <T extends Named>(
+  context: Deps,
+  request: ListRequest<T>,
+): Promise<readonly T[]> => {
+  const { limit, pageSize, cursor } = request.query
+  if (pageSize === undefined && cursor === undefined)
+    return firstMatching(request, request.rows, Number(limit ?? Infinity))
+  if (limit !== undefined)
+    throw new DroverError('request.invalid', 'use either limit, or pageSize and cursor')
+  const [after, size] = [positionOf(context, request), Number(pageSize ?? DEFAULT_PAGE_SIZE)]
+  const sorted = request.rows
+    .filter(({ name }) => name > after)
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  const found = await firstMatching(request, sorted, size + 1)
+  if (found.length > size) {
+    const position = [String(context.wallTime()), found[size - 1]?.name ?? ''] as const
+    void request.reply.header(NEXT_CURSOR_HEADER, cursorOf(context, request, position))
+  }
+  return found.slice(0, size)
+}
+
+/** Returns the names in the filter `name`, or undefined without one. */
+export const namesIn = ({ name }: HostsQuery): readonly string[] | undefined =>
+  name === undefined ? undefined : [...new Set(name.split(','))]

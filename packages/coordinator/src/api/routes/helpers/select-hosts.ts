@@ -1,0 +1,62 @@
+import { DroverError, type HostsQuery } from '@drover/protocol'
+import { LABEL_SELECTOR_SYNTAX, parseLabelSelector } from '@drover/protocol/summary'
+import { isTrue } from '../../../core/health/verdict.ts'
+import type { Context } from '../../../fleet/context.ts'
+import {
+  clusterOfHost,
+  type FleetState,
+  isHostOnline,
+  memberHostsOf,
+} from '../../../fleet/state/fleet-state.ts'
+import { pendingPlansOf } from '../../../fleet/state/pending-plans.ts'
+import { clusterHealthOf } from '../../../health/cluster-health.ts'
+import type { ClusterRow } from '../../../store/clusters.ts'
+import type { HostRow } from '../../../store/hosts.ts'
+import { memoizeByIdentity } from '../../../system/memoize.ts'
+import { namesIn } from '../../responses/list-page.ts'
+
+const candidatesOf = (
+  state: FleetState,
+  query: HostsQuery,
+  cluster: string | undefined,
+): readonly HostRow[] =>
+  namesIn(query)?.flatMap((name) => state.hosts.where('name', name)) ??
+  (cluster === undefined
+    ? [...state.hosts.values()]
+    : memberHostsOf(state, state.clusters.get(cluster)?.resolved.roles ?? {}))
+
+/** Returns the hosts that match all filters but `health`, among those of the token's cluster (`scope`). */
+export const filterHosts = (
+  state: FleetState,
+  query: HostsQuery,
+  scope: string | null,
+): readonly HostRow[] => {
+  const selector = query.selector === undefined ? undefined : parseLabelSelector(query.selector)
+  if (selector !== undefined && 'invalid' in selector)
+    throw new DroverError(
+      'request.invalid',
+      `${JSON.stringify(selector.invalid)} isn't a label selector: use ${LABEL_SELECTOR_SYNTAX}`,
+    )
+  const clusters = [scope ?? [], query.cluster ?? []].flat()
+  return candidatesOf(state, query, clusters[0]).filter(
+    ({ id, labels }) =>
+      clusters.every((name) => clusterOfHost(state, id)?.name === name) &&
+      (selector?.matches(labels) ?? true),
+  )
+}
+
+/** Returns a test of a host's health, which evaluates each cluster once. */
+export const createHostHealthTest = async (
+  context: Pick<Context, 'db' | 'state' | 'now'>,
+): Promise<(host: HostRow) => boolean> => {
+  const [{ state }, pending] = [context, await pendingPlansOf(context)]
+  const healthOf = memoizeByIdentity((row: ClusterRow) =>
+    clusterHealthOf(context, row, pending.get(row.name) ?? null),
+  )
+  return (host) => {
+    const cluster = clusterOfHost(state, host.id)
+    if (cluster === null) return host.state === 'active' && isHostOnline(state, host)
+    const verdicts = healthOf(cluster).hosts.find(({ member }) => member.id === host.id)?.verdicts
+    return verdicts !== undefined && Object.values(verdicts).every(isTrue)
+  }
+}
