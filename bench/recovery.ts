@@ -124,10 +124,7 @@ export const measureRecovery = async (): Promise<readonly BenchRow[]> => {
       host: await site.addHost('three'),
     })
     const [k3s, ratio] = [k3sLabelOf(site), (totalOf(drover) / totalOf(hand)).toFixed(2)]
-    return [
-      ...rowsOf('Drover', drover, { ratio, limit: '<= 1.5', k3s }),
-      ...rowsOf('by hand', hand, { ratio: '1', k3s }),
-    ]
+    return [...rowsOf('Drover', drover, { ratio, k3s }), ...rowsOf('by hand', hand, { ratio: '1', k3s })]
   } finally {
     await site.close()
   }

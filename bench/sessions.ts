@@ -18,6 +18,7 @@ import type {
 } from './sessions/messages.ts'
 import { seedFleet } from './sessions/seed-fleet.ts'
 import { FACTS_EVERY_MS, type SimulatedHosts, simulateHosts } from './sessions/simulate-hosts.ts'
+import { measureBareServer } from './sessions/bare-memory.ts'
 
 /** After this long, the coordinator treats a host as idle and reads its messages in batches. */
 const SETTLE_MS = DEFAULT_HUB_LIMITS.times.idle + 2_000
@@ -42,6 +43,7 @@ type Run = {
   coordinator: ChildProcess
   readonly endpoint: CoordinatorEndpoint
   readonly fleet: SimulatedHosts
+  readonly bareMb: number
   readonly size: { readonly hosts: number; readonly clusters: number }
   /** Prints a row at once, because the run takes minutes. */
   readonly add: (row: BenchRow) => void
@@ -83,10 +85,12 @@ const measureRest = async (run: Run): Promise<void> => {
   const [pid, { lost }] = [pidOf(run.coordinator), run.fleet.counts]
   await statusOf(run)
   run.add({ name: 'CPU at rest', value: await measureCpuPercent(pid, MEASURE_MS), limit: '<= 20 %' })
+  const { resident } = readProcessMemory(pid)
   run.add({
-    name: 'resident memory at rest',
-    value: formatMegabytes(readProcessMemory(pid).resident),
-    limit: '<= 700 MB',
+    name: 'resident memory at rest; of a bare TLS WebSocket server',
+    value: [resident, run.bareMb].map(formatMegabytes).join('; '),
+    ratio: (resident / run.bareMb).toFixed(2),
+    limit: '1.4',
   })
   const { healthy, heldMs, heapBytes } = await statusOf(run)
   run.add({ name: 'JavaScript heap in use', value: formatMegabytes(heapBytes / 1e6) })
@@ -161,6 +165,7 @@ export const measureAgentSessions = async ({
     name: 'fleet',
     value: `${String(clusters)} clusters of ${String(servers)} + ${String(clusterSize - servers)}`,
   })
+  const bareMb = await measureBareServer(seeded.root, seeded.hosts.length)
   const shipped = mkdtempSync(join(tmpdir(), 'drover-bench-'))
   const [startBundle, port] = [await bundleCoordinator(shipped), await freePort()]
   const options = {
@@ -182,6 +187,7 @@ export const measureAgentSessions = async ({
       start,
       endpoint,
       fleet,
+      bareMb,
       add,
       size: { hosts: seeded.hosts.length, clusters },
     })

@@ -160,7 +160,7 @@ const rowsOf = (
     {
       name: '3 servers and 2 agents to a later k3s, Drover',
       value: `${drover.seconds.toFixed(1)} s`,
-      limit: '1',
+      limit: '0.9; local: 1',
       ratio: (drover.seconds / hand.seconds).toFixed(2),
       k3s,
     },

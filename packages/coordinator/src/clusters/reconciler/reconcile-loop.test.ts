@@ -3,6 +3,8 @@ import { type Round, formatMessage } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { createReconcileLoop } from './reconcile-loop.ts'
 
+const STARTED = { startedAt: 0, now: () => 0 }
+
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
@@ -17,7 +19,8 @@ it('polls idle clusters every 15 s and busy ones every 5 s, spread over the inte
     return Promise.resolve()
   }
   const loop = createReconcileLoop(
-    () => ({ state: { clusters, runs, requests }, withLock }) as unknown as Context,
+    () =>
+      ({ state: { clusters, runs, requests, hosts: new Map() }, withLock, ...STARTED }) as unknown as Context,
   )
   await vi.advanceTimersByTimeAsync(30_100)
   await loop.stop()
@@ -47,10 +50,16 @@ it("in a large fleet, few idle clusters wait for the lock, a run doesn't queue b
   const names = Array.from({ length: 2_000 }, (_, index) => `site-${String(index)}`)
   const plans = new Map<string, Round>(names.map((name) => [name, { actions: [], waits: [], findings: [] }]))
   const runs = new Map<string, { endedAt: null }>()
-  const state = { clusters: new Map(names.map((name) => [name, {}])), runs, requests: new Map(), plans }
+  const state = {
+    clusters: new Map(names.map((name) => [name, {}])),
+    runs,
+    requests: new Map(),
+    plans,
+    hosts: new Map(),
+  }
   const lock = Promise.withResolvers<void>()
   const withLock = vi.fn<() => Promise<void>>(() => lock.promise)
-  const loop = createReconcileLoop(() => ({ state, withLock }) as unknown as Context)
+  const loop = createReconcileLoop(() => ({ state, withLock, ...STARTED }) as unknown as Context)
   loop.wake(null)
   await vi.advanceTimersByTimeAsync(1_000)
   expect([withLock.mock.calls.length, plans.size]).toEqual([2, 2_000])
@@ -66,6 +75,36 @@ it("in a large fleet, few idle clusters wait for the lock, a run doesn't queue b
   await loop.stop()
   expect(withLock).toHaveBeenCalledTimes(2_000)
 })
+
+it.each([
+  ['a member has not connected since the start', { onlineAt: 0, now: 1, isBusy: false }, 0],
+  ['all members have connected', { onlineAt: 1, now: 1, isBusy: false }, 1],
+  ['the time to reconnect is over', { onlineAt: 0, now: 60_000, isBusy: false }, 1],
+  ['it has a run', { onlineAt: 0, now: 1, isBusy: true }, 1],
+])(
+  'after the start of a large fleet, if %s, a cluster is planned as often as needed',
+  async (_, { onlineAt, now, isBusy }, passes) => {
+    const clusters = new Map(
+      Array.from({ length: 100 }, (_unused, at) => [String(at), { resolved: { roles: { host: 'server' } } }]),
+    )
+    const runs = new Map(isBusy ? [['7', { endedAt: null }]] : [])
+    const state = {
+      clusters,
+      runs,
+      requests: new Map(),
+      hosts: new Map([['host', {}]]),
+      live: new Map([['host', { onlineAt }]]),
+    }
+    const withLock = vi.fn<() => Promise<void>>(() => Promise.resolve())
+    const loop = createReconcileLoop(
+      () => ({ state, withLock, startedAt: 0, now: () => now }) as unknown as Context,
+    )
+    loop.wake('7')
+    await vi.advanceTimersByTimeAsync(100)
+    await loop.stop()
+    expect(withLock).toHaveBeenCalledTimes(passes)
+  },
+)
 
 it.each([
   [10, 40],

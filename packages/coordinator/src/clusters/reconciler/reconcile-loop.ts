@@ -5,6 +5,7 @@ import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { reconcileCluster } from './reconcile-cluster.ts'
 import { recheckIntervalOf } from '../../fleet/state/cache-entry.ts'
+import { isReconnecting } from '../../fleet/state/reconnecting.ts'
 
 /** Lets only a few idle clusters wait for the global lock, so that thousands can't delay hosts and runs. */
 type IdleQueue = {
@@ -144,9 +145,12 @@ export const createReconcileLoop = (context: () => Context): ReconcileLoop => {
   const idle = createIdleQueue(run)
   const start = (cluster: string): void => {
     scheduleOf(cluster).timer = null
-    if (!busyClustersOf(context().state)(cluster)) return idle.add(cluster)
-    idle.remove(cluster)
-    void run(cluster)
+    if (busyClustersOf(context().state)(cluster)) {
+      idle.remove(cluster)
+      void run(cluster)
+    }
+    // Planning for each host that returns would slow down the others. The last one wakes the cluster.
+    else if (!isReconnecting(context(), cluster)) idle.add(cluster)
   }
   const wakeOne = (cluster: string): void => {
     const schedule = scheduleOf(cluster)

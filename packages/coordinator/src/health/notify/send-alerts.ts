@@ -44,6 +44,7 @@ import { supersededAlertCauses } from '../../fleet/leadership/supersede.ts'
 import { deliverAlert } from './deliver.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { COPY_GRACE_MS } from '../findings/missing-copies.ts'
+import { reconnectWindowOf } from '../../fleet/state/reconnecting.ts'
 
 /**
  * Turns the coordinator's own warnings into causes of alerts. Warnings with the same subject count as one
@@ -119,8 +120,6 @@ export const rolloutAlertsOf = ({ rollouts }: FleetState, cluster: string | null
  * per second.
  */
 const BATCH_SIZE = 5
-/** After a restart, 10,000 hosts have three minutes to reconnect. */
-const RECONNECT_MS_PER_HOST = 18
 
 const isInQuietHours = ({ quiet, timeZone }: NotificationChannelResponse, now: number): boolean => {
   const clock = quiet === null ? null : wallClockOf(timeZone)
@@ -203,7 +202,7 @@ const sendDueAlertsTo = async (
  * open alerts would wrongly be resolved and a large fleet's last hosts reported as unreachable.
  */
 export const sendDueAlerts = async (context: Context): Promise<void> => {
-  const reconnectMs = Math.max(UNREACHABLE_AFTER_MS, context.state.hosts.size * RECONNECT_MS_PER_HOST)
+  const reconnectMs = Math.max(UNREACHABLE_AFTER_MS, reconnectWindowOf(context.state))
   if (context.now() - context.startedAt < reconnectMs) return
   const channels = (await readNotificationChannels(context.db)).filter(
     ({ shown }) => shown.form !== 'heartbeat',
