@@ -42,7 +42,7 @@ const CASES: Readonly<Record<string, readonly [args: string, code: number]>> = {
 }
 
 const RESPONSES: readonly (readonly [RegExp, unknown])[] = [
-  [/^GET .*\/hosts$/, [SAMPLE_HOST]],
+  [/^GET .*\/hosts(?:\?.*)?$/, [SAMPLE_HOST]],
   [/^GET .*\/artifacts$/, []],
   [/\/runs\//, SAMPLE_RUN],
   [/\/labels$/, { host: 'node-1', labels: { site: 'cellar' }, changed: ['site'], clusters: [] }],

@@ -16,7 +16,6 @@ import { createScheduler, type Scheduler } from '../schedule/scheduler.ts'
 import type { DueJobs } from '../core/schedule/due.ts'
 import { runProgram } from '../host/real/exec.ts'
 import { createUnitStateCache } from '../host/unit-state-cache.ts'
-import { watchFolder } from '../runner/watch-folder.ts'
 
 const DueSchema = z.strictObject({
   fire: z.array(z.strictObject({ name: ScheduleNameSchema, at: TimeSchema })),
@@ -65,7 +64,6 @@ const executorOf = (options: OrderServiceOptions): Executor =>
       { tools: options.host.tools, units: createUnitStateCache(options.host) },
       options.program,
     ),
-    watch: () => watchFolder(options.journals),
     onReport: options.onReport,
     onWarning: options.log,
   })

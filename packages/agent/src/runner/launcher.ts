@@ -3,6 +3,7 @@ import { runAsUnit } from '../host/transient-units.ts'
 import type { ToolsWriter } from '../host/tools.ts'
 import { isUnitStopped, type UnitsReader } from '../host/units.ts'
 import type { AttemptId } from './journal.ts'
+import { type FolderWatch, watchFolder } from './watch-folder.ts'
 
 /** How to start one of the commands of `children.cjs`. */
 type ChildInvocation = {
@@ -31,6 +32,8 @@ export const childInvocation = (
 export type Launcher = {
   readonly start: (id: AttemptId, limitMs: number) => Promise<void>
   readonly isRunning: (id: AttemptId) => Promise<boolean>
+  /** Watches the folder that the children write to. Without it, a running child is polled. */
+  readonly watch?: (folder: string) => FolderWatch
 }
 
 /** The name of an attempt's transient unit. */
@@ -80,5 +83,6 @@ export const createUnitLauncher = (
       command,
     })
   },
+  watch: watchFolder,
   isRunning: async (id) => !isUnitStopped(await host.units.state(stepUnitName(id))),
 })

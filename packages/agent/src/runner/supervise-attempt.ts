@@ -18,7 +18,6 @@ import {
 import type { AttemptId, JournalAppendHook } from './journal.ts'
 import type { Launcher } from './launcher.ts'
 import { UNDO_TIMEOUT_MS } from './run-step-phases.ts'
-import type { FolderWatch } from './watch-folder.ts'
 
 /** Dependencies for launching and monitoring the child processes that execute orders. */
 export type SupervisorOptions = {
@@ -35,8 +34,6 @@ export type SupervisorOptions = {
   readonly onWarning: (text: string) => void
   /** The interval between polls of a running step. */
   readonly pollIntervalMs?: number
-  /** Watches the journal directory. Without it, a running step is polled. */
-  readonly watch?: () => FolderWatch
   /** Sleeps for the given time. Defaults to a real timer. */
   readonly pause?: (ms: number) => Promise<void>
   /** A test hook, called before and after each journal record that this process writes. */
@@ -153,8 +150,8 @@ const relayProgress = ({ options: { dir, onReport } }: Supervisor, id: AttemptId
 
 /** Follows a running child until it ends, reporting each change in its progress. */
 const pollUntilExit = async (supervisor: Supervisor, id: AttemptId): Promise<void> => {
-  const { launcher, watch } = supervisor.options
-  const writes = watch?.()
+  const { launcher, dir } = supervisor.options
+  const writes = launcher.watch?.(dir)
   try {
     for (let lastProgress = ''; !supervisor.isStopped();) {
       const startedAt = performance.now()

@@ -64,7 +64,7 @@ export const fetchNamedHosts = async (io: Io, words: readonly string[]): Promise
     if (members.length === 0) return fetchHosts(io)
     hosts.push(...members)
   }
-  return [...new Map(hosts.map((host) => [host.id, host])).values()].toSorted(
+  return [...new Map(hosts.map((host) => [host.name, host])).values()].toSorted(
     (a, b) => a.enrolledAt - b.enrolledAt,
   )
 }

@@ -27,7 +27,7 @@ const cursorOf = <T>(
   { query, reply }: ListRequest<T>,
   [at, after]: readonly [string, string],
 ): string => {
-  const key = new Uint8Array(hkdfSync('sha256', keys.kek, new Uint8Array(), 'drover list cursor 1', 32))
+  const key = new Uint8Array(hkdfSync('sha256', keys.kek, new Uint8Array(), 'drover-list-cursor-1', 32))
   const list = [reply.request.routeOptions.url, query.name, query.cluster, query.selector, query.health]
   return `${at}.${createHmac('sha256', key)
     .update(JSON.stringify([list, at, after]))

@@ -2,10 +2,11 @@ import type { HostId, Overview, OverviewChange } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { createLock } from '../../system/lock.ts'
-import { recheckIntervalOf } from '../../fleet/state/cache-entry.ts'
+import { type CacheEntry, recheckIntervalOf, validCacheEntry } from '../../fleet/state/cache-entry.ts'
 import { diffOverview, clustersLosingHosts } from './diff.ts'
 import { startRefreshLoop } from './refresh-loop.ts'
 import { createOverviewEntryReader, type OverviewEntries, readClusterEntries } from './read-entries.ts'
+import { healthSourcesOf } from './host-entry.ts'
 
 export type OverviewDeps = Pick<
   Context,
@@ -22,7 +23,10 @@ export type OverviewFeed = {
    * large fleet, it is also reused for a while after each refresh.
    */
   readonly current: () => Promise<Overview>
-  /** Like `current`, but in a large fleet it doesn't wait for a refresh, which a background task does. */
+  /**
+   * Like `current`, but in a large fleet it leaves the refresh to a background task while no host has
+   * changed.
+   */
   readonly latest: () => Promise<Overview>
   /** Returns an up-to-date overview of one cluster and its hosts. */
   readonly ofCluster: (name: string) => Promise<Overview>
@@ -90,17 +94,21 @@ const createOverview = (
     return overview
   }
   let reuseUntil = -Infinity
+  let refreshed: CacheEntry<null> | undefined
   const current = async (): Promise<Overview> => {
     const began = context.now()
     if (began < reuseUntil && recheckIntervalOf(context.state) > 0) return overview
+    const sources = healthSourcesOf(context.state)
     await refresh()
+    refreshed = { sources, from: began, to: began + MAX_LATEST_AGE_MS, made: null }
     reuseUntil = context.now() + Math.min(REUSE.maxMs, (context.now() - began) * REUSE.factor)
     return overview
   }
   return {
     current: () => withLock(current),
     latest: async () =>
-      recheckIntervalOf(context.state) > 0 && context.now() - overview.at < MAX_LATEST_AGE_MS
+      recheckIntervalOf(context.state) > 0 &&
+      validCacheEntry(refreshed, healthSourcesOf(context.state), context.now()) !== null
         ? overview
         : withLock(current),
     ofCluster: async (name: string): Promise<Overview> => {

@@ -90,6 +90,16 @@ export const hostEntrySourcesOf = (
   ]
 }
 
+/** Lists what all hosts contribute to their clusters' health, for comparison by identity. */
+export const healthSourcesOf = ({ hosts, live }: FleetState): readonly unknown[] => {
+  const sources: unknown[] = []
+  for (const { id, facts } of hosts.values()) {
+    const connection = live.get(id)
+    sources.push(facts?.value, connection?.online, roundedClockOffset(connection?.clockOffsetMs ?? null))
+  }
+  return sources
+}
+
 const pendingRebootOf = ({ facts }: HostRow): Pick<HostOverview, 'rebootPending'> =>
   facts?.value.facts.rebootPending ? { rebootPending: true } : {}
 
