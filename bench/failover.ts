@@ -55,7 +55,11 @@ export const measureFailover = async (): Promise<readonly BenchRow[]> => {
         limit: '20 s',
       },
       { name: 'failover: API back after a freeze', value: slowest([freeze.apiS]) },
-      { name: `failover: ${String(HOSTS)} agents back after a freeze`, value: slowest([freeze.agentsS]) },
+      {
+        name: `failover: ${String(HOSTS)} agents back after a freeze`,
+        value: slowest([freeze.agentsS]),
+        limit: '20 s',
+      },
     ]
   } finally {
     await site.close()

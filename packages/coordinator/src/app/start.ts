@@ -43,12 +43,6 @@ type Limits = { readonly policy?: Partial<HubLimits>; readonly limits?: ApiLimit
 /** `beforeListen` frees the port on which a standby has been answering. */
 type Hooks = { readonly beforeListen?: () => void }
 
-/**
- * While a large fleet reconnects, hosts in a longer queue would give up before their turn, and the
- * coordinator would spend its time on their handshakes.
- */
-const LISTEN_BACKLOG = 128
-
 /** Builds the coordinator and starts listening. Configuration errors are thrown before any port is opened. */
 export const start = async ({
   policy = {},
@@ -67,7 +61,7 @@ export const start = async ({
   const app = await buildApp(context, limits)
   hub.attach(app.server)
   beforeListen?.()
-  await app.listen({ host: settings.listen.host, port: settings.listen.port, backlog: LISTEN_BACKLOG })
+  await app.listen({ host: settings.listen.host, port: settings.listen.port })
   const web = createWebListener(context, {
     api: app.server,
     limit: (server) => limitConnections(server, limits.connections),
