@@ -60,7 +60,7 @@ const BENCHES = [
   { name: 'recovery', takes: '5 min', measure: measureRecovery },
   { name: 'replaced', takes: '9 min', measure: measureHostReplacement },
   { name: 's3', takes: '3 min', measure: () => measureS3Upload(1000) },
-  { name: 'sessions', takes: '7 min', measure: measureAgentSessions },
+  { name: 'sessions', takes: '17 min', measure: measureAgentSessions },
   { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
   { name: 'two-hosts', takes: '2 min', measure: measureTwoHostInstall },
   { name: 'up', takes: '3 min', measure: measureUp },
