@@ -3,7 +3,6 @@ import { CliError } from '../cli-error.ts'
 import { findNoun } from '../input/nouns.ts'
 import type { Io } from '../io.ts'
 import { suggestNames } from '../queries/unknown-name.ts'
-import { fetchHosts, fetchNamedHosts } from '../queries/fleet-lists.ts'
 
 /** The chosen hosts of one cluster. `isNamedItself` means that the user named the cluster itself. */
 export type ClusterTarget = {
@@ -69,7 +68,7 @@ export const resolveTargets = async (
   verb: string,
   words: readonly string[] | 'all',
 ): Promise<Targets> => {
-  const all = await (words === 'all' ? fetchHosts(io) : fetchNamedHosts(io, words))
+  const all = await io.client().call('host.list')
   const cluster = new Set(all.flatMap((host) => host.cluster ?? []))
   if (words === 'all')
     return groupByCluster(all, {

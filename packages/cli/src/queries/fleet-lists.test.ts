@@ -34,3 +34,14 @@ it('with a coordinator that has no filters, the CLI filters by name, and refuses
   const { code, said } = await runCliCommand(['get', 'clusters', '--health', 'healthy'], { answers: old })
   expect([code, said.err]).toEqual([1, expect.stringContaining('too old to filter by health')])
 })
+
+it('`drover reboot` refuses a name that a host shares with another cluster', async () => {
+  const free = { ...SAMPLE_HOST, name: 'edge', cluster: null }
+  const { code, said } = await runCliCommand(['reboot', 'edge'], {
+    answers: {
+      'GET /api/v1/hosts': [free, { ...SAMPLE_HOST, cluster: 'edge' }],
+      'GET /api/v1/hosts?name=edge': [free],
+    },
+  })
+  expect([code, said.err]).toEqual([2, expect.stringContaining('both a host and a cluster')])
+})
