@@ -3,7 +3,7 @@ import type { Overview, ClusterOverview, Order, Message, Snapshot } from '@drove
 import { createBackupEncryptor } from '@drover/protocol/node'
 import { deriveBackupKey } from '../../../packages/coordinator/src/hosts/orders/secrets/backup-keys.ts'
 import { finalizeBackupUpload } from '../../../packages/coordinator/src/backups/snapshots/receive-upload.ts'
-import { createOverviewEntryReader } from '../../../packages/coordinator/src/health/overview/read-entries.ts'
+import { createEntryCache } from '../../../packages/coordinator/src/health/overview/entry-cache.ts'
 import { callApi, type TestResponse } from './call-api.ts'
 import { encryptBackupFile } from './backup-order.ts'
 import { advanceOneSecond } from './drive.ts'
@@ -48,7 +48,7 @@ export const useBackups = (fixture: SiteFixture): BackupFixture => {
   }
   const overview = async (): Promise<Overview> => {
     const { context } = fixture.coordinator
-    const { clusters, hosts } = await createOverviewEntryReader(context)()
+    const { clusters, hosts } = await createEntryCache(context).refresh('all')
     const { startedAt, version } = context
     return { seq: 0, at: context.now(), startedAt, version, clusters: [...clusters], hosts: [...hosts] }
   }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import {
   type ToCoordinatorBody,
   type HostId,
@@ -13,13 +14,14 @@ import { hostBootIdOf } from '../hosts/orders/dispatch.ts'
 import { handleFirewallProbeResult } from '../clusters/reconciler/firewall/handle-probe-result.ts'
 import type { HostRow, StoredFacts } from '../store/hosts.ts'
 import { bufferHostReport } from '../fleet/host-reports.ts'
-import { evictOrders, patchState } from '../fleet/state/patch-state.ts'
+import { evictOrders, notifyHostWatchers, patchState } from '../fleet/state/patch-state.ts'
 import { clusterOfHost, isHostOnline } from '../fleet/state/fleet-state.ts'
 import { handleQueryResponse } from '../hosts/queries/query-host.ts'
 import { createNodeListAssembler, type NodeListAssembler } from '../hosts/sessions/node-list-assembler.ts'
 import { handleOrderReport } from '../hosts/orders/handle-order-report.ts'
 import { isSameFacts } from '../hosts/sessions/facts-decoder.ts'
 import type { QueryResponseType } from '../fleet/pending-queries.ts'
+import { recheckIntervalOf } from '../fleet/state/cache-entry.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
@@ -116,6 +118,7 @@ const handleHeartbeat = (
     onlineAt: live?.onlineAt ?? context.now(),
     clockOffsetMs: body.wallTime - context.wallTime() + Math.round(arrival.waitedMs),
   })
+  notifyHostWatchers(context.state, id)
 }
 
 const arrivedAt = (context: Deps, { waitedMs }: MessageArrival): Time => context.now() - Math.round(waitedMs)
@@ -199,19 +202,32 @@ const handleInventory = async (
     name,
     arrivedAt(context, arrival) - Number(age),
   ])
+  const { sections } = host.inventory
+  const changed = JSON.stringify(sections) !== JSON.stringify({ ...sections, ...body.sections })
   const row: HostRow = {
     ...host,
     lastSeen: now,
     inventory: {
       ...host.inventory,
-      sections: { ...host.inventory.sections, ...context.state.cache.shareParts(body.sections) },
+      sections: changed ? { ...sections, ...context.state.cache.shareParts(body.sections) } : sections,
       seenAt: { ...host.inventory.seenAt, ...Object.fromEntries(ages) },
     },
   }
-  const first = host.inventory.sections.state === undefined
-  const changed = first || JSON.stringify(host.inventory.sections) !== JSON.stringify(row.inventory.sections)
   if (changed) bufferHostReport(context, row)
   else patchState(context.state, { hosts: [row] })
   const cluster = clusterOfHost(context.state, row.id)
-  if (cluster !== null) context.wake(cluster.name)
+  if (cluster !== null && !canWaitForPoll(context, cluster.name, [host, row])) context.wake(cluster.name)
 }
+
+/**
+ * Free disk space differs in every inventory, so in a large fleet only a changed network wakes an idle
+ * cluster.
+ */
+const canWaitForPoll = (
+  { state }: Deps,
+  cluster: string,
+  [before, after]: readonly [HostRow, HostRow],
+): boolean =>
+  recheckIntervalOf(state) > 0 &&
+  state.runs.get(cluster)?.endedAt !== null &&
+  isDeepStrictEqual(before.inventory.sections.network, after.inventory.sections.network)

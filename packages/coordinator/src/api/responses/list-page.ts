@@ -3,7 +3,6 @@ import type { FastifyReply } from 'fastify'
 import { DroverError, type HostsQuery, NEXT_CURSOR_HEADER } from '@drover/protocol'
 import { equalBytes, utf8 } from '@drover/protocol/node'
 import type { Context } from '../../fleet/context.ts'
-import { createYielder } from '../../system/map-yielding.ts'
 
 type Deps = Pick<Context, 'keys' | 'wallTime'>
 type Named = { readonly name: string }
@@ -13,7 +12,6 @@ type ListRequest<T> = {
   readonly reply: FastifyReply
   /** The rows that match the other filters. */
   readonly rows: readonly T[]
-  /** Is slow, and so only called until the page is full. */
   readonly isHealthy: (row: T) => boolean
 }
 
@@ -46,38 +44,23 @@ const positionOf = <T>(context: Deps, request: ListRequest<T>): string => {
   return after
 }
 
-const firstMatching = async <T>(
-  { query: { health }, isHealthy }: ListRequest<T>,
-  rows: readonly T[],
-  max: number,
-): Promise<readonly T[]> => {
-  if (health === undefined) return rows.slice(0, max)
-  const [found, yieldIfDue] = [[] as T[], createYielder()]
-  for (const row of rows) {
-    if (isHealthy(row) === (health === 'healthy') && found.push(row) === max) break
-    await yieldIfDue()
-  }
-  return found
-}
+const filterByHealth = <T>({ query: { health }, rows, isHealthy }: ListRequest<T>): readonly T[] =>
+  health === undefined ? rows : rows.filter((row) => isHealthy(row) === (health === 'healthy'))
 
 /**
  * Returns the rows of a response, and sets the header with the next cursor. Pages are sorted by name and
  * continue after a name, so nothing is listed twice, whatever comes and goes between them.
  */
-export const selectPage = async <T extends Named>(
-  context: Deps,
-  request: ListRequest<T>,
-): Promise<readonly T[]> => {
+export const selectPage = <T extends Named>(context: Deps, request: ListRequest<T>): readonly T[] => {
   const { limit, pageSize, cursor } = request.query
   if (pageSize === undefined && cursor === undefined)
-    return firstMatching(request, request.rows, Number(limit ?? Infinity))
+    return filterByHealth(request).slice(0, Number(limit ?? Infinity))
   if (limit !== undefined)
     throw new DroverError('request.invalid', 'use either limit, or pageSize and cursor')
   const [after, size] = [positionOf(context, request), Number(pageSize ?? DEFAULT_PAGE_SIZE)]
-  const sorted = request.rows
+  const found = filterByHealth(request)
     .filter(({ name }) => name > after)
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
-  const found = await firstMatching(request, sorted, size + 1)
   if (found.length > size) {
     const position = [String(context.wallTime()), found[size - 1]?.name ?? ''] as const
     void request.reply.header(NEXT_CURSOR_HEADER, cursorOf(context, request, position))

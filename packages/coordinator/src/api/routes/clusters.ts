@@ -24,7 +24,7 @@ import { readPendingPlans } from '../../store/plans.ts'
 import { specToPlan } from './helpers/spec-to-plan.ts'
 import { requireCluster, newPlanResponse } from './helpers/lookups.ts'
 import { namesIn, selectPage } from '../responses/list-page.ts'
-import { clusterHealthOf } from '../../health/cluster-health.ts'
+import { healthLookupFor } from './helpers/select-hosts.ts'
 import type { Handlers } from '../types.ts'
 import { fetchNewestReleases } from '../../hosts/releases/newest-releases.ts'
 import { versionsView } from '../views/versions.ts'
@@ -41,14 +41,15 @@ type Deps = ChangeDeps &
 export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | 'request'> = {
   'cluster.list': async (context, { query, principal }, reply) => {
     const [{ state, now }, pending] = [context, await pendingPlansOf(context)]
+    const healthOf = await healthLookupFor(context, query)
     const named = namesIn(query)?.flatMap((name) => state.clusters.get(name) ?? [])
-    const page = await selectPage(context, {
+    const page = selectPage(context, {
       query,
       reply,
       rows: (named ?? [...state.clusters.values()]).filter(
         ({ name }) => name === (principal.cluster ?? name),
       ),
-      isHealthy: (row) => clusterHealthOf(context, row, pending.get(row.name) ?? null).isHealthy,
+      isHealthy: ({ name }) => healthOf(name)?.isHealthy === true,
     })
     return mapYielding(page, (cluster) => {
       const view = cachedClusterView(state, cluster, {

@@ -14,7 +14,7 @@ import { firewallRulesView } from '../../health/status/ports.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
 import { newPlanResponse } from './helpers/lookups.ts'
-import { createHostHealthTest, filterHosts } from './helpers/select-hosts.ts'
+import { createHostHealthTest, filterHosts, healthLookupFor } from './helpers/select-hosts.ts'
 import { selectPage } from '../responses/list-page.ts'
 import type { Handlers } from '../types.ts'
 import { requireHost } from '../../fleet/state/host-name.ts'
@@ -27,9 +27,10 @@ type Deps = ChangeDeps &
 /** Handlers for hosts: list, read, approve, remove, replace, checks and logs. */
 export const hostHandlers: Handlers<'host'> = {
   'host.list': async (context, { query, principal }, reply) => {
-    const [{ state, now }, isHealthy] = [context, await createHostHealthTest(context)]
+    const [{ state, now }, healthOf] = [context, await healthLookupFor(context, query)]
     const rows = filterHosts(state, query, principal.cluster)
-    const page = await selectPage(context, { query, reply, rows, isHealthy })
+    const isHealthy = createHostHealthTest(state, healthOf)
+    const page = selectPage(context, { query, reply, rows, isHealthy })
     return mapYielding(page, createCachedHostViewBuilder(state, now()))
   },
 

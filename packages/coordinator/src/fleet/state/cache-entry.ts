@@ -12,17 +12,16 @@ export type CacheEntry<T> = {
   readonly made: T
 }
 
+export const isSameSources = (a: readonly unknown[], b: readonly unknown[]): boolean =>
+  a.length === b.length && a.every((source, at) => source === b[at])
+
 /** Returns the entry if its sources are the same objects and `now` is within its period, otherwise null. */
 export const validCacheEntry = <T>(
   entry: CacheEntry<T> | undefined,
   sources: readonly unknown[],
   now: Time,
 ): CacheEntry<T> | null =>
-  entry !== undefined &&
-  now >= entry.from &&
-  now < entry.to &&
-  sources.length === entry.sources.length &&
-  sources.every((source, at) => source === entry.sources[at])
+  entry !== undefined && now >= entry.from && now < entry.to && isSameSources(sources, entry.sources)
     ? entry
     : null
 

@@ -153,7 +153,7 @@ export type FleetState = {
   readonly webTls: WebTlsState
   /** The planner's latest result for each cluster, shown in the status. */
   readonly plans: Map<string, Round>
-  /** Callbacks that are called with the id of every host whose row is patched. */
+  /** Callbacks that are called with the id of every host whose row is patched, or that sends a heartbeat. */
   readonly hostWatchers: Set<(id: HostId) => void>
   /** Callbacks that are called with every order that is patched. */
   readonly orderWatchers: Set<(order: OrderRow) => void>

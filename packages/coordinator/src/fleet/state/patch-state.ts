@@ -1,3 +1,4 @@
+import type { HostId } from '@drover/protocol'
 import { backupKey } from '../../store/backups.ts'
 import { scheduledJobOf } from '../../store/scheduled-job.ts'
 import { MAX_CACHED_JOBS } from '../../store/scheduled-jobs.ts'
@@ -119,13 +120,17 @@ const patch = <N extends keyof ChangeRows>(
 /** Only this file may mutate the stored parts of the state. All other code sees them as read-only. */
 const asMutable = (state: FleetState): MutableFleetState => state as MutableFleetState
 
+export const notifyHostWatchers = ({ hostWatchers }: FleetState, id: HostId): void => {
+  for (const watcher of hostWatchers) watcher(id)
+}
+
 /**
  * Applies changes to the in-memory state; `commit` calls it after storing them. Call it directly only for
  * changes that aren't worth a commit, because a restart reverts them.
  */
 export const patchState = (state: FleetState, changes: Changes): void => {
   for (const kind of CHANGE_KINDS) patch(asMutable(state), kind, changes[kind] ?? [])
-  for (const { id } of changes.hosts ?? []) for (const watcher of state.hostWatchers) watcher(id)
+  for (const { id } of changes.hosts ?? []) notifyHostWatchers(state, id)
   for (const order of changes.orders ?? []) for (const watcher of state.orderWatchers) watcher(order)
 }
 

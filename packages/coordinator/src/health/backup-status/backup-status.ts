@@ -120,10 +120,14 @@ const statusOf = (source: Source, subject: Subject): BackupFacts => {
   }
 }
 
+const COORDINATOR_SUBJECT: Subject = { series: COORDINATOR_SERIES, cluster: null }
+
+const subjectOf = (row: ClusterRow): Subject => ({ series: seriesOfCluster(row), cluster: row.name, row })
+
 const subjectsOf = ({ state, index }: ExposureSource): readonly Subject[] => {
   const existing = [...state.clusters.values()]
-    .map((row) => ({ series: seriesOfCluster(row), cluster: row.name, row }))
-    .toSorted((a, b) => compareNames(a.cluster, b.cluster))
+    .toSorted((a, b) => compareNames(a.name, b.name))
+    .map(subjectOf)
   const known = new Set([COORDINATOR_SERIES, ...existing.map(({ series }) => series)])
   const deleted = index.series
     .filter((series) => !known.has(series))
@@ -131,24 +135,33 @@ const subjectsOf = ({ state, index }: ExposureSource): readonly Subject[] => {
       const cluster = index.backupsOf(series)[0]?.snapshot?.cluster
       return cluster === undefined ? [] : [{ series, cluster }]
     })
-  return [...existing, ...deleted, { series: COORDINATOR_SERIES, cluster: null }]
+  return [...existing, ...deleted, COORDINATOR_SUBJECT]
 }
 
-/** Yields where the backups of each cluster and of the coordinator are, and what would be lost now. */
-export function* backupStatusesOf(state: FleetState, options: BackupStatusOptions): Generator<BackupFacts> {
+const sourceOf = (state: FleetState, options: BackupStatusOptions): Source => {
   const { now, recipients, scope = null } = options
-  const only = options.only === undefined ? (scope ?? undefined) : options.only
   const members = state.clusters.get(scope ?? '')?.resolved.roles ?? {}
   const nameOf = (host: HostId): string | null =>
     scope === null || Object.hasOwn(members, host) ? hostNameOf(state, host) : null
   const base = { state, recipients, now, index: indexBackups(state, now, options.isDeleted) }
-  const source = { ...base, nameOf, isScoped: scope !== null, exposureOf: createExposureReader(base, nameOf) }
-  for (const subject of subjectsOf(base))
-    if (only === undefined || subject.cluster === only) yield statusOf(source, subject)
+  return { ...base, nameOf, isScoped: scope !== null, exposureOf: createExposureReader(base, nameOf) }
 }
 
-export const backupStatusView = (state: FleetState, options: BackupStatusOptions): BackupStatus[] =>
-  Array.from(backupStatusesOf(state, options), (status) => ({
-    ...status,
-    summary: summarizeBackupStatus(status, options.now),
-  }))
+/** Returns a function that reads the status of an existing cluster, or for null of the coordinator. */
+export const createBackupStatusReader = (
+  state: FleetState,
+  options: BackupStatusOptions,
+): ((cluster: ClusterRow | null) => BackupFacts) => {
+  const source = sourceOf(state, options)
+  return (row) => statusOf(source, row === null ? COORDINATOR_SUBJECT : subjectOf(row))
+}
+
+/** Lists where the backups of each cluster and of the coordinator are, and what would be lost now. */
+export const backupStatusView = (state: FleetState, options: BackupStatusOptions): BackupStatus[] => {
+  const source = sourceOf(state, options)
+  const only = options.only === undefined ? (options.scope ?? undefined) : options.only
+  return subjectsOf(source)
+    .filter(({ cluster }) => only === undefined || cluster === only)
+    .map((subject) => statusOf(source, subject))
+    .map((status) => ({ ...status, summary: summarizeBackupStatus(status, options.now) }))
+}

@@ -2,11 +2,12 @@ import type { Context } from '../../fleet/context.ts'
 import { readNotificationChannels } from '../../store/notification-channels.ts'
 import { readRecipients } from '../../store/recovery-keys.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
-import { backupStatusesOf } from '../backup-status/backup-status.ts'
-import { currentHealth } from '../cluster-health.ts'
+import { createBackupStatusReader } from '../backup-status/backup-status.ts'
+import type { ClusterHealth } from '../cluster-health.ts'
 import { type OverviewDeps, overviewFeedOf } from '../overview/feed.ts'
-import type { Sample } from './backup-gauges.ts'
+import { isSteadyView } from '../status/cached-clusters.ts'
 import { GAUGES } from './gauges.ts'
+import type { Labels, MeasuredCluster, Sample, Source } from './measure.ts'
 
 const ESCAPED = /[\\"\n]/g
 
@@ -16,30 +17,63 @@ const escapeLabel = (value: string): string =>
 const formatValue = (value: number): string =>
   Number.isFinite(value) ? String(value) : String(value).replace(/^I/, '+I').replace('Infinity', 'Inf')
 
-const formatLabels = (labels: Sample[0]): string => {
+const formatLabels = (labels: Labels): string => {
   let text = ''
   for (const name in labels) text += `${text === '' ? '{' : ','}${name}="${escapeLabel(labels[name] ?? '')}"`
   return text === '' ? '' : `${text}}`
 }
 
-/** Formats a gauge as Prometheus text. Of two samples with the same labels, which it refuses, the last counts. */
-export const formatGauge = (name: string, help: string, samples: readonly Sample[]): string => {
-  let text = `# HELP ${name} ${help}\n# TYPE ${name} gauge\n`
-  for (const [labels, value] of new Map(samples.map(([own, sample]) => [formatLabels(own), sample])))
-    text += `${name}${labels} ${formatValue(value)}\n`
-  return text
+/** A gauge's lines, or a function of the time if one of its values is. */
+type Lines = string | ((now: number) => string)
+
+/** Formats samples as Prometheus text. Of two with the same labels, which it refuses, the last counts. */
+export const formatSamples = (name: string, samples: readonly Sample[]): Lines => {
+  const unique = [...new Map(samples.map(([labels, value]) => [formatLabels(labels), value]))]
+  const format = (now: number): string =>
+    unique
+      .map(([labels, value]) =>
+        [name, labels, ' ', formatValue(typeof value === 'number' ? value : value(now)), '\n'].join(''),
+      )
+      .join('')
+  return unique.every(([, value]) => typeof value === 'number') ? format(0) : format
 }
 
-/** Renders the current value of all gauges. Nothing is cached, so removed resources have no samples. */
+const textAt = (lines: Lines, now: number): string => (typeof lines === 'string' ? lines : lines(now))
+
+const ALL_GAUGES = Object.entries(GAUGES)
+
+const measureAll = (source: Source): readonly Lines[] =>
+  ALL_GAUGES.map(([name, [, measure]]) => formatSamples(name, measure(source)))
+
+/** The lines of a large fleet's steady clusters, which last as long as their evaluation. */
+const cachedLines = new WeakMap<ClusterHealth, readonly Lines[]>()
+
+/** Renders all gauges. A removed resource has no samples. */
 export const renderMetrics = async (context: OverviewDeps & Pick<Context, 'keys'>): Promise<Buffer> => {
-  const channels = (await readNotificationChannels(context.db)).map(({ shown }) => shown)
-  const [live, conditions] = [await overviewFeedOf(context).latest(), await currentHealth(context)]
-  const [recipients, now] = [await readRecipients(context.db), context.now()]
-  const backups = await mapYielding(backupStatusesOf(context.state, { recipients, now }), (status) => status)
-  const source = { context, live, conditions, channels, backups, now }
+  const [{ state, db }, feed] = [context, overviewFeedOf(context)]
+  const channels = (await readNotificationChannels(db)).map(({ shown }) => shown)
+  const [recipients, overview, now] = [await readRecipients(db), await feed.latest(), context.now()]
+  const backupsOf = createBackupStatusReader(state, { recipients, now })
+  const hostsByCluster = Map.groupBy(overview.hosts, ({ cluster }) => cluster)
+  const measure = (cluster: MeasuredCluster | null): readonly Lines[] => {
+    const [hosts = [], backups] = [
+      hostsByCluster.get(cluster?.row.name ?? null),
+      backupsOf(cluster?.row ?? null),
+    ]
+    return measureAll({ context, cluster, hosts, backups, overview, channels, now })
+  }
+  const owners = await mapYielding(overview.clusters, (entry) => {
+    const health = feed.healthOf(entry.name)
+    if (health === undefined) return []
+    const lines = cachedLines.get(health) ?? measure({ ...health, entry })
+    if (isSteadyView(state, health.view)) cachedLines.set(health, lines)
+    return lines
+  })
+  owners.push(measure(null))
   return Buffer.concat(
-    await mapYielding(Object.entries(GAUGES), ([name, [help, measure]]) =>
-      Buffer.from(`${formatGauge(name, help, measure(source))}\n`),
-    ),
+    await mapYielding(ALL_GAUGES.entries(), ([at, [name, [help]]]) => {
+      const samples = owners.map((all) => textAt(all[at] ?? '', now))
+      return Buffer.from(`# HELP ${name} ${help}\n# TYPE ${name} gauge\n${samples.join('')}\n`)
+    }),
   )
 }

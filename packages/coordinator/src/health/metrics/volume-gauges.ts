@@ -1,21 +1,16 @@
 import { type VolumeStatus, volumeStatusesOf } from '../../fleet/state/volume-status.ts'
-import type { BackupSource, Sample } from './backup-gauges.ts'
+import { type Gauges, type Measure, perCluster, type Sample, withLabels } from './measure.ts'
 
 /** A cluster without volume backups has samples only if somebody has listed its volumes. */
-const perClaim =
-  (measure: (volume: VolumeStatus) => readonly Sample[]) =>
-  ({ context: { state }, now }: BackupSource): readonly Sample[] =>
-    [...state.clusters.values()].flatMap((cluster) =>
-      volumeStatusesOf(state, cluster, now).flatMap((volume) => {
-        const [namespace = '', claim = ''] = volume.name.split('/')
-        return measure(volume).map(([labels, value]): Sample => [
-          { cluster: cluster.name, namespace, claim, ...labels },
-          value,
-        ])
-      }),
-    )
+const perClaim = (measure: (volume: VolumeStatus) => readonly Sample[]): Measure =>
+  perCluster(({ row }, { context: { state }, now }) =>
+    volumeStatusesOf(state, row, now).flatMap((volume) => {
+      const [namespace = '', claim = ''] = volume.name.split('/')
+      return withLabels({ namespace, claim }, measure(volume))
+    }),
+  )
 
-export const VOLUME_GAUGES = {
+export const VOLUME_GAUGES: Gauges = {
   drover_volume_state: [
     "1 for a claim's state: saved, pending, failed, lost, deleted, excluded, not-covered.",
     perClaim(({ state }) => [[{ state }, 1]]),
@@ -28,4 +23,4 @@ export const VOLUME_GAUGES = {
     "The size of the data in a claim's newest backup. Absent without one.",
     perClaim(({ backups }) => backups.slice(0, 1).map(({ bytes }) => [{}, bytes])),
   ],
-} as const
+}

@@ -1,12 +1,12 @@
-import type { HostId, Overview, OverviewChange } from '@drover/protocol'
+import type { Overview, OverviewChange } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { createLock } from '../../system/lock.ts'
-import { type CacheEntry, recheckIntervalOf, validCacheEntry } from '../../fleet/state/cache-entry.ts'
+import { recheckIntervalOf } from '../../fleet/state/cache-entry.ts'
 import { diffOverview, clustersLosingHosts } from './diff.ts'
 import { startRefreshLoop } from './refresh-loop.ts'
-import { createOverviewEntryReader, type OverviewEntries, readClusterEntries } from './read-entries.ts'
-import { healthSourcesOf } from './host-entry.ts'
+import { type OverviewEntries, readClusterEntries } from './read-entries.ts'
+import { createEntryCache, type EntryCache, type RefreshScope } from './entry-cache.ts'
 
 export type OverviewDeps = Pick<
   Context,
@@ -20,14 +20,13 @@ export type OverviewSubscriber = (change: OverviewChange, overview: Overview) =>
 export type OverviewFeed = {
   /**
    * Returns the current overview. While nothing changes, the same object is returned for up to a second. In a
-   * large fleet, it is also reused for a while after each refresh.
+   * large fleet, only the changed clusters are refreshed for a while after each full refresh.
    */
   readonly current: () => Promise<Overview>
-  /**
-   * Like `current`, but in a large fleet it leaves the refresh to a background task while no host has
-   * changed.
-   */
+  /** Like `current`, but in a large fleet it leaves full refreshes to a background task. */
   readonly latest: () => Promise<Overview>
+  /** Returns a cluster's health as of the last refresh. */
+  readonly healthOf: EntryCache['healthOf']
   /** Returns an up-to-date overview of one cluster and its hosts. */
   readonly ofCluster: (name: string) => Promise<Overview>
   /**
@@ -42,12 +41,9 @@ export type OverviewFeed = {
 
 /** An unchanged overview keeps its timestamp for this long. */
 const MAX_UNCHANGED_AGE_MS = 1_000
-/**
- * In a large fleet, readers reuse an overview for this many times as long as its refresh took, so that they
- * can't occupy the coordinator. A refresh takes seconds only while thousands of hosts reconnect.
- */
-const REUSE = { factor: 4, maxMs: 15_000 } as const
-/** `latest` waits for a refresh after all if the last one is this old. */
+/** In a large fleet, the pause after a full refresh is this many times as long as it took. */
+const FULL_REFRESH_PAUSE = { factor: 20, maxMs: 15_000 } as const
+/** `latest` waits for a full refresh after all if the last one is this old. */
 const MAX_LATEST_AGE_MS = 30_000
 /** This many changes are retained for clients that reconnect. */
 const MAX_RETAINED_CHANGES = 64
@@ -63,11 +59,9 @@ const createOverview = (
   context: OverviewDeps,
   publish: (change: OverviewChange, overview: Overview, left: ReadonlySet<string>) => void,
 ) => {
-  const [readEntries, withLock, { version, startedAt }] = [
-    createOverviewEntryReader(context),
-    createLock(),
-    context,
-  ]
+  const [cache, { version, startedAt, state, now }] = [createEntryCache(context), context]
+  // With a lock for each scope, a reader doesn't wait for a full refresh.
+  const locks = { all: createLock(), changed: createLock() }
   let last: OverviewEntries = { clusters: [], hosts: [] }
   let overview: Overview = {
     seq: (context.epoch % SEQ_RANGES) * SEQS_PER_EPOCH,
@@ -77,8 +71,8 @@ const createOverview = (
     clusters: [],
     hosts: [],
   }
-  const refresh = async (only?: ReadonlySet<HostId>): Promise<Overview> => {
-    const entries = await readEntries(only)
+  const refresh = async (scope: RefreshScope): Promise<Overview> => {
+    const entries = await cache.refresh(scope)
     const [diff, at, after] = [diffOverview(last, entries), context.now(), overview.seq]
     const left = diff === null ? new Set<string>() : clustersLosingHosts(last, diff)
     last = entries
@@ -93,29 +87,28 @@ const createOverview = (
     if (diff !== null) publish({ after, seq: overview.seq, at, ...diff }, overview, left)
     return overview
   }
-  let reuseUntil = -Infinity
-  let refreshed: CacheEntry<null> | undefined
-  const current = async (): Promise<Overview> => {
-    const began = context.now()
-    if (began < reuseUntil && recheckIntervalOf(context.state) > 0) return overview
-    const sources = healthSourcesOf(context.state)
-    await refresh()
-    refreshed = { sources, from: began, to: began + MAX_LATEST_AGE_MS, made: null }
-    reuseUntil = context.now() + Math.min(REUSE.maxMs, (context.now() - began) * REUSE.factor)
-    return overview
-  }
+  const full = { beganAt: -Infinity, nextAt: -Infinity }
+  const isLarge = (): boolean => recheckIntervalOf(state) > 0
+  const refreshChanged = (): Promise<Overview> =>
+    locks.changed(async () => ((await cache.hasChanges()) ? refresh('changed') : overview))
+  const current = (): Promise<Overview> =>
+    locks.all(async () => {
+      const beganAt = now()
+      if (isLarge() && beganAt < full.nextAt) return refreshChanged()
+      await refresh('all')
+      const pauseMs = Math.min(FULL_REFRESH_PAUSE.maxMs, (now() - beganAt) * FULL_REFRESH_PAUSE.factor)
+      Object.assign(full, { beganAt, nextAt: now() + pauseMs })
+      return overview
+    })
   return {
-    current: () => withLock(current),
-    latest: async () =>
-      recheckIntervalOf(context.state) > 0 &&
-      validCacheEntry(refreshed, healthSourcesOf(context.state), context.now()) !== null
-        ? overview
-        : withLock(current),
+    current,
+    latest: () => (isLarge() && now() - full.beganAt < MAX_LATEST_AGE_MS ? refreshChanged() : current()),
+    healthOf: cache.healthOf,
     ofCluster: async (name: string): Promise<Overview> => {
       const { clusters, hosts } = await readClusterEntries(context, name)
       return { ...overview, at: context.now(), clusters: [...clusters], hosts: [...hosts] }
     },
-    refresh: (only?: ReadonlySet<HostId>) => withLock(() => refresh(only)),
+    refresh: (scope: RefreshScope) => locks[scope](() => refresh(scope)),
     seq: () => overview.seq,
   }
 }

@@ -1,4 +1,4 @@
-import { displayedK3sVersion, type Inventory, type HostOverview } from '@drover/protocol'
+import { displayedK3sVersion, type HostId, type HostOverview, type Inventory } from '@drover/protocol'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -90,14 +90,11 @@ export const hostEntrySourcesOf = (
   ]
 }
 
-/** Lists what all hosts contribute to their clusters' health, for comparison by identity. */
-export const healthSourcesOf = ({ hosts, live }: FleetState): readonly unknown[] => {
-  const sources: unknown[] = []
-  for (const { id, facts } of hosts.values()) {
-    const connection = live.get(id)
-    sources.push(facts?.value, connection?.online, roundedClockOffset(connection?.clockOffsetMs ?? null))
-  }
-  return sources
+/** Lists what a host contributes to its cluster's health, for comparison by identity. */
+export const healthSourcesOf = ({ hosts, live }: FleetState, id: HostId): readonly unknown[] => {
+  const [row, connection] = [hosts.get(id), live.get(id)]
+  const clock = roundedClockOffset(connection?.clockOffsetMs ?? null)
+  return [row?.facts?.value, row?.state, connection?.online, clock]
 }
 
 const pendingRebootOf = ({ facts }: HostRow): Pick<HostOverview, 'rebootPending'> =>

@@ -1,12 +1,11 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { ClusterOverview, ClusterResponse, HostId, HostOverview } from '@drover/protocol'
+import type { ClusterOverview, HostId, HostOverview } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { clusterHealthOf } from '../cluster-health.ts'
+import { type ClusterHealth, clusterHealthOf } from '../cluster-health.ts'
 import { overviewConditionsOf } from '../conditions/responses.ts'
-import { clusterOfHost, type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
 import { pendingPlansOf } from '../../fleet/state/pending-plans.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { createYielder } from '../../system/map-yielding.ts'
 import { buildClusterEntry, pendingPlanEntry } from './cluster-entry.ts'
 import { buildHostEntry, hostEntrySourcesOf, type HostMembership } from './host-entry.ts'
 import { hostMembershipsOf } from './membership.ts'
@@ -57,8 +56,8 @@ export type OverviewEntries = {
   readonly hosts: readonly HostOverview[]
 }
 
-type CachedCluster = {
-  readonly view: ClusterResponse
+export type CachedCluster = {
+  readonly health: ClusterHealth
   readonly entry: ClusterOverview
   readonly memberships: ReadonlyMap<HostId, HostMembership>
 }
@@ -67,23 +66,24 @@ type CachedCluster = {
 const reuse = <T>(before: T | undefined, after: T): T =>
   before !== undefined && isDeepStrictEqual(before, after) ? before : after
 
-const refreshCluster = async (
+/** Builds a cluster's entry and its hosts' memberships, reusing what is unchanged. */
+export const refreshCluster = async (
   context: Deps,
   row: ClusterRow,
   { cached, pending }: { readonly cached: CachedCluster | undefined; readonly pending: string | null },
 ): Promise<CachedCluster> => {
   const health = clusterHealthOf(context, row, pending)
   const [{ view }, conditions] = [health, overviewConditionsOf(context, health)]
-  if (cached?.view === view)
-    return isDeepStrictEqual(cached.entry.conditions, conditions)
-      ? cached
-      : { ...cached, entry: { ...cached.entry, conditions } }
+  if (cached?.health.view === view) {
+    const isSame = isDeepStrictEqual(cached.entry.conditions, conditions)
+    return { ...cached, health, entry: isSame ? cached.entry : { ...cached.entry, conditions } }
+  }
   const observed = { state: context.state, row, view, now: context.now() }
   const memberships = new Map(
     [...hostMembershipsOf(observed)].map(([id, one]) => [id, reuse(cached?.memberships.get(id), one)]),
   )
   const entry = await buildClusterEntry(context, observed, await pendingEntryOf(context, pending, cached))
-  return { view, memberships, entry: reuse(cached?.entry, { ...entry, conditions }) }
+  return { health, memberships, entry: reuse(cached?.entry, { ...entry, conditions }) }
 }
 
 const pendingEntryOf = async (
@@ -92,23 +92,7 @@ const pendingEntryOf = async (
   cached: CachedCluster | undefined,
 ): Promise<ClusterOverview['pending']> => {
   if (plan === null) return null
-  return cached?.view.pending === plan ? cached.entry.pending : pendingPlanEntry(context, plan)
-}
-
-const refreshClusters = async (
-  context: Deps,
-  before: ReadonlyMap<string, CachedCluster>,
-): Promise<ReadonlyMap<string, CachedCluster>> => {
-  const [plans, yieldIfDue] = [await pendingPlansOf(context), createYielder()]
-  const after = new Map<string, CachedCluster>()
-  for (const [name, row] of context.state.clusters) {
-    after.set(
-      name,
-      await refreshCluster(context, row, { cached: before.get(name), pending: plans.get(name) ?? null }),
-    )
-    await yieldIfDue()
-  }
-  return after
+  return cached?.health.view.pending === plan ? cached.entry.pending : pendingPlanEntry(context, plan)
 }
 
 /** Builds the entries of one cluster and its hosts, at a cost that doesn't depend on the fleet. */
@@ -120,36 +104,5 @@ export const readClusterEntries = async (context: Deps, name: string): Promise<O
   return {
     clusters: [entry],
     hosts: hosts.map((host) => buildHostEntry(context.state, host, memberships.get(host.id))),
-  }
-}
-
-const hasSameK3sStates = (before: readonly HostOverview[], after: readonly HostOverview[]): boolean =>
-  before.length === after.length &&
-  after.every(({ k3s, fatal }, at) => k3s === before[at]?.k3s && fatal === before[at].fatal)
-
-/**
- * Returns a function that refreshes the overview's entries. Refreshing `only` some hosts reuses the cluster
- * entries and is cheap, unless a k3s has changed its state, which changes its cluster's conditions.
- */
-export const createOverviewEntryReader = (
-  context: Deps,
-): ((only?: ReadonlySet<HostId>) => Promise<OverviewEntries>) => {
-  const hostsWith = createHostEntryCache(context.state)
-  let clusters: ReadonlyMap<string, CachedCluster> = new Map()
-  const memberships = {
-    get: (id: HostId) => clusters.get(clusterOfHost(context.state, id)?.name ?? '')?.memberships.get(id),
-  }
-  let entries: readonly ClusterOverview[] = []
-  let hosts: readonly HostOverview[] = []
-  return async (only) => {
-    if (only !== undefined) {
-      const before = hosts
-      hosts = hostsWith(memberships, only)
-      if (hosts === before || hasSameK3sStates(before, hosts)) return { clusters: entries, hosts }
-    }
-    clusters = await refreshClusters(context, clusters)
-    entries = [...clusters.values()].map(({ entry }) => entry)
-    hosts = hostsWith(memberships)
-    return { clusters: entries, hosts }
   }
 }

@@ -1,4 +1,3 @@
-import type { HostId } from '@drover/protocol'
 import { expect, it, onTestFinished } from 'vitest'
 import type { Context } from '../../fleet/context.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -8,11 +7,11 @@ import { startRefreshLoop } from './refresh-loop.ts'
 
 const begin = (onRefresh: () => void = () => undefined) => {
   const [state, listeners] = [emptyFleetState(), new Set<() => void>()]
-  const [refreshes, errors] = [[] as (HostId[] | 'all')[], [] as unknown[]]
+  const [refreshes, errors] = [[] as string[], [] as unknown[]]
   const listen = (listener: () => void) => (listeners.add(listener), () => listeners.delete(listener))
   const log = { error: (options: unknown) => errors.push(options) }
-  const stop = startRefreshLoop({ state, listen, log } as unknown as Context, (only) => {
-    refreshes.push(only === undefined ? 'all' : [...only])
+  const stop = startRefreshLoop({ state, listen, log } as unknown as Context, (scope) => {
+    refreshes.push(scope)
     onRefresh()
     return Promise.resolve({ seq: 0 })
   })
@@ -25,7 +24,7 @@ it('the overview loop refreshes everything first, then only changed hosts, and u
   const { state, listeners, looks: refreshes, touch, stop } = begin()
   await expect.poll(() => refreshes[0]).toBe('all')
   touch('one', 'two', 'one')
-  await expect.poll(() => refreshes).toContainEqual(['one', 'two'])
+  await expect.poll(() => refreshes).toContain('changed')
   stop()
   expect([state.hostWatchers.size, listeners.size]).toEqual([0, 0])
 })

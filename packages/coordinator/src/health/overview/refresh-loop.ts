@@ -1,9 +1,9 @@
 import { setTimeout as wait } from 'node:timers/promises'
-import type { HostId } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
+import type { RefreshScope } from './entry-cache.ts'
 
-/** Refreshes everything, or `only` the given hosts. Returns the overview's sequence number. */
-type Refresh = (only?: ReadonlySet<HostId>) => Promise<{ readonly seq: number }>
+/** Returns the overview's sequence number. */
+type Refresh = (scope: RefreshScope) => Promise<{ readonly seq: number }>
 
 /** The pause after a full refresh (`full`), and after a refresh that found a change (`change`). */
 const COOLDOWN_MS = { full: 25, change: 250 } as const
@@ -27,13 +27,13 @@ export const startRefreshLoop = (
   { state: fleet, listen, log }: Pick<Context, 'state' | 'listen' | 'log'>,
   refresh: Refresh,
 ): (() => void) => {
-  const due = { isFull: true, hosts: new Set<HostId>() }
+  const due = { isFull: true, hasReports: false }
   const state = { isOn: true, isBusy: false, seq: 0, timer: undefined as NodeJS.Timeout | undefined }
   const refreshOnce = async (): Promise<number> => {
-    const [{ isFull, hosts }, began, before] = [due, performance.now(), state.seq]
-    Object.assign(due, { isFull: false, hosts: new Set() })
+    const [{ isFull }, began, before] = [due, performance.now(), state.seq]
+    Object.assign(due, { isFull: false, hasReports: false })
     try {
-      state.seq = (await refresh(isFull ? undefined : hosts)).seq
+      state.seq = (await refresh(isFull ? 'all' : 'changed')).seq
     } catch (error) {
       log.error({ error }, "the overview can't be built")
     }
@@ -48,7 +48,7 @@ export const startRefreshLoop = (
   const work = async (): Promise<void> => {
     if (state.isBusy) return
     state.isBusy = true
-    while (state.isOn && (due.isFull || due.hosts.size > 0)) {
+    while (state.isOn && (due.isFull || due.hasReports)) {
       const cooldownMs = await refreshOnce()
       if (cooldownMs > 0) await wait(cooldownMs, null, { ref: false })
     }
@@ -61,9 +61,9 @@ export const startRefreshLoop = (
     due.isFull = true
     wake()
   }
-  const onHost = (id: HostId): void => {
-    if (due.hosts.size === 0) wake()
-    due.hosts.add(id)
+  const onHost = (): void => {
+    if (!due.hasReports) wake()
+    due.hasReports = true
   }
   const stopListening = listen(requestFullRefresh)
   fleet.hostWatchers.add(onHost)

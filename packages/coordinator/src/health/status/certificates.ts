@@ -68,25 +68,28 @@ const clusterAuthorities = (
   }
 }
 
-const pemExpiresAt = (pem: string): number => new X509Certificate(pem).validToDate.getTime()
+/** `own` is the coordinator's certificate in PEM. */
+export const coordinatorCertificate = (own: string): CertificatesResponse => ({
+  cluster: null,
+  host: null,
+  use: 'coordinator',
+  ...singleExpiry(new X509Certificate(own).validToDate.getTime()),
+})
 
-/**
- * Lists the certificates of all clusters and the coordinator, earliest expiry first. `own` is the
- * coordinator's certificate in PEM.
- */
-export const certificatesView = (state: FleetState, own: string): CertificatesResponse[] => {
-  const coordinator = {
-    cluster: null,
-    host: null,
-    use: 'coordinator',
-    ...singleExpiry(pemExpiresAt(own)),
-  } as const
-  const ofClusters = [...state.clusters.values()].flatMap((cluster) => {
-    const ids = Object.keys(cluster.resolved.roles) as HostId[]
-    return [
-      clusterAuthorities(state, cluster, ids),
-      ...ids.flatMap((id) => hostCertificates(state, cluster, id)),
-    ]
-  })
-  return [coordinator, ...ofClusters].toSorted((a, b) => (a.endsAt ?? Infinity) - (b.endsAt ?? Infinity))
+export const clusterCertificates = (
+  state: FleetState,
+  cluster: ClusterRow,
+): readonly CertificatesResponse[] => {
+  const ids = Object.keys(cluster.resolved.roles) as HostId[]
+  return [
+    clusterAuthorities(state, cluster, ids),
+    ...ids.flatMap((id) => hostCertificates(state, cluster, id)),
+  ]
 }
+
+/** Lists the certificates of all clusters and the coordinator, earliest expiry first. */
+export const certificatesView = (state: FleetState, own: string): CertificatesResponse[] =>
+  [
+    coordinatorCertificate(own),
+    ...[...state.clusters.values()].flatMap((cluster) => clusterCertificates(state, cluster)),
+  ].toSorted((a, b) => (a.endsAt ?? Infinity) - (b.endsAt ?? Infinity))

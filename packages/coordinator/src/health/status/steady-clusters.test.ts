@@ -6,6 +6,7 @@ import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { beforeEach, expect, it, vi } from 'vitest'
 import { currentHealth } from '../cluster-health.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
+import { renderMetrics } from '../metrics/metrics-text.ts'
 
 const fixture = useSite()
 const health = useHealth(fixture)
@@ -76,18 +77,53 @@ it('in a large fleet, a plan shows as pending as soon as it is made, until it is
   expect(await pending()).toBeNull()
 })
 
-it('in a large fleet, the overview is reused for four times as long as its refresh took', async () => {
+/** Runs a full refresh that takes half a second. */
+const refreshSlowly = async () => {
   const { context, clock } = fixture.coordinator
-  const feed = overviewFeedOf(context)
-  const offline = async () =>
-    (await feed.current()).hosts.filter(({ silentSince }) => silentSince !== null).length
   const { plans } = context.state
   const get = plans.get.bind(plans)
-  vi.spyOn(plans, 'get').mockImplementationOnce((name) => (clock.advance(1_000), get(name)))
-  await offline()
+  vi.spyOn(plans, 'get').mockImplementationOnce((name) => (clock.advance(500), get(name)))
+  await overviewFeedOf(context).current()
+  return overviewFeedOf(context)
+}
+
+const unhealthy = async () =>
+  ROUTES['cluster.list'].response.parse((await health.api('GET /api/v1/clusters?health=unhealthy')).json)
+
+it('in a large fleet, reading the overview or a filtered list evaluates only the clusters that changed', async () => {
+  const feed = await refreshSlowly()
+  const checks = vi.spyOn(fixture.coordinator.context.state.etcdDefrags, 'get')
+  await report()
+  await feed.latest()
+  await report()
+  checks.mockClear()
+  expect([await unhealthy(), (await feed.latest()).clusters[0]?.conditions]).toEqual([[], []])
+  expect(checks).not.toHaveBeenCalled()
   await disconnectHost(fixture.coordinator, fixture.site.hosts[1])
-  clock.advance(3_999)
-  expect(await offline()).toBe(0)
+  expect((await unhealthy()).map(({ name }) => name)).toEqual(['home'])
+  expect((await feed.latest()).hosts.filter(({ silentSince }) => silentSince !== null)).toHaveLength(1)
+})
+
+it('in a large fleet, reports that stop show after 20 times as long as the last full refresh took', async () => {
+  const { clock } = fixture.coordinator
+  clock.advance(40_000)
+  const feed = await refreshSlowly()
+  clock.advance(9_999)
+  expect((await feed.current()).clusters[0]?.conditions).toEqual([])
   clock.advance(1)
-  expect(await offline()).toBe(1)
+  expect((await feed.current()).clusters[0]?.conditions).not.toEqual([])
+})
+
+it("in a large fleet, a steady cluster's metrics are measured once, until it has a fault", async () => {
+  const { context, clock } = fixture.coordinator
+  const read = async () => String(await renderMetrics(context))
+  expect(await read()).toContain('drover_cluster_healthy{cluster="home"} 1\n')
+  const measured = vi.spyOn(context.state.networkChecks, 'get')
+  await overviewFeedOf(context).current()
+  measured.mockClear()
+  clock.advance(1_000)
+  await read()
+  expect(measured).not.toHaveBeenCalled()
+  await disconnectHost(fixture.coordinator, fixture.site.hosts[1])
+  expect(await read()).toContain('drover_cluster_healthy{cluster="home"} 0\n')
 })

@@ -1,18 +1,14 @@
 import { DroverError, type HostsQuery } from '@drover/protocol'
 import { LABEL_SELECTOR_SYNTAX, parseLabelSelector } from '@drover/protocol/summary'
 import { isTrue } from '../../../core/health/verdict.ts'
-import type { Context } from '../../../fleet/context.ts'
 import {
   clusterOfHost,
   type FleetState,
   isHostOnline,
   memberHostsOf,
 } from '../../../fleet/state/fleet-state.ts'
-import { pendingPlansOf } from '../../../fleet/state/pending-plans.ts'
-import { clusterHealthOf } from '../../../health/cluster-health.ts'
-import type { ClusterRow } from '../../../store/clusters.ts'
+import { type OverviewDeps, type OverviewFeed, overviewFeedOf } from '../../../health/overview/feed.ts'
 import type { HostRow } from '../../../store/hosts.ts'
-import { memoizeByIdentity } from '../../../system/memoize.ts'
 import { namesIn } from '../../responses/list-page.ts'
 
 const candidatesOf = (
@@ -45,18 +41,21 @@ export const filterHosts = (
   )
 }
 
-/** Returns a test of a host's health, which evaluates each cluster once. */
-export const createHostHealthTest = async (
-  context: Pick<Context, 'db' | 'state' | 'now'>,
-): Promise<(host: HostRow) => boolean> => {
-  const [{ state }, pending] = [context, await pendingPlansOf(context)]
-  const healthOf = memoizeByIdentity((row: ClusterRow) =>
-    clusterHealthOf(context, row, pending.get(row.name) ?? null),
-  )
-  return (host) => {
+/** Returns a lookup of the clusters' health, which is refreshed only if the query filters by it. */
+export const healthLookupFor = async (
+  context: OverviewDeps,
+  { health }: HostsQuery,
+): Promise<OverviewFeed['healthOf']> => {
+  const feed = overviewFeedOf(context)
+  if (health !== undefined) await feed.latest()
+  return feed.healthOf
+}
+
+export const createHostHealthTest =
+  (state: FleetState, healthOf: OverviewFeed['healthOf']): ((host: HostRow) => boolean) =>
+  (host) => {
     const cluster = clusterOfHost(state, host.id)
     if (cluster === null) return host.state === 'active' && isHostOnline(state, host)
-    const verdicts = healthOf(cluster).hosts.find(({ member }) => member.id === host.id)?.verdicts
+    const verdicts = healthOf(cluster.name)?.hosts.find(({ member }) => member.id === host.id)?.verdicts
     return verdicts !== undefined && Object.values(verdicts).every(isTrue)
   }
-}
