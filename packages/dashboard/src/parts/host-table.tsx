@@ -7,6 +7,7 @@ import type { UsageByHost } from '../usage.ts'
 import { StatusIcon } from './status-icon.tsx'
 import { type TableRow, Table } from './table.tsx'
 import { RESOURCES, usageCells } from './usage.tsx'
+import { usePagedRows } from './paged-rows.tsx'
 
 /** Idle agents that aren't cordoned are collapsed when the table has more rows than this. */
 const COLLAPSE_THRESHOLD = 12
@@ -41,11 +42,11 @@ const rowOf = (
 /** Lists hosts: those that aren't idle first, then servers, then agents. `isExpanded` disables collapsing. */
 export const HostTable = ({
   hosts,
-  usages,
+  usages: known,
   isExpanded = false,
 }: {
   readonly hosts: readonly HostOverview[]
-  readonly usages: UsageByHost
+  readonly usages?: UsageByHost
   readonly isExpanded?: boolean
 }) => {
   const { live, now, place } = usePage()
@@ -53,18 +54,24 @@ export const HostTable = ({
   const waits = new Map(live.clusters.map((cluster) => [cluster.name, cluster.waits]))
   const ranked = hosts.map((host) => {
     const status = hostStatusLabel(host, waits.get(host.cluster ?? '') ?? [], now)
-    return { host, status, rank: status[0] === null ? ['server', 'agent', null].indexOf(host.role) : -1 }
+    return {
+      name: host.name,
+      host,
+      status,
+      rank: status[0] === null ? ['server', 'agent', null].indexOf(host.role) : -1,
+    }
   })
-  const shown = ranked.filter(
+  const listed = ranked.filter(
     ({ rank, host }) => isOpen || hosts.length <= COLLAPSE_THRESHOLD || rank !== 1 || host.cordoned,
   )
-  const rows = shown
-    .toSorted((a, b) => a.rank - b.rank || compareNames(a.host.name, b.host.name))
-    .map(({ host, status }) => rowOf(host, status, { isOfOne: place.cluster !== '', usages }))
-  const folded = hosts.length - shown.length
+  const sorted = listed.toSorted((a, b) => a.rank - b.rank || compareNames(a.name, b.name))
+  const { shown, usages, pager } = usePagedRows(sorted, known)
+  const rows = shown.map(({ host, status }) => rowOf(host, status, { isOfOne: place.cluster !== '', usages }))
+  const folded = hosts.length - listed.length
   return (
     <>
       <Table kind="hosts" columns={COLUMNS} rows={rows} />
+      {pager}
       {!isExpanded && hosts.length > COLLAPSE_THRESHOLD && (isOpen || folded > 0) && (
         <p>
           <button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>

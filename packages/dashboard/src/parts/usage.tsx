@@ -9,11 +9,13 @@ const REFRESH_MS = 15_000
 /** A gauge changes its colour from here on. */
 const HIGH_PERCENT = 90
 
-/** Loads the usage of a cluster's hosts, of one host, or of all. It isn't refreshed in a hidden tab. */
-export const useUsage = (query: { readonly cluster?: string; readonly host?: string } = {}): UsageByHost => {
+/** Loads the usage of the hosts that match, unless the query is null. It isn't refreshed in a hidden tab. */
+export const useUsage = (
+  query: Readonly<Partial<Record<'cluster' | 'host' | 'name', string>>> | null,
+): UsageByHost => {
   const [{ now }, tick] = [usePage(), useRef(0)]
   if (!document.hidden) tick.current = Math.floor(now / REFRESH_MS)
-  const { value } = useQuery('usage.list', { query }, tick.current)
+  const { value } = useQuery('usage.list', query && { query }, tick.current)
   return useMemo(() => new Map(value?.map(({ host, usage }) => [host, usage])), [value])
 }
 

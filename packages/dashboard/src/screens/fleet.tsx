@@ -20,9 +20,10 @@ import { Section } from '../parts/section.tsx'
 import { QuorumBars } from '../parts/quorum.tsx'
 import { type TableRow, Table } from '../parts/table.tsx'
 import { HostLinks, FormattedText } from '../parts/text.tsx'
-import { RESOURCES, usageCells, useUsage } from '../parts/usage.tsx'
+import { RESOURCES, usageCells } from '../parts/usage.tsx'
 import { formatDateTime, formatReadyCount } from '../format.ts'
 import type { UsageByHost } from '../usage.ts'
+import { usePagedRows } from '../parts/paged-rows.tsx'
 
 const DISPLAY_LIMITS = { hosts: 12, clusters: 20, differences: 8 } as const
 
@@ -72,33 +73,30 @@ const CLUSTER_COLUMNS = ['Cluster', 'Servers', 'Nodes', ...RESOURCES, 'Restore p
   (name) => [name] as const,
 )
 
-const Clusters = ({
-  summaries,
-  usages,
-}: {
-  readonly summaries: readonly Summary[]
-  readonly usages: UsageByHost
-}) => {
+const Clusters = ({ summaries }: { readonly summaries: readonly Summary[] }) => {
   const page = usePage()
   const [{ clusters, hosts }, [isOpen, setOpen]] = [page.live, useState(false)]
   const ranks = new Map(summaries.map(({ cluster }, at) => [cluster, at] as const).toReversed())
   const rankOf = ({ name }: ClusterOverview): number => ranks.get(name) ?? summaries.length
   const members = useMemo(() => Map.groupBy(hosts, ({ cluster }) => cluster), [hosts])
-  const shown = clusters.filter(
+  const listed = clusters.filter(
     ({ name }) => isOpen || clusters.length <= DISPLAY_LIMITS.clusters || ranks.has(name),
   )
-  const rows = shown
-    .toSorted((a, b) => rankOf(a) - rankOf(b) || compareNames(a.name, b.name))
-    .map((cluster) => clusterRow(page, cluster, { hosts: members.get(cluster.name) ?? [], usages }))
+  const sorted = listed.toSorted((a, b) => rankOf(a) - rankOf(b) || compareNames(a.name, b.name))
+  const { shown, usages, pager } = usePagedRows(sorted)
+  const rows = shown.map((cluster) =>
+    clusterRow(page, cluster, { hosts: members.get(cluster.name) ?? [], usages }),
+  )
   return (
     <Section title="Clusters">
       {rows.length > 0 && <Table kind="clusters" columns={CLUSTER_COLUMNS} rows={rows} />}
+      {pager}
       {clusters.length > DISPLAY_LIMITS.clusters && (
         <p>
           <button aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
             {isOpen
               ? 'Hide idle clusters'
-              : `Show ${pluralize(clusters.length - shown.length, 'idle cluster')}`}
+              : `Show ${pluralize(clusters.length - listed.length, 'idle cluster')}`}
           </button>
         </p>
       )}
@@ -152,7 +150,6 @@ const FleetDetails = ({ summaries }: { readonly summaries: readonly Summary[] })
   const own =
     useQuery('finding.list', session.cluster === null ? { query: {} } : null, Math.floor(now / 15_000))
       .value ?? []
-  const usages = useUsage()
   const backups = useBackupStatus(
     session.cluster === null && hosts.length > 0 ? { only: 'coordinator' } : null,
   )
@@ -163,16 +160,12 @@ const FleetDetails = ({ summaries }: { readonly summaries: readonly Summary[] })
           <Findings findings={own} />
         </Section>
       )}
-      {clusters.length > 0 && <Clusters summaries={summaries} usages={usages} />}
+      {clusters.length > 0 && <Clusters summaries={summaries} />}
       {hosts.length === 0 ? (
         <FirstSteps />
       ) : (
         <Section title="Hosts">
-          {hosts.length > DISPLAY_LIMITS.hosts ? (
-            <Differences />
-          ) : (
-            <HostTable hosts={hosts} usages={usages} />
-          )}
+          {hosts.length > DISPLAY_LIMITS.hosts ? <Differences /> : <HostTable hosts={hosts} />}
         </Section>
       )}
       <BackupSection title="Coordinator backups" of={backups} />

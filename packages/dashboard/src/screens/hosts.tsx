@@ -5,7 +5,6 @@ import { type PageContextValue, usePage } from '../live/page-context.ts'
 import { StatusHeadline } from '../parts/headline.tsx'
 import { HostTable } from '../parts/host-table.tsx'
 import { Section } from '../parts/section.tsx'
-import { useUsage } from '../parts/usage.tsx'
 
 const STATE_FILTERS = new Map<string, (host: HostOverview) => boolean>([
   ['silent', ({ silentSince }) => silentSince !== null],
@@ -28,7 +27,7 @@ const filterHosts = (
 
 /** The filterable host list that every host count on the page links to. */
 export const HostListScreen = () => {
-  const [page, usages] = [usePage(), useUsage()]
+  const page = usePage()
   const { cluster, differs = null, via, q = '' } = Object.fromEntries(page.place.query)
   const hosts = filterHosts(page, differs).filter(
     (host) =>
@@ -53,7 +52,7 @@ export const HostListScreen = () => {
       </StatusHeadline>
       {hosts.length > 0 && (
         <Section title="Hosts">
-          <HostTable hosts={hosts} usages={usages} isExpanded />
+          <HostTable hosts={hosts} isExpanded />
         </Section>
       )}
     </>
