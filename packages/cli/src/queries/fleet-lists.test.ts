@@ -45,3 +45,13 @@ it('`drover reboot` refuses a name that a host shares with another cluster', asy
   })
   expect([code, said.err]).toEqual([2, expect.stringContaining('both a host and a cluster')])
 })
+
+it("`drover get hosts local` finds no such host, and doesn't send the reserved name as a cluster", async () => {
+  const { said, sent } = await runCliCommand(['get', 'hosts', 'local'], {
+    answers: { ...answers, 'GET /api/v1/hosts?name=local': [] },
+  })
+  expect([said.err, sent.filter((one) => one.includes('cluster=local'))]).toEqual([
+    expect.stringMatching(/no host.*local/),
+    [],
+  ])
+})

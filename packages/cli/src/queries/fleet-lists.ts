@@ -1,4 +1,5 @@
 import {
+  ClusterNameSchema,
   type ClusterResponse,
   type FleetQuery,
   type HostResponse,
@@ -11,7 +12,10 @@ import type { Io } from '../io.ts'
 /** The request's headers must fit into 8 kB. */
 const MAX_NAMES = 40
 
-/** Whether a coordinator has refused a query parameter that it is too old to know. */
+/**
+ * Whether a coordinator has refused a query parameter that it is too old to know. Those releases have no code
+ * for that.
+ */
 export const isUnknownParameter = (error: unknown): boolean =>
   error instanceof CliError && error.message.startsWith('there is no query parameter')
 
@@ -60,7 +64,8 @@ export const fetchNamedHosts = async (io: Io, words: readonly string[]): Promise
   const hosts = await fetchHosts(io, filter)
   for (const cluster of filter.name === undefined ? [] : words) {
     if (hosts.some(({ name }) => name === cluster)) continue
-    const members = await fetchHosts(io, { cluster } as HostsQuery)
+    const { data } = ClusterNameSchema.safeParse(cluster)
+    const members = data === undefined ? [] : await fetchHosts(io, { cluster: data })
     if (members.length === 0) return fetchHosts(io)
     hosts.push(...members)
   }
