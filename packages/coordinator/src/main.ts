@@ -10,7 +10,7 @@ import { readSettings } from './system/data-dir.ts'
 import { containerHostAddresses, localAddresses } from './system/local-addresses.ts'
 import { runProgram } from './app/program.ts'
 import { startAfterStandby } from './app/startup/start-after-standby.ts'
-import { start } from './app/start.ts'
+import { startListeningFirst } from './app/startup/start-listening-first.ts'
 import type { StartOptions } from './app/startup/create-context.ts'
 import { readDatabaseUrl } from './store/database-url.ts'
 
@@ -57,7 +57,7 @@ const serve = async (target: DatabaseCommandContext, unlock: () => void): Promis
     now.isServing = false
     const options = startOptionsOf(target, log)
     const started = await (url === undefined
-      ? start(options)
+      ? startListeningFirst(options)
       : startAfterStandby({ ...options, url, onLost }))
     now.isServing = true
     return started

@@ -24,6 +24,7 @@ import { createWebListener, createWebTlsTask } from '../api/web-tls/listener.ts'
 import { startTasks } from '../fleet/task-runner.ts'
 import { createFactsDecoder } from '../hosts/sessions/facts-decoder.ts'
 import { createNodesDecoder } from '../hosts/sessions/node-list-assembler.ts'
+import { rateLimitKeyOfIp } from '../fleet/hub/address-key.ts'
 
 /** A running coordinator. `port` is the port that it actually listens on. */
 export type RunningCoordinator = {
@@ -40,14 +41,14 @@ export type RunningCoordinator = {
  */
 type Limits = { readonly policy?: Partial<HubLimits>; readonly limits?: ApiLimits }
 
-/** `beforeListen` frees the port on which a standby has been answering. */
-type Hooks = { readonly beforeListen?: () => void }
+/** `listen` takes over a port that is already open. */
+type Hooks = { readonly listen?: (app: Api) => Promise<unknown> }
 
 /** Builds the coordinator and starts listening. Configuration errors are thrown before any port is opened. */
 export const start = async ({
   policy = {},
   limits = API_LIMITS,
-  beforeListen,
+  listen,
   ...options
 }: StartOptions & Limits & Hooks): Promise<RunningCoordinator> => {
   const { context, loop, opened, sharing, setHub } = await createContext(options)
@@ -60,8 +61,7 @@ export const start = async ({
   setHub(hub)
   const app = await buildApp(context, limits)
   hub.attach(app.server)
-  beforeListen?.()
-  await app.listen({ host: settings.listen.host, port: settings.listen.port })
+  await (listen?.(app) ?? app.listen({ ...settings.listen }))
   const web = createWebListener(context, {
     api: app.server,
     limit: (server) => limitConnections(server, limits.connections),
@@ -98,6 +98,14 @@ export const start = async ({
   }
 }
 
+/** After a start, these addresses have no session yet that would show them to be those of hosts. */
+const hostAddressTest = ({ state }: Context): HubLimits['isKnownAddress'] => {
+  const known = new Set(
+    [...state.hosts.values()].flatMap(({ address }) => (address ? rateLimitKeyOfIp(address) : [])),
+  )
+  return (key) => known.has(key)
+}
+
 const buildHub = (context: Context, policy: Partial<HubLimits>): Hub =>
   createHub({
     identity: {
@@ -120,6 +128,7 @@ const buildHub = (context: Context, policy: Partial<HubLimits>): Hub =>
     decoders: { facts: createFactsDecoder(context.state), nodes: createNodesDecoder() },
     events: createConnectionHandlers(context),
     policy: {
+      isKnownAddress: hostAddressTest(context),
       ...policy,
       classes: MESSAGE_LIMIT_CATEGORIES,
       inventoryRequestTypes: INVENTORY_REQUEST_MESSAGES,

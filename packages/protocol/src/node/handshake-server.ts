@@ -151,7 +151,13 @@ const decideOn = async (
     remoteAddress: options.remoteAddress,
   }
   if (hello.tokenId === null)
-    return options.decide.resume({ ...greeting, claimed: claimedRecord(options, proved) })
+    return options.decide.resume({
+      ...greeting,
+      // Only an unknown host needs its record verified.
+      get claimed() {
+        return claimedRecord(options, proved)
+      },
+    })
   const known = await options.decide.tokenKey(hello.tokenId)
   // For an unknown token id, the signature is still checked, against the coordinator's own key, so that
   // timing doesn't reveal which ids exist.
@@ -167,9 +173,8 @@ const claimedRecord = (
   options: ServerHandshakeOptions,
   proved: VerifiedHello,
 ): ReturnType<typeof verifyEnrolment> => {
-  const own = toVerifyKey(options.identity.key.publicKey)
-  if (proved.body.enrolment === null || own === null) return null
-  const record = verifyEnrolment(proved.body.enrolment, own)
+  if (proved.body.enrolment === null) return null
+  const record = verifyEnrolment(proved.body.enrolment, options.identity.key)
   return record?.nodePub === toBase64Url(proved.hello.nodePub) ? record : null
 }
 

@@ -1,8 +1,9 @@
 import { createHash, type X509Certificate } from 'node:crypto'
 import { isIP, type Socket } from 'node:net'
-import { connect as connectTls, type TLSSocket } from 'node:tls'
+import { connect as connectTls, createSecureContext, type TLSSocket } from 'node:tls'
 import type { ProxySettings } from '../net/proxy.ts'
 import { tunnelIfProxied } from './tunnel.ts'
+import { once } from '../base/once.ts'
 
 /**
  * A TLS connection whose certificate matches the pin, or the cause of the failure. No application data is
@@ -36,6 +37,9 @@ export const openPinnedSocket = async (target: PinnedSocketOptions): Promise<Pin
 const tunnel = async ({ url, proxies, timeoutMs, signal }: PinnedSocketOptions): Promise<Socket | null> =>
   proxies && tunnelIfProxied(url, proxies, AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]))
 
+/** The empty CA list stops Node from loading its bundled root certificates. */
+const secureContext = once(() => createSecureContext({ minVersion: 'TLSv1.3', ca: [] }))
+
 const connectAndVerifyPin = (
   target: PinnedSocketOptions,
   tunnelSocket: Socket | null,
@@ -44,13 +48,11 @@ const connectAndVerifyPin = (
   const host = url.hostname.replace(/^\[|\]$/g, '')
   const port = url.port === '' ? 443 : Number(url.port)
   const servername = isIP(host) === 0 ? host : ''
-  // The empty CA list stops Node from loading its bundled root certificates.
   const socket = connectTls({
     ...(tunnelSocket === null ? { host, port } : { socket: tunnelSocket }),
     servername,
-    minVersion: 'TLSv1.3',
+    secureContext: secureContext(),
     rejectUnauthorized: false,
-    ca: [],
   })
   return new Promise<PinnedSocketResult>((resolve) => {
     const settle = (result: PinnedSocketResult): void => {

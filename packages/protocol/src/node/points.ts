@@ -6,25 +6,30 @@ import {
   type KeyObject,
 } from 'node:crypto'
 import { KEY_LENGTH } from '../wire/layout.ts'
-import { concatBytes } from './bytes.ts'
+import { concatBytes, toBase64Url } from './bytes.ts'
+import { once } from '../base/once.ts'
 
 const fromHex = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'))
 
-/** The DER prefixes for raw Ed25519 and X25519 keys: SubjectPublicKeyInfo and PKCS#8 (RFC 8410). */
-const DER = {
-  ed25519: { pub: fromHex('302a300506032b6570032100'), priv: fromHex('302e020100300506032b657004220420') },
-  x25519: { pub: fromHex('302a300506032b656e032100'), priv: fromHex('302e020100300506032b656e04220420') },
+/** Each curve's name in a JWK, and the PKCS#8 prefix of a raw private key (RFC 8410). */
+const CURVES = {
+  ed25519: { name: 'Ed25519', pkcs8: fromHex('302e020100300506032b657004220420') },
+  x25519: { name: 'X25519', pkcs8: fromHex('302e020100300506032b656e04220420') },
 } as const
 
-export type Curve = keyof typeof DER
+export type Curve = keyof typeof CURVES
 
-/** Wraps a raw 32-byte public key in a KeyObject, without validating the point. */
+/** Wraps a raw 32-byte public key in a KeyObject, without validating the point. JWK is read faster than DER. */
 export const publicKeyObject = (curve: Curve, raw: Uint8Array): KeyObject =>
-  createPublicKey({ key: Buffer.from(concatBytes([DER[curve].pub, raw])), format: 'der', type: 'spki' })
+  createPublicKey({ key: { kty: 'OKP', crv: CURVES[curve].name, x: toBase64Url(raw) }, format: 'jwk' })
 
 /** A raw 32-byte seed or scalar as a private key object. */
 export const privateKeyObject = (curve: Curve, raw: Uint8Array): KeyObject =>
-  createPrivateKey({ key: Buffer.from(concatBytes([DER[curve].priv, raw])), format: 'der', type: 'pkcs8' })
+  createPrivateKey({
+    key: Buffer.from(concatBytes([CURVES[curve].pkcs8, raw])),
+    format: 'der',
+    type: 'pkcs8',
+  })
 
 /** The raw 32 bytes of a public key object, or of the public half of a private one. */
 export const rawPublicKey = (key: KeyObject): Uint8Array => {
@@ -69,6 +74,8 @@ export const validateSigningKey = (raw: Uint8Array): InvalidKeyReason | null => 
   return isBelowPrime(raw) ? null : 'non-canonical'
 }
 
+const testKey = once(() => generateKeyPairSync('x25519').privateKey)
+
 /**
  * Returns the problem with an X25519 public key, or null if it is valid. A test key exchange must not give
  * the all-zero secret.
@@ -78,7 +85,7 @@ export const validateEncryptionKey = (raw: Uint8Array): InvalidKeyReason | null 
   if (((raw[31] ?? 0) & 0x80) !== 0 || !isBelowPrime(raw)) return 'non-canonical'
   try {
     diffieHellman({
-      privateKey: generateKeyPairSync('x25519').privateKey,
+      privateKey: testKey(),
       publicKey: publicKeyObject('x25519', raw),
     })
     return null

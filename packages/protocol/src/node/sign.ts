@@ -42,11 +42,8 @@ export const verify = (
   by: SignatureWithKey,
 ): boolean => {
   if (by.signature.length !== SIGNATURE_LENGTH) return false
-  return verifyNative(null, bytesToSign(domain, parts), publicHalf(by.key), by.signature)
+  return verifyNative(null, bytesToSign(domain, parts), by.key.key, by.signature)
 }
 
 export const bytesToSign = (domain: SignatureDomain, parts: readonly Uint8Array[]): Uint8Array =>
   concatBytes([utf8(`${domain}\0`), ...parts])
-
-const publicHalf = (key: VerifyKey | SigningKey): KeyObject =>
-  key.key.type === 'public' ? key.key : publicKeyObject('ed25519', key.publicKey)

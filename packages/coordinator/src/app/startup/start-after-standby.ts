@@ -5,6 +5,7 @@ import type { WaitReason } from '../../store/postgres/open.ts'
 import { readKeys, readSettings } from '../../system/data-dir.ts'
 import { followActive } from '../../failover/standby/follow-active.ts'
 import { listenAsStandby, type StandbyStatus } from '../../failover/standby/listener.ts'
+import type { Api } from '../../api/types.ts'
 
 /** `onLost` must end the process: the state in memory may no longer be that of the database. */
 type Options = StartOptions & { readonly url: string; readonly onLost: (error: Error) => void }
@@ -54,8 +55,12 @@ export const startAfterStandby = async ({
     onWarning: (text: string) => log.warn({}, text),
     signal: stopWaiting.signal,
   }
+  const listen = (app: Api): Promise<unknown> => {
+    listener?.close()
+    return app.listen({ ...settings.listen })
+  }
   try {
-    return await start({ ...options, lock, onLocked, beforeListen: () => listener?.close() })
+    return await start({ ...options, lock, onLocked, listen })
   } catch (error) {
     stopFollowing.abort()
     listener?.close()

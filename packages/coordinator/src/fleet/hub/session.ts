@@ -159,7 +159,6 @@ type SessionState = {
   rates: HostRateLimits
   inbox: ReturnType<typeof createSessionInbox>
   acks: ReturnType<typeof createAckBatcher>
-  isIdle: () => boolean
 }
 
 /** Creates the session of a host admitted on this socket. It counts as open from its first frame. */
@@ -200,7 +199,7 @@ export const createSession = (
   const flow = { pause: () => socket.pause(), resume: () => socket.resume() }
   const inbox = createSessionInbox(flow, () => close(CLOSE_CODES.internal))
   const isIdle = (): boolean => context.monotonic() - lastSentAt > context.policy.times.idle
-  const current: SessionState = { socket, session, context, rates, inbox, acks, isIdle }
+  const current: SessionState = { socket, session, context, rates, inbox, acks }
   let isOpen = false
   const processFrame = (data: Buffer, at: number): void => {
     if (isClosed) return
@@ -274,9 +273,9 @@ const decodeBody = (
   { header, body }: FrameContent,
 ): JsonResult<unknown> => context.decoders[header.t]?.(session, body) ?? parseJsonBytesAs(schema, body)
 
-const acknowledge = ({ socket, context, acks, isIdle }: SessionState, t: string, id: string): void => {
+const acknowledge = ({ socket, context, acks }: SessionState, t: string, id: string): void => {
   if (socket.readyState !== WebSocket.OPEN) return
-  if (context.policy.lazyAckTypes.has(t) && isIdle()) acks.addLazily(id)
+  if (context.policy.lazyAckTypes.has(t)) acks.addLazily(id)
   else acks.add(id)
 }
 
