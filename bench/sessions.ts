@@ -1,5 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
+import { get } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
@@ -26,7 +27,7 @@ const MEASURE_MS = 2 * FACTS_EVERY_MS
 const MAX_RECONNECT_MS = 300_000
 const PAGE_LIMIT = 'p99 <= 100 ms'
 /** `drover status NAME` and `drover get host NAME` send the first two. */
-const LISTS = [
+const LISTS: readonly { path: string; times: number; limit: string; pauseMs?: number }[] = [
   { path: '/api/v1/live?cluster=site-1', times: 100, limit: PAGE_LIMIT },
   { path: '/api/v1/hosts?name=host-1', times: 100, limit: PAGE_LIMIT },
   { path: '/api/v1/live', times: 100, limit: PAGE_LIMIT },
@@ -35,8 +36,8 @@ const LISTS = [
   { path: '/api/v1/clusters?pageSize=100&health=unhealthy', times: 100, limit: PAGE_LIMIT },
   { path: '/api/v1/clusters', times: 5, limit: '' },
   { path: '/api/v1/hosts', times: 5, limit: '' },
-  { path: '/metrics', times: 10, limit: '<= 500 ms' },
-] as const
+  { path: '/metrics', times: 4, limit: '<= 500 ms', pauseMs: 15_000 },
+]
 
 type Run = {
   readonly start: () => ChildProcess
@@ -103,9 +104,9 @@ const measureRest = async (run: Run): Promise<void> => {
 const measureLists = async (run: Run): Promise<void> => {
   const [client, pid] = [forkBenchProcess('ask', []), pidOf(run.coordinator)]
   try {
-    for (const { path, times, limit } of LISTS) {
+    for (const { path, times, limit, pauseMs = 50 } of LISTS) {
       const ask = (count: number): Promise<ResponseTimes> => {
-        client.send({ place: run.endpoint, path, times: count, pauseMs: 50 } satisfies ApiTimingJob)
+        client.send({ place: run.endpoint, path, times: count, pauseMs } satisfies ApiTimingJob)
         return nextChildMessage<ResponseTimes>(client)
       }
       const [first] = (await ask(1)).ms
@@ -127,13 +128,35 @@ const measureLists = async (run: Run): Promise<void> => {
   }
 }
 
+const STALLED_PATHS = ['/api/v1/hosts', '/api/v1/clusters', '/metrics']
+
+/** Requests large responses and never reads them, while one host falls silent. */
+const measureFaults = async (run: Run): Promise<void> => {
+  const [{ url, api }, { counts }] = [run.endpoint, run.fleet]
+  const options = { headers: { authorization: `Bearer ${api}` }, rejectUnauthorized: false }
+  const readers = STALLED_PATHS.map((path) =>
+    get(url + path, options, () => undefined).on('error', () => undefined),
+  )
+  const value = await run.fleet.withSilentHost(async () => {
+    const { lost } = counts
+    const noticed = await timeUntil(performance.now(), async () => counts.open < run.size.hosts)
+    return `${noticed}; ${String(counts.lost - lost - 1)}`
+  })
+  for (const reader of readers) reader.destroy()
+  run.add({
+    name: 'with stalled readers: a silent host is noticed; other sessions lost',
+    value,
+    limit: '46 s; 0',
+  })
+}
+
 const measureRestart = async (run: Run): Promise<void> => {
   const since = performance.now()
   await stopProcess(run.coordinator)
   const stopped = seconds(performance.now() - since)
   run.coordinator = run.start()
   await nextChildMessage<CoordinatorEndpoint>(run.coordinator)
-  run.add({ name: 'restart: stopped, listening', value: `${stopped}, ${seconds(performance.now() - since)}` })
+  run.add({ name: 'restart: stopped, serving', value: `${stopped}, ${seconds(performance.now() - since)}` })
   run.add({
     name: 'restart: all hosts connected',
     value: await timeUntil(since, () => isConnected(run)),
@@ -196,6 +219,7 @@ export const measureAgentSessions = async ({
       settle: () => wait(SETTLE_MS),
       rest: () => measureRest(run),
       lists: () => measureLists(run),
+      faults: () => measureFaults(run),
       restart: () => measureRestart(run),
     }
     for (const [name, measure] of Object.entries(phases)) {

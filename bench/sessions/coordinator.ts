@@ -11,7 +11,7 @@ import { tokenDigest } from '../../packages/coordinator/src/api/middleware/authe
 import type { Context } from '../../packages/coordinator/src/fleet/context.ts'
 import { dataDirAt, initDataDir } from '../../packages/coordinator/src/system/data-dir.ts'
 import { createLog } from '../../packages/coordinator/src/system/log.ts'
-import { start } from '../../packages/coordinator/src/app/start.ts'
+import { startListeningFirst } from '../../packages/coordinator/src/app/startup/start-listening-first.ts'
 import { insertApiToken } from '../../packages/coordinator/src/store/api-tokens.ts'
 import { insertJoinToken } from '../../packages/coordinator/src/store/join-tokens.ts'
 import type {
@@ -120,7 +120,7 @@ const serve = async (options: CoordinatorOptions, nativeBinding?: string): Promi
     listen: { host: '127.0.0.1', port },
     advertise: [`https://127.0.0.1:${String(port)}`],
   })
-  const { context, url, stop } = await start({
+  const { context, url, stop } = await startListeningFirst({
     dataDir,
     assetsFolder: join(root, 'assets'),
     version: '0.0.0',

@@ -1,5 +1,7 @@
 // Simulated hosts, all in one process. Each has its own keys, and uses the Drover agent's real connection code
 // with its heartbeats and backoff.
+import crypto from 'node:crypto'
+import { syncBuiltinESMExports } from 'node:module'
 import { setTimeout as wait } from 'node:timers/promises'
 import { TO_AGENT_SCHEMAS } from '@drover/protocol'
 import {
@@ -19,10 +21,13 @@ import {
 /** The Drover agent's intervals. */
 export const FACTS_EVERY_MS = 30_000
 const INVENTORY_EVERY_MS = 600_000
+const SILENT = { heartbeat: 3_600_000, dead: 3_600_000, retry: () => 3_600_000 }
 
 export type SimulatedHosts = {
   /** How many sessions are open, and how many attempts or sessions have ended so far. */
   readonly counts: { open: number; lost: number }
+  /** Makes one host send nothing after it has connected, as after a power cut, until `work` is done. */
+  readonly withSilentHost: <T>(work: () => Promise<T>) => Promise<T>
   readonly stop: () => Promise<void>
 }
 
@@ -36,13 +41,15 @@ const repeat = (everyMs: number, work: () => Promise<void>): (() => void) => {
   return () => clearTimeout(timer)
 }
 
-/** As on a real host, the free disk space differs in each inventory. */
-const sendInventory = (link: Link, { inventory }: HostReports): Promise<void> => {
+/** As on a real host, the free disk space differs in each new inventory. */
+const collectInventory = ({ inventory }: HostReports): object => {
   const { state } = inventory
   const data = state && { ...state.data, freeMb: state.data.freeMb + Math.floor(Math.random() * 1_000) }
-  const sections = { ...inventory, state: { ...state, data } }
-  return link.send('inventory', { ageMs: { hardware: 0, network: 0, state: 0 }, sections })
+  return { ...inventory, state: { ...state, data } }
 }
+
+const sendInventory = (link: Link, sections: object): Promise<void> =>
+  link.send('inventory', { ageMs: { hardware: 0, network: 0, state: 0 }, sections })
 
 /** Runs the Drover agent's reporter on facts that never change. */
 const startReporter = (link: Link, { facts: { facts }, nodes }: HostReports): FactsReporter =>
@@ -56,15 +63,34 @@ const startReporter = (link: Link, { facts: { facts }, nodes }: HostReports): Fa
     onRead: () => undefined,
   })
 
+/** One process can't keep up with the handshakes of thousands of machines, and would time out all of them. */
+const MAX_HANDSHAKES = 100
+
+/** Returns a function that waits until a handshake may begin, and resolves with the function that ends it. */
+const createHandshakeQueue = (): (() => Promise<() => void>) => {
+  const waiting: (() => void)[] = []
+  let free = MAX_HANDSHAKES
+  const release = (): void => (waiting.length > 0 ? waiting.shift()?.() : void (free += 1))
+  return async () => {
+    if (free > 0) free -= 1
+    else await new Promise<void>((resolve) => void waiting.push(resolve))
+    return release
+  }
+}
+
+const beginHandshake = createHandshakeQueue()
+
 const simulateHost = (
   { keys, reports }: SeededHost,
-  coordinator: Parameters<typeof connectToCoordinator>[0]['coordinator'],
+  options: Pick<Parameters<typeof connectToCoordinator>[0], 'coordinator' | 'times'>,
   counts: SimulatedHosts['counts'],
 ): (() => Promise<void>) => {
   let [accepted, isOpen]: [AcceptedEnrolment | null, boolean] = [null, false]
+  let endHandshake: (() => void) | undefined
+  let inventory: object = reports.inventory
   let reporter: FactsReporter | undefined
   const link: Link = connectToCoordinator({
-    coordinator,
+    ...options,
     keys: { node: keys.node, sealPub: keys.sealPub },
     store: {
       entry: async () => ({ mode: 'resume', enrolment: accepted?.enrolment ?? null }),
@@ -72,26 +98,45 @@ const simulateHost = (
       accepted: async (enrolment) => void (accepted = enrolment),
     },
     reports: {
-      hello: async () => keys.facts,
+      hello: async () => {
+        endHandshake ??= await beginHandshake()
+        return keys.facts
+      },
       heartbeat: () => ({ t: 'heartbeat', body: { uptimeS: 1, wallTime: Date.now(), openOrders: 0 } }),
     },
     messages: TO_AGENT_SCHEMAS,
     onMessage: async () => undefined,
     onState: ({ kind }) => {
+      endHandshake?.()
+      endHandshake = undefined
       counts.open += Number(kind === 'open') - Number(isOpen)
       counts.lost += Number(kind === 'waiting')
       isOpen = kind === 'open'
       reporter?.stop()
-      if (!isOpen) return
-      sendInventory(link, reports).catch(ignoreLinkClosed)
+      if (!isOpen || options.times === SILENT) return
+      sendInventory(link, inventory).catch(ignoreLinkClosed)
       reporter = startReporter(link, reports)
     },
   })
-  const stop = repeat(INVENTORY_EVERY_MS, () => sendInventory(link, reports))
+  const stop = repeat(INVENTORY_EVERY_MS, async () => {
+    inventory = collectInventory(reports)
+    if (options.times !== SILENT) await sendInventory(link, inventory)
+  })
   return () => {
     stop()
     return link.close()
   }
+}
+
+/** Verifying the coordinator's signatures would be this process's largest cost, and isn't what is measured. */
+const skipSignatureChecks = (): (() => void) => {
+  const { verify } = crypto
+  const use = (replacement: unknown): void => {
+    Object.assign(crypto, { verify: replacement })
+    syncBuiltinESMExports()
+  }
+  use(() => true)
+  return () => use(verify)
 }
 
 const MAX_CONNECTING = 30
@@ -105,7 +150,8 @@ export const simulateHosts = async (
 ): Promise<SimulatedHosts> => {
   const coordinator = { urls: [endpoint.url], pin: endpoint.pin, key: parseCredentials(endpoint).coordinator }
   const [counts, stops] = [{ open: 0, lost: 0 }, [] as (() => Promise<void>)[]]
-  const stop = async (): Promise<void> => void (await Promise.all(stops.map((one) => one())))
+  const restore = skipSignatureChecks()
+  const stop = async (): Promise<void> => void (await Promise.all(stops.map((one) => one())).finally(restore))
   const deadline = performance.now() + MAX_FIRST_CONNECTION_MS
   for (const host of hosts) {
     while (stops.length - counts.open > Math.min(stops.length / 2, MAX_CONNECTING)) {
@@ -117,7 +163,18 @@ export const simulateHosts = async (
       await wait(5)
     }
     if (stops.length % 1_000 === 0) onThousand(stops.length)
-    stops.push(simulateHost(host, coordinator, counts))
+    stops.push(simulateHost(host, { coordinator }, counts))
   }
-  return { counts, stop }
+  const restartFirst = async (more: { readonly times?: typeof SILENT }): Promise<void> => {
+    await stops[0]?.()
+    if (hosts[0] !== undefined) stops[0] = simulateHost(hosts[0], { coordinator, ...more }, counts)
+    while (counts.open < hosts.length) await wait(50)
+  }
+  const withSilentHost: SimulatedHosts['withSilentHost'] = async (work) => {
+    await restartFirst({ times: SILENT })
+    const result = await work()
+    await restartFirst({})
+    return result
+  }
+  return { counts, withSilentHost, stop }
 }
