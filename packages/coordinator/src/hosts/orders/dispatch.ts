@@ -70,8 +70,11 @@ export const sendOrder = async (context: OrderDeps, order: OrderRow): Promise<vo
   })
 }
 
+/** These steps only write files, so the report at their end shows all that they change. */
+const FILE_STEPS: ReadonlySet<string> = new Set(['binary.install', 'k3s.config'])
+
 const needsFreshFacts = (context: OrderDeps, order: OrderRow): boolean =>
-  isClusterOrder(order) && !isFastReporting(context, order.host)
+  isClusterOrder(order) && !FILE_STEPS.has(order.kind) && !isFastReporting(context, order.host)
 
 /**
  * Returns an id that is unique to a boot of the host. The kernel's boot id alone is the same for two
