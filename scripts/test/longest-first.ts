@@ -9,7 +9,6 @@ export const SLOWEST_TEST_FILES = [
   'test/lab/ha-partitions.slow.test.ts',
   'test/lab/ha-lifecycle.slow.test.ts',
   'test/lab/tour.test.ts',
-  'test/lab/steps/etcd.test.ts',
   'test/lab/install.test.ts',
   'test/lab/bring-up.test.ts',
   'test/page/keyboard-flows.test.ts',

@@ -12,10 +12,11 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   tools: ['test/contracts/*', 'test/docs/*', 'test/page/*', 'scripts/{package,release}/*'],
   postgres: ['test/contracts/store/*'],
   install: [
-    'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,agent-update*,update-drover}',
+    'test/lab/{install-*,npm,container,state-files,new-certificate,clone,clean-up,lab,main,kinds,faults,unattended,unsupported-systems,units,private-ca,needrestart,up,agent-update*,update-drover}',
   ],
   ha: [
     'test/lab/{ha-lifecycle,ha-partitions,ha-shrink,grow,rollback-and-promotion,replace,moved,etcd-full,host-loss}',
+    'test/lab/steps/etcd',
   ],
   'stand-in': ['test/lab/k3s-*contract'],
   kills: ['test/lab/*kills'],
@@ -81,6 +82,7 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/kit/sim/rollout',
     'scripts/release/release',
     'scripts/package/npm-folder',
+    'scripts/package/make-packages',
     'test/contracts/failover',
     'test/contracts/shared-files',
   ]),
@@ -92,6 +94,7 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/lab/ha-lifecycle',
     'test/lab/ha-restore',
     'test/lab/steps/firewall-lockouts',
+    'test/lab/steps/etcd',
   ]),
   stage(1, ['test/lab/guest-quick-start']),
 ]
