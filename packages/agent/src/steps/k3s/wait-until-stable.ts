@@ -71,16 +71,21 @@ const findProblem = async (
 /** Waits up to a minute until a k3s that has reported ready really works. Throws a k3s.* error otherwise. */
 export const waitUntilK3sStable = async (
   host: HostReader,
-  context: Pick<StepContext<StepKind>, 'order' | 'reportProgress' | 'signal'>,
+  context: Pick<StepContext<StepKind>, 'order' | 'elapsed' | 'reportProgress' | 'signal'>,
   target: StabilityTarget,
 ): Promise<void> => {
   const log = openStartLog(host, target.role, await logCursorOfOrder(host, target.role, context.order.id))
   const report = skipRepeatedMessages(context.reportProgress)
-  let good = 0
+  let [good, polledAt] = [0, 0]
   const until = (): boolean => good >= Math.max(1, target.polls)
-  const intervalMs = (): number => POLL_INTERVAL_MS[good > 0 ? 'watching' : 'waiting']
+  // A poll's own time counts, so that the watch doesn't last longer on a slow host.
+  const intervalMs = (): number =>
+    good > 0
+      ? Math.max(0, POLL_INTERVAL_MS.watching - (context.elapsed() - polledAt))
+      : POLL_INTERVAL_MS.waiting
   const options = { intervalMs, retries: MAX_POLLS, signal: context.signal, until }
   const problem = await poll(host, options, async () => {
+    polledAt = context.elapsed()
     const found = await findProblem(host, target, log)
     good = found === null ? good + 1 : 0
     if (found !== null) report(withStartProgress(found, log.lines))
