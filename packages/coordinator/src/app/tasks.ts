@@ -26,6 +26,7 @@ import { TAKEOVER_TASKS } from '../failover/takeover/tasks.ts'
 import { ROLLOUT_TASK } from '../automation/rollouts/advance-rollouts.ts'
 import type { Task } from '../fleet/task.ts'
 import { createVolumeTask } from '../backups/volumes/volume-task.ts'
+import { updateMetrics } from '../health/metrics/metrics-text.ts'
 
 type Deps = ChangeDeps &
   Pick<
@@ -69,7 +70,10 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
     summary: 'Evaluates the health conditions, to record when they change',
     everyMs: 5 * SECOND_MS,
     // Refreshing the overview evaluates them, and leaves little to do for whoever reads it next.
-    run: (deps) => overviewFeedOf(deps).current(),
+    run: async (deps) => {
+      await overviewFeedOf(deps).current()
+      await updateMetrics(deps)
+    },
   },
   SEND_ALERTS_TASK,
   SEND_HEARTBEATS_TASK,

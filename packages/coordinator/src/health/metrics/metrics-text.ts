@@ -1,3 +1,4 @@
+import type { ClusterOverview } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { readNotificationChannels } from '../../store/notification-channels.ts'
 import { readRecipients } from '../../store/recovery-keys.ts'
@@ -8,6 +9,9 @@ import { type OverviewDeps, overviewFeedOf } from '../overview/feed.ts'
 import { isSteadyView } from '../status/cached-clusters.ts'
 import { GAUGES } from './gauges.ts'
 import type { Labels, MeasuredCluster, Sample, Source } from './measure.ts'
+import { recheckIntervalOf } from '../../fleet/state/cache-entry.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { memoizeByIdentity } from '../../system/memoize.ts'
 
 const ESCAPED = /[\\"\n]/g
 
@@ -48,28 +52,50 @@ const measureAll = (source: Source): readonly Lines[] =>
 /** The lines of a large fleet's steady clusters, which last as long as their evaluation. */
 const cachedLines = new WeakMap<ClusterHealth, readonly Lines[]>()
 
-/** Renders all gauges. A removed resource has no samples. */
-export const renderMetrics = async (context: OverviewDeps & Pick<Context, 'keys'>): Promise<Buffer> => {
+type Deps = OverviewDeps & Pick<Context, 'keys'>
+
+/** Returns the overview, and a function that gives the lines of one of its clusters, or for null the rest. */
+const prepare = async (context: Deps) => {
   const [{ state, db }, feed] = [context, overviewFeedOf(context)]
   const channels = (await readNotificationChannels(db)).map(({ shown }) => shown)
   const [recipients, overview, now] = [await readRecipients(db), await feed.latest(), context.now()]
   const backupsOf = createBackupStatusReader(state, { recipients, now })
   const hostsByCluster = Map.groupBy(overview.hosts, ({ cluster }) => cluster)
   const measure = (cluster: MeasuredCluster | null): readonly Lines[] => {
-    const [hosts = [], backups] = [
-      hostsByCluster.get(cluster?.row.name ?? null),
-      backupsOf(cluster?.row ?? null),
-    ]
+    const hosts = hostsByCluster.get(cluster?.row.name ?? null) ?? []
+    const backups = backupsOf(cluster?.row ?? null)
     return measureAll({ context, cluster, hosts, backups, overview, channels, now })
   }
-  const owners = await mapYielding(overview.clusters, (entry) => {
+  const linesOf = (entry: ClusterOverview | null): readonly Lines[] => {
+    if (entry === null) return measure(null)
     const health = feed.healthOf(entry.name)
     if (health === undefined) return []
     const lines = cachedLines.get(health) ?? measure({ ...health, entry })
     if (isSteadyView(state, health.view)) cachedLines.set(health, lines)
     return lines
+  }
+  return { overview, now, linesOf }
+}
+
+const scrapeOf = memoizeByIdentity((_state: FleetState) => ({ at: -Infinity }))
+const SCRAPED_WITHIN_MS = 300_000
+
+/** While somebody scrapes a large fleet, measures its changed clusters ahead of the next request. */
+export const updateMetrics = async (context: Deps): Promise<void> => {
+  const { state, now } = context
+  if (recheckIntervalOf(state) === 0 || now() - scrapeOf(state).at > SCRAPED_WITHIN_MS) return
+  const [{ overview, linesOf }, { healthOf }] = [await prepare(context), overviewFeedOf(context)]
+  await mapYielding(overview.clusters, (entry) => {
+    const health = healthOf(entry.name)
+    return health?.isHealthy === true && isSteadyView(state, health.view) && linesOf(entry)
   })
-  owners.push(measure(null))
+}
+
+/** Renders all gauges. A removed resource has no samples. */
+export const renderMetrics = async (context: Deps): Promise<Buffer> => {
+  const { overview, now, linesOf } = await prepare(context)
+  scrapeOf(context.state).at = now
+  const owners = await mapYielding([...overview.clusters, null], linesOf)
   return Buffer.concat(
     await mapYielding(ALL_GAUGES.entries(), ([at, [name, [help]]]) => {
       const samples = owners.map((all) => textAt(all[at] ?? '', now))

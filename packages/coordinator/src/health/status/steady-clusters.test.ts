@@ -6,7 +6,7 @@ import { SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
 import { beforeEach, expect, it, vi } from 'vitest'
 import { currentHealth } from '../cluster-health.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
-import { renderMetrics } from '../metrics/metrics-text.ts'
+import { renderMetrics, updateMetrics } from '../metrics/metrics-text.ts'
 
 const fixture = useSite()
 const health = useHealth(fixture)
@@ -114,12 +114,14 @@ it('in a large fleet, reports that stop show after 20 times as long as the last 
   expect((await feed.current()).clusters[0]?.conditions).not.toEqual([])
 })
 
-it("in a large fleet, a steady cluster's metrics are measured once, until it has a fault", async () => {
+it("in a large fleet, a steady cluster's metrics are measured ahead of a scrape, until it has a fault", async () => {
   const { context, clock } = fixture.coordinator
   const read = async () => String(await renderMetrics(context))
   expect(await read()).toContain('drover_cluster_healthy{cluster="home"} 1\n')
   const measured = vi.spyOn(context.state.networkChecks, 'get')
+  await health.pass(130)
   await overviewFeedOf(context).current()
+  await updateMetrics(context)
   measured.mockClear()
   clock.advance(1_000)
   await read()

@@ -20,4 +20,15 @@ describe('fast reporting on idle servers', () => {
     expect([15_000, 250, 4_000, 1_000].map(awaitedAfter)).toEqual([true, true, true, false])
     expect(hub.sent.get(seed as HostId)).toMatchObject([{ t: 'observe', body: { everyMs: 1_000 } }])
   })
+
+  it("an agent isn't asked to report faster before k3s starts on it", async () => {
+    await fixture.approve(await fixture.forecast(SMALL_SPEC))
+    await fixture.until('done')
+    const { context, hub } = fixture.coordinator
+    const { roles = {} } = context.state.clusters.get('home')?.resolved ?? {}
+    const agent = Object.keys(roles).find((id) => roles[id] === 'agent')
+    const sent = hub.sent.get(agent).map(({ t }) => t)
+    const sinceFirstOrder = sent.slice(sent.indexOf('order')).filter((t) => t === 'order' || t === 'observe')
+    expect(sinceFirstOrder.slice(0, 4)).toEqual(['order', 'order', 'order', 'observe'])
+  })
 })
