@@ -13,8 +13,8 @@ import type { Io } from '../io.ts'
 const MAX_NAMES = 40
 
 /**
- * Whether a coordinator has refused a query parameter that it is too old to know. Those releases have no code
- * for that.
+ * Whether a coordinator has refused a query parameter that it is too old to know. Older releases send no
+ * distinct error code for that, so the message is compared.
  */
 export const isUnknownParameter = (error: unknown): boolean =>
   error instanceof CliError && error.message.startsWith('there is no query parameter')

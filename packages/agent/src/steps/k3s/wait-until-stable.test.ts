@@ -1,19 +1,21 @@
 import { expect, it } from 'vitest'
 import { POLLS_AFTER_RESTART, waitUntilK3sStable } from './wait-until-stable.ts'
 
-it.each([0, 700])(
-  'a restarted kubelet is watched for three seconds if a poll takes %i ms',
-  async (pollMs) => {
+it.each([[[0, 0, 0, 0]], [[700, 700, 700, 700]], [[900, 0, 0, 0]]])(
+  'a restarted kubelet is polled for the last time 3 s after it first responded, with polls of %j ms',
+  async (pollsMs) => {
     let now = 0
-    const seenAt: number[] = []
+    const [beganAt, respondedAt]: number[][] = [[], []]
+    const state = async () => {
+      beganAt.push(now)
+      now += pollsMs[beganAt.length - 1]
+      return { active: 'active' }
+    }
     const host = {
       pause: async (ms: number) => void (now += ms),
       files: { text: async () => null },
-      units: {
-        state: async () => ((now += pollMs), { active: 'active' }),
-        log: async () => ({ cursor: '', lines: [] }),
-      },
-      kube: { isKubeletHealthy: async () => seenAt.push(now) > 0 },
+      units: { state, log: async () => ({ cursor: '', lines: [] }) },
+      kube: { isKubeletHealthy: async () => respondedAt.push(now) > 0 },
     }
     const context = { order: { id: 'o' }, elapsed: () => now, reportProgress: () => undefined }
     await waitUntilK3sStable(host as never, context as never, {
@@ -21,6 +23,6 @@ it.each([0, 700])(
       datastore: 'sqlite',
       polls: POLLS_AFTER_RESTART,
     })
-    expect(seenAt.map((at) => at - pollMs)).toEqual([0, 1_000, 2_000, 3_000])
+    expect(beganAt.slice(1).map((at) => at - respondedAt[0])).toEqual([1_000, 2_000, 3_000])
   },
 )

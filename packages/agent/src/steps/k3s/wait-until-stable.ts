@@ -78,11 +78,11 @@ export const waitUntilK3sStable = async (
   const report = skipRepeatedMessages(context.reportProgress)
   let [good, polledAt] = [0, 0]
   const until = (): boolean => good >= Math.max(1, target.polls)
-  // A poll's own time counts, so that the watch doesn't last longer on a slow host.
+  // The watch begins when the first good poll has ended. Later polls' own time counts towards it.
   const intervalMs = (): number =>
-    good > 0
-      ? Math.max(0, POLL_INTERVAL_MS.watching - (context.elapsed() - polledAt))
-      : POLL_INTERVAL_MS.waiting
+    good === 0
+      ? POLL_INTERVAL_MS.waiting
+      : Math.max(0, POLL_INTERVAL_MS.watching - (good > 1 ? context.elapsed() - polledAt : 0))
   const options = { intervalMs, retries: MAX_POLLS, signal: context.signal, until }
   const problem = await poll(host, options, async () => {
     polledAt = context.elapsed()

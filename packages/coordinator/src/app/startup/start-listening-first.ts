@@ -8,7 +8,7 @@ const MAX_WAITING = 1_024
 
 /**
  * Opens the port before the database, and serves the connections that have arrived once the state is loaded.
- * They wait instead of getting an error, which clients of every version can handle.
+ * They wait, because older clients would take an error response as final.
  */
 export const startListeningFirst = async (
   options: Parameters<typeof start>[0],

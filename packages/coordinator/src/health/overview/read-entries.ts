@@ -9,6 +9,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { buildClusterEntry, pendingPlanEntry } from './cluster-entry.ts'
 import { buildHostEntry, hostEntrySourcesOf, type HostMembership } from './host-entry.ts'
 import { hostMembershipsOf } from './membership.ts'
+import { isSameSources } from '../../fleet/state/cache-entry.ts'
 
 /** A host's overview entry, and the inputs it was built from. */
 type CachedEntry = {
@@ -34,7 +35,7 @@ export const createHostEntryCache = (state: FleetState): HostEntries => {
     const [row, cached] = [state.hosts.get(id), cache.get(id)]
     if (row === undefined) return cache.delete(id)
     const sources = hostEntrySourcesOf(state, row, membership)
-    if (cached?.sources.every((source, at) => source === sources[at]) === true) return false
+    if (cached !== undefined && isSameSources(cached.sources, sources)) return false
     const fresh = buildHostEntry(state, row, membership)
     const entry = cached !== undefined && isDeepStrictEqual(cached.entry, fresh) ? cached.entry : fresh
     cache.set(id, { sources, entry })
