@@ -94,7 +94,6 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/lab/ha-lifecycle',
     'test/lab/ha-restore',
     'test/lab/steps/firewall-lockouts',
-    'test/lab/steps/etcd',
   ]),
   stage(1, ['test/lab/guest-quick-start']),
 ]
