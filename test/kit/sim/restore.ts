@@ -1,6 +1,7 @@
 import { planSnapshotRestore } from '../../../packages/coordinator/src/clusters/snapshots/snapshot-requests.ts'
 import type { ClusterRow } from '../../../packages/coordinator/src/store/clusters.ts'
-import { openRequests, type FleetState } from '../../../packages/coordinator/src/fleet/state/fleet-state.ts'
+import { openRequests } from '../../../packages/coordinator/src/fleet/state/queries.ts'
+import type { FleetState } from '../../../packages/coordinator/src/fleet/state/fleet-state.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'
 import type { SimOperator } from './operator.ts'

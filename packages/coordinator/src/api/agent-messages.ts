@@ -15,7 +15,7 @@ import { handleFirewallProbeResult } from '../clusters/reconciler/firewall/handl
 import type { HostRow, StoredFacts } from '../store/hosts.ts'
 import { bufferHostReport } from '../fleet/host-reports.ts'
 import { evictOrders, notifyHostWatchers, patchState } from '../fleet/state/patch-state.ts'
-import { clusterOfHost, isHostOnline } from '../fleet/state/fleet-state.ts'
+import { clusterOfHost, isHostOnline } from '../fleet/state/queries.ts'
 import { handleQueryResponse } from '../hosts/queries/query-host.ts'
 import { createNodeListAssembler, type NodeListAssembler } from '../hosts/sessions/node-list-assembler.ts'
 import { handleOrderReport } from '../hosts/orders/handle-order-report.ts'

@@ -13,7 +13,7 @@ import {
 } from '@drover/protocol'
 import { commit } from '../fleet/commit.ts'
 import type { CommitDeps, PlanningDeps } from '../fleet/context.ts'
-import { clusterOfHost } from '../fleet/state/fleet-state.ts'
+import { clusterOfHost } from '../fleet/state/queries.ts'
 import { hostNameOf } from '../fleet/state/host-name.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'

@@ -1,7 +1,7 @@
 import type { PlannerInput, Request } from '@drover/protocol'
 import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
 import { awaitedOrders } from '../core/planner/requests.ts'
-import { openOrders } from '../fleet/state/fleet-state.ts'
+import { openOrders } from '../fleet/state/open-orders.ts'
 import { withMaintenanceFacts } from '../fleet/state/maintenance-facts.ts'
 import { buildPlannerView } from '../fleet/state/planner-view.ts'
 import type { Context } from '../fleet/context.ts'

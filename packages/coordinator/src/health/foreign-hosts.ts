@@ -1,6 +1,7 @@
 import { COORDINATOR_LOCATION, type DrillResult } from '@drover/protocol/backups'
 import type { ClusterRow } from '../store/clusters.ts'
-import { type FleetState, memberHostsOf } from '../fleet/state/fleet-state.ts'
+import type { FleetState } from '../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../fleet/state/queries.ts'
 
 /** Replaces the name of a host outside a cluster in what that cluster's own tokens may read. */
 export const FOREIGN_HOST = 'a host outside the cluster'

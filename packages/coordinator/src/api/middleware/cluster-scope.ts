@@ -5,7 +5,7 @@ import { readOwningCluster } from '../../store/cluster-identities.ts'
 import { readFirstEventSeq } from '../../store/events.ts'
 import { readRollout } from '../../store/rollouts.ts'
 import { findEarlierClusterBackup } from '../../fleet/state/find-backup.ts'
-import { clusterOfHost, hostByName } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost, hostByName } from '../../fleet/state/queries.ts'
 
 type Deps = Pick<Context, 'db' | 'state'>
 

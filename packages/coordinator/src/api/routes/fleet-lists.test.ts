@@ -5,7 +5,7 @@ import { disconnectHost, enrolHost, makeScriptedHost } from '@drover/test/kit/co
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 import { patchState } from '../../fleet/state/patch-state.ts'
-import { hostByName } from '../../fleet/state/fleet-state.ts'
+import { hostByName } from '../../fleet/state/queries.ts'
 
 const fixture = useSite()
 

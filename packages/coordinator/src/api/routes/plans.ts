@@ -7,7 +7,7 @@ import { planView } from '../../clusters/plans/plan-view.ts'
 import { planOutlineView } from '../../clusters/plans/plan-outline.ts'
 import { runView } from '../views/run.ts'
 import { plannedSpecView } from '../views/spec-text.ts'
-import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { requireApprovalRole } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
 

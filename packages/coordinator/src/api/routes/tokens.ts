@@ -10,7 +10,7 @@ import {
   readJoinTokens,
   writeJoinTokenPin,
 } from '../../store/join-tokens.ts'
-import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { revokeToken } from './helpers/revoke-token.ts'
 import type { Handlers } from '../types.ts'
 import { requireHost } from '../../fleet/state/host-name.ts'

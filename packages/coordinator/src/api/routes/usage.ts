@@ -1,5 +1,5 @@
 import { readUsage } from '../../hosts/queries/read-usage.ts'
-import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
 import type { Handlers } from '../types.ts'
 import { namesIn } from '../responses/list-page.ts'
 

@@ -3,7 +3,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { type CacheEntry, validCacheEntry } from '../../fleet/state/cache-entry.ts'
 import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
-import { clusterOfHost, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { lastSeenOf, createHostViewBuilder } from './host.ts'
 
 /**

@@ -17,7 +17,8 @@ import {
 } from '../../core/planner/preflight/check-host.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
-import { clusterOfHost, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
 
 /** The spec that a host outside any cluster is checked against: three servers with default settings. */
 const DEFAULT_SPEC = ClusterSpecSchema.parse({

@@ -7,7 +7,8 @@ import { confirmedNodeLookup, type NodeLookup } from '../../fleet/state/confirme
 import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
 import { observedClusterOf, staleSectionsOf } from '../../fleet/state/planner-view.ts'
 import { firewallView } from '../../health/status/ports.ts'
-import { clusterOfHost, type FleetState, type HostConnection } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
+import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
 
 /** A host's pending reboot and last OS update. Empty if its Drover agent doesn't report them. */
 const osUpdatesView = ({ facts, capability }: HostRow): Pick<HostResponse, 'rebootPending' | 'osUpdates'> => {

@@ -5,7 +5,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { hostsSkippedByLastRun } from '../../health/findings/upgrades.ts'
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
-import { clusterOfHost, memberHostsOf, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost, memberHostsOf } from '../../fleet/state/queries.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
 
 const k3sOn = (host: HostRow): string | null => displayedK3sVersion(plannerFactsOf(host).own)
 

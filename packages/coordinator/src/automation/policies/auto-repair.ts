@@ -8,7 +8,7 @@ import { isWaitingForUpgradeWindow } from '../../fleet/state/run-progress.ts'
 import { livenessSeenByCluster } from '../../fleet/state/confirmed-node.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { planHostReplacement } from '../../clusters/replace-host.ts'
-import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
+import { serverIdsIn } from '../../fleet/state/queries.ts'
 
 /** The approver recorded for repairs, which the spec's `repair` policy authorizes. */
 const APPROVER = 'repair in the spec'

@@ -8,7 +8,7 @@ import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
-import { isOffline } from '../../fleet/state/fleet-state.ts'
+import { isOffline } from '../../fleet/state/queries.ts'
 
 /**
  * The approver recorded when hosts that were offline during a run are updated later. No person has to approve

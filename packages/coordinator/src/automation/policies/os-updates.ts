@@ -2,7 +2,7 @@ import { createMessage, type Message, type Time, wallClockOf } from '@drover/pro
 import { type OpenWindow, openWindowAt, wantsOsMaintenance } from '@drover/protocol/maintenance'
 import { formatNameList } from '@drover/protocol/summary'
 import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
-import { memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readRuns, type RunRow } from '../../store/runs.ts'
 import { planReboot } from '../../clusters/maintenance/plan-maintenance.ts'

@@ -10,7 +10,7 @@ import type { RolloutItem } from '../../core/rollouts/rollout.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { isReconnectingAfterStart, requiredHostsOf } from './obstacles.ts'
-import { isOffline } from '../../fleet/state/fleet-state.ts'
+import { isOffline } from '../../fleet/state/queries.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime' | 'startedAt'>
 

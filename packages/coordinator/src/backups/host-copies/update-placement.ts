@@ -8,7 +8,8 @@ import {
   type PlacementHost,
   type SeriesPlacement,
 } from '../../core/backups/place-copies.ts'
-import { type FleetState, isCloned } from '../../fleet/state/fleet-state.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { isCloned } from '../../fleet/state/queries.ts'
 import { isHolderFailing } from '../../fleet/state/host-copies.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'

@@ -10,7 +10,7 @@ import { RECENT_DAYS } from '../../core/backups/retention.ts'
 import { fetchKeyOf } from '../../fleet/state/archives.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { backupsOfCluster } from '../../fleet/state/backups.ts'
-import { openRequests } from '../../fleet/state/fleet-state.ts'
+import { openRequests } from '../../fleet/state/queries.ts'
 import { removeBackup } from './remove-backup.ts'
 
 type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>

@@ -14,7 +14,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { backupsOfCluster, hasWrongDate } from '../../fleet/state/backups.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { snapshotsOnHost } from '../../fleet/state/reported-snapshots.ts'
-import { clusterOfHost, type FleetState, isCloned, isHostOnline } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost, isCloned, isHostOnline } from '../../fleet/state/queries.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
 
 type Deps = Pick<Context, 'state' | 'now'>
 

@@ -10,7 +10,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readEtcdCluster, usesEtcd } from './read-cluster.ts'
 import { findDefragBlocker, refusalOf } from './run-defrag.ts'
-import { activeRunOf } from '../../fleet/state/fleet-state.ts'
+import { activeRunOf } from '../../fleet/state/queries.ts'
 import { requestFacts } from '../../hosts/queries/request-reports.ts'
 
 type Deps = QueryDeps & Pick<Context, 'hostWaitTimeoutMs'>

@@ -15,7 +15,7 @@ import type { Choice, MaintenanceRequest } from '../../core/planner/maintenance/
 import { chooseDrains, chooseUncordons } from '../../core/planner/maintenance/choose-drains.ts'
 import { chooseReboots } from '../../core/planner/maintenance/choose-reboots.ts'
 import { isRunActive, isRunOver } from '../../core/run/run.ts'
-import { openRequests } from '../../fleet/state/fleet-state.ts'
+import { openRequests } from '../../fleet/state/queries.ts'
 import { withMaintenanceFacts } from '../../fleet/state/maintenance-facts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { StoredPlan } from '../plans/create-plan.ts'

@@ -16,7 +16,8 @@ import {
   type TokenHolder,
   withReportedRotations,
 } from '../../fleet/state/token-holders.ts'
-import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { requiredTokenNames } from '../../hosts/orders/secrets/cluster-tokens.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../../hosts/orders/secrets/missing-tokens.ts'
 import { backupsOfCluster } from '../../fleet/state/backups.ts'

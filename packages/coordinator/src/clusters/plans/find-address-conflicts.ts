@@ -18,7 +18,7 @@ import { finding } from '../../core/planner/finding.ts'
 import { type HostScope, previewResolvedConfig } from './create-plan.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
-import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
+import { serverIdsIn } from '../../fleet/state/queries.ts'
 import { probePorts } from '../../hosts/queries/query-host.ts'
 
 type Results = ToCoordinatorBody<'probed'>['results']

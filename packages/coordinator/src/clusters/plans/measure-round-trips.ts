@@ -10,7 +10,7 @@ import { SERVER_RTT_LIMITS_MS } from '../../core/planner/resolve/check-server-se
 import { type HostScope, previewResolvedConfig } from './create-plan.ts'
 import { withTargetRoles } from '../../core/planner/cluster-state/role-changes.ts'
 import type { CommitDeps, OperationDeps } from '../../fleet/context.ts'
-import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
+import { serverIdsIn } from '../../fleet/state/queries.ts'
 import { probePorts } from '../../hosts/queries/query-host.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { HostRow } from '../../store/hosts.ts'

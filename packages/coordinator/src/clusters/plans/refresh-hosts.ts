@@ -5,7 +5,7 @@ import { labelledGpuOf } from '../../core/planner/preflight/checks/gpus.ts'
 import type { Context, PlanningDeps } from '../../fleet/context.ts'
 import { type HostScope, previewNewMembers, previewResolvedConfig } from './create-plan.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
-import { memberIdsIn, serverIdsIn } from '../../fleet/state/fleet-state.ts'
+import { memberIdsIn, serverIdsIn } from '../../fleet/state/queries.ts'
 import { requestFacts, requestInventoryRefresh } from '../../hosts/queries/request-reports.ts'
 import { hasStaleEtcdFacts } from '../../hosts/orders/fast-reporting.ts'
 

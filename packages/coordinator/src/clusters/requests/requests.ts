@@ -4,7 +4,7 @@ import type { Context, OperationDeps } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
-import { hostByName, openRequests } from '../../fleet/state/fleet-state.ts'
+import { hostByName, openRequests } from '../../fleet/state/queries.ts'
 import { createRequestPlan, type StoredPlan } from '../plans/create-plan.ts'
 import {
   hasParams,

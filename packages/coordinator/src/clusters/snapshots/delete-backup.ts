@@ -8,7 +8,7 @@ import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
-import { openRequests } from '../../fleet/state/fleet-state.ts'
+import { openRequests } from '../../fleet/state/queries.ts'
 import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
 
 type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>

@@ -17,7 +17,7 @@ import {
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { intactBackupOf } from '../../fleet/state/backups.ts'
-import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { hostNameOf, requireHost } from '../../fleet/state/host-name.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { chooseSnapshot, type ChosenSnapshot } from '../../backups/snapshots/choose-snapshot.ts'

@@ -26,7 +26,7 @@ import { withSnapshotK3sVersion } from './restore-k3s-version.ts'
 import { wantsEncryption } from '../../core/planner/desired-state/secrets-encryption.ts'
 import { parsePlanRow, readPlanIds, readPlanRow } from '../../store/plans.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { memberIdsIn } from '../../fleet/state/fleet-state.ts'
+import { memberIdsIn } from '../../fleet/state/queries.ts'
 import { noteVolumesOfRestore } from '../volumes/backup-notes.ts'
 
 /**

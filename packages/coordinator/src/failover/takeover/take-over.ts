@@ -8,7 +8,7 @@ import type { CommitDeps, Context } from '../../fleet/context.ts'
 import { pauseAfterDatabaseRestore } from '../../fleet/database-restore-hold.ts'
 import { saveTakeoverRecord } from './await-servers.ts'
 import { logSuperseded } from '../../fleet/leadership/supersede.ts'
-import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
+import { serverIdsIn } from '../../fleet/state/queries.ts'
 
 export type RecoveryOptions = {
   /** The highest epoch in any backup or known to this machine's Drover agent, or 0. */

@@ -7,7 +7,8 @@ import {
   isK3sRunning,
 } from '@drover/protocol'
 import type { HostRow } from '../../store/hosts.ts'
-import { type FleetState, isCloned, isHostOnline, serverIdsIn } from './fleet-state.ts'
+import type { FleetState } from './fleet-state.ts'
+import { isCloned, isHostOnline, serverIdsIn } from './queries.ts'
 
 /**
  * The hash of a cluster's CA. It is null until k3s has written the CA and a healthy, connected server has

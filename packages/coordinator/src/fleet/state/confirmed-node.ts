@@ -2,7 +2,8 @@ import type { HostView } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { etcdReportsOf, isReachableByEtcdPeers } from './etcd-reports.ts'
-import { type FleetState, isHostOnline, memberHostsOf } from './fleet-state.ts'
+import type { FleetState } from './fleet-state.ts'
+import { isHostOnline, memberHostsOf } from './queries.ts'
 import { type ObservedCluster, observedClusterOf } from './planner-view.ts'
 
 /**

@@ -7,7 +7,8 @@ import {
   isVotingByOwnReport,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { type FleetState, isHostOnline, serverIdsIn } from './fleet-state.ts'
+import type { FleetState } from './fleet-state.ts'
+import { isHostOnline, serverIdsIn } from './queries.ts'
 
 /** The etcd member list as voters report it, by node address. Null if no voter reports one. */
 export type EtcdMemberList = ReadonlyMap<string, HostFacts['listed']> | null

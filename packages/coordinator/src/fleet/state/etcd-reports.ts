@@ -1,7 +1,8 @@
 import { type EtcdFact, isVotingByOwnReport, STALE_AFTER_MS, type ReportedFacts } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { type FleetState, isHostOnline, serverIdsIn } from './fleet-state.ts'
+import type { FleetState } from './fleet-state.ts'
+import { isHostOnline, serverIdsIn } from './queries.ts'
 
 /** A server's report on its etcd member. */
 export type EtcdReport = {

@@ -1,7 +1,8 @@
 import type { HostId, Time } from '@drover/protocol'
 import { DEFAULT_REBOOT_TIMEOUT_MINUTES } from '@drover/protocol/maintenance'
 import { isRunActive } from '../../core/run/run.ts'
-import { clusterOfHost, type FleetState } from './fleet-state.ts'
+import { clusterOfHost } from './queries.ts'
+import type { FleetState } from './fleet-state.ts'
 
 /**
  * True while Drover is rebooting a host, so that its absence is no fault. That ends when its run gives up

@@ -5,7 +5,6 @@ import type {
   HostId,
   HostMeasurements,
   HostResponse,
-  InFlightOrder,
   NetworkCheck,
   Plan,
   ResolvedConfig,
@@ -26,7 +25,6 @@ import type { OrderRow } from '../../store/orders.ts'
 import type { RequestRow } from '../../store/requests.ts'
 import type { RunRow } from '../../store/runs.ts'
 import type { BackupFetch, BackupLocation, LocalArchive } from './archives.ts'
-import { isBackgroundOrder, stepParamsOf } from './orders.ts'
 import { emptyHostCopyState, type HostCopyState } from './host-copies.ts'
 import type { BackupDelays } from './backup-delays.ts'
 import type { BackupIndex } from './backup-index.ts'
@@ -42,10 +40,8 @@ import type { TaskStatus } from './tasks.ts'
 import type { WebTlsState } from './web-tls.ts'
 import type { WorkloadWatch } from './workload-watches.ts'
 import type { FirewallTrials } from './firewall-trial.ts'
-import { hasCondition } from './host-conditions.ts'
 import { IndexedMap, type ReadonlyIndexedMap } from '../../system/indexed-map.ts'
 import { createPartSharer, type PartSharer } from '../../system/share-parts.ts'
-import { isRunActive } from '../../core/run/run.ts'
 import type { ClusterVolumes } from './volumes.ts'
 
 /** A host's connection state, kept only in memory. `onlineAt` is when `online` last changed. */
@@ -270,124 +266,3 @@ export const emptyFleetState = (): MutableFleetState => ({
     due: new Map(),
   },
 })
-
-/**
- * Whether a host is connected and has reported facts since its last boot. Facts from before a reboot are out
- * of date.
- */
-export const isHostOnline = ({ live }: FleetState, { id, facts }: HostRow): boolean => {
-  const { online, boot } = live.get(id) ?? {}
-  return online === true && (facts?.boot === undefined || boot === undefined || facts.boot === boot)
-}
-
-/** False for a host that has been removed. */
-export const isOffline = (state: FleetState, id: HostId): boolean => {
-  const host = state.hosts.get(id)
-  return host !== undefined && !isHostOnline(state, host)
-}
-
-/** Returns the cluster in which a host has a role, or null. */
-export const clusterOfHost = ({ clusters }: FleetState, host: HostId): ClusterRow | null =>
-  clusters.where('host', host)[0] ?? null
-
-export const memberIdsIn = (roles: ResolvedConfig['roles']): HostId[] => Object.keys(roles) as HostId[]
-
-export const serverIdsIn = (roles: ResolvedConfig['roles']): HostId[] =>
-  memberIdsIn(roles).filter((id) => roles[id] === 'server')
-
-/** Returns the cluster's run if it may still send steps, otherwise null. */
-export const activeRunOf = ({ runs }: Pick<FleetState, 'runs'>, cluster: string): RunRow | null => {
-  const run = runs.get(cluster)
-  return run !== undefined && isRunActive(run) ? run : null
-}
-
-const inHostOrder = (
-  { hosts, cache: { hostPositions } }: FleetState,
-  ids: readonly HostId[],
-): readonly HostId[] => {
-  const known = ids.filter((id) => hosts.has(id))
-  if (!known.every((id) => hostPositions.has(id))) {
-    hostPositions.clear()
-    for (const id of hosts.keys()) hostPositions.set(id, hostPositions.size)
-  }
-  return known.toSorted((a, b) => (hostPositions.get(a) ?? 0) - (hostPositions.get(b) ?? 0))
-}
-
-/** Returns the hosts that have a role, in the order of the state's host map. */
-export const memberHostsOf = (state: FleetState, roles: ResolvedConfig['roles']): readonly HostRow[] => {
-  const { hosts, cache } = state
-  let ids = cache.members.get(roles)
-  if (ids === undefined) {
-    const all = memberIdsIn(roles)
-    ids = inHostOrder(state, all)
-    if (ids.length === all.length) cache.members.set(roles, ids)
-  }
-  return ids.map((id) => hosts.get(id)).filter((host) => host !== undefined)
-}
-
-/** Whether two machines share this host's key and the operator hasn't yet confirmed which one is real. */
-export const isCloned = (host: HostRow): boolean => hasCondition(host, 'cloned')
-
-/**
- * Finds a host by name, or returns null. Its id works too, because a host knows its own id but not the name
- * that it was given here.
- */
-export const hostByName = ({ hosts }: FleetState, name: string): HostRow | null =>
-  hosts.where('name', name)[0] ?? hosts.get(name as HostId) ?? null
-
-/**
- * Converts an order for the planner. Its params are parsed lazily, because they can be large and are rarely
- * read.
- */
-const toOpenOrder = (order: OrderRow): InFlightOrder =>
-  ({
-    key: order.actionKey,
-    kind: order.kind,
-    get params() {
-      return stepParamsOf(order)
-    },
-    host: order.host,
-    class: order.class,
-    change: order.change,
-    endedAt: order.endedAt,
-  }) as InFlightOrder
-
-/**
- * True for a reboot from which the host hasn't returned, once another run has replaced the one that waited
- * for it. The host then counts as offline like any other.
- */
-const isUnawaitedReboot = ({ runs, live }: FleetState, { kind, run, cluster, host }: OrderRow): boolean =>
-  kind === 'host.reboot' && run !== runs.get(cluster)?.id && live.get(host)?.online !== true
-
-/** Such a host will never report what its last step has changed. */
-const isGone = ({ clusters, live }: FleetState, { cluster, host }: OrderRow): boolean => {
-  const { roles = {}, lost = {} } = clusters.get(cluster)?.resolved ?? {}
-  return live.get(host)?.online !== true && (!Object.hasOwn(roles, host) || Object.hasOwn(lost, host))
-}
-
-const awaitsFacts = (fleet: FleetState, order: OrderRow): boolean =>
-  order.state.kind !== 'abandoned' &&
-  (order.endedAt ?? 0) >= (fleet.hosts.get(order.host)?.facts?.seenAt ?? 0) &&
-  !isGone(fleet, order)
-
-/**
- * Returns the steps that the planner must treat as in progress on a cluster's hosts. A finished step counts
- * until its host has reported newer facts, and an abandoned one only while it may still be running.
- */
-export const openOrders = (fleet: FleetState, cluster: string): InFlightOrder[] =>
-  fleet.orders
-    .where('cluster', cluster)
-    .filter(
-      (order) => fleet.hosts.has(order.host) && !isBackgroundOrder(order) && !isUnawaitedReboot(fleet, order),
-    )
-    .filter((order) => order.endedAt === null || awaitsFacts(fleet, order))
-    .map(toOpenOrder)
-
-export const openRequests = (state: FleetState, cluster: string): RequestRow[] =>
-  [...state.requests.values()].filter((request) => request.cluster === cluster && request.state === 'open')
-
-/** Returns the cluster's open requests that its current run's plan has approved. */
-export const approvedRequestsOf = (state: FleetState, cluster: string): RequestRow[] => {
-  const approved = state.cache.approved.get(cluster)?.content.requests ?? []
-  return openRequests(state, cluster).filter(({ id }) => approved.includes(id))
-}

@@ -1,7 +1,8 @@
 import type { HostId, ResolvedConfig } from '@drover/protocol'
 import { deletionRequestOf } from '../../core/planner/requests.ts'
 import type { NamedClusterConfig } from './token-holders.ts'
-import { approvedRequestsOf, type FleetState, serverIdsIn } from './fleet-state.ts'
+import { approvedRequestsOf, serverIdsIn } from './queries.ts'
+import type { FleetState } from './fleet-state.ts'
 
 /**
  * Returns a cluster's restore counter (incarnation) as a host reports it, or 0 if the host isn't in that

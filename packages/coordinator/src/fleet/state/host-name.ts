@@ -1,5 +1,6 @@
 import { DroverError, type ResolvedConfig } from '@drover/protocol'
-import { type FleetState, hostByName } from './fleet-state.ts'
+import type { FleetState } from './fleet-state.ts'
+import { hostByName } from './queries.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
 /** Returns a host's display name, or its id if the host has been removed. */

@@ -2,7 +2,8 @@ import { compareNames, type ObservedNode } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { nodeNameOfHost } from './host-name.ts'
 import { observedClusterOf } from './planner-view.ts'
-import { memberHostsOf, type FleetState } from './fleet-state.ts'
+import { memberHostsOf } from './queries.ts'
+import type { FleetState } from './fleet-state.ts'
 
 /**
  * Returns the Kubernetes Nodes that match none of a cluster's hosts, sorted by name. Their machines are gone

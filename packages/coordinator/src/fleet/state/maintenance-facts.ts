@@ -1,6 +1,7 @@
 import type { HostId, HostView, PlannerInput, Time } from '@drover/protocol'
 import type { HostRow } from '../../store/hosts.ts'
-import { activeRunOf, type FleetState } from './fleet-state.ts'
+import { activeRunOf } from './queries.ts'
+import type { FleetState } from './fleet-state.ts'
 import { nodeNameOfHost } from './host-name.ts'
 import { observedClusterOf } from './planner-view.ts'
 

@@ -1,7 +1,8 @@
 import { canonicalJson, type Plan, type Json, type Run } from '@drover/protocol'
 import { haveSameRevisions } from '@drover/protocol/secrets'
 import { isRunActive } from '../../core/run/run.ts'
-import { openRequests, type FleetState } from './fleet-state.ts'
+import { openRequests } from './queries.ts'
+import type { FleetState } from './fleet-state.ts'
 
 /**
  * Whether approving a plan would change nothing: it has no steps, the cluster already has its spec, and no

@@ -10,7 +10,7 @@ import {
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { flushHostReports } from '../host-reports.ts'
-import { openOrders } from './fleet-state.ts'
+import { openOrders } from './open-orders.ts'
 
 const fixture = {} as { coordinator: TestCoordinator; site: ScriptedFleet; admin: string }
 beforeEach(async () => {

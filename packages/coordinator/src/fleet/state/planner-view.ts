@@ -20,15 +20,8 @@ import { type ClusterCa, clusterCaOf, hostCaPinStatus } from './cluster-ca.ts'
 import { etcdMembershipAt, etcdMemberListOf } from './etcd-member-list.ts'
 import { nodeNameOfHost } from './host-name.ts'
 import { hostMeasurementsOf, nodeStateOf } from './measured.ts'
-import {
-  clusterOfHost,
-  type FleetState,
-  type HostConnection,
-  isCloned,
-  isHostOnline,
-  memberHostsOf,
-  serverIdsIn,
-} from './fleet-state.ts'
+import { clusterOfHost, isCloned, isHostOnline, memberHostsOf, serverIdsIn } from './queries.ts'
+import type { FleetState, HostConnection } from './fleet-state.ts'
 
 type Nodes = Readonly<Record<string, ObservedNode>>
 

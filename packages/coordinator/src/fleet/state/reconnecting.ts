@@ -1,6 +1,7 @@
 import type { Ms, Time } from '@drover/protocol'
 import { recheckIntervalOf } from './cache-entry.ts'
-import { type FleetState, memberIdsIn } from './fleet-state.ts'
+import type { FleetState } from './fleet-state.ts'
+import { memberIdsIn } from './queries.ts'
 
 type Deps = { readonly state: FleetState; readonly startedAt: Time; readonly now: () => Time }
 

@@ -1,7 +1,8 @@
 import type { HostId, Snapshot, SnapshotFact } from '@drover/protocol'
 import type { HostSnapshot } from '../../core/backups/choose-backups.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { type FleetState, serverIdsIn } from './fleet-state.ts'
+import type { FleetState } from './fleet-state.ts'
+import { serverIdsIn } from './queries.ts'
 
 /** Returns the snapshots that a host has reported. */
 export const snapshotsOnHost = (

@@ -1,6 +1,7 @@
 import type { Time } from '@drover/protocol'
 import { isWindowWait } from '../../core/planner/upgrade/maintenance-window.ts'
-import { activeRunOf, type FleetState } from './fleet-state.ts'
+import { activeRunOf } from './queries.ts'
+import type { FleetState } from './fleet-state.ts'
 import type { RunRow } from '../../store/runs.ts'
 
 /**

@@ -1,5 +1,6 @@
 import type { HostFacts, Plan } from '@drover/protocol'
-import { clusterOfHost, memberHostsOf, type FleetState } from './fleet-state.ts'
+import { clusterOfHost, memberHostsOf } from './queries.ts'
+import type { FleetState } from './fleet-state.ts'
 
 export const revisionsIn = ({
   manifests,

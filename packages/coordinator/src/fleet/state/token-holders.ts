@@ -10,7 +10,8 @@ import {
   DATASTORE_CREDENTIALS,
 } from '../../core/planner/desired-state/rotation.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { isCloned, memberHostsOf, type FleetState } from './fleet-state.ts'
+import { isCloned, memberHostsOf } from './queries.ts'
+import type { FleetState } from './fleet-state.ts'
 
 /** The name and resolved config of a cluster, or of a plan for one. */
 export type NamedClusterConfig = { readonly name: string; readonly resolved: ResolvedConfig }

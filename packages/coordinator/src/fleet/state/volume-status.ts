@@ -4,7 +4,8 @@ import { claimRuleOf, exclusionOf, volumePolicyOf } from '../../core/backups/vol
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
-import { type FleetState, memberHostsOf } from './fleet-state.ts'
+import type { FleetState } from './fleet-state.ts'
+import { memberHostsOf } from './queries.ts'
 import { nodeNameOfHost } from './host-name.ts'
 import type { ClusterVolumes, VolumeBackup } from './volumes.ts'
 

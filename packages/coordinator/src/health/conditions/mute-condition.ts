@@ -1,7 +1,7 @@
 import { type Condition, DroverError, HOST_CONDITIONS, type HostId } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
-import { hostByName } from '../../fleet/state/fleet-state.ts'
+import { hostByName } from '../../fleet/state/queries.ts'
 import { isMuteInForce, type Mute } from '../../store/setting-values.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 

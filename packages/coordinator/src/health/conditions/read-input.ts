@@ -13,12 +13,8 @@ import type { Context } from '../../fleet/context.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import type { K3sChange } from '../../fleet/state/condition-memory.ts'
 import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
-import {
-  type FleetState,
-  type HostConnection,
-  isHostOnline,
-  memberHostsOf,
-} from '../../fleet/state/fleet-state.ts'
+import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
+import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { isWaitingForUpgradeWindow } from '../../fleet/state/run-progress.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import type { ClusterRow } from '../../store/clusters.ts'

@@ -1,7 +1,8 @@
 import { type ClusterResponse, createMessage, type Finding, k3sAddonName } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
 
 /**
  * Finds add-ons that aren't ready, and those changed by hand, which Drover doesn't revert automatically.

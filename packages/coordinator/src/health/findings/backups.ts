@@ -8,7 +8,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { backupsOfCluster, hasWrongDate, newestBackupAt } from '../../fleet/state/backups.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
-import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { nextSnapshotAfter } from './snapshots.ts'
 
 /**

@@ -3,7 +3,8 @@ import { finding } from '../../core/planner/finding.ts'
 import { describeQuotaChange, overfullMemberOf } from '../../core/etcd/defrag.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { defragOf } from '../../fleet/state/etcd-defrags.ts'
-import { type FleetState, isHostOnline, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 
 /** The used fractions of etcd's quota that trigger an informational finding and a warning. */
 const [NOTICE_SHARE, URGENT_SHARE] = [0.6, 0.8]

@@ -2,7 +2,8 @@ import { createMessage, type Finding, type HostId, type Time } from '@drover/pro
 import { formatNameList } from '@drover/protocol/summary'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { flappingDisconnectTimes } from '../../fleet/state/flapping.ts'
-import { type FleetState, isHostOnline, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import {
   formatVolumes,
   isKeptForLocalVolumes,

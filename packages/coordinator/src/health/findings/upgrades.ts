@@ -6,7 +6,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { MIN_REPORTED_FAILURE_MS, policyFailure } from '../../fleet/state/tasks.ts'
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
-import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 
 /** Returns the hosts that were skipped by the last run that applied a cluster's spec. */

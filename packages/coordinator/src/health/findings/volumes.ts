@@ -3,7 +3,8 @@ import { formatDuration, formatNameList, pluralize } from '@drover/protocol/summ
 import { LOW_DISK_SHARE } from '../../backups/volumes/prune-repository.ts'
 import { claimRuleOf, volumeSettingsOf } from '../../core/backups/volume-policy.ts'
 import { finding } from '../../core/planner/finding.ts'
-import { type FleetState, memberHostsOf, openRequests } from '../../fleet/state/fleet-state.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { memberHostsOf, openRequests } from '../../fleet/state/queries.ts'
 import { workingRunOf } from '../../fleet/state/run-progress.ts'
 import { type CopyLocation, copyLocationsOf, isCopyCurrent } from '../../fleet/state/volume-copies.ts'
 import {

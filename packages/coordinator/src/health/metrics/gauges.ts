@@ -9,7 +9,7 @@ import { clusterCertificates, coordinatorCertificate } from '../status/certifica
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { TaskStatus } from '../../fleet/state/tasks.ts'
-import { memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
 import {
   type Gauges,
   type Labels,

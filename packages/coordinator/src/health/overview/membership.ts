@@ -5,7 +5,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { isClusterOrder, stepParamsOf } from '../../fleet/state/orders.ts'
 import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
 import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
-import { type FleetState, memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { HostMembership } from './host-entry.ts'
 
 type Member = ClusterResponse['members'][number]

@@ -16,7 +16,8 @@ import {
   type NodeLookup,
 } from '../../fleet/state/confirmed-node.ts'
 import { type ObservedCluster, observedClusterOf, plannerFactsOf } from '../../fleet/state/planner-view.ts'
-import { type FleetState, isHostOnline } from '../../fleet/state/fleet-state.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { isHostOnline } from '../../fleet/state/queries.ts'
 import { addonsView } from './addons.ts'
 import { autoPatchView } from './auto-patch.ts'
 import { etcdView } from './etcd.ts'

@@ -19,7 +19,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
-import { clusterOfHost, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
 
 type OpeningResponse = PortsResponse['openings'][number]
 

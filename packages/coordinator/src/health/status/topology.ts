@@ -11,7 +11,8 @@ import { cidrsIn, familyOf } from '@drover/protocol/spec'
 import { rankAddresses } from '../../core/planner/resolve/network/choose-address.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { memberHostsOf, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { portsView } from './ports.ts'
 
 type Link = Topology['hosts'][number]['links'][number]

@@ -3,10 +3,10 @@ import { commit } from '../../fleet/commit.ts'
 import { isOrderStarted, transitionOrder } from '../../core/run/order.ts'
 import type { HubSession } from '../../fleet/hub/index.ts'
 import type { OrderRow } from '../../store/orders.ts'
-import { isClusterOrder } from '../../fleet/state/orders.ts'
+import { isClusterOrder, writesOnlyFiles } from '../../fleet/state/orders.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
-import { isCloned } from '../../fleet/state/fleet-state.ts'
+import { isCloned } from '../../fleet/state/queries.ts'
 import { isSuperseded } from '../../fleet/state/recovery.ts'
 import { encodeOrder } from './create-order.ts'
 import { isFastReporting } from './fast-reporting.ts'
@@ -70,11 +70,8 @@ export const sendOrder = async (context: OrderDeps, order: OrderRow): Promise<vo
   })
 }
 
-/** These steps only write files, so the report at their end shows all that they change. */
-const FILE_STEPS: ReadonlySet<string> = new Set(['binary.install', 'k3s.config'])
-
 const needsFreshFacts = (context: OrderDeps, order: OrderRow): boolean =>
-  isClusterOrder(order) && !FILE_STEPS.has(order.kind) && !isFastReporting(context, order.host)
+  isClusterOrder(order) && !writesOnlyFiles(order) && !isFastReporting(context, order.host)
 
 /**
  * Returns an id that is unique to a boot of the host. The kernel's boot id alone is the same for two

@@ -17,7 +17,7 @@ import {
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 import { readOrder } from '../../store/orders.ts'
-import { openOrders } from '../../fleet/state/fleet-state.ts'
+import { openOrders } from '../../fleet/state/open-orders.ts'
 import { expireOrders } from './expire-orders.ts'
 
 const MINUTE_MS = 60_000

@@ -8,7 +8,8 @@ import { ABANDON_REASONS, type AbandonReason, orderDeadline, transitionOrder } f
 import type { OrderRow } from '../../store/orders.ts'
 import { isClusterOrder } from '../../fleet/state/orders.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { approvedRequestsOf, type FleetState } from '../../fleet/state/fleet-state.ts'
+import { approvedRequestsOf } from '../../fleet/state/queries.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { sendOrder } from './dispatch.ts'
 
 type Deps = ChangeDeps & OrderDeps

@@ -1,6 +1,6 @@
 import { type Plan, type HostId, etcdStaleAfterMs, type Time } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
+import { serverIdsIn } from '../../fleet/state/queries.ts'
 
 type Deps = Pick<Context, 'state' | 'log' | 'now' | 'hub'>
 

@@ -6,7 +6,7 @@ import {
   type InspectionTopic,
 } from '@drover/protocol/inspections'
 import type { Context, QueryDeps } from '../../fleet/context.ts'
-import { serverIdsIn } from '../../fleet/state/fleet-state.ts'
+import { serverIdsIn } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { queryHost } from './query-host.ts'

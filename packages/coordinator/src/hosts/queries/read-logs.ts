@@ -11,7 +11,7 @@ import {
 import { type HostLogs, type LogsQuery, mergeLogs } from '../../core/logs/merge-logs.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { QUERY_TIMEOUT_S, queryHost } from './query-host.ts'
 import type { QueryDeps } from '../../fleet/context.ts'
 

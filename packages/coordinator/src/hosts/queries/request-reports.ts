@@ -1,7 +1,7 @@
 import { Capability, type HostId, type ToAgentBody, type ToAgentName } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
-import { memberHostsOf } from '../../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
 type Deps = Pick<Context, 'state' | 'log' | 'hub'>

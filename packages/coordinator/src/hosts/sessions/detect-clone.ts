@@ -4,7 +4,7 @@ import type { Context, OrderDeps } from '../../fleet/context.ts'
 import { resendOpenOrders } from '../orders/dispatch.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { readSetting } from '../../store/settings.ts'
-import { isCloned } from '../../fleet/state/fleet-state.ts'
+import { isCloned } from '../../fleet/state/queries.ts'
 import { findingsWithoutCondition } from '../../fleet/state/host-conditions.ts'
 
 type Deps = OrderDeps & Pick<Context, 'wake'>

@@ -11,7 +11,7 @@ import { commit } from '../../fleet/commit.ts'
 import { isOrderEnded, transitionOrder } from '../../core/run/order.ts'
 import { type OrderRow, readOrder } from '../../store/orders.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { clusterOfHost } from '../../fleet/state/fleet-state.ts'
+import { clusterOfHost } from '../../fleet/state/queries.ts'
 import type { CommitDeps } from '../../fleet/context.ts'
 
 const NO_BYTES = new Uint8Array()

@@ -1,12 +1,8 @@
 import { DroverError, type HostsQuery } from '@drover/protocol'
 import { LABEL_SELECTOR_SYNTAX, parseLabelSelector } from '@drover/protocol/summary'
 import { isTrue } from '../../../core/health/verdict.ts'
-import {
-  clusterOfHost,
-  type FleetState,
-  isHostOnline,
-  memberHostsOf,
-} from '../../../fleet/state/fleet-state.ts'
+import { clusterOfHost, isHostOnline, memberHostsOf } from '../../../fleet/state/queries.ts'
+import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import { type OverviewDeps, type OverviewFeed, overviewFeedOf } from '../../../health/overview/feed.ts'
 import type { HostRow } from '../../../store/hosts.ts'
 import { namesIn } from '../../responses/list-page.ts'

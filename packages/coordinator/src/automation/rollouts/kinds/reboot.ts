@@ -23,7 +23,7 @@ import {
   rebootFreeHost,
   rebootOf,
 } from '../../../clusters/maintenance/reboot-free-host.ts'
-import { clusterOfHost, isOffline, memberHostsOf } from '../../../fleet/state/fleet-state.ts'
+import { clusterOfHost, isOffline, memberHostsOf } from '../../../fleet/state/queries.ts'
 import { readLastHostReboot } from '../../../store/orders.ts'
 import type { HostRow } from '../../../store/hosts.ts'
 import { approverOf, itemRunProgress, originOf, startItemRun } from '../item-run.ts'

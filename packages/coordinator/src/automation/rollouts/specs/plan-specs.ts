@@ -27,7 +27,7 @@ import { planView } from '../../../clusters/plans/plan-view.ts'
 import { observeHealth } from '../observe-health.ts'
 import { postponedIfOffline } from '../obstacles.ts'
 import { applyParamsOf, digestOf, specDigestOf, type SpecOutline, type SpecParams } from './params.ts'
-import { isOffline } from '../../../fleet/state/fleet-state.ts'
+import { isOffline } from '../../../fleet/state/queries.ts'
 
 type Errors = SpecParams['errors']
 

@@ -20,7 +20,7 @@ import {
   type FirewallTrialProbe,
   isProbePending,
 } from '../../../fleet/state/firewall-trial.ts'
-import { isCloned } from '../../../fleet/state/fleet-state.ts'
+import { isCloned } from '../../../fleet/state/queries.ts'
 import { outsideLock } from '../../../system/lock.ts'
 import { concludeFirewallTrial, handleFirewallProbeResult } from './handle-probe-result.ts'
 
