@@ -94,6 +94,8 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/lab/ha-lifecycle',
     'test/lab/ha-restore',
     'test/lab/steps/firewall-lockouts',
+    'test/lab/steps/etcd',
+    'test/lab/lab',
   ]),
   stage(1, ['test/lab/guest-quick-start']),
 ]

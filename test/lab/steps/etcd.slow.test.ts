@@ -197,41 +197,47 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     },
   )
 
-  it.skipIf(!isReal)(
-    'a joining server that loses power and is removed from etcd rejoins as a new member',
-    { timeout: 300_000 },
-    async () => {
-      const id = await writeSignedOrder(hostOf('three'), 'k3s.start', { params: startOf('three') })
-      await hostOf('three').host.must(stepCommand(id).join(' '))
-      const peer = `https://${hostOf('three').host.address}:2380`
-      const idOf = (list: string): string | null =>
-        (JSON.parse(list) as { members: { ID: string; peerURLs: string[] }[] }).members.find(({ peerURLs }) =>
-          peerURLs.includes(peer),
-        )?.ID ?? null
-      const member = await until('its learner', async () => idOf(await listOn('one')), { everyMs: 20 })
-      // Wait until the new member has received etcd's data before cutting its power. Until then it knows no
-      // peers, so it could never find out that it was removed.
-      await until(
-        'its copy of the data',
-        async () =>
-          (await hostOf('three').host.journal('k3s')).includes('"msg":"applied snapshot"') ? true : null,
-        { everyMs: 100 },
-      )
-      await hostOf('three').host.powerCut()
-      await callEtcd('one', 'remove', JSON.stringify({ ID: member }))
-      await hostOf('three').host.boot()
-      const [end, promotion] = await Promise.all([executeOrder(hostOf('three'), id), promote('three')])
-      expect(end).toMatchObject({ type: 'DONE', recovered: true })
-      expect(promotion.end).toMatchObject({ type: 'DONE', result: { voters: 3 } })
-      expect((await factsOn('three')).reported?.id).not.toBe(member)
-    },
-  )
+  const expectRejoinAfterRemoval = async (): Promise<void> => {
+    const id = await writeSignedOrder(hostOf('three'), 'k3s.start', { params: startOf('three') })
+    await hostOf('three').host.must(stepCommand(id).join(' '))
+    const peer = `https://${hostOf('three').host.address}:2380`
+    const idOf = (list: string): string | null =>
+      (JSON.parse(list) as { members: { ID: string; peerURLs: string[] }[] }).members.find(({ peerURLs }) =>
+        peerURLs.includes(peer),
+      )?.ID ?? null
+    const member = await until('its learner', async () => idOf(await listOn('one')), { everyMs: 20 })
+    // Wait until the new member has received etcd's data before cutting its power. Until then it knows no
+    // peers, so it could never find out that it was removed.
+    await until(
+      'its copy of the data',
+      async () =>
+        (await hostOf('three').host.journal('k3s')).includes('"msg":"applied snapshot"') ? true : null,
+      { everyMs: 100 },
+    )
+    await hostOf('three').host.powerCut()
+    await callEtcd('one', 'remove', JSON.stringify({ ID: member }))
+    await hostOf('three').host.boot()
+    const [end, promotion] = await Promise.all([executeOrder(hostOf('three'), id), promote('three')])
+    expect(end).toMatchObject({ type: 'DONE', recovered: true })
+    expect(promotion.end).toMatchObject({ type: 'DONE', result: { voters: 3 } })
+    expect((await factsOn('three')).reported?.id).not.toBe(member)
+  }
 
-  it.skipIf(isReal)('a third server joins etcd and is promoted to voter by the first server', async () => {
+  const expectJoin = async (): Promise<void> => {
     const { id, shown: outcome } = await joins('three')
     expect(outcome).toMatchObject(joinedAs(id, 3))
     expect(receipts).toContainEqual(expect.objectContaining({ promoted: true }))
-  })
+  }
+
+  // The third server can join only once, and only a real k3s recovers from its removal.
+  it(
+    'a third server becomes a voter; on a real k3s, as a new member after a power cut and its removal',
+    { timeout: 300_000 },
+    async () => {
+      await (isReal ? expectRejoinAfterRemoval() : expectJoin())
+      expect((await listOn('one')).match(/"ID"/g)).toHaveLength(3)
+    },
+  )
 
   it('every server reports the same etcd members, with the IDs that etcd lists', async () => {
     const facts = await Promise.all(SERVERS.map(factsOn))
