@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { ERRORS } from '@drover/protocol'
 import { makeTestCertificate } from '@drover/test/kit/cli/certificate.ts'
 import { startProxy } from '@drover/test/kit/proxy/start-proxy.ts'
+import { SAMPLE_HOST } from '@drover/test/kit/cli/fixtures.ts'
 import { CliError } from '../cli-error.ts'
 import { createClient } from './client.ts'
 import type { FailoverHooks } from './failover.ts'
@@ -81,6 +82,19 @@ describe('API client', () => {
       revoked: 'a',
     })
     expect(fixture.asked.at(-1)).toBe('DELETE /api/v1/tokens/a Bearer drvp1_secret')
+  })
+
+  it('the client follows cursors with the same filters, and joins the pages in order', async () => {
+    const pages = ['a', 'b', 'c']
+    fixture.handler = ({ url }, reply) => {
+      const at = Number(new URLSearchParams(url?.split('?')[1]).get('cursor'))
+      if (at + 1 < pages.length) reply.setHeader('Drover-Next-Cursor', at + 1)
+      reply.end(JSON.stringify([{ ...SAMPLE_HOST, name: pages[at] }]))
+    }
+    const query = { selector: 'gpu', pageSize: '1' }
+    const hosts = await createClient(fixture.profile, hooks).call('host.list', { query })
+    expect(hosts.map(({ name }) => name)).toEqual(pages)
+    expect(fixture.asked.at(-1)).toContain('/hosts?selector=gpu&pageSize=1&cursor=2 ')
   })
 
   it('the client sends its API level and accepts unknown fields and error codes from a newer coordinator', async () => {
