@@ -52,10 +52,10 @@ const measureAll = (source: Source): readonly Lines[] =>
 /** The lines of a large fleet's steady clusters, which last as long as their evaluation. */
 const cachedLines = new WeakMap<ClusterHealth, readonly Lines[]>()
 
-type Deps = OverviewDeps & Pick<Context, 'keys'>
+type MetricsDeps = OverviewDeps & Pick<Context, 'keys'>
 
 /** Returns the overview, and a function that gives the lines of one of its clusters, or for null the rest. */
-const prepare = async (context: Deps) => {
+const prepareMetrics = async (context: MetricsDeps) => {
   const [{ state, db }, feed] = [context, overviewFeedOf(context)]
   const channels = (await readNotificationChannels(db)).map(({ shown }) => shown)
   const [recipients, overview, now] = [await readRecipients(db), await feed.latest(), context.now()]
@@ -81,10 +81,10 @@ const scrapeOf = memoizeByIdentity((_state: FleetState) => ({ at: -Infinity }))
 const SCRAPED_WITHIN_MS = 300_000
 
 /** While somebody scrapes a large fleet, measures its changed clusters ahead of the next request. */
-export const updateMetrics = async (context: Deps): Promise<void> => {
+export const updateMetrics = async (context: MetricsDeps): Promise<void> => {
   const { state, now } = context
   if (recheckIntervalOf(state) === 0 || now() - scrapeOf(state).at > SCRAPED_WITHIN_MS) return
-  const [{ overview, linesOf }, { healthOf }] = [await prepare(context), overviewFeedOf(context)]
+  const [{ overview, linesOf }, { healthOf }] = [await prepareMetrics(context), overviewFeedOf(context)]
   await mapYielding(overview.clusters, (entry) => {
     const health = healthOf(entry.name)
     return health?.isHealthy === true && isSteadyView(state, health.view) && linesOf(entry)
@@ -92,8 +92,8 @@ export const updateMetrics = async (context: Deps): Promise<void> => {
 }
 
 /** Renders all gauges. A removed resource has no samples. */
-export const renderMetrics = async (context: Deps): Promise<Buffer> => {
-  const { overview, now, linesOf } = await prepare(context)
+export const renderMetrics = async (context: MetricsDeps): Promise<Buffer> => {
+  const { overview, now, linesOf } = await prepareMetrics(context)
   scrapeOf(context.state).at = now
   const owners = await mapYielding([...overview.clusters, null], linesOf)
   return Buffer.concat(
