@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { createCheckRunner } from './check-runner.ts'
-import { type CheckResult, failed, PASSED } from './check.ts'
+import { type CheckOutcome, type CheckResult, failed, PASSED } from './check.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
@@ -13,7 +13,7 @@ const setUp = () => {
     onChange,
     onMiss: () => undefined,
   })
-  const see = async (result: CheckResult, isRequested = false): Promise<string | undefined> => {
+  const see = async (result: CheckOutcome, isRequested = false): Promise<string | undefined> => {
     await vi.advanceTimersByTimeAsync(5_000)
     await runner.run(async () => result, isRequested)
     return runner.result()?.reason ?? runner.result()?.status
@@ -35,6 +35,24 @@ it('a requested run reports the first miss, unless it has a grace period', async
   await see(PASSED)
   const slow = failed('Slow', { graceMs: 10_000 })
   expect([await see(slow, true), await see(slow), await see(slow)]).toEqual(['passed', 'passed', 'Slow'])
+})
+
+it('each part of a check has its own grace period', async () => {
+  const { see } = setUp()
+  const first = failed('First', { graceMs: 12_000 })
+  const second = failed('Second', { graceMs: 12_000 })
+  await see([PASSED, PASSED])
+  const seen = []
+  for (const parts of [
+    [first, PASSED],
+    [first, PASSED],
+    [first, second],
+    [PASSED, second],
+    [PASSED, second],
+    [PASSED, second],
+  ])
+    seen.push(await see(parts))
+  expect(seen).toEqual(['passed', 'passed', 'passed', 'passed', 'passed', 'Second'])
 })
 
 it('a hanging check becomes unknown, and is not started again until it ends', async () => {

@@ -1,6 +1,6 @@
 import { type HealthResult, redactSecrets } from '@drover/protocol'
 import { truncateText } from '../core/text.ts'
-import { type CheckResult, PENDING, unknown } from './check.ts'
+import { type CheckOutcome, type CheckResult, PENDING, unknown, worstOf } from './check.ts'
 import { ApiUnavailableError } from '../host/kube.ts'
 
 /** Runs one check repeatedly, and decides what to report for it. */
@@ -9,7 +9,7 @@ export type CheckRunner = {
    * Runs the check, or joins a run that hasn't finished. Resolves by the timeout at the latest. With
    * `isRequested`, one miss is enough, because the user who asked is waiting for it.
    */
-  readonly run: (check: () => Promise<CheckResult>, isRequested: boolean) => Promise<void>
+  readonly run: (check: () => Promise<CheckOutcome>, isRequested: boolean) => Promise<void>
   /** Replaces the result, and discards that of an unfinished run. */
   readonly reset: (result?: HealthResult) => void
   readonly result: () => HealthResult | undefined
@@ -43,15 +43,37 @@ const identityOf = (result: HealthResult | undefined): string =>
 
 type Miss = { readonly status: CheckResult['status']; readonly since: number; readonly count: number }
 
-const isConfirmed = (
-  { graceMs }: CheckResult,
-  miss: Miss,
-  at: { now: number; isRequested: boolean },
-): boolean => graceMs === 0 || ((miss.count > 1 || at.isRequested) && at.now - miss.since >= (graceMs ?? 0))
+/** One result of a check: what counts for now, and the current series of misses. */
+type Part = { readonly confirmed: CheckResult; readonly miss: Miss | null; readonly isPending: boolean }
+
+const nextPart = (
+  before: Part | undefined,
+  result: CheckResult,
+  { now, isRequested }: { readonly now: number; readonly isRequested: boolean },
+): Part => {
+  const { status, graceMs } = result
+  if (status === 'passed' || status === 'notApplicable')
+    return { confirmed: result, miss: null, isPending: false }
+  const miss =
+    before?.miss?.status === status
+      ? { ...before.miss, count: before.miss.count + 1 }
+      : { status, since: now, count: 1 }
+  const isConfirmed = graceMs === 0 || ((miss.count > 1 || isRequested) && now - miss.since >= (graceMs ?? 0))
+  if (isConfirmed) return { confirmed: result, miss, isPending: false }
+  const confirmed = before === undefined || before.confirmed.status === 'unknown' ? PENDING : before.confirmed
+  return { confirmed, miss, isPending: true }
+}
+
+/** A part with a reason says more than one that is still being checked. */
+const combine = (results: readonly CheckResult[]): CheckResult => {
+  const [only, second] = results
+  if (only !== undefined && second === undefined) return only
+  return worstOf(results.toSorted((a, b) => Number(a === PENDING) - Number(b === PENDING)))
+}
 
 export const createCheckRunner = (options: CheckRunnerOptions): CheckRunner => {
   let reported: HealthResult | undefined
-  let miss: Miss | null = null
+  let parts: readonly Part[] = []
   let running: Promise<void> | null = null
   let generation = 0
 
@@ -61,24 +83,22 @@ export const createCheckRunner = (options: CheckRunnerOptions): CheckRunner => {
     options.onChange()
   }
 
-  const record = (result: CheckResult, isRequested: boolean): void => {
-    const { status } = result
-    const now = options.monotonic()
-    if (status === 'passed' || status === 'notApplicable') {
-      miss = null
-      return report(toReported(result))
-    }
-    miss = miss?.status === status ? { ...miss, count: miss.count + 1 } : { status, since: now, count: 1 }
-    if (isConfirmed(result, miss, { now, isRequested })) return report(toReported(result))
-    options.onMiss()
-    if (reported === undefined || reported.status === 'unknown') report(PENDING)
+  const record = (outcome: CheckOutcome, isRequested: boolean): void => {
+    const at = { now: options.monotonic(), isRequested }
+    // A single result, such as that of an error, applies to all parts.
+    const results = 'status' in outcome ? Array.from({ length: parts.length || 1 }, () => outcome) : outcome
+    parts = results.map((result, index) => nextPart(parts[index], result, at))
+    if (parts.some(({ isPending }) => isPending)) options.onMiss()
+    report(toReported(combine(parts.map(({ confirmed }) => confirmed))))
   }
 
-  const start = (check: () => Promise<CheckResult>, isRequested: boolean): Promise<void> =>
+  const start = (check: () => Promise<CheckOutcome>, isRequested: boolean): Promise<void> =>
     new Promise((resolve) => {
       const startedIn = generation
       const timer = setTimeout(() => {
-        report(unknown('CheckTimedOut'))
+        const confirmed = unknown('CheckTimedOut')
+        parts = parts.map((part) => ({ ...part, confirmed }))
+        report(confirmed)
         resolve()
       }, options.timeoutMs)
       timer.unref()
@@ -97,7 +117,7 @@ export const createCheckRunner = (options: CheckRunnerOptions): CheckRunner => {
     run: (check, isRequested) => (running ??= start(check, isRequested)),
     reset: (result) => {
       generation += 1
-      miss = null
+      parts = []
       report(result)
     },
     result: () => reported,

@@ -34,6 +34,9 @@ export type HealthProbes = {
  */
 export type CheckResult = HealthResult & { readonly graceMs?: number }
 
+/** A check of several independent things has one result for each, in a fixed order. They are timed apart. */
+export type CheckOutcome = CheckResult | readonly CheckResult[]
+
 /** What every check can use. */
 export type HostContext = {
   readonly host: HostReader

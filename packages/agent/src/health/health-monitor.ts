@@ -8,10 +8,10 @@ import { nodeNameFromCertificate } from '../host/read/kubelet.ts'
 import { withTimeout } from '../host/poll.ts'
 import { type CheckRunner, createCheckRunner } from './check-runner.ts'
 import {
+  type CheckOutcome,
   type CheckResult,
   type HealthProbes,
   type HostContext,
-  type K3sCheck,
   type K3sContext,
   unknown,
   worstOf,
@@ -72,7 +72,10 @@ const HOST_CHECKS: readonly (readonly [
   ['memory', checkMemory],
 ]
 
-const createK3sChecks = (): readonly (readonly [HealthCheck, K3sCheck])[] => [
+const createK3sChecks = (): readonly (readonly [
+  HealthCheck,
+  (context: K3sContext) => Promise<CheckOutcome>,
+])[] => [
   ['installation', createInstallationCheck()],
   ['api', checkApi],
   ['endpoint', createEndpointCheck()],
@@ -161,10 +164,10 @@ const runK3sChecks = async (state: State, context: HostContext, isRequested: boo
   let shared: Promise<K3sContext> | undefined
   await Promise.all(
     checks.map(([name, check]) =>
-      runners[name].run(
-        async () => warmUp.excuse(await check(await (shared ??= readK3sContext(context, time))), now),
-        isRequested,
-      ),
+      runners[name].run(async () => {
+        const outcome = await check(await (shared ??= readK3sContext(context, time)))
+        return [outcome].flat().map((result) => warmUp.excuse(result, now))
+      }, isRequested),
     ),
   )
 }

@@ -113,6 +113,7 @@ export const CHECK_CAUSES = {
     message: '{subject} is unavailable, because its Deployment is scaled to zero',
     advice: 'run `kubectl -n kube-system scale deployment {subject} --replicas=1`',
   },
+  ComponentStarting: { message: '{subject} is starting' },
   ComponentUnavailable: {
     message: '{subject} is unavailable: it has no ready pod',
     advice: 'find the cause with `kubectl -n kube-system describe pods {subject}`',
@@ -120,6 +121,11 @@ export const CHECK_CAUSES = {
   ImagePullFailing: {
     message: "{subject} is unavailable, because its image can't be pulled",
     advice: "check the image's name, and that the hosts can reach its registry or have its archive",
+  },
+  ImagePullRateLimited: {
+    message:
+      '{subject} is unavailable, because the registry limits pulls of its image (429 Too Many Requests)',
+    advice: 'wait, as the kubelet keeps trying, or add a login or a mirror under `registries` in the spec',
   },
   LeaderMissing: {
     message: 'no {subject} is working in {cluster}: its Lease is not renewed',

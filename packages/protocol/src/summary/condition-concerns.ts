@@ -7,7 +7,7 @@ type ClusterSummary = Omit<Summary, 'cluster'>
 /** A condition that stays Unknown for this long needs attention. */
 const UNKNOWN_TOO_LONG_MS = 180_000
 /** These Unknown reasons have time limits of their own. */
-const ENDS_BY_ITSELF = ['RunInProgress', 'WarmingUp']
+const ENDS_BY_ITSELF = ['RunInProgress', 'WarmingUp', 'ComponentStarting']
 
 /** These have their own summaries, which group hosts and show times. */
 const REACHABILITY = ['HostUnreachable', 'Reconnecting', 'Rebooting']
@@ -90,7 +90,10 @@ const summarizeCondition = (context: StatusCheckContext, condition: Condition): 
   const [kind, mark] = kindAndMarkOf(condition, context)
   const text =
     mark === 'wait'
-      ? { sentence: `Checking the health of ${cluster.name}.`, lines: [condition.message] }
+      ? {
+          sentence: `Checking the health of ${cluster.name}.`,
+          lines: [condition.message, condition.evidence ?? ''].filter(Boolean),
+        }
       : describeCondition(condition)
   return {
     kind,

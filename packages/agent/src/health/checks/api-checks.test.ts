@@ -4,7 +4,8 @@ import { createHealthHost } from '../../../../../test/kit/resident/health-host.t
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 import { createAdmissionCheck } from './admission.ts'
 import { checkApi, createEndpointCheck, createWritesCheck } from './api.ts'
-import { createComponentsCheck } from './components.ts'
+import { createComponentsCheck as createAllChecks } from './components.ts'
+import { type K3sCheck, worstOf } from '../check.ts'
 
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces'
 
@@ -129,6 +130,10 @@ describe('schedulable Nodes', () => {
 })
 
 describe('components', () => {
+  const createComponentsCheck = (): K3sCheck => {
+    const check = createAllChecks()
+    return async (context) => worstOf(await check(context))
+  }
   const COREDNS = '/apis/apps/v1/namespaces/kube-system/deployments/coredns'
   const settings = { disable: ['metrics-server', 'local-storage'], 'disable-helm-controller': ['true'] }
   const waiting = (reason: string, message: string, lastState = {}) => ({
@@ -147,6 +152,12 @@ describe('components', () => {
     ['ComponentScaledToZero', undefined, 0, {}],
     ['ImagePullFailing', 'ImagePullBackOff: dns:1', 1, waiting('ErrImagePull', 'failed to pull "dns:1": no')],
     ['ImagePullFailing', 'ImagePullBackOff: dns:1', 1, waiting('ImagePullBackOff', 'Back-off "dns:1"')],
+    [
+      'ImagePullRateLimited',
+      'ImagePullBackOff: dns:1',
+      1,
+      waiting('ErrImagePull', 'failed to pull "dns:1": unexpected status: 429 Too Many Requests'),
+    ],
     [
       'ComponentUnavailable',
       'CrashLoopBackOff: its container exits with OOMKilled',
@@ -192,6 +203,20 @@ describe('components', () => {
     expect(await at(75_000)).toBeUndefined()
     write(K3S_LAYOUT.dropIn, 'disable-scheduler: true\n')
     expect(await at(200_000)).toBeUndefined()
+  })
+
+  it("the metrics API isn't a fault of its own while metrics-server has no ready pod", async () => {
+    const { serve, context } = createHealthHost()
+    const conditions = [{ type: 'Available', status: 'False' }]
+    serve('/apis/apiregistration.k8s.io/v1/apiservices', {
+      items: [{ metadata: { name: 'v1beta1.metrics.k8s.io' }, status: { conditions } }],
+    })
+    const reasonsWith = async (availableReplicas: number) => {
+      serve(COREDNS.replace('coredns', 'metrics-server'), { status: { availableReplicas } })
+      return (await createAllChecks()(await context())).map(({ reason }) => reason)
+    }
+    expect(await reasonsWith(0)).not.toContain('APIServiceUnavailable')
+    expect(await reasonsWith(1)).toContain('APIServiceUnavailable')
   })
 
   it('an unavailable aggregated API is named', async () => {

@@ -44,6 +44,7 @@ const STRANDED: ReadonlySet<string> = new Set([
 /** No fault of a host or of the network explains these. */
 const OWN_FAULT_OF_WORKLOAD: ReadonlySet<string> = new Set([
   'ImagePullFailing',
+  'ImagePullRateLimited',
   'ComponentScaledToZero',
   'ComponentMissing',
 ])
