@@ -7,6 +7,7 @@ import {
 } from '../../core/firewall/other-firewalls.ts'
 import type { BaseHostReader } from '../subsystems.ts'
 import { absolutePath } from '../path.ts'
+import { findNetfilterTool } from '../read/netfilter-tool.ts'
 import type { ReadOnlyTool } from '../tools.ts'
 import { enabledFrontEnds } from './sync-front-ends.ts'
 
@@ -62,16 +63,18 @@ const findInIptablesSave = async (
   return line === null ? null : `${tool}: ${line}`
 }
 
-/** Checks legacy iptables rules, which nft can't see. k3s's own rules don't count as a firewall. */
+/**
+ * Checks legacy iptables rules, which nft can't see. k3s's own rules don't count as a firewall. Nor do tables
+ * that no tool can read: a firewall would need such a tool, and an uninstalled k3s leaves its empty tables.
+ */
 const findInLegacyIptables = async (
   host: BaseHostReader,
   belongsToFrontEnd: BelongsToFrontEnd,
 ): Promise<string | null> => {
-  for (const [names, tool] of LEGACY) {
+  for (const [names, name] of LEGACY) {
     if (((await host.files.text(absolutePath(names))) ?? '').trim() === '') continue
-    if (!(await host.tools.has(tool)))
-      return `legacy iptables: ${names} isn't empty, and reading it needs ${tool}, which is missing`
-    const found = await findInIptablesSave(host, tool, belongsToFrontEnd)
+    const tool = await findNetfilterTool(host.tools, name)
+    const found = tool === null ? null : await findInIptablesSave(host, tool, belongsToFrontEnd)
     if (found !== null) return found
   }
   return null

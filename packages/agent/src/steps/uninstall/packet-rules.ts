@@ -10,17 +10,18 @@ import {
 import { CNI_RULE_PATTERN } from '../../core/k3s/install/leftovers.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
+import { findNetfilterTool } from '../../host/read/netfilter-tool.ts'
 
 type FrontEnd = (typeof IPTABLES_COMMANDS)[number]
 type ToolPrefix = '' | 'k3s/'
 
-/** Picks the host's own tool, or else the one bundled with k3s. Null if there is neither. */
 const toolPrefixOf = async (
   host: HostReader,
   name: `${FrontEnd}-save` | 'nft',
 ): Promise<ToolPrefix | null> => {
-  if (await host.tools.has(name)) return ''
-  return (await host.tools.has(`k3s/${name}`)) ? 'k3s/' : null
+  const tool = await findNetfilterTool(host.tools, name)
+  if (tool === null) return null
+  return tool === name ? '' : 'k3s/'
 }
 
 /**
