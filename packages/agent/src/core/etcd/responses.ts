@@ -70,14 +70,14 @@ const StatusSchema = z.lazy(() =>
   }),
 )
 
-/** Returns the member ID if the error is a NOSPACE alarm. */
+/** Returns the member ID if the error is a NOSPACE alarm. etcd 3.7 varies the spaces between the fields. */
 const noSpaceAlarmMember = (error: string): readonly string[] =>
-  [/^memberID:([0-9]{1,20}) alarm:NOSPACE\b/.exec(error)?.[1]].filter((id) => id !== undefined)
+  [/^memberID:\s*([0-9]{1,20})\s+alarm:\s*NOSPACE\b/.exec(error)?.[1]].filter((id) => id !== undefined)
 
 /** etcd leaves out the member ID if it can't tell which member has the wrong data. */
 const corruptionOf = (errors: readonly string[]): Pick<EtcdStatus, 'corrupt'> => {
-  const alarms = errors.filter((error) => /\balarm:CORRUPT\b/.test(error))
-  const ids = alarms.flatMap((alarm) => /^memberID:([1-9][0-9]{0,19}) /.exec(alarm)?.[1] ?? [])
+  const alarms = errors.filter((error) => /\balarm:\s*CORRUPT\b/.test(error))
+  const ids = alarms.flatMap((alarm) => /^memberID:\s*([1-9][0-9]{0,19})\s/.exec(alarm)?.[1] ?? [])
   return alarms.length === 0 ? {} : { corrupt: ids.slice(0, MAX_ETCD_MEMBERS) }
 }
 

@@ -62,6 +62,11 @@ it('an etcd status lists members as full only when NOSPACE alarms are its only e
   expect(fullIn(alarm, 'etcdserver: no leader')).toEqual([])
 })
 
+it('reads the alarms of etcd 3.7, which may have two spaces between their fields', () => {
+  const read = (alarm: string) => parseEtcdStatus(status({ errors: [`memberID:42  alarm:${alarm}`] }))
+  expect([read('NOSPACE')?.space.full, read('CORRUPT')?.corrupt]).toEqual([['42'], ['42']])
+})
+
 it("returns a null quota when etcd doesn't report one", () => {
   expect(parseEtcdStatus(status({ dbSizeQuota: undefined }))?.space.quota).toBeNull()
 })

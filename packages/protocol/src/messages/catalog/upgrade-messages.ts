@@ -61,6 +61,10 @@ export const UPGRADE_MESSAGES = {
     text: 'etcd in k3s {want} can bring back members that were removed under {have}, and the cluster would lose its quorum; {first} cleans them up first',
     fix: 'set k3s.version to {first} and apply, then to {want} and apply again',
   },
+  'finding.etcd-patch-first': {
+    text: 'k3s {want} has etcd 3.7, which needs etcd 3.6.11 or later on all servers first, and {have} has an older one',
+    fix: 'set k3s.version to {first} or a later patch release and apply, then to {want} and apply again',
+  },
   'finding.skips-minor': {
     text: 'going from k3s {have} to {want} skips a minor version: upgrade to {next} first',
     fix: 'set k3s.version to {next}, which means its newest release, and apply; then to {want}, and apply again',

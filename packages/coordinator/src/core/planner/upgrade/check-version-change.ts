@@ -21,6 +21,10 @@ import { runningVersionOf } from './check-upgrade.ts'
 const MEMBER_LIST_FIX_VERSIONS = ['v1.32.11+k3s3', LAST_K3S_WITH_ETCD_3_5] as const
 const [OLDEST, LAST] = MEMBER_LIST_FIX_VERSIONS
 
+/** The first k3s with etcd 3.6.11 or later, which a rolling upgrade to the etcd 3.7 of k3s v1.37 needs. */
+const READY_FOR_ETCD_3_7 = 'v1.36.2+k3s1'
+const FIRST_MINOR_WITH_ETCD_3_7 = 37
+
 /** Returns the next minor version as a spec may write it, e.g. `v1.35` for v1.34.3+k3s1. */
 const nextMinor = (version: string): string => {
   const [major, minor] = parseK3sVersion(version)
@@ -46,7 +50,13 @@ const versionChangeBlocker = (have: string, want: string, isEtcdMember: boolean)
       : createMessage('finding.downgrade', { want, have })
   if (parseK3sVersion(want)[1] - parseK3sVersion(have)[1] > 1)
     return createMessage('finding.skips-minor', { want, have, next: nextMinor(have) })
-  const first = isEtcdMember ? requiredIntermediateVersion(have, want) : null
+  if (!isEtcdMember) return null
+  if (
+    parseK3sVersion(want)[1] >= FIRST_MINOR_WITH_ETCD_3_7 &&
+    compareK3sVersions(have, READY_FOR_ETCD_3_7) < 0
+  )
+    return createMessage('finding.etcd-patch-first', { want, have, first: READY_FOR_ETCD_3_7 })
+  const first = requiredIntermediateVersion(have, want)
   return first === null ? null : createMessage('finding.etcd-first', { want, have, first })
 }
 
