@@ -24,6 +24,7 @@ import {
   readFileHashes,
   withFileHashes,
 } from '../host/read/changed-files.ts'
+import { keepTraefikCrds } from './k3s/keep-traefik-crds.ts'
 import { markSettingsUnknown } from './k3s/start-k3s.ts'
 import { FILE_RECORD_PATH } from '../host/read/spec-files.ts'
 import { checkFileDestinations } from './files/check-destinations.ts'
@@ -168,6 +169,7 @@ const migrateSettingsDigest = async (host: HostWriter, { params: { role } }: Con
 
 const apply = async (host: HostWriter, context: Context): Promise<{ changed: string[] }> => {
   const prepared = await prepareSpecFiles(host, context)
+  await keepTraefikCrds(host, context.params)
   const changed = await readChangedFiles(host, context.params.role)
   if (changed.length > 0) await markSettingsUnknown(host)
   await migrateSettingsDigest(host, context)

@@ -120,6 +120,9 @@ export const Capability = {
   confirmedFacts: 12,
   /** From level 12, the Drover agent tries the standbys as soon as a heartbeat goes unanswered. */
   standbyChecks: 12,
+
+  /** From level 13 (0.16.0), the Drover agent keeps Traefik's CRDs when k3s's Traefik is disabled. */
+  traefikCrds: 13,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -235,6 +235,14 @@ export const STEP_ERRORS = {
     remedy:
       "Nothing to do on the host: this order shouldn't exist. Plan again, and `k3s.to-etcd` moves the data.",
   },
+  'k3s.traefik-crds': {
+    status: 409,
+    retryable: true,
+    cause:
+      "Disabling k3s's Traefik would delete its CRDs with your IngressRoutes, and Drover needs the Kubernetes API to prevent that.",
+    remedy:
+      "The settings weren't changed. Get k3s running with its Traefik first; `drover status` says how. Then run `drover retry RUN`.",
+  },
   'k3s.objects': {
     status: 500,
     retryable: true,

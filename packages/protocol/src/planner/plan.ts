@@ -192,6 +192,11 @@ export type ResolvedChart = {
   readonly isLegacy?: true
   /** Set once the version has changed. */
   readonly isUpgraded?: true
+  /**
+   * Lets Helm take back fields that were changed by hand. It is set with a new or changed add-on, so that
+   * Helm doesn't run for this alone.
+   */
+  readonly forcesConflicts?: true
 }
 
 /** All choices that Drover derived from host measurements. They are frozen when the plan is approved. */

@@ -165,6 +165,10 @@ export const ADDON_MESSAGES = {
     text: "k3s's own Traefik returns, and can't be installed while the CRDs of add-on traefik belong to no Helm release",
     fix: "before you approve this plan, hand them over: kubectl get crd -o name | grep 'traefik.io$' | xargs -I CRD sh -c 'kubectl label --overwrite CRD app.kubernetes.io/managed-by=Helm && kubectl annotate --overwrite CRD meta.helm.sh/release-name=traefik-crd meta.helm.sh/release-namespace=kube-system'",
   },
+  'finding.traefik-crds': {
+    text: "disabling k3s's Traefik deletes its CRDs with all IngressRoutes and Middlewares, because the Drover agent on {hosts} is too old to keep them",
+    fix: 'run drover upgrade agents, then plan again',
+  },
   'finding.addon-update': {
     text: 'this Drover release has an update for add-on {name} of cluster {cluster}',
     fix: 'to see and approve it, run drover apply {cluster}',

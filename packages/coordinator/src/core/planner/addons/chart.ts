@@ -157,7 +157,7 @@ type ChartDefaults = Pick<Chart, 'values' | 'crdUpgradeValues'>
  * the chart with all its data. This file makes it stop after five tries and keep the release.
  */
 export const helmChartFile = (addon: ChartAddon, chart: ChartDefaults, values: Values = {}): AddonFile => {
-  const { isLegacy, isUpgraded } = addon.resolved
+  const { isLegacy, isUpgraded, forcesConflicts } = addon.resolved
   const namespace = chartNamespaceOf(addon)
   const spec = {
     ...sourceOf(addon),
@@ -166,6 +166,8 @@ export const helmChartFile = (addon: ChartAddon, chart: ChartDefaults, values: V
     createNamespace: true,
     failurePolicy: 'abort',
     backOffLimit: 5,
+    // Helm 4 otherwise fails on a field that kubectl has changed. An older k3s ignores the setting.
+    ...(forcesConflicts ? { forceConflicts: true } : {}),
     ...(isLegacy ? {} : { timeout: `${String(addonTimeoutMinutes(addon))}m` }),
     ...(addon.bootstrap === true ? { bootstrap: true } : {}),
   }

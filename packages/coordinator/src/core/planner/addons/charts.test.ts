@@ -1,4 +1,11 @@
-import { type AddonSpec, formatMessage, type HostFacts, type PlannerInput, remedyFor } from '@drover/protocol'
+import {
+  type AddonSpec,
+  Capability,
+  formatMessage,
+  type HostFacts,
+  type PlannerInput,
+  remedyFor,
+} from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { convergedPlannerInput, withFacts } from '@drover/test/kit/builders/member.ts'
@@ -11,7 +18,7 @@ import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { checkChartChanges } from './check-chart-changes.ts'
 import { checkRemovedAddons } from './check-addon-changes.ts'
 import { desiredManifests } from './index.ts'
-import { resolveCharts } from './resolve-charts.ts'
+import { ADDON_REVISION, resolveCharts } from './resolve-charts.ts'
 
 type Status = HostFacts['manifests'][string]
 
@@ -196,4 +203,31 @@ describe('a new release of Drover', () => {
       [before, resolved(change)].map((input) => desiredManifests(input)[0]?.text.includes('upgradeJob')),
     ).toEqual([false, true])
   })
+})
+
+it("Helm may take back edited fields from a chart's next change on, but doesn't run for that alone", () => {
+  const running = clusterWith(WEB)
+  const charts = { web: { version: WEB.version, revision: ADDON_REVISION } }
+  const earlier = { ...running, resolved: { ...running.resolved, charts } }
+  const forcesConflicts = (addon: AddonSpec): boolean => {
+    const change = changeOf(earlier, [addon])
+    const resolved = { ...earlier.resolved, ...resolveCharts(change) }
+    return desiredManifests({ spec: change.spec, resolved }).some(({ text }) =>
+      text.includes('forceConflicts: true'),
+    )
+  }
+  expect(forcesConflicts(WEB)).toBe(false)
+  expect(forcesConflicts({ ...WEB, values: { replicas: 2 } })).toBe(true)
+  expect(forcesConflicts({ ...WEB, version: '1.1.0' })).toBe(true)
+  expect(forcesConflicts({ ...WEB, name: 'other' })).toBe(true)
+})
+
+it("warns that an old Drover agent loses Traefik's CRDs when the add-on replaces k3s's Traefik", () => {
+  const withAgent = (capability: number): string => {
+    const hosts = [buildHost({ name: 'one', capability })]
+    const running = convergedPlannerInput(buildPlannerInput({ hosts, spec: buildSpec({}) }).input)
+    return findingsOf(changeOf(running, [{ name: 'traefik' }]))
+  }
+  expect(withAgent(Capability.traefikCrds - 1)).toMatch(/^asks: .*deletes its CRDs.* on one is too old/)
+  expect(withAgent(Capability.traefikCrds)).toBe('')
 })

@@ -1,9 +1,12 @@
 import {
   type AddonSpec,
+  Capability,
   type ClusterSpec,
   createMessage,
   type Finding,
   formatMessage,
+  formatNameList,
+  type HostId,
 } from '@drover/protocol'
 import {
   addonFindingsIn,
@@ -76,6 +79,19 @@ const checkRemovedChart = ({ spec }: ResolveInput, addon: AddonSpec): readonly F
   ]
 }
 
+/** An older Drover agent lets k3s uninstall Traefik's CRDs together with its Traefik. */
+const checkTraefikCrds = (input: ResolveInput): readonly Finding[] => {
+  const { spec, approved, previous, view } = input
+  if (approved === undefined || previous === null) return []
+  if (disabledComponentsOf(approved).includes('traefik') || !disabledComponentsOf(spec).includes('traefik'))
+    return []
+  const old = (Object.keys(previous.roles) as HostId[])
+    .flatMap((id) => (previous.roles[id] === 'server' ? (view.hosts[id] ?? []) : []))
+    .filter(({ capability }) => capability < Capability.traefikCrds)
+  const hosts = formatNameList(old.map(({ name }) => name))
+  return old.length === 0 ? [] : [finding('asks', createMessage('finding.traefik-crds', { hosts }))]
+}
+
 const isChart = ({ manifest }: AddonSpec): boolean => manifest === undefined
 
 /** Objects removed from a spec are deleted. Warns if that deletes data, and says what stays of a chart. */
@@ -85,5 +101,9 @@ export const checkRemovedAddons = (input: ResolveInput): readonly Finding[] => {
     (addon) =>
       isChart(addon) && !staying.has(addon.name) && installedChartOf(input, addon.name) !== undefined,
   )
-  return [...checkDataLoss(input), ...removed.flatMap((addon) => checkRemovedChart(input, addon))]
+  return [
+    ...checkDataLoss(input),
+    ...checkTraefikCrds(input),
+    ...removed.flatMap((addon) => checkRemovedChart(input, addon)),
+  ]
 }

@@ -45,15 +45,16 @@ export const approvedChartAddon = ({ approved }: ResolveInput, name: string): Ad
 const resolveChart = (input: ResolveInput, addon: AddonSpec): ResolvedChart => {
   const version = addon.version ?? builtInAddonChart(addon)?.version
   const current = { ...withVersion(version), revision: ADDON_REVISION }
+  const changed = { ...current, forcesConflicts: true } as const
   const approved = approvedChartAddon(input, addon.name)
-  if (approved === undefined || input.previous === null) return current
+  if (approved === undefined || input.previous === null) return changed
   const before = resolvedChartOf(input.previous, approved)
   const isSame = canonicalJson(addon as Json) === canonicalJson(approved as Json)
   // Only a user's apply follows addresses, and only such a plan may bring what a new release has changed.
   if (isSame && input.followsAddresses !== true) return before
-  if (before.version !== version) return { ...current, isUpgraded: true }
+  if (before.version !== version) return { ...changed, isUpgraded: true }
   const { isLegacy: _isLegacy, ...rest } = before
-  return { ...(isSame ? before : rest), ...current }
+  return isSame ? { ...before, ...current } : { ...rest, ...changed }
 }
 
 /** Chooses the version of each add-on's chart, and the format of its file. */
