@@ -243,6 +243,7 @@ export {
   compareK3sVersions,
   canDowngradeInPlace,
   LAST_K3S_WITH_ETCD_3_5,
+  NEWEST_KNOWN_K3S_MINOR,
 } from './k3s/version.ts'
 export { endOfLifeOf } from './k3s/version.ts'
 export { STEPS, type StepKind, type StepParams, type StepResult, isStepKind } from './steps/index.ts'

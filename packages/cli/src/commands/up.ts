@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { ClusterNameSchema } from '@drover/protocol'
+import { ClusterNameSchema, NEWEST_KNOWN_K3S_MINOR } from '@drover/protocol'
 import { RECOVERY_KEY_FILE_OPTION } from '../actions/create-recovery-key.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -78,7 +78,11 @@ export const up: CliCommand = (command, io) => {
       'how many of the first hosts become servers (default: 1, or 3 from three hosts on)',
       parseServers,
     )
-    .option('--k3s-version <version>', 'a release tag or channel (default: stable)', parseVersion)
+    .option(
+      '--k3s-version <version>',
+      `a release tag or channel (default: ${NEWEST_KNOWN_K3S_MINOR}, the newest tested)`,
+      parseVersion,
+    )
     .addOption(listOption('--k3s-binary <file>', "k3s binary, for hosts that can't download it"))
     .addOption(listOption('--k3s-images <file>', "image archive, for hosts that can't pull images"))
     .addOption(listOption('--advertise <address>', 'where hosts reach a new coordinator', parseAdvertise))

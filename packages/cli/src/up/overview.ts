@@ -4,6 +4,7 @@ import { sanitizeText } from '../sanitize-text.ts'
 import type { SshHost } from './check-hosts.ts'
 import type { Target } from './choose-cluster.ts'
 import type { Enrolment } from './enrol-hosts.ts'
+import { describeK3sVersion, untestedVersionWarning } from './k3s-version.ts'
 import type { NewCoordinator } from './new-coordinator.ts'
 import { addressOf } from '../client/urls.ts'
 import type { UpOptions } from './options.ts'
@@ -52,7 +53,7 @@ const clusterLine = ({ target: { name, file, written, approved }, options }: Ove
   if (approved !== null) return `update cluster ${name}, and add the new hosts to ${file}`
   if (options.adopt === true) return `adopt the running k3s as cluster ${name}, with its spec in ${file}`
   return written === null
-    ? `create cluster ${name} with k3s ${options.k3sVersion ?? 'stable'}, and write its spec to ${file}`
+    ? `create cluster ${name} with ${describeK3sVersion(options)}, and write its spec to ${file}`
     : `create cluster ${name} from ${file}`
 }
 
@@ -75,7 +76,11 @@ export const renderOverview = (overview: Overview, columns: number): string => {
         ]),
   ]
   const table = alignColumns([['HOST', 'HOSTNAME', 'ARCH', 'ROLE'], ...rows], columns)
+  const warning = untestedVersionWarning(overview.target, overview.options)
+  const list = steps.map((step) => `  - ${step}`)
   return sanitizeText(
-    ['', ...table, '', 'Drover will:', ...steps.map((step) => `  - ${step}`), '', ''].join('\n'),
+    ['', ...table, '', 'Drover will:', ...list, ...(warning === null ? [] : ['', warning]), '', ''].join(
+      '\n',
+    ),
   )
 }

@@ -19,6 +19,7 @@ import { ipOf, nodeNetworkOf } from './choose-addresses.ts'
 import type { Target } from './choose-cluster.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import type { K3sFile } from './k3s-files.ts'
+import { chooseDefaultVersion } from './k3s-version.ts'
 import { addressOf } from '../client/urls.ts'
 import type { UpOptions } from './options.ts'
 import { ANYWHERE, type Protection } from './protection.ts'
@@ -87,7 +88,8 @@ const coordinatorPortToExpose = ({ joining, chosen }: Protection, url: string): 
   return isNeeded ? port : null
 }
 
-const newSpec = ({ target, hosts, files, options, coordinatorUrl, protection }: ClusterInputs): string => {
+const newSpec = (inputs: ClusterInputs, version: string): string => {
+  const { target, hosts, files, options, coordinatorUrl, protection } = inputs
   const count = options.servers ?? defaultServerCount(hosts.length)
   const names = hosts.map(({ host }) => host.name)
   const machines = hosts.map(({ ssh }) => ssh)
@@ -95,7 +97,7 @@ const newSpec = ({ target, hosts, files, options, coordinatorUrl, protection }: 
   const nodeNetwork = privateNetwork ?? nodeNetworkOf(machines, coordinatorUrl)
   return renderSpec({
     cluster: target.name,
-    version: options.k3sVersion ?? 'stable',
+    version,
     servers: names.slice(0, count),
     agents: names.slice(count),
     files,
@@ -174,9 +176,11 @@ export const planCluster = async (io: Io, inputs: ClusterInputs): Promise<PlanRe
   const { target, options } = inputs
   const existing = target.written ?? target.approved?.text
   if (existing === undefined && options.adopt === true) return planAdoption(io, inputs)
+  const tryVersion = (version: string): Promise<PlanResponse> =>
+    requestPlan(io, inputs, { text: newSpec(inputs, version), isDryRun: true })
   const text =
     existing === undefined
-      ? newSpec(inputs)
+      ? newSpec(inputs, options.k3sVersion ?? (await chooseDefaultVersion(tryVersion)))
       : await withAllHosts(io, inputs, withK3sFiles(existing, inputs.files, target.approved !== null))
   const plan = await requestPlan(io, inputs, { text, isDryRun: false })
   await writeSpec(io, target, text)

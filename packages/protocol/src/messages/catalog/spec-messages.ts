@@ -17,7 +17,7 @@ export const SPEC_MESSAGES = {
   'spec.release.unsought':
     "k3s {version}, as approved for {word}: a newer one can't be looked up ({url}: {reason})",
   'spec.version-newer':
-    'k3s {version} is newer than {known}, the newest that Drover knows: the spec is checked against the rules for {known}',
+    'k3s {version} is newer than {known}, the newest that Drover has been tested with: the spec is checked against the rules for {known}',
   'spec.secret-suspected': '{place}: {why}',
   'spec.wildcard':
     "k3s {version} leaves {names} out of the certificate of the API, so kubectl can't connect by such a name: it needs {from} or newer, or each name in tlsSans",
@@ -48,6 +48,10 @@ export const SPEC_MESSAGES = {
   'finding.option.needs-admin': {
     text: 'only the role admin can approve this plan, because it changes {changes}',
     fix: "apply it with an admin's token, or send the plan's id to an admin",
+  },
+  'finding.option.etcd-removed': {
+    text: 'the etcd of k3s {since} and later ignores {name} in {field}',
+    fix: 'use the setting without "experimental-", or the etcd feature gate that replaces it',
   },
   'finding.option.removed': {
     text: "Kubernetes {since} removed the {what} {name}, and k3s doesn't start with it in {field}",

@@ -37,7 +37,7 @@ const DEPENDENCIES: readonly (readonly [RegExp, (host: Host) => string | null])[
   [/^kube-proxy-arg:/, disabledBy('disable-kube-proxy')],
   [/^kube-scheduler-arg:/, disabledBy('disable-scheduler')],
   [/^kube-controller-manager-arg:/, disabledBy('disable-controller-manager')],
-  [/^helm-job-image$/, disabledBy('disable-helm-controller')],
+  [/^helm-(?:job-image|controller-arg)$/, disabledBy('disable-helm-controller')],
   [/^servicelb-namespace$/, withoutComponent('servicelb')],
   [/^default-local-storage-path$/, withoutComponent('local-storage')],
   [/^kube-apiserver-arg:audit-log-(?!path$)/, without('kube-apiserver-arg:audit-log-path')],

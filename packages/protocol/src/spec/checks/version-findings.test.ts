@@ -71,6 +71,8 @@ it.each([
   [36, gates('ImageVolume=true,GracefulNodeShutdown=false')],
   [36, gates('ImageVolume=false,ImageVolume=true')],
   [36, 'options: { kubelet-arg: [cloud-provider=external] }'],
+  [36, 'datastore: etcd\noptions: { etcd-arg: [experimental-corrupt-check-time=1h] }'],
+  [37, 'serverOptions: { helm-controller-arg: [threads=4], disable: [gateway-api-crd] }'],
 ])('v1.%d accepts %s', (minor, lines) => {
   expect(check(minor, lines)).toEqual([])
 })
@@ -80,6 +82,8 @@ it.each([
   [30, gates('ImageVolume=true'), /is new in Kubernetes v1.31/],
   // A flag of a later version.
   [35, 'options: { kube-apiserver-arg: [tls-curve-preferences=23] }', /is new in Kubernetes v1.36/],
+  // A setting that etcd 3.7 ignores.
+  [37, 'options: { etcd-arg: [experimental-corrupt-check-time=1h] }', /etcd of k3s v1.37 and later ignores/],
   // An unknown gate.
   [36, gates('Teleport=true'), /isn't a feature gate that Drover knows/],
   // An option that servers skip.

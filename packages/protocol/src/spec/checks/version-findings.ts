@@ -80,10 +80,19 @@ const usesInValue = ({ flag, value }: OptionSetting): readonly Use[] => {
     .map((name) => ({ what: 'API version', name, lifetime: REMOVED_RUNTIME_CONFIG.get(name) }))
 }
 
+/** Unlike Kubernetes's components, etcd starts with a setting that it no longer has. */
+const findingsInEtcdSetting = (name: string, { field, version }: Place): readonly Finding[] => {
+  const removed = COMPONENT_FLAGS['etcd-arg']?.get(name)?.removed
+  if (removed === undefined || removed > parseK3sVersion(version)[1]) return []
+  const said = createMessage('finding.option.etcd-removed', { name, field, since: minorName(removed) })
+  return [{ level: 'asks', said, on: [] }]
+}
+
 const findingsInArgument = (setting: OptionSetting, place: Place): readonly Finding[] => {
   const { option, flag } = setting
   const component = findOption(option, '')?.component
-  if (flag === null || component === undefined || component === 'etcd') return []
+  if (flag === null || component === undefined) return []
+  if (component === 'etcd') return findingsInEtcdSetting(flag, place)
   const own = { what: `${component} flag`, name: flag, lifetime: COMPONENT_FLAGS[option]?.get(flag) }
   return [own, ...usesInValue(setting)].flatMap((use) => judge(use, place))
 }

@@ -57,6 +57,8 @@ export const OPTION_DESCRIPTIONS: Readonly<Record<string, string>> = {
   'flannel-conf': "a file that replaces flannel's configuration",
   'flannel-external-ip': "sends flannel's traffic to the nodes' external addresses",
   'flannel-ipv6-masq': 'masquerades IPv6 traffic that leaves the pod network',
+  'helm-controller-arg': 'arguments of the controller that installs HelmChart objects',
+  'write-kubeconfig-name': "the name of the cluster, user and context in a server's own kubeconfig",
   'helm-job-image': 'the image of the jobs that install Helm charts',
   'https-listen-port': "the API's port, which must be 6443",
   'image-credential-provider-bin-dir': "the folder of the kubelet's credential providers",

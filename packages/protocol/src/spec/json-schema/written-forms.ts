@@ -2,7 +2,8 @@
 // Unicode classes and flags, which not every validator has.
 import type { Role } from '../../base/ids.ts'
 import { KNOWN_ADDONS } from '../known-addons.ts'
-import { appliesToRole, NEWEST_KNOWN_K3S_MINOR, optionTable } from '../options/options.ts'
+import { NEWEST_KNOWN_K3S_MINOR } from '../../k3s/version.ts'
+import { appliesToRole, optionTable } from '../options/options.ts'
 import type { K3sOption } from '../options/option.ts'
 import { OWNED_OPTION_NAMES } from '../options/owned-options.ts'
 import { OPTION_DESCRIPTIONS } from './option-descriptions.ts'

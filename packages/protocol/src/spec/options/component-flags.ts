@@ -169,31 +169,36 @@ const ETCD = `
   advertise-client-urls auth-token auth-token-ttl auto-compaction-mode auto-compaction-retention
   backend-batch-interval backend-batch-limit backend-bbolt-freelist-type bcrypt-cost
   bootstrap-defrag-threshold-megabytes cipher-suites client-transport-security compact-hash-check-time
-  compaction-batch-limit compaction-sleep-interval corrupt-check-time cors data-dir discovery
-  discovery-config discovery-proxy discovery-srv discovery-srv-name distributed-tracing-address
+  compaction-batch-limit compaction-sleep-interval corrupt-check-time cors data-dir discovery-37
+  discovery-config discovery-proxy-37 discovery-srv discovery-srv-name distributed-tracing-address
   distributed-tracing-instance-id distributed-tracing-sampling-rate distributed-tracing-service-name
   downgrade-check-time election-timeout enable-distributed-tracing enable-grpc-gateway enable-log-rotation
-  enable-pprof experimental-bootstrap-defrag-threshold-megabytes experimental-compact-hash-check-enabled
-  experimental-compact-hash-check-time experimental-compaction-batch-limit
-  experimental-compaction-sleep-interval experimental-corrupt-check-time
-  experimental-distributed-tracing-address experimental-distributed-tracing-instance-id
-  experimental-distributed-tracing-sampling-rate experimental-distributed-tracing-service-name
-  experimental-downgrade-check-time experimental-enable-distributed-tracing
-  experimental-enable-lease-checkpoint experimental-enable-lease-checkpoint-persist
-  experimental-initial-corrupt-check experimental-memory-mlock
-  experimental-peer-skip-client-san-verification experimental-snapshot-catch-up-entries
-  experimental-stop-grpc-service-on-defrag experimental-txn-mode-write-with-shared-buffer
-  experimental-warning-apply-duration experimental-warning-unary-request-duration
-  experimental-watch-progress-notify-interval feature-gates force-new-cluster grpc-additional-server-options
-  grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout heartbeat-interval host-whitelist
-  initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token
-  initial-election-tick-advance listen-client-http-urls listen-client-urls listen-metrics-urls
-  listen-peer-urls log-format log-level log-outputs log-rotation-config-json logger max-concurrent-streams
-  max-learners max-request-bytes max-snapshots max-txn-ops max-wals memory-mlock metrics name
-  peer-transport-security pre-vote quota-backend-bytes self-signed-cert-validity snapshot-catchup-entries
-  snapshot-count socket-options strict-reconfig-check tls-max-version tls-min-version unsafe-no-fsync
-  v2-deprecation wal-dir warning-apply-duration warning-unary-request-duration
+  enable-pprof experimental-bootstrap-defrag-threshold-megabytes-37 experimental-compact-hash-check-enabled-37
+  experimental-compact-hash-check-time-37 experimental-compaction-batch-limit-37
+  experimental-compaction-sleep-interval-37 experimental-corrupt-check-time-37
+  experimental-distributed-tracing-address-37 experimental-distributed-tracing-instance-id-37
+  experimental-distributed-tracing-sampling-rate-37 experimental-distributed-tracing-service-name-37
+  experimental-downgrade-check-time-37 experimental-enable-distributed-tracing-37
+  experimental-enable-lease-checkpoint-37 experimental-enable-lease-checkpoint-persist-37
+  experimental-initial-corrupt-check-37 experimental-memory-mlock-37
+  experimental-peer-skip-client-san-verification-37 experimental-snapshot-catch-up-entries-37
+  experimental-stop-grpc-service-on-defrag-37 experimental-txn-mode-write-with-shared-buffer-37
+  experimental-warning-apply-duration-37 experimental-warning-unary-request-duration-37
+  experimental-watch-progress-notify-interval-37 feature-gates force-new-cluster
+  grpc-additional-server-options grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout
+  heartbeat-interval host-whitelist initial-advertise-peer-urls initial-cluster initial-cluster-state
+  initial-cluster-token initial-election-tick-advance listen-client-http-urls listen-client-urls
+  listen-metrics-urls listen-peer-urls log-format log-level log-outputs log-rotation-config-json logger
+  max-concurrent-streams max-learners max-request-bytes max-snapshots max-txn-ops max-wals memory-mlock
+  metrics name peer-transport-security pre-vote quota-backend-bytes self-signed-cert-validity
+  snapshot-catchup-entries snapshot-count socket-options strict-reconfig-check tls-max-version tls-min-version
+  unsafe-no-fsync v2-deprecation wal-dir warning-apply-duration warning-unary-request-duration
   watch-progress-notify-interval
+`
+
+const HELM_CONTROLLER = `
+  controller-name debug debug-level default-job-image job-cluster-role job-resources job-tolerations
+  kubeconfig master-url namespace node-name pprof-port threads
 `
 
 const CONTROL_LOOP = LOGGING + SERVING + API_CLIENT
@@ -201,6 +206,7 @@ const CONTROL_LOOP = LOGGING + SERVING + API_CLIENT
 /** The known flags of each option that passes arguments to a component. */
 export const COMPONENT_FLAGS: Readonly<Record<string, ReadonlyMap<string, Lifetime>>> = {
   'etcd-arg': parseLifetimes(ETCD),
+  'helm-controller-arg': parseLifetimes(HELM_CONTROLLER),
   'kube-apiserver-arg': parseLifetimes(LOGGING + SERVING + API_SERVER),
   'kube-cloud-controller-manager-arg': parseLifetimes(CONTROL_LOOP + CONTROLLERS + CLOUD_CONTROLLER_MANAGER),
   'kube-controller-manager-arg': parseLifetimes(CONTROL_LOOP + CONTROLLERS + CONTROLLER_MANAGER),

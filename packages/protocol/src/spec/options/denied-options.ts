@@ -3,7 +3,7 @@ import type { K3sConfig } from '../../k3s/config.ts'
 import { K3S_LAYOUT } from '../../k3s/paths.ts'
 import { isHarmlessSetting } from './harmless-options.ts'
 import { type OptionSetting, settingNameOf, settingsIn } from './option-names.ts'
-import { OPTIONS_V1_36 } from './options-v1-36.ts'
+import { K3S_OPTIONS } from './option-table.ts'
 
 /** The k3s settings and the files that a step writes. */
 export type StepSettings = { readonly config: K3sConfig; readonly paths: readonly string[] }
@@ -38,7 +38,7 @@ const FILE_NAMES: readonly string[] = ['files', 'registries']
 export const isDeniableName = (name: string): boolean =>
   name === '*' ||
   FILE_NAMES.includes(name) ||
-  Object.hasOwn(OPTIONS_V1_36, name.replace(/(?<=-arg):[a-z][a-z0-9-]*$/, ''))
+  Object.hasOwn(K3S_OPTIONS, name.replace(/(?<=-arg):[a-z][a-z0-9-]*$/, ''))
 
 const isDenied = (denied: readonly string[], setting: OptionSetting): boolean => {
   const name = settingNameOf(setting)

@@ -17,7 +17,7 @@ const ANY_VALUE: ReadonlySet<string> = new Set(
 
 const SOME_VALUES: ReadonlyMap<string, RegExp> = new Map([
   ['default-local-storage-path', /^\/(?:var\/lib|srv|mnt|opt|data)(?:\/[\w-][\w.-]*)+$/],
-  ['disable', /^(?:traefik|servicelb|coredns|local-storage|metrics-server|runtimes)$/],
+  ['disable', /^(?:traefik|servicelb|coredns|local-storage|metrics-server|runtimes|gateway-api-crd)$/],
   ['private-registry', /^\/etc\/rancher\/k3s\/[\w-]+\.yaml$/],
   ['resolv-conf', /^\/(?:etc|etc\/rancher\/k3s|run\/systemd\/resolve)\/[\w-]+\.conf$/],
   // Lower NodePorts could take over a host's own ports, such as that of SSH.

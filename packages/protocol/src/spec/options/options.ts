@@ -1,24 +1,16 @@
 import type { ConfigValue, K3sConfig } from '../../k3s/config.ts'
-import { parseK3sVersion } from '../../k3s/version.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { Role } from '../../base/ids.ts'
 import type { K3sOption, K3sOptionTable } from './option.ts'
 import { componentsReplacedByAddons } from '../known-addons.ts'
 import { isAppendingKey, itemsOf, optionNameOf } from './option-names.ts'
-import { OPTIONS_V1_36 } from './options-v1-36.ts'
-
-/** The newest k3s minor version that the option table was checked against. */
-export const NEWEST_KNOWN_K3S_MINOR = 'v1.36'
-
-/** True for a k3s version newer than the option table. */
-export const isNewerThanKnown = (version: string): boolean =>
-  parseK3sVersion(version)[1] > parseK3sVersion(`${NEWEST_KNOWN_K3S_MINOR}.0+k3s0`)[1]
+import { K3S_OPTIONS } from './option-table.ts'
 
 /**
- * Returns the option table for a k3s version. One table serves all supported versions, because v1.32.4 and
- * v1.36 differ only in `etcd-s3-*`.
+ * Returns the option table for a k3s version. One table serves all supported versions, because they differ
+ * only in a few added options.
  */
-export const optionTable = (_version: string): K3sOptionTable => OPTIONS_V1_36
+export const optionTable = (_version: string): K3sOptionTable => K3S_OPTIONS
 
 /** Looks up a k3s option, or returns undefined if it isn't in the table. */
 export const findOption = (name: string, version: string): K3sOption | undefined => {

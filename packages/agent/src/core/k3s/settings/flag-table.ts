@@ -12,7 +12,7 @@ const NAMES: Readonly<Record<FlagKind, string>> = {
     etcd-s3-skip-ssl-verify etcd-snapshot-compress flannel-external-ip flannel-ipv6-masq kine-tls
     nonroot-devices prefer-bundled-bin protect-kernel-defaults rootless secrets-encryption selinux
     supervisor-metrics tls-san-security with-node-id`,
-  list: `airgap-extra-registry cluster-cidr cluster-dns disable etcd-arg kube-apiserver-arg
+  list: `airgap-extra-registry cluster-cidr cluster-dns disable etcd-arg helm-controller-arg kube-apiserver-arg
     kube-cloud-controller-arg kube-cloud-controller-manager-arg kube-controller-arg
     kube-controller-manager-arg kube-proxy-arg kube-scheduler-arg kubelet-arg node-external-dns
     node-external-ip node-internal-dns node-ip node-label node-taint service-cidr tls-san`,
@@ -27,10 +27,11 @@ const NAMES: Readonly<Record<FlagKind, string>> = {
     image-credential-provider-bin-dir image-credential-provider-config image-service-endpoint lb-server-port
     log node-name pause-image private-registry resolv-conf secrets-encryption-provider server
     service-node-port-range servicelb-namespace snapshotter supervisor-port system-default-registry token
-    token-file v vmodule vpn-auth vpn-auth-file write-kubeconfig write-kubeconfig-group write-kubeconfig-mode`,
+    token-file v vmodule vpn-auth vpn-auth-file write-kubeconfig write-kubeconfig-group write-kubeconfig-mode
+    write-kubeconfig-name`,
 }
 
-/** The flags of `k3s server` and `k3s agent` up to v1.36. */
+/** The flags of `k3s server` and `k3s agent` up to v1.37. */
 export const FLAG_KINDS: ReadonlyMap<string, FlagKind> = new Map(
   (['switch', 'list', 'value'] as const).flatMap((kind) =>
     NAMES[kind].split(/\s+/).map((name) => [name, kind] as const),
@@ -83,6 +84,7 @@ export const K3S_FLAG_BY_ENV_VAR: ReadonlyMap<string, string> = new Map(
     K3S_DEBUG: 'debug',
     K3S_KUBECONFIG_GROUP: 'write-kubeconfig-group',
     K3S_KUBECONFIG_MODE: 'write-kubeconfig-mode',
+    K3S_KUBECONFIG_NAME: 'write-kubeconfig-name',
     K3S_KUBECONFIG_OUTPUT: 'write-kubeconfig',
     K3S_LB_SERVER_PORT: 'lb-server-port',
     K3S_NODE_NAME: 'node-name',

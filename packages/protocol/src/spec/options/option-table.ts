@@ -31,11 +31,11 @@ const path = (example: string) => ({ ...text(example), form: PATH }) as const
 const argsOf = (component: string) => ({ type: 'list', component }) as const
 
 /**
- * The `k3s server` and `k3s agent` options that a spec may use. Names, types and roles come from v1.36's
- * source, and are checked against the binary in `K3S_BIN` if set. They differ from v1.32.4's only in
- * `etcd-s3-*`.
+ * The `k3s server` and `k3s agent` options that a spec may use. Names, types and roles come from v1.37's
+ * source, and are checked against the binary in `K3S_BIN` if set. v1.32.4 lacks only some of `etcd-s3-*`,
+ * `helm-controller-arg` and `write-kubeconfig-name`.
  */
-export const OPTIONS_V1_36: K3sOptionTable = {
+export const K3S_OPTIONS: K3sOptionTable = {
   'advertise-address': { ...server, ...text('203.0.113.11'), form: ADDRESS },
   'advertise-port': { ...server, type: 'int', example: '6443' },
   'airgap-extra-registry': { ...both, type: 'list', form: IMAGE, example: 'registry.example.org' },
@@ -53,7 +53,15 @@ export const OPTIONS_V1_36: K3sOptionTable = {
   disable: {
     ...server,
     type: 'list',
-    choices: ['traefik', 'servicelb', 'coredns', 'local-storage', 'metrics-server', 'runtimes'],
+    choices: [
+      'traefik',
+      'servicelb',
+      'coredns',
+      'local-storage',
+      'metrics-server',
+      'runtimes',
+      'gateway-api-crd',
+    ],
     isOpen: true,
   },
   'disable-apiserver-lb': { on: 'agent', type: 'bool' },
@@ -98,6 +106,7 @@ export const OPTIONS_V1_36: K3sOptionTable = {
   'flannel-conf': { ...both, ...path('/etc/rancher/k3s/flannel.json') },
   'flannel-external-ip': { ...server, type: 'bool' },
   'flannel-ipv6-masq': { ...server, type: 'bool' },
+  'helm-controller-arg': { ...server, ...argsOf('helm-controller'), example: 'threads=4' },
   'helm-job-image': { ...server, ...text('rancher/klipper-helm'), form: IMAGE },
   'https-listen-port': { ...server, type: 'int', example: '6443' },
   'image-credential-provider-bin-dir': { ...both, ...path('/var/lib/rancher/credentialprovider/bin') },
@@ -140,4 +149,5 @@ export const OPTIONS_V1_36: K3sOptionTable = {
   'write-kubeconfig': { ...server, ...path('/etc/rancher/k3s/k3s.yaml') },
   'write-kubeconfig-group': { ...server, ...text('sudo') },
   'write-kubeconfig-mode': { ...server, ...text('0600'), form: FILE_MODE },
+  'write-kubeconfig-name': { ...server, ...text('home') },
 }

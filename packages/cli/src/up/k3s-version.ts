@@ -1,0 +1,49 @@
+import { NEWEST_KNOWN_K3S_MINOR, type PlanResponse } from '@drover/protocol'
+import { parseDocument } from 'yaml'
+import { asProblem } from '../cli-error.ts'
+import type { Target } from './choose-cluster.ts'
+import type { UpOptions } from './options.ts'
+
+const minorOf = (version: string): number => Number(/^v?1\.(\d+)/.exec(version)?.[1])
+
+/**
+ * Chooses the channel of the newest tested minor version. A mirror or the coordinator's cache may lack that
+ * one, and then `stable` will do, unless it is untested. `tryVersion` makes a dry run of the plan.
+ */
+export const chooseDefaultVersion = async (
+  tryVersion: (version: string) => Promise<Pick<PlanResponse, 'findings'>>,
+): Promise<string> => {
+  try {
+    await tryVersion(NEWEST_KNOWN_K3S_MINOR)
+    return NEWEST_KNOWN_K3S_MINOR
+  } catch (error) {
+    if (!asProblem(error).faults.some(({ path }) => path === 'k3s.version')) throw error
+    const plan = await tryVersion('stable').catch(() => null)
+    if (plan === null || plan.findings.some(({ said }) => said.code === 'spec.version-newer')) throw error
+    return 'stable'
+  }
+}
+
+/** Describes the k3s that a new spec gets. */
+export const describeK3sVersion = ({ k3sVersion }: Pick<UpOptions, 'k3sVersion'>): string =>
+  k3sVersion === undefined ? `the newest k3s ${NEWEST_KNOWN_K3S_MINOR}` : `k3s ${k3sVersion}`
+
+/** Reads both `k3s: {version: …}` and the short form. The failsafe schema keeps 1.40 from becoming 1.4. */
+const versionInSpec = (text: string): string | undefined => {
+  const doc = parseDocument(text, { schema: 'failsafe' })
+  return [doc.get('k3s'), doc.getIn(['k3s', 'version'])].find((value) => typeof value === 'string')
+}
+
+/** Warns if a new cluster gets, or may get, a k3s that Drover hasn't been tested with. */
+export const untestedVersionWarning = (
+  { written, approved, file }: Pick<Target, 'written' | 'approved' | 'file'>,
+  options: Pick<UpOptions, 'k3sVersion' | 'adopt'>,
+): string | null => {
+  const version = written === null ? options.k3sVersion : versionInSpec(written)
+  if (version === undefined || approved !== null || options.adopt === true) return null
+  const isChannel = /(?:stable|latest)$/i.test(version)
+  if (!isChannel && !(minorOf(version) > minorOf(NEWEST_KNOWN_K3S_MINOR))) return null
+  const fix =
+    written === null ? 'leave out --k3s-version' : `set k3s.version to ${NEWEST_KNOWN_K3S_MINOR} in ${file}`
+  return `Warning: k3s ${version} ${isChannel ? 'may be' : 'is'} newer than ${NEWEST_KNOWN_K3S_MINOR}, the newest that Drover has been tested with. For a tested one, ${fix}.`
+}
