@@ -4,6 +4,8 @@ import { connect, type TLSSocket } from 'node:tls'
 import { proxySettingsFromEnv } from '@drover/protocol'
 import {
   certificatePin,
+  connectTcp,
+  endpointOf,
   fetchKeyRotationRecords,
   latestCoordinatorIdentity,
   parsePublicKey,
@@ -72,24 +74,22 @@ export const connectPinned = async (profile: Profile, timeoutMs: number): Promis
 /** Opens a TLS connection without verifying the peer or sending any data. */
 export const connectTls = async (profile: Profile, timeoutMs: number): Promise<TLSSocket> => {
   const url = new URL(profile.url)
-  const through = await openProxyTunnel(profile, url, timeoutMs)
+  const connection =
+    (await openProxyTunnel(profile, url, timeoutMs)) ??
+    (await connectTcp({ ...endpointOf(url), timeoutMs: Math.min(timeoutMs, TCP_TIMEOUT_MS) }).catch(
+      (error: Error) => {
+        throw unreachableError(profile, error)
+      },
+    ))
   return new Promise((resolve, reject) => {
-    const host = url.hostname.replaceAll(/[[\]]/g, '')
-    const socket = connect({
-      ...(through === null
-        ? { host, port: Number(url.port === '' ? '443' : url.port) }
-        : { socket: through }),
-      rejectUnauthorized: false,
-      minVersion: 'TLSv1.3',
-    })
-    socket.setTimeout(through === null ? Math.min(timeoutMs, TCP_TIMEOUT_MS) : timeoutMs)
-    socket.once('connect', () => socket.setTimeout(timeoutMs))
+    const socket = connect({ socket: connection, rejectUnauthorized: false, minVersion: 'TLSv1.3' })
+    socket.setTimeout(timeoutMs)
     socket.once('secureConnect', () => {
       socket.setTimeout(0)
       resolve(socket)
     })
     socket.once('timeout', () =>
-      socket.destroy(new Error(`no response within ${String((socket.timeout ?? timeoutMs) / 1000)} s`)),
+      socket.destroy(new Error(`no response within ${String(timeoutMs / 1000)} s`)),
     )
     socket.once('error', (error: Error) => reject(unreachableError(profile, error)))
   })

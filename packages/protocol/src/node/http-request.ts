@@ -1,15 +1,11 @@
-import {
-  type ClientRequest,
-  type IncomingMessage,
-  request as httpRequest,
-  type RequestOptions,
-} from 'node:http'
-import { request as httpsRequest } from 'node:https'
-import { isIP } from 'node:net'
+import { type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http'
+import { isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
+import { urlToHttpOptions } from 'node:url'
 import { proxyFor, type ProxySettings } from '../net/proxy.ts'
+import { connectTcp, endpointOf } from './connect-tcp.ts'
 import { explainUnknownCa, trustSystemCas } from './system-cas.ts'
-import { proxyAuthorization, tunnelIfProxied } from './tunnel.ts'
+import { connectToProxy, proxyAuthorization, tunnelIfProxied } from './tunnel.ts'
 
 /** `timeoutMs` is an inactivity timeout, and `signal` aborts the entire request. */
 export type HttpRequestOptions = {
@@ -42,12 +38,18 @@ const sendChunks = async (request: ClientRequest, chunks: Chunks): Promise<void>
  */
 export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Promise<IncomingMessage> => {
   const { timeoutMs, signal, body, ca, method = body === undefined ? 'GET' : 'POST' } = options
-  const { way, headers } =
-    url.protocol === 'https:' ? await httpsTransport(url, options) : httpTransport(url, options)
+  const { socket, path, headers } = await (url.protocol === 'https:' ? httpsTransport : httpTransport)(
+    url,
+    options,
+  )
+  const { auth } = urlToHttpOptions(url)
   return new Promise((resolve, reject) => {
-    const begin = (way.protocol ?? url.protocol) === 'https:' ? httpsRequest : httpRequest
-    const sent = begin(url, { ...way, method, headers, ca, timeout: timeoutMs, signal }, resolve)
-    sent.setTimeout(timeoutMs) // The option doesn't reach the socket of a tunnel.
+    const createConnection = (): Socket => socket
+    const sent = httpRequest(
+      { createConnection, method, path, auth, headers: { host: url.host, ...headers }, signal },
+      resolve,
+    )
+    sent.setTimeout(timeoutMs)
     sent.on('timeout', () => sent.destroy(new Error(`no data for ${String(timeoutMs / 1000)} s`)))
     sent.on('error', (error) => reject(ca === undefined ? explainUnknownCa(error) : error))
     if (typeof body === 'object') sendChunks(sent, body).catch((error: Error) => sent.destroy(error))
@@ -55,47 +57,44 @@ export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Pr
   })
 }
 
-type Transport = {
-  readonly way: RequestOptions
-  readonly headers: HttpRequestOptions['headers']
-}
+/** An open connection, and the target and headers of the request to send on it. */
+type Transport = Pick<HttpRequestOptions, 'headers'> & { readonly socket: Socket; readonly path: string }
 
 const httpsTransport = async (
   url: URL,
   { proxies, headers, signal, timeoutMs, ca }: HttpRequestOptions,
 ): Promise<Transport> => {
   if (ca === undefined) trustSystemCas()
-  const socket = await tunnelIfProxied(
+  const { host, port } = endpointOf(url)
+  const tunnel = await tunnelIfProxied(
     url,
     proxies,
     AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
   )
-  if (socket === null) return { way: { agent: false }, headers }
-  const host = url.hostname.replace(/^\[|\]$/g, '')
-  const secured = connectTls({ socket, host, ca, ...(isIP(host) === 0 ? { servername: host } : {}) })
-  return { way: { createConnection: () => secured }, headers }
+  const socket = connectTls({
+    socket: tunnel ?? (await connectTcp({ host, port, timeoutMs, signal })),
+    host,
+    ca,
+    ...(isIP(host) === 0 ? { servername: host } : {}),
+  })
+  return { socket, path: url.pathname + url.search, headers }
 }
 
 /** A plain HTTP request is not tunnelled: the proxy receives the full URL and makes the request itself. */
-const httpTransport = (url: URL, { proxies, headers }: HttpRequestOptions): Transport => {
+const httpTransport = async (
+  url: URL,
+  { proxies, headers, signal, timeoutMs }: HttpRequestOptions,
+): Promise<Transport> => {
   const proxy = proxyFor(url, proxies)
-  if (proxy === null) return { way: { agent: false }, headers }
-  if (proxy.secure) trustSystemCas()
+  if (proxy === null) {
+    const socket = await connectTcp({ ...endpointOf(url), timeoutMs, signal })
+    return { socket, path: url.pathname + url.search, headers }
+  }
   const login = proxyAuthorization(proxy)
   return {
-    way: {
-      agent: false,
-      protocol: proxy.secure ? 'https:' : 'http:',
-      host: proxy.host,
-      hostname: proxy.host,
-      port: proxy.port,
-      path: url.href,
-    },
-    headers: {
-      ...headers,
-      host: url.host,
-      ...(login === null ? {} : { 'proxy-authorization': login }),
-    },
+    socket: await connectToProxy(proxy, AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])),
+    path: url.href,
+    headers: { ...headers, ...(login === null ? {} : { 'proxy-authorization': login }) },
   }
 }
 

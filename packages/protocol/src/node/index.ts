@@ -24,6 +24,7 @@ export {
 } from './keys.ts'
 export { generateToken, parseToken, tokenSigningKey, formatToken, type TokenParts } from './token.ts'
 export { dial, createTcpDialer, type Dial, type DialResult } from './dial.ts'
+export { connectTcp, endpointOf } from './connect-tcp.ts'
 export { tunnelIfProxied } from './tunnel.ts'
 export { sendHttpRequest, followRedirects, isInsecureUrl } from './http-request.ts'
 export { postAlert } from './post-alert.ts'

@@ -2,6 +2,8 @@ import { createHash, type X509Certificate } from 'node:crypto'
 import { isIP, type Socket } from 'node:net'
 import { connect as connectTls, createSecureContext, type TLSSocket } from 'node:tls'
 import type { ProxySettings } from '../net/proxy.ts'
+import { errorMessageOf } from '../errors/error-message.ts'
+import { connectTcp, endpointOf } from './connect-tcp.ts'
 import { tunnelIfProxied } from './tunnel.ts'
 import { once } from '../base/once.ts'
 
@@ -21,35 +23,39 @@ export type PinnedSocketOptions = {
   proxies: ProxySettings | null
 }
 
+const TIMED_OUT: PinnedSocketResult = { ok: false, code: 'timeout', detail: 'no TLS connection' }
+
 /**
  * Connects with TLS 1.3 and compares the certificate's SPKI with the pin before any data is written. Host
  * names and CAs are not checked, because the pin is the identity, so Node's own verification is turned off.
  */
 export const openPinnedSocket = async (target: PinnedSocketOptions): Promise<PinnedSocketResult> => {
+  const { url, proxies, timeoutMs, signal } = target
+  let tunnel: Socket | null
   try {
-    return await connectAndVerifyPin(target, await tunnel(target))
+    tunnel =
+      proxies &&
+      (await tunnelIfProxied(url, proxies, AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])))
   } catch (error) {
-    const detail = error instanceof Error ? error.message : String(error)
-    return { ok: false, code: 'unreachable', detail, isProxyError: true }
+    return { ok: false, code: 'unreachable', detail: errorMessageOf(error), isProxyError: true }
+  }
+  try {
+    return await verifyPin(target, tunnel ?? (await connectTcp({ ...endpointOf(url), timeoutMs, signal })))
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ETIMEDOUT') return TIMED_OUT
+    return { ok: false, code: 'unreachable', detail: signal.aborted ? 'cancelled' : errorMessageOf(error) }
   }
 }
-
-const tunnel = async ({ url, proxies, timeoutMs, signal }: PinnedSocketOptions): Promise<Socket | null> =>
-  proxies && tunnelIfProxied(url, proxies, AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]))
 
 /** The empty CA list stops Node from loading its bundled root certificates. */
 const secureContext = once(() => createSecureContext({ minVersion: 'TLSv1.3', ca: [] }))
 
-const connectAndVerifyPin = (
-  target: PinnedSocketOptions,
-  tunnelSocket: Socket | null,
-): Promise<PinnedSocketResult> => {
+const verifyPin = (target: PinnedSocketOptions, connection: Socket): Promise<PinnedSocketResult> => {
   const { url, pin, timeoutMs, signal } = target
-  const host = url.hostname.replace(/^\[|\]$/g, '')
-  const port = url.port === '' ? 443 : Number(url.port)
+  const { host } = endpointOf(url)
   const servername = isIP(host) === 0 ? host : ''
   const socket = connectTls({
-    ...(tunnelSocket === null ? { host, port } : { socket: tunnelSocket }),
+    socket: connection,
     servername,
     secureContext: secureContext(),
     rejectUnauthorized: false,
@@ -75,10 +81,7 @@ const connectAndVerifyPin = (
           : { ok: false, code: 'pin-mismatch', detail: `saw ${seen ?? 'no certificate'}` },
       )
     }
-    const timer = setTimeout(
-      () => settle({ ok: false, code: 'timeout', detail: 'no TLS connection' }),
-      timeoutMs,
-    )
+    const timer = setTimeout(() => settle(TIMED_OUT), timeoutMs)
     socket.once('error', failed)
     socket.once('secureConnect', secured)
     signal.addEventListener('abort', abort, { once: true })

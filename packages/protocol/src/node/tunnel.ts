@@ -1,4 +1,4 @@
-import { connect, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import {
   type ProxyTarget,
@@ -7,6 +7,8 @@ import {
   type ProxyServer,
   formatProxyUrl,
 } from '../net/proxy.ts'
+import { errorMessageOf } from '../errors/error-message.ts'
+import { connectTcp } from './connect-tcp.ts'
 import { explainUnknownCa, trustSystemCas } from './system-cas.ts'
 
 /** The proxy and destination of a tunnel. Only the proxy resolves the destination's name. */
@@ -22,25 +24,38 @@ const MAX_RESPONSE_HEADER_BYTES = 16_384
 export const proxyAuthorization = ({ login }: ProxyServer): string | null =>
   login === null ? null : `Basic ${Buffer.from(login).toString('base64')}`
 
+const proxyError = (proxy: ProxyServer, fault: string, cause?: unknown): Error =>
+  new Error(`the proxy ${formatProxyUrl(proxy)} ${fault}`, { cause })
+
+const TOO_SLOW = "didn't connect in time"
+
+export const connectToProxy = async (proxy: ProxyServer, signal: AbortSignal): Promise<Socket> => {
+  const { host, port } = proxy
+  const socket = await connectTcp({ host, port, signal }).catch((error: unknown) => {
+    throw proxyError(proxy, signal.aborted ? TOO_SLOW : `can't be reached: ${errorMessageOf(error)}`, error)
+  })
+  if (!proxy.secure) return socket
+  trustSystemCas()
+  return connectTls({ socket, host, servername: host })
+}
+
 /**
  * Opens a CONNECT tunnel through a proxy (RFC 9110, 9.3.6), and rejects with the proxy's response or the
  * connection error. HTTP is written by hand, because `node:http` would stay in the resident agent's memory.
  */
-export const openTunnel = ({ proxy, url, signal }: TunnelOptions): Promise<Socket> =>
-  new Promise((resolve, reject) => {
-    const { host, port } = proxy
+export const openTunnel = async ({ proxy, url, signal }: TunnelOptions): Promise<Socket> => {
+  const socket = await connectToProxy(proxy, signal)
+  return new Promise((resolve, reject) => {
     const to = `${url.hostname}:${url.port === '' ? '443' : url.port}`
-    if (proxy.secure) trustSystemCas()
-    const socket = proxy.secure ? connectTls({ host, port, servername: host }) : connect({ host, port })
     let received = Buffer.alloc(0)
     const finish = (fault: string | null): void => {
       signal.removeEventListener('abort', abort)
       socket.off('data', onData).off('close', closed).off('error', failed).pause()
       if (fault === null) return resolve(socket)
       socket.on('error', () => undefined).destroy()
-      reject(new Error(`the proxy ${formatProxyUrl(proxy)} ${fault}`))
+      reject(proxyError(proxy, fault))
     }
-    const abort = (): void => finish("didn't connect in time")
+    const abort = (): void => finish(TOO_SLOW)
     const closed = (): void => finish(`hung up on the way to ${to}`)
     const failed = (error: Error): void => finish(`can't be reached: ${explainUnknownCa(error).message}`)
     const onData = (bytes: Buffer): void => {
@@ -62,6 +77,7 @@ export const openTunnel = ({ proxy, url, signal }: TunnelOptions): Promise<Socke
     if (login !== null) lines.push(`Proxy-Authorization: ${login}`)
     socket.write(`${lines.join('\r\n')}\r\n\r\n`)
   })
+}
 
 const faultOf = (head: string, to: string): string | null => {
   const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1]

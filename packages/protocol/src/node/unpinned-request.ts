@@ -1,5 +1,6 @@
 import { connect, type TLSSocket } from 'node:tls'
 import type { ProxySettings } from '../net/proxy.ts'
+import { connectTcp, endpointOf } from './connect-tcp.ts'
 import { tunnelIfProxied } from './tunnel.ts'
 
 export type UnpinnedRequestOptions = { readonly proxies: ProxySettings | null; readonly signal: AbortSignal }
@@ -53,9 +54,8 @@ export const sendUnpinnedRequest = async (
   try {
     const through = proxies && (await tunnelIfProxied(url, proxies, signal))
     signal.throwIfAborted()
-    const host = url.hostname.replaceAll(/[[\]]/g, '')
     tls = connect({
-      ...(through === null ? { host, port: Number(url.port || 443) } : { socket: through }),
+      socket: through ?? (await connectTcp({ ...endpointOf(url), signal })),
       rejectUnauthorized: false,
       minVersion: 'TLSv1.3',
       ca: [],

@@ -1,5 +1,6 @@
+import type { Socket } from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
-import { trustSystemCas } from '@drover/protocol/node'
+import { connectTcp, trustSystemCas } from '@drover/protocol/node'
 import type { Client, CustomTypesConfig } from 'pg'
 import type { PostgresTarget } from './parse-url.ts'
 import { decodeText } from './text-encoding.ts'
@@ -18,6 +19,12 @@ const tlsOptionsOf = ({ host, sslMode, tls }: PostgresTarget): ConnectionOptions
   return { ...tls, rejectUnauthorized, checkServerIdentity: () => undefined }
 }
 
+/** pg calls `connect` on its stream and waits for the event, so an open socket only repeats that event. */
+const openStream = async ({ host, port }: PostgresTarget): Promise<() => Socket> => {
+  const socket = await connectTcp({ host, port, timeoutMs: CONNECT_TIMEOUT_MS })
+  return () => Object.assign(socket, { connect: () => queueMicrotask(() => socket.emit('connect')) })
+}
+
 const connectWith = async (target: PostgresTarget, ssl: ConnectionOptions | false): Promise<Client> => {
   if (ssl !== false && ssl.rejectUnauthorized === true && ssl.ca === undefined) trustSystemCas()
   // Imported here, so that a coordinator on SQLite never loads it.
@@ -34,6 +41,7 @@ const connectWith = async (target: PostgresTarget, ssl: ConnectionOptions | fals
     database,
     options,
     ssl,
+    ...(!host.startsWith('/') && { stream: await openStream(target) }),
     types: types as CustomTypesConfig,
     password: password === '' ? () => Promise.reject(new Error(NO_PASSWORD)) : password,
     application_name: 'drover-coordinator',

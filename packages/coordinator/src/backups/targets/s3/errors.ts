@@ -97,7 +97,7 @@ export const connectionErrorOf = (error: unknown, host: string): DroverError => 
   const { code = '', message, name, cause } = error as NodeJS.ErrnoException
   const unreachable = (reason: string): DroverError =>
     new TargetDownError(`${host} can't be reached: ${reason}`)
-  if (name === 'AbortError') return unreachable('it is too slow to respond')
+  if (name === 'AbortError' || name === 'TimeoutError') return unreachable('it is too slow to respond')
   if (/CERT|UNABLE_TO_VERIFY/.test(code))
     return unreachable(
       `its certificate isn't trusted (${cause instanceof Error ? cause.message : message}); for a private CA, use --ca-file FILE`,
