@@ -1,5 +1,5 @@
 import { getSystemErrorMessage } from 'node:util'
-import type { ErrorCode, FieldError } from '@drover/protocol'
+import { errorMessageOf, type ErrorCode, type FieldError } from '@drover/protocol'
 
 type Details = {
   readonly remedy?: string
@@ -24,9 +24,6 @@ export class CliError extends Error {
     this.code = details.code ?? null
   }
 }
-
-export const errorMessageOf = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error)
 
 /** Describes a failed file operation in words, such as "no such file or directory" for ENOENT. */
 export const fileErrorText = (error: unknown): string => {

@@ -1,4 +1,4 @@
-import type { SelfReportedFactName, ReportedFacts } from '@drover/protocol'
+import { errorMessageOf, type SelfReportedFactName, type ReportedFacts } from '@drover/protocol'
 import type { HostWriter } from '../host/host.ts'
 import type { ReadOnlyTool } from '../host/tools.ts'
 import type { DriftRepair } from './drift-repair.ts'
@@ -83,9 +83,7 @@ export const watchDrift =
       return true
     }
     const failed = (error: unknown): void =>
-      log(
-        `drift repair failed for ${definition.name}: ${error instanceof Error ? error.message : String(error)}`,
-      )
+      log(`drift repair failed for ${definition.name}: ${errorMessageOf(error)}`)
     const checkOnce = async (): Promise<Observation> => {
       const observed = await definition.observe(host)
       setMonitoring(definition.monitor?.isManaged(observed) === true)

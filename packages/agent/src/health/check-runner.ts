@@ -1,4 +1,4 @@
-import { type HealthResult, redactSecrets } from '@drover/protocol'
+import { errorMessageOf, type HealthResult, redactSecrets } from '@drover/protocol'
 import { truncateText } from '../core/text.ts'
 import { type CheckOutcome, type CheckResult, PENDING, unknown, worstOf } from './check.ts'
 import { ApiUnavailableError } from '../host/kube.ts'
@@ -25,7 +25,7 @@ export type CheckRunnerOptions = {
 
 const toResult = (error: unknown): CheckResult =>
   unknown(error instanceof ApiUnavailableError ? 'APIUnavailable' : 'CheckError', {
-    evidence: error instanceof Error ? error.message : String(error),
+    evidence: errorMessageOf(error),
   })
 
 const toReported = ({ status, reason, subject, evidence }: CheckResult): HealthResult => ({

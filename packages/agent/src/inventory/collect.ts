@@ -1,4 +1,9 @@
-import { INVENTORY_SECTIONS, InventorySchema, type InventorySectionName } from '@drover/protocol'
+import {
+  errorMessageOf,
+  INVENTORY_SECTIONS,
+  InventorySchema,
+  type InventorySectionName,
+} from '@drover/protocol'
 import * as z from 'zod'
 import type { CollectorContext, InventoryCollector } from './collector.ts'
 import { collectHardware } from './collectors/hardware.ts'
@@ -40,7 +45,7 @@ export const collectInventory = async (
     try {
       sections[name] = INVENTORY_SECTIONS[name].parse(await INVENTORY_COLLECTORS[name](tools))
     } catch (error) {
-      failed[name] = String(error instanceof Error ? error.message : error).slice(0, 400)
+      failed[name] = errorMessageOf(error).slice(0, 400)
     }
   }
   return InventoryOutputSchema.parse({ sections, failed })

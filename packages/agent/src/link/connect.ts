@@ -1,3 +1,4 @@
+import { errorMessageOf } from '@drover/protocol'
 import { presentEpochStatement } from '@drover/protocol/node'
 import { isLaterTerm, SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
 import { attemptConnection } from './connection-attempt.ts'
@@ -136,7 +137,7 @@ const tryOnce = async <M extends LinkMessageSchemas>(
       ? await leaveOldCoordinator(running, url, result)
       : await runUntilClosed(running, url, result)
   } catch (error) {
-    const detail = error instanceof Error ? error.message : 'unknown'
+    const detail = errorMessageOf(error)
     return { cause: { code: 'ended', close: 1006, detail }, retryAfterMs: 0, openMs: 0 }
   }
 }

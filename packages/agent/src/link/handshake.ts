@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import type { TLSSocket } from 'node:tls'
+import { errorMessageOf } from '@drover/protocol'
 import {
   type AcceptMessage,
   AGENT_WEBSOCKET_PATH,
@@ -121,9 +122,7 @@ const upgradeWithTimeout = async ({ tls, url, times, signal }: HandshakeInput): 
     giveUp()
     return {
       ok: false,
-      cause: time.isOver
-        ? TIMEOUT_CAUSE
-        : { code: 'ended', close: 1006, detail: error instanceof Error ? error.message : 'not upgraded' },
+      cause: time.isOver ? TIMEOUT_CAUSE : { code: 'ended', close: 1006, detail: errorMessageOf(error) },
     }
   } finally {
     clearTimeout(timer)

@@ -1,4 +1,5 @@
 import process from 'node:process'
+import { errorMessageOf } from '@drover/protocol'
 
 /** The agent's version, injected when the bundle is built. */
 export const VERSION = process.env['DROVER_VERSION'] ?? '0.0.0-source'
@@ -26,7 +27,7 @@ export const dispatchCommand = (commands: CommandHandlers, help: string): void =
       process.exitCode = exitCode
     },
     (error: unknown) => {
-      process.exitCode = fail(error instanceof Error ? error.message : String(error), 1)
+      process.exitCode = fail(errorMessageOf(error), 1)
     },
   )
 }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import type { ToAgentBody } from '@drover/protocol'
+import { errorMessageOf, type ToAgentBody } from '@drover/protocol'
 import type { LinkState } from '../link/index.ts'
 import { readWatchFile, type StoredWatch, writeWatchFile } from './state/watch-file.ts'
 
@@ -38,7 +38,7 @@ const openStore = ({ file, log }: Options) => {
       try {
         if (JSON.stringify(stored) !== before) writeWatchFile(file, stored)
       } catch (error) {
-        log(`${file} can't be written: ${error instanceof Error ? error.message : String(error)}`)
+        log(`${file} can't be written: ${errorMessageOf(error)}`)
       }
     },
   }

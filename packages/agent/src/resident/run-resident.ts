@@ -1,5 +1,6 @@
 import { uptime } from 'node:os'
 import {
+  errorMessageOf,
   type ToCoordinatorBody,
   type OrderReport,
   type InventorySectionName,
@@ -131,8 +132,7 @@ const assemble = (options: AgentDaemonOptions) => {
   }
   const monotonic = (): number => performance.now()
   const onError = (error: unknown): void => {
-    if (!(error instanceof LinkClosed))
-      options.output.log(error instanceof Error ? error.message : String(error))
+    if (!(error instanceof LinkClosed)) options.output.log(errorMessageOf(error))
   }
   const inventory = startInventoryReporter({
     collect: options.collect,
@@ -226,9 +226,7 @@ const linkPartsOf = ({
     try {
       await handle(body)
     } catch (error) {
-      options.output.log(
-        `closing the session after a ${t} message failed: ${error instanceof Error ? error.message : String(error)}`,
-      )
+      options.output.log(`closing the session after a ${t} message failed: ${errorMessageOf(error)}`)
       throw error
     }
   },

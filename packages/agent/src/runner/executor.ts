@@ -2,6 +2,7 @@ import {
   DROVER_LAYOUT,
   DroverError,
   type ErrorCode,
+  errorMessageOf,
   isStepKind,
   NO_CLUSTER,
   type Order,
@@ -299,7 +300,7 @@ const nextArrivalTime = (state: ExecutorState): number =>
  * the connection stays open.
  */
 const handleJournalFailure = (state: ExecutorState, id: AttemptId, error: unknown): void => {
-  const message = error instanceof Error ? error.message : String(error)
+  const message = errorMessageOf(error)
   state.options.onWarning(`couldn't take over ${attemptKey(id)}: ${message}`)
   const existing = state.store.find(id)
   if (existing !== null && existing.corrupt === null && existing.state.at !== 'empty')

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
-import { type OrderReport, OrderReportSchema } from '@drover/protocol'
+import { errorMessageOf, type OrderReport, OrderReportSchema } from '@drover/protocol'
 import type { JournalRecord } from '../core/journal-record.ts'
 import { type StepState, stepStateOf } from '../core/step-machine.ts'
 import {
@@ -41,7 +41,7 @@ const readEntry = (folder: string, id: AttemptId): JournaledAttempt => {
       id,
       records: [],
       state: { at: 'empty' },
-      corrupt: error instanceof Error ? error.message : String(error),
+      corrupt: errorMessageOf(error),
     }
   }
 }

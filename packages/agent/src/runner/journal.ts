@@ -9,7 +9,7 @@ import {
   readFileSync,
   writeSync,
 } from 'node:fs'
-import { DroverError, type OrderId, OrderIdSchema } from '@drover/protocol'
+import { DroverError, errorMessageOf, type OrderId, OrderIdSchema } from '@drover/protocol'
 import { fsyncFolderSync } from '@drover/protocol/node'
 import type { JournalRecord } from '../core/journal-record.ts'
 import { encodeRecord, decodeRecords } from './journal-encoding.ts'
@@ -50,7 +50,7 @@ const withJournalError = <T>(path: string, what: string, run: () => T): T => {
     return run()
   } catch (error) {
     if (error instanceof DroverError) throw error
-    throw journalError(path, `${what}: ${error instanceof Error ? error.message : String(error)}`, error)
+    throw journalError(path, `${what}: ${errorMessageOf(error)}`, error)
   }
 }
 

@@ -1,6 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import {
   DroverError,
+  errorMessageOf,
   type Json,
   redactSecrets,
   type StepKind,
@@ -153,7 +154,7 @@ const masked = (running: StepRun, text: string, limit: number): string =>
   redactSecrets(running.mask(text), Object.values(running.context.secrets)).slice(0, limit)
 
 const failureOf = (running: StepRun, error: unknown): StepFailure => {
-  const message = error instanceof Error ? error.message : String(error)
+  const message = errorMessageOf(error)
   const known = error instanceof DroverError ? error : null
   const evidence = known?.evidence ?? (error instanceof Error ? (error.stack ?? '') : '')
   const full = /^(?:ENOSPC|EDQUOT)/.test(message)

@@ -1,5 +1,6 @@
 import {
   DroverError,
+  errorMessageOf,
   maxDurationMs,
   type OrderReport,
   pacedMs,
@@ -112,7 +113,7 @@ const startIfNotRunning = async (supervisor: Supervisor, entry: JournaledAttempt
 
 const faultText = (error: unknown): string => {
   const evidence = error instanceof DroverError ? error.evidence : ''
-  return [error instanceof Error ? error.message : String(error), evidence]
+  return [errorMessageOf(error), evidence]
     .filter((text) => text !== '')
     .join(': ')
     .slice(0, 1000)

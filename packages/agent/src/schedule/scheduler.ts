@@ -1,4 +1,5 @@
 import {
+  errorMessageOf,
   k3sUnitOf,
   type OrderReport,
   parseScheduledJobId,
@@ -149,7 +150,7 @@ export const createScheduler = (options: SchedulerOptions): Scheduler => {
       state.pollRequested = false
       await runJobsAndRetries(options, state).catch((error: unknown) => {
         state.nextAt = options.now() + ERROR_RETRY_MS
-        options.onWarning(`schedules on this host: ${error instanceof Error ? error.message : String(error)}`)
+        options.onWarning(`schedules on this host: ${errorMessageOf(error)}`)
       })
     }
     state.polling = false

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto'
 import { createReadStream, existsSync } from 'node:fs'
 import { open, rename, rm, stat } from 'node:fs/promises'
 import type { IncomingMessage } from 'node:http'
-import type { ProxySettings } from '@drover/protocol'
+import { errorMessageOf, type ProxySettings } from '@drover/protocol'
 import { followRedirects } from '@drover/protocol/node'
-import { CliError, errorMessageOf } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 
 /** A file to download: its URL, destination path and expected SHA-256. */
 export type DownloadTarget = { readonly url: string; readonly path: string; readonly sha256: string }

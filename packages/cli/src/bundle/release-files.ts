@@ -1,6 +1,6 @@
-import { type ProxySettings, k3sBinaryAssetName, k3sReleaseUrl } from '@drover/protocol'
+import { errorMessageOf, type ProxySettings, k3sBinaryAssetName, k3sReleaseUrl } from '@drover/protocol'
 import { followRedirects, isInsecureUrl } from '@drover/protocol/node'
-import { CliError, errorMessageOf } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 
 /** A CPU architecture, by k3s's name for it. */
 export type Arch = 'amd64' | 'arm64'

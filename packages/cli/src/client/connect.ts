@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
-import { proxySettingsFromEnv } from '@drover/protocol'
+import { errorMessageOf, proxySettingsFromEnv } from '@drover/protocol'
 import {
   certificatePin,
   connectTcp,
@@ -12,7 +12,7 @@ import {
   toVerifyKey,
   tunnelIfProxied,
 } from '@drover/protocol/node'
-import { CliError, errorMessageOf } from '../cli-error.ts'
+import { CliError } from '../cli-error.ts'
 import type { Profile } from './profile.ts'
 
 const TIMEOUT_MS = 30_000
@@ -99,7 +99,7 @@ const pinOf = (certificate: X509Certificate | undefined): string =>
   certificate === undefined ? '' : certificatePin(certificate)
 
 export const unreachableError = (profile: Profile, error: Error): CliError =>
-  new UnreachableError(1, `can't reach the coordinator at ${profile.url}: ${error.message}`, {
+  new UnreachableError(1, `can't reach the coordinator at ${profile.url}: ${errorMessageOf(error)}`, {
     remedy:
       'Check that drover-coordinator.service is running there and that this machine can reach its port. To check your clusters without it, and to recover it: drover status',
   })

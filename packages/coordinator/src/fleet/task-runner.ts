@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
+import { errorMessageOf } from '@drover/protocol'
 import type { Context } from './context.ts'
 import { isDbRestoreUnconfirmed, isSuperseded } from './state/recovery.ts'
 import type { TaskFailure, TaskStatus } from './state/tasks.ts'
@@ -87,7 +88,7 @@ const runJob = async (context: Context, { task, signal }: TaskRun, job: Job): Pr
     status.failures.delete(cluster)
   } catch (error) {
     if (signal.aborted) return
-    const message = error instanceof Error ? error.message : String(error)
+    const message = errorMessageOf(error)
     status.failures.set(cluster, nextFailure(before, message, context.now()))
     status.lastError = { at: context.now(), cluster, message }
     if (message !== before?.message)

@@ -1,3 +1,4 @@
+import { errorMessageOf } from '../errors/error-message.ts'
 import type { NotificationFormat } from '../resources/notification-channel.ts'
 import { redactSecrets } from '../secrets/redact-secrets.ts'
 
@@ -51,10 +52,6 @@ export const explainRefusal = (
 }
 
 /** Explains a delivery that got no response. */
-export const failureOfError = ({
-  name,
-  message,
-  code,
-}: Error & { readonly code?: string | undefined }): DeliveryFailure => ({
-  text: name === 'AbortError' ? 'no answer within 10 s' : message || String(code),
+export const failureOfError = (error: Error): DeliveryFailure => ({
+  text: ['AbortError', 'TimeoutError'].includes(error.name) ? 'no answer within 10 s' : errorMessageOf(error),
 })

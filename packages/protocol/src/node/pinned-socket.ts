@@ -70,7 +70,8 @@ const verifyPin = (target: PinnedSocketOptions, connection: Socket): Promise<Pin
       if (!result.ok) socket.destroy()
       resolve(result)
     }
-    const failed = (error: Error): void => settle({ ok: false, code: 'unreachable', detail: error.message })
+    const failed = (error: Error): void =>
+      settle({ ok: false, code: 'unreachable', detail: errorMessageOf(error) })
     const abort = (): void => settle({ ok: false, code: 'unreachable', detail: 'cancelled' })
     const secured = (): void => {
       const certificate = socket.getPeerX509Certificate()

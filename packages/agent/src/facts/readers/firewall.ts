@@ -1,5 +1,6 @@
 import {
   DroverError,
+  errorMessageOf,
   type FirewallFact,
   MAX_REPORTED_SSH_SESSIONS,
   NO_FIREWALL,
@@ -124,7 +125,7 @@ const unreadableFact = async (host: HostReader, why: string): Promise<FirewallFa
 
 const describeError = (error: unknown): string => {
   const evidence = error instanceof DroverError ? error.evidence.trim() : ''
-  const message = error instanceof Error ? error.message : String(error)
+  const message = errorMessageOf(error)
   return evidence === '' ? message : `${message}: ${evidence}`
 }
 

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { open, unlink } from 'node:fs/promises'
 import { type IncomingMessage, request as httpRequest } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
-import { DroverError } from '@drover/protocol'
+import { DroverError, errorMessageOf } from '@drover/protocol'
 import { sendHttpRequest } from '@drover/protocol/node'
 import type { DownloadRequest } from '../net.ts'
 import { nullIfMissing } from './errno.ts'
@@ -41,7 +41,7 @@ const sendRequest = async (url: URL, server: Server, signal: AbortSignal): Promi
         })
   } catch (error) {
     if (error instanceof DroverError) throw error
-    throw originError(`${url.host}: ${error instanceof Error ? error.message : String(error)}`)
+    throw originError(`${url.host}: ${errorMessageOf(error)}`)
   }
 }
 
@@ -153,7 +153,7 @@ const receive = async (
 
 /** Converts the error of a failed attempt to a DroverError with a readable message. */
 const toDroverError = (error: unknown): DroverError => {
-  const message = error instanceof Error ? error.message : String(error)
+  const message = errorMessageOf(error)
   if (message.startsWith('ENOSPC'))
     return new DroverError('step.space', 'the disk is full', { evidence: message })
   return error instanceof DroverError ? error : originError(message)

@@ -3,7 +3,7 @@ import { type FileHandle, open, unlink } from 'node:fs/promises'
 import type { IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { dirname } from 'node:path'
-import { DroverError } from '@drover/protocol'
+import { DroverError, errorMessageOf } from '@drover/protocol'
 import { fsyncPath } from '@drover/protocol/node'
 import { etcdErrorMessage, parseSnapshotLine } from '../../core/etcd/responses.ts'
 import type { EtcdSnapshotRequest } from '../etcd.ts'
@@ -50,7 +50,7 @@ const toDroverError = (error: unknown, to: string): DroverError => {
   if (error instanceof DroverError) return error
   if (errnoOf(error) === 'ENOSPC')
     return new DroverError('step.space', `the disk is full: there is no room for ${to}`, { cause: error })
-  return incompleteError(error instanceof Error ? error.message : String(error))
+  return incompleteError(errorMessageOf(error))
 }
 
 const sendRequest = async (request: LoopbackRequest, signal: AbortSignal): Promise<IncomingMessage> => {

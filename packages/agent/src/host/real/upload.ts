@@ -5,6 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import {
   BACKUP_FRAME_BYTES,
   backupFrameAt,
+  errorMessageOf,
   formatContentRange,
   type BackupUploadStatus,
   BackupUploadStatusSchema,
@@ -45,7 +46,7 @@ const openRequest = async (
   if (url.protocol !== 'https:' || target.pin === null)
     throw unreachableError(target, "its key isn't known, and backups only go to the coordinator")
   const socket = await connectPinned(url, target.pin).catch((error: unknown) => {
-    throw unreachableError(target, error instanceof Error ? error.message : String(error))
+    throw unreachableError(target, errorMessageOf(error))
   })
   const all = {
     'user-agent': 'drover-agent',

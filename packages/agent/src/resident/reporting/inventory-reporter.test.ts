@@ -1,4 +1,4 @@
-import type { ToCoordinatorBody, InventorySectionName } from '@drover/protocol'
+import { errorMessageOf, type ToCoordinatorBody, type InventorySectionName } from '@drover/protocol'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { InventoryOutput } from '../../inventory/collect.ts'
 import { type InventoryReporter, startInventoryReporter } from './inventory-reporter.ts'
@@ -33,7 +33,7 @@ describe('startInventoryReporter', () => {
         sent.push(message)
       },
       monotonic: () => performance.now(),
-      onError: (error) => errors.push(error instanceof Error ? error.message : String(error)),
+      onError: (error) => errors.push(errorMessageOf(error)),
     })
     await advance(0)
   })

@@ -1,3 +1,4 @@
+import { errorMessageOf } from '@drover/protocol'
 import * as z from 'zod'
 import { writeFileDurably } from '@drover/protocol/node'
 import { coordinatorUrlSchema, takeoverInfoSchema } from '@drover/protocol/wire'
@@ -41,7 +42,7 @@ export const openTakeoverStore = (path: string, { epoch, log }: Options): Takeov
         writeTakeoverFile(path, stored)
         written = JSON.stringify(stored)
       } catch (error) {
-        log(`${path} can't be written: ${error instanceof Error ? error.message : String(error)}`)
+        log(`${path} can't be written: ${errorMessageOf(error)}`)
       }
     },
   }

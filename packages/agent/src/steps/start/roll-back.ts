@@ -1,4 +1,4 @@
-import { canDowngradeInPlace, DroverError, type ErrorCode, k3sUnitOf } from '@drover/protocol'
+import { canDowngradeInPlace, DroverError, type ErrorCode, errorMessageOf, k3sUnitOf } from '@drover/protocol'
 import { type K3sStartRecord, renderStateFile } from '../../core/k3s/install/markers.ts'
 import { parseK3sVersionOutput } from '../../core/k3s/install/programs.ts'
 import { findK3sStartFault } from '../../core/k3s/start-faults.ts'
@@ -175,7 +175,7 @@ const performRollback = async (
     const outcome = await restart(host, { ...context, reportProgress, signal }, before)
     return { undone: 'undone', code: 'k3s.rolled-back', outcome: `${rolledBack}, ${outcome}. ${next}` }
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error)
+    const message = errorMessageOf(error)
     const isK3sFault = error instanceof DroverError && error.code.startsWith('k3s.')
     const outcome = isK3sFault
       ? `${rolledBack}, but k3s doesn't come up with them either: ${message}`

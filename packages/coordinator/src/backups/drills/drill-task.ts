@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises'
-import { createMessage, DroverError, type Message } from '@drover/protocol'
+import { createMessage, DroverError, errorMessageOf, type Message } from '@drover/protocol'
 import type { DrillRequest, DrillResult } from '@drover/protocol/backups'
 import { pluralize } from '@drover/protocol/summary'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
@@ -126,7 +126,7 @@ const complete = async (
     const cluster = state.clusters.get(drill.cluster)
     if (cluster?.uid !== uid) return
     const verdict = await runDrill(context, { cluster, drill, signal }).catch((error: unknown) =>
-      skippedVerdict(error instanceof Error ? error.message : String(error)),
+      skippedVerdict(errorMessageOf(error)),
     )
     if (signal.aborted) return
     await recordDrillResult(context, cluster, {

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { createMessage, type ErrorCode, STEPS } from '@drover/protocol'
+import { createMessage, type ErrorCode, errorMessageOf, STEPS } from '@drover/protocol'
 import type { DrillResult } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
@@ -105,7 +105,7 @@ const open = async (
     return null
   } catch (error) {
     if (isDiskFull(error)) return skippedVerdict(NO_SPACE)
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = errorMessageOf(error)
     return { outcome: 'failed', reason, host: null, objects: null }
   }
 }

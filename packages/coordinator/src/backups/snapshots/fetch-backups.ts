@@ -1,4 +1,4 @@
-import { DroverError } from '@drover/protocol'
+import { DroverError, errorMessageOf } from '@drover/protocol'
 import type { SignedManifest } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import {
@@ -71,7 +71,7 @@ const fetchFromAny = async (
       await importArchive(context, source.copy, download(context, { ...source, fetch }, signal))
     } catch (error) {
       if (error instanceof DroverError && error.code === 'copy.space') return error.message
-      errors.push(`${source.location.name}: ${error instanceof Error ? error.message : String(error)}`)
+      errors.push(`${source.location.name}: ${errorMessageOf(error)}`)
     }
   }
   return isStored() ? null : errors.join('; ') || 'no target or reachable host has it any more'

@@ -1,4 +1,4 @@
-import { DroverError } from '@drover/protocol'
+import { DroverError, errorMessageOf } from '@drover/protocol'
 import { type BackupManifest, backupSeriesOf } from '@drover/protocol/backups'
 import { PRUNE_TARGETS_TASK } from '../snapshots/deleted-backups.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
@@ -63,7 +63,7 @@ const pruneTargets = async (context: PruneTargetDeps, signal: AbortSignal): Prom
     listTargets(context.state).map(({ name }) =>
       pruneTarget(context, name, { signal }).then(
         () => [],
-        (error: unknown) => [`${name}: ${error instanceof Error ? error.message : String(error)}`],
+        (error: unknown) => [`${name}: ${errorMessageOf(error)}`],
       ),
     ),
   )

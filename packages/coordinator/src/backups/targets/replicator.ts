@@ -1,4 +1,4 @@
-import { DroverError } from '@drover/protocol'
+import { DroverError, errorMessageOf } from '@drover/protocol'
 import { backupSeriesOf, type BackupTarget } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/epochs.ts'
@@ -32,7 +32,7 @@ const [LIST, TARGET] = ['list', 'target']
 const SUPERSEDED = 'it holds backups of a newer coordinator, so this one uploads nothing'
 
 const describeFailure = (error: unknown, name: string): string => {
-  const message = error instanceof Error ? error.message : String(error)
+  const message = errorMessageOf(error)
   const code = error instanceof DroverError ? error.code : null
   if (code === 'target.denied')
     return `${message}. To replace them: drover backup target update ${name} --credentials-file FILE`

@@ -1,4 +1,4 @@
-import { DroverError, type StepParams, STEPS } from '@drover/protocol'
+import { DroverError, errorMessageOf, type StepParams, STEPS } from '@drover/protocol'
 import type { Claim, PodCommand } from '@drover/protocol/volumes'
 import { countFailure } from '../../core/backups/backoff.ts'
 import { type ClaimRule, claimRuleOf, storageFolderOf } from '../../core/backups/volume-policy.ts'
@@ -24,7 +24,7 @@ export const startWorkloads = async (job: VolumeJob): Promise<void> => {
     await runStep(job, ['workload.start', requireServers(context, cluster)[0]], {})
     Object.assign(volumes, { hasStoppedWorkloads: false, startFailure: undefined })
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error)
+    const message = errorMessageOf(error)
     volumes.startFailure = { ...countFailure(volumes.startFailure, context.now()), message }
   }
 }
@@ -116,7 +116,7 @@ export const backUpClaim = async (job: VolumeJob, { name, claim, host }: VolumeS
     volumes.failures.delete(name)
   } catch (error) {
     if (signal.aborted) return
-    const message = error instanceof Error ? error.message : String(error)
+    const message = errorMessageOf(error)
     const isDiskFull = error instanceof DroverError && error.code === 'copy.space'
     volumes.failures.set(name, {
       ...countFailure(volumes.failures.get(name), context.now()),

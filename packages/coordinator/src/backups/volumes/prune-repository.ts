@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { createMessage, DroverError, NO_CLUSTER, type StepParams } from '@drover/protocol'
+import { createMessage, DroverError, errorMessageOf, NO_CLUSTER, type StepParams } from '@drover/protocol'
 import { repositoryHashOf } from '@drover/protocol/volumes'
 import { countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 import { applyRetention } from '../../core/backups/retention.ts'
@@ -141,7 +141,7 @@ export const pruneRepository = async (job: VolumeJob, repository: Repository): P
     await updateRepository(context, uid, (stored) => stored && { ...stored, prunedAt: context.now() })
     volumes.pruneFailure = undefined
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error)
+    const message = errorMessageOf(error)
     volumes.pruneFailure = { ...countFailure(volumes.pruneFailure, context.now()), message }
   } finally {
     volumes.isPruning = false

@@ -1,4 +1,4 @@
-import { Capability, DroverError } from '@drover/protocol'
+import { Capability, DroverError, errorMessageOf } from '@drover/protocol'
 import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
 import { type Claim, claimNameOf } from '@drover/protocol/volumes'
 import { hostOfClaim } from '../../fleet/state/volume-status.ts'
@@ -74,7 +74,7 @@ const read = async (context: InspectDeps, cluster: ClusterRow): Promise<void> =>
     const missingFolders = await findMissingFolders(context, cluster, [...claims.values()])
     Object.assign(volumes, { claims, missingFolders, read: { at, error: null } })
   } catch (error) {
-    volumes.read = { at, error: error instanceof Error ? error.message : String(error) }
+    volumes.read = { at, error: errorMessageOf(error) }
   }
 }
 

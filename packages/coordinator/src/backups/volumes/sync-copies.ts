@@ -1,4 +1,4 @@
-import { DroverError, type HostId } from '@drover/protocol'
+import { DroverError, errorMessageOf, type HostId } from '@drover/protocol'
 import {
   planRepositoryCopy,
   repositoryFileAt,
@@ -51,7 +51,7 @@ const track = async (
     }
     Object.assign(copy, { synced: { revision, at: context.now() }, failure: undefined })
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error)
+    const message = errorMessageOf(error)
     copy.failure = { ...countFailure(copy.failure, context.now()), message }
     // A host asks for space only after it has returned everything.
     if (error instanceof DroverError && error.code === 'step.space') markReturned(copy)

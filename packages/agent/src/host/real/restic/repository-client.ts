@@ -2,7 +2,7 @@ import { Agent, type IncomingMessage, type OutgoingHttpHeaders, request } from '
 import type { Duplex, Readable } from 'node:stream'
 import { json, text } from 'node:stream/consumers'
 import { callbackify } from 'node:util'
-import { DroverError, ProblemSchema } from '@drover/protocol'
+import { DroverError, errorMessageOf, ProblemSchema } from '@drover/protocol'
 import { REPOSITORY_PATH, type RepositoryListing } from '@drover/protocol/volumes'
 import { parseJsonAs } from '../../../core/json.ts'
 import type { RepositoryAccess } from '../../restic.ts'
@@ -24,7 +24,7 @@ const connectToAny = async ({ coordinators, pin }: RepositoryAccess, root: strin
     try {
       return await connectPinned(new URL(url), pin ?? '', root)
     } catch (error) {
-      failures.push(error instanceof Error ? error.message : String(error))
+      failures.push(errorMessageOf(error))
     }
   throw new Error(failures.join('; ') || "the coordinator's address or key isn't known")
 }

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { DroverError } from '@drover/protocol'
+import { DroverError, errorMessageOf } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import { textOf } from './xml.ts'
 import { TargetDownError } from '../target-store.ts'
@@ -104,5 +104,5 @@ export const connectionErrorOf = (error: unknown, host: string): DroverError => 
     )
   if (message.includes('wrong version number'))
     return unreachable(`it doesn't speak HTTPS; to send requests without TLS, use --endpoint http://${host}`)
-  return unreachable(message.slice(0, 200) || code)
+  return unreachable(errorMessageOf(error).slice(0, 200))
 }
