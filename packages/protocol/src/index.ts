@@ -28,6 +28,7 @@ export { paramsForAgent, requiredCapability, STEP_CAPABILITIES } from './steps/s
 export { ClusterClaimSchema, type ClusterClaim } from './k3s/claim.ts'
 export { type Json, JsonSchema, canonicalJson } from './base/json.ts'
 export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors/index.ts'
+export { isWebPage, parseRetryAfter, PORTAL_HINT } from './net/http-responses.ts'
 export { errorMessageOf } from './errors/error-message.ts'
 export { type MessageCode, MessageSchema, type Message } from './message.ts'
 export { isKnownMessageCode, createMessage, formatMessage } from './messages/format-message.ts'

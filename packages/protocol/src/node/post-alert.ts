@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { ALERT_FORMATTERS, type AlertPayload, type FormattedAlert } from '../alerts/alert-formats.ts'
-import { type DeliveryFailure, explainRefusal } from '../alerts/refusal.ts'
+import { type DeliveryFailure, explainFalseSuccess, explainRefusal } from '../alerts/refusal.ts'
 import type { ProxySettings } from '../net/proxy.ts'
 import type { NotificationFormat } from '../resources/notification-channel.ts'
 import { sendHttpRequest } from './http-request.ts'
@@ -70,9 +70,11 @@ export const postAlert = async (
     signal: AbortSignal.timeout(TIMEOUT_MS),
   })
   const { statusCode: status = 0, headers } = response
-  const body = status >= 200 && status <= 299 ? null : await startOfBody(response)
+  const isSuccess = status >= 200 && status <= 299
+  // The user's own webhook may answer with anything, even a web page.
+  const body = isSuccess && format === 'webhook' ? '' : await startOfBody(response)
   response.destroy()
-  if (body === null) return null
+  if (isSuccess) return explainFalseSuccess(body, format)
   return explainRefusal(
     { status, body, retryAfter: headers['retry-after'] },
     { format, url: to, now: alert.at },
