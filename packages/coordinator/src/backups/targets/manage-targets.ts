@@ -56,8 +56,8 @@ type Deps = Pick<
 >
 type Tested = { target: TargetResponse; notes: string[] }
 
-/** Less than the 30 s that clients wait for a response. */
-const TEST_LIMIT_MS = 25_000
+/** A test's dozen requests take 20 s on a distant line. The web page waits 60 s for a response. */
+const TEST_LIMIT_MS = 50_000
 /** A target that is down mustn't keep another from being added. */
 const OTHER_TARGET_LIMIT_MS = 5_000
 

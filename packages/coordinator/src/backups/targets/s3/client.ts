@@ -2,11 +2,11 @@ import { createHash } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { AwsV4Signer } from 'aws4fetch'
-import { DroverError, type ProxySettings } from '@drover/protocol'
+import { DroverError, isWebPage, parseRetryAfter, type ProxySettings } from '@drover/protocol'
 import type { BackupTarget, S3Credentials } from '@drover/protocol/backups'
 import { sendHttpRequest } from '@drover/protocol/node'
 import { unusable } from '../target-store.ts'
-import { connectionErrorOf, isTransient, s3ErrorOf, type S3Response } from './errors.ts'
+import { connectionErrorOf, isTransient, PORTAL_STATUS, s3ErrorOf, type S3Response } from './errors.ts'
 import { textOf } from './xml.ts'
 
 export type S3Address = Pick<BackupTarget, 'url' | 'endpoint' | 'region' | 'addressing'>
@@ -54,6 +54,7 @@ export type S3Client = {
 }
 
 const ATTEMPTS = 4
+const MAX_RETRY_AFTER_MS = 30_000
 const MAX_RESPONSE_BYTES = 8_000_000
 /** A server that trickles more slowly than this counts as stalled. */
 const MIN_BYTES_PER_MS = 4
@@ -89,9 +90,26 @@ const readResponse = async (response: IncomingMessage): Promise<S3Response> => {
     if (text.length > MAX_RESPONSE_BYTES) throw new Error('its response is too long')
   }
   const { statusCode = 0, headers } = response
+  if (statusCode === 200 && isWebPage(text)) return { status: PORTAL_STATUS, headers, text: '' }
   // Completing an upload can fail after the status 200 has been sent.
   return { status: statusCode === 200 && text.includes('<Error>') ? 500 : statusCode, headers, text }
 }
+
+/** A transient error response. `pauseMs` is its Retry-After. */
+class TransientResponseError extends Error {
+  readonly pauseMs: number
+
+  constructor(cause: DroverError, { headers }: S3Response) {
+    super(cause.message, { cause })
+    this.pauseMs = Math.min(MAX_RETRY_AFTER_MS, parseRetryAfter(headers['retry-after'], Date.now()) ?? 0)
+  }
+}
+
+/** A web page of another size than the object comes from something between the coordinator and the bucket. */
+const hasObject = ({ statusCode, headers }: IncomingMessage, bytes: number): boolean =>
+  statusCode === 206 ||
+  (statusCode === 200 &&
+    (!/html/.test(headers['content-type'] ?? '') || Number(headers['content-length']) === bytes))
 
 /** Yields an object from an offset. A server may ignore the range, or answer it with the status 200. */
 async function* bodyFrom(response: IncomingMessage, offset: number): AsyncGenerator<Uint8Array> {
@@ -154,18 +172,21 @@ export const createS3Client = (connection: S3Connection): S3Client => {
   /** Waits for the next attempt, or throws if there is none. */
   const backOff = async (failed: number, error: unknown, { signal }: S3Request): Promise<void> => {
     if (error instanceof DroverError) throw error
-    const { cause } = error as Error
+    const isResponse = error instanceof TransientResponseError
     // A server that keeps failing for one object isn't down.
-    if (failed >= ATTEMPTS || signal.aborted)
-      throw cause instanceof DroverError ? cause : connectionErrorOf(error, host)
-    await sleep(retryMs * 2 ** (failed - 1))
+    const fail = (): never => {
+      throw isResponse ? error.cause : connectionErrorOf(error, host)
+    }
+    if (failed >= ATTEMPTS) fail()
+    const pauseMs = Math.max(isResponse ? error.pauseMs : 0, retryMs * 2 ** (failed - 1))
+    await sleep(pauseMs, undefined, { signal }).catch(fail)
   }
   const attempt: S3Client['attempt'] = async (request) => {
     for (let count = 1; ; count += 1)
       try {
         const response = await readResponse(await openRequest(connection, request, request.body?.bytes ?? 0))
         if (count === ATTEMPTS || !isTransient(response)) return response
-        await backOff(count, new Error(`it responds with ${String(response.status)}`), request)
+        await backOff(count, new TransientResponseError(errorOf(request, response), response), request)
       } catch (error) {
         await backOff(count, error, request)
       }
@@ -173,10 +194,10 @@ export const createS3Client = (connection: S3Connection): S3Client => {
   const openFrom = async (request: S3Request, offset: number, bytes: number): Promise<IncomingMessage> => {
     const headers = offset === 0 ? {} : { range: `bytes=${String(offset)}-` }
     const opened = await openRequest(connection, { ...request, headers }, bytes - offset)
-    if ([200, 206].includes(opened.statusCode ?? 0)) return opened
+    if (hasObject(opened, bytes)) return opened
     const response = await readResponse(opened)
     const cause = errorOf(request, response)
-    throw isTransient(response) ? new Error(cause.message, { cause }) : cause
+    throw isTransient(response) ? new TransientResponseError(cause, response) : cause
   }
   const download = async function* (request: S3Request, bytes: number): AsyncGenerator<Uint8Array> {
     for (let [offset, failures] = [0, 0]; ;)

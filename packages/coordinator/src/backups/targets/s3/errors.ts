@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { DroverError, errorMessageOf } from '@drover/protocol'
+import { DroverError, errorMessageOf, PORTAL_HINT } from '@drover/protocol'
 import { formatDuration } from '@drover/protocol/summary'
 import { textOf } from './xml.ts'
 import { TargetDownError } from '../target-store.ts'
@@ -20,6 +20,9 @@ type Circumstances = {
   /** Values to remove from the server's message. */
   readonly secrets: readonly string[]
 }
+
+/** "Network Authentication Required". A web page with status 200 counts as this too. */
+export const PORTAL_STATUS = 511
 
 const MAX_SKEW_MS = 600_000
 const WRONG_CREDENTIALS =
@@ -68,8 +71,28 @@ const bucketFault = (response: S3Response, { host, bucket, region }: Circumstanc
   return isFull(response) ? `the bucket ${bucket} at ${host} is full: free space, or raise its quota` : null
 }
 
+/** S3's own redirects have an error code. */
+const isFromPortal = (response: S3Response): boolean =>
+  response.status === PORTAL_STATUS ||
+  (response.headers.location !== undefined && errorCodeOf(response) === '')
+
+const transientError = (response: S3Response, { host, action, secrets }: Circumstances): DroverError => {
+  const hint = response.status === 429 ? ': it limits requests, so try again later' : ''
+  return new DroverError(
+    'target.unreachable',
+    `${host} keeps failing to ${action} (${quote(response, secrets)})${hint}`,
+  )
+}
+
 /** Names the cause of an S3 error response. */
-export const s3ErrorOf = (response: S3Response, about: Circumstances): DroverError => {
+export const s3ErrorOf = (response: S3Response, about: Circumstances): DroverError =>
+  isFromPortal(response)
+    ? new TargetDownError(
+        `${about.host} answers with a web page or a redirect: check that --endpoint is the address of the S3 API. Otherwise, ${PORTAL_HINT}`,
+      )
+    : refusalOf(response, about)
+
+const refusalOf = (response: S3Response, about: Circumstances): DroverError => {
   const { host, action, secrets } = about
   const [code, answer] = [errorCodeOf(response), quote(response, secrets)]
   const fault = clockFault(response, about) ?? bucketFault(response, about)
@@ -86,8 +109,7 @@ export const s3ErrorOf = (response: S3Response, about: Circumstances): DroverErr
       'target.denied',
       `the credentials for ${host} aren't allowed to ${action} (${answer})`,
     )
-  if (isTransient(response))
-    return new DroverError('target.unreachable', `${host} keeps failing to ${action} (${answer})`)
+  if (isTransient(response)) return transientError(response, about)
   const hint = code === '' ? ': check that --endpoint is the address of the S3 API' : ''
   return new DroverError('target.unusable', `${host} refuses to ${action} (${answer})${hint}`)
 }
