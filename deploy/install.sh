@@ -460,7 +460,7 @@ download() {
     for url in $URLS; do
       # -k: the certificate is the coordinator's own; --pinnedpubkey is what is checked, and curl enforces it all the same.
       if error=$(curl -fsSk --pinnedpubkey "$PIN" --proto '=https' --connect-timeout 10 --speed-limit 1 --speed-time 30 \
-        --max-filesize "$2" -o "$1" "$url/artifacts/sha256/$SHA256" 2>&1); then return; else status=$?; fi
+        --max-filesize "$2" --continue-at - -o "$1" "$url/artifacts/sha256/$SHA256" 2>&1); then return; else status=$?; fi
       if is_temporary "$status,$error"; then
         warn "Waiting for $url ($error)"
         continue

@@ -24,7 +24,7 @@ import type { Profile } from './profile.ts'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
 
 const MAX_RESPONSE_BYTES = 67_108_864
-const TIMEOUT_MS = 30_000
+const IDLE_TIMEOUT_MS = 30_000
 
 /** A file to upload as the request body. `size` is in bytes. */
 export type FileBody = { readonly data: Readable; readonly size: number }
@@ -177,12 +177,10 @@ const sendOn = (socket: TLSSocket, profile: Profile, outgoing: OutgoingRequest):
 const readBody = async (profile: Profile, response: IncomingMessage): Promise<string> => {
   const chunks: Buffer[] = []
   let size = 0
-  const deadline = setTimeout(
-    () => response.destroy(new Error('the response took longer than 30 s')),
-    TIMEOUT_MS,
-  )
+  const idle = setTimeout(() => response.destroy(new Error('no data for 30 s')), IDLE_TIMEOUT_MS)
   try {
     for await (const chunk of response as AsyncIterable<Buffer>) {
+      idle.refresh()
       size += chunk.length
       if (size > MAX_RESPONSE_BYTES) throw new CliError(1, "the coordinator's response is larger than 64 MiB")
       chunks.push(chunk)
@@ -191,7 +189,7 @@ const readBody = async (profile: Profile, response: IncomingMessage): Promise<st
   } catch (error) {
     throw error instanceof CliError ? error : unreachableError(profile, error as Error)
   } finally {
-    clearTimeout(deadline)
+    clearTimeout(idle)
   }
 }
 

@@ -60,8 +60,11 @@ export type EnrolledHost = {
 
 const MAX_PARALLEL_INSTALLS = 16
 const TOKEN_MINUTES = 60
-/** The join command itself waits for the coordinator without a limit. */
-const JOIN_TIMEOUT_S = 600
+/**
+ * The join command itself waits for the coordinator without a limit. Over a lossy line, its download alone
+ * can take a quarter of an hour.
+ */
+const JOIN_TIMEOUT_S = 2400
 const POLL_INTERVAL_MS = 400
 /** Longer than a host gives its inventory, so that its error arrives first. */
 const INVENTORY_TIMEOUT_MS = 2 * TIME_LIMITS_MS.program

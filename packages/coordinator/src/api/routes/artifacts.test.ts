@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream'
 import { createHash } from 'node:crypto'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,6 +14,7 @@ import {
 } from '@drover/test/kit/coordinator/drive.ts'
 import { desiredManifests } from '../../core/planner/addons/index.ts'
 import { writeArtifact } from '../../store/artifacts.ts'
+import { storeInCache } from '../../hosts/releases/artifact-cache.ts'
 
 const FILE = 'a k3s binary'
 const SHA = createHash('sha256').update(FILE).digest('hex')
@@ -70,4 +72,18 @@ it('the coordinator serves the add-on manifests of approved specs by their SHA-2
   expect((await callApi(coordinator, `GET /artifacts/sha256/${textDigest(EMPTY_MANIFEST)}`)).text).toBe(
     EMPTY_MANIFEST,
   )
+})
+
+it.each([
+  ['bytes=4-', 206, '456789', 'bytes 4-9/10'],
+  ['bytes=10-', 200, '0123456789', undefined],
+  ['bytes=1-2', 200, '0123456789', undefined],
+])('a download with the range %s gets status %i', async (range, status, text, contentRange) => {
+  const { coordinator } = fixture
+  const { sha256 } = await storeInCache(
+    coordinator.context.dataDir,
+    Readable.from([Buffer.from('0123456789')]),
+  )
+  const got = await callApi(coordinator, `GET /artifacts/sha256/${sha256}`, { headers: { range } })
+  expect([got.status, got.text, got.headers['content-range']]).toEqual([status, text, contentRange])
 })

@@ -25,6 +25,12 @@ import { resticReleaseFor } from '@drover/protocol/volumes'
 /** Sending a file in Node's default chunks of 64 KiB takes three times the CPU. */
 const READ_CHUNK_BYTES = 262_144
 
+/** Where `Range: bytes=N-` resumes a file. Any other range is ignored, as HTTP allows. */
+const resumeOffsetOf = (range: string | undefined, size: number): number => {
+  const start = Number(/^bytes=(\d+)-$/.exec(range ?? '')?.[1] ?? 0)
+  return start < size ? start : 0
+}
+
 /**
  * Handlers for the artifact cache: import, list, remove, and the unauthenticated download by hash that hosts
  * use.
@@ -78,7 +84,7 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     return { removed: sha256, usedBy: users.map(({ name }) => name as ClusterName) }
   },
 
-  'artifact.download': async ({ assets, dataDir, state, now }, { params: { sha256 } }, reply) => {
+  'artifact.download': async ({ assets, dataDir, state, now }, { params: { sha256 }, headers }, reply) => {
     const manifest = findManifest(state, sha256, now())
     if (manifest !== undefined) return reply.type('application/octet-stream').send(Buffer.from(manifest))
     const part = openAgentFile(assets, sha256)
@@ -89,10 +95,13 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     if (!existsSync(path))
       throw new DroverError('artifact.unknown', `there is no file with the SHA-256 ${sha256}`)
     const { size } = await stat(path)
+    const start = resumeOffsetOf(headers.range, size)
+    if (start > 0)
+      reply.code(206).header('content-range', `bytes ${String(start)}-${String(size - 1)}/${String(size)}`)
     return reply
-      .header('content-length', size)
+      .header('content-length', size - start)
       .type('application/octet-stream')
-      .send(createReadStream(path, { highWaterMark: READ_CHUNK_BYTES }))
+      .send(createReadStream(path, { start, highWaterMark: READ_CHUNK_BYTES }))
   },
 
   /**
