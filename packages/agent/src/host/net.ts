@@ -24,8 +24,8 @@ export type DownloadRequest = {
   readonly pin: string | null
   readonly authorization?: string
   readonly onBytes: (bytes: number, total: number | null) => void
-  /** Called with a status message while waiting for a busy server. */
-  readonly onBusy?: (message: string) => void
+  /** Called with a status message before each further attempt. */
+  readonly onRetry?: (message: string) => void
 }
 
 /**

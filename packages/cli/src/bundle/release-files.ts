@@ -1,5 +1,5 @@
-import { errorMessageOf, type ProxySettings, k3sBinaryAssetName, k3sReleaseUrl } from '@drover/protocol'
-import { followRedirects, isInsecureUrl } from '@drover/protocol/node'
+import { type ProxySettings, k3sBinaryAssetName, k3sReleaseUrl } from '@drover/protocol'
+import { httpGetWithRetry, isInsecureUrl } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
 
 /** A CPU architecture, by k3s's name for it. */
@@ -20,8 +20,6 @@ export type ReleaseSource = {
   readonly proxies: ProxySettings
 }
 
-const TIMEOUT_MS = 30_000
-
 const namesFor = (arch: Arch): readonly Pick<ReleaseFile, 'name' | 'kind'>[] => [
   { kind: 'k3s', name: k3sBinaryAssetName(arch) },
   { kind: 'images', name: `k3s-airgap-images-${arch}.tar.zst` },
@@ -34,18 +32,13 @@ const readSums = async ({ version, base, proxies }: ReleaseSource, arch: Arch): 
       2,
       `${base} doesn't use HTTPS, so a file and its checksum could be modified in transit`,
     )
-  const response = await followRedirects(new URL(url), {
-    proxies,
-    headers: { 'accept-encoding': 'identity', 'user-agent': 'drover' },
-    timeoutMs: TIMEOUT_MS,
-    signal: AbortSignal.timeout(TIMEOUT_MS),
-  }).catch((error: unknown) => {
-    throw new CliError(1, `${url}: ${errorMessageOf(error)}`)
-  })
-  if (response.statusCode === 200) return Buffer.concat(await response.toArray()).toString()
-  response.destroy()
-  throw new CliError(1, `${url} returned ${String(response.statusCode)}`, {
-    remedy: `Check that there is a release ${version}.`,
+  const result = await httpGetWithRetry(url, { proxies })
+  if ('text' in result) return result.text
+  throw new CliError(1, `${url}: ${result.failure}`, {
+    remedy:
+      result.status === 404
+        ? `Check that there is a release ${version}.`
+        : 'Run the same command again, or name a mirror with --from URL.',
   })
 }
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -34,7 +34,7 @@ type Fixture = {
 const fixture = {} as Fixture
 
 /**
- * Serves a file from the requested offset. With `cutAt`, drops the connection once part of the file is on
+ * Serves a file from the requested offset. With `cutAt`, drops one connection when part of the file is on
  * disk.
  */
 const serveFile = async (request: IncomingMessage, response: ServerResponse, name: string): Promise<void> => {
@@ -46,6 +46,7 @@ const serveFile = async (request: IncomingMessage, response: ServerResponse, nam
   if (fixture.cutAt > bytes.length) return void response.end(bytes.subarray(from))
   response.write(bytes.subarray(from, fixture.cutAt))
   await vi.waitUntil(() => (statSync(at('usb', `${name}.part`), { throwIfNoEntry: false })?.size ?? 0) > 0)
+  fixture.cutAt = Infinity
   request.socket.destroy()
 }
 
@@ -110,13 +111,23 @@ it('`drover bundle` packs k3s, its images and the spec, and importing it uploads
 
 it('`drover bundle` resumes an interrupted download and fetches nothing twice', async () => {
   fixture.cutAt = 100_000
-  const cut = await bundle()
-  expect([cut.code, cut.io.said.err]).toEqual([1, expect.stringContaining('it resumes the download')])
-  fixture.cutAt = Infinity
-  expect((await bundle()).code).toBe(0)
+  const { code, io } = await bundle()
+  expect([code, io.said.err]).toEqual([0, expect.stringContaining('was cut off; trying again')])
   expect(fixture.ranges).toEqual(['k3s ', expect.stringMatching(/^k3s bytes=[1-9]\d*-$/), `${IMAGES} `])
   expect((await bundle()).io.said.err).toContain('k3s is already downloaded')
   expect(fixture.ranges).toHaveLength(3)
+})
+
+it('`drover bundle` keeps the part that it has after a failure, and the next command resumes it', async () => {
+  const start = FILES['k3s']?.subarray(0, 1000) ?? ''
+  mkdirSync(at('usb'))
+  writeFileSync(at('usb', 'k3s.part'), start)
+  fixture.files = {}
+  const failed = await bundle()
+  expect([failed.code, failed.io.said.err]).toEqual([1, expect.stringContaining('it resumes the download')])
+  fixture.files = FILES
+  expect((await bundle()).code).toBe(0)
+  expect(fixture.ranges).toEqual(['k3s bytes=1000-', `${IMAGES} `])
 })
 
 it("`drover bundle` discards a file whose checksum doesn't match the release's", async () => {

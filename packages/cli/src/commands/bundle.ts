@@ -17,6 +17,7 @@ import { readManifestFiles } from '../input/read-manifests.ts'
 import type { Io } from '../io.ts'
 import { readSpec } from '../input/read-spec.ts'
 import { resticReleaseFor } from '@drover/protocol/volumes'
+import { sanitizeLine } from '../sanitize-text.ts'
 
 type Options = {
   readonly file: string
@@ -27,13 +28,17 @@ type Options = {
 
 const MB = 1_000_000
 
-/** Prints download progress after each tenth of a file. */
+const MAX_SILENCE_MS = 15_000
+
+/** Prints download progress after each tenth of a file, and on a slow line every 15 s. */
 const createProgressPrinter = (io: Io, name: string): ((bytes: number, total: number | null) => void) => {
   let lastTenth = 0
+  let printedAt = io.now()
   return (bytes, total) => {
     const tenth = total === null ? Math.floor(bytes / (50 * MB)) : Math.floor((10 * bytes) / total)
-    if (tenth <= lastTenth) return
+    if (tenth <= lastTenth && io.now() - printedAt < MAX_SILENCE_MS) return
     lastTenth = tenth
+    printedAt = io.now()
     const of = total === null ? '' : ` of ${(total / MB).toFixed(0)}`
     io.err(`${name}: ${(bytes / MB).toFixed(0)}${of} MB\n`)
   }
@@ -52,6 +57,7 @@ const downloadReleaseFile = async (
   const options = {
     proxies: proxySettingsFromEnv(process.env),
     onBytes: createProgressPrinter(io, file.name),
+    onRetry: (message: string) => io.err(`${file.name}: ${sanitizeLine(message)}\n`),
   }
   await downloadFile({ url, path, sha256: file.sha256 }, options)
 }

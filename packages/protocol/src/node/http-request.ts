@@ -2,6 +2,7 @@ import { type ClientRequest, type IncomingMessage, request as httpRequest } from
 import { isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { urlToHttpOptions } from 'node:url'
+import { PORTAL_HINT } from '../net/http-responses.ts'
 import { proxyFor, type ProxySettings } from '../net/proxy.ts'
 import { connectTcp, endpointOf } from './connect-tcp.ts'
 import { explainUnknownCa, trustSystemCas } from './system-cas.ts'
@@ -19,6 +20,8 @@ export type HttpRequestOptions = {
   readonly body?: string | Chunks
   /** The certificates to trust instead of the default ones, in PEM format. */
   readonly ca?: string
+  /** An open connection to send the request on, whose peer the caller has verified. */
+  readonly socket?: Socket
 }
 
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
@@ -32,16 +35,21 @@ const sendChunks = async (request: ClientRequest, chunks: Chunks): Promise<void>
   request.end()
 }
 
+const explainCertificateError = (error: NodeJS.ErrnoException): Error => {
+  const { code } = error
+  if (code !== 'ERR_TLS_CERT_ALTNAME_INVALID') return explainUnknownCa(error)
+  return Object.assign(new Error(`its certificate is for another name; ${PORTAL_HINT}`, { cause: error }), {
+    code,
+  })
+}
+
 /**
  * Sends an HTTP(S) request, through a proxy if one applies, and verifies certificates against Node's and the
  * system's CAs. Redirects are not followed.
  */
 export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Promise<IncomingMessage> => {
   const { timeoutMs, signal, body, ca, method = body === undefined ? 'GET' : 'POST' } = options
-  const { socket, path, headers } = await (url.protocol === 'https:' ? httpsTransport : httpTransport)(
-    url,
-    options,
-  )
+  const { socket, path, headers } = await openTransport(url, options)
   const { auth } = urlToHttpOptions(url)
   return new Promise((resolve, reject) => {
     const createConnection = (): Socket => socket
@@ -50,8 +58,13 @@ export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Pr
       resolve,
     )
     sent.setTimeout(timeoutMs)
-    sent.on('timeout', () => sent.destroy(new Error(`no data for ${String(timeoutMs / 1000)} s`)))
-    sent.on('error', (error) => reject(ca === undefined ? explainUnknownCa(error) : error))
+    let response: IncomingMessage | undefined
+    sent.on('response', (received) => (response = received))
+    // Destroying only the request would tell the response's reader no more than "aborted".
+    sent.on('timeout', () =>
+      (response ?? sent).destroy(new Error(`no data for ${String(timeoutMs / 1000)} s`)),
+    )
+    sent.on('error', (error) => reject(ca === undefined ? explainCertificateError(error) : error))
     if (typeof body === 'object') sendChunks(sent, body).catch((error: Error) => sent.destroy(error))
     else sent.end(body)
   })
@@ -98,6 +111,12 @@ const httpTransport = async (
   }
 }
 
+const openTransport = async (url: URL, options: HttpRequestOptions): Promise<Transport> => {
+  const { socket, headers } = options
+  if (socket !== undefined) return { socket, path: url.pathname + url.search, headers }
+  return url.protocol === 'https:' ? httpsTransport(url, options) : httpTransport(url, options)
+}
+
 const MAX_REDIRECTS = 5
 
 /** Request options. A redirect is not followed if `endsAt` returns true for its URL. */
@@ -106,6 +125,9 @@ type RedirectOptions = HttpRequestOptions & { readonly endsAt?: (url: URL) => bo
 /** Plain HTTP can be tampered with in transit, except on loopback. */
 export const isInsecureUrl = (url: string): boolean =>
   url.startsWith('http:') && !['127.0.0.1', 'localhost', '[::1]'].includes(new URL(url).hostname)
+
+const isDowngrade = (from: URL, to: URL): boolean =>
+  from.protocol === 'https:' ? to.protocol !== 'https:' : isInsecureUrl(to.href) && !isInsecureUrl(from.href)
 
 /**
  * Follows up to five redirects, choosing the proxy for each one. A redirect to a URL that matches `endsAt` is
@@ -120,9 +142,10 @@ export const followRedirects = async (
     const response = await sendHttpRequest(url, options)
     const { statusCode = 0, headers } = response
     if (statusCode < 300 || statusCode > 399 || headers.location === undefined || left === 0) return response
-    url = new URL(headers.location, url)
-    if (endsAt(url)) return response
+    const next = new URL(headers.location, url)
+    if (endsAt(next)) return response
     response.destroy()
-    if (isInsecureUrl(url.href)) throw new Error(`it redirects to ${url.host} without HTTPS`)
+    if (isDowngrade(url, next)) throw new Error(`it redirects to ${next.host} without HTTPS; ${PORTAL_HINT}`)
+    url = next
   }
 }

@@ -26,7 +26,10 @@ export { generateToken, parseToken, tokenSigningKey, formatToken, type TokenPart
 export { dial, createTcpDialer, type Dial, type DialResult } from './dial.ts'
 export { connectTcp, endpointOf } from './connect-tcp.ts'
 export { tunnelIfProxied } from './tunnel.ts'
-export { sendHttpRequest, followRedirects, isInsecureUrl } from './http-request.ts'
+export { sendHttpRequest, isInsecureUrl } from './http-request.ts'
+export { httpGetWithRetry, type LookupOptions } from './http-get.ts'
+export { PermanentDownloadError } from './download-errors.ts'
+export { streamDownload } from './stream-download.ts'
 export { postAlert } from './post-alert.ts'
 export { trustSystemCas } from './system-cas.ts'
 export {

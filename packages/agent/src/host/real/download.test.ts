@@ -112,8 +112,8 @@ describe('downloadFile', () => {
       else response.end(BODY)
     })
     const download = { url, to: TO, maxBytes: 1_000_000, pin: null, onBytes: () => undefined }
-    const onBusy = (text: string): void => void messages.push(text)
-    const got = await downloadFile(fixture.root, { ...download, onBusy }, new AbortController().signal)
+    const onRetry = (text: string): void => void messages.push(text)
+    const got = await downloadFile(fixture.root, { ...download, onRetry }, new AbortController().signal)
     expect([got.sha256, tries]).toEqual([SHA, 5])
     expect(messages[0]).toMatch(/^127\.0\.0\.1:\d+ is busy, trying again in 1 s$/)
     let requests = 0

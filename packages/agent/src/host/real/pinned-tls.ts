@@ -1,8 +1,7 @@
 import type { TLSSocket } from 'node:tls'
 import { readFileSync } from 'node:fs'
 import { DroverError, type ProxySettings } from '@drover/protocol'
-import { openPinnedSocket } from '@drover/protocol/node'
-import { PermanentDownloadError } from './download-errors.ts'
+import { openPinnedSocket, PermanentDownloadError } from '@drover/protocol/node'
 import { parseProxyFile, PROXY_FILE } from '../../core/linux/proxy-file.ts'
 import { errnoOf } from './errno.ts'
 

@@ -1,6 +1,7 @@
 import { DroverError, type ErrorCode, type Snapshot, type StepKind } from '@drover/protocol'
 import type { DownloadRequest, UploadTarget } from '../../host/net.ts'
 import type { HostWriter } from '../../host/host.ts'
+import { downloadProgress } from '../shared/download.ts'
 import type { StepContext } from '../shared/step.ts'
 
 /** Has the coordinator's addresses, and the ticket that came with the order. */
@@ -44,7 +45,7 @@ export const downloadWithTicket = (
   { path, ...file }: Pick<DownloadRequest, 'to' | 'maxBytes'> & { readonly path: string },
 ): ReturnType<HostWriter['net']['download']> =>
   sendTicketRequest(context, { path, unreachableCode: 'binary.origin' }, (target) =>
-    host.net.download({ ...target, ...file, onBytes: () => undefined, onBusy: context.reportProgress }),
+    host.net.download({ ...target, ...file, ...downloadProgress('backup', context.reportProgress) }),
   )
 
 /** Where the coordinator has the backup of a snapshot. */

@@ -2,23 +2,44 @@ import { DROVER_LAYOUT, DroverError, k3sReleaseUrl } from '@drover/protocol'
 import type { AgentSettings } from '../../core/agent-settings.ts'
 import { MIB } from '../../core/disk-space.ts'
 import type { HostWriter } from '../../host/host.ts'
+import type { DownloadRequest } from '../../host/net.ts'
 import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
+import { REAL_CLOCK, type TimerClock } from '../../host/progress-timer.ts'
 import type { StepContext } from './step.ts'
 
+const REPORT_INTERVAL_MS = 5_000
+
 /**
- * Throttles the progress reports of a long transfer to one per 8 MiB, plus one at the end if the total is
- * known.
+ * Throttles the progress reports of a long transfer to one per 8 MiB or five seconds, plus one at the end if
+ * the total is known.
  */
 export const throttleProgress = (
   report: (bytes: number, total: number | null) => void,
+  clock: Pick<TimerClock, 'monotonic'> = REAL_CLOCK,
 ): ((bytes: number, total?: number | null) => void) => {
   let reportedBytes = 0
+  let reportedAt = clock.monotonic()
   return (bytes, total = null) => {
-    if (bytes - reportedBytes < 8 * MIB && bytes !== total) return
+    const now = clock.monotonic()
+    if (bytes - reportedBytes < 8 * MIB && now - reportedAt < REPORT_INTERVAL_MS && bytes !== total) return
     reportedBytes = bytes
+    reportedAt = now
     report(bytes, total)
   }
 }
+
+const formatMib = (bytes: number): string => (bytes / MIB).toFixed(1)
+
+/** Reports a download's bytes and retries as the progress of a step. */
+export const downloadProgress = (
+  name: string,
+  reportProgress: (detail: string) => void,
+): Pick<DownloadRequest, 'onBytes' | 'onRetry'> => ({
+  onBytes: throttleProgress((bytes, total) =>
+    reportProgress(`${name}: ${formatMib(bytes)}${total === null ? '' : ` of ${formatMib(total)}`} MiB`),
+  ),
+  onRetry: reportProgress,
+})
 
 /** A file to download: its hash, its display name and its max size. */
 export type DownloadSpec = {
@@ -43,8 +64,6 @@ export const hashMismatch = (where: string, spec: DownloadSpec, got: string): Dr
     evidence: `wanted ${spec.sha256}\ngot    ${got}`,
   })
 
-const formatMib = (bytes: number): string => (bytes / MIB).toFixed(1)
-
 const unreachable = (failures: readonly DroverError[]): DroverError =>
   new DroverError(
     'binary.origin',
@@ -64,19 +83,13 @@ export const downloadVerified = async (
   const { wanted: spec, to, reportProgress } = job
   const failures: DroverError[] = []
   for (const { url, pin } of sources) {
-    const onBytes = throttleProgress((bytes, total) =>
-      reportProgress(
-        `${spec.releaseName}: ${formatMib(bytes)}${total === null ? '' : ` of ${formatMib(total)}`} MiB`,
-      ),
-    )
     try {
       const got = await host.net.download({
         url,
         to,
         maxBytes: spec.maxBytes,
         pin,
-        onBytes,
-        onBusy: reportProgress,
+        ...downloadProgress(spec.releaseName, reportProgress),
       })
       if (got.sha256 === spec.sha256) return got.bytes
       failures.push(hashMismatch(new URL(url).host, spec, got.sha256))

@@ -165,8 +165,8 @@ it('a release is installed in the first window after its wait, and the old file 
 it('nonsense from the channel installs nothing and is named, and a newer release starts the wait again', async () => {
   await create()
   const answers = [
-    ['<html>Hotel</html>', 'it named no release'],
-    ['/elsewhere', 'it named no release'],
+    ['<html>Hotel</html>', 'it answered with a web page'],
+    ['/elsewhere', 'it answered with a web page'],
     ['v1.36.4-rc1+k3s1', 'it named no release'],
     ['/tag/v1.37.0+k3s1', 'it named v1.37.0+k3s1, a release of another minor version'],
     ['v1.36.2+k3s1', `names k3s v1.36.2+k3s1, which is older than ${OLD}`],

@@ -3,7 +3,7 @@ import { chmod, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { PassThrough, pipeline, type Readable } from 'node:stream'
 import { type Artifact, DroverError, proxySettingsFromEnv } from '@drover/protocol'
-import { followRedirects } from '@drover/protocol/node'
+import { streamDownload } from '@drover/protocol/node'
 import { RESTIC_VERSION, type ResticRelease, resticReleaseFor } from '@drover/protocol/volumes'
 import unbzip2 from 'unbzip2-stream'
 import type { Context } from '../../fleet/context.ts'
@@ -13,18 +13,13 @@ import { isInCache, storeInCache } from './artifact-cache.ts'
 export type ResticDeps = Pick<Context, 'db' | 'dataDir' | 'proxies' | 'now' | 'shareFiles'>
 type Arch = Artifact['arch']
 
-const TIMEOUT_MS = 30_000
-
 const download = async (context: ResticDeps, { url, sha256 }: ResticRelease): Promise<void> => {
-  const response = await followRedirects(new URL(url), {
+  const content = streamDownload(new URL(url), {
     proxies: context.proxies ?? proxySettingsFromEnv({}),
-    headers: { 'accept-encoding': 'identity', 'user-agent': 'drover-coordinator' },
-    timeoutMs: TIMEOUT_MS,
-    signal: AbortSignal.timeout(20 * TIMEOUT_MS),
+    headers: { 'user-agent': 'drover-coordinator' },
+    signal: new AbortController().signal,
   })
-  if (response.statusCode === 200) return void (await storeInCache(context.dataDir, response, sha256))
-  response.destroy()
-  throw new Error(`it returned ${String(response.statusCode)}`)
+  await storeInCache(context.dataDir, content, sha256)
 }
 
 const unpack = (path: string): Readable =>

@@ -1,6 +1,7 @@
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import { PORTAL_HINT } from '@drover/protocol'
 import { startProxy } from '@drover/test/kit/proxy/start-proxy.ts'
 import { channelServerUrlOf, createReleaseChannels, type ReleaseChannels } from './release-channels.ts'
 
@@ -67,8 +68,17 @@ it('a failed lookup of an unknown k3s channel also returns the current stable re
 })
 
 it.each([
-  ['a page in the way', [200, '<html>Log in to the hotel</html>'], 'it named no release'],
-  ['a pre-release', '/releases/tag/v1.37.0-rc1+k3s1', 'it returned 404'],
+  [
+    'a page in the way',
+    [200, '<html>Log in to the hotel</html>'],
+    `it answered with a web page; ${PORTAL_HINT}`,
+  ],
+  ['another text', [200, 'hello'], 'it named no release'],
+  [
+    'a pre-release',
+    '/releases/tag/v1.37.0-rc1%2Bk3s1',
+    "it named v1.37.0-rc1+k3s1, which isn't a final release of k3s",
+  ],
   ['a fault', [500, ''], 'it returned 500'],
 ] as const)('fails to resolve a channel on %s', async (_, answer, failure) => {
   fixture.answers['/channels/latest'] = answer
@@ -97,7 +107,7 @@ it('a lookup tries twice, and remembers neither a failure nor a release', async 
 it('a k3s channel lookup rejects plain HTTP to a remote host, including after a redirect', async () => {
   fixture.answers['/channels/stable'] = 'http://mirror.invalid/stable'
   expect(await fixture.channels.read('stable')).toMatchObject({
-    failure: 'it redirects to mirror.invalid without HTTPS',
+    failure: `it redirects to mirror.invalid without HTTPS; ${PORTAL_HINT}`,
   })
   const failure = "it isn't trusted over plain http"
   const remote = createReleaseChannels({ base: 'http://mirror.invalid/k3s' })

@@ -1,7 +1,6 @@
 import { K3sVersionSchema } from '@drover/protocol'
 import { expandShorthand, type UpstreamLookup } from '@drover/protocol/spec'
-import { isInsecureUrl } from '@drover/protocol/node'
-import { httpGetWithRetry, type LookupOptions } from './http-get.ts'
+import { httpGetWithRetry, isInsecureUrl, type LookupOptions } from '@drover/protocol/node'
 import type { ReleaseClientOptions } from './release-checksums.ts'
 
 /** The k3s channel server, which serves each channel at `<base>/<channel>`. */
@@ -39,6 +38,7 @@ export const createReleaseChannels = ({ base, ...options }: ReleaseClientOptions
 }
 
 const NOT_FOUND_FAILURE = 'it returned 404'
+const RELEASE_PAGE = /\/tag\/([\w.+%-]{1,64})$/
 
 /** Extracts the k3s release tag from the end of a text or URL. */
 const tagIn = (text: string): string | null =>
@@ -47,9 +47,13 @@ const tagIn = (text: string): string | null =>
 const fetchChannel = async (url: string, options: LookupOptions): Promise<UpstreamLookup> => {
   const failed = (failure: string): UpstreamLookup => ({ url, version: null, failure })
   if (isInsecureUrl(url)) return failed("it isn't trusted over plain http")
-  const result = await httpGetWithRetry(url, { ...options, endsAt: ({ href }) => tagIn(href) !== null })
+  const endsAt = ({ href, pathname }: URL): boolean => tagIn(href) !== null || RELEASE_PAGE.test(pathname)
+  const result = await httpGetWithRetry(url, { ...options, endsAt })
   if ('failure' in result) return failed(result.failure)
   const version = tagIn(result.location) ?? tagIn(result.text)
   if (version !== null) return { url, version }
-  return failed(result.status === 200 ? 'it named no release' : `it returned ${String(result.status)}`)
+  const tag = RELEASE_PAGE.exec(result.location.replaceAll(/%2b/gi, '+'))?.[1]
+  return failed(
+    tag === undefined ? 'it named no release' : `it named ${tag}, which isn't a final release of k3s`,
+  )
 }

@@ -1,6 +1,5 @@
 import { k3sReleaseUrl } from '@drover/protocol'
-import { isInsecureUrl } from '@drover/protocol/node'
-import { httpGetWithRetry, type LookupOptions } from './http-get.ts'
+import { httpGetWithRetry, isInsecureUrl, type LookupOptions } from '@drover/protocol/node'
 
 const MAX_CACHE_ENTRIES = 64
 
@@ -41,8 +40,11 @@ const fetchChecksums = async (url: string, options: LookupOptions): Promise<Chec
   const failed = (failure: string): ChecksumList => ({ url, text: null, failure })
   if (isInsecureUrl(url)) return failed("checksums aren't trusted over plain http")
   const result = await httpGetWithRetry(url, options)
-  if ('failure' in result) return failed(result.failure)
-  return result.status === 200
+  if ('failure' in result)
+    return failed(
+      result.status === 404 ? `${result.failure}, so that release isn't published there` : result.failure,
+    )
+  return /^[0-9a-f]{64} /m.test(result.text)
     ? { url, text: result.text, failure: null }
-    : failed(`it returned ${String(result.status)}`)
+    : failed('it has no checksums')
 }

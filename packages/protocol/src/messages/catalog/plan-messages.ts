@@ -51,7 +51,7 @@ export const PLAN_MESSAGES = {
   },
   'finding.no-sums': {
     text: "couldn't read the checksums at {url}: {reason}",
-    fix: 'let the coordinator reach that address, set releaseBase in its config.json to a mirror, import the binary, or set k3s.sha256 in the spec',
+    fix: 'check k3s.version, let the coordinator reach that address, set releaseBase in its config.json to a mirror, import the binary, or set k3s.sha256 in the spec',
   },
 
   // Settings, starts and restarts.

@@ -1,10 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import {
-  busyRetryDelayMs,
-  isPermanentDownloadError,
-  DownloadStatusError,
-  parseRetryAfter,
-} from './download-errors.ts'
+import { parseRetryAfter } from '../net/http-responses.ts'
+import { busyRetryDelayMs, isPermanentDownloadError, DownloadStatusError } from './download-errors.ts'
 
 const URL_ = new URL('https://mirror.example/k3s')
 const statusError = (status: number, afterMs: number | null = null): DownloadStatusError =>
@@ -40,6 +36,8 @@ describe('download error statuses', () => {
   })
 
   it("a download error's message includes the server's Retry-After delay", () => {
-    expect(statusError(429, 3_600_000).message).toBe('mirror.example returned 429, try again in 3600 s')
+    expect(statusError(429, 3_600_000).message).toBe(
+      'mirror.example returned 429 (too many requests), try again in 3600 s',
+    )
   })
 })

@@ -1,4 +1,6 @@
-import { DroverError, type Ms } from '@drover/protocol'
+import type { Ms } from '../base/ids.ts'
+import { DroverError } from '../errors/index.ts'
+import { describeStatus } from '../net/http-responses.ts'
 
 /** Statuses worth retrying later: request timeout, too early, too many requests and service unavailable. */
 const RETRYABLE_STATUSES = new Set([408, 425, 429, 503])
@@ -6,25 +8,13 @@ const RETRYABLE_STATUSES = new Set([408, 425, 429, 503])
 const MAX_BUSY_WAIT_MS: Ms = 600_000
 const FIRST_RETRY_DELAY_MS: Ms = 5_000
 
-/**
- * Parses a Retry-After header, in seconds or as a date, into ms from `now`. Returns null if it is missing or
- * invalid.
- */
-export const parseRetryAfter = (header: string | undefined, now: number): Ms | null => {
-  if (header === undefined) return null
-  if (/^\d{1,9}$/.test(header.trim())) return Number(header) * 1000
-  const at = Date.parse(header)
-  return Number.isNaN(at) ? null : Math.max(0, at - now)
-}
-
 /** The download server returned an error status. `afterMs` is its Retry-After delay. */
 export class DownloadStatusError extends DroverError {
   readonly status: number
   readonly afterMs: Ms | null
 
   constructor(url: URL, status: number, afterMs: Ms | null) {
-    const again = afterMs === null ? '' : `, try again in ${String(Math.ceil(afterMs / 1000))} s`
-    super('binary.origin', `${url.host} returned ${String(status)}${again}`, {
+    super('binary.origin', `${url.host} returned ${describeStatus(status, afterMs)}`, {
       evidence: `GET ${url.href}: ${String(status)}`,
     })
     this.status = status
@@ -39,13 +29,12 @@ export class PermanentDownloadError extends DroverError {
   }
 }
 
-/** Returns true if retrying the download would fail the same way. */
+/** Returns true if retrying the download would fail the same way, or the server asks for too long a pause. */
 export const isPermanentDownloadError = (error: unknown): boolean =>
   error instanceof PermanentDownloadError ||
   (error instanceof DownloadStatusError &&
-    error.status >= 400 &&
-    error.status < 500 &&
-    !RETRYABLE_STATUSES.has(error.status))
+    ((error.status < 500 && !RETRYABLE_STATUSES.has(error.status)) ||
+      (error.afterMs ?? 0) > MAX_BUSY_WAIT_MS))
 
 /**
  * Returns how long to wait for a busy server: its Retry-After, or else a doubling delay. Returns null if the
