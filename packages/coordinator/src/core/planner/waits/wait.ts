@@ -285,19 +285,22 @@ const WAITS_FOR_STEPS: ReadonlySet<Wait['kind']> = new Set([
   'etcd-vote',
 ])
 
+/** A first server starts only when all servers have k3s, and an agent restarts only after its servers. */
+const WAITS_FOR_ANY_DOWNLOAD: ReadonlySet<Wait['kind']> = new Set(['prerequisites', 'api', 'server-restart'])
+
+const isHeldUpBy = (wait: Wait, { host, kind }: InFlightOrder): boolean =>
+  (kind === 'binary.install' && WAITS_FOR_ANY_DOWNLOAD.has(wait.kind)) ||
+  ((kind === 'binary.install' || kind === 'k3s.start') &&
+    WAITS_FOR_STEPS.has(wait.kind) &&
+    wait.on.includes(host))
+
 /**
- * True if a wait's timer should start again, because its host is still installing or starting k3s. That step
- * has its own limit.
+ * True if a wait's timer should start again, because a host that it depends on is still installing or
+ * starting k3s. That step has its own limit.
  */
 export const isWaitRenewed = ({ open, view, waiting, now }: PlannerInput, wait: Wait): boolean =>
-  WAITS_FOR_STEPS.has(wait.kind) &&
   now - (waiting[wait.key] ?? now) >= WAIT_RENEWAL_MS &&
-  open.some(
-    ({ host, kind }) =>
-      (kind === 'binary.install' || kind === 'k3s.start') &&
-      wait.on.includes(host) &&
-      view.hosts[host]?.online.value === true,
-  )
+  open.some((order) => isHeldUpBy(wait, order) && view.hosts[order.host]?.online.value === true)
 
 /** Returns the waits that have exceeded their time limit. */
 export const expiredWaits = (
