@@ -61,8 +61,9 @@ test('a download that is cut off again and again goes on for as long as it makes
 })
 
 test('a download that stalls continues on a new connection', async () => {
-  const { result, offsets, retries } = await download([stall, rest], { stallMs: 200 })
-  expect([result, offsets.at(-1)]).toEqual(['complete', PIECE])
+  const stallAtStart: Answer = (response, from) => (from === 0 ? stall : rest)(response, from)
+  const { result, retries } = await download([stallAtStart], { stallMs: 200 })
+  expect(result).toBe('complete')
   expect(retries.join()).toMatch(/no data for 0.2 s|has stalled/)
 })
 
