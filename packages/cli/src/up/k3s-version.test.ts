@@ -1,7 +1,7 @@
 import { createMessage, NEWEST_KNOWN_K3S_MINOR } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
-import { chooseDefaultVersion, untestedVersionWarning } from './k3s-version.ts'
+import { planWithDefaultVersion, untestedVersionWarning } from './k3s-version.ts'
 
 const NOT_FOUND = new CliError(2, 'no such release', {
   faults: [{ path: 'k3s.version', reason: "can't be found", value: null, line: null, column: null }],
@@ -13,10 +13,12 @@ const UNTESTED = {
   ],
 }
 
-const choose = (plans) =>
-  chooseDefaultVersion((version) =>
-    version in plans ? Promise.resolve(plans[version]) : Promise.reject(NOT_FOUND),
+const choose = async (plans) => {
+  const planned = await planWithDefaultVersion((version) =>
+    version in plans ? Promise.resolve({ version, plan: plans[version] }) : Promise.reject(NOT_FOUND),
   )
+  return planned.version
+}
 
 it('the default is the newest tested minor version, even if stable is newer', async () => {
   expect(await choose({ [NEWEST_KNOWN_K3S_MINOR]: TESTED, stable: UNTESTED })).toBe(NEWEST_KNOWN_K3S_MINOR)

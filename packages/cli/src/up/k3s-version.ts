@@ -6,21 +6,23 @@ import type { UpOptions } from './options.ts'
 
 const minorOf = (version: string): number => Number(/^v?1\.(\d+)/.exec(version)?.[1])
 
+type Planned = { readonly plan: Pick<PlanResponse, 'findings'> }
+
 /**
- * Chooses the channel of the newest tested minor version. A mirror or the coordinator's cache may lack that
- * one, and then `stable` will do, unless it is untested. `tryVersion` makes a dry run of the plan.
+ * Plans with the channel of the newest tested minor version. A mirror or the coordinator's cache may lack
+ * that one, and then `stable` will do, unless it is untested.
  */
-export const chooseDefaultVersion = async (
-  tryVersion: (version: string) => Promise<Pick<PlanResponse, 'findings'>>,
-): Promise<string> => {
+export const planWithDefaultVersion = async <T extends Planned>(
+  planWith: (version: string, options: { readonly isDryRun: boolean }) => Promise<T>,
+): Promise<T> => {
   try {
-    await tryVersion(NEWEST_KNOWN_K3S_MINOR)
-    return NEWEST_KNOWN_K3S_MINOR
+    return await planWith(NEWEST_KNOWN_K3S_MINOR, { isDryRun: false })
   } catch (error) {
     if (!asProblem(error).faults.some(({ path }) => path === 'k3s.version')) throw error
-    const plan = await tryVersion('stable').catch(() => null)
-    if (plan === null || plan.findings.some(({ said }) => said.code === 'spec.version-newer')) throw error
-    return 'stable'
+    const trial = await planWith('stable', { isDryRun: true }).catch(() => null)
+    if (trial === null || trial.plan.findings.some(({ said }) => said.code === 'spec.version-newer'))
+      throw error
+    return planWith('stable', { isDryRun: false })
   }
 }
 

@@ -19,7 +19,7 @@ import { ipOf, nodeNetworkOf } from './choose-addresses.ts'
 import type { Target } from './choose-cluster.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import type { K3sFile } from './k3s-files.ts'
-import { chooseDefaultVersion } from './k3s-version.ts'
+import { planWithDefaultVersion } from './k3s-version.ts'
 import { addressOf } from '../client/urls.ts'
 import type { UpOptions } from './options.ts'
 import { ANYWHERE, type Protection } from './protection.ts'
@@ -171,18 +171,30 @@ const planAdoption = async (io: Io, inputs: ClusterInputs): Promise<PlanResponse
   return plan
 }
 
+type PlannedSpec = { readonly text: string; readonly plan: PlanResponse }
+
+const planNewSpec = (io: Io, inputs: ClusterInputs): Promise<PlannedSpec> => {
+  const planWith = async (version: string, { isDryRun } = { isDryRun: false }): Promise<PlannedSpec> => {
+    const text = newSpec(inputs, version)
+    return { text, plan: await requestPlan(io, inputs, { text, isDryRun }) }
+  }
+  const { k3sVersion } = inputs.options
+  return k3sVersion === undefined ? planWithDefaultVersion(planWith) : planWith(k3sVersion)
+}
+
+const planExistingSpec = async (io: Io, inputs: ClusterInputs, existing: string): Promise<PlannedSpec> => {
+  const withFiles = withK3sFiles(existing, inputs.files, inputs.target.approved !== null)
+  const text = await withAllHosts(io, inputs, withFiles)
+  return { text, plan: await requestPlan(io, inputs, { text, isDryRun: false }) }
+}
+
 /** Writes or extends the spec, and plans it. A spec that the coordinator rejects isn't written. */
 export const planCluster = async (io: Io, inputs: ClusterInputs): Promise<PlanResponse> => {
   const { target, options } = inputs
   const existing = target.written ?? target.approved?.text
   if (existing === undefined && options.adopt === true) return planAdoption(io, inputs)
-  const tryVersion = (version: string): Promise<PlanResponse> =>
-    requestPlan(io, inputs, { text: newSpec(inputs, version), isDryRun: true })
-  const text =
-    existing === undefined
-      ? newSpec(inputs, options.k3sVersion ?? (await chooseDefaultVersion(tryVersion)))
-      : await withAllHosts(io, inputs, withK3sFiles(existing, inputs.files, target.approved !== null))
-  const plan = await requestPlan(io, inputs, { text, isDryRun: false })
+  const { text, plan } =
+    existing === undefined ? await planNewSpec(io, inputs) : await planExistingSpec(io, inputs, existing)
   await writeSpec(io, target, text)
   return plan
 }
