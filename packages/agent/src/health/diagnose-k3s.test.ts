@@ -150,3 +150,20 @@ it('a crash loop is forgotten once a step has started k3s anew', async () => {
   await write(DROVER_LAYOUT.started, JSON.stringify(record))
   expect(await check({ restarts: 2, invocation: 'b' }, START)).toEqual({ status: 'passed' })
 })
+
+it('a start that stalls shows what k3s keeps logging at the level info, without its token', async () => {
+  const { check, state, write } = await setUp()
+  await write(K3S_LAYOUT.serverToken, 'correct-horse\n')
+  const waiting = 'Waiting to retrieve agent configuration; server is not ready: proxy rejected'
+  const line = k3sLogLine('info', `${waiting} correct-horse`)
+  expect(await check(STARTING, START, line)).toEqual({ status: 'unknown', reason: 'K3sStarting' })
+  for (let count = 0; count < 4; count += 1) {
+    state.now += 70_000
+    await check(STARTING, line)
+  }
+  expect(await check(STARTING, line)).toEqual({
+    status: 'failed',
+    reason: 'StartStalled',
+    evidence: `k3s keeps logging: ${waiting} [secret]`,
+  })
+})

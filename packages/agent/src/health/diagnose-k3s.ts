@@ -1,11 +1,13 @@
 import { type HealthResult, k3sUnitOf, redactSecrets, type Role } from '@drover/protocol'
 import { isDiagnosticLine } from '../core/k3s/log-lines.ts'
+import { WHILE_STARTING } from '../core/k3s/repeated-errors.ts'
 import { findK3sStartFault, isWaitingForEtcd } from '../core/k3s/start-faults.ts'
 import type { HostReader } from '../host/host.ts'
 import { DATASTORE_PATHS } from '../host/read/datastore.ts'
 import { isK3sUp, isProcessFrozen } from '../host/read/services.ts'
 import { completeFault, hasEtcdPeers, readK3sLog } from '../host/read/k3s-fault.ts'
 import { k3sPrograms, readK3sStartRecord, unitFileOf } from '../host/read/k3s-markers.ts'
+import { createRepeatedErrorTracker, type RepeatedErrorTracker } from '../host/read/repeated-errors.ts'
 import { isUnitRunning, type UnitState } from '../host/units.ts'
 
 /**
@@ -29,7 +31,14 @@ type Outage = {
   since: number
   cursor: string
   lines: readonly string[]
+  track: RepeatedErrorTracker
 }
+
+const logFrom = (cursor: string): Pick<Outage, 'cursor' | 'lines' | 'track'> => ({
+  cursor,
+  lines: [],
+  track: createRepeatedErrorTracker(WHILE_STARTING),
+})
 
 const failed = (reason: string, subject?: string): HealthResult => ({
   status: 'failed',
@@ -97,15 +106,23 @@ const diagnoseStarting = async (
 
 const diagnose = async (host: HostReader, role: Role, seen: Observation): Promise<HealthResult> => {
   const { unit, outage } = seen
-  const more = await readK3sLog(host, role, { after: outage.cursor, isWanted: isDiagnosticLine })
-  const lines = more.lines.slice(-MAX_LINES).map((line) => redactSecrets(line, []).slice(0, MAX_LINE_LENGTH))
+  const isWanted = (line: string): boolean => isDiagnosticLine(line) || WHILE_STARTING.isError(line)
+  const more = await readK3sLog(host, role, { after: outage.cursor, isWanted })
+  const lines = more.lines
+    .filter(isDiagnosticLine)
+    .slice(-MAX_LINES)
+    .map((line) => redactSecrets(line, []).slice(0, MAX_LINE_LENGTH))
   outage.cursor = more.cursor
   outage.lines = [...outage.lines, ...lines].slice(-MAX_LINES)
   const isStopped = !isUnitRunning(unit) && unit.active !== 'deactivating'
-  return (
-    (await checkBinary(host)) ??
-    (isStopped ? diagnoseStopped(host, outage) : diagnoseStarting(host, role, seen))
-  )
+  const [repeated] = await outage.track(host, { lines: more.lines, now: outage.since + seen.elapsedMs })
+  const binaryFault = await checkBinary(host)
+  if (binaryFault !== null) return binaryFault
+  if (isStopped) return diagnoseStopped(host, outage)
+  const result = await diagnoseStarting(host, role, seen)
+  return repeated === undefined
+    ? result
+    : { evidence: `k3s keeps logging: ${repeated}`.slice(0, 400), ...result }
 }
 
 /** Ignores the numbers in k3s's errors, such as times and source ports, so that they cause no new report. */
@@ -114,13 +131,13 @@ const identityOf = (result: HealthResult): string =>
 
 /** Creates the `k3s` health check. While k3s is up, it reads only the unit's state and a few small files. */
 export const createK3sDiagnosis = (now: () => number = () => performance.now()): DiagnoseK3s => {
-  const outage: Outage = { restarts: Infinity, state: '', since: 0, cursor: '', lines: [] }
+  const outage: Outage = { restarts: Infinity, state: '', since: 0, ...logFrom('') }
   let last = STARTING
   let startCursor: string | undefined
   /** What k3s did before a step started it anew says nothing about it now. */
   const forgetEarlierStarts = async (host: HostReader): Promise<void> => {
     const cursor = (await readK3sStartRecord(host))?.cursor ?? ''
-    if (cursor !== (startCursor ?? cursor)) Object.assign(outage, { restarts: Infinity, cursor, lines: [] })
+    if (cursor !== (startCursor ?? cursor)) Object.assign(outage, { restarts: Infinity, ...logFrom(cursor) })
     startCursor = cursor
   }
   const observe = async (host: HostReader, role: Role): Promise<HealthResult> => {
@@ -134,8 +151,7 @@ export const createK3sDiagnosis = (now: () => number = () => performance.now()):
     // Restarts from before the first call don't count, and a restart by hand resets systemd's counter.
     outage.restarts = Math.min(outage.restarts, unit.restarts)
     const elapsedMs = now() - outage.since
-    if (isUp && elapsedMs >= STABLE_MS)
-      Object.assign(outage, { restarts: unit.restarts, cursor: '', lines: [] })
+    if (isUp && elapsedMs >= STABLE_MS) Object.assign(outage, { restarts: unit.restarts, ...logFrom('') })
     const hasJustFailed = last.status === 'failed' && unit.restarts > outage.restarts
     if (isUp && !isCrashLooping(unit, outage) && !hasJustFailed) return { status: 'passed' }
     return diagnose(host, role, { unit, outage, elapsedMs })

@@ -28,7 +28,8 @@ import type { DiagnoseK3s } from './diagnose-k3s.ts'
 import { openKubeApi } from './kube-api.ts'
 import { createWarmUp, type WarmUp } from './warm-up.ts'
 import { readServiceFlags } from '../host/read/k3s-settings.ts'
-import { type ErrorHistory, repeatedErrorsOf, withErrorsIn } from '../core/k3s/repeated-errors.ts'
+import { WHILE_UP } from '../core/k3s/repeated-errors.ts'
+import { createRepeatedErrorTracker } from '../host/read/repeated-errors.ts'
 
 /** Each read starts journalctl, so reads are rare. */
 const READ_INTERVAL_MS = 300_000
@@ -38,14 +39,16 @@ type ErrorWatch = (context: HostContext) => Promise<readonly string[]>
 
 const createErrorWatch = (monotonic: () => number): ErrorWatch => {
   let [cursor, readAt] = ['', monotonic()]
-  let history: ErrorHistory = new Map()
+  const track = createRepeatedErrorTracker(WHILE_UP)
+  let errors: readonly string[] = []
   return async ({ host, role }) => {
     if (monotonic() - readAt >= READ_INTERVAL_MS) {
       readAt = monotonic()
       const read = await host.units.log(k3sUnitOf(role), cursor).catch(() => ({ cursor, lines: [] }))
-      ;[cursor, history] = [read.cursor, withErrorsIn(history, read.lines, readAt)]
+      cursor = read.cursor
+      errors = await track(host, { lines: read.lines, now: readAt })
     }
-    return repeatedErrorsOf(history)
+    return errors
   }
 }
 

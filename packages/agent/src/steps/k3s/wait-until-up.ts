@@ -2,6 +2,7 @@ import { DroverError, k3sUnitOf, pacedMs, type Role, type StepKind } from '@drov
 import { describeCause } from '@drover/protocol/health'
 import { isDiagnosticLine } from '../../core/k3s/log-lines.ts'
 import { parseK3sConfigFile } from '../../core/k3s/settings/config-file.ts'
+import { WHILE_STARTING } from '../../core/k3s/repeated-errors.ts'
 import { findK3sStartFault, type K3sStartFault } from '../../core/k3s/start-faults.ts'
 import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader } from '../../host/host.ts'
@@ -9,6 +10,7 @@ import type { UnitState } from '../../host/units.ts'
 import { isK3sUp } from '../../host/read/services.ts'
 import { completeFault, hasEtcdPeers, readK3sLog } from '../../host/read/k3s-fault.ts'
 import { HOST_PATHS, readClaim } from '../../host/read/k3s-markers.ts'
+import { createRepeatedErrorTracker } from '../../host/read/repeated-errors.ts'
 import type { StepContext } from '../shared/step.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
 
@@ -39,7 +41,13 @@ export const createPauseUntilReady = async (host: HostReader): Promise<Pick<Host
 }
 
 /** The role to wait for, and the restart count and log cursor from before the start. */
-export type K3sStartBaseline = { readonly role: Role; readonly cursor: string; readonly restarts: number }
+export type K3sStartBaseline = {
+  readonly role: Role
+  readonly cursor: string
+  readonly restarts: number
+  /** Called with the number of each poll that finds k3s not up. It ends the wait by throwing. */
+  readonly check?: (count: number) => Promise<void>
+}
 
 /** The k3s log from a cursor onwards. */
 export type K3sStartLog = {
@@ -47,10 +55,10 @@ export type K3sStartLog = {
   readonly lines: readonly string[]
   /** The last 400 lines that may explain a failure. They reach back over several starts. */
   readonly diagnostic: readonly string[]
-  /** Reads new lines. */
-  readonly read: () => Promise<void>
-  /** Reads new lines, and throws if they show that waiting won't help. */
-  readonly poll: (unit: UnitState) => Promise<void>
+  /** Reads and returns new lines. */
+  readonly read: () => Promise<readonly string[]>
+  /** Reads and returns new lines. Throws if they show that waiting won't help. */
+  readonly poll: (unit: UnitState) => Promise<readonly string[]>
 }
 
 const append = (lines: string[], more: readonly string[]): void => {
@@ -90,20 +98,21 @@ const isGone = (unit: UnitState): boolean => unit.active === 'failed' || unit.lo
 export const openStartLog = (host: HostReader, role: Role, from: string): K3sStartLog => {
   const [lines, diagnostic]: [string[], string[]] = [[], []]
   let cursor = from
-  const read = async (): Promise<void> => {
+  const read = async (): Promise<readonly string[]> => {
     const more = await readK3sLog(host, role, { after: cursor })
     cursor = more.cursor
     append(lines, more.lines)
     append(diagnostic, more.lines.filter(isDiagnosticLine))
+    return more.lines
   }
   return {
     lines,
     diagnostic,
     read,
     poll: async (unit) => {
-      await read()
+      const more = await read()
       const fault = findK3sStartFault(diagnostic)
-      if (fault === null || fault.code === null) return
+      if (fault === null || fault.code === null) return more
       // The error may be far from the end of the log, because k3s logs a lot while it shuts down.
       const errors = diagnostic.slice(-5).filter((line) => !lines.slice(-40).includes(line))
       throw new DroverError(fault.code, await failureMessage(host, role, fault), {
@@ -134,18 +143,21 @@ export const waitUntilK3sUp = async (
   const log = openStartLog(host, from.role, from.cursor)
   const report = skipRepeatedMessages(context.reportProgress)
   const pauses = await createPauseUntilReady(host)
+  const track = createRepeatedErrorTracker(WHILE_STARTING)
   let polledAt = 0
   const intervalMs = (): number => pacedMs(POLL_INTERVAL_MS, context.elapsed() - polledAt)
-  await poll(pauses, { intervalMs, signal: context.signal }, async () => {
+  await poll(pauses, { intervalMs, signal: context.signal }, async (count) => {
     polledAt = context.elapsed()
     const unit = await host.units.state(k3sUnitOf(from.role))
     if (await isK3sUp(host, from.role, unit)) return true
-    await log.poll(unit)
+    const [repeated] = await track(host, { lines: await log.poll(unit), now: polledAt })
+    await from.check?.(count)
     if (isGone(unit))
       throw new DroverError('k3s.start', `its service is ${unit.load}, ${unit.active}`, {
         evidence: log.lines.slice(-40).join('\n'),
       })
-    report(progressMessage(unit, unit.restarts - from.restarts, log.lines))
+    const progress = progressMessage(unit, unit.restarts - from.restarts, log.lines)
+    report(repeated === undefined ? progress : `${progress}; it keeps logging: ${repeated.slice(0, 400)}`)
     return false
   })
 }
