@@ -61,6 +61,8 @@ export type ScriptedHost = {
   volumes?: readonly string[]
   /** Replaces the results of health checks, which otherwise pass while k3s is active. */
   health?: ReportedFacts['health']
+  /** The member list that its etcd member reports. */
+  etcdMembers?: NonNullable<ReportedFacts['etcd']>['members']
   /** The sizes that its etcd member reports. */
   etcdSpace?: NonNullable<ReportedFacts['etcd']>['space']
   /** Replaces the result of a step that succeeds. */
@@ -261,7 +263,10 @@ const snapshotOf = (
 })
 
 /** Member IDs are derived from addresses, and the member at 10.0.0.11 is the leader. */
-const etcdOf = (member: EtcdMember, { ip, etcdSpace: space }: ScriptedHost): ReportedFacts['etcd'] => {
+const etcdOf = (
+  member: EtcdMember,
+  { ip, etcdSpace: space, etcdMembers = null }: ScriptedHost,
+): ReportedFacts['etcd'] => {
   if (member === 'none') return null
   const role = member === 'learner' ? 'learner' : 'voter'
   return {
@@ -270,7 +275,7 @@ const etcdOf = (member: EtcdMember, { ip, etcdSpace: space }: ScriptedHost): Rep
     healthy: member === 'voter',
     leader: member === 'unhealthy' ? null : '100011',
     raftIndex: 1,
-    members: null,
+    members: etcdMembers,
     ...(space === undefined ? {} : { space }),
   }
 }

@@ -161,6 +161,31 @@ describe('a cluster with three servers and an agent', () => {
     ])
   })
 
+  it("a server that etcd no longer lists counts as removed, although its k3s hasn't noticed", async () => {
+    const listOnly = (...names: readonly string[]): Promise<void> => {
+      host('node-1').etcdMembers = names
+        .map(host)
+        .map(({ name, ip }) => ({
+          id: ip.replaceAll('.', ''),
+          name,
+          peer: `https://${ip}:2380`,
+          learner: false,
+        }))
+      return report({ 'node-3': { k3s: { status: 'unknown', reason: 'WaitingForPeers' } } })
+    }
+    Object.assign(host('node-3').facts, { etcd: 'none' })
+    await listOnly('node-1', 'node-3', 'node-4')
+    expect(await rootCauses()).toBe('WaitingForPeers node-3')
+    await listOnly('node-1', 'node-4')
+    expect(await roots()).toMatchObject([{ reason: 'MemberRemoved', command: 'drover apply home' }])
+  })
+
+  it('a start that stalls is shown with what k3s keeps logging', async () => {
+    const evidence = 'k3s keeps logging: no route to host'
+    await report({ 'node-2': { k3s: { ...failing('StartStalled'), evidence } } })
+    expect((await summaries())[0].lines).toContain(evidence)
+  })
+
   it("one server's list of Nodes doesn't overrule the others", async () => {
     const { nodes } = fixture.site
     await connectHost(fixture.coordinator, host('node-3'), {})

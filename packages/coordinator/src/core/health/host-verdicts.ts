@@ -3,6 +3,7 @@ import {
   formatMessage,
   type HealthCheck,
   HOST_CONDITIONS,
+  isK3sRunning,
   isVotingByOwnReport,
   type ObservedNode,
 } from '@drover/protocol'
@@ -60,8 +61,24 @@ const unitVerdict = ({ facts: { k3s }, canCheck }: MemberInput): Verdict => {
   return failed('K3sExited', { evidence: k3s.lastFatal ?? undefined })
 }
 
-const k3sVerdict = (member: MemberInput): Verdict => {
+/**
+ * True for a server that has etcd data, but is missing from the member list of a working quorum. Its own k3s
+ * may never notice. During a run, the list may be older than a join.
+ */
+const isMemberRemoved = ({ name, facts }: MemberInput, { etcd, isChanging }: ConditionInput): boolean =>
+  !isChanging &&
+  facts.k3s?.datastore === 'etcd' &&
+  isK3sRunning(facts.k3s) &&
+  etcd !== null &&
+  etcd.healthy >= etcd.quorum &&
+  etcd.members.every(({ host, peer }) => peer !== null && host !== null && host !== name)
+
+const SYMPTOMS_OF_REMOVAL: ReadonlySet<string> = new Set(['StartStalled', 'CrashLoop'])
+
+const k3sVerdict = (member: MemberInput, input: ConditionInput): Verdict => {
   const diagnosis = verdictOfCheck(member, 'k3s')
+  const hasOwnCause = isFalse(diagnosis) && !SYMPTOMS_OF_REMOVAL.has(diagnosis.reason)
+  if (!hasOwnCause && isMemberRemoved(member, input)) return failed('MemberRemoved')
   if (isFalse(diagnosis) || diagnosis.reason === 'WaitingForPeers') return diagnosis
   const isStarting = !member.canCheck && member.facts.k3s?.state === 'starting'
   return worstOf(unitVerdict(member), isStarting ? unknown('K3sStarting') : diagnosis)
@@ -153,7 +170,7 @@ export const createHostJudge = (input: ConditionInput): ((member: MemberInput) =
       MemoryAvailable: check('memory'),
       ClockSynchronized: clockVerdict(member),
       CertificatesValid: worstOf(found.CertificatesValid, certificatesReported(member, input)),
-      K3sRunning: k3sVerdict(member),
+      K3sRunning: k3sVerdict(member, input),
       APIServerAvailable: apiVerdict(member),
       EtcdMemberHealthy: etcdVerdict(member, input),
       EndpointReachable: check('endpoint'),
