@@ -2,7 +2,7 @@ import process from 'node:process'
 import { startupSnapshot } from 'node:v8'
 import { interceptMutations } from '@drover/agent'
 import { executeStepOnFakeHost } from './execute-order.ts'
-import { STEP_TEST_CASES, fakeHostAt, orderForCase } from './step-case.ts'
+import { CRASH_TEST_CASES, fakeHostAt, orderForCase } from './step-case.ts'
 
 /** Returns a function that kills this process with SIGKILL on its n-th call. With 0 it never does. */
 const dieAt = (crashPoint: number): (() => void) => {
@@ -15,7 +15,7 @@ const dieAt = (crashPoint: number): (() => void) => {
 
 const main = async (): Promise<void> => {
   const [root = '', name = '', journalCrashPoint = '0', changeCrashPoint = '0'] = process.argv.slice(1)
-  const kind = STEP_TEST_CASES.find((one) => one === name)
+  const kind = CRASH_TEST_CASES.find((one) => one === name)
   if (kind === undefined) throw new Error(`no case ${name}`)
 
   const atAppend = dieAt(Number(journalCrashPoint))

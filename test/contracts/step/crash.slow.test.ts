@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest'
+import { powerCycle, readK3sEventLog } from '../../kit/fake-host/fake-host.ts'
 import { createStepCrashHarness } from './crash-harness.ts'
+import { executeStepOnFakeHost } from './execute-order.ts'
 import { findUnrecoveredFailures } from './inject-failures.ts'
 import { createPreparedHostFactory } from './prepared-hosts.ts'
-import { STEP_TEST_CASES } from './step-case.ts'
+import { REJOIN_CASE } from './rejoin-case.ts'
+import { orderForCase, STEP_TEST_CASES } from './step-case.ts'
 
 const harness = createStepCrashHarness()
 const fresh = createPreparedHostFactory()
@@ -43,5 +46,25 @@ describe.each(STEP_TEST_CASES.filter((kind) => !kind.endsWith('.read')))('step %
     expect(unexpected(mismatches)).toEqual([])
     // Each change has two crash points, and all other steps make at least two changes.
     expect(crashPoints).toBeGreaterThanOrEqual(ONE_CHANGE.has(kind) ? 2 : 4)
+  })
+})
+
+describe.each(['append', 'change'] as const)('a server that rejoins etcd, interrupted at each %s', (name) => {
+  it('resumes after a kill and ends as if uninterrupted', async () => {
+    const { crashPoints, mismatches } = await harness.crashAtEachPoint(REJOIN_CASE, name, 1)
+    expect(mismatches).toEqual([])
+    expect(crashPoints).toBeGreaterThanOrEqual(8)
+  })
+
+  it('resumes after a power cut and gives up its data exactly once', async () => {
+    const outcomes = new Set<string>()
+    for (let point = 1; ; point += 1) {
+      const root = await harness.fresh(REJOIN_CASE)
+      if (!(await harness.runUntilCrash(root, REJOIN_CASE, { [name]: point }))) break
+      powerCycle(root)
+      const { type } = await executeStepOnFakeHost({ root, order: orderForCase(REJOIN_CASE) })
+      outcomes.add([type, ...readK3sEventLog(root).filter((line) => line === 'rejoin')].join(' '))
+    }
+    expect([...outcomes]).toEqual(['DONE rejoin'])
   })
 })

@@ -11,6 +11,7 @@ import {
   runStepPhases,
 } from '@drover/agent'
 import { readHostState, hostStateFile } from '../../kit/fake-host/host-state.ts'
+import { REJOIN_CASE, removeOwnMember } from './rejoin-case.ts'
 import {
   fakeHostAt,
   stepKindOf,
@@ -71,6 +72,7 @@ export const prepareHostForStepTest = async (root: string, of: StepTestCase): Pr
     if (end.type !== 'DONE') throw new Error(`${before} before ${of}: ${JSON.stringify(end)}`)
   }
   createStepPreconditions(root, stepKindOf(of))
+  if (of === REJOIN_CASE) removeOwnMember(root)
   // In production, the Drover agent opens the committed rules' ports in ufw or firewalld within seconds. No
   // agent runs here, so do it directly.
   if (of === 'firewall.replace') await fakeHostAt(root).firewall.align()

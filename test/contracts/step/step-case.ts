@@ -43,6 +43,7 @@ import { MAINTENANCE_STEP_PARAMS, MAINTENANCE_STEP_SETUP } from './maintenance-c
 import { ETCD_STEP_PARAMS, ETCD_STEP_SETUP } from './etcd-cases.ts'
 import { fakeManifestDownload, MANIFEST } from './manifest-cases.ts'
 import { PREREQUISITES, RUNNING } from './prerequisites.ts'
+import { REJOIN_CASE, REJOIN_PARAMS } from './rejoin-case.ts'
 import { VOLUME_STEP_PARAMS, VOLUME_STEP_SETUP } from './volume-cases.ts'
 
 /** The host that all step test cases run on. */
@@ -208,6 +209,7 @@ export type StepTestCase =
   | 'vip.set for none'
   | 'snapshot.take on etcd'
   | 'k3s.start for new certificates'
+  | typeof REJOIN_CASE
 
 const VARIANT_PARAMS: { readonly [C in Exclude<StepTestCase, StepKind>]: object } = {
   'snapshot.take on etcd': { ...STEP_TEST_PARAMS['snapshot.take'], datastore: 'etcd' },
@@ -217,18 +219,22 @@ const VARIANT_PARAMS: { readonly [C in Exclude<StepTestCase, StepKind>]: object 
     vip: { address: '10.0.0.50', iface: 'eth0', self: '10.0.0.11', peers: ['10.0.0.12'] },
   },
   'vip.set for none': { cluster: CLUSTER, vip: null },
+  [REJOIN_CASE]: { ...STEP_TEST_PARAMS['k3s.start'], ...REJOIN_PARAMS },
 }
 
-export const STEP_TEST_CASES: readonly StepTestCase[] = [
+export const CRASH_TEST_CASES: readonly StepTestCase[] = [
   ...(Object.keys(STEPS) as StepKind[]),
   ...(Object.keys(VARIANT_PARAMS) as Exclude<StepTestCase, StepKind>[]),
 ]
+
+/** A rejoin isn't undone, because etcd never takes a removed member back, so only the crash tests run it. */
+export const STEP_TEST_CASES: readonly StepTestCase[] = CRASH_TEST_CASES.filter((of) => of !== REJOIN_CASE)
 
 export const stepKindOf = (of: StepTestCase): StepKind => of.replace(/ (?:on|for) .*$/, '') as StepKind
 
 /** Returns the steps that must run on a host before a case. */
 export const prerequisiteStepsOf = (of: StepTestCase): readonly StepKind[] => {
-  if (of === 'k3s.start for new certificates') return RUNNING
+  if (of.startsWith('k3s.start for ')) return RUNNING
   return of.startsWith('vip.set for ')
     ? [...PREREQUISITES['vip.set'], 'vip.set']
     : PREREQUISITES[stepKindOf(of)]
@@ -252,7 +258,7 @@ const lettersOf = (at: number): string => LETTERS.charAt(Math.floor(at / 32)) + 
 export const orderForCase = (of: StepTestCase, index = 0): TypedOrder =>
   ({
     id: OrderIdSchema.parse(
-      `ord-${'a'.repeat(12)}${lettersOf(STEP_TEST_CASES.indexOf(of))}${lettersOf(index)}`,
+      `ord-${'a'.repeat(12)}${lettersOf(CRASH_TEST_CASES.indexOf(of))}${lettersOf(index)}`,
     ),
     run: null,
     request: null,
@@ -337,6 +343,7 @@ const NEEDS_ETCD: ReadonlySet<StepTestCase> = new Set([
   'etcd.disarm',
   'k3s.set-aside',
   'snapshot.take on etcd',
+  REJOIN_CASE,
 ])
 
 /** Builds the message that tells a host to run `before`, a prerequisite step of the test case `of`. */

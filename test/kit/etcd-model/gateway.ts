@@ -97,3 +97,9 @@ export const healthResponse = (hasLeader: boolean): GatewayResponse => ({
   status: hasLeader ? 200 : 503,
   body: JSON.stringify({ health: String(hasLeader), reason: hasLeader ? '' : 'RAFT NO LEADER' }),
 })
+
+/** Simulates /members on a member's peer port. Unlike the gateway, it has IDs as JSON numbers. */
+export const peerMembersBody = (members: readonly EtcdMember[]): string =>
+  JSON.stringify(
+    members.map((member) => ({ ...toGatewayMember(member), ID: undefined, id: Number(member.id) })),
+  )

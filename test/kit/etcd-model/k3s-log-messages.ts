@@ -8,6 +8,8 @@ export const K3S_ETCD_LOG = {
     'Failed to test etcd connection: failed to get etcd status: rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused"',
   duplicate: 'duplicate node name found, please use a unique name for this node',
   removed: 'This node has been removed from the cluster - please restart k3s to rejoin the cluster',
+  /** Logged instead of `removed` if k3s sees this error of etcd first. It then writes no tombstone. */
+  stopping: 'etcd exited: server is stopping',
   rejoins: 'tombstone file has been detected, removing ${datadir}/server/db to rejoin the cluster',
   cannotRejoin:
     'tombstone file has been detected but --server is empty: backup and delete ${datadir}/server/db to create a new cluster, or set --server to rejoin the cluster',
@@ -41,3 +43,7 @@ export const missingTokenMessage = (path: string): string =>
 /** The fatal error of a cluster reset whose snapshot doesn't exist. */
 export const missingSnapshotMessage = (path: string): string =>
   resetFailedMessage(`etcd: snapshot path does not exist: ${path}`)
+
+/** The line that etcd itself logs when a peer tells it of its removal. */
+export const ETCD_REMOVED_LINE =
+  '{"level":"warn","msg":"server error","error":"the member has been permanently removed from the cluster"}'

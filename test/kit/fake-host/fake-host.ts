@@ -33,7 +33,13 @@ import {
 } from '@drover/agent'
 import { kubeletHealth, runK3sVersion } from '../host-model/k3s.ts'
 import { POWERED_OFF_UNIT } from '../host-model/systemd.ts'
-import { handleSimEtcdRequest, saveSimEtcdSnapshot, promoteSimLearner, removeSimMember } from './sim-etcd.ts'
+import {
+  handleSimEtcdRequest,
+  saveSimEtcdSnapshot,
+  listSimPeerMembers,
+  promoteSimLearner,
+  removeSimMember,
+} from './sim-etcd.ts'
 import { maintainSimEtcd } from './sim-etcd-space.ts'
 import { interruptEtcdMigration, deleteNetworkLink } from './sim-k3s.ts'
 import { runSimDrill } from './sim-drill.ts'
@@ -235,6 +241,7 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
     etcd: {
       ...createEtcdReader(loopback),
       canReachPeer: async () => true,
+      membersOfPeer: async (peer) => listSimPeerMembers(root, peer),
       promote: async (id) => (isUp(root) ? promoteSimLearner(root, id) : null),
       remove: async (id) => (isUp(root) ? removeSimMember(root, id) : null),
       maintain: async (request) => (isUp(root) ? maintainSimEtcd(root, request) : null),

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import type { HostProcess } from '@drover/agent'
 import type { Json } from '@drover/protocol'
+import type { EtcdMember } from '../etcd-model/member.ts'
 import { createUnit, type FakeSystemdUnit } from '../host-model/systemd.ts'
 import type { SimEtcd } from './sim-etcd.ts'
 import type { SimNftTable } from './sim-nft.ts'
@@ -21,7 +22,8 @@ export type FakeHostState = {
   nftTables: string[]
   /**
    * What k3s and etcd did, in order: `initialise`, `start server`, `start agent`, `stop`, `promote NAME`,
-   * `remove NAME`, `cordon NODE`, `uncordon NODE`, `delete node NODE`, `reset`, `certificates aside`.
+   * `remove NAME`, `cordon NODE`, `uncordon NODE`, `delete node NODE`, `reset`, `rejoin`, `certificates
+   * aside`.
    */
   ledger: string[]
   counter: number
@@ -43,6 +45,10 @@ export type FakeHostState = {
   uploads: Record<string, { bytes: number; total: number; sha256: string }>
   /** The host's etcd, if it has one. It only responds while k3s is running. */
   etcd: SimEtcd | null
+  /** The member list that each other etcd member serves, by its peer URL. */
+  etcdPeers: Record<string, EtcdMember[]>
+  /** While true, k3s waits silently for its removed etcd member. A start with a tombstone ends that. */
+  isRemoved: boolean
   /** Maps each Node's name to whether it is cordoned. The API serves these while k3s is running. */
   nodes: Record<string, boolean>
   /** The Nodes that have Drover's drained label. */
@@ -71,6 +77,8 @@ const FRESH: FakeHostState = {
   timers: {},
   uploads: {},
   etcd: null,
+  etcdPeers: {},
+  isRemoved: false,
   nodes: {},
   marked: [],
   patched: {},

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { DroverError, ETCD_PORTS, K3S_LAYOUT } from '@drover/protocol'
 import type { LoopbackResponse, LoopbackRequest, EtcdSnapshotRequest } from '@drover/agent'
+import { type EtcdPeer, parseEtcdPeers } from '../../../packages/agent/src/core/etcd/removal.ts'
 import {
   checkPromoteLearner,
   checkRemoveMember,
@@ -12,8 +13,9 @@ import {
   type GatewayMemberState,
   handleGatewayRequest,
   healthResponse,
+  peerMembersBody,
 } from '../etcd-model/gateway.ts'
-import { type EtcdMember, memberName, votersOf } from '../etcd-model/member.ts'
+import { type EtcdMember, memberName, peerUrl, votersOf } from '../etcd-model/member.ts'
 import { type EtcdRefusal, ETCD_REFUSALS } from '../etcd-model/refusals.ts'
 import { readK3sSetting } from '../host-model/k3s.ts'
 import { updateHostState, readHostState, type FakeHostState } from './host-state.ts'
@@ -68,6 +70,21 @@ export const simulateEtcdJoin = (root: string, member: Omit<EtcdMember, 'learner
   updateHostState(root, ({ etcd }) => {
     if (etcd !== null) etcd.coming = { ...member, learner: true, looks: 2, refusals: 1 }
   })
+
+/** Lets each of these voters serve a member list with all of them, and the `others`. */
+export const setSimEtcdPeers = (
+  root: string,
+  voters: readonly EtcdMember[],
+  others: readonly EtcdMember[] = [],
+): void =>
+  updateHostState(root, (state) => {
+    state.etcdPeers = Object.fromEntries(voters.map(({ ip }) => [peerUrl(ip), [...voters, ...others]]))
+  })
+
+export const listSimPeerMembers = (root: string, peer: string): readonly EtcdPeer[] | null => {
+  const members = readHostState(root).etcdPeers[peer]
+  return members === undefined ? null : parseEtcdPeers(peerMembersBody(members))
+}
 
 const advanceJoin = (etcd: SimEtcd): void => {
   if (etcd.coming === null || etcd.members.some(({ id }) => id === etcd.coming?.id)) return

@@ -114,10 +114,21 @@ const initialise = (root: string, state: FakeHostState): void => {
   put(root, `${K3S_LAYOUT.data}/server/tls/server-ca.crt`, 'ca')
 }
 
+/** Moves a removed member's data to a backup folder, and joins as a new member. */
+const rejoin = (root: string, state: FakeHostState): void => {
+  state.ledger.push('rejoin')
+  state.isRemoved = false
+  renameSync(`${root}${DB}/etcd`, `${root}${DB}/etcd-backup-1`)
+  initSimEtcd(root, state, readFileSync(`${root}${K3S_LAYOUT.dropIn}`, 'utf8'))
+  const own = state.etcd?.members ?? []
+  put(root, `${DB}/etcd/name`, own[0]?.name ?? '')
+  for (const members of Object.values(state.etcdPeers)) members.push(...own)
+}
+
 /** Simulates what a k3s process writes immediately after it starts. */
 export const beginK3sStart = (root: string, state: FakeHostState, name: string): void => {
   state.ledger.push(name === 'k3s' ? 'start server' : 'start agent')
-  if (name === 'k3s') initialise(root, state)
+  if (name === 'k3s') (existsSync(`${root}${DB}/etcd/tombstone`) ? rejoin : initialise)(root, state)
 }
 
 /**

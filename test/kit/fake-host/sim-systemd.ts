@@ -51,6 +51,7 @@ const begin = (root: string, state: FakeHostState, name: string): void => {
 const advanceUnit = (root: string, state: FakeHostState, name: string): void => {
   const unit = ensureSimUnit(state, name)
   if (unit.active !== 'activating') return
+  if (state.isRemoved && state.startFault === null) return
   if (isK3sStartBlocked(root, state)) {
     unit.log.push(state.startFault ?? '')
     if (existsSync(`${root}${noRestartDropInPath('k3s')}`)) {

@@ -51,12 +51,16 @@ export const etcdLeaderOf = (sim: Simulation, store: SimDatastore): SimEtcdMembe
   return leader !== undefined && canLead(sim, store, leader) ? leader : null
 }
 
-/** True if a machine can reach the etcd at a peer URL. */
-export const canReachPeer = (sim: Simulation, machine: SimMachine, peer: string): boolean =>
-  sim.machines.some(
+/** Returns the datastore of the etcd at a peer URL, if a machine can reach it. */
+export const storeAtPeer = (sim: Simulation, machine: SimMachine, peer: string): SimDatastore | undefined =>
+  sim.machines.find(
     (other) =>
       peer === peerUrl(other.ip) && (other.k3s?.etcd ?? null) !== null && areConnected(sim, machine, other),
-  )
+  )?.k3s?.etcd?.store
+
+/** True if a machine can reach the etcd at a peer URL. */
+export const canReachPeer = (sim: Simulation, machine: SimMachine, peer: string): boolean =>
+  storeAtPeer(sim, machine, peer) !== undefined
 
 /** True if a machine's etcd member is running and can reach the leader, so raft requests succeed there. */
 export const reachesLeader = (sim: Simulation, { k3s }: SimMachine): boolean => {

@@ -21,7 +21,14 @@ import {
 import { peerUrl } from '../etcd-model/member.ts'
 import { kubeletHealth, runK3sVersion } from '../host-model/k3s.ts'
 import { diskWriter, type SimDisk, writeDiskText, diskReader, readDiskText } from './disk.ts'
-import { canReachPeer, etcdLeaderOf, tryPromoteLearner, reachesLeader, tryRemoveMember } from './etcd.ts'
+import {
+  canReachPeer,
+  etcdLeaderOf,
+  tryPromoteLearner,
+  reachesLeader,
+  storeAtPeer,
+  tryRemoveMember,
+} from './etcd.ts'
 import { isApiReady } from './k3s.ts'
 import { handleSimulatedApi, runSimulatedKubectl } from './kubectl.ts'
 import { createSimUploads } from './net.ts'
@@ -200,6 +207,12 @@ export const createSimHost = ({ state: sim, machine, caller }: SimHost): HostWri
     etcd: {
       ...createEtcdReader(loopback),
       canReachPeer: async (peer) => canReachPeer(sim, machine, peer),
+      membersOfPeer: async (peer) =>
+        storeAtPeer(sim, machine, peer)?.members.map(({ name, ip, learner }) => ({
+          name,
+          peer: peerUrl(ip),
+          learner,
+        })) ?? null,
       promote: async (id) => change(sim, machine, { how: tryPromoteLearner, id, by }),
       remove: async (id) => change(sim, machine, { how: tryRemoveMember, id, by }),
       maintain: notSimulated,

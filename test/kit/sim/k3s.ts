@@ -9,6 +9,7 @@ import type { ServerStartMode } from '../etcd-model/start-mode.ts'
 import { classifyJoin } from '../etcd-model/join.ts'
 import {
   bootstrapFailedMessage,
+  ETCD_REMOVED_LINE,
   joinFailedMessage,
   K3S_ETCD_LOG,
   joinWaitingMessage,
@@ -40,6 +41,7 @@ import { addLearner, createSimMember, reachesLeader } from './etcd.ts'
 import {
   randomBetween,
   areConnected,
+  REMOVAL_REACTIONS,
   type SimMachine,
   type SimK3s,
   type SimDatastore,
@@ -187,11 +189,17 @@ const hasLearnedOfRemoval = ({ state: sim, machine, k3s }: SimK3sProcess): boole
 }
 
 const haltAsRemoved = async (run: SimK3sProcess): Promise<never> => {
+  const byChance = REMOVAL_REACTIONS[Number(run.k3s.etcd?.member.slice(-2)) % REMOVAL_REACTIONS.length]
+  const reaction = run.state.conditions.removal ?? byChance
   await pause(run, 1_500)
-  run.log('info', K3S_ETCD_LOG.removed)
-  writeDiskText(run.machine.disk, TOMBSTONE_FILE, '')
   run.k3s.api = false
   run.k3s.etcd = null
+  if (reaction === 'exits') throw new SimK3sFatal(K3S_ETCD_LOG.stopping)
+  if (reaction === 'hangs') run.machine.units.get(run.unit)?.log.push(ETCD_REMOVED_LINE)
+  if (reaction === 'tombstone') {
+    run.log('info', K3S_ETCD_LOG.removed)
+    writeDiskText(run.machine.disk, TOMBSTONE_FILE, '')
+  }
   await pause(run, 10 ** 9)
   throw new SimK3sFatal('ended')
 }

@@ -1,6 +1,7 @@
 import { type HostPollResult, readFacts, readFences, readJournalHead } from '@drover/agent'
 import type { HelloFacts } from '@drover/protocol/wire'
 import { type SimAgentProcess, type SimAgent, sendToCoordinator } from './agent-state.ts'
+import { readLocalMembership } from './datastore.ts'
 import { createSimHost, serializeObservableState, readSimClusterApi } from './host.ts'
 
 /**
@@ -29,6 +30,19 @@ export const scheduleFactsReport = (
 }
 
 /**
+ * The planner restarts a running k3s for a fault only if its start is old. Simulated hosts don't report that
+ * age, so it is added for a member that a test has removed.
+ */
+const withStartAge = (
+  { state: sim, machine }: Pick<SimAgent, 'state' | 'machine'>,
+  reading: HostPollResult,
+): HostPollResult => {
+  const own = sim.conditions.removal === undefined ? null : readLocalMembership(sim, machine)
+  if (own === null || !own.store.gone.has(own.member)) return reading
+  return { ...reading, facts: { ...reading.facts, drift: { ...reading.facts.drift, start: 'old' } } }
+}
+
+/**
  * Reads the host's state, reusing the last result if nothing changed. Most polls find no change, and
  * rereading would take a third of a simulation's CPU time.
  */
@@ -38,10 +52,11 @@ const readFactsIfChanged = async (
 ): Promise<HostPollResult> => {
   const hostState = serializeObservableState(sim, machine)
   if (resident.lastRead?.hostState === hostState) return resident.lastRead.reading
-  const reading = await readFacts({
+  const read = await readFacts({
     host: createSimHost({ state: sim, machine, caller: { work: resident.work, by: null } }),
     cluster: async () => readSimClusterApi(sim, machine),
   })
+  const reading = withStartAge({ state: sim, machine }, read)
   resident.lastRead = { hostState, reading }
   return reading
 }

@@ -2,13 +2,14 @@ import { loseHostPermanently, powerOffHost } from './agent.ts'
 import { checkBackupsArrive, checkAllOrdersFinish } from './final-checks.ts'
 import type { InjectedCrash } from './agent-state.ts'
 import { scheduleFaults, scheduleClockJumps, FAULT_WINDOW_MS } from './faults.ts'
+import { removeMember } from './etcd.ts'
 import { checkForcedDeletion } from './force-delete.ts'
 import { findCollateralDamage } from './collateral-damage.ts'
 import { differencesFromSpec } from './outcome.ts'
 import { type SimOperator, latestRunState, startSimOperator, hasApprovedAll } from './operator.ts'
 import { createSimEnvironment, type SimEnvironment } from './site.ts'
 import type { SimScenario } from './stories.ts'
-import { randomBetween, COORDINATOR_NAME, type SimEvent } from './simulation.ts'
+import { randomBetween, COORDINATOR_NAME, type RemovalReaction, type SimEvent } from './simulation.ts'
 
 /**
  * The result of a simulated scenario: invariant violations, the messages shown when the operator's attention
@@ -91,6 +92,33 @@ export const powerCutAfter = (what: SimEvent['what'], ms: number, isPermanent = 
         else if (isPermanent) loseHostPermanently(agent)
         else powerOffHost(agent, { forMs: 20_000, isOrderly: false })
       })
+    }
+    poll()
+  },
+})
+
+/**
+ * Removes a server's etcd member behind Drover's back, once it has its data as a learner or has served as a
+ * voter. With `isOff`, the server is without power at that time.
+ */
+export const removeMemberOf = (
+  name: string,
+  {
+    as,
+    isOff,
+    reaction,
+  }: { readonly as: 'learner' | 'voter'; readonly isOff: boolean; readonly reaction: RemovalReaction },
+): FaultInjection => ({
+  ms: 0,
+  begin: ({ state: sim, agents }) => {
+    sim.conditions.removal = reaction
+    const agent = agents.find(({ machine }) => machine.name === name)
+    const poll = (): void => {
+      const k3s = agent?.machine.k3s
+      const own = as === 'learner' || k3s?.api === true ? k3s?.etcd : null
+      if (agent === undefined || !own) return void sim.timeline.after(50, poll)
+      if (isOff) powerOffHost(agent, { forMs: 20_000, isOrderly: false })
+      removeMember(sim, own.store, { id: own.member, by: null })
     }
     poll()
   },

@@ -104,9 +104,23 @@ export type SimEvent = {
 
 /**
  * Network and host conditions: the maximum frame delay in ms, the percentage of frames that are duplicated
- * (`twice`) or reordered (`late`), and the factor by which k3s is slowed down.
+ * (`twice`) or reordered (`late`), and the factor by which k3s is slowed down. Without `removal`, the
+ * member's random ID decides k3s's reaction.
  */
-export type SimConditions = { delay: number; twice: number; late: number; slow: number }
+export type SimConditions = {
+  delay: number
+  twice: number
+  late: number
+  slow: number
+  removal?: RemovalReaction
+}
+
+/**
+ * How k3s reacts to the removal of its member: it writes a `tombstone`, or without one it `hangs` after
+ * logging etcd's error, `exits`, or stays `silent` like a learner that knows no peers.
+ */
+export const REMOVAL_REACTIONS = ['tombstone', 'hangs', 'exits', 'silent'] as const
+export type RemovalReaction = (typeof REMOVAL_REACTIONS)[number]
 
 /**
  * The coordinator's clock skew in ms. `ahead` is that of its machine, and `served` that of the running

@@ -11,6 +11,7 @@ import {
 } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { prepareK3sBinary, type K3sBinary } from '../drover/k3s-binary.ts'
+import type { Host } from '../host.ts'
 import { openLab, type Lab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
@@ -38,7 +39,20 @@ const TLS = '/var/lib/rancher/k3s/server/tls/etcd'
 const SERVERS = ['one', 'two', 'three'] as const
 type Server = (typeof SERVERS)[number]
 
-const isReal = (process.env['K3S_BIN'] ?? '') !== ''
+const DB = '/var/lib/rancher/k3s/server/db'
+
+type ListedMember = { readonly ID: string; readonly name?: string; readonly peerURLs: readonly string[] }
+
+/**
+ * A real k3s writes its tombstone by chance, so its unit deletes the file whenever k3s has stopped. The
+ * stand-in is told to write none.
+ */
+const suppressTombstones = async (host: Host): Promise<void> => {
+  await host.must(`mkdir -p /etc/systemd/system/k3s.service.d
+    printf '[Service]\\nExecStopPost=/bin/rm -f ${DB}/etcd/tombstone\\n' > /etc/systemd/system/k3s.service.d/no-tombstone.conf
+    echo '{"writesTombstone":false}' > /etc/k3s-double.json
+    systemctl daemon-reload`)
+}
 
 describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-etcd-'))
@@ -197,45 +211,81 @@ describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts
     },
   )
 
-  const expectRejoinAfterRemoval = async (): Promise<void> => {
-    const id = await writeSignedOrder(hostOf('three'), 'k3s.start', { params: startOf('three') })
-    await hostOf('three').host.must(stepCommand(id).join(' '))
-    const peer = `https://${hostOf('three').host.address}:2380`
-    const idOf = (list: string): string | null =>
-      (JSON.parse(list) as { members: { ID: string; peerURLs: string[] }[] }).members.find(({ peerURLs }) =>
-        peerURLs.includes(peer),
-      )?.ID ?? null
-    const member = await until('its learner', async () => idOf(await listOn('one')), { everyMs: 20 })
-    // Wait until the new member has received etcd's data before cutting its power. Until then it knows no
-    // peers, so it could never find out that it was removed.
-    await until(
-      'its copy of the data',
-      async () =>
-        (await hostOf('three').host.journal('k3s')).includes('"msg":"applied snapshot"') ? true : null,
-      { everyMs: 100 },
+  const membersOfOne = async (): Promise<readonly ListedMember[]> =>
+    (JSON.parse(await listOn('one')) as { members: ListedMember[] }).members
+  const idOfThird = async (): Promise<string | null> =>
+    (await membersOfOne()).find(({ peerURLs }) =>
+      peerURLs.includes(`https://${hostOf('three').host.address}:2380`),
+    )?.ID ?? null
+  /** etcd refuses for a few seconds after a member has connected. */
+  const removeMember = (id: string | null) =>
+    until(
+      'the removal',
+      async () => {
+        await callEtcd('one', 'remove', JSON.stringify({ ID: id }))
+        return (await idOfThird()) === id ? null : true
+      },
+      { everyMs: 500 },
     )
-    await hostOf('three').host.powerCut()
-    await callEtcd('one', 'remove', JSON.stringify({ ID: member }))
-    await hostOf('three').host.boot()
-    const [end, promotion] = await Promise.all([executeOrder(hostOf('three'), id), promote('three')])
-    expect(end).toMatchObject({ type: 'DONE', recovered: true })
+  /** The order names only the first server, so the step has to find the second one through its list. */
+  const orderThirdStart = async (change: Partial<StepParams<'k3s.start'>> = {}) => {
+    const voters = (await membersOfOne()).flatMap(({ name = '', peerURLs: [peer = ''] }) =>
+      name.startsWith('one-') ? [{ name, peer }] : [],
+    )
+    return writeSignedOrder(hostOf('three'), 'k3s.start', {
+      params: { ...startOf('three'), voters, ...change },
+    })
+  }
+  const expectRejoin = async (order: Awaited<ReturnType<typeof orderThirdStart>>, old: string | null) => {
+    const [end, promotion] = await Promise.all([executeOrder(hostOf('three'), order), promote('three')])
+    expect(end).toMatchObject({ type: 'DONE' })
     expect(promotion.end).toMatchObject({ type: 'DONE', result: { voters: 3 } })
-    expect((await factsOn('three')).reported?.id).not.toBe(member)
+    expect((await factsOn('three')).reported?.id).toBe(await idOfThird())
+    expect(await idOfThird()).not.toBe(old)
+    receipts.push(
+      ...promotion.records.flatMap((record) => (record.type === 'APPLIED' ? [record.receipt] : [])),
+    )
+    return end
   }
+  const countBackups = async (): Promise<number> =>
+    Number(await hostOf('three').host.must(`ls -d ${DB}/etcd-backup-*/member | wc -l`))
 
-  const expectJoin = async (): Promise<void> => {
-    const { id, shown: outcome } = await joins('three')
-    expect(outcome).toMatchObject(joinedAs(id, 3))
-    expect(receipts).toContainEqual(expect.objectContaining({ promoted: true }))
-  }
-
-  // The third server can join only once, and only a real k3s recovers from its removal.
   it(
-    'a third server becomes a voter; on a real k3s, as a new member after a power cut and its removal',
+    'a learner that is removed during a power cut rejoins without a tombstone from k3s',
     { timeout: 300_000 },
     async () => {
-      await (isReal ? expectRejoinAfterRemoval() : expectJoin())
-      expect((await listOn('one')).match(/"ID"/g)).toHaveLength(3)
+      const { host } = hostOf('three')
+      await suppressTombstones(host)
+      const order = await orderThirdStart()
+      await host.must(stepCommand(order).join(' '))
+      await until(
+        'its etcd data',
+        async () => (await host.must(`test ! -d ${DB}/etcd/member/wal || echo yes`)) || null,
+        { everyMs: 100, limitMs: 180_000 },
+      )
+      await host.powerCut()
+      const learner = await idOfThird()
+      await removeMember(learner)
+      await host.boot()
+      expect(await expectRejoin(order, learner)).toMatchObject({ recovered: true })
+      expect(await countBackups()).toBe(1)
+    },
+  )
+
+  it(
+    'a voter that is removed while it runs rejoins without a tombstone from k3s',
+    { timeout: 300_000 },
+    async () => {
+      const voter = await idOfThird()
+      await removeMember(voter)
+      await until(
+        'its etcd to stop',
+        async () => ((await factsOn('three')).reported === null ? true : null),
+        { everyMs: 500 },
+      )
+      await expectRejoin(await orderThirdStart({ restartFor: 'MemberRemoved' }), voter)
+      expect(await countBackups()).toBe(2)
+      expect(receipts).toContainEqual(expect.objectContaining({ promoted: true }))
     },
   )
 

@@ -10,6 +10,7 @@ import {
   parseEtcdRange,
   parseEtcdStatus,
 } from '../core/etcd/responses.ts'
+import type { EtcdPeer } from '../core/etcd/removal.ts'
 import type { LoopbackClient, LoopbackRequest, LoopbackResponse } from './loopback.ts'
 import { type HostSubsystem, targetFromFirstArg } from './subsystem.ts'
 import { type AbsolutePath, absolutePath } from './path.ts'
@@ -42,6 +43,8 @@ export type EtcdReader = {
   readonly countObjects: (linearizable: boolean) => Promise<EtcdCount | null>
   /** Returns true if another member responds at its peer URL in time. */
   readonly canReachPeer: (peer: string) => Promise<boolean>
+  /** Returns another member's view of the member list, from its peer URL. */
+  readonly membersOfPeer: (peer: string) => Promise<readonly EtcdPeer[] | null>
 }
 
 /**
@@ -143,7 +146,9 @@ const prefixRange = (prefix: string): object => {
 }
 
 /** Creates a reader that queries this host's etcd member over loopback. */
-export const createEtcdReader = (loopback: LoopbackClient): Omit<EtcdReader, 'canReachPeer'> => {
+export const createEtcdReader = (
+  loopback: LoopbackClient,
+): Omit<EtcdReader, 'canReachPeer' | 'membersOfPeer'> => {
   const query = async <T>(request: LoopbackRequest, parse: (text: string) => T): Promise<T | null> => {
     const response = await loopback(request)
     return response?.status === 200 ? parse(response.body) : null

@@ -1,10 +1,9 @@
-import { DroverError, k3sUnitOf } from '@drover/protocol'
+import { k3sUnitOf } from '@drover/protocol'
 import * as z from 'zod'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { DATASTORE_PATHS } from '../host/read/datastore.ts'
-import { hasServerToJoin, HOST_PATHS, readK3sStartRecord } from '../host/read/k3s-markers.ts'
-import { poll } from '../host/poll.ts'
+import { HOST_PATHS, readK3sStartRecord } from '../host/read/k3s-markers.ts'
 import { checkK3sStart } from './start/check.ts'
+import { createRemovalWatch, prepareRejoinIfRemoved, recoverFromRemoval } from './start/rejoin.ts'
 import { noteK3sStart, undoK3sStart } from './start/undo.ts'
 import { POLLS_AFTER_RESTART, waitUntilK3sStable } from './k3s/wait-until-stable.ts'
 import { waitUntilK3sUp } from './k3s/wait-until-up.ts'
@@ -42,41 +41,17 @@ const awaitStart = async (host: HostReader, context: Context): Promise<void> => 
     role,
     cursor: await logCursorOfOrder(host, role, context.order.id),
     restarts: (await host.units.state(k3sUnitOf(role))).restarts,
+    check: createRemovalWatch(host, context),
   })
-}
-
-const MAX_POLLS = 120
-
-/**
- * True if the start failed because this server's etcd member was removed and it has a server to join. k3s
- * doesn't recover from that by itself, but joins as a new member after a restart.
- */
-const mayRejoin = async (host: HostReader, error: unknown): Promise<boolean> =>
-  error instanceof DroverError && error.code === 'k3s.removed' && (await hasServerToJoin(host))
-
-/**
- * Prepares a server to rejoin after its etcd member was removed. Waits for k3s's tombstone file, which makes
- * the next start move the old data away instead of failing again. Then stops k3s, which would otherwise keep
- * logging the removal.
- */
-const prepareRejoin = async (host: HostWriter, context: Context): Promise<void> => {
-  context.reportProgress(
-    'its etcd member has been removed in the meantime; restarting k3s so that it joins again',
-  )
-  await poll(host, { intervalMs: 500, retries: MAX_POLLS, signal: context.signal }, () =>
-    host.files.has(DATASTORE_PATHS.tombstone),
-  )
-  await host.units.stop(k3sUnitOf(context.params.role))
 }
 
 /** Fixes the cause of a failed start and starts k3s again. Rethrows the error if there is no known fix. */
 const recoverAndRestart = async (host: HostWriter, context: Context, error: unknown): Promise<void> => {
   if (await canResetFirstStart(host, context, error)) await resetFirstStart(host, context)
-  else if (await mayRejoin(host, error)) await prepareRejoin(host, context)
   else if (isCredFilesRejectedError(error)) {
     await host.units.stop(k3sUnitOf(context.params.role))
     await removeRejectedCredFiles(host, error)
-  } else throw error
+  } else if (!(await recoverFromRemoval(host, context, error))) throw error
   await startK3sIfNeeded(host, startOf(context))
 }
 
@@ -88,6 +63,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
   const isOtherFlannel = await mayChangeFlannelBackend(host, context.params)
   if (await needsCertificateRenewal(host, certificates))
     await renewCertificates(host, role, context.reportProgress)
+  await prepareRejoinIfRemoved(host, context)
   const isFirst = !(await host.files.has(HOST_PATHS.wasActive))
   await startK3sIfNeeded(host, startOf(context))
   try {

@@ -123,6 +123,8 @@ export const Capability = {
 
   /** From level 13 (0.16.0), the Drover agent keeps Traefik's CRDs when k3s's Traefik is disabled. */
   traefikCrds: 13,
+  /** From level 13 (0.16.0), the Drover agent asks etcd's voters whether its server's member was removed. */
+  removalCheck: 13,
 } as const
 
 /** The capability level of this build's Drover agent. */

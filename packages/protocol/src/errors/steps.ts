@@ -211,7 +211,7 @@ export const STEP_ERRORS = {
     retryable: true,
     cause: "The server's etcd member was removed while k3s was down or cut off.",
     remedy:
-      'If its settings name another server, Drover restarts it and it joins as a new member; if not, see `drover logs HOST`.',
+      'Its data is kept until a quorum of the other servers confirms the removal. Check that they are running and that it can reach their TCP port 2380, then run `drover apply CLUSTER`.',
   },
   'k3s.to-etcd': {
     status: 500,

@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { MAX_ETCD_MEMBERS } from '../base/datastore.ts'
 import type { SelfReportedFacts } from '../facts/index.ts'
 import { ClusterNameSchema, Sha256Schema } from '../base/ids.ts'
 import { k3sUnitOf } from '../k3s/paths.ts'
@@ -48,7 +49,7 @@ const labelsAfterStart = (external: Partial<Pick<HostFacts, 'node' | 'given'>> =
 export const k3sStartStep = defineStep({
   kind: 'k3s.start',
   summary:
-    'Enables and starts the k3s service, restarts it if its settings have changed, and repairs a first start that was interrupted; gives k3s new certificates if asked to.',
+    'Enables and starts the k3s service, restarts it if its settings have changed, repairs a first start that was interrupted, and lets a server whose etcd member was removed join again; gives k3s new certificates if asked to.',
   params: () =>
     z.strictObject({
       role: z.enum(['server', 'agent']),
@@ -78,6 +79,13 @@ export const k3sStartStep = defineStep({
       ca: Sha256Schema.optional().describe(
         "the cluster's CA, which the tokens of a joiner name; only in the order, once a server has reported it",
       ),
+      voters: z
+        .array(z.strictObject({ name: z.string().min(1).max(300), peer: z.string().max(300) }))
+        .max(MAX_ETCD_MEMBERS)
+        .optional()
+        .describe(
+          'the names and peer URLs of the other etcd voters, which a server asks whether its member was removed; only in the order',
+        ),
     }),
   result: () => z.strictObject({ seconds: z.int(), cured: z.boolean() }),
   class: ({ role, initialises }) => (role === 'agent' ? 'prepare' : initialises ? 'disrupt' : 'membership'),

@@ -50,6 +50,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
       shared: Capability.sharedSettings,
       certificates: Capability.rotation,
       ca: Capability.caPinning,
+      voters: Capability.removalCheck,
     },
   },
   'k3s.rotate': { min: Capability.rotation, required: { 'what.encryption': Capability.anyOption } },

@@ -49,6 +49,8 @@ export type FakeK3sSettings = {
    * permanently as on etcd.
    */
   readonly firstStart: 'sqlite' | 'etcd'
+  /** With false, a removed member logs etcd's error instead of writing a tombstone, as k3s does by chance. */
+  readonly writesTombstone: boolean
   /** Whether to create processes, mounts and links that outlive the unit. */
   readonly sideEffects: boolean
 }
@@ -70,6 +72,7 @@ const DEFAULTS: FakeK3sSettings = {
   etcdTestMs: 500,
   etcd: '/usr/lib/drover-lab/etcd',
   firstStart: 'sqlite',
+  writesTombstone: true,
   sideEffects: true,
 }
 

@@ -20,7 +20,7 @@ const hasPeerAddress = ({ peer }: EtcdListMember, ip: string): boolean => {
 }
 
 /** k3s names an etcd member after its Node plus eight hex digits. A member has no name until it has started. */
-const nameMatchesNode = ({ name }: EtcdListMember, node: string): boolean =>
+export const nameMatchesNode = ({ name }: Pick<EtcdListMember, 'name'>, node: string): boolean =>
   name === '' || (name.startsWith(`${node}-`) && /^[0-9a-f]{8}$/.test(name.slice(node.length + 1)))
 
 /**

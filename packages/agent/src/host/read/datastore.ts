@@ -22,7 +22,8 @@ export const DATASTORE_PATHS = {
   etcd: joinPath(DB, 'etcd'),
   /** Doesn't exist until the host has joined etcd. */
   member: joinPath(DB, 'etcd', 'member'),
-  /** k3s writes this once the host's etcd member has been removed. */
+  memberName: joinPath(DB, 'etcd', 'name'),
+  /** Marks the member as removed: at its next start, k3s renames the etcd folder and joins as a new member. */
   tombstone: joinPath(DB, 'etcd', 'tombstone'),
   /** If this exists, k3s treats etcd as initialized regardless of its settings. */
   wal: joinPath(DB, 'etcd', 'member', 'wal'),

@@ -104,7 +104,8 @@ export const readCertificates = async (
   }
 }
 
-const readBody = (
+/** Reads a response, up to `max` bytes. Returns null if it is cut off before that. */
+export const readBody = (
   response: IncomingMessage,
   max = DEFAULT_MAX_BODY_BYTES,
 ): Promise<LoopbackResponse | null> =>

@@ -1,7 +1,6 @@
 import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { request } from 'node:https'
 import { K3S_LAYOUT, TIME_LIMITS_MS } from '@drover/protocol'
 import {
   createEtcdReader,
@@ -12,14 +11,15 @@ import {
 import { createHostFromSubsystems, type HostWriter } from '../host.ts'
 import { buildChangeRequest, buildSupervisorRequest, createKubeReader } from '../kube.ts'
 import type { LoopbackClient, LoopbackRequest } from '../loopback.ts'
-import { absolutePath, type AbsolutePath } from '../path.ts'
+import { absolutePath } from '../path.ts'
 import { createWhich } from '../tools.ts'
 import { createUnitActions } from '../units.ts'
 import { copyDatabase, readKineObjectKeys } from './copy-database.ts'
 import { saveEtcdSnapshot } from './save-etcd-snapshot.ts'
 import { downloadFile } from './download.ts'
+import { listMembersOfPeer, probeEtcdPeer } from './etcd-peer.ts'
 import { runProgram, toolPath } from './exec.ts'
-import { createHttpClient, createLoopbackClient, readCertificates } from './loopback.ts'
+import { createHttpClient, createLoopbackClient } from './loopback.ts'
 import { killProcess, readMounts, readProcesses, setSysctl } from './kernel.ts'
 import { createFileReader } from './read-files.ts'
 import { runInUnit } from './run-in-unit.ts'
@@ -27,43 +27,6 @@ import { readUnitLog, readUnitState, reloadUnits, runTool, runUnitVerb } from '.
 import { getUploadStatus, sendFile, uploadFile } from './upload.ts'
 import { createFileWriter } from './write-files.ts'
 import { k3sPrograms } from '../read/k3s-markers.ts'
-
-/** The rafthttp endpoint that etcd members use to probe each other. */
-const PROBE_PATH = '/raft/probing'
-/** A peer's kernel accepts the connection however busy the peer is, so a host that is off costs only this. */
-const CONNECT_TIMEOUT_MS = 1_500
-const TLS = `${K3S_LAYOUT.data}/server/tls/etcd`
-
-/**
- * Returns true if an etcd member responds to a raft probe at its peer URL. Authenticates with this host's
- * peer certificate.
- */
-export const probeEtcdPeer = async (peer: string, folder: string = TLS): Promise<boolean> => {
-  const at = (file: string): AbsolutePath => absolutePath(`${folder}/${file}`)
-  const files = await readCertificates({
-    ca: at('peer-ca.crt'),
-    cert: at('peer-server-client.crt'),
-    key: at('peer-server-client.key'),
-  })
-  if (files === null || !peer.startsWith('https://') || !URL.canParse(PROBE_PATH, peer)) return false
-  return new Promise((resolve) => {
-    const sent = request(
-      new URL(PROBE_PATH, peer),
-      { ...files, agent: false, signal: AbortSignal.timeout(TIME_LIMITS_MS.response) },
-      (response) => {
-        response.resume()
-        resolve(response.statusCode === 200)
-      },
-    )
-    sent.on('socket', (socket) => {
-      // On a busy host the timer may fire before the event loop has seen the connection.
-      const giveUp = (): void => void (socket.connecting && sent.destroy())
-      setTimeout(() => setImmediate(giveUp), CONNECT_TIMEOUT_MS).unref()
-    })
-    sent.on('error', () => resolve(false))
-    sent.end()
-  })
-}
 
 /** Its pause ignores a step's signal, because a command's files are needed until its unit has ended. */
 const SYSTEMD = { tools: { read: runTool, change: runTool }, units: { state: readUnitState }, pause: wait }
@@ -121,6 +84,7 @@ export const createRealHost = (
     etcd: {
       ...createEtcdReader(loopback),
       canReachPeer: (peer) => probeEtcdPeer(peer),
+      membersOfPeer: (peer) => listMembersOfPeer(peer),
       promote: (id) => loopback(etcdMemberRequest('promote', id)),
       remove: (id) => loopback(etcdMemberRequest('remove', id)),
       maintain: (request) => loopback(etcdMaintenanceRequest(request)),

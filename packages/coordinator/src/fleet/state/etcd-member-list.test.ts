@@ -6,7 +6,7 @@ import {
   type ResolvedConfig,
 } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
-import { etcdMembershipAt, etcdMemberListOf } from './etcd-member-list.ts'
+import { etcdMembershipAt, etcdMemberListOf, otherEtcdVotersOf } from './etcd-member-list.ts'
 import { emptyFleetState, type MutableFleetState, type FleetState } from './fleet-state.ts'
 
 const [ONE, TWO] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb'] as [HostId, HostId]
@@ -82,4 +82,16 @@ describe("a host's etcd membership", () => {
       expect(listed(stateOf([[ONE, fact, 5, online]]), '10.0.0.11')).toEqual({})
     },
   )
+})
+
+it.each([
+  ['a voter with the current data', TWO, 2, '10.0.0.11', ['one-00000001']],
+  ['not the server that asks', ONE, 2, '10.0.0.11', []],
+  ['not a voter from before a restore', TWO, 1, '10.0.0.11', []],
+  ["not a member at another address than its server's", TWO, 2, '10.0.0.99', []],
+])('the voters that can confirm a removal: %s', (_name, asker, incarnation, ip, names) => {
+  const state = stateOf([[ONE, etcd(), 5, true]])
+  Object.assign(state.hosts.get(ONE)?.facts?.value.facts ?? {}, { k3s: { incarnation } })
+  const resolved = { roles, node: { [ONE]: { ip, iface: 'eth0' } } as ResolvedConfig['node'], incarnation: 2 }
+  expect(otherEtcdVotersOf(state, resolved, asker).map(({ name }) => name)).toEqual(names)
 })

@@ -6,6 +6,7 @@ import {
   parseAddress,
   isVotingByOwnReport,
   type ResolvedConfig,
+  type StepParams,
 } from '@drover/protocol'
 import type { FleetState } from './fleet-state.ts'
 import { isHostOnline, serverIdsIn } from './queries.ts'
@@ -80,3 +81,23 @@ export const etcdMembershipAt = (
   ip: string | undefined,
 ): Pick<HostView['external'], 'listed'> =>
   memberList === null || ip === undefined ? {} : { listed: memberList.get(canonical(ip)) ?? 'none' }
+
+export type EtcdVoters = NonNullable<StepParams<'k3s.start'>['voters']>
+
+/**
+ * Returns the etcd members of the other servers that last reported as voters with the cluster's current data.
+ * Each server vouches only for itself, and only at its own address.
+ */
+export const otherEtcdVotersOf = (
+  state: FleetState,
+  { roles, node, incarnation }: Pick<ResolvedConfig, 'roles' | 'node' | 'incarnation'>,
+  host: HostId,
+): EtcdVoters =>
+  serverIdsIn(roles).flatMap((id) => {
+    const facts = state.hosts.get(id)?.facts?.value.facts
+    if (id === host || facts?.k3s?.incarnation !== incarnation) return []
+    return (facts.etcd?.members ?? [])
+      .filter((member) => member.id === facts.etcd?.id && member.name !== '')
+      .filter(({ peer }) => isPeerAt(peer, node[id]?.ip))
+      .map(({ name, peer }) => ({ name, peer }))
+  })

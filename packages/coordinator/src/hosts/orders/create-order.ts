@@ -19,6 +19,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import type { Fence } from '../../store/settings.ts'
 import { caHashForHost, clusterCaOf } from '../../fleet/state/cluster-ca.ts'
+import { type EtcdVoters, otherEtcdVotersOf } from '../../fleet/state/etcd-member-list.ts'
 import { tokenSealingPublicKey } from './secrets/adopted-tokens.ts'
 import { resolveOrderSecret } from './secrets/order-secret.ts'
 import { stringFieldOf } from '../../system/string-field.ts'
@@ -27,11 +28,12 @@ import { firewallMembersOf } from '../../core/planner/firewall/ruleset.ts'
 
 /**
  * Values that are only known when an order is created: the resolved config, the cluster's CA (null if there
- * is none to send) and the capability level of the host's Drover agent.
+ * is none to send), the other etcd voters and the capability level of the host's Drover agent.
  */
 type OrderParamsContext = {
   readonly resolved: ResolvedConfig | null
   readonly ca: string | null
+  readonly voters?: EtcdVoters
   readonly capability: number
 }
 
@@ -47,15 +49,21 @@ const configuresJoin = ({ kind, params }: Action): boolean =>
  *
  * A plan has only the digest of a firewall's member list, so the list is added here; this throws if the two
  * don't match. Joining hosts also get the cluster's CA hash, which doesn't exist until the first server
- * starts.
+ * starts. A server's start gets the other etcd voters, which change while a plan runs.
  */
 export const buildOrderParams = (action: Action, context: OrderParamsContext): Json =>
   paramsForAgent({ kind: action.kind, params: completeParams(action, context) }, context.capability)
 
-const completeParams = (action: Action, { resolved, ca }: OrderParamsContext): unknown => {
+const joinParams = (action: Action, { ca, voters = [] }: OrderParamsContext): object => ({
+  ...(ca !== null && configuresJoin(action) ? { ca } : {}),
+  ...(voters.length > 0 ? { voters } : {}),
+})
+
+const completeParams = (action: Action, context: OrderParamsContext): unknown => {
   const { kind, params } = action
-  if (ca !== null && configuresJoin(action)) return { ...params, ca }
-  if (kind !== 'firewall.stage' && kind !== 'firewall.members') return params
+  const { resolved } = context
+  if (kind !== 'firewall.stage' && kind !== 'firewall.members')
+    return { ...params, ...joinParams(action, context) }
   const members = resolved === null ? null : firewallMembersOf(resolved)
   if (members === null || members.ref.digest !== params.members.digest)
     throw new Error(`${kind} names members that the cluster doesn't have`)
@@ -106,6 +114,7 @@ export const createOrder = async (context: Deps, source: OrderInput): Promise<Or
     params: buildOrderParams(action, {
       resolved: currentConfig(context, cluster),
       ca: currentCa(context, cluster, host),
+      voters: currentVoters(context, cluster, action),
       capability: host.capability,
     }),
     incarnation: source.incarnation,
@@ -162,6 +171,12 @@ const currentConfig = (context: Deps, name: string): ResolvedConfig | null => {
 const currentCa = ({ state }: Deps, name: string, host: HostRow): string | null => {
   const cluster = state.clusters.get(name)
   return cluster === undefined ? null : caHashForHost(clusterCaOf(state, cluster.resolved), host)
+}
+
+const currentVoters = ({ state }: Deps, name: string, { kind, params, host }: Action): EtcdVoters => {
+  const cluster = state.clusters.get(name)
+  const isServerStart = kind === 'k3s.start' && params.role === 'server'
+  return cluster !== undefined && isServerStart ? otherEtcdVotersOf(state, cluster.resolved, host) : []
 }
 
 /** Encodes an order and its signature for the wire. */

@@ -26,8 +26,10 @@ export async function markIfRemoved(
   others: readonly string[],
 ): Promise<boolean> {
   if (!(await isMissing(context, name, others))) return false
-  writeAtomically(tombstone(context), '')
-  context.log('info', K3S_ETCD_LOG.removed)
+  if (context.settings.writesTombstone) {
+    writeAtomically(tombstone(context), '')
+    context.log('info', K3S_ETCD_LOG.removed)
+  } else context.log('error', K3S_ETCD_LOG.stopping)
   return true
 }
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { newAuthority, signLeaf } from '../../../../../test/kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '../../../../../test/kit/k3s-double/src/pki/keys.ts'
-import { probeEtcdPeer } from './real-host.ts'
+import { probeEtcdPeer } from './etcd-peer.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-peer-'))
 const fixture: { server?: Server; port: number; delayMs: number } = { port: 0, delayMs: 0 }
