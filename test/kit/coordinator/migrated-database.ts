@@ -8,7 +8,10 @@ const cache: { bytes?: Promise<Uint8Array> } = {}
 const migrateNewDatabase = async (): Promise<Uint8Array> => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-migrated-'))
   const file = join(folder, 'drover.db')
-  await (await openSqlite(file, { now: 1 })).close()
+  const { db, close } = await openSqlite(file, { now: 1 })
+  // Kysely closes only a connection that it has used, and until then the tables are in the write-ahead log.
+  await db.selectFrom('setting').select('key').execute()
+  await close()
   const bytes = readFileSync(file)
   rmSync(folder, { recursive: true })
   return bytes
