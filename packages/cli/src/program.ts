@@ -79,7 +79,8 @@ const wantsJson = (command: Command): boolean =>
 
 /** Rejects an option that has an empty value or is given twice with different values. */
 const rejectAmbiguousOption = (command: Command, option: Option): void => {
-  if (!option.required || Array.isArray(option.defaultValue)) return rejectEmptyOption(command, option)
+  if (!option.required || option.variadic || Array.isArray(option.defaultValue))
+    return rejectEmptyOption(command, option)
   const seen: string[] = []
   command.on(`option:${option.name()}`, (value: string) => {
     seen.push(value)
