@@ -6,8 +6,10 @@ import { sql } from 'kysely'
 import { expect, it, onTestFinished } from 'vitest'
 import { readTableNames } from '../../../packages/coordinator/src/store/catalog.ts'
 import type { Db } from '../../../packages/coordinator/src/store/db.ts'
+import { FIRST_MIGRATION } from '../../../packages/coordinator/src/store/postgres/migrations/0009-first.ts'
 import { POSTGRES_SCHEMA_VERSION } from '../../../packages/coordinator/src/store/postgres/migrations/index.ts'
 import { connectPostgres } from '../../../packages/coordinator/src/store/postgres/open.ts'
+import { readSetting } from '../../../packages/coordinator/src/store/settings.ts'
 import { MIGRATIONS } from '../../../packages/coordinator/src/store/sqlite/migrations/index.ts'
 import { openSqlite } from '../../../packages/coordinator/src/store/sqlite/open.ts'
 import { freePort } from '../../kit/free-port.ts'
@@ -69,6 +71,19 @@ export const testOpening = (postgres: { readonly server: TestPostgres }): void =
     expect(await describeSchema(db, POSTGRES_SCHEMA)).toEqual(await describeSchema(sqlite.db, SQLITE_SCHEMA))
     const settings = (one: Db) => one.selectFrom('setting').selectAll().orderBy('key').execute()
     expect(await settings(db)).toEqual(await settings(sqlite.db))
+  })
+
+  it('the migration to schema 10 records when the newest API token was created', async () => {
+    const url = await postgres.server.createDatabase()
+    await postgres.server.admin(
+      `set role drover; ${FIRST_MIGRATION}; update drover_schema set version = 9;
+      insert into api_token (id, digest, role, owner, created_at, expires_at)
+      values ('a', 'a', 'operator', 'ci', 1780000000002, 0), ('b', 'b', 'admin', 'anna', 1780000000001, 0)`,
+      url,
+    )
+    const { db, close } = await connectPostgres(url)
+    onTestFinished(close)
+    expect(await readSetting(db, 'binary-right-cutoff')).toBe(1_780_000_000_002)
   })
 
   it.each([

@@ -141,6 +141,11 @@ export const SETTINGS = {
     ),
   ),
 
+  /** The hashes of the k3s binaries in the cache that an admin has imported. */
+  'approved-binaries': defineSetting('keep', listOf(text)),
+  /** Operators' tokens that were created up to this time may approve any imported k3s binary. */
+  'binary-right-cutoff': defineSetting('keep', number),
+
   // Deletions wait for the confirmation of a restore. The checksum or time protects a later backup with the same name.
   'copies-to-delete': defineSetting('keep', listOf(z.looseObject({ key: text, sha256: text }))),
   'deleted-backups': defineSetting('keep', listOf(z.looseObject({ uid: text, name: text, at: number }))),

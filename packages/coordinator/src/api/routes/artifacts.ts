@@ -14,7 +14,7 @@ import { isInCache, storeInCache } from '../../hosts/releases/artifact-cache.ts'
 import { desiredManifests } from '../../core/planner/addons/index.ts'
 import { findSpecFile } from '../../core/planner/desired-state/spec-files.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
-import { deleteArtifact, readArtifacts, writeArtifact } from '../../store/artifacts.ts'
+import { deleteArtifact, readArtifacts, setBinaryApproved, writeArtifact } from '../../store/artifacts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { plannedManifests } from '../../fleet/state/planned-manifests.ts'
@@ -40,7 +40,7 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     (await readArtifacts(db)).map((one) => (isInCache(dataDir, one) ? one : { ...one, missing: true })),
 
   'artifact.import': async (
-    { db, dataDir, now, wake, freeBytes, shareFiles },
+    { db, dataDir, now, wake, freeBytes, shareFiles, withLock },
     { params: { sha256 }, query, body, headers, principal },
   ) => {
     if (
@@ -62,6 +62,8 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     await shareFiles([join(dataDir.artifacts, sha256)])
     const artifact = { ...query, sha256, size, addedAt: now(), importedBy: principal.name }
     await writeArtifact(db, artifact)
+    if (query.kind === 'k3s' && principal.role === 'admin')
+      await withLock(() => setBinaryApproved(db, sha256, true))
     wake(null)
     return artifact
   },
@@ -78,6 +80,7 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
     // repeated.
     await rm(join(context.dataDir.artifacts, sha256), { force: true })
     await context.shareFiles([join(context.dataDir.artifacts, sha256)])
+    await context.withLock(() => setBinaryApproved(context.db, sha256, false))
     if (!(await context.withLock(() => deleteArtifact(context.db, sha256))))
       throw new DroverError('artifact.unknown', `there is no file with the SHA-256 ${sha256}`)
     context.wake(null)

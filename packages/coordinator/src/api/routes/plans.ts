@@ -1,5 +1,6 @@
 import { DroverError, type Plan } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import { IMPORTED_BINARY } from '../../core/approval-rights.ts'
 import { approvePlan, discardPlan } from '../../clusters/plans/approve-plan.ts'
 import { hostsInPlan } from '../../clusters/plans/create-plan.ts'
 import { parsePlanRow, type PlanRow, readPlanRow, readPlanIds, readRunIdOfPlan } from '../../store/plans.ts'
@@ -8,7 +9,7 @@ import { planOutlineView } from '../../clusters/plans/plan-outline.ts'
 import { runView } from '../views/run.ts'
 import { plannedSpecView } from '../views/spec-text.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
-import { requireApprovalRole } from './helpers/approval-role.ts'
+import { readAdminRights, requireApprovalRole } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
 
 type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log'>
@@ -34,8 +35,15 @@ export const planHandlers: Handlers<'forecast'> = {
     return all
   },
 
-  'forecast.outline': async (context, { params }) =>
-    planOutlineView(context, await requirePlan(context, params.id)),
+  'forecast.outline': async (context, { params, principal }) => {
+    const row = await requirePlan(context, params.id)
+    const outline = await planOutlineView(context, row)
+    // The web page offers the approval by this field.
+    const mayApprove =
+      (await readAdminRights(context, principal)) === 'imported-binary' &&
+      parsePlanRow(row).adminOnly === IMPORTED_BINARY
+    return mayApprove ? { ...outline, right: 'operate' } : outline
+  },
 
   'forecast.spec': async (context, { params }) =>
     plannedSpecView(context, await requirePlan(context, params.id)),
@@ -49,7 +57,7 @@ export const planHandlers: Handlers<'forecast'> = {
   'forecast.approve': async (context, { params, body, principal }) => {
     const row = await requirePlan(context, params.id)
     const content = parsePlanRow(row)
-    await requireApprovalRole(context, content, principal.role)
+    await requireApprovalRole(context, content, principal)
     if (principal.cluster !== null) rejectUnassignedHosts(context, content)
     return runView(context, await approvePlan(context, { row, hash: body.hash, by: principal.name }))
   },

@@ -1,4 +1,4 @@
-import { DroverError, hasPermission } from '@drover/protocol'
+import { DroverError } from '@drover/protocol'
 import type { RolloutResponse, RolloutSummary } from '@drover/protocol/rollouts'
 import type { Context } from '../../fleet/context.ts'
 import { type Actor, cancelled, paused, resumed, withoutItems } from '../../core/rollouts/control.ts'
@@ -11,6 +11,8 @@ import type { Principal } from '../../store/api-tokens.ts'
 import { readCountedRollouts } from '../../store/rollouts.ts'
 import { rolloutPlanView } from '../../automation/rollouts/specs/rollout-plan-view.ts'
 import { rolloutSummaryView, rolloutView, type TokenScope } from '../../automation/rollouts/rollout-view.ts'
+import { specParamsOf } from '../../automation/rollouts/specs/params.ts'
+import { type AdminRights, readAdminRights, requireAdminRights } from './helpers/approval-role.ts'
 import type { Handlers } from '../types.ts'
 
 const MAX_LISTED = 100
@@ -32,10 +34,10 @@ const assertInScope = (context: Context, principal: Principal, { items }: Rollou
 }
 
 /** Resuming starts changes, and skipping may remove the canary, so both need the same role as approving. */
-const assertMayRun = (context: Context, principal: Principal, rollout: Rollout): void => {
-  assertInScope(context, principal, rollout)
-  if (rollout.adminOnly !== null && !hasPermission(principal.role, 'admin'))
-    throw new DroverError('auth.forbidden', `only the role admin can ${rollout.adminOnly}`)
+const assertMayRun = (rights: AdminRights, rollout: Rollout): void => {
+  // The rollout itself names only the first of its clusters' changes that need an admin.
+  const specs = rollout.kind === 'apply' ? rollout.items.map(specParamsOf) : []
+  requireAdminRights(rights, [rollout.adminOnly, ...specs.map(({ outline }) => outline?.adminOnly ?? null)])
 }
 
 const summaryOf = (rollout: Rollout): RolloutSummary => {
@@ -94,23 +96,31 @@ export const rolloutHandlers: Handlers<'rollout'> = {
   },
 
   'rollout.approve': async (context, { params: { id }, body: { hash }, principal }) => {
-    const check = (rollout: Rollout): void => assertMayRun(context, principal, rollout)
+    const rights = await readAdminRights(context, principal)
+    const check = (rollout: Rollout): void => {
+      assertInScope(context, principal, rollout)
+      assertMayRun(rights, rollout)
+    }
     return rolloutView(await approveDraft(context, { id, hash, by: principal.name, check }))
   },
 
   'rollout.pause': (context, request) => control(context, request, paused),
 
-  'rollout.resume': (context, request) =>
-    control(context, request, (rollout, actor) => {
-      assertMayRun(context, request.principal, rollout)
+  'rollout.resume': async (context, request) => {
+    const rights = await readAdminRights(context, request.principal)
+    return control(context, request, (rollout, actor) => {
+      assertMayRun(rights, rollout)
       return resumed(withoutItems(rollout, request.body.skip, actor))
-    }),
+    })
+  },
 
-  'rollout.skip': (context, request) =>
-    control(context, request, (rollout, actor) => {
-      assertMayRun(context, request.principal, rollout)
+  'rollout.skip': async (context, request) => {
+    const rights = await readAdminRights(context, request.principal)
+    return control(context, request, (rollout, actor) => {
+      assertMayRun(rights, rollout)
       return withoutItems(rollout, request.body.names, actor)
-    }),
+    })
+  },
 
   'rollout.cancel': (context, request) => control(context, request, cancelled),
 }

@@ -1,5 +1,6 @@
-import { type ApiRole, DroverError } from '@drover/protocol'
+import { DroverError } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import type { Principal } from '../../store/api-tokens.ts'
 import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
 import { handleFirewallProbeResult } from '../../clusters/reconciler/firewall/handle-probe-result.ts'
 import { cancelRun, pauseRun, resumeRun, retryRun, skipRunWait } from '../../clusters/control-run.ts'
@@ -32,10 +33,7 @@ export const runHandlers: Handlers<'run'> = {
     runView(context, await pauseRun(context, await requireRun(context, params.id), principal.name)),
 
   'run.resume': async (context, { params, principal }) =>
-    runView(
-      context,
-      await resumeRun(context, await requireContinuableRun(context, params.id, principal.role)),
-    ),
+    runView(context, await resumeRun(context, await requireContinuableRun(context, params.id, principal))),
 
   'run.dialled': async (context, { params, body }) => {
     const run = await requireRun(context, params.id)
@@ -44,7 +42,7 @@ export const runHandlers: Handlers<'run'> = {
   },
 
   'run.retry': async (context, { params, principal, query: { forceDrain = null, skipWait } }) => {
-    const run = await requireContinuableRun(context, params.id, principal.role)
+    const run = await requireContinuableRun(context, params.id, principal)
     if (skipWait !== undefined) await skipRunWait(context, run)
     return runView(context, await retryRun(context, run, forceDrain))
   },
@@ -57,10 +55,10 @@ const requireRun = async (context: Deps, id: string): Promise<RunRow> => {
 }
 
 /** Continuing a run executes its plan, so it requires the same role as approving that plan. */
-const requireContinuableRun = async (context: Deps, id: string, role: ApiRole): Promise<RunRow> => {
+const requireContinuableRun = async (context: Deps, id: string, principal: Principal): Promise<RunRow> => {
   const run = await requireRun(context, id)
   const plan = await readPlanRow(context.db, run.planId)
   if (plan === null) throw new DroverError('run.not-open', `the plan of run ${id} is no longer stored`)
-  await requireApprovalRole(context, parsePlanRow(plan), role)
+  await requireApprovalRole(context, parsePlanRow(plan), principal)
   return run
 }

@@ -9,7 +9,11 @@ import { findPatchHold } from '../../fleet/state/patch-holds.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { workingRunOf } from '../../fleet/state/run-progress.ts'
 import { patchOutlookOf } from '../../health/status/auto-patch.ts'
-import { findArtifacts, findUnlistedBinaries } from '../../hosts/releases/find-artifacts.ts'
+import {
+  findArtifacts,
+  findUnlistedBinaries,
+  hasUnapprovedBinary,
+} from '../../hosts/releases/find-artifacts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { findUnhealthy, hasRunJustEnded, planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 
@@ -76,8 +80,8 @@ const planPatch = async (
   // A drain was forced only for the run that it blocked.
   const { forced: _forced, ...kept } = cluster.resolved
   const resolved = { ...kept, artifacts }
-  if ((await findUnlistedBinaries(context, { spec, resolved })).length > 0)
-    return "the release's checksums don't confirm the imported binary, so only an admin may approve it"
+  if (await hasUnapprovedBinary(context, await findUnlistedBinaries(context, { spec, resolved })))
+    return "the release's checksums don't confirm the imported binary, so only an admin may approve it, or import it again"
   await waitForLeftoverOrders(context, cluster.name)
   return createRequestPlan(context, {
     cluster: { ...cluster, spec, resolved },

@@ -15,6 +15,7 @@ import type { PlanningDeps } from '../../fleet/context.ts'
 import { withDiffs } from '../../core/diff/with-diffs.ts'
 import { buildPlan, type ResolveOutcome } from '../../core/reconciler/build-plan.ts'
 import { withAdminOnlyChanges } from '../../core/planner/admin-only.ts'
+import { IMPORTED_BINARY } from '../../core/approval-rights.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { withCoordinatorLocation } from '../../core/planner/firewall/resolve-firewall.ts'
 import { formatSelector } from '../../core/planner/cluster-state/role-candidate.ts'
@@ -39,6 +40,7 @@ import { withSecretFindings, withSecretRevisions } from './plan-secrets.ts'
 import {
   findArtifacts,
   findUnlistedBinaries,
+  hasUnapprovedBinary,
   unlistedBinaryFinding,
 } from '../../hosts/releases/find-artifacts.ts'
 import { buildPlannerInput } from '../planner-input.ts'
@@ -172,7 +174,7 @@ export const createPlan = async (
     ...findRenderingChanges(config, base),
     ...noteBackupAges(context, base, resolved),
   ]
-  const adminOnly = unlisted.length === 0 ? [] : ['the imported k3s binary']
+  const adminOnly = (await hasUnapprovedBinary(context, unlisted)) ? [IMPORTED_BINARY] : []
   const plan = planWithDiffs(context, config, { runnersUp, findings: [...findings, ...added], adminOnly })
   return storePlan(context, withReview(plan, config, options.review), { ...options, base })
 }

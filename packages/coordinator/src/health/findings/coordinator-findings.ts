@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs'
 import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
-import { type ApiTokenRow, readApiTokens } from '../../store/api-tokens.ts'
+import { type ApiTokenRow, isValidToken, readApiTokens } from '../../store/api-tokens.ts'
+import { readTokensWithBinaryRight } from '../../fleet/binary-right.ts'
 import { findSuperseded, findUnconfirmedDbRestore } from '../../fleet/state/recovery.ts'
 import { readRecipients } from '../../store/recovery-keys.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
@@ -96,6 +97,15 @@ const findExpiringTokens = async ({ db, wallTime }: Deps): Promise<Finding[]> =>
   )
 }
 
+const findTokensWithBinaryRight = async ({ db, wallTime }: Deps): Promise<Finding[]> =>
+  (await readTokensWithBinaryRight(db))
+    .filter((row) => isValidToken(row, wallTime()))
+    .map(({ id: token, owner: name, cluster, expires_at }) => {
+      const scope = cluster === null ? '' : ` --cluster ${cluster}`
+      const args = { token, name, scope, date: formatUtcDate(expires_at) }
+      return finding('note', createMessage('finding.token-approves-binaries', args))
+    })
+
 const findExpiringCertificate = ({ keys, wallTime }: Deps): Finding[] => {
   const at = new X509Certificate(keys.tlsCertificate).validToDate.getTime()
   if (at > wallTime() + CERTIFICATE_WARNING_MS) return []
@@ -121,6 +131,7 @@ export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]>
   ...findStandbyProblems(context.state),
   ...findExpiringCertificate(context),
   ...(await findExpiringTokens(context)),
+  ...(await findTokensWithBinaryRight(context)),
   ...(await findJoinTokenProblems(context)),
   ...(await findMissingRecoveryKey(context)),
   ...findUnusedSigningKey(context),

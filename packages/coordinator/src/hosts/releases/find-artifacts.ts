@@ -12,7 +12,7 @@ import {
 } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
-import { readArtifacts } from '../../store/artifacts.ts'
+import { readApprovedBinaries, readArtifacts } from '../../store/artifacts.ts'
 import { isInCache, missingArtifactMessage } from './artifact-cache.ts'
 
 type Deps = Pick<Context, 'db' | 'releases' | 'dataDir'>
@@ -157,6 +157,16 @@ export const findUnlistedBinaries = async (
     return binaryHashFromChecksums(sums?.text ?? '', arch) === sha256 ? [] : [imported]
   })
   return (await Promise.all(found)).flat()
+}
+
+/** Whether any of these files still needs an admin's approval, because no admin has imported it. */
+export const hasUnapprovedBinary = async (
+  { db }: Pick<Context, 'db'>,
+  unlisted: readonly Artifact[],
+): Promise<boolean> => {
+  if (unlisted.length === 0) return false
+  const approved = await readApprovedBinaries(db)
+  return unlisted.some(({ sha256 }) => !approved.includes(sha256))
 }
 
 export const unlistedBinaryFinding = ({ name, sha256, importedBy = 'someone' }: Artifact): Finding =>

@@ -1,22 +1,44 @@
-import { type ApiRole, DroverError, type Plan, hasPermission } from '@drover/protocol'
+import { DroverError, type Plan, hasPermission } from '@drover/protocol'
 import type { Context } from '../../../fleet/context.ts'
+import { isBinaryApproval } from '../../../core/approval-rights.ts'
 import { adminOnlyActionOf } from '../../../core/planner/admin-only.ts'
+import { readTokensWithBinaryRight } from '../../../fleet/binary-right.ts'
+import type { Principal } from '../../../store/api-tokens.ts'
 import { readRequest } from '../../../store/requests.ts'
 
+type Deps = Pick<Context, 'db'>
+
+/** Which of the actions that need an admin a caller may take. */
+export type AdminRights = 'all' | 'imported-binary' | 'none'
+
+export const readAdminRights = async ({ db }: Deps, { role, token }: Principal): Promise<AdminRights> => {
+  if (hasPermission(role, 'admin')) return 'all'
+  const holders = await readTokensWithBinaryRight(db)
+  return holders.some(({ id }) => id === token?.id) ? 'imported-binary' : 'none'
+}
+
+/** Throws auth.forbidden unless the rights cover each action. Null stands for one that needs no admin. */
+export const requireAdminRights = (rights: AdminRights, actions: readonly (string | null)[]): void => {
+  const needed = rights === 'all' ? [] : actions.filter((action) => action !== null)
+  const other = needed.find((action) => !isBinaryApproval(action))
+  if (other !== undefined) throw new DroverError('auth.forbidden', `only the role admin can ${other}`)
+  const [binary] = needed
+  if (binary !== undefined && rights === 'none')
+    throw new DroverError(
+      'auth.forbidden',
+      `only the role admin can ${binary}: ask an admin to approve this, or to import the file with drover artifacts import and then plan again`,
+    )
+}
+
 /**
- * Throws auth.forbidden if the role may not execute the plan, whether by approving it or by retrying or
+ * Throws auth.forbidden if the caller may not execute the plan, whether by approving it or by retrying or
  * resuming its run.
  */
-export const requireApprovalRole = async (
-  { db }: Pick<Context, 'db'>,
-  plan: Plan,
-  role: ApiRole,
-): Promise<void> => {
-  if (hasPermission(role, 'admin')) return
-  const requests = await Promise.all(plan.requests.map((id) => readRequest(db, id)))
+export const requireApprovalRole = async (context: Deps, plan: Plan, principal: Principal): Promise<void> => {
+  const requests = await Promise.all(plan.requests.map((id) => readRequest(context.db, id)))
   const action = adminOnlyActionOf(
     plan,
     requests.filter((request) => request !== null),
   )
-  if (action !== null) throw new DroverError('auth.forbidden', `only the role admin can ${action}`)
+  if (action !== null) requireAdminRights(await readAdminRights(context, principal), [action])
 }
