@@ -1,21 +1,10 @@
 import { createMessage, type PlanId } from '@drover/protocol'
-import {
-  ITEM_STATES,
-  type RolloutResponse,
-  type RolloutStrategy,
-  type RolloutSummary,
-} from '@drover/protocol/rollouts'
-import type { Rollout } from '../../core/rollouts/rollout.ts'
+import { ITEM_STATES, type RolloutResponse, type RolloutSummary } from '@drover/protocol/rollouts'
+import { type Rollout, visibleStrategyOf } from '../../core/rollouts/rollout.ts'
 import type { CountedRollout } from '../../store/rollouts.ts'
 
 /** The one cluster that a token is limited to. */
 export type TokenScope = { readonly name: string; readonly uid: string }
-
-export const visibleStrategyOf = (strategy: RolloutStrategy, scope: TokenScope | null): RolloutStrategy => {
-  const { canary } = strategy
-  if (scope === null || typeof canary === 'number') return strategy
-  return { ...strategy, canary: canary.includes(scope.name) ? [scope.name] : canary.length }
-}
 
 /** Removes the names of other clusters. A title may have some, unless the token's own scope made the rollout. */
 const limitedTo = (rollout: CountedRollout, { name, uid }: TokenScope): CountedRollout => {
@@ -24,7 +13,7 @@ const limitedTo = (rollout: CountedRollout, { name, uid }: TokenScope): CountedR
   return {
     ...rollout,
     title: rollout.scope === uid ? rollout.title : kind,
-    strategy: visibleStrategyOf(strategy, { name, uid }),
+    strategy: visibleStrategyOf(strategy, name),
     message: isElsewhere ? createMessage('rollout.stopped.elsewhere', { id }) : message,
   }
 }

@@ -1,6 +1,14 @@
-import { type Action, formatMessage, type HostId, type Plan } from '@drover/protocol'
+import {
+  type Action,
+  createMessage,
+  formatMessage,
+  type HostId,
+  type Plan,
+  type RotatableCredential,
+} from '@drover/protocol'
 import { haveSameRevisions } from '@drover/protocol/secrets'
 import { targetRolesOf } from '../planner/cluster-state/role-changes.ts'
+import { ROTATION_KINDS } from '../planner/rotation/index.ts'
 import { stepDefinitionOf } from '../planner/step-of.ts'
 import { approvalKeyOf } from '../reconciler/check-approval.ts'
 
@@ -64,6 +72,22 @@ export const findUnapprovedChange = (comparison: PlanComparison): string | null 
   return (
     findChangedHost(comparison) ?? (added === undefined ? null : describeAction(added, nameOf(added.host)))
   )
+}
+
+/** Names what has happened to the cluster between the two plans, so that the approved one is out of date. */
+export const changesSinceApproval = ({ approved, fresh, nameOf }: PlanComparison): readonly string[] => {
+  const [before, after] = [approved.resolved, fresh.resolved]
+  const rotated = (Object.keys(ROTATION_KINDS) as RotatableCredential[])
+    .filter((kind) => before.rotated?.[kind] !== after.rotated?.[kind])
+    .map((kind) => `a rotation of ${formatMessage(createMessage(ROTATION_KINDS[kind].name))}`)
+  const secrets = Object.entries(after.secrets ?? {})
+    .filter(([name, revision]) => before.secrets?.[name] !== revision)
+    .map(([name]) => `a new value of the secret ${name}`)
+  const moved = (Object.keys(before.node) as HostId[])
+    .filter((id) => id in after.node && before.node[id]?.ip !== after.node[id]?.ip)
+    .map((id) => `a new address of ${nameOf(id)}`)
+  const restored = before.incarnation === after.incarnation ? [] : ['a restore of a snapshot']
+  return [...rotated, ...secrets, ...moved, ...restored]
 }
 
 /** Returns a warning of a destructive plan that the user hasn't seen, such as one about a new volume, or null. */

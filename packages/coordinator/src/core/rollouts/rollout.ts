@@ -105,3 +105,10 @@ export const mapItems = (rollout: Rollout, change: (item: RolloutItem) => Rollou
   ...rollout,
   items: rollout.items.map((item) => change(item)),
 })
+
+/** Hides the names of other canaries from someone who may see only this cluster. Null stands for all. */
+export const visibleStrategyOf = (strategy: RolloutStrategy, cluster: string | null): RolloutStrategy => {
+  const { canary } = strategy
+  if (cluster === null || typeof canary === 'number') return strategy
+  return { ...strategy, canary: canary.includes(cluster) ? [cluster] : canary.length }
+}

@@ -20,6 +20,7 @@ import {
 } from '@drover/protocol/summary'
 import type { AlertPayload } from '@drover/protocol/alerts'
 import { nextStepsOf } from '@drover/protocol/rollouts'
+import { visibleStrategyOf } from '../../core/rollouts/rollout.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { Task } from '../../fleet/task.ts'
 import {
@@ -100,7 +101,7 @@ const alertsAwaitingGrace = (
 
 /** Returns a cause for each stopped rollout. A channel for one cluster hears only of a stop at that cluster. */
 export const rolloutAlertsOf = ({ rollouts }: FleetState, cluster: string | null): readonly Summary[] =>
-  [...rollouts.values()].flatMap(({ id, state, message, items }) => {
+  [...rollouts.values()].flatMap(({ id, state, message, items, strategy }) => {
     if (state !== 'stopped' || message === null || (cluster !== null && message.args['name'] !== cluster))
       return []
     const visible = items.filter(({ name }) => cluster === null || name === cluster)
@@ -110,7 +111,9 @@ export const rolloutAlertsOf = ({ rollouts }: FleetState, cluster: string | null
       cluster,
       about: [`rollout ${id}`],
       sentence: ensureFullStop(`Drover needs attention: ${formatMessage(message)}`),
-      lines: [...nextStepsOf({ id, message, items: visible })],
+      lines: [
+        ...nextStepsOf({ id, message, items: visible, strategy: visibleStrategyOf(strategy, cluster) }),
+      ],
       to: null,
     }
   })

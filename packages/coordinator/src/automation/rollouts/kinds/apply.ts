@@ -6,13 +6,16 @@ import {
   type Plan,
   wallClockOf,
 } from '@drover/protocol'
+import { formatList } from '@drover/protocol/summary'
 import type { Context } from '../../../fleet/context.ts'
 import {
   addedActionsOf,
+  changesSinceApproval,
   findUnapprovedChange,
   findUnseenWarning,
   type PlanComparison,
 } from '../../../core/rollouts/compare-plans.ts'
+import { commonFolderOf } from '../../../core/rollouts/common-folder.ts'
 import type { ItemProgress, Obstacle, RolloutItem } from '../../../core/rollouts/rollout.ts'
 import type { StoredPlan } from '../../../clusters/plans/create-plan.ts'
 import { planSpec } from '../../../clusters/plans/plan-spec.ts'
@@ -28,7 +31,7 @@ import {
   progressOfRun,
   startItemRun,
 } from '../item-run.ts'
-import { currentSpecDigestOf, hasNewerSpec, specParamsOf } from '../specs/params.ts'
+import { applyParamsOf, currentSpecDigestOf, hasNewerSpec, specParamsOf } from '../specs/params.ts'
 import { planOptionsOf } from '../specs/plan-specs.ts'
 import type { RolloutKind } from './kind.ts'
 
@@ -53,10 +56,22 @@ const readApprovedPlan = async ({ db }: Context, { plan }: RolloutItem): Promise
   return { row, plan: parsePlanRow(row) }
 }
 
-const notApproved = (item: RolloutItem, why: string): ItemProgress => ({
-  state: 'failed',
-  message: createMessage('rollout.item.not-approved', { why, file: specParamsOf(item).file }),
-})
+/** `nextStepsOf` builds its commands from the arguments that the message's text doesn't use. */
+const notApproved = (
+  { rollout, item }: ItemInRollout,
+  excess: string,
+  changes: readonly string[],
+): ItemProgress => {
+  const changed = formatList(changes)
+  const message = createMessage('rollout.item.not-approved', {
+    why: changes.length === 0 ? excess : `${excess}. Changed since the approval: ${changed}`,
+    file: specParamsOf(item).file,
+    folder: commonFolderOf(rollout.items.map((one) => specParamsOf(one).file)),
+    ...(applyParamsOf(rollout).upgrade ? { upgrade: 'yes' } : {}),
+    ...(changes.length === 0 ? {} : { changed }),
+  })
+  return { state: 'failed', message }
+}
 
 /**
  * Planning again also chooses again, and may pick up a host that was enrolled since. The approved plan can
@@ -101,9 +116,10 @@ const planAgain = async (context: Context, subject: ItemInRollout): Promise<Stor
     nameOf: (id: HostId) => hostNameOf(state, id),
   }
   const [warning, excess] = [findUnseenWarning(comparison), findExcess(context, comparison)]
-  if (warning !== null) return notApproved(item, warning)
+  const changes = changesSinceApproval(comparison)
+  if (warning !== null) return notApproved(subject, warning, changes)
   if (excess === null) return fresh
-  return (await runApprovedPlan(context, subject, approved)) ?? notApproved(item, excess)
+  return (await runApprovedPlan(context, subject, approved)) ?? notApproved(subject, excess, changes)
 }
 
 /** Applies a spec to each cluster. */

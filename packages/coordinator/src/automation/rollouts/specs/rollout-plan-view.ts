@@ -4,13 +4,18 @@ import type { ChangeGroup, RolloutPlan } from '@drover/protocol/rollouts'
 import type { Context } from '../../../fleet/context.ts'
 import { chooseWave } from '../../../core/rollouts/choose-wave.ts'
 import { mayStillStart } from '../../../core/rollouts/control.ts'
-import { isWaitingForTurn, type Rollout, type RolloutItem } from '../../../core/rollouts/rollout.ts'
+import {
+  isWaitingForTurn,
+  type Rollout,
+  type RolloutItem,
+  visibleStrategyOf,
+} from '../../../core/rollouts/rollout.ts'
 import { obstacleOf } from '../kinds/index.ts'
 import { findPlanErrors, hashOfDraft, openSpecRollouts } from './draft.ts'
 import { type SpecOutline, specParamsOf } from './params.ts'
 import { parsePlanRow, readPlanRow } from '../../../store/plans.ts'
 import { mapYielding } from '../../../system/map-yielding.ts'
-import { type TokenScope, visibleStrategyOf } from '../rollout-view.ts'
+import type { TokenScope } from '../rollout-view.ts'
 
 type Change = { readonly item: RolloutItem; readonly outline: SpecOutline }
 
@@ -104,7 +109,7 @@ export const rolloutPlanView = async (
     hash: hashOfDraft(rollout),
     state,
     quiet: changes.length + replaces.length + errors.length === 0,
-    strategy: visibleStrategyOf(rollout.strategy, scope),
+    strategy: visibleStrategyOf(rollout.strategy, scope?.name ?? null),
     groups: await groupsOf(context, changes),
     clusters: items.map((item) => ({
       name: item.name,
