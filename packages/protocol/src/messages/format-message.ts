@@ -1,6 +1,7 @@
 import type { Message, MessageCode } from '../message.ts'
 import { MESSAGES } from './catalog/all-messages.ts'
 import { formatDuration, pluralize } from './format-text.ts'
+import { withPrerequisite } from './prerequisite.ts'
 
 export const createMessage = (code: MessageCode, args: Message['args'] = {}): Message => ({ code, args })
 
@@ -19,11 +20,14 @@ const formatArgument = (value: string | number, modifier: string): string => {
 /**
  * Fills in the placeholders of a template. `{name}` is the argument as it is, `{name|noun}` is a count with
  * its noun, `{name/1000}` converts to a larger unit, and `{name/duration}` shows seconds in a unit that suits
- * them. A missing argument is shown as `?`.
+ * them. A missing argument is shown as `?`. The arguments of a `Prerequisite` need no placeholder.
  */
 export const fillTemplate = (text: string, args: Message['args']): string =>
-  text.replaceAll(/\{(\w+)(\|[\w ]+|\/\d+|\/duration|)\}/g, (_, key: string, modifier: string) =>
-    formatArgument(args[key] ?? '?', modifier),
+  withPrerequisite(
+    text.replaceAll(/\{(\w+)(\|[\w ]+|\/\d+|\/duration|)\}/g, (_, key: string, modifier: string) =>
+      formatArgument(args[key] ?? '?', modifier),
+    ),
+    args,
   )
 
 /** Returns false for a message code that only a newer coordinator knows. */

@@ -1,4 +1,5 @@
 import type { HostOverview } from '../resources/overview.ts'
+import { awaitRunCommand } from '../messages/prerequisite.ts'
 import { pluralize } from '../messages/format-text.ts'
 import type { ClusterStatusCheck, StatusCheckContext, Summary } from './concern.ts'
 import { causeOfServerLoss, describeCondition, linkTo, serverLossOf } from './condition-concerns.ts'
@@ -98,6 +99,15 @@ const describeLostHosts = ({ clock }: StatusCheckContext, lost: readonly HostOve
   return `${formatNameList(namesOf(lost))} ${lost.length === 1 ? 'has' : 'have'} been ${state} since ${clock(since)}.`
 }
 
+/** A replacement is refused during a run, unless that only waits for its upgrade window. */
+const replaceCommandOf = ({ cluster: { run, waits } }: StatusCheckContext, host: string): string => {
+  const replace = `drover replace host ${host}`
+  if (run === null || run.said !== null) return replace
+  if (run.state === 'waiting' && waits.some(({ reason }) => reason.code === 'wait.window')) return replace
+  const isAwaited = waits.some(({ on }) => on.includes(host))
+  return `${isAwaited ? `drover cancel ${run.id}` : awaitRunCommand(run.id)} && ${replace}`
+}
+
 /** Reports a cluster that still works but would lose quorum if one more server failed. */
 export const summarizeNoRedundancy: ClusterStatusCheck = (context) => {
   const [loss, cause] = [serverLossOf(context), causeOfServerLoss(context)]
@@ -105,7 +115,7 @@ export const summarizeNoRedundancy: ClusterStatusCheck = (context) => {
   const lost = context.hosts.filter(
     ({ name, silentSince }) => silentSince !== null && loss.hosts.includes(name),
   )
-  const replace = `${context.cluster.name} is running on the others. A server that comes back catches up automatically. To replace one that is permanently lost, run \`drover replace host ${lost[0]?.name ?? ''}\`.`
+  const replace = `${context.cluster.name} is running on the others. A server that comes back catches up automatically. To replace one that is permanently lost, run \`${replaceCommandOf(context, lost[0]?.name ?? '')}\`.`
   const text =
     cause === undefined && lost.length > 0
       ? { sentence: `${describeLostHosts(context, lost)} ${loss.message}`, lines: [replace] }

@@ -38,3 +38,4 @@ export { countDoneSteps, countTotalSteps, isStepUnsuccessful } from './step-stat
 export { formatWaitLimit, withoutRunningStepWaits, formatWait } from '../messages/format-wait.ts'
 export { SPEC_SCHEMA_COMMENT } from '../resources/spec-schema-file.ts'
 export { LABEL_SELECTOR_SYNTAX, type LabelSelector, parseLabelSelector } from './label-selector.ts'
+export { awaitRunCommand, type Prerequisite, withPrerequisite } from '../messages/prerequisite.ts'

@@ -17,7 +17,7 @@ import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { runStepsView } from './steps.ts'
-import { waitView } from '../../clusters/plans/plan-view.ts'
+import { currentWaitsView } from '../../health/status/cluster.ts'
 import { preUpgradeSnapshotName } from '../../core/planner/upgrade/check-upgrade.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
@@ -63,7 +63,7 @@ export const upgradeRollbackHint = (
     : createMessage('run.back.snapshot', { have, cluster: run.cluster, snapshot: preUpgrade.name })
 }
 
-type Deps = Pick<Context, 'db' | 'state'>
+type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
 /**
  * Builds a run's API response: the steps sent to hosts with their latest progress, and what the run is
@@ -71,7 +71,7 @@ type Deps = Pick<Context, 'db' | 'state'>
  */
 export const runView = async (context: Deps, run: RunRow): Promise<RunResponse> => {
   const steps = await runStepsView(context, [run])
-  return cachedView(context.state, await withStepCount(context, run), steps.get(run.id) ?? [])
+  return cachedView(context, await withStepCount(context, run), steps.get(run.id) ?? [])
 }
 
 /** Like {@link runView} for many runs, yielding to the event loop in between. */
@@ -79,7 +79,7 @@ export const runsView = async (context: Deps, runs: readonly RunRow[]): Promise<
   const steps = await runStepsView(context, runs)
   const all: RunWithStepCount[] = []
   for (const run of runs) all.push(await withStepCount(context, run))
-  return mapYielding(all, (run) => cachedView(context.state, run, steps.get(run.id) ?? []))
+  return mapYielding(all, (run) => cachedView(context, run, steps.get(run.id) ?? []))
 }
 
 type RunWithStepCount = RunRow & { readonly planned: number }
@@ -97,18 +97,21 @@ const withStepCount = async ({ db }: Deps, run: RunRow): Promise<RunWithStepCoun
  */
 const VIEW_CACHE = new WeakMap<RunResponse['orders'], RunResponse>()
 
-const cachedView = (state: FleetState, run: RunWithStepCount, orders: RunResponse['orders']): RunResponse => {
-  const view = VIEW_CACHE.get(orders) ?? buildView(state, run, orders)
+const cachedView = (context: Deps, run: RunWithStepCount, orders: RunResponse['orders']): RunResponse => {
+  const view = VIEW_CACHE.get(orders) ?? buildView(context, run, orders)
   VIEW_CACHE.set(orders, view)
   return view
 }
 
-const buildView = (state: FleetState, run: RunWithStepCount, orders: RunResponse['orders']): RunResponse => {
-  const since = state.waiting.get(run.cluster)
+const buildView = (
+  { state, now }: Deps,
+  run: RunWithStepCount,
+  orders: RunResponse['orders'],
+): RunResponse => {
   const isOpen = state.runs.get(run.cluster)?.id === run.id && run.endedAt === null
   const rollback = upgradeRollbackHint(state, run)
   const skipped = agentsSkippedBy(run)
-  const waits = isOpen ? (state.plans.get(run.cluster)?.waits ?? []) : []
+  const cluster = isOpen ? state.clusters.get(run.cluster) : undefined
   return {
     id: run.id as RunResponse['id'],
     cluster: run.cluster,
@@ -122,7 +125,7 @@ const buildView = (state: FleetState, run: RunWithStepCount, orders: RunResponse
     endedAt: run.endedAt,
     planned: run.planned,
     orders,
-    waits: waits.map((wait) => waitView(state, wait, since?.get(wait.key) ?? null)),
+    waits: cluster === undefined ? [] : currentWaitsView(state, cluster, now()),
     dials: isOpen ? pendingProbesOf(state, run.cluster) : [],
   }
 }

@@ -8,11 +8,12 @@ import {
   remedyFor,
 } from '@drover/protocol'
 import { type CauseText, describeCause, describePassedCondition } from '@drover/protocol/health'
-import { ensureFullStop, formatNameList } from '@drover/protocol/summary'
+import { ensureFullStop, formatNameList, withPrerequisite } from '@drover/protocol/summary'
 import type { Context } from '../../fleet/context.ts'
 import { SUMMED_UP } from '../../core/health/cluster-verdicts.ts'
 import type { ClusterHealth } from '../cluster-health.ts'
 import { findingCodesOf } from '../../core/health/finding-verdicts.ts'
+import { type ClusterWork, findPrerequisite } from '../../core/health/prerequisites.ts'
 import type { MemberInput } from '../../core/health/input.ts'
 import { isFalse, isTrue, PASSED, type Verdict } from '../../core/health/verdict.ts'
 import { isMuteInForce, type Mute } from '../../store/setting-values.ts'
@@ -92,9 +93,21 @@ const linksOf = ({ type, verdict }: ConditionEntry, { view }: ClusterHealth): Pa
 const sinceOf = ({ type, member }: ConditionEntry, { history, at }: ClusterHealth): number =>
   (member === null ? history.cluster : history.hosts.get(member.id))?.[type]?.since ?? at
 
+/** A finding's own remedy has its prerequisite already, and a condition with that remedy has no command. */
+const withUsableCommand = (text: CauseText, { verdict }: ConditionEntry, work: ClusterWork): CauseText => {
+  const { remedy, command } = text
+  if (remedy === null || (verdict.finding !== undefined && verdict.fix === undefined)) return text
+  const first = findPrerequisite(remedy, work) ?? {}
+  return {
+    ...text,
+    remedy: withPrerequisite(remedy, first),
+    command: command && withPrerequisite(command, first),
+  }
+}
+
 const conditionView = (entry: ConditionEntry, current: ClusterHealth): Condition => {
   const { type, verdict, member, mute } = entry
-  const { message, ...remedy } = textOf(entry, current.row.name)
+  const { message, ...remedy } = withUsableCommand(textOf(entry, current.row.name), entry, current.work)
   return {
     type,
     status: verdict.status,

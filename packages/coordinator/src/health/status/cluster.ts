@@ -18,6 +18,7 @@ import {
 import { type ObservedCluster, observedClusterOf, plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isHostOnline } from '../../fleet/state/queries.ts'
+import { clusterWorkOf, withUsableAdvice } from '../advice.ts'
 import { addonsView } from './addons.ts'
 import { autoPatchView } from './auto-patch.ts'
 import { etcdView } from './etcd.ts'
@@ -122,6 +123,23 @@ export const inspectCluster = (state: FleetState, cluster: ClusterRow, now: numb
   return { ...status, problems: findClusterProblems(state, cluster, { ...status, now }) }
 }
 
+/** Returns what a cluster is waiting for as of `now` (ms). */
+export const currentWaitsView = (
+  state: FleetState,
+  cluster: ClusterRow,
+  now: number,
+): ClusterResponse['waits'] => {
+  const since = state.waiting.get(cluster.name)
+  const work = clusterWorkOf(state, cluster, now)
+  return (state.plans.get(cluster.name)?.waits ?? []).map((wait) =>
+    waitView(
+      state,
+      { ...wait, endsWhen: withUsableAdvice(wait.endsWhen, work) },
+      since?.get(wait.key) ?? null,
+    ),
+  )
+}
+
 /** Builds a cluster's API response as of `now` (ms). `pending` is the ID of a plan that awaits approval. */
 export const clusterView = (
   state: FleetState,
@@ -131,9 +149,9 @@ export const clusterView = (
   const { now, pending } = options
   const observation = observedClusterOf(state, cluster)
   const round = state.plans.get(cluster.name)
-  const since = state.waiting.get(cluster.name)
   const api = newestServerReportAt(state, cluster) === null ? undefined : observation.api
   const { schedules, etcd, addons, problems } = inspectCluster(state, cluster, now)
+  const work = clusterWorkOf(state, cluster, now)
   return {
     name: cluster.name as ClusterResponse['name'],
     spec: cluster.spec,
@@ -155,9 +173,9 @@ export const clusterView = (
     why: reasonsView(cluster.resolved.why),
     run: (state.runs.get(cluster.name)?.id ?? null) as ClusterResponse['run'],
     pending: pending as ClusterResponse['pending'],
-    waits: (round?.waits ?? []).map((wait) => waitView(state, wait, since?.get(wait.key) ?? null)),
+    waits: currentWaitsView(state, cluster, now),
     findings: [...(round?.findings ?? []), ...problems, ...findRefusedBackupUploads(state, cluster)].map(
-      (finding) => findingView(state, finding),
+      (finding) => findingView(state, { ...finding, said: withUsableAdvice(finding.said, work) }),
     ),
     createdAt: cluster.createdAt,
   }

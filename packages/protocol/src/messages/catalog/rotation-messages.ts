@@ -32,7 +32,7 @@ export const ROTATION_MESSAGES = {
   },
   'finding.rotate-changing': {
     text: "{what} of {cluster} can't be replaced while something else is changing on its hosts: {hosts}",
-    fix: 'see what is left to do with drover status {cluster}, then try again',
+    fix: 'finish that with drover apply {cluster} --wait, then try again',
   },
   'finding.rotate-hostless': {
     text: "{what} of {cluster} can't be replaced: k3s would wait for servers whose Nodes it still has, but which belong to no host of the cluster: {nodes}",
@@ -55,7 +55,7 @@ export const ROTATION_MESSAGES = {
   },
   'finding.certificates-end': {
     text: 'certificates of k3s on {host} expire on {date} (hosts with less than 90 days left: {count}); k3s renews them only when it restarts',
-    fix: 'run drover rotate certificates CLUSTER; drover get certificates shows which hosts need it. With upgrade.window in the spec, Drover does that automatically',
+    fix: 'run drover rotate certificates {cluster}; drover get certificates shows which hosts need it. With upgrade.window in the spec, Drover does that automatically',
     condition: {
       type: 'CertificatesValid',
       reason: 'CertificateExpiring',

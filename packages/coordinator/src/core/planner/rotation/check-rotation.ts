@@ -31,6 +31,13 @@ const hasPendingChange = (input: PlannerInput, member: Member): boolean =>
   (isReachable(input, member) &&
     (missingPrerequisites(input, member) !== null || needsRestart(input, member)))
 
+/** Returns the members whose changes keep a rotation from starting, other than servers that are unavailable. */
+export const membersWithPendingChange = (input: PlannerInput): readonly Member[] =>
+  membersOf(input).filter(
+    (member) =>
+      !(member.role === 'server' && isUnavailable(input, member)) && hasPendingChange(input, member),
+  )
+
 /**
  * Reports what prevents a credential rotation from starting. `input` is the state before the rotation; hosts
  * that go offline after it starts are waited for instead. `hostless` lists the server Nodes that match no
@@ -67,10 +74,7 @@ export const checkRotation = (
       : []),
     ...checkK3sFeature(input.spec.k3s.version, [`rotate ${kind}`, `drover rotate ${kind}`]),
     ...findingsFor('finding.rotate-away', away),
-    ...findingsFor(
-      'finding.rotate-changing',
-      membersOf(input).filter((member) => !away.includes(member) && hasPendingChange(input, member)),
-    ),
+    ...findingsFor('finding.rotate-changing', membersWithPendingChange(input)),
     ...membersOf(input)
       .filter(({ role, capability }) => roles.includes(role) && capability < Capability.rotation)
       .map((member) =>

@@ -1,0 +1,27 @@
+import { formatMessage, type Message, remedyFor, type Time } from '@drover/protocol'
+import { readEtcdCluster } from '../clusters/etcd/read-cluster.ts'
+import { buildPlannerInput } from '../clusters/planner-input.ts'
+import { type ClusterWork, findPrerequisite } from '../core/health/prerequisites.ts'
+import { membersWithPendingChange } from '../core/planner/rotation/check-rotation.ts'
+import type { FleetState } from '../fleet/state/fleet-state.ts'
+import { isRunStalled, isWaitingForUpgradeWindow } from '../fleet/state/run-progress.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+
+export const clusterWorkOf = (state: FleetState, cluster: ClusterRow, now: Time): ClusterWork => ({
+  cluster: cluster.name,
+  run: state.runs.get(cluster.name),
+  isWaitingForWindow: isWaitingForUpgradeWindow(state, cluster.name),
+  isStalled: () => isRunStalled(state, cluster.name, now),
+  hasPendingChange: () =>
+    membersWithPendingChange(buildPlannerInput({ state, now: () => now }, cluster.name, cluster)).length > 0,
+  isDefragHeld: () => {
+    const { isChanging, isFull } = readEtcdCluster(state, cluster, now)
+    return isChanging && !isFull
+  },
+})
+
+/** Adds to a message what must be done first, if the cluster would now refuse the command that it advises. */
+export const withUsableAdvice = (message: Message, work: ClusterWork): Message => {
+  const prerequisite = findPrerequisite(remedyFor(message) ?? formatMessage(message), work)
+  return prerequisite === null ? message : { ...message, args: { ...message.args, ...prerequisite } }
+}
