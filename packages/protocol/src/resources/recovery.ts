@@ -1,5 +1,6 @@
 import * as z from 'zod'
 import { Sha256Schema, TimeSchema } from '../base/ids.ts'
+import { MessageSchema } from '../message.ts'
 
 const DifferenceSchema = z.strictObject({
   host: z.string(),
@@ -66,6 +67,10 @@ export const CoordinatorRecoverySchema = z
       .array(z.strictObject({ id: z.string(), title: z.string() }))
       .optional()
       .describe('rollouts that were open in the backup and are still paused'),
+    removedHosts: z
+      .array(z.strictObject({ hosts: z.array(z.string()), cluster: z.string(), said: MessageSchema }))
+      .optional()
+      .describe('members in the backup that have been removed since, until a plan has left them out'),
     records: z
       .array(z.strictObject({ what: z.string(), value: z.string(), command }))
       .optional()

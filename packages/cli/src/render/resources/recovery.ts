@@ -1,4 +1,4 @@
-import type { CoordinatorRecovery } from '@drover/protocol'
+import { type CoordinatorRecovery, formatMessage, remedyFor } from '@drover/protocol'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { renderTable } from '../text/columns.ts'
 import { formatUtcMinute } from '../text/units.ts'
@@ -55,6 +55,9 @@ const pausedRun = ({ id, cluster }: CoordinatorRecovery['pausedRuns'][number]): 
 const pausedRollout = ({ id, title }: NonNullable<CoordinatorRecovery['pausedRollouts']>[number]): string =>
   `Rollout ${id} (${title}) was open in the backup, and is paused.\n  see it:    drover rollout status ${id}\n  continue:  drover rollout resume ${id}\n  cancel it: drover rollout cancel ${id}`
 
+const removedHosts = ({ removedHosts: all = [] }: CoordinatorRecovery): readonly string[] =>
+  all.map(({ said }) => `${formatMessage(said)}.\n  next: ${remedyFor(said) ?? ''}`)
+
 const records = ({ records: all = [] }: CoordinatorRecovery): readonly string[] => {
   const rows = all.map(({ what, value, command }) => `  ${what}: ${value}\n    ${command}`)
   return rows.length === 0
@@ -103,6 +106,7 @@ const paragraphs = (report: CoordinatorRecovery): readonly string[] =>
     ? [
         headline(report),
         ...comparison(report),
+        ...removedHosts(report),
         ...warnings(report),
         ...records(report),
         ...followUps(report),

@@ -53,7 +53,7 @@ const lostClustersOf = (state: FleetState): FollowUps['lostClusters'] => {
 
 const missingHostsOf = ({ state, settings }: FollowUpDeps): FollowUps['missingHosts'] =>
   (state.recovery.takeover === null ? [] : sortedHosts(state))
-    .filter((host) => isMissing(state, host))
+    .filter((host) => isMissing(state, host) && !state.recovery.removedMembers.has(host.id))
     .map(({ name, capability }) => ({
       host: name,
       command:

@@ -4,6 +4,8 @@ import type { HostRow } from '../../store/hosts.ts'
 import { summarizeHost } from '../../fleet/state/host-summary.ts'
 import type { DatabaseRestoreRecord } from '../../store/setting-values.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { findRemovedMembers } from '../../fleet/state/removed-members.ts'
 import { type FollowUpDeps, recoveryFollowUps } from './recovery-follow-ups.ts'
 import { type RestoredRecordsDeps, restoredRecordsOf } from './restored-records.ts'
 
@@ -39,7 +41,9 @@ const compare = (state: FleetState, restore: DatabaseRestoreRecord | null): Comp
   const claimed = new Set(reported.flatMap(({ facts }) => facts?.value.facts.claim?.cluster ?? []))
   return {
     differences: reported.flatMap((host) => differencesOf(state, host, restore)),
-    unreported: hosts.filter((host) => !hasReported(host)).map(({ name }) => name),
+    unreported: hosts
+      .filter((host) => !hasReported(host) && !state.recovery.removedMembers.has(host.id))
+      .map(({ name }) => name),
     unknownClusters: [...claimed].filter((name) => !state.clusters.has(name)),
   }
 }
@@ -67,6 +71,13 @@ export const recoveryView = async (
     pausedRollouts: [...state.rollouts.values()]
       .filter(({ state, message }) => state === 'paused' && message?.code === 'rollout.paused.restore')
       .map(({ id, title }) => ({ id, title })),
+    removedHosts: [...state.clusters.values()].flatMap((row) =>
+      findRemovedMembers(state, row).map(({ said, on }) => ({
+        hosts: on.map((id) => hostNameOf(state, id)),
+        cluster: row.name,
+        said,
+      })),
+    ),
     records: held ? await restoredRecordsOf(context) : [],
     ...comparison,
     needsPromotion: epochSeen >= epoch,

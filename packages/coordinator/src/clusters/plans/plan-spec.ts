@@ -1,4 +1,14 @@
-import type { HostId, ResolvedConfig } from '@drover/protocol'
+import { isDeepStrictEqual } from 'node:util'
+import {
+  type ClusterSpec,
+  createMessage,
+  type Finding,
+  type HostId,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { finding } from '../../core/planner/finding.ts'
+import { withRemovedAsLost } from '../../core/planner/membership/leave-out-removed.ts'
+import { removedMembersOf } from '../../fleet/state/removed-members.ts'
 import { waitForLeftoverOrders } from '../requests/plan-request.ts'
 import { findBlockedJoins } from '../../hosts/queries/check-network.ts'
 import { type SubmittedSpec, writeSpecText } from '../../store/plan-notes.ts'
@@ -28,13 +38,33 @@ const configWithReturnedHosts = (
   return { ...resolved, lost: Object.fromEntries(lost) }
 }
 
+type StartingPoint = {
+  readonly spec: ClusterSpec
+  readonly previous: ResolvedConfig | undefined
+  readonly notes: readonly Finding[]
+}
+
+/** Leaves out the members that were removed after the backup that the database is from. */
+const startingPointOf = ({ state, now }: OperationDeps, submitted: ClusterSpec): StartingPoint => {
+  const cluster = state.clusters.get(submitted.cluster)
+  const stored = configWithReturnedHosts(state, submitted.cluster)
+  if (cluster === undefined || stored === undefined) return { spec: submitted, previous: stored, notes: [] }
+  const removed = removedMembersOf(state, cluster)
+  const { spec, previous } = withRemovedAsLost({ spec: submitted, previous: stored }, removed, now())
+  const notes = removed
+    .filter(({ name }) => submitted.agents?.names?.includes(name) === true)
+    .map(({ id, name: host }) => finding('note', createMessage('finding.spec-names', { host }), [id]))
+  return { spec, previous, notes }
+}
+
 /** Plans a spec that a user applies, after asking its hosts for fresh reports. `written` is the user's text. */
 export const planSpec = async (
   context: OperationDeps,
   request: PlanRequest,
   written: SubmittedSpec | null,
 ): Promise<StoredPlan> => {
-  const { spec, among, isAdoption, notes = [] } = request
+  const { among, isAdoption, notes = [] } = request
+  const { spec } = startingPointOf(context, request.spec)
   const resolved = previewResolvedConfig(context, spec, among)
   const [used, blocked, review] = await Promise.all([
     findAddressConflicts(context, spec, among),
@@ -44,11 +74,20 @@ export const planSpec = async (
     measureRoundTrips(context, spec, among),
     waitForLeftoverOrders(context, spec.cluster),
   ])
+  // The cluster may have changed while the hosts reported.
+  const start = startingPointOf(context, request.spec)
   const stored = await createPlan(
     context,
-    { ...request, notes: [...notes, ...used, ...blocked], review, followsAddresses: true },
-    configWithReturnedHosts(context.state, spec.cluster),
+    {
+      ...request,
+      spec,
+      notes: [...notes, ...start.notes, ...used, ...blocked],
+      review,
+      followsAddresses: true,
+    },
+    start.previous,
   )
-  if (written !== null) await writeSpecText(context.db, stored.row.id, written)
+  if (written !== null && isDeepStrictEqual(spec, request.spec))
+    await writeSpecText(context.db, stored.row.id, written)
   return stored
 }

@@ -7,6 +7,8 @@ import type { Changes } from '../../store/changes.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { removedMembersOf } from '../../fleet/state/removed-members.ts'
+import { asRemovedHost } from '../../hosts/enrolment/remove-host.ts'
 import { revokeClusterApiTokens } from '../../fleet/revoke-api-tokens.ts'
 import type { ClosedRequest } from '../../store/requests.ts'
 import {
@@ -78,13 +80,16 @@ const updatedRun = (run: RunRow, { run: next, send }: RoundDecision, now: Time):
 
 /**
  * Returns the changes to the cluster when its run ends: departed hosts are dropped, or the cluster is deleted
- * and its API tokens are revoked.
+ * and its API tokens are revoked. A removed host that a database restore has brought back is removed again.
  */
 const clusterAfter = async (context: Deps, cluster: ClusterRow, { end }: RoundDecision): Promise<Changes> => {
   if (end === null || end.resolved === cluster.resolved) return {}
+  const hosts = removedMembersOf(context.state, cluster)
+    .filter(({ id }) => end.resolved?.roles[id] === undefined)
+    .map(asRemovedHost)
   return end.resolved === null
-    ? { deletedClusters: [cluster.name], ...(await revokeClusterApiTokens(context, cluster.name)) }
-    : { clusters: [{ ...cluster, resolved: end.resolved }] }
+    ? { hosts, deletedClusters: [cluster.name], ...(await revokeClusterApiTokens(context, cluster.name)) }
+    : { hosts, clusters: [{ ...cluster, resolved: end.resolved }] }
 }
 
 const emitRunEvents = async (context: Deps, run: RunRow, served: readonly ClosedRequest[]): Promise<void> => {

@@ -88,6 +88,9 @@ const loadTakeoverState = async (context: CommitDeps & Pick<Context, 'log'>): Pr
  */
 export const loadRecoveryState = async (context: CommitDeps & Pick<Context, 'log'>): Promise<void> => {
   context.state.recovery.restore = await readSetting(context.db, 'restore')
+  context.state.recovery.removedMembers = new Set(
+    [...context.state.hosts.keys()].filter((id) => context.removals.has(id)),
+  )
   await loadTakeoverState(context)
   if ((await readSetting(context.db, 'is-backup')) === true)
     await pauseAfterDatabaseRestore(context, { detectedBy: null, epochSeen: 0 })

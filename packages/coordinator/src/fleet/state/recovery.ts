@@ -16,6 +16,8 @@ export type RecoveryState = {
   restore: DatabaseRestoreRecord | null
   /** The last attempt to read each cluster's k3s tokens from a server, by cluster name. */
   readonly tokenReads: Map<string, TokenReadAttempt>
+  /** Hosts that were removed after the backup, in which they are members. They may never connect again. */
+  removedMembers: ReadonlySet<HostId>
   takeover: TakeoverRecord | null
   superseded: SupersededRecord | null
   /** The URLs at which the hosts that hold the coordinator's backups would serve a recovered one. */
@@ -29,6 +31,7 @@ export type RecoveryState = {
 export const emptyRecoveryState = (): RecoveryState => ({
   restore: null,
   tokenReads: new Map(),
+  removedMembers: new Set(),
   takeover: null,
   superseded: null,
   holderUrls: [],

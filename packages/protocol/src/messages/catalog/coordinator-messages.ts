@@ -128,6 +128,14 @@ export const COORDINATOR_MESSAGES = {
     text: "the coordinator's cache has lost {name} ({kind}, {version}, {arch}), so a host that doesn't have it yet can't install it",
     fix: 'drover artifacts import {name} --kind {kind} --version {version} --arch {arch}',
   },
+  'finding.member-removed': {
+    text: "{host} was removed after the backup that the coordinator's database is from, so it is refused, but still listed in {cluster}",
+    fix: 'apply the current spec of {cluster}, whose plan leaves it out: drover apply -f SPEC',
+  },
+  'finding.servers-removed': {
+    text: "all servers of {cluster} were removed after the backup that the coordinator's database is from, so these hosts are refused: {names}",
+    fix: 'forget the cluster with drover release cluster {cluster} --without {names}; if it now runs on other hosts, then adopt it again',
+  },
   'finding.restore-unconfirmed': {
     text: "the coordinator's database is from a backup, so repair, catch-up, certificate renewal and pruning are off",
     fix: 'see how the hosts differ from the backup with drover recovery, then run drover recovery confirm',
