@@ -4,10 +4,11 @@ import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundleAll } from './bundle/bundle.ts'
-import { InstallError, installForUser, pathAdvice } from './package/install-for-user.ts'
+import { InstallError } from './package/install-error.ts'
+import { installForUser, pathAdvice } from './package/install-for-user.ts'
 import { buildAgentArchives } from './package/make-agents.ts'
 import { writeReleaseFolder } from './package/release-folder.ts'
-import { nativeArch, nodeRuntimeFor } from './package/runtime.ts'
+import { cliRuntime } from './package/runtime.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
@@ -20,10 +21,10 @@ try {
     console.log(`Building Drover ${version}, with agents for amd64 and arm64 hosts`)
     const programs = await bundleAll(work, version)
     const agents = await buildAgentArchives({ places, version, arches, programs, say: console.log }, ['npm'])
-    const runtime = nodeRuntimeFor(nativeArch(), places)
+    const runtime = cliRuntime(places)
     await writeReleaseFolder(folder, { root, arches, version, runtime, programs, agents })
   })
-  console.log(`\nInstalled ${command}\n${pathAdvice(command, process.env['PATH'] ?? '')}`)
+  console.log(`\nInstalled ${command}\n${pathAdvice(command, process.env)}`)
 } catch (error) {
   if (!(error instanceof InstallError)) throw error
   console.error(error.message)

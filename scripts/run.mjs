@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { release } from 'node:os'
 import process from 'node:process'
 import { fileURLToPath } from 'node:url'
 
@@ -13,12 +14,31 @@ const fail = (reason) => {
   process.exit(1)
 }
 
-if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch)) {
-  fail(`Drover builds on Linux, x64 or arm64; this is ${process.platform} ${process.arch}`)
+const system = `${process.platform}-${process.arch}`
+
+if (!/^(?:linux|darwin)-(?:x64|arm64)$/.test(system)) {
+  const next = process.platform === 'win32' ? 'Run this in WSL' : 'Use such a machine, with a 64-bit Node'
+  fail(`Drover builds on Linux and macOS, on x64 or arm64, but this Node is for ${system}. ${next}.`)
 }
 
-const pnpm = `${root}toolchain/node_modules/@pnpm/exe.linux-${process.arch}/pnpm`
-const node = `${root}node_modules/node-linux-${process.arch}/bin/node`
+/** The other scripts start Linux programs. */
+const MACOS_SCRIPTS = ['do:install:cli', 'do:prepare', 'do:format']
+
+if (process.platform === 'darwin') {
+  const [command, script = ''] = process.argv.slice(2)
+  if (command === 'run' && !MACOS_SCRIPTS.includes(script))
+    fail(`npm run ${script.replace(/^do:/, '')} needs Linux, and this is macOS. Run it in a clone on a Linux machine or virtual machine, such as Debian 12.
+To install the drover command on this Mac: npm run install:cli`)
+  // Darwin 22.6 is the kernel of macOS 13.5.
+  const [major, minor] = release().split('.').map(Number)
+  if (major * 100 + minor < 2206)
+    fail(
+      'Drover is built with Node 24, which needs macOS 13.5 or newer. Update macOS, or unpack a CLI archive that was built elsewhere: see docs/guides/install.md',
+    )
+}
+
+const pnpm = `${root}toolchain/node_modules/@pnpm/exe.${system}/pnpm`
+const node = `${root}node_modules/node-${system === 'darwin-arm64' ? 'bin-' : ''}${system}/bin/node`
 
 // Drop the calling npm's variables. Otherwise scripts would run on its Node (npm_node_execpath), and the
 // commands below would inherit its options, such as `-g`.
@@ -33,9 +53,9 @@ const run = (command, args, cwd) => {
   if (status !== 0) process.exit(status ?? 1)
 }
 
-/** Runs `work` unless the stamp file shows that it already ran with the same inputs. */
+/** Runs `work` unless the stamp file shows that it already ran on this system with the same inputs. */
 const unlessDone = (stamp, inputs, work) => {
-  const hash = createHash('sha256')
+  const hash = createHash('sha256').update(system)
   for (const file of inputs) hash.update(`${file}\0`).update(readFileSync(root + file))
   const sum = hash.digest('hex')
   if (existsSync(root + stamp) && readFileSync(root + stamp, 'utf8') === sum) return

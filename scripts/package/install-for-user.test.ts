@@ -39,7 +39,17 @@ test('the advice has the export line unless the PATH finds the new command first
   const home = createHome()
   const command = await installForUser(home, release('1'))
   write(join(home, 'old/drover'), '')
-  expect(pathAdvice(command, `${dirname(command)}:${home}/old`)).not.toContain('export')
-  expect(pathAdvice(command, `${home}/none`)).toMatch(/isn't on your PATH[^]*export PATH=/)
-  expect(pathAdvice(command, `${home}/old:${dirname(command)}`)).toMatch(/old\/drover first[^]*export PATH=/)
+  expect(pathAdvice(command, { PATH: `${dirname(command)}:${home}/old` })).not.toContain('export')
+  expect(pathAdvice(command, { PATH: `${home}/none` })).toMatch(/isn't on your PATH[^]*export PATH=/)
+  expect(pathAdvice(command, { PATH: `${home}/old:${dirname(command)}` })).toMatch(
+    /old\/drover first[^]*export PATH=/,
+  )
+})
+
+test.each([
+  ['/bin/zsh', '~/.zshrc'],
+  ['/bin/bash', '~/.bashrc'],
+  ['/bin/ksh', "your shell's profile"],
+])('with the shell %s, the advice names %s', (SHELL, file) => {
+  expect(pathAdvice('/none/drover', { PATH: '/none', SHELL })).toContain(`add it to ${file}:`)
 })

@@ -1,8 +1,6 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-
-/** A problem that the user can fix. Its message says how. */
-export class InstallError extends Error {}
+import { basename, dirname, join } from 'node:path'
+import { InstallError } from './install-error.ts'
 
 const isReplaceable = (folder: string): boolean =>
   !existsSync(folder) || existsSync(join(folder, 'drover.cjs')) || readdirSync(folder).length === 0
@@ -33,13 +31,19 @@ export const installForUser = async (
   return command
 }
 
-/** Says how to make `drover` run `command`, given the user's PATH. */
-export const pathAdvice = (command: string, path: string): string => {
-  const found = path
-    .split(':')
+/** The file that a shell reads in a new terminal. A Mac's terminal starts a login shell. */
+const startupFileOf = (shell: string): string => {
+  if (shell === 'zsh') return '~/.zshrc'
+  if (shell !== 'bash') return "your shell's profile"
+  return process.platform === 'darwin' ? '~/.bash_profile' : '~/.bashrc'
+}
+
+/** Says how to make `drover` run `command`, given the user's environment. */
+export const pathAdvice = (command: string, { PATH = '', SHELL = '' }: NodeJS.ProcessEnv): string => {
+  const found = PATH.split(':')
     .map((folder) => join(folder, 'drover'))
     .find((file) => existsSync(file))
   if (found === command) return 'It is on your PATH. Next: drover up HOST...'
   const problem = found === undefined ? "Its folder isn't on your PATH" : `Your PATH finds ${found} first`
-  return `${problem}. Run this, and add it to your shell's profile:\n\n  export PATH=~/.local/bin:$PATH\n`
+  return `${problem}. Run this, and add it to ${startupFileOf(basename(SHELL))}:\n\n  export PATH=~/.local/bin:$PATH\n`
 }

@@ -16,7 +16,7 @@ import { writePageFiles } from './page-files.ts'
 import { releaseComponents } from './components.ts'
 import { formatNotices, NOTICES_FILE } from './notices.ts'
 import type { AgentBundle } from './agent-archive.ts'
-import { ARCHES, nativeArch, nodeFromLockfile, type Arch, type NodeRuntime } from './runtime.ts'
+import { ARCHES, installedNode, nodeFromLockfile, type Arch, type NodeRuntime } from './runtime.ts'
 
 /** The contents of a coordinator's release folder. */
 export interface ReleaseInputs {
@@ -41,7 +41,7 @@ export const writeReleaseFolder = async (folder: string, parts: ReleaseInputs): 
   const sqlite = arches.map((arch) => `linux-${ARCHES[arch].node}.node`)
   const files: Readonly<Record<string, string>> = {
     ...(runtime === null ? {} : { node: runtime.node }),
-    'LICENSE.node': join(root, `node_modules/node-linux-${ARCHES[nativeArch()].node}/LICENSE`),
+    'LICENSE.node': (runtime ?? installedNode(root)).license,
     LICENSE: join(root, 'LICENSE'),
     'coordinator.mjs': programs.coordinator,
     'drover.cjs': programs.cli,

@@ -1,7 +1,8 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { InstallError } from './install-error.ts'
 
 /** Architectures by the names that Debian and k3s use. */
 export type Arch = 'amd64' | 'arm64'
@@ -23,15 +24,32 @@ export interface BuildPaths {
   readonly cache: string
 }
 
-/** A Node binary without its symbols, and its licence. */
+/** A Node binary and its licence. */
 export interface NodeRuntime {
   readonly node: string
   readonly license: string
 }
 
+const runtimeIn = (npmPackage: string): NodeRuntime => ({
+  node: join(npmPackage, 'bin/node'),
+  license: join(npmPackage, 'LICENSE'),
+})
+
+/** Returns the Node that pnpm has installed for this machine. scripts/run.mjs derives the same name. */
+export const installedNode = (root: string): NodeRuntime => {
+  const system = `${process.platform}-${process.arch}`
+  return runtimeIn(join(root, `node_modules/node-${system === 'darwin-arm64' ? 'bin-' : ''}${system}`))
+}
+
+/** Returns the Node for this machine's CLI. A Mac's isn't stripped, which would break its code signature. */
+export const cliRuntime = (places: BuildPaths): NodeRuntime =>
+  process.platform === 'linux' ? nodeRuntimeFor(nativeArch(), places) : installedNode(places.root)
+
+const isNativeLinux = (arch: Arch): boolean => process.platform === 'linux' && arch === nativeArch()
+
 /**
- * Returns a stripped, cached Node binary for an architecture. It comes from the installed package, or is
- * downloaded and verified against the lock file.
+ * Returns a stripped, cached Node binary for Linux on an architecture. It comes from the installed package,
+ * or is downloaded and verified against the lock file.
  */
 export const nodeRuntimeFor = (arch: Arch, places: BuildPaths): NodeRuntime => {
   const { version, integrity } = nodeFromLockfile(
@@ -44,12 +62,11 @@ export const nodeRuntimeFor = (arch: Arch, places: BuildPaths): NodeRuntime => {
   if (existsSync(runtime.node)) return runtime
   mkdirSync(places.cache, { recursive: true })
   const work = mkdtempSync(join(places.cache, 'work-'))
-  const source =
-    arch === nativeArch()
-      ? join(places.root, `node_modules/node-linux-${ARCHES[arch].node}`)
-      : downloadNode({ arch, version, integrity, work })
-  copyFileSync(join(source, 'bin/node'), join(work, 'node'))
-  copyFileSync(join(source, 'LICENSE'), join(work, 'LICENSE'))
+  const source = isNativeLinux(arch)
+    ? installedNode(places.root)
+    : downloadNode({ arch, version, integrity, work })
+  copyFileSync(source.node, join(work, 'node'))
+  copyFileSync(source.license, join(work, 'LICENSE'))
   if (strip !== undefined) execFileSync(strip, [join(work, 'node')])
   const machine = elfMachine(readFileSync(join(work, 'node')))
   if (machine !== ARCHES[arch].elf)
@@ -105,30 +122,36 @@ interface DownloadOptions {
   readonly work: string
 }
 
-// pnpm installs Node only for the native architecture, so the other one is downloaded with `npm pack` and
+// pnpm installs Node only for this machine, so any other is downloaded with `npm pack` and
 // verified against the lock file.
-const downloadNode = ({ arch, version, integrity, work }: DownloadOptions): string => {
+const downloadNode = ({ arch, version, integrity, work }: DownloadOptions): NodeRuntime => {
   const name = `node-linux-${ARCHES[arch].node}`
   // npm runs on the repository's Node here, which by default doesn't trust CAs added to the system.
-  const env = { NODE_EXTRA_CA_CERTS: '/etc/ssl/certs/ca-certificates.crt', ...process.env }
-  execFileSync(
+  const env = { NODE_USE_SYSTEM_CA: '1', ...process.env }
+  const { status } = spawnSync(
     'npm',
-    ['pack', `${name}@${version}`, '--prefer-offline', '--silent', '--pack-destination', work],
+    ['pack', `${name}@${version}`, '--prefer-offline', '--loglevel=error', '--pack-destination', work],
     { cwd: work, env, stdio: ['ignore', 'ignore', 'inherit'] },
   )
+  if (status !== 0) {
+    rmSync(work, { recursive: true })
+    throw new InstallError(
+      `npm couldn't download ${name}@${version}, the Node for ${arch} hosts. Check that this works, then try again: npm view ${name}@${version} version`,
+    )
+  }
   const archive = join(work, `${name}-${version}.tgz`)
   const sum = `sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}`
   if (sum !== integrity)
     throw new Error(`${name}@${version}: the package is not the one in pnpm-lock.yaml (${sum})`)
   execFileSync('tar', ['-xzf', archive, '-C', work, 'package/bin/node', 'package/LICENSE'])
   rmSync(archive)
-  return join(work, 'package')
+  return runtimeIn(join(work, 'package'))
 }
 
-// Finds a `strip` program for the architecture, because the native one handles only its own. Without one, the
-// Node binary stays 18 MB larger.
+// Finds a `strip` program for the architecture, because the native one handles only its own, and a Mac's
+// no ELF file. Without one, the Node binary stays 18 MB larger.
 const findStripCommand = (arch: Arch): string | undefined => {
-  const names = arch === nativeArch() ? ['strip', `${ARCHES[arch].gnu}-strip`] : [`${ARCHES[arch].gnu}-strip`]
+  const names = isNativeLinux(arch) ? ['strip', `${ARCHES[arch].gnu}-strip`] : [`${ARCHES[arch].gnu}-strip`]
   return names.find((name) =>
     (process.env['PATH'] ?? '').split(':').some((folder) => existsSync(join(folder, name))),
   )

@@ -1,0 +1,2 @@
+/** A problem that the user can fix. Its message says how. */
+export class InstallError extends Error {}
