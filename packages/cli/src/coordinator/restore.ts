@@ -5,6 +5,7 @@ import { type Profile, writeProfile } from '../client/profile.ts'
 import { addressOf } from '../client/urls.ts'
 import { parseDestination } from '../ssh/destination.ts'
 import { createShell } from '../ssh/remote-shell.ts'
+import { ForwardingRefusedError } from '../ssh/ssh-errors.ts'
 import { confirm } from '../up/apply-plan.ts'
 import type { SshHost } from '../up/check-hosts.ts'
 import { openCoordinatorPort } from '../up/coordinator-port.ts'
@@ -54,6 +55,8 @@ const startExisting = async (
     return null
   session.progress.stage(`Starting the coordinator on ${host.label}`)
   const login = await startAndReach(session, profile, place).catch((error: unknown) => {
+    // The coordinator runs, so it must not be restored elsewhere.
+    if (error instanceof ForwardingRefusedError) throw error
     session.progress.io.out(`  ${asProblem(error).message}\n`)
     return null
   })

@@ -4,7 +4,9 @@ import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createTcpDialer } from '@drover/protocol/node'
 import { addressOf, urlOf } from '../client/urls.ts'
+import { LOCAL_NETWORK_ADVICE, mayLackLocalNetwork } from '../local-network.ts'
 import { createSshClient } from '../ssh/ssh-client.ts'
+import { ForwardingRefusedError } from '../ssh/ssh-errors.ts'
 import { API_PORT, type KnownServer } from './known-fleet.ts'
 
 /** The cluster's CA and a client certificate with its key, as PEM. */
@@ -51,7 +53,10 @@ export const hedge = <T>(first: Promise<T>, fallback: () => Promise<T>, delayMs:
 }
 
 const reasonOf = (error: unknown): string => {
-  if (error instanceof AggregateError) return reasonOf(error.errors[0])
+  if (error instanceof AggregateError) {
+    const isRefused = error.errors.some((one) => one instanceof ForwardingRefusedError)
+    return `${reasonOf(error.errors[0])}${isRefused ? ', and sshd refuses a tunnel (AllowTcpForwarding)' : ''}`
+  }
   const { name, code = '', message } = error as NodeJS.ErrnoException
   if (name === 'AbortError') return 'no answer'
   if (/CERT|VERIFY|ISSUER/.test(code))
@@ -89,7 +94,9 @@ const openRoute = ({ urls, ssh }: KnownServer, trust: Trust | null, timeoutMs: n
     tunnel.signal.addEventListener('abort', client.close)
     const timer = setTimeout(client.close, SSH_TIMEOUT_MS).unref()
     const connection = await client.connect(ssh, () => undefined).finally(() => clearTimeout(timer))
-    return verify(urlOf('127.0.0.1', await connection.forward(`127.0.0.1:${String(API_PORT)}`)), true)
+    return connection.forward(`127.0.0.1:${String(API_PORT)}`, (port) =>
+      verify(urlOf('127.0.0.1', port), true),
+    )
   }
   const found = hedge(Promise.any(urls.map((url) => verify(url))), throughSsh, SSH_AFTER_MS).then((route) => {
     if (!route.isTunnel) tunnel.abort()
@@ -173,3 +180,12 @@ export const describeCheck = (check: ServerCheck): string => {
   const state = { ready: 'ready', 'not-ready': 'not ready', unauthorized: 'answers' }[check.is]
   return `${state}${check.isTunnel ? ', through ssh' : ''}`
 }
+
+/** Returns the line about macOS's Local Network permission, if it can be why a server is unreachable. */
+export const localNetworkLines = (servers: readonly CheckedServer[]): readonly string[] =>
+  servers.some(
+    ({ check, urls: [url = ''] }) =>
+      check.is === 'unreachable' && mayLackLocalNetwork(addressOf(url).ip, check.reason),
+  )
+    ? [LOCAL_NETWORK_ADVICE]
+    : []

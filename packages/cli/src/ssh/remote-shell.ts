@@ -1,12 +1,12 @@
 import { CliError } from '../cli-error.ts'
-import type { ProcessResult, RunningProcess } from './spawn-process.ts'
+import type { Interact } from './share-sessions.ts'
+import type { ProcessResult } from './spawn-process.ts'
 import type { SshConnection } from './ssh-client.ts'
 
 /** Runs POSIX shell scripts on a host. They may contain secrets. */
 export type RemoteShell = {
-  readonly run: (script: string) => Promise<ProcessResult>
-  /** Leaves standard input open, for the script to read. */
-  readonly start: (script: string) => RunningProcess
+  /** Without `interact`, the script's standard input is empty. */
+  readonly run: (script: string, interact?: Interact) => Promise<ProcessResult>
 }
 
 /** Asks for the sudo password of a host, after this many wrong ones. Returns null if there is no answer. */
@@ -24,24 +24,18 @@ const SUDO_WITH_PASSWORD = 'sudo -k -S -p ""'
 const MAX_PASSWORD_ATTEMPTS = 3
 
 export const createShell = (
-  { start: startCommand }: Pick<SshConnection, 'start'>,
+  { run }: Pick<SshConnection, 'run'>,
   sudo?: { readonly password: string | null },
 ): RemoteShell => {
   const password = sudo?.password ?? null
   const prefix = sudo === undefined ? '' : `${password === null ? 'sudo -n' : SUDO_WITH_PASSWORD} `
-  const start: RemoteShell['start'] = (script) => {
-    const running = startCommand(`${prefix}${READ_SCRIPT}`)
-    const line = `${PREAMBLE}${script}`.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')
-    running.child.stdin.write(`${password === null ? '' : `${password}\n`}script\n${line}\n`)
-    return running
-  }
   return {
-    start,
-    run: (script) => {
-      const { child, ended } = start(script)
-      child.stdin.end()
-      return ended
-    },
+    run: (script, interact = ({ child }) => child.stdin.end()) =>
+      run(`${prefix}${READ_SCRIPT}`, (running) => {
+        const line = `${PREAMBLE}${script}`.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')
+        running.child.stdin.write(`${password === null ? '' : `${password}\n`}script\n${line}\n`)
+        return interact(running)
+      }),
   }
 }
 
@@ -66,9 +60,9 @@ const findSudoPassword = async (connection: SshConnection, ask: SudoPasswordSour
         remedy: `Run this command on a terminal, log in as root, or let ${connection.user} use sudo without a password.`,
       })
     // Only the password is sent, because sudo would take further lines as further attempts.
-    const { child, ended } = connection.start(`env LC_ALL=C ${SUDO_WITH_PASSWORD} sh -c :`)
-    child.stdin.end(`${password}\n`)
-    const { code, stderr } = await ended
+    const { code, stderr } = await connection.run(`env LC_ALL=C ${SUDO_WITH_PASSWORD} sh -c :`, ({ child }) =>
+      child.stdin.end(`${password}\n`),
+    )
     if (code === 0) return password
     if (!/incorrect|try again|no password|authentication fail/i.test(stderr))
       throw noRootError(connection, `sudo refuses: ${stderr.trim().replaceAll('\n', ' ')}`)

@@ -20,6 +20,8 @@ export const spawnProcess = (program: string, args: readonly string[]): RunningP
     child[name].setEncoding('utf8').on('data', (text: string) => {
       output[name] = (output[name] + text).slice(-MAX_OUTPUT_CHARS)
     })
+  // Each call of `printed` adds a listener.
+  child.stdout.setMaxListeners(0)
   // The exit code says why a process stopped reading.
   child.stdin.on('error', () => undefined)
   const ended = new Promise<ProcessResult>((resolve) => {

@@ -2,46 +2,18 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { shellLine } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { Destination } from './destination.ts'
-import { type RunningProcess, runProcess, spawnProcess } from './spawn-process.ts'
-
-const NOISE = /^(?:debug\d:|OpenSSH_|Authenticated |Transferred: |Bytes per |Warning: Permanently added|\s*$)/
-/** What ssh adds after the line that has the cause. */
-const CONSEQUENCE = /^(?:kex_exchange_identification|Connection closed by UNKNOWN|stdio forwarding failed)/
-
-const causeIn = (stderr: string): string => {
-  const lines = stderr.split(/\r?\n/).filter((line) => !NOISE.test(line))
-  return (
-    lines.findLast((line) => !CONSEQUENCE.test(line)) ??
-    'the connection was closed, by the host or a jump host'
-  )
-}
-
-/** Explains why ssh couldn't open a session. `login` is the shell line that logs in to the host. */
-const connectError = (host: string, login: string, stderr: string): CliError => {
-  const changed = /^(?:\w+ h|H)ost key for (\S+) has changed/m.exec(stderr)?.[1]
-  if (changed !== undefined) {
-    const file = /^Offending \S+ key in (.+):\d+/m.exec(stderr)?.[1]
-    const forget = shellLine(['ssh-keygen', ...(file === undefined ? [] : ['-f', file]), '-R', changed])
-    return new CliError(1, `${host}: the host key of ${changed} has changed, so ssh refuses to connect`, {
-      remedy: `Someone may be intercepting the connection. If you reinstalled the machine, remove the old key and verify the new one: ${forget} && ${login} true`,
-    })
-  }
-  if (stderr.includes('Host key verification failed'))
-    return new CliError(1, `${host}: ssh doesn't trust its host key yet`, {
-      remedy: `Verify the key and accept it: ${login} true`,
-    })
-  const cause = causeIn(stderr)
-  return /Permission denied|Too many authentication failures/.test(cause)
-    ? new CliError(1, `${host}: ssh can't log in: ${cause}`, {
-        remedy: `Check the user name, and name your key with --identity FILE. To test the login: ${login} true`,
-      })
-    : new CliError(1, `${host} is unreachable: ${cause}`, {
-        remedy: `Check its address and that it is running. To test the connection: ${login} true`,
-      })
-}
+import { isRefusedSession, type RunCommand, shareSessions } from './share-sessions.ts'
+import { type ProcessResult, type RunningProcess, runProcess, spawnProcess } from './spawn-process.ts'
+import {
+  connectError,
+  FORWARDING_PROHIBITED,
+  forwardingRefusedError,
+  sessionRefusedError,
+} from './ssh-errors.ts'
 
 /** One authenticated connection, which all commands on the host share. */
 export type SshConnection = {
@@ -54,9 +26,12 @@ export type SshConnection = {
   readonly hostname: string | null
   /** A shell line for the user that logs in to the host, with these options for ssh. */
   readonly loginLine: (...options: readonly string[]) => string
-  readonly start: (command: string) => RunningProcess
-  /** Forwards a free local port to `host:port` as the remote machine sees it, and returns the local port. */
-  readonly forward: (to: string) => Promise<number>
+  readonly run: RunCommand
+  /**
+   * Forwards a free local port to `host:port` as the remote machine sees it, and calls `use` with the local
+   * port. sshd refuses only when the port is first used, so this explains that failure of `use`.
+   */
+  readonly forward: <T>(to: string, use: (port: number) => Promise<T>) => Promise<T>
 }
 
 export type SshClient = {
@@ -68,7 +43,7 @@ export type SshClient = {
 const READY = 'drover-connected'
 /** A Unix socket's path has at most 104 bytes on macOS, and ssh appends 17 while it creates one. */
 const MAX_TMPDIR_CHARS = 60
-const LOG_INTERVAL_MS = 100
+const POLL_INTERVAL_MS = 25
 const MASTER_OPTIONS = [
   'ControlMaster=yes',
   'ControlPersist=no',
@@ -93,17 +68,34 @@ const readConfig = async (args: readonly string[]): Promise<(key: string) => str
 }
 
 /**
- * Starts the connection that the commands share. Its session ends with its standard input, so it never
- * outlives this process. ssh only asks for the touch of a hardware key if its standard error is a terminal.
+ * Starts the connection that the commands share. It opens no session, because sshd may allow only one. A
+ * second process ends it when standard input closes, so it never outlives this process. ssh only asks for the
+ * touch of a hardware key if its standard error is a terminal.
  */
 const startMaster = (args: readonly string[], canPrompt: boolean): RunningProcess => {
-  const all = [...MASTER_OPTIONS, '-xT', ...args, `echo ${READY}; cat`]
-  return canPrompt
-    ? spawnProcess('sh', ['-c', 'exec ssh "$@" 2>/dev/tty', 'sh', ...all])
-    : spawnProcess('ssh', all)
+  const script = `exec 3<&0
+{ cat <&3; kill $$; } >/dev/null 2>&1 &
+exec ssh "$@"${canPrompt ? ' 2>/dev/tty' : ''}`
+  return spawnProcess('sh', ['-c', script, 'sh', ...MASTER_OPTIONS, '-xN', ...args])
 }
 
-const readLog = (path: string): string => (existsSync(path) ? readFileSync(path, 'utf8') : '')
+/** Resolves with true once ssh has logged in and created its control socket, or with false if it ends first. */
+const awaitLogin = async (
+  { ended }: RunningProcess,
+  socket: string,
+  onPoll: () => void,
+): Promise<boolean> => {
+  const hasEnded = ended.then(() => true)
+  while (!existsSync(socket)) {
+    if (await Promise.race([hasEnded, delay(POLL_INTERVAL_MS, false)])) return false
+    onPoll()
+  }
+  return true
+}
+
+const logOf = (socket: string): string => `${socket}.log`
+const readLog = (socket: string): string =>
+  existsSync(logOf(socket)) ? readFileSync(logOf(socket), 'utf8') : ''
 
 const freePort = (): Promise<number> =>
   new Promise((resolve, reject) => {
@@ -114,22 +106,61 @@ const freePort = (): Promise<number> =>
     })
   })
 
-/** The commands that use the control socket. They fail if it is gone, instead of connecting again. */
-const overSocket = (socket: string, label: string): Pick<SshConnection, 'start' | 'forward'> => {
-  const shared = ['-F', '/dev/null', '-S', socket, '-o', 'ProxyCommand=false', '-T']
-  return {
-    start: (command) => spawnProcess('ssh', [...shared, 'shared', command]),
-    forward: async (to) => {
-      const port = await freePort()
-      const rule = `127.0.0.1:${String(port)}:${to}`
-      const { code, stderr } = await runProcess('ssh', [...shared, '-O', 'forward', '-L', rule, 'shared'])
-      if (code === 0) return port
+type Login = Pick<SshConnection, 'label' | 'loginLine'> & { readonly socket: string }
+
+/** With these options, ssh fails if the control socket is gone, instead of connecting again. */
+const overSocket = (socket: string, ...args: readonly string[]): readonly string[] => [
+  '-F',
+  '/dev/null',
+  '-S',
+  socket,
+  '-o',
+  'ProxyCommand=false',
+  '-T',
+  ...args,
+]
+
+const loginError = ({ label, loginLine, socket }: Login, { stdout, stderr }: ProcessResult): CliError =>
+  connectError(label, loginLine(), [stdout, stderr, readLog(socket)].join('\n'))
+
+/**
+ * The first session shows that the user has a shell. It stays open, because sshd's UnusedConnectionTimeout
+ * would otherwise end the connection while the user reads a question.
+ */
+const openSessions = async (login: Login): Promise<RunCommand> => {
+  const start = (command: string): RunningProcess =>
+    spawnProcess('ssh', overSocket(login.socket, 'shared', command))
+  const idle = start(`echo ${READY}; cat`)
+  // A host that allows no session may still forward ports.
+  if (!(await idle.printed(READY)) && !isRefusedSession(await idle.ended))
+    throw loginError(login, await idle.ended)
+  return shareSessions({
+    start,
+    idle,
+    refusedError: () => sessionRefusedError(login.label, login.loginLine()),
+  })
+}
+
+const createForward =
+  ({ label, socket }: Login): SshConnection['forward'] =>
+  async (to, use) => {
+    const port = await freePort()
+    const rule = `127.0.0.1:${String(port)}:${to}`
+    const { code, stderr } = await runProcess(
+      'ssh',
+      overSocket(socket, '-O', 'forward', '-L', rule, 'shared'),
+    )
+    if (code !== 0)
       throw new CliError(1, `${label}: ssh can't forward a port: ${stderr.trim()}`, {
         remedy: 'Run the command again.',
       })
-    },
+    const logged = readLog(socket).length
+    return use(port).catch((error: unknown) => {
+      throw readLog(socket).includes(FORWARDING_PROHIBITED, logged)
+        ? forwardingRefusedError(label, to)
+        : error
+    })
   }
-}
 
 /**
  * Connects with the system's ssh, so that the user's config, keys and known hosts apply unchanged. `options`
@@ -148,21 +179,27 @@ export const createSshClient = (options: readonly string[], canPrompt: boolean):
     const mayPromptAtOnce = isProxied && canPrompt
     const timeout = config('connecttimeout') === 'none' && !mayPromptAtOnce ? ['-o', 'ConnectTimeout=10'] : []
     const socket = join(folder, String(masters.length))
-    const log = `${socket}.log`
-    const master = startMaster([...timeout, '-S', socket, '-E', log, ...target], canPrompt)
+    const master = startMaster([...timeout, '-S', socket, '-E', logOf(socket), ...target], canPrompt)
     masters.push(master)
     if (mayPromptAtOnce) onMayPrompt()
-    const watch = setInterval(() => {
-      if (readLog(log).includes('Remote protocol version')) onMayPrompt()
-    }, LOG_INTERVAL_MS)
     const loginLine = (...more: readonly string[]): string => shellLine(['ssh', ...more, ...target])
-    if (!(await master.printed(READY).finally(() => clearInterval(watch)))) {
-      const { stdout, stderr } = await master.ended
-      throw connectError(label, loginLine(), [stdout, stderr, readLog(log)].join('\n'))
-    }
+    const login = { label, loginLine, socket }
+    const isLoggedIn = await awaitLogin(master, socket, () => {
+      if (readLog(socket).includes('Remote protocol version')) onMayPrompt()
+    })
+    if (!isLoggedIn) throw loginError(login, await master.ended)
+    const run = await openSessions(login)
     const isDirect = !isProxied && !/^(?:localhost|127\..*|::1)$/.test(config('hostname'))
     const hostname = isDirect ? config('hostname') : null
-    return { label, args: target, user: config('user'), hostname, loginLine, ...overSocket(socket, label) }
+    return {
+      label,
+      args: target,
+      user: config('user'),
+      hostname,
+      loginLine,
+      run,
+      forward: createForward(login),
+    }
   }
   return {
     connect,

@@ -24,9 +24,12 @@ export const firstPassing = async <T>(
   return others.find((_, at) => results[at]) ?? null
 }
 
+const CURL = "curl -sg --noproxy '*' --connect-timeout 3 -m 8"
+
 /**
  * Answers on the coordinator's port with a random text, until standard input ends. A closed port can't tell
- * the right machine from a firewall that rejects, or from another machine with the same private address.
+ * the right machine from a firewall that rejects, or from another machine with the same private address. It
+ * also tests each URL on its standard input, because sshd may allow no second session for that.
  */
 const listenerScript = (port: number, nonce: string): string => String.raw`
 if ! command -v systemd-socket-activate >/dev/null; then echo untested; exit; fi
@@ -34,8 +37,15 @@ exec 3<&0
 answer='while read -r line && [ -n "${'$'}{line%?}" ]; do :; done; printf "HTTP/1.0 200 OK\r\n\r\n${nonce}"'
 systemd-socket-activate --listen ${String(port)} --accept --inetd sh -c "$answer" 2>&1 &
 listener=$!
-{ cat <&3; kill $listener; } >/dev/null 2>&1 &
-wait $listener`
+{
+  while read -r url; do
+    case $(${CURL} "$url") in *${nonce}*) echo "reached <$url>" ;; *) echo "missed <$url>" ;; esac &
+  done
+  kill $listener
+} <&3 2>/dev/null &
+reader=$!
+wait $listener
+kill $reader 2>/dev/null`
 
 export const unreachableProblem = (host: SshHost, where: string, urls: readonly string[]): CliError => {
   const port = String(addressOf(urls[0] ?? '').port)
@@ -53,35 +63,34 @@ const candidatesOf = ({ facts, hostname }: SshHost): readonly string[] => {
     .slice(0, MAX_CANDIDATES)
 }
 
+type Reaches = (from: SshHost, url: string) => Promise<boolean>
+
 /** Runs `work` while the listener answers. `work` gets the test for one host and URL. */
 const withListener = async <T>(
-  { label, root, loginLine }: SshHost,
+  host: SshHost,
   port: number,
-  work: (reaches: (host: SshHost, url: string) => Promise<boolean>) => Promise<T>,
+  work: (reaches: Reaches) => Promise<T>,
 ): Promise<T> => {
   const nonce = randomUUID()
-  const listener = root.start(listenerScript(port, nonce))
-  if (!(await listener.printed('Listening on'))) {
-    const result = await listener.ended
-    if (result.stdout.includes('untested')) return work(() => Promise.resolve(true))
-    throw new CliError(
-      1,
-      `${label}: the coordinator can't use port ${String(port)}:${outputExcerpt(result)}`,
-      {
-        remedy: `Choose another port with --advertise ADDRESS:PORT, or see what uses this one: ${loginLine()} ss -ltnp`,
-      },
-    )
-  }
-  try {
-    return await work(async (host, url) => {
-      const plain = shellQuote(url.replace('https:', 'http:'))
-      const { stdout } = await host.root.run(`curl -sg --noproxy '*' --connect-timeout 3 -m 8 ${plain}`)
-      return stdout.includes(nonce)
-    })
-  } finally {
-    listener.child.stdin.end()
-    await listener.ended
-  }
+  const outcome: { value?: T } = {}
+  const result = await host.root.run(listenerScript(port, nonce), async ({ child, printed }) => {
+    const reaches: Reaches = async (from, url) => {
+      const plain = url.replace('https:', 'http:')
+      if (from !== host) return (await from.root.run(`${CURL} ${shellQuote(plain)}`)).stdout.includes(nonce)
+      child.stdin.write(`${plain}\n`)
+      return Promise.race([printed(`reached <${plain}>`), printed(`missed <${plain}>`).then(() => false)])
+    }
+    if (await printed('Listening on')) outcome.value = await work(reaches).finally(() => child.stdin.end())
+  })
+  if (outcome.value !== undefined) return outcome.value
+  if (result.stdout.includes('untested')) return work(() => Promise.resolve(true))
+  throw new CliError(
+    1,
+    `${host.label}: the coordinator can't use port ${String(port)}:${outputExcerpt(result)}`,
+    {
+      remedy: `Choose another port with --advertise ADDRESS:PORT, or see what uses this one: ${host.loginLine()} ss -ltnp`,
+    },
+  )
 }
 
 /**

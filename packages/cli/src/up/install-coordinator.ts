@@ -1,6 +1,6 @@
-import { spawn } from 'node:child_process'
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { shellLine } from '@drover/protocol'
 import * as z from 'zod'
@@ -11,12 +11,13 @@ import type { SshHost } from './check-hosts.ts'
 import { HOST_LOCK, outputExcerpt, type Session } from './session.ts'
 import { addressOf } from '../client/urls.ts'
 import { COORDINATOR_PORT } from './options.ts'
+import { listReleaseFiles, packRelease } from './pack-release.ts'
 
 /** The release that this CLI belongs to. It has no Node: a host takes its own from an agent archive. */
 export type Release = {
   readonly folder: string
   readonly version: string
-  readonly entries: readonly string[]
+  readonly files: readonly string[]
   readonly bytes: number
   readonly arches: readonly string[]
 }
@@ -28,25 +29,18 @@ const VAR_LIB_MB = 500
 /** What the coordinator's SQLite binding needs. The Drover agent runs on older systems. */
 const COORDINATOR_MIN_GLIBC_MINOR = 34
 
-const sizeOf = (path: string): number =>
-  statSync(path).isDirectory()
-    ? readdirSync(path).reduce((sum, name) => sum + sizeOf(join(path, name)), 0)
-    : statSync(path).size
-
 export const findRelease = (folder = dirname(fileURLToPath(import.meta.url))): Release => {
   const bundles = join(folder, 'assets/agent-bundles.json')
   if (![bundles, join(folder, 'install-coordinator.sh'), join(folder, 'VERSION')].every(existsSync))
     throw new CliError(1, `${folder} has no release of Drover to install on the coordinator's host`, {
       remedy: 'Run the drover command of a complete release archive or package.',
     })
-  // VERSION comes last. The installer requires it, so it refuses an upload that was cut off between files.
-  const others = readdirSync(folder).filter((name) => !/^(?:\..*|node|VERSION)$/.test(name))
-  const entries = [...others, 'VERSION']
+  const files = listReleaseFiles(folder)
   return {
     folder,
     version: readFileSync(join(folder, 'VERSION'), 'utf8').trim(),
-    entries,
-    bytes: entries.reduce((sum, name) => sum + sizeOf(join(folder, name)), 0),
+    files,
+    bytes: files.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0),
     arches: BundlesSchema.parse(JSON.parse(readFileSync(bundles, 'utf8'))).map(({ arch }) => arch),
   }
 }
@@ -152,19 +146,14 @@ export const sendRelease = (
       ? ''
       : `${formatSize(sent)} of ${formatSize(release.bytes)} sent`,
   )
-  const { child, ended } = host.root.start(script)
-  if (release === null) child.stdin.end()
-  else {
-    // COPYFILE_DISABLE keeps macOS from adding a ._ file beside each file.
-    const tar = spawn('tar', ['-chf', '-', '-C', release.folder, ...release.entries], {
-      env: { ...process.env, COPYFILE_DISABLE: '1' },
-      stdio: ['ignore', 'pipe', 'inherit'],
-    })
-    tar.once('error', (error) => progress.print(`can't run tar on this machine: ${error.message}`))
-    tar.stdout.on('data', (chunk: Buffer) => (sent += chunk.length)).pipe(child.stdin)
-    void ended.then(() => tar.kill())
-  }
-  return ended
+  if (release === null) return host.root.run(script)
+  const chunks = packRelease(release.folder, release.files)
+  return host.root.run(script, ({ child }) => {
+    sent = 0
+    Readable.from(chunks)
+      .on('data', (chunk: Uint8Array) => (sent += chunk.length))
+      .pipe(child.stdin)
+  })
 }
 
 /**

@@ -7,6 +7,7 @@ import { tryParseJson } from '../input/parse-pasted-json.ts'
 import { contextNotice, type Profile, profilePath, writeProfile } from '../client/profile.ts'
 import { rememberingClusters } from '../direct/known-fleet.ts'
 import type { Io } from '../io.ts'
+import { ForwardingRefusedError } from '../ssh/ssh-errors.ts'
 import { type CheckedHosts, rootCommandLine, type SshHost } from './check-hosts.ts'
 import { firstPassing } from './choose-addresses.ts'
 import { addressOf, urlOf } from '../client/urls.ts'
@@ -76,7 +77,7 @@ const reach = async (io: Io, credentials: Credentials, place: CoordinatorPlace):
   if (direct !== null) return direct
   const { host, listen } = place
   const to = localUrlOf(place).replace('https://', '')
-  const login = await loginAt(io, credentials, urlOf('127.0.0.1', await host.forward(to)))
+  const login = await host.forward(to, (port) => loginAt(io, credentials, urlOf('127.0.0.1', port)))
   const later = urlOf('127.0.0.1', listen.port)
   const tunnel = { host, forward: `${String(listen.port)}:${to}` }
   return { ...login, url: later, tunnel, profile: { ...login.profile, url: later } }
@@ -159,7 +160,11 @@ export const logInAsRoot = async (
 const resumeLogin = async ({ progress }: Session, profile: Profile, place: CoordinatorPlace) => {
   await awaitStart(place)
   const urls = addressOf(profile.url).ip === '127.0.0.1' ? place.urls : [profile.url, ...place.urls]
-  const login = await reach(progress.io, profile, { ...place, urls }).catch(nullOnCliError)
+  const login = await reach(progress.io, profile, { ...place, urls }).catch((error: unknown) => {
+    // Another login would need the same tunnel.
+    if (error instanceof ForwardingRefusedError) throw error
+    return nullOnCliError(error)
+  })
   if (login !== null && login.url !== profile.url) writeProfile(login.profile)
   return login
 }
