@@ -13,7 +13,9 @@ import {
   tunnelIfProxied,
 } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
+import { mayLackLocalNetwork, withLocalNetworkAdvice } from '../local-network.ts'
 import type { Profile } from './profile.ts'
+import { addressOf } from './urls.ts'
 
 const TIMEOUT_MS = 30_000
 /** A kernel accepts a connection however busy the coordinator is, so a dead machine shows sooner. */
@@ -98,8 +100,12 @@ export const connectTls = async (profile: Profile, timeoutMs: number): Promise<T
 const pinOf = (certificate: X509Certificate | undefined): string =>
   certificate === undefined ? '' : certificatePin(certificate)
 
-export const unreachableError = (profile: Profile, error: Error): CliError =>
-  new UnreachableError(1, `can't reach the coordinator at ${profile.url}: ${errorMessageOf(error)}`, {
-    remedy:
+export const unreachableError = (profile: Profile, error: Error): CliError => {
+  const cause = errorMessageOf(error)
+  return new UnreachableError(1, `can't reach the coordinator at ${profile.url}: ${cause}`, {
+    remedy: withLocalNetworkAdvice(
+      mayLackLocalNetwork(addressOf(profile.url).ip, cause),
       'Check that drover-coordinator.service is running there and that this machine can reach its port. To check your clusters without it, and to recover it: drover status',
+    ),
   })
+}

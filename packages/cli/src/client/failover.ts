@@ -3,6 +3,7 @@ import type { TLSSocket } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
 import { COORDINATORS_HEADER, STANDBY_HEADER } from '@drover/protocol/wire'
 import { CliError } from '../cli-error.ts'
+import { LOCAL_NETWORK_ADVICE, withLocalNetworkAdvice } from '../local-network.ts'
 import { connectPinned, connectTls, UnreachableError } from './connect.ts'
 import { type Profile, ProfileSchema } from './profile.ts'
 
@@ -151,8 +152,10 @@ const exchangeWithActive = async <T>(session: Session, exchange: Exchange<T>): P
         1,
         `no coordinator is active: ${misses.map(({ error }) => error.message).join('; ')}`,
         {
-          remedy:
+          remedy: withLocalNetworkAdvice(
+            misses.some(({ error }) => error.remedy.includes(LOCAL_NETWORK_ADVICE)),
             "Check that PostgreSQL is up, and see the coordinators' logs: journalctl -u drover-coordinator",
+          ),
         },
       )
     if (!hasNoticed && spentMs > NOTICE_AFTER_MS) {

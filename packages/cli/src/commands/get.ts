@@ -15,6 +15,7 @@ import { fetchTopology, LISTS, printList } from '../lists/index.ts'
 import type { ListDefinition, ListQuery } from '../lists/list-definition.ts'
 import { printFormatted } from '../output.ts'
 import { contradictsFirewallRules, probePorts } from '../queries/probe-ports.ts'
+import { needsLocalNetwork, withLocalNetworkAdvice } from '../local-network.ts'
 import { PROBED_PORT_LISTING } from '../render/resources/ports.ts'
 import { renderTopologySvg } from '../render/resources/topology-svg.ts'
 import { OUTPUT_FORMATS, type OutputFormat, renderList } from '../render/text/list-output.ts'
@@ -46,7 +47,10 @@ const printProbedPorts = async (io: Io, { cluster: name = '', from, output }: Li
   printFormatted(io, renderList(probed, PROBED_PORT_LISTING, output))
   if (probed.some(contradictsFirewallRules))
     throw new CliError(3, "some ports aren't as declared", {
-      remedy: `Check that the hosts see this machine as ${from}, and look for another firewall on the way.`,
+      remedy: withLocalNetworkAdvice(
+        probed.some(({ ip, measured }) => measured === 'unreachable' && needsLocalNetwork(ip)),
+        `Check that the hosts see this machine as ${from}, and look for another firewall on the way.`,
+      ),
     })
 }
 

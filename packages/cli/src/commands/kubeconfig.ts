@@ -11,7 +11,7 @@ import {
 import { formatDuration, isApiEndpoint } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { describeCheck } from '../direct/server-link.ts'
+import { describeCheck, localNetworkLines } from '../direct/server-link.ts'
 import { failoverLines, mergeWithFailover, usesFailover } from '../direct/set-up-failover.ts'
 import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
@@ -180,7 +180,10 @@ const storeWithFailover = async (
     1,
     `this machine reaches no server of ${name}; the kubeconfig is unchanged${causes.join('')}`,
     {
-      remedy: `Open TCP port 6443 to it, or give Drover an ssh login for each server with drover add host root@HOST. For a plain kubeconfig: drover kubeconfig ${name} --merge --no-failover`,
+      remedy: [
+        ...localNetworkLines(servers),
+        `Open TCP port 6443 to it, or give Drover an ssh login for each server with drover add host root@HOST. For a plain kubeconfig: drover kubeconfig ${name} --merge --no-failover`,
+      ].join('\n'),
     },
   )
 }

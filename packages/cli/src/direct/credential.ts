@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process'
 import { basename } from 'node:path'
 import { CliError } from '../cli-error.ts'
-import { urlOf } from '../client/urls.ts'
+import { addressOf, urlOf } from '../client/urls.ts'
 import type { Io } from '../io.ts'
+import { LOCAL_NETWORK_ADVICE, needsLocalNetwork } from '../local-network.ts'
 import { formatUtcMinute } from '../render/text/units.ts'
 import { readKnownServers } from './known-fleet.ts'
 import {
@@ -12,7 +13,14 @@ import {
   ownCommand,
   readAccess,
 } from './kubectl-access.ts'
-import { checkServers, createServerLink, describeCheck, type ServerCheck, type Trust } from './server-link.ts'
+import {
+  checkServers,
+  createServerLink,
+  describeCheck,
+  localNetworkLines,
+  type ServerCheck,
+  type Trust,
+} from './server-link.ts'
 
 /** The forwarder may have to log in with ssh first. */
 const FORWARDER_TIMEOUT_MS = 15_000
@@ -46,13 +54,28 @@ const explainFailure = async (
     key: user.key,
   })
   const [cluster, port] = [basename(folder), String(access.port)]
-  if (servers.some(({ check }) => check.is !== 'unreachable'))
+  const answering = servers.filter(({ check }) => check.is !== 'unreachable')
+  const move = `To move to a free port: ${user.renew}\nUntil then, use one of the contexts for a single server: kubectl config get-contexts`
+  // The forwarder has the permission of the app that started it, which may not be this one.
+  if (answering.some(({ urls: [url = ''] }) => needsLocalNetwork(addressOf(url).ip)))
+    return new CliError(
+      1,
+      `${cluster} answers, but not through port ${port}: Drover's forwarder can't reach it, or another program has that port`,
+      {
+        remedy: `${LOCAL_NETWORK_ADVICE} The forwarder has the permission of the app that first ran kubectl, and may lose it when that app quits. If this lists node, end that process, and kubectl starts a new one: lsof -nP -iTCP:${port} -sTCP:LISTEN\n${move}`,
+      },
+    )
+  if (answering.length > 0)
     return new CliError(1, `${cluster} answers, but another program has port ${port} on this machine`, {
-      remedy: `To move to a free port: ${user.renew}\nUntil then, use one of the contexts for a single server: kubectl config get-contexts`,
+      remedy: move,
     })
   const lines = servers.map(({ name, check }) => `\n  ${name} is ${describeCheck(check)}`)
   return new CliError(1, `no server of ${cluster} answers${lines.join('')}`, {
-    remedy: `Check this machine's network, then run: drover status\nIf the cluster was rebuilt, or its CA rotated: ${user.renew}`,
+    remedy: [
+      ...localNetworkLines(servers),
+      "Check this machine's network, then run: drover status",
+      `If the cluster was rebuilt, or its CA rotated: ${user.renew}`,
+    ].join('\n'),
   })
 }
 

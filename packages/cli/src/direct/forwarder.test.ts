@@ -8,6 +8,7 @@ import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { startKnownCluster, useEmptyConfig } from '@drover/test/kit/cli/api-servers.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
+import { pretendPlatform } from '@drover/test/kit/cli/pretend-platform.ts'
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { runCli } from '../program.ts'
 import { startForwarder } from './forwarder.ts'
@@ -139,6 +140,17 @@ it('a port that another program has taken is named, with the command that moves 
   await expect(startForwarder(folder, Date.now)).rejects.toThrow('EADDRINUSE')
   expect((await credential(folder)).err).toContain(
     `another program has port ${String(access.port)} on this machine\nTo move to a free port: drover kubeconfig home --failover`,
+  )
+})
+
+it('on a Mac, a forwarder that reaches no server while the plugin does is explained by the Local Network permission', async () => {
+  const { folder, access } = await startKnownCluster()
+  const blocked = createServer((socket) => socket.destroy()).listen(access.port, '127.0.0.1')
+  onTestFinished(() => void blocked.close())
+  await once(blocked, 'listening')
+  pretendPlatform('darwin')
+  expect((await credential(folder)).err).toMatch(
+    /forwarder can't reach it.*\n.*Privacy & Security > Local Network/,
   )
 })
 

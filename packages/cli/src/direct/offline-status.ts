@@ -4,6 +4,7 @@ import { CliError } from '../cli-error.ts'
 import { CONTEXT_VARIABLE, type Profile, selectedContext } from '../client/profile.ts'
 import { addressOf } from '../client/urls.ts'
 import type { Io } from '../io.ts'
+import { LOCAL_NETWORK_ADVICE } from '../local-network.ts'
 import { renderTable } from '../render/text/columns.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import {
@@ -15,7 +16,7 @@ import {
   readMembers,
 } from './known-fleet.ts'
 import { readAccess, trustOf } from './kubectl-access.ts'
-import { type CheckedServer, checkServers, describeCheck } from './server-link.ts'
+import { type CheckedServer, checkServers, describeCheck, localNetworkLines } from './server-link.ts'
 
 const verdictOf = (name: string, servers: readonly CheckedServer[]): string => {
   const count = (...states: readonly string[]): number =>
@@ -34,7 +35,8 @@ const checkCluster = async (fleet: string, name: string): Promise<string> => {
   const folder = clusterFolderOf(fleet, name)
   const servers = await checkServers(readKnownServers(folder), trustOf(readAccess(folder)))
   const rows = servers.map((one) => [one.name, addressOf(one.urls[0] ?? '').ip, describeCheck(one.check)])
-  return `\n${verdictOf(name, servers)}\n${renderTable(['SERVER', 'ADDRESS', 'API'], rows)}`
+  const verdict = [verdictOf(name, servers), ...localNetworkLines(servers)].join('\n')
+  return `\n${verdict}\n${renderTable(['SERVER', 'ADDRESS', 'API'], rows)}`
 }
 
 /** Returns logins for the hosts that may hold the coordinator's backups, unless ssh has reached some before. */
@@ -64,8 +66,9 @@ export const reportWithoutCoordinator = async (
   if (profile.urls !== undefined) return cause
   const context =
     selectedContext()?.isCurrent === false ? ['--context', process.env[CONTEXT_VARIABLE] ?? ''] : []
+  const advice = cause.remedy.includes(LOCAL_NETWORK_ADVICE) ? `${LOCAL_NETWORK_ADVICE}\n` : ''
   return new CliError(1, cause.message, {
-    remedy: `Clusters don't need it to run, but changes, backups and alerts stop until it is back.
+    remedy: `${advice}Clusters don't need it to run, but changes, backups and alerts stop until it is back.
 This starts it again, or restores it on another host if its machine is lost:
   ${shellLine(['drover', 'coordinator', 'restore', ...guessLogins(profile), ...context])}`,
   })

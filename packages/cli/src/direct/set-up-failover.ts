@@ -18,7 +18,13 @@ import {
   rememberCluster,
 } from './known-fleet.ts'
 import { EXEC_API_VERSION, type KubectlAccess, ownCommand, readAccess, saveAccess } from './kubectl-access.ts'
-import { type CheckedServer, checkServers, describeCheck, type Trust } from './server-link.ts'
+import {
+  type CheckedServer,
+  checkServers,
+  describeCheck,
+  localNetworkLines,
+  type Trust,
+} from './server-link.ts'
 
 /** Below the ports that kernels choose for outgoing connections, and below NodePorts. */
 const PORTS = [20_000, 30_000] as const
@@ -148,4 +154,5 @@ export const failoverLines = (context: string, servers: readonly CheckedServer[]
   ...servers
     .filter(({ check }) => check.is === 'unreachable')
     .map(({ name, check }) => `It can't use ${name} now, which is ${describeCheck(check)}.`),
+  ...localNetworkLines(servers),
 ]

@@ -1,6 +1,7 @@
 import type { ClusterResponse } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { failoverLines } from '../direct/set-up-failover.ts'
+import { LOCAL_NETWORK_ADVICE, needsLocalNetwork } from '../local-network.ts'
 import type { UpResult } from './bring-up.ts'
 import type { EnrolledHost } from './enrol-hosts.ts'
 import type { Coordinator } from './login.ts'
@@ -24,10 +25,13 @@ export const tunnelLines = (tunnels: Tunnels): readonly string[] => {
   ]
   if (needs.length === 0) return []
   const [ports, tools] = [0, 1].map((at) => needs.map((need) => need[at]))
+  const hostname = (tunnels.coordinator.tunnel ?? tunnels.kubectl?.tunnel)?.host.hostname ?? null
+  const isLocal = hostname !== null && needsLocalNetwork(hostname)
   return [
     `This machine can't reach ${ports?.join(' or ') ?? ''} directly. The hosts don't depend on that, but`,
     `${tools?.join(' and ') ?? ''} commands here work only while this runs in another terminal:`,
     ...tunnelCommands(tunnels).map((command) => `  ${command}`),
+    ...(isLocal ? [LOCAL_NETWORK_ADVICE] : []),
     'If you open the ports to this machine later, run the same command again to use them.',
   ]
 }
