@@ -14,15 +14,15 @@ const apiError = (host: string, error: Error) =>
   unreachableError({ ...createFakeIo().profile(), url: urlOf(host, 8443) }, error)
 
 it.each([
-  ['darwin', '192.168.1.11', 'EHOSTUNREACH', true],
-  ['darwin', 'node-1.local', 'EHOSTUNREACH', true],
-  ['darwin', '2001:db8::11', 'EHOSTUNREACH', true],
-  ['darwin', '203.0.113.11', 'EHOSTUNREACH', false],
-  ['darwin', '192.168.1.11', 'ECONNREFUSED', false],
-  ['linux', '192.168.1.11', 'EHOSTUNREACH', false],
+  { platform: 'darwin', host: '192.168.1.11', code: 'EHOSTUNREACH', isNamed: true },
+  { platform: 'darwin', host: 'node-1.local', code: 'EHOSTUNREACH', isNamed: true },
+  { platform: 'darwin', host: '2001:db8::11', code: 'EHOSTUNREACH', isNamed: true },
+  { platform: 'darwin', host: '203.0.113.11', code: 'EHOSTUNREACH', isNamed: false },
+  { platform: 'darwin', host: '192.168.1.11', code: 'ECONNREFUSED', isNamed: false },
+  { platform: 'linux', host: '192.168.1.11', code: 'EHOSTUNREACH', isNamed: false },
 ])(
-  'on %s, connecting to %s fails with %s: the Local Network permission is named: %s',
-  (platform, host, code, isNamed) => {
+  'on $platform, $code from $host names the Local Network permission: $isNamed',
+  ({ platform, host, code, isNamed }) => {
     pretendPlatform(platform)
     const reason = code === 'EHOSTUNREACH' ? 'No route to host' : 'Connection refused'
     const server = { name: 'one', urls: [urlOf(host, 6443)], check: { is: 'unreachable', reason } as const }

@@ -77,7 +77,7 @@ describe('shareSessions', () => {
   })
 
   it("a command that fails with ssh's exit code isn't repeated", async () => {
-    const interact = vi.fn()
+    const interact = vi.fn<() => void>()
     expect(await connect(2)('exit 255', interact)).toMatchObject({ code: 255 })
     expect(interact).toHaveBeenCalledOnce()
   })

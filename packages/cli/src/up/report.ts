@@ -18,6 +18,11 @@ export const tunnelCommands = ({ coordinator, kubectl }: Tunnels): readonly stri
   )
 }
 
+const isOnLocalNetwork = ({ coordinator, kubectl }: Tunnels): boolean => {
+  const hostname = (coordinator.tunnel ?? kubectl?.tunnel)?.host.hostname ?? null
+  return hostname !== null && needsLocalNetwork(hostname)
+}
+
 export const tunnelLines = (tunnels: Tunnels): readonly string[] => {
   const needs = [
     ...(tunnels.coordinator.tunnel === null ? [] : [["the coordinator's port", 'drover']]),
@@ -25,13 +30,11 @@ export const tunnelLines = (tunnels: Tunnels): readonly string[] => {
   ]
   if (needs.length === 0) return []
   const [ports, tools] = [0, 1].map((at) => needs.map((need) => need[at]))
-  const hostname = (tunnels.coordinator.tunnel ?? tunnels.kubectl?.tunnel)?.host.hostname ?? null
-  const isLocal = hostname !== null && needsLocalNetwork(hostname)
   return [
     `This machine can't reach ${ports?.join(' or ') ?? ''} directly. The hosts don't depend on that, but`,
     `${tools?.join(' and ') ?? ''} commands here work only while this runs in another terminal:`,
     ...tunnelCommands(tunnels).map((command) => `  ${command}`),
-    ...(isLocal ? [LOCAL_NETWORK_ADVICE] : []),
+    ...(isOnLocalNetwork(tunnels) ? [LOCAL_NETWORK_ADVICE] : []),
     'If you open the ports to this machine later, run the same command again to use them.',
   ]
 }
