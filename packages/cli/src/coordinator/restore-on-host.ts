@@ -3,7 +3,9 @@ import { shellLine, shellQuote } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
+import type { ProcessResult } from '../ssh/spawn-process.ts'
 import type { SshHost } from '../up/check-hosts.ts'
+import { type Release, sendRelease, unpackScript } from '../up/install-coordinator.ts'
 import { HOST_LOCK, outputExcerpt, type Session, withOutputAtEnd } from '../up/session.ts'
 
 const MAX_KEY_BYTES = 65_536
@@ -32,18 +34,48 @@ export const readRecoveryKey = async (session: Session, file: string | undefined
 }
 
 /** The script travels on standard input and printf is the shell's own, so the key is in no file or argument. */
-const restoreLine = (key: string, args: readonly string[]): string =>
-  `printf '%s\\n' ${shellQuote(key)} | ${shellLine(['drover-coordinator', 'restore', '--key', '-', ...args])}`
+const restoreLine = (key: string, args: readonly string[], program = 'drover-coordinator'): string =>
+  `printf '%s\\n' ${shellQuote(key)} | ${program} ${shellLine(['restore', '--key', '-', ...args])}`
 
-/** Throws unless the key opens a backup on the host. Unlike a restore, this installs nothing. */
-export const checkRecoveryKey = async ({ progress, commandLine }: Session, host: SshHost, key: string) => {
-  progress.stage('Checking the recovery key')
-  const result = await host.root.run(restoreLine(key, ['--list']))
-  if (/^\(coordinator\) .* ago$/m.test(result.stdout)) return
+/** The line of `restore --list` for a backup that the key opens. JavaScript and grep read it alike. */
+const OPENED_BACKUP = '^[(]coordinator[)] .* ago$'
+
+const assertKeyOpens = ({ commandLine }: Session, host: SshHost, result: ProcessResult): void => {
+  if (new RegExp(OPENED_BACKUP, 'm').test(result.stdout)) return
   const cause = result.code === 0 ? '' : `:${outputExcerpt(result)}`
   throw new CliError(1, `this recovery key opens no backup on ${host.label}${cause}`, {
     remedy: `Nothing was changed. With the right key, run: ${commandLine}`,
   })
+}
+
+/** Throws unless the key opens a backup on the host. Unlike a restore, this installs nothing. */
+export const checkRecoveryKey = async (session: Session, host: SshHost, key: string): Promise<void> => {
+  session.progress.stage('Checking the recovery key')
+  assertKeyOpens(session, host, await host.root.run(restoreLine(key, ['--list'])))
+}
+
+const UNPACKED = 'The release is unpacked.'
+
+/** Sends the release to a host that lacks it, and installs it only if the key opens a backup there. */
+export const installForRestore = async (
+  session: Session,
+  host: SshHost,
+  { key, release }: { readonly key: string; readonly release: Release },
+): Promise<void> => {
+  session.ifInterrupted(`Nothing was restored. ${host.label} may finish installing the release.`)
+  const script = `${HOST_LOCK}
+${unpackScript(host)}
+echo ${shellQuote(UNPACKED)}
+list=$(${restoreLine(key, ['--list'], '"$work/node" "$work/coordinator.mjs"')}) || exit
+printf '%s\\n' "$list" | grep ${shellQuote(OPENED_BACKUP)} || exit 0
+${withOutputAtEnd('sh "$work/install-coordinator.sh" --for-restore')}`
+  const stage = `Sending Drover ${release.version} to ${host.label}, and checking the recovery key`
+  const result = await sendRelease(session, host, { release, stage, script })
+  if (result.stdout.includes(UNPACKED)) assertKeyOpens(session, host, result)
+  if (result.code !== 0)
+    throw new CliError(1, `${host.label}: the release couldn't be installed:${outputExcerpt(result)}`, {
+      remedy: `Nothing was restored. When the cause is fixed, run: ${session.commandLine}`,
+    })
 }
 
 /** Runs the host's own `drover-coordinator restore`, which finishes even if the connection is lost. */

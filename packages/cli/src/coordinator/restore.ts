@@ -11,12 +11,20 @@ import type { SshHost } from '../up/check-hosts.ts'
 import { openCoordinatorPort } from '../up/coordinator-port.ts'
 import { readHostFacts } from '../up/host-facts.ts'
 import { readHostNetworks } from '../up/host-network.ts'
+import { findRelease } from '../up/install-coordinator.ts'
 import { type Coordinator, currentProfile, logInAsRoot, placeOf, startAndReach } from '../up/login.ts'
 import { COORDINATOR_PORT, type HostOptions } from '../up/options.ts'
 import type { Session } from '../up/session.ts'
+import { chooseRestoreHost } from './choose-restore-host.ts'
 import { findNewestBackup } from './find-backup.ts'
 import { knownHostsOf, reachSurvivors } from './known-hosts.ts'
-import { checkRecoveryKey, readRecoveryKey, refillCache, restoreOnHost } from './restore-on-host.ts'
+import {
+  checkRecoveryKey,
+  installForRestore,
+  readRecoveryKey,
+  refillCache,
+  restoreOnHost,
+} from './restore-on-host.ts'
 
 export type RestoreOptions = Pick<HostOptions, 'identity' | 'sshConfig' | 'yes'> & {
   readonly recoveryKeyFile?: string
@@ -85,16 +93,26 @@ const restoreNewest = async (
   { yes, recoveryKeyFile, advertise }: RestoreOptions,
 ): Promise<Recovered> => {
   const { io, print } = session.progress
-  const { host, manifest } = await findNewestBackup(session, hosts, profile)
+  const backup = await findNewestBackup(session, hosts, profile)
+  const { manifest } = backup
+  const ownRelease = await Promise.resolve()
+    .then(() => findRelease())
+    .catch(nullOnCliError)
+  const { host, release } = chooseRestoreHost(backup, ownRelease, session.commandLine)
   print(
     `The newest backup is on ${host.label}. It was taken ${formatDuration(Math.max(0, io.now() - manifest.createdAt))} ago.`,
   )
+  if (release !== null)
+    print(
+      `That host lacks a complete release of Drover ${manifest.drover}, so it gets this command's, ${release.version}.`,
+    )
   if (host.facts.coordinatorConfig !== null)
     print("That host has a coordinator's data, which will be set aside and kept.")
   if (yes !== true)
     await confirm(session, `Restore the coordinator on ${host.label}?`, 'Nothing was changed.')
   const key = await readRecoveryKey(session, recoveryKeyFile)
-  await checkRecoveryKey(session, host, key)
+  if (release === null) await checkRecoveryKey(session, host, key)
+  else await installForRestore(session, host, { key, release })
   const url = advertise[0] ?? profile?.url
   const firewalls = (await readHostNetworks(session, [host])).get(host)?.firewalls ?? []
   await openCoordinatorPort(session, host, {
