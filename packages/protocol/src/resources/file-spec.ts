@@ -73,6 +73,6 @@ export const RegistriesSpecSchema = z.strictObject({
   auths: z
     .record(z.string().max(300), AuthSchema)
     .optional()
-    .describe('logins in the form that k3s has deprecated; use configs'),
+    .describe('logins in an older form, which k3s ignores; use configs'),
 })
 export type RegistriesSpec = z.infer<typeof RegistriesSpecSchema>

@@ -160,8 +160,50 @@ export const SPEC_MESSAGES = {
     fix: 'add this to the spec: registries: { mirrors: { "*": {} } }',
   },
   'finding.registry-port': {
-    text: 'registries.configs has {name}, but k3s looks up the settings of {endpoint} with the port',
-    fix: 'rename that entry to "{endpoint}"',
+    text: "the registry settings for {name} don't apply to {endpoint}, because k3s looks them up by the exact host and port",
+    fix: 'under configs, rename that entry to "{endpoint}"; if these are two registries, add an empty entry "{endpoint}": {}',
+  },
+  'finding.registry-mirror': {
+    text: "the login and TLS settings for {name} don't apply to the mirror {mirror}, because k3s looks them up by the mirror's own host and port",
+    fix: 'under configs, put them in an entry "{mirror}"; if the mirror needs none, add an empty entry "{mirror}": {}',
+  },
+  'finding.registry-url': {
+    text: 'the registry settings for {host} are never used, because their key has a scheme or a path',
+    fix: 'under configs, rename that entry to "{host}"',
+  },
+  'finding.registry-wildcard': {
+    text: 'the registry login under "*" is never used, because containerd looks logins up by host and port',
+    fix: 'under configs, put it in an entry for each registry or mirror that needs it',
+  },
+  'finding.registry-auths': {
+    text: 'the registry login for {host} is never used, because k3s ignores auths',
+    fix: 'move it to configs, as auth in an entry "{host}"',
+  },
+
+  // Anonymous access.
+  'finding.anonymous-default': {
+    text: 'the API accepts requests without a login: with authentication-config, k3s leaves anonymous access to {path}, where it is on by default',
+    fix: 'add this line to that file: anonymous: { enabled: false }',
+  },
+  'finding.anonymous-enabled': {
+    text: 'the API accepts requests without a login on every path, because {path} enables anonymous access',
+    fix: 'in that file, write anonymous: { enabled: false }, or limit it: anonymous: { enabled: true, conditions: [{ path: /livez }, { path: /readyz }] }',
+  },
+  'finding.anonymous-unknown': {
+    text: "the API may accept requests without a login: with authentication-config, k3s leaves anonymous access to {path}, where it is on by default, and Drover can't read that file from the spec",
+    fix: 'list it under files, with the line anonymous: { enabled: false }; or, if it has no anonymous section, add anonymous-auth=false to kube-apiserver-arg',
+  },
+  'finding.anonymous-twice': {
+    text: "kube-apiserver won't start, because it gets both the flag anonymous-auth and an anonymous section in {path}",
+    fix: 'in kube-apiserver-arg, write authentication-config={path} and remove anonymous-auth',
+  },
+  'finding.anonymous-kubelet': {
+    text: 'the kubelet accepts requests without a login, because {path} enables anonymous access',
+    fix: 'in that file, write authentication: { anonymous: { enabled: false } }',
+  },
+  'finding.kubelet-read-only-port': {
+    text: "other machines can read the host's pods without a login, because {path} sets readOnlyPort",
+    fix: 'in that file, write readOnlyPort: 0',
   },
 
   // Named secrets.

@@ -14,8 +14,8 @@ import { findYamlSecretReferences } from '../../secrets/substitute.ts'
 import { kubeletArgOf } from '../../k3s/kubelet.ts'
 import type { SpecIssue } from '../errors/spec-error.ts'
 import { k3sOptionsFor } from '../options/options.ts'
-import { isIndentedTooDeeply } from '../parse/read-yaml.ts'
 import { type FileRecipient, isFileFor, precedenceOf } from '../spec-files.ts'
+import { isCheapToParse } from './file-data.ts'
 
 const ROLES = ['server', 'agent'] as const
 
@@ -113,16 +113,8 @@ export const checkFiles = (spec: ClusterSpec): readonly SpecIssue[] => {
   })
 }
 
-/** Larger files take too long to parse for a warning. */
-const MAX_PARSED_CHARS = 32_768
-
 const lineOfSyntaxError = ({ path, content }: FileSpec): number | undefined => {
-  if (
-    secretFormatOf(path, content) !== 'yaml' ||
-    content.length > MAX_PARSED_CHARS ||
-    isIndentedTooDeeply(content)
-  )
-    return undefined
+  if (secretFormatOf(path, content) !== 'yaml' || !isCheapToParse(content)) return undefined
   const documents = parseAllDocuments(content, { uniqueKeys: false, prettyErrors: false, logLevel: 'silent' })
   const [error] = documents.flatMap(({ errors }) => errors)
   return error === undefined ? undefined : content.slice(0, error.pos[0]).split('\n').length

@@ -18,6 +18,7 @@ import { OWNED_OPTION_NAMES } from '../options/owned-options.ts'
 import { riskOf } from '../options/risky-options.ts'
 import { likelyTypeOf, typeMismatchOf } from '../options/argument-types.ts'
 import { hasSecretSyntax } from '../../secrets/references.ts'
+import { anonymousAccessWarningsOf } from './anonymous-access.ts'
 import { ineffectiveOptionWarningsOf } from './ineffective-options.ts'
 
 /** Ends a warning about an unknown name with the nearest known one, if any is near. */
@@ -133,6 +134,7 @@ const MAX_WARNINGS = 50
 /** Returns the warnings about a spec's unknown and risky k3s options, which are passed on all the same. */
 export const optionWarningsOf = (spec: ClusterSpec): readonly Message[] =>
   [
+    ...anonymousAccessWarningsOf(spec),
     ...optionSectionsOf(spec).flatMap((section) => warningsIn(section, spec.k3s.version)),
     ...incompleteOptions(spec),
     ...ineffectiveOptionWarningsOf(spec),

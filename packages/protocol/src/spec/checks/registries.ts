@@ -7,12 +7,13 @@ import type { RegistriesSpec } from '../../resources/file-spec.ts'
 import type { SpecIssue, SpecPath } from '../errors/spec-error.ts'
 import { k3sOptionsFor } from '../options/options.ts'
 import { fileRecipientsOf } from './files.ts'
+import { registryLookupWarningsOf } from './registry-lookups.ts'
 
 type Auth = NonNullable<RegistriesSpec['auths']>[string]
 type Tls = NonNullable<NonNullable<NonNullable<RegistriesSpec['configs']>[string]>['tls']>
 
 /** k3s also takes an endpoint without a scheme. */
-const ENDPOINT = /^(?:https?:\/\/)?((?:[\w${][\w.${}:-]*|\[[0-9A-Fa-f:]+\](?::\d+)?))(?:\/\S*)?$/
+const ENDPOINT = /^(?:https?:\/\/)?(?:[\w${][\w.${}:-]*|\[[0-9A-Fa-f:]+\](?::\d+)?)(?:\/\S*)?$/
 
 const checkEndpoint = (path: SpecPath, url: string): readonly SpecIssue[] => {
   if (url.includes('@'))
@@ -84,22 +85,9 @@ const idleEmbeddedRegistry = (spec: ClusterSpec): readonly Message[] => {
   return options['embedded-registry'] === true && !hasMirrors ? [createMessage('finding.no-mirrors')] : []
 }
 
-/** k3s looks a login up by host and port, so one without the port is never used. */
-const configsWithoutPort = ({ registries }: ClusterSpec): readonly Message[] => {
-  const configured = Object.keys(registries?.configs ?? {})
-  const used = Object.entries(registries?.mirrors ?? {}).flatMap(([name, mirror]) => [
-    name,
-    ...(mirror?.endpoint ?? []).map((url) => ENDPOINT.exec(url)?.[1] ?? ''),
-  ])
-  return configured.flatMap((name) => {
-    const endpoint = used.find((one) => one.startsWith(`${name}:`) && !configured.includes(one))
-    return endpoint === undefined ? [] : [createMessage('finding.registry-port', { name, endpoint })]
-  })
-}
-
 /** Warns about registry settings that have no effect. */
 export const registryWarningsOf = (spec: ClusterSpec): readonly Finding[] =>
-  [...idleEmbeddedRegistry(spec), ...configsWithoutPort(spec)].map((said) => ({
+  [...idleEmbeddedRegistry(spec), ...registryLookupWarningsOf(spec)].map((said) => ({
     level: 'asks',
     said,
     on: [],

@@ -1,0 +1,130 @@
+// Anonymous access that a config file turns on. The flags that do so are in risky-options.ts.
+import * as z from 'zod'
+import { standardPathOf } from '../../files/destination.ts'
+import { kubeletArgOf } from '../../k3s/kubelet.ts'
+import type { Message } from '../../message.ts'
+import { createMessage } from '../../messages/format-message.ts'
+import type { ClusterSpec } from '../../resources/cluster-spec.ts'
+import { itemsOf, settingsIn, settingNameOf } from '../options/option-names.ts'
+import { type FileRecipient, type HostFile, specFilesFor } from '../spec-files.ts'
+import { parseFileData } from './file-data.ts'
+import { fileRecipientsOf } from './files.ts'
+
+const AuthenticationConfigSchema = z.object({
+  anonymous: z
+    .object({ enabled: z.boolean().nullish(), conditions: z.array(z.unknown()).nullish() })
+    .nullish(),
+})
+
+const KubeletConfigSchema = z.object({
+  authentication: z.object({ anonymous: z.object({ enabled: z.boolean().nullish() }).nullish() }).nullish(),
+  readOnlyPort: z.number().nullish(),
+})
+
+const KUBELET_DROP_INS = '/var/lib/rancher/k3s/agent/etc/kubelet.conf.d'
+
+/** A host, its files, and a parser that reads each text only once for all hosts. */
+type Host = FileRecipient & {
+  readonly files: readonly HostFile[]
+  readonly read: (content: string) => unknown
+}
+
+const hasSetting = ({ options }: Host, name: string): boolean =>
+  settingsIn(options).some((setting) => settingNameOf(setting) === name)
+
+const authenticationConfigOf = ({ files, read }: Host, path: string) => {
+  const file = files.find((one) => one.path === path)
+  return file === undefined ? undefined : AuthenticationConfigSchema.safeParse(read(file.content)).data
+}
+
+/**
+ * k3s passes `anonymous-auth=false` to kube-apiserver unless it finds `authentication-config`, in exactly
+ * that spelling. kube-apiserver's own default is on, and it refuses to get the setting from both a flag and
+ * the file.
+ */
+const apiServerWarnings = (host: Host): readonly Message[] => {
+  const path = settingsIn(host.options).findLast(
+    (setting) => settingNameOf(setting) === 'kube-apiserver-arg:authentication-config',
+  )?.value
+  if (host.role !== 'server' || path === undefined || path === '') return []
+  const hasFlag =
+    hasSetting(host, 'kube-apiserver-arg:anonymous-auth') ||
+    !itemsOf(host.options['kube-apiserver-arg']).some((item) => /^(?:--)?authentication-config=/.test(item))
+  const config = authenticationConfigOf(host, path)
+  if (config === undefined) return hasFlag ? [] : [createMessage('finding.anonymous-unknown', { path })]
+  const { anonymous = null } = config
+  if (anonymous === null) return hasFlag ? [] : [createMessage('finding.anonymous-default', { path })]
+  if (hasFlag) return [createMessage('finding.anonymous-twice', { path })]
+  return isUnlimited(anonymous) ? [createMessage('finding.anonymous-enabled', { path })] : []
+}
+
+const isUnlimited = ({
+  enabled,
+  conditions,
+}: NonNullable<z.infer<typeof AuthenticationConfigSchema>['anonymous']>): boolean =>
+  enabled === true && (conditions ?? []).length === 0
+
+/**
+ * Lists the kubelet's config files in the order in which it reads them. k3s copies two kinds among the
+ * drop-ins.
+ */
+const kubeletFilesOf = ({ files, options }: Host): readonly HostFile[] => {
+  const [config, folder] = ['config', 'config-dir'].map((flag) =>
+    standardPathOf(kubeletArgOf(options['kubelet-arg'], flag) ?? '', options).replace(/\/+$/, ''),
+  )
+  const dropInNameOf = (path: string): string | null => {
+    if (path.startsWith(`${KUBELET_DROP_INS}/`)) return path.slice(KUBELET_DROP_INS.length + 1)
+    if (path === config) return '10-cli-config.conf'
+    const isInFolder = folder !== '' && path.startsWith(`${folder ?? ''}/`) && path.endsWith('.conf')
+    return isInFolder ? `20-cli-config-dir${path}` : null
+  }
+  return files
+    .flatMap((file) => {
+      const name = dropInNameOf(file.path)
+      return name === null ? [] : [{ name, file }]
+    })
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    .map(({ file }) => file)
+}
+
+/** The last file with a setting decides, unless a flag overrides them all. */
+const kubeletWarnings = (host: Host): readonly Message[] => {
+  const settings = kubeletFilesOf(host).map(({ path, content }) => {
+    const config = KubeletConfigSchema.safeParse(host.read(content)).data
+    return { path, isAnonymous: config?.authentication?.anonymous?.enabled, port: config?.readOnlyPort }
+  })
+  const anonymous = settings.findLast(({ isAnonymous }) => typeof isAnonymous === 'boolean')
+  const readOnly = settings.findLast(({ port }) => typeof port === 'number')
+  return [
+    ...(anonymous?.isAnonymous === true && !hasSetting(host, 'kubelet-arg:anonymous-auth')
+      ? [createMessage('finding.anonymous-kubelet', { path: anonymous.path })]
+      : []),
+    ...(readOnly !== undefined && readOnly.port !== 0 && !hasSetting(host, 'kubelet-arg:read-only-port')
+      ? [createMessage('finding.kubelet-read-only-port', { path: readOnly.path })]
+      : []),
+  ]
+}
+
+/** If a role lists its hosts only by name, there are no others that would get the role's general files. */
+const possibleHostsOf = (spec: ClusterSpec): readonly FileRecipient[] => {
+  const all = fileRecipientsOf(spec)
+  const distinct = new Set(all.map(({ name }) => name))
+  return all.filter(({ role, name }) => {
+    const group = role === 'server' ? spec.servers : spec.agents
+    if (group?.names === undefined || group.select !== undefined) return group !== undefined
+    return group.names.some((one) => (name === undefined ? !distinct.has(one) : one === name))
+  })
+}
+
+/** Warns if the API or a kubelet would answer requests without a login, because of a config file. */
+export const anonymousAccessWarningsOf = (spec: ClusterSpec): readonly Message[] => {
+  const parsed = new Map<string, unknown>()
+  const read = (content: string): unknown => {
+    if (!parsed.has(content)) parsed.set(content, parseFileData(content))
+    return parsed.get(content)
+  }
+  const warnings = possibleHostsOf(spec)
+    .map((host) => ({ ...host, files: specFilesFor(spec, host), read }))
+    .flatMap((host) => [...apiServerWarnings(host), ...kubeletWarnings(host)])
+  return [...new Map(warnings.map((one) => [JSON.stringify(one), one])).values()]
+}
