@@ -17,13 +17,13 @@ variable "join_command" {
 }
 
 variable "spec_file" {
-  description = "A cluster spec to apply, without review, whenever it or `hosts` changes. Needs drover and jq on this machine."
+  description = "A cluster spec to apply, without review, whenever it, a file that it names, or `hosts` changes. Needs drover and jq on this machine."
   type        = string
   default     = null
 }
 
 variable "hosts" {
-  description = "The hostnames to wait for before the spec is applied. Take them from your machines' resources."
+  description = "The hostnames to wait for before the spec is applied. Take them from your machines' resources. A host that leaves this list is removed from the cluster and from Drover."
   type        = list(string)
   default     = []
 }
@@ -34,9 +34,41 @@ variable "wait_seconds" {
   default     = 900
 }
 
+locals {
+  spec = try(yamldecode(file(var.spec_file)), null)
+
+  # The fields that can name a file. One entry may be written without its list.
+  file_fields = { addons = ["manifest", "values", "ca"], files = ["from"] }
+  file_names = flatten([
+    for section, fields in local.file_fields : [
+      for entry in try(flatten([local.spec[section]]), []) : [
+        for field in fields : try([tostring(entry[field])], [])
+      ]
+    ]
+  ])
+
+  # A field with inline content has no hash of its own, because it is part of the spec.
+  file_hashes = [
+    for name in local.file_names :
+    try(filesha256(startswith(name, "/") ? name : "${dirname(var.spec_file)}/${name}"), "")
+  ]
+}
+
+# Its ID labels the hosts of this module, so that a later apply knows which ones have left the list.
+resource "terraform_data" "owner" {
+  count = var.spec_file == null ? 0 : 1
+}
+
 resource "terraform_data" "cluster" {
-  count            = var.spec_file == null ? 0 : 1
-  triggers_replace = [filesha256(var.spec_file), var.hosts]
+  count = var.spec_file == null ? 0 : 1
+
+  # Drover reads more than OpenTofu does, such as UTF-16. Such a spec is applied every time.
+  triggers_replace = [filesha256(var.spec_file), local.spec == null ? [plantimestamp()] : local.file_hashes, var.hosts]
+
+  # OpenTofu passes this on to the machines. It then destroys one only after the script below has succeeded.
+  lifecycle {
+    create_before_destroy = true
+  }
 
   provisioner "local-exec" {
     interpreter = ["sh"]
@@ -44,6 +76,7 @@ resource "terraform_data" "cluster" {
     environment = {
       SPEC_FILE    = var.spec_file
       HOSTS        = join(" ", var.hosts)
+      OWNER        = terraform_data.owner[0].id
       WAIT_SECONDS = var.wait_seconds
     }
   }

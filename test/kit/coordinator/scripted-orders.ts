@@ -14,7 +14,8 @@ import { effectOnTargetHost, startsJoiningServer } from '../planner-harness/effe
 import type { ScriptedHost, ScriptedNodes } from './scripted-host.ts'
 
 /** Returns the name of the Node that a step acts on, or an empty string. */
-const nodeNameOf = ({ params }: Order): string => (params as { readonly node?: string } | null)?.node ?? ''
+export const nodeNameOf = ({ params }: Order): string =>
+  (params as { readonly node?: string } | null)?.node ?? ''
 
 const viewOf = (host: ScriptedHost): View =>
   ({
