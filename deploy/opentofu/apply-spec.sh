@@ -81,7 +81,8 @@ restore_labels() {
   done
 }
 
-# A spec that selects by label lets a host go once it has no labels. They return if the spec still keeps one.
+# A spec that selects by label lets a host go once it has no labels. They return unless the spec is applied, so
+# that a user who gives up scaling down keeps the host.
 deselect_leaving_hosts() {
   find_kept_hosts
   [ -n "$kept" ] || return 0
@@ -96,7 +97,6 @@ deselect_leaving_hosts() {
   [ -z "$kept" ] || fail "These hosts are no longer in the module's hosts, but would stay in the cluster: $kept
 The spec wasn't applied, and no machine was destroyed. In $SPEC_FILE, list the hosts that stay under names,
 or select them by a label. Then run tofu apply again."
-  trap - EXIT
 }
 
 # Drover refuses this for a host that is still in a cluster. It also frees the name for a later machine.
@@ -110,4 +110,5 @@ label_new_hosts
 remove_dead_hosts
 deselect_leaving_hosts
 drover apply -f "$SPEC_FILE" --yes --wait
+trap - EXIT
 forget_leaving_hosts

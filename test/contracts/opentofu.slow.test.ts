@@ -99,12 +99,14 @@ describe.skipIf(!hasTools)('the OpenTofu module', () => {
     expect([site.destroyed.length, await site.members()]).toEqual([4, swapped])
   })
 
-  it('keeps a machine whose drain fails', async () => {
+  it('keeps a machine whose drain fails, also after the user gives up scaling down', async () => {
     const site = await openTofuSite(cli)
     await site.mustApply(['server-1', 'agent-1'], BY_LABEL)
     site.host('server-1').script = ({ kind }) => (kind === 'node.drain' ? { code: 'node.drain' } : null)
     expect(await site.apply(['server-1'], BY_LABEL)).toMatchObject({ code: 1 })
     expect([site.steps().includes('node.drain agent-1'), site.destroyed]).toEqual([true, []])
+    await site.mustApply(['server-1', 'agent-1'], BY_LABEL)
+    expect(await site.members()).toEqual(['agent-1', 'server-1'])
   })
 
   it('removes agents whose machines are already dead', async () => {
