@@ -203,7 +203,7 @@ export const SPEC_MESSAGES = {
   },
   'finding.kubelet-read-only-port': {
     text: "other machines can read the host's pods without a login, because {path} sets readOnlyPort",
-    fix: 'in that file, write readOnlyPort: 0',
+    fix: 'in that file, set that port to 0',
   },
 
   // Named secrets.
