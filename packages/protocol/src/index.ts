@@ -239,15 +239,8 @@ export {
   parseLabelOrTaint,
 } from './k3s/labels-and-taints.ts'
 export { k3sBinaryAssetName, K3S_RELEASES_URL, k3sReleaseUrl } from './k3s/version.ts'
-export {
-  K3sVersionSchema,
-  parseK3sVersion,
-  compareK3sVersions,
-  canDowngradeInPlace,
-  LAST_K3S_WITH_ETCD_3_5,
-  NEWEST_KNOWN_K3S_MINOR,
-} from './k3s/version.ts'
-export { endOfLifeOf } from './k3s/version.ts'
+export { K3sVersionSchema, parseK3sVersion, compareK3sVersions, endOfLifeOf } from './k3s/version.ts'
+export { canDowngradeInPlace, LAST_K3S_WITH_ETCD_3_5, NEWEST_KNOWN_K3S_MINOR } from './k3s/version.ts'
 export { STEPS, type StepKind, type StepParams, type StepResult, isStepKind } from './steps/index.ts'
 export {
   INVENTORY_SECTIONS,

@@ -34,6 +34,10 @@ type PodEvent = z.infer<typeof PodEventSchema>
 const MAX_PULL_ATTEMPTS = 3
 const PULL_OUTCOMES: readonly string[] = ['Pulled', 'Failed', 'BackOff']
 
+/** Leaves out what differs between attempts, and the layers of a runtime's error before its cause. */
+const describeWarning = ({ reason, message }: PodEvent): string =>
+  `${reason}: ${message.replaceAll(/\(combined from similar events\): |[\da-f]{64}/g, '').slice(-300)}`
+
 /** What the kubelet is doing for a pending pod. `warning` is its last complaint, if it isn't pulling. */
 export type PodStart =
   | { readonly kind: 'pulling'; readonly image: string }
@@ -55,5 +59,5 @@ export const podStartOf = (events: readonly PodEvent[]): PodStart => {
   if (pull !== undefined && !last.some(({ reason }) => PULL_OUTCOMES.includes(reason)))
     return { kind: 'pulling', image: /"([^"]+)"/.exec(pull.message)?.[1] ?? 'its image' }
   const warning = last.find(({ type }) => type === 'Warning')
-  return { kind: 'creating', warning: warning === undefined ? null : `${warning.reason}: ${warning.message}` }
+  return { kind: 'creating', warning: warning === undefined ? null : describeWarning(warning) }
 }
