@@ -80,7 +80,8 @@ plug() {
 	for nic in $nics; do
 		split_nic "$nic"
 		in_router ip link add "$port" type veth peer name "$name" address "$mac" netns "$net/host-$host"
-		in_router ip link set "$port" master "$bridge"
+		# slow-line.ts may have put a bridge of the port's own before it
+		in_router ip link set "$port" master "$port-line" 2>/dev/null || in_router ip link set "$port" master "$bridge"
 		[ -e "$folder/cable-out-$bridge" ] || in_router ip link set "$port" up
 	done
 }

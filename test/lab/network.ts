@@ -81,9 +81,9 @@ async function makeNamespace(file: string): Promise<void> {
 const withoutDad = (address: string): string => (isIpv6(address) ? `${address} nodad` : address)
 
 // Returns the commands that create a bridge. `forward_delay 0` stops a new port from waiting 15 s before it
-// forwards traffic.
-const bridgeLines = (bridge: Bridge): string[] => [
-  `ip link add ${bridge.name} type bridge forward_delay 0`,
+// forwards traffic. Without a MAC address of its own, a bridge takes one from its ports, which come and go.
+const bridgeLines = (bridge: Bridge, index: number): string[] => [
+  `ip link add ${bridge.name} address 06:00:00:00:00:${index.toString(16).padStart(2, '0')} type bridge forward_delay 0`,
   `ip addr add ${withoutDad(bridge.address)} dev ${bridge.name}`,
   `ip link set ${bridge.name} up`,
 ]
