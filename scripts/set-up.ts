@@ -22,6 +22,9 @@ const PACKAGES = {
 /** For lab hosts with their own kernel. Only the option `--guests` adds these. */
 const GUEST_PACKAGES = 'qemu-system-x86 qemu-system-arm qemu-user-static e2fsprogs openssh-client'
 
+/** For the lab's imitation of the Internet and its slow line. The option `--quick` leaves these out. */
+const SLOW_PACKAGES = 'pebble docker-registry skopeo vde-switch vde-wirefilter'
+
 /** Each option limits the set-up to what one command needs. */
 const SUBSETS = {
   '--lab-only': [PACKAGES.lab, PACKAGES.packaging, PACKAGES.page],
@@ -36,6 +39,7 @@ const isInstalled = (name: string): boolean =>
 
 const wanted = [
   ...(subset ?? Object.values(PACKAGES)),
+  ...(subset === undefined && !process.argv.includes('--quick') ? [SLOW_PACKAGES] : []),
   ...(process.argv.includes('--guests') ? [GUEST_PACKAGES] : []),
 ].flatMap((names) => names.split(' '))
 const isDebian = existsSync('/usr/bin/apt-get') && existsSync('/usr/bin/dpkg-query')
@@ -63,6 +67,8 @@ if (missing.length > 0 && process.getuid?.() === 0 && process.env['DROVER_SET_UP
     console.error('set-up: the packages cannot be installed; what needs them is skipped or says so')
   }
   rmSync(NO_CLUSTER, { force: true })
+  // The package starts a registry on port 5000 of every interface. The tests start their own.
+  if (missing.includes('docker-registry')) spawnSync('systemctl', ['disable', '--now', 'docker-registry'])
 } else if (missing.length > 0) {
   console.log(
     `set-up: these Debian packages are missing: ${missing.join(' ')}; as root they are installed here`,

@@ -9,6 +9,7 @@ export interface LabHostRequirements {
   readonly gateway: string | null
   readonly node: boolean
   readonly k3sReal: boolean
+  readonly images: boolean
 }
 
 /** A file that the lab writes into a host. `path` is absolute within the host. */
@@ -22,7 +23,7 @@ export interface ExtraFile {
 export interface HostExtra {
   readonly what: string
   readonly why: string
-  readonly when: 'always' | 'node' | 'k3sReal'
+  readonly when: 'always' | 'node' | 'k3sReal' | 'images'
   /** True if a guest doesn't need it. */
   readonly onlyContainers?: true
   readonly files?: (needs: LabHostRequirements) => ExtraFile[]
@@ -191,8 +192,8 @@ export const hostExtras: readonly HostExtra[] = [
   },
   {
     what: 'image archives of the folder that K3S_IMAGES names',
-    why: 'nothing can be pulled in a lab, and without the pause image no pod starts',
-    when: 'k3sReal',
+    why: 'most labs have no registry, and without the pause image no pod starts',
+    when: 'images',
     copies: [{ folderNamedBy: 'K3S_IMAGES', to: `${beforeK3s}/agent/images` }],
   },
 ]

@@ -27,6 +27,8 @@ export interface HostSpec {
   readonly node?: boolean
   /** Adds what a real k3s needs in a lab host. */
   readonly k3sReal?: boolean
+  /** Set to false for a real k3s that pulls its images, instead of having those of K3S_IMAGES. */
+  readonly images?: boolean
   /** The Debian release. Defaults to bookworm for a container, and to trixie for a guest. */
   readonly suite?: DebianSuite
   /** Extra Debian packages to preinstall, e.g. `keepalived`. */

@@ -140,6 +140,7 @@ function createLabHandle(name: string, bridges: readonly Bridge[]): Lab {
         gateway: spec.defaultRoute === false ? null : gateway,
         node: spec.node === true,
         k3sReal: spec.k3sReal === true,
+        images: spec.k3sReal === true && spec.images !== false,
       }
       const copy = spec.copyOf === undefined ? {} : { copyOf: spec.copyOf }
       const image = await ensureRootImage(spec)

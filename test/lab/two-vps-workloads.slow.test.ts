@@ -1,8 +1,10 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { AddonSpec } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { applySpec, loadExampleSpec, planSpec, skipWithoutWorkloads } from './drover/example-specs.ts'
-import { type LabInternet, skipWithoutPebble, startLabInternet } from './drover/lab-internet.ts'
+import { type LabInternet, skipWithoutLabInternet, startLabInternet } from './drover/lab-internet.ts'
 import { kubectl } from './drover/pods.ts'
 import { reachablePortsFrom, sendUdp, watchUdp } from './drover/port-probes.ts'
 import { openSite, type Site } from './drover/site.ts'
@@ -87,12 +89,13 @@ const addonFieldsFor = (addon: AddonSpec): Partial<AddonSpec> => {
 }
 
 const LabelsSchema = z.record(z.string(), z.string())
+const WebhookSchema = z.object({ alerts: z.array(z.object({ labels: LabelsSchema })) })
 const VectorSchema = z.object({ data: z.object({ result: z.array(z.object({ metric: LabelsSchema })) }) })
 const DashboardSchema = z.object({
   panels: z.array(z.object({ targets: z.tuple([z.object({ expr: z.string() })]) })),
 })
 
-describe.skipIf(skipOrFail() || skipWithoutWorkloads(SCENARIO, CHARTS) || skipWithoutPebble(SCENARIO))(
+describe.skipIf(skipOrFail() || skipWithoutWorkloads(SCENARIO, CHARTS) || skipWithoutLabInternet(SCENARIO))(
   'the two-vps example with its add-ons and an application',
   () => {
     let site: Site
@@ -121,8 +124,11 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads(SCENARIO, CHARTS) || skipWi
     beforeAll(async () => {
       site = await openSite({ name: SCENARIO, hosts: { master: 'master', worker: 'worker' }, nics: 2 })
       ;[master, worker] = [site.lab.host('master'), site.lab.host('worker')]
-      internet = await startLabInternet(site, { [DOMAIN]: worker.address })
-      await worker.writeFile(CA_FILE, internet.serverCertificate)
+      internet = await startLabInternet(site.lab, {
+        folder: join(site.adminDir, 'internet'),
+        records: { [DOMAIN]: worker.address },
+      })
+      await worker.writeFile(CA_FILE, readFileSync(internet.caFile))
       await site.must(['secret', 'set', 'webhook', '--cluster', 'two-vps'], { stdin: internet.webhookUrl })
       const example = await loadExampleSpec(site, 'two-vps', [...CHARTS, 'apps'])
       spec = {
@@ -184,7 +190,10 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads(SCENARIO, CHARTS) || skipWi
     })
 
     test("an application's alert reaches Alertmanager and its receiver, which doesn't get the watchdog", async () => {
-      const names = (): readonly unknown[] => internet.receivedAlerts().map((labels) => labels['alertname'])
+      const names = (): readonly unknown[] =>
+        internet
+          .receivedWebhooks()
+          .flatMap((body) => WebhookSchema.parse(body).alerts.map(({ labels }) => labels['alertname']))
       await until('the alert', () => names().includes('ShopHasFewReplicas') || null, WAIT)
       await expect.poll(() => query('ALERTS{alertname="Watchdog"}', 'alertstate'), POLL).toEqual(['firing'])
       expect(names()).not.toContain('Watchdog')

@@ -1,26 +1,121 @@
-// The Internet services that a public cluster talks to, on one HTTPS port. Arguments: a folder with tls.key and
-// tls.crt, and Pebble's port. It appends Alertmanager's webhooks to alerts.jsonl in that folder, and passes
-// everything else to Pebble, whose directory has another path than Let's Encrypt's.
-import { appendFileSync, readFileSync } from 'node:fs'
-import { createServer, request as send } from 'node:https'
+// The Internet services of the lab, on one HTTPS port. Arguments: the folder, Pebble's port and the registry's.
+// It reads the folder for each request, so a test or a person can change what is served:
+//   tls.key, tls.crt   the certificate for all names
+//   channels/NAME      the version that a k3s channel names
+//   www/HOST/PATH      files to download
+//   rate-limited       while it exists, the registry answers 429 for manifests, as Docker Hub does
+//   webhooks.jsonl     receives each webhook's body
+//   requests.log       receives each request's status, method and URL
+import { appendFileSync, createReadStream, existsSync, readFileSync, statSync } from 'node:fs'
+import { type IncomingMessage, request as sendHttp, type ServerResponse } from 'node:http'
+import { createServer, request as sendHttps } from 'node:https'
 import { join } from 'node:path'
+import { pipeline } from 'node:stream'
 import { text } from 'node:stream/consumers'
+import { OUTSIDE_HOSTS } from './outside-hosts.ts'
 
-const [folder = '', port = ''] = process.argv.slice(2)
+type Handler = (request: IncomingMessage, response: ServerResponse, url: URL) => void
+
+const [folder = '', pebblePort = '', registryPort = ''] = process.argv.slice(2)
 const tls = { key: readFileSync(join(folder, 'tls.key')), cert: readFileSync(join(folder, 'tls.crt')) }
 
-createServer(tls, (request, response) => {
-  const { url, method, headers } = request
-  if (url === '/alerts') {
-    void text(request).then((body) => {
-      appendFileSync(join(folder, 'alerts.jsonl'), `${body.trim()}\n`)
+const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true
+const fileOf = (host: string, path: string): string => join(folder, 'www', host, decodeURIComponent(path))
+const notFound = (response: ServerResponse): void => void response.writeHead(404).end('Not Found')
+const redirect = (response: ServerResponse, location: string): void =>
+  void response.writeHead(302, { location }).end()
+
+/** Sends a file, or its rest for a download that resumes. */
+const sendFile = (request: IncomingMessage, response: ServerResponse, file: string): void => {
+  if (!isFile(file)) return notFound(response)
+  const { size } = statSync(file)
+  const start = Number(/^bytes=(\d+)-$/.exec(request.headers.range ?? '')?.[1] ?? 0)
+  if (start > 0 && start >= size) return void response.writeHead(416).end()
+  if (start > 0)
+    response.setHeader('content-range', `bytes ${String(start)}-${String(size - 1)}/${String(size)}`)
+  response.writeHead(start > 0 ? 206 : 200, {
+    'content-type': 'application/octet-stream',
+    'content-length': size - start,
+    'accept-ranges': 'bytes',
+  })
+  pipeline(createReadStream(file, { start }), response, () => {})
+}
+
+const serveFile: Handler = (request, response, { host, pathname }) =>
+  sendFile(request, response, fileOf(host, pathname))
+
+const serveChannel: Handler = (_, response, { pathname }) => {
+  const file = join(folder, pathname.replace('/v1-release/', ''))
+  if (!pathname.startsWith('/v1-release/channels/') || !isFile(file)) return notFound(response)
+  const version = readFileSync(file, 'utf8').trim()
+  redirect(response, `https://${OUTSIDE_HOSTS.github}/k3s-io/k3s/releases/tag/${version}`)
+}
+
+/** GitHub serves no asset itself. It redirects to a signed URL on another host, whose path hides the name. */
+const serveGithub: Handler = (_, response, { host, pathname }) => {
+  if (pathname.includes('/releases/tag/')) return void response.end('<!DOCTYPE html>')
+  if (!isFile(fileOf(host, pathname))) return notFound(response)
+  const signature = Buffer.from(pathname).toString('base64url')
+  redirect(response, `https://${OUTSIDE_HOSTS.githubAssets}/github-production-release-asset?sig=${signature}`)
+}
+
+const serveGithubAsset: Handler = (request, response, { searchParams }) => {
+  const path = Buffer.from(searchParams.get('sig') ?? '', 'base64url').toString()
+  sendFile(request, response, fileOf(OUTSIDE_HOSTS.github, path))
+}
+
+const receiveWebhook: Handler = (request, response) =>
+  void text(request).then(
+    (body) => {
+      appendFileSync(join(folder, 'webhooks.jsonl'), `${body.trim()}\n`)
       return response.end()
-    })
-    return
-  }
-  const path = url === '/directory' ? '/dir' : url
-  const forwarded = send({ host: '127.0.0.1', port, path, method, headers, ca: tls.cert }, (answer) =>
-    answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
+    },
+    () => response.destroy(),
   )
-  request.pipe(forwarded.on('error', () => response.destroy()))
+
+const relayTo =
+  (response: ServerResponse) =>
+  (answer: IncomingMessage): void =>
+    void pipeline(answer, response.writeHead(answer.statusCode ?? 502, answer.headers), () => {})
+
+/** Pebble's directory has another path than Let's Encrypt's. */
+const forwardToPebble: Handler = (request, response) => {
+  const { url, method, headers } = request
+  const path = url === '/directory' ? '/dir' : url
+  const options = { host: '127.0.0.1', port: pebblePort, path, method, headers, ca: tls.cert }
+  request.pipe(sendHttps(options, relayTo(response)).on('error', () => response.destroy()))
+}
+
+const RATE_LIMIT = {
+  errors: [{ code: 'TOOMANYREQUESTS', message: 'You have reached your pull rate limit.' }],
+}
+
+const forwardToRegistry: Handler = (request, response, { pathname }) => {
+  if (pathname.includes('/manifests/') && existsSync(join(folder, 'rate-limited')))
+    return void response
+      .writeHead(429, { 'content-type': 'application/json' })
+      .end(JSON.stringify(RATE_LIMIT))
+  const { url: path, method, headers } = request
+  const options = { host: '127.0.0.1', port: registryPort, path, method, headers }
+  request.pipe(sendHttp(options, relayTo(response)).on('error', () => response.destroy()))
+}
+
+const HANDLERS: Readonly<Record<string, Handler>> = {
+  [OUTSIDE_HOSTS.channels]: serveChannel,
+  [OUTSIDE_HOSTS.github]: serveGithub,
+  [OUTSIDE_HOSTS.githubAssets]: serveGithubAsset,
+  [OUTSIDE_HOSTS.webhook]: receiveWebhook,
+  [OUTSIDE_HOSTS.letsEncrypt]: forwardToPebble,
+  [OUTSIDE_HOSTS.letsEncryptStaging]: forwardToPebble,
+}
+
+// A slow line can take longer to deliver a response than Node keeps an idle connection by default.
+createServer({ ...tls, keepAliveTimeout: 120_000 }, (request, response) => {
+  const url = new URL(request.url ?? '/', `https://${request.headers.host ?? 'unknown'}`)
+  response.on('close', () => {
+    const line = [new Date().toISOString(), response.statusCode, request.method, url.href].join(' ')
+    appendFileSync(join(folder, 'requests.log'), `${line}\n`)
+  })
+  const handle = HANDLERS[url.host] ?? (url.pathname.startsWith('/v2/') ? forwardToRegistry : serveFile)
+  handle(request, response, url)
 }).listen(443)

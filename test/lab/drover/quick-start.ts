@@ -46,7 +46,7 @@ const makeClone = async (clone: string, fresh: boolean): Promise<void> => {
 /** The lab reaches no registry, so the laptop's npm runs on this machine's network, with its settings. */
 const provideNpm = (home: string, fresh: boolean): void => {
   const settings = Object.entries(process.env)
-    .filter(([name]) => /^(?:PATH|\w+_proxy)$/i.test(name))
+    .filter(([name]) => /^(?:PATH|NODE_EXTRA_CA_CERTS|\w+_proxy)$/i.test(name))
     .map(([name, value = '']) => `${name}=${value}`)
   // pnpm would reinstall a shared checkout's packages if its store had moved.
   if (!fresh)

@@ -1,10 +1,10 @@
-import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Volume } from '@drover/protocol/volumes'
 import { runOrThrow } from '../command.ts'
 import type { Host } from '../host.ts'
 import { until } from '../until.ts'
+import { packImageArchive } from './image-archive.ts'
 import { type RecoveryLab, runOn } from './recovery-story.ts'
 
 const POSTGRES_IMAGE = 'docker.io/library/postgres:lab'
@@ -19,19 +19,8 @@ export const buildPostgresImage = async (work: string): Promise<Buffer> => {
     libraries=$(ldd $programs | grep -o '/[^ ]* (' | tr -d ' (' | sort -u)
     tar chf layer.tar --hard-dereference --exclude=bitcode --exclude=llvmjit* --exclude=man etc $programs $libraries ${home}/lib /usr/share/postgresql/${version} 2>/dev/null`
   await runOrThrow(['sh', '-c', `${script} || test -s layer.tar`], { cwd: folder })
-  const layer = `sha256:${createHash('sha256')
-    .update(readFileSync(join(folder, 'layer.tar')))
-    .digest('hex')}`
   const config = { Env: [`PATH=${home}/bin:/bin`, 'PGHOST=127.0.0.1'], User: '999' }
-  const architecture = process.arch === 'arm64' ? 'arm64' : 'amd64'
-  const files = {
-    'config.json': { architecture, os: 'linux', config, rootfs: { type: 'layers', diff_ids: [layer] } },
-    'manifest.json': [{ Config: 'config.json', RepoTags: [POSTGRES_IMAGE], Layers: ['layer.tar'] }],
-  }
-  for (const [name, content] of Object.entries(files))
-    writeFileSync(join(folder, name), JSON.stringify(content))
-  await runOrThrow(['tar', 'cf', 'image.tar', 'layer.tar', ...Object.keys(files)], { cwd: folder })
-  return readFileSync(join(folder, 'image.tar'))
+  return readFileSync(await packImageArchive(folder, [POSTGRES_IMAGE], config))
 }
 
 /** Imports the image on a host whose k3s is running. */

@@ -1,0 +1,43 @@
+import { createHash } from 'node:crypto'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { K3S_RELEASES_URL, k3sBinaryAssetName, k3sReleaseUrl } from '@drover/protocol'
+import { nativeArch } from '../../../scripts/package/runtime.ts'
+import type { K3sBinary } from './k3s-binary.ts'
+import type { LabInternet } from './lab-internet.ts'
+
+const write = (file: string, data: string | Uint8Array): void => {
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(file, data)
+}
+
+/** Serves the data at a URL, whose host must be a name of the outside machine. */
+export const publishFile = ({ folder }: LabInternet, url: string, data: string | Uint8Array): void => {
+  const { host, pathname } = new URL(url)
+  write(join(folder, 'www', host, decodeURIComponent(pathname)), data)
+}
+
+/** Makes a k3s channel name a version, which needn't be published. */
+export const setChannel = ({ folder }: LabInternet, channel: string, version: string): void =>
+  write(join(folder, 'channels', channel), version)
+
+/** Publishes the files of a k3s release for one architecture, with their checksum list. */
+export const publishK3sAssets = (
+  internet: LabInternet,
+  { version, arch }: { readonly version: string; readonly arch: 'amd64' | 'arm64' },
+  assets: Readonly<Record<string, Uint8Array>>,
+): void => {
+  const sums = Object.entries(assets).map(
+    ([name, data]) => `${createHash('sha256').update(data).digest('hex')}  ${name}\n`,
+  )
+  for (const [name, data] of Object.entries({ ...assets, [`sha256sum-${arch}.txt`]: sums.join('') }))
+    publishFile(internet, k3sReleaseUrl(K3S_RELEASES_URL, version, name), data)
+}
+
+/** Publishes a k3s binary as the newest release of `stable`, `latest` and its minor version's channel. */
+export const publishK3s = (internet: LabInternet, { path, version }: K3sBinary): void => {
+  const arch = nativeArch()
+  publishK3sAssets(internet, { version, arch }, { [k3sBinaryAssetName(arch)]: readFileSync(path) })
+  for (const channel of ['stable', 'latest', version.split('.', 2).join('.')])
+    setChannel(internet, channel, version)
+}

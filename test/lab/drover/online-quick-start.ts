@@ -1,0 +1,30 @@
+import { join } from 'node:path'
+import type { LabSpec } from '../lab.ts'
+import { connectToLabInternet, type LabInternet, startLabInternet } from './lab-internet.ts'
+import { pushArchives, startRegistry } from './mock-registry.ts'
+import { publishK3s } from './mock-releases.ts'
+import { openQuickStart, type QuickStart } from './quick-start.ts'
+
+export type OnlineQuickStart = QuickStart & { readonly internet: LabInternet }
+
+/**
+ * Like `openQuickStart`, but `drover up` has no k3s options and the hosts have no images. Both come from the
+ * lab's Internet, whose registry has the archives in the folder that K3S_REGISTRY_IMAGES names.
+ */
+export const openOnlineQuickStart = async (spec: LabSpec): Promise<OnlineQuickStart> => {
+  const hosts = (spec.hosts ?? []).map((host) => ({ ...host, images: false }))
+  const tour = await openQuickStart({ ...spec, hosts })
+  try {
+    const internet = await startLabInternet(tour.lab, { folder: join(tour.laptop.home, '../internet') })
+    publishK3s(internet, tour.k3s)
+    await Promise.all([connectToLabInternet(internet), startRegistry(internet)])
+    const images = process.env['K3S_REGISTRY_IMAGES'] ?? ''
+    if (images !== '') await pushArchives(internet, images)
+    await tour.type(`export NODE_EXTRA_CA_CERTS=${internet.caFile}`)
+    const up = tour.blocks.up.replace(` ${tour.laptop.k3sOptions}`, '')
+    return { ...tour, internet, blocks: { ...tour.blocks, up } }
+  } catch (error) {
+    await tour.close()
+    throw error
+  }
+}
