@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { skipWithoutLabInternet } from './drover/lab-internet.ts'
-import { type OnlineQuickStart, openOnlineQuickStart } from './drover/online-quick-start.ts'
+import { type OnlineQuickStart, openOnlineQuickStart, registryArchives } from './drover/online-quick-start.ts'
 import { reachablePortsFrom } from './drover/port-probes.ts'
 import { waitUntilHealthy } from './guest/quick-start-tests.ts'
 import { HOST_KINDS } from './host-kinds.ts'
@@ -69,8 +69,9 @@ firewall:
 const WebhookSchema = z.looseObject({ type: z.string() })
 
 const skipWithoutImages = (): boolean => {
-  const isMissing = IS_REAL && (process.env['K3S_REGISTRY_IMAGES'] ?? '') === ''
-  if (isMissing) process.stdout.write(`${SCENARIO}: skipped, because a real k3s needs K3S_REGISTRY_IMAGES\n`)
+  const isMissing = IS_REAL && registryArchives().length === 0
+  if (isMissing)
+    process.stdout.write(`${SCENARIO}: skipped, because a real k3s needs archives in K3S_REGISTRY_IMAGES\n`)
   return isMissing
 }
 

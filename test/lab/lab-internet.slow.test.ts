@@ -66,11 +66,9 @@ describe.skipIf(skipOrFail() || skipWithoutLabInternet('lab-internet'))("the lab
     }
   })
 
-  test('Docker Hub serves the archives of a folder, except while it is rate limited', async () => {
-    await packEmptyImages(work, ['busybox:lab'])
-    rmSync(join(work, 'layer.tar'))
+  test("Docker Hub serves an archive's image, except while it is rate limited", async () => {
     await startRegistry(internet)
-    await pushArchives(internet, work)
+    await pushArchives(internet, [await packEmptyImages(work, ['busybox:lab'])])
     const accept = 'Accept: application/vnd.docker.distribution.manifest.v2+json'
     const status = (): Promise<string> =>
       host.must(`curl -so /dev/null -w '%{http_code}' -H '${accept}' ${MANIFEST}`)

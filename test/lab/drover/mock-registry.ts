@@ -1,4 +1,4 @@
-import { globSync, rmSync, writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { normalizeImageName } from '../../../packages/cli/src/bundle/find-images.ts'
 import { stdoutOrThrow } from '../command.ts'
@@ -31,10 +31,8 @@ const pushImage = async ({ lab }: LabInternet, { name, source }: ArchivedImage):
   stdoutOrThrow(argv, await lab.stranger.exec(argv, { timeoutMs: PUSH_TIMEOUT_MS }))
 }
 
-/** Pushes every image of the folder's `*.tar` files, which have the format of `docker save`. */
-export const pushArchives = async (internet: LabInternet, folder: string): Promise<void> => {
-  const archives = globSync('*.tar', { cwd: folder }).map((name) => join(folder, name))
-  if (archives.length === 0) throw new Error(`${folder} has no image archives (*.tar)`)
+/** Pushes every image of the archives, which have the format of `docker save`. */
+export const pushArchives = async (internet: LabInternet, archives: readonly string[]): Promise<void> => {
   for (const archive of archives)
     for (const image of await imagesInArchive(archive)) await pushImage(internet, image)
 }

@@ -1,3 +1,4 @@
+import { globSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LabSpec } from '../lab.ts'
 import { connectToLabInternet, type LabInternet, startLabInternet } from './lab-internet.ts'
@@ -7,9 +8,15 @@ import { openQuickStart, type QuickStart } from './quick-start.ts'
 
 export type OnlineQuickStart = QuickStart & { readonly internet: LabInternet }
 
+/** Lists the image archives in the folder that K3S_REGISTRY_IMAGES names. */
+export const registryArchives = (): readonly string[] => {
+  const folder = process.env['K3S_REGISTRY_IMAGES'] ?? ''
+  return folder === '' ? [] : globSync('*.tar', { cwd: folder }).map((name) => join(folder, name))
+}
+
 /**
  * Like `openQuickStart`, but `drover up` has no k3s options and the hosts have no images. Both come from the
- * lab's Internet, whose registry has the archives in the folder that K3S_REGISTRY_IMAGES names.
+ * lab's Internet, whose registry has the `registryArchives`.
  */
 export const openOnlineQuickStart = async (spec: LabSpec): Promise<OnlineQuickStart> => {
   const hosts = (spec.hosts ?? []).map((host) => ({ ...host, images: false }))
@@ -18,8 +25,7 @@ export const openOnlineQuickStart = async (spec: LabSpec): Promise<OnlineQuickSt
     const internet = await startLabInternet(tour.lab, { folder: join(tour.laptop.home, '../internet') })
     publishK3s(internet, tour.k3s)
     await Promise.all([connectToLabInternet(internet), startRegistry(internet)])
-    const images = process.env['K3S_REGISTRY_IMAGES'] ?? ''
-    if (images !== '') await pushArchives(internet, images)
+    await pushArchives(internet, registryArchives())
     await tour.type(`export NODE_EXTRA_CA_CERTS=${internet.caFile}`)
     const up = tour.blocks.up.replace(` ${tour.laptop.k3sOptions}`, '')
     return { ...tour, internet, blocks: { ...tour.blocks, up } }
