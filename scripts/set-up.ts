@@ -1,11 +1,12 @@
 // Installs the Debian packages that lab hosts, verify and packaging need, when run as root on Debian. With
-// micromamba, it also installs S3 servers and restic for the tests. It prints what it installs.
-// Set DROVER_SET_UP=no to skip the installation.
+// micromamba, it also installs S3 servers, restic, helm and actionlint for the tests. It prints what it
+// installs. Set DROVER_SET_UP=no to skip the installation.
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { findRestic } from '../test/kit/restic.ts'
 import { findS3Tool, rcloneServesS3, S3_TOOLS_CACHE } from '../test/kit/s3/s3-tools.ts'
+import { pathWithSlowLaneTools, SLOW_LANE_TOOLS } from './test/slow-lane-tools.ts'
 
 const PACKAGES = {
   packaging: 'ca-certificates curl xz-utils binutils',
@@ -22,8 +23,8 @@ const PACKAGES = {
 /** For lab hosts with their own kernel. Only the option `--guests` adds these. */
 const GUEST_PACKAGES = 'qemu-system-x86 qemu-system-arm qemu-user-static e2fsprogs openssh-client'
 
-/** For the lab's imitation of the Internet and its slow line. The option `--quick` leaves these out. */
-const SLOW_PACKAGES = 'pebble docker-registry skopeo vde-switch vde-wirefilter'
+/** For the lab's imitation of the Internet, and for `test:online`. The option `--quick` leaves these out. */
+const SLOW_PACKAGES = 'pebble docker-registry skopeo vde-switch vde-wirefilter bzip2'
 
 /** Each option limits the set-up to what one command needs. */
 const SUBSETS = {
@@ -31,6 +32,7 @@ const SUBSETS = {
   '--release-only': [PACKAGES.packaging, PACKAGES.release, PACKAGES.arm64],
 }
 const subset = Object.entries(SUBSETS).find(([option]) => process.argv.includes(option))?.[1]
+const isForSlowTests = subset === undefined && !process.argv.includes('--quick')
 
 const isInstalled = (name: string): boolean =>
   spawnSync('dpkg-query', ['-W', '-f=${Status}', name], { encoding: 'utf8' }).stdout.includes(
@@ -39,7 +41,7 @@ const isInstalled = (name: string): boolean =>
 
 const wanted = [
   ...(subset ?? Object.values(PACKAGES)),
-  ...(subset === undefined && !process.argv.includes('--quick') ? [SLOW_PACKAGES] : []),
+  ...(isForSlowTests ? [SLOW_PACKAGES] : []),
   ...(process.argv.includes('--guests') ? [GUEST_PACKAGES] : []),
 ].flatMap((names) => names.split(' '))
 const isDebian = existsSync('/usr/bin/apt-get') && existsSync('/usr/bin/dpkg-query')
@@ -132,3 +134,12 @@ if (subset === undefined && findRestic() === null)
   console.log(
     'set-up: restic 0.18 is missing, so the tests of volume backups are skipped; with micromamba it is installed here',
   )
+
+const isOnPath = (tool: string): boolean =>
+  spawnSync('sh', ['-c', `command -v ${tool}`], { env: { PATH: pathWithSlowLaneTools() } }).status === 0
+
+for (const [tool, conda] of isForSlowTests ? Object.entries(SLOW_LANE_TOOLS) : []) {
+  if (mayInstall && !isOnPath(tool)) installFromConda(tool, conda)
+  if (!isOnPath(tool))
+    console.log(`set-up: ${tool} is missing, so its tests are skipped; with micromamba it is installed here`)
+}

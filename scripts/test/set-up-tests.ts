@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
+import { pathWithSlowLaneTools } from './slow-lane-tools.ts'
 
 const describeK3s = (): string => {
   const binary = process.env['K3S_BIN'] ?? ''
@@ -10,11 +11,19 @@ const describeK3s = (): string => {
   return process.exit(1)
 }
 
-/** Installs what the tests need. Prints and returns the name of the k3s that they will use. */
-export const setUpTests = (tests: 'quick' | 'slow' | 'guests'): string => {
+type Tests = 'quick' | 'slow' | 'guests'
+
+/** Installs what the tests need, and adds the programs from conda-forge to this process's PATH. */
+export const installTestTools = (tests: Tests): void => {
   const args = [join(import.meta.dirname, '../set-up.ts'), ...(tests === 'slow' ? [] : [`--${tests}`])]
   const { status } = spawnSync(process.execPath, args, { stdio: 'inherit' })
   if (status !== 0) process.exit(status ?? 1)
+  if (tests !== 'quick') process.env['PATH'] = pathWithSlowLaneTools()
+}
+
+/** Installs what the tests need. Prints and returns the name of the k3s that they will use. */
+export const setUpTests = (tests: Tests): string => {
+  installTestTools(tests)
   const k3s = describeK3s()
   console.log(`Testing on ${k3s}. K3S_BIN selects a real k3s.`)
   return k3s

@@ -37,7 +37,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'test/lab/{addons,bundle,charts,files,image-proxy,os-updates,packages,secrets,two-vms,two-vps*}',
     'test/lab/steps/os-updates',
   ],
-  internet: ['test/lab/{first-day,lab-internet}'],
+  internet: ['test/lab/{first-day,lab-internet,test-online}'],
   guests: [GUESTS],
 }
 
@@ -100,3 +100,21 @@ export const RELEASE_GATE: readonly TestStage[] = [
   ]),
   stage(1, ['test/lab/guest-quick-start']),
 ]
+
+/**
+ * What `npm run test:online` runs with the official downloads: the contracts, the quick start and the example
+ * specs.
+ */
+export const ONLINE_TEST_FILES = [
+  'test/contracts/helm-charts',
+  'test/contracts/volumes/restic',
+  'test/lab/first-day',
+  'test/lab/two-vms',
+  'test/lab/two-vps',
+  'test/lab/two-vps-workloads',
+  'test/lab/ha-vip',
+  'test/lab/segregated',
+  'test/lab/port-matrix',
+  'test/lab/no-route',
+  'test/lab/two-sites',
+].map((name) => `${name}.slow.test.ts`)

@@ -8,8 +8,14 @@ const isRecent = (path: string): boolean => {
   return Number(minor) >= 18
 }
 
-/** Returns the path of a restic 0.18 or newer, or null. `scripts/set-up.ts` installs one. */
+/**
+ * Returns the path of a restic 0.18 or newer, or null. RESTIC_BIN names one, and `scripts/set-up.ts` installs
+ * one.
+ */
 export const findRestic = (): string | null =>
-  [join(S3_TOOLS_CACHE, 'restic/bin'), ...(process.env['PATH'] ?? '').split(':')]
-    .map((folder) => join(folder, 'restic'))
-    .find((path) => existsSync(path) && isRecent(path)) ?? null
+  [
+    process.env['RESTIC_BIN'] ?? '',
+    ...[join(S3_TOOLS_CACHE, 'restic/bin'), ...(process.env['PATH'] ?? '').split(':')].map((folder) =>
+      join(folder, 'restic'),
+    ),
+  ].find((path) => existsSync(path) && isRecent(path)) ?? null
