@@ -1,0 +1,44 @@
+name: test
+
+on:
+  push:
+  pull_request:
+  schedule:
+    - cron: '17 3 * * 1'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+env:
+  # A weekly or manual run checks the pins and tests the official k3s, charts and images.
+  SCRIPT: ${{ contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) && 'test:online' || 'test' }}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    # The tests install Debian's packages. Lab hosts need the machine's cgroups, and a folder that isn't on an overlay.
+    container:
+      image: debian:12
+      options: --privileged --cgroupns=host --init
+      volumes:
+        - /mnt/drover:/drover
+    env:
+      DROVER_LAB_DIR: /drover/labs
+      DROVER_LAB_CACHE: /drover/cache
+    steps:
+      - name: Install Node and git
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends ca-certificates git nodejs npm
+          git config --system safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Run the tests
+        run: npm run "$SCRIPT"
