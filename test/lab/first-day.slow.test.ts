@@ -111,7 +111,7 @@ describe.skipIf(skipOrFail() || skipWithoutLabInternet(SCENARIO) || skipWithoutI
       await slowDownOutside(tour.lab, SLOW_LINE)
       await separateHosts(tour.lab, HOST_ROUND_TRIP_MS)
       await tour.type(tour.blocks.install)
-    })
+    }, LONG.timeout)
     afterAll(() => tour.close())
 
     test('`drover up` finds the release by its channel, downloads it and ends healthy', LONG, async () => {

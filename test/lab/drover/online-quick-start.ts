@@ -1,9 +1,11 @@
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
+import { NEWEST_KNOWN_K3S_MINOR } from '../../../packages/protocol/src/spec/options/options.ts'
 import type { LabSpec } from '../lab.ts'
+import { type K3sBinary, nextK3sBinary } from './k3s-binary.ts'
 import { connectToLabInternet, type LabInternet, startLabInternet } from './lab-internet.ts'
 import { pushArchives, startRegistry } from './mock-registry.ts'
-import { publishK3s } from './mock-releases.ts'
+import { publishK3s, setChannel } from './mock-releases.ts'
 import { openQuickStart, type QuickStart } from './quick-start.ts'
 
 export type OnlineQuickStart = QuickStart & { readonly internet: LabInternet }
@@ -15,6 +17,17 @@ export const registryArchives = (): readonly string[] => {
 }
 
 /**
+ * K3S_NEXT_BIN is there for an upgrade. The channel that `drover up` asks for names `k3s`, whatever its
+ * version.
+ */
+const publishReleases = async (internet: LabInternet, k3s: K3sBinary): Promise<void> => {
+  if (k3s.isReal && (process.env['K3S_NEXT_BIN'] ?? '') !== '')
+    publishK3s(internet, await nextK3sBinary(internet.folder, k3s))
+  publishK3s(internet, k3s)
+  setChannel(internet, NEWEST_KNOWN_K3S_MINOR, k3s.version)
+}
+
+/**
  * Like `openQuickStart`, but `drover up` has no k3s options and the hosts have no images. Both come from the
  * lab's Internet, whose registry has the `registryArchives`.
  */
@@ -23,7 +36,7 @@ export const openOnlineQuickStart = async (spec: LabSpec): Promise<OnlineQuickSt
   const tour = await openQuickStart({ ...spec, hosts })
   try {
     const internet = await startLabInternet(tour.lab, { folder: join(tour.laptop.home, '../internet') })
-    publishK3s(internet, tour.k3s)
+    await publishReleases(internet, tour.k3s)
     await Promise.all([connectToLabInternet(internet), startRegistry(internet)])
     await pushArchives(internet, registryArchives())
     await tour.type(`export NODE_EXTRA_CA_CERTS=${internet.caFile}`)
