@@ -1,5 +1,3 @@
-import { errorMessageOf } from '../../packages/cli/src/cli-error.ts'
-
 /** Runs checks, and remembers their results. A failure doesn't stop the other checks. */
 export type PinReport = {
   /** Runs a check, which returns what it has found or throws. Returns true if it passed. */
@@ -18,7 +16,8 @@ export const createPinReport = (print: (line: string) => void): PinReport => {
         results.push({ isOk: true, text: `${pin}: ${await run()}` })
         return true
       } catch (error) {
-        results.push({ isOk: false, text: `${pin}: ${errorMessageOf(error)}` })
+        const message = error instanceof Error ? error.message : String(error)
+        results.push({ isOk: false, text: `${pin}: ${message}` })
         return false
       }
     },
