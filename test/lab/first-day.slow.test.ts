@@ -122,7 +122,7 @@ describe.skipIf(skipOrFail() || skipWithoutLabInternet(SCENARIO) || skipWithoutI
       await terminal.answer(/Approved\. Run/, '')
       await tour.type(`drover notify add early --format webhook --to ${webhookUrl}`)
       const { code, screen } = await terminal.ended
-      expect(screen).toMatch(/home is up: .*3 servers[^]*A test alert has arrived/)
+      expect(screen).toMatch(/home is up: .*3 servers[^]*A test alert .*has arrived/)
       expect(code).toBe(0)
       expect(requests()).toMatch(/302 GET https:\/\/update\.k3s\.io\/v1-release\/channels\//)
       expect(requests()).toContain(`/releases/download/${encodeURIComponent(tour.k3s.version)}/k3s`)

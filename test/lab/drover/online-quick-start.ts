@@ -1,6 +1,6 @@
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
-import { NEWEST_KNOWN_K3S_MINOR } from '../../../packages/protocol/src/spec/options/options.ts'
+import { NEWEST_KNOWN_K3S_MINOR } from '@drover/protocol'
 import type { LabSpec } from '../lab.ts'
 import { type K3sBinary, nextK3sBinary } from './k3s-binary.ts'
 import { connectToLabInternet, type LabInternet, startLabInternet } from './lab-internet.ts'
