@@ -163,14 +163,12 @@ describe('a cluster with three servers and an agent', () => {
 
   it("a server that etcd no longer lists counts as removed, although its k3s hasn't noticed", async () => {
     const listOnly = (...names: readonly string[]): Promise<void> => {
-      host('node-1').etcdMembers = names
-        .map(host)
-        .map(({ name, ip }) => ({
-          id: ip.replaceAll('.', ''),
-          name,
-          peer: `https://${ip}:2380`,
-          learner: false,
-        }))
+      host('node-1').etcdMembers = names.map(host).map(({ name, ip }) => ({
+        id: ip.replaceAll('.', ''),
+        name,
+        peer: `https://${ip}:2380`,
+        learner: false,
+      }))
       return report({ 'node-3': { k3s: { status: 'unknown', reason: 'WaitingForPeers' } } })
     }
     Object.assign(host('node-3').facts, { etcd: 'none' })
