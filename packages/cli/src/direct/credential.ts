@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import { basename } from 'node:path'
+import { shellLine } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { addressOf, urlOf } from '../client/urls.ts'
 import type { Io } from '../io.ts'
@@ -32,15 +33,17 @@ export const checkThroughPort = (port: number, trust: Trust): Promise<ServerChec
   return link.check().finally(link.close)
 }
 
-const ensureForwarder = async (io: Io, folder: string, port: number): Promise<void> => {
+/** Returns false if nothing listens on the port in time. */
+const ensureForwarder = async (io: Io, folder: string, port: number): Promise<boolean> => {
   const isOpen = async (): Promise<boolean> => (await io.dial({ ip: '127.0.0.1', port })).outcome === 'open'
-  if (await isOpen()) return
+  if (await isOpen()) return true
   const [program, ...args] = ownCommand()
   // kubectl waits until the plugin's streams are closed, so the forwarder must have none of them.
   const child = spawn(program, [...args, '__forward', folder], { cwd: '/', detached: true, stdio: 'ignore' })
   child.on('error', () => undefined).unref()
   const deadline = io.now() + FORWARDER_TIMEOUT_MS
   while (!(await isOpen()) && child.exitCode === null && io.now() < deadline) await io.sleep(20)
+  return isOpen()
 }
 
 const explainFailure = async (
@@ -95,7 +98,10 @@ export const printCredential = async (io: Io, folder: string, name: string): Pro
     () => io.err(`drover: looking for a server of ${cluster}\n`),
     NOTICE_AFTER_MS,
   ).unref()
-  await ensureForwarder(io, folder, access.port)
+  if (!(await ensureForwarder(io, folder, access.port)))
+    throw new CliError(1, `Drover's forwarder for ${cluster} didn't start`, {
+      remedy: `If this machine is busy, run the command again. To see why it fails: ${shellLine(['drover', '__forward', folder])}`,
+    })
   const check = await checkThroughPort(access.port, { ca: access.ca, cert: user.cert, key: user.key })
   if (check.is === 'unreachable') throw await explainFailure(folder, access, user)
   clearTimeout(notice)

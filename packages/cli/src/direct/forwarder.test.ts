@@ -143,6 +143,14 @@ it('a port that another program has taken is named, with the command that moves 
   )
 })
 
+it("a forwarder that doesn't start isn't blamed on another program", async () => {
+  const { folder } = await startKnownCluster()
+  const { argv } = process
+  onTestFinished(() => void (process.argv = argv))
+  process.argv = [process.execPath, '/dev/null']
+  expect((await credential(folder)).err).toContain("Drover's forwarder for home didn't start")
+})
+
 it('on a Mac, a forwarder that reaches no server while the plugin does is explained by the Local Network permission', async () => {
   const { folder, access } = await startKnownCluster()
   const blocked = createServer((socket) => socket.destroy()).listen(access.port, '127.0.0.1')
