@@ -23,8 +23,8 @@ const PACKAGES = {
 /** For lab hosts with their own kernel. Only the option `--guests` adds these. */
 const GUEST_PACKAGES = 'qemu-system-x86 qemu-system-arm qemu-user-static e2fsprogs openssh-client'
 
-/** For the lab's imitation of the Internet, and for `test:online`. The option `--quick` leaves these out. */
-const SLOW_PACKAGES = 'pebble docker-registry skopeo vde-switch vde-wirefilter bzip2'
+/** For `test:online`, and the imitations of the Internet and of a Mac. The option `--quick` leaves these out. */
+const SLOW_PACKAGES = 'pebble docker-registry skopeo vde-switch vde-wirefilter bzip2 libarchive-tools busybox'
 
 /** Each option limits the set-up to what one command needs. */
 const SUBSETS = {

@@ -4,7 +4,6 @@ import { VIP_SETTINGS } from '@drover/protocol'
 import { chartSourceOf } from '@drover/protocol/spec'
 import { packImages } from '../../packages/cli/src/bundle/pack-images.ts'
 import { pullChart } from '../../packages/cli/src/bundle/pull-chart.ts'
-import type { Io } from '../../packages/cli/src/io.ts'
 import { runOrThrow } from '../../test/lab/command.ts'
 import { nativeArch } from '../package/runtime.ts'
 import type { Downloads } from './download-folder.ts'
@@ -12,7 +11,7 @@ import type { Downloads } from './download-folder.ts'
 /** Pulls images into one archive in the folder, as `drover bundle` does, and returns its path. */
 const pullImages = async (images: readonly string[], folder: string): Promise<string> => {
   // It uses nothing of the CLI's I/O but this, for its progress.
-  const progress = { err: (text: string): void => void process.stdout.write(`  ${text}`) } as Io
+  const progress = { err: (text: string): void => void process.stdout.write(`  ${text}`) }
   const { name } = await packImages(progress, images, { folder, arch: nativeArch() })
   return join(folder, name)
 }

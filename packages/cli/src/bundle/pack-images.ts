@@ -54,7 +54,7 @@ const pull = async (image: string, arch: Arch, layout: string): Promise<void> =>
  * pulls nothing if the archive for these images already exists.
  */
 export const packImages = async (
-  io: Io,
+  io: Pick<Io, 'err'>,
   images: readonly string[],
   { folder, arch }: { readonly folder: string; readonly arch: Arch },
 ): Promise<ReleaseFile> => {
