@@ -59,3 +59,12 @@ it("while k3s is up, its own errors count at any level, but not etcd's warnings 
   expect(repeatedAfter(WHILE_UP, 300, times(3, line, ROUTINE, ETCD_WARNING))).toEqual([WAITING])
   expect(repeatedAfter(WHILE_UP, 300, [[line, line, line]])).toEqual([])
 })
+
+it("an error of several lines is quoted with its first one, and isn't taken for another", () => {
+  const header = 'E0504 10:00:00.1 7 controller.go:157] "Unhandled Error" err=<'
+  expect(repeatedAfter(WHILE_UP, 300, times(3, header, '\tno metrics API'))).toEqual([
+    '"Unhandled Error" err=no metrics API',
+  ])
+  const different = ['one', 'other', 'third'].map((detail) => [header, detail])
+  expect(repeatedAfter(WHILE_UP, 300, different)).toEqual([])
+})

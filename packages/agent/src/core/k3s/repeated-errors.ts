@@ -44,14 +44,21 @@ const MIN_READS = 3
 const MAX_ERRORS = 100
 const MAX_MESSAGE_LENGTH = 2_000
 
-/** Adds the errors among the lines of one read. Errors that differ only in numbers and IDs are the same. */
+/** klog puts an error of several lines below its header. */
+const withFirstDetail = (line: string, at: number, lines: readonly string[]): string =>
+  line.endsWith('=<') ? `${line.slice(0, -1)}${lines[at + 1]?.trim() ?? ''}` : line
+
+/**
+ * Adds the errors among the lines of one read. Errors that differ only in numbers and IDs are the same. Each
+ * counts once per read, because every start of k3s logs some errors in bursts.
+ */
 export const withErrorsIn = (
   history: ErrorHistory,
   { lines, now }: { readonly lines: readonly string[]; readonly now: number },
   rule: RepeatRule,
 ): ErrorHistory => {
   const next = new Map(history)
-  for (const line of lines.filter(rule.isError)) {
+  for (const line of lines.map(withFirstDetail).filter(rule.isError)) {
     const message = messageOf(line).slice(0, MAX_MESSAGE_LENGTH)
     const id = message.slice(0, 600).replaceAll(/[\da-f]*\d[\da-f.]*\w?/g, '')
     const earlier = history.get(id) ?? { message, isBlocking: isRetryLine(line), reads: 0, firstAt: now }
