@@ -18,7 +18,7 @@ describe('a member that was removed after the backup of a restored database', ()
   }
   const apply = async (spec: string): Promise<void> => {
     const plan = await fixture.forecast(spec)
-    expect(await fixture.approve(plan), plan.text).toMatchObject({ status: 201 })
+    expect(await fixture.approve(plan)).toMatchObject({ status: 201 })
     await maintenanceSiteOf(fixture).untilRun('done')
   }
   const removeAndRestore = async (names: readonly string[], takeOut: () => Promise<void>): Promise<void> => {

@@ -87,7 +87,8 @@ describe('a command that status advises works as printed', () => {
     const spare = 'node-2'
     await startChange()
     site.stuck.add('node-4')
-    const lost = fixture.site.hosts.find(({ name }) => name === 'node-4') ?? expect.unreachable()
+    const lost = fixture.site.hosts.find(({ name }) => name === 'node-4')
+    if (lost === undefined) throw new Error('the site has no node-4')
     await disconnectHost(fixture.coordinator, lost)
     Object.assign(fixture.site, { hosts: fixture.site.hosts.filter((host) => host !== lost) })
     Object.assign(fixture.site.nodes['node-4'] ?? {}, { ready: false })

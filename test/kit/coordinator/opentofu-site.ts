@@ -64,7 +64,7 @@ const runMachines = (coordinator: TestCoordinator, folder: string) => {
     return found
   }
   /** Scripted hosts leave out what these steps do to another host. */
-  const applyToTarget = (order: Order): void => {
+  const applyToTarget = (order: Order): undefined => {
     const node = nodes[nodeNameOf(order)]
     if (order.kind === 'node.drain' && node !== undefined) node.cordoned = true
     if (order.kind !== 'etcd.remove') return
@@ -74,7 +74,7 @@ const runMachines = (coordinator: TestCoordinator, folder: string) => {
   const create = async (name: string): Promise<void> => {
     const ip = `10.0.0.${String(11 + hosts.length)}`
     const created = makeScriptedHost({ name, ip, labels: { role: name.replace(/-.*/, '') } })
-    created.result = (order) => void applyToTarget(order)
+    created.result = applyToTarget
     await enrolHost(coordinator, created)
     hosts.push(created)
     existing.set(name, created)

@@ -17,12 +17,15 @@ describe.each([
   { as: 'voter', isOff: true },
   { as: 'voter', isOff: false },
 ] as const)('a $as is removed from etcd (without power: $isOff)', (removal) => {
-  it.each(REMOVAL_REACTIONS)("it rejoins without the operator if k3s's reaction is: %s", async (reaction) => {
-    const story = SIM_SCENARIOS['three-and-one']
-    if (story === undefined) throw new Error('there is no such story')
-    const disturb = removeMemberOf('s2', { ...removal, reaction })
-    const { faults, asked, trace } = await runSimScenario({ ...fixture, story, seed: 0, disturb })
-    expect({ faults, asked }).toEqual({ faults: [], asked: [] })
-    expect(trace.join('\n')).toMatch(/s2 is removed[^]*s2 is added as a learner[^]*s2 votes/)
-  })
+  it.each(REMOVAL_REACTIONS)(
+    "the server rejoins without the operator if k3s's reaction is: %s",
+    async (reaction) => {
+      const story = SIM_SCENARIOS['three-and-one']
+      if (story === undefined) throw new Error('there is no such story')
+      const disturb = removeMemberOf('s2', { ...removal, reaction })
+      const { faults, asked, trace } = await runSimScenario({ ...fixture, story, seed: 0, disturb })
+      expect({ faults, asked }).toEqual({ faults: [], asked: [] })
+      expect(trace.join('\n')).toMatch(/s2 is removed[^]*s2 is added as a learner[^]*s2 votes/)
+    },
+  )
 })

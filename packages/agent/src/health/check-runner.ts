@@ -46,20 +46,20 @@ type Miss = { readonly status: CheckResult['status']; readonly since: number; re
 /** One result of a check: what counts for now, and the current series of misses. */
 type Part = { readonly confirmed: CheckResult; readonly miss: Miss | null; readonly isPending: boolean }
 
-const nextPart = (
-  before: Part | undefined,
-  result: CheckResult,
-  { now, isRequested }: { readonly now: number; readonly isRequested: boolean },
-): Part => {
-  const { status, graceMs } = result
+type Moment = { readonly now: number; readonly isRequested: boolean }
+
+const isConfirmed = ({ graceMs }: CheckResult, miss: Miss, { now, isRequested }: Moment): boolean =>
+  graceMs === 0 || ((miss.count > 1 || isRequested) && now - miss.since >= (graceMs ?? 0))
+
+const nextPart = (before: Part | undefined, result: CheckResult, at: Moment): Part => {
+  const { status } = result
   if (status === 'passed' || status === 'notApplicable')
     return { confirmed: result, miss: null, isPending: false }
   const miss =
     before?.miss?.status === status
       ? { ...before.miss, count: before.miss.count + 1 }
-      : { status, since: now, count: 1 }
-  const isConfirmed = graceMs === 0 || ((miss.count > 1 || isRequested) && now - miss.since >= (graceMs ?? 0))
-  if (isConfirmed) return { confirmed: result, miss, isPending: false }
+      : { status, since: at.now, count: 1 }
+  if (isConfirmed(result, miss, at)) return { confirmed: result, miss, isPending: false }
   const confirmed = before === undefined || before.confirmed.status === 'unknown' ? PENDING : before.confirmed
   return { confirmed, miss, isPending: true }
 }

@@ -26,7 +26,8 @@ const appendRest = async (url: string, part: string, options: DownloadOptions): 
   const file = await open(part, 'a', 0o644)
   try {
     const content = streamDownload(new URL(url), {
-      ...options,
+      proxies: options.proxies,
+      progress: options,
       headers: { 'user-agent': 'drover' },
       signal: new AbortController().signal,
       from: (await file.stat()).size,

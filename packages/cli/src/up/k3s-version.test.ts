@@ -13,7 +13,7 @@ const UNTESTED = {
   ],
 }
 
-const choose = async (plans) => {
+const choose = async (plans: Record<string, object>) => {
   const planned = await planWithDefaultVersion((version) =>
     version in plans ? Promise.resolve({ version, plan: plans[version] }) : Promise.reject(NOT_FOUND),
   )

@@ -21,6 +21,15 @@ export const parseRetryAfter = (header: string | undefined, now: number): Ms | n
   return Number.isNaN(at) ? null : Math.max(0, at - now)
 }
 
+/** Reads a response's Retry-After. A date in it is compared with the server's own clock. */
+export const retryAfterOf = (headers: {
+  readonly 'retry-after'?: string | undefined
+  readonly date?: string | undefined
+}): Ms | null => {
+  const afterMs = parseRetryAfter(headers['retry-after'], Date.parse(headers.date ?? ''))
+  return Number.isNaN(afterMs) ? null : afterMs
+}
+
 /** Describes an error status, to follow "it returned". `afterMs` is the response's Retry-After. */
 export const describeStatus = (status: number, afterMs: Ms | null): string => {
   if (status === 511) return `511; ${PORTAL_HINT}`

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
 import { TIME_LIMITS_MS } from '../base/time-limits.ts'
 import { errorMessageOf } from '../errors/error-message.ts'
-import { describeStatus, isWebPage, parseRetryAfter, WEB_PAGE_FAILURE } from '../net/http-responses.ts'
+import { describeStatus, isWebPage, retryAfterOf, WEB_PAGE_FAILURE } from '../net/http-responses.ts'
 import { type ProxySettings, proxySettingsFromEnv } from '../net/proxy.ts'
 import { followRedirects } from './http-request.ts'
 
@@ -38,7 +38,7 @@ const readText = async (response: IncomingMessage): Promise<string> => {
 }
 
 const statusFailure = ({ statusCode: status = 0, headers }: IncomingMessage): LookupFailure => {
-  const afterMs = parseRetryAfter(headers['retry-after'], Date.now())
+  const afterMs = retryAfterOf(headers)
   const failure = `it returned ${describeStatus(status, afterMs)}`
   if (status === 429) return { failure, status, retryMs: afterMs ?? 1_000 }
   return { failure, status, retryMs: status >= 500 ? (afterMs ?? 0) : null }

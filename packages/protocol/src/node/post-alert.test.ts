@@ -30,7 +30,7 @@ test.each([
   ['heartbeat', 200, LOGIN_PAGE, /web page; a captive portal/],
   ['ntfy', 200, LOGIN_PAGE, /web page; a captive portal/],
   ['webhook', 302, '?to=secret-topic', /^(?!.*secret-topic)it answered 302, a redirect.*captive portal/],
-] as const)('a %s that is answered with %i and %j has failed', async (format, status, body, cause) => {
+] as const)('a %s that is answered with %i and %j has failed', async (...[format, status, body, cause]) => {
   expect(await post(format, status, body)).toMatch(cause)
 })
 

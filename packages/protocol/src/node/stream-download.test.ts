@@ -41,8 +41,8 @@ const download = async (answers: readonly Answer[], options: Partial<DownloadOpt
     proxies: proxySettingsFromEnv({}),
     headers: {},
     signal: new AbortController().signal,
-    retryMs: 0,
-    onRetry: (message) => retries.push(message),
+    timing: { stallMs: 60_000, retryMs: 0 },
+    progress: { onRetry: (message) => retries.push(message) },
     ...options,
   })
   const result = await buffer(content).then(
@@ -62,7 +62,7 @@ test('a download that is cut off again and again goes on for as long as it makes
 
 test('a download that stalls continues on a new connection', async () => {
   const stallAtStart: Answer = (response, from) => (from === 0 ? stall : rest)(response, from)
-  const { result, retries } = await download([stallAtStart], { stallMs: 200 })
+  const { result, retries } = await download([stallAtStart], { timing: { stallMs: 200, retryMs: 0 } })
   expect(result).toBe('complete')
   expect(retries.join()).toMatch(/no data for 0.2 s|has stalled/)
 })
@@ -72,7 +72,7 @@ test('a download that only trickles counts as stalled', async () => {
     const timer = setInterval(() => response.write('x'), 2)
     begin(response, from).on('close', () => clearInterval(timer))
   }
-  const { result, retries } = await download([trickle], { stallMs: 100 })
+  const { result, retries } = await download([trickle], { timing: { stallMs: 100, retryMs: 0 } })
   expect(result).toMatch(/^HOST: /)
   expect([result, ...retries].join()).toContain('the download has stalled')
 })
@@ -112,7 +112,7 @@ test.each<[string, readonly Answer[], string, number]>([
   ],
   ['an outage that lasts', [cut, status(502)], 'HOST returned 502', 9],
   ['the wrong range', [(response) => rest(response, 5)], 'HOST sent the wrong part of the file', 1],
-])('after %s, the error names the cause', async (_, answers, message, requests) => {
+])('after %s, the error names the cause', async (...[, answers, message, requests]) => {
   const { result, offsets } = await download(answers)
   expect([result, offsets.length]).toEqual([expect.stringContaining(message), requests])
 })

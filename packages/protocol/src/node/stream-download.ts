@@ -1,9 +1,10 @@
+import { randomInt } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Ms } from '../base/ids.ts'
 import { errorMessageOf } from '../errors/error-message.ts'
 import { DroverError } from '../errors/index.ts'
-import { isWebPage, parseRetryAfter, WEB_PAGE_FAILURE } from '../net/http-responses.ts'
+import { isWebPage, retryAfterOf, WEB_PAGE_FAILURE } from '../net/http-responses.ts'
 import type { ProxySettings } from '../net/proxy.ts'
 import {
   busyRetryDelayMs,
@@ -12,6 +13,8 @@ import {
   PermanentDownloadError,
 } from './download-errors.ts'
 import { followRedirects, type HttpRequestOptions, sendHttpRequest } from './http-request.ts'
+
+type Timing = { readonly stallMs: Ms; readonly retryMs: Ms }
 
 export type DownloadOptions = {
   readonly proxies: ProxySettings
@@ -22,15 +25,16 @@ export type DownloadOptions = {
   /** The bytes that the caller already has. */
   readonly from?: number
   readonly maxBytes?: number
-  readonly onBytes?: (bytes: number, total: number | null) => void
-  /** Gets the reason for each pause before another attempt. */
-  readonly onRetry?: ((message: string) => void) | undefined
-  /** Only tests pass these. */
-  readonly stallMs?: Ms
-  readonly retryMs?: Ms
+  readonly progress?: {
+    readonly onBytes?: (bytes: number, total: number | null) => void
+    /** Gets the reason for each pause before another attempt. */
+    readonly onRetry?: ((message: string) => void) | undefined
+  }
+  /** Only tests pass this. */
+  readonly timing?: Timing
 }
 
-const STALL_MS = 60_000
+const TIMING: Timing = { stallMs: 60_000, retryMs: 1_000 }
 /** An attempt, or a minute of one, that receives less has made no progress. */
 const MIN_PROGRESS_BYTES = 61_440
 /**
@@ -40,10 +44,10 @@ const MIN_PROGRESS_BYTES = 61_440
 const MAX_ATTEMPTS = { usual: 3, underWay: 9 } as const
 const MAX_RETRY_DELAY_MS = 30_000
 
-type Download = DownloadOptions & { readonly url: URL }
+type Download = DownloadOptions & Timing & { readonly url: URL; readonly maxBytes: number }
 
 const request = async (download: Download, offset: number): Promise<IncomingMessage> => {
-  const { url, proxies, signal, connectPinned, stallMs: timeoutMs = STALL_MS } = download
+  const { url, proxies, signal, connectPinned, stallMs: timeoutMs } = download
   const headers = {
     ...download.headers,
     'accept-encoding': 'identity',
@@ -55,17 +59,21 @@ const request = async (download: Download, offset: number): Promise<IncomingMess
     : sendHttpRequest(url, { ...options, socket: await connectPinned() })
 }
 
-/** Where a response's body starts in the file, and the file's size. A server may ignore the range. */
-const extentOf = (
-  { url, maxBytes = Infinity }: Download,
-  { statusCode = 0, headers }: IncomingMessage,
-  offset: number,
-): { readonly start: number; readonly total: number | null } => {
+const checkResponse = (url: URL, { statusCode = 0, headers }: IncomingMessage): void => {
   if (statusCode !== 200 && statusCode !== 206)
-    throw new DownloadStatusError(url, statusCode, parseRetryAfter(headers['retry-after'], Date.now()))
-  const { 'content-encoding': encoding = 'identity', 'content-range': range = '' } = headers
+    throw new DownloadStatusError(url, statusCode, retryAfterOf(headers))
+  const { 'content-encoding': encoding = 'identity' } = headers
   if (encoding !== 'identity')
     throw new PermanentDownloadError(`${url.host} sent the file compressed (${encoding})`)
+}
+
+/** Where a response's body starts in the file, and the file's size. A server may ignore the range. */
+const extentOf = (
+  { url, maxBytes }: Download,
+  { statusCode, headers }: IncomingMessage,
+  offset: number,
+): { readonly start: number; readonly total: number | null } => {
+  const range = headers['content-range'] ?? ''
   const start = Number(/^bytes (\d+)/.exec(range)?.[1] ?? (statusCode === 206 ? offset : 0))
   if (start > offset) throw new PermanentDownloadError(`${url.host} sent the wrong part of the file`)
   const total = start + Number(headers['content-length'])
@@ -94,25 +102,30 @@ async function* readBody(response: IncomingMessage, stallMs: Ms): AsyncGenerator
   }
 }
 
+const refuseWebPage = ({ connectPinned }: Download, firstChunk: Buffer): void => {
+  if (connectPinned === undefined && isWebPage(firstChunk.toString('latin1', 0, 256)))
+    throw new Error(WEB_PAGE_FAILURE)
+}
+
 /** Makes one attempt, and yields the file from `offset` on. */
 async function* attempt(download: Download, offset: number): AsyncGenerator<Uint8Array> {
-  const { url, connectPinned, maxBytes = Infinity, stallMs = STALL_MS } = download
+  const { url, maxBytes, stallMs } = download
   const response = await request(download, offset)
   try {
     // Nothing is left. The caller's checksum shows whether its bytes are the right ones.
     if (response.statusCode === 416 && offset > 0) return
+    checkResponse(url, response)
     const { start, total } = extentOf(download, response, offset)
     let at = start
     for await (const chunk of readBody(response, stallMs)) {
-      if (at === 0 && connectPinned === undefined && isWebPage(chunk.toString('latin1', 0, 256)))
-        throw new Error(WEB_PAGE_FAILURE)
+      if (at === 0) refuseWebPage(download, chunk)
       const fresh = chunk.subarray(Math.max(0, offset - at))
       at += chunk.length
       if (at > maxBytes)
         throw new PermanentDownloadError(`${url.host} sent more than ${String(maxBytes)} bytes`)
       if (fresh.length === 0) continue
       yield fresh
-      download.onBytes?.(at, total)
+      download.progress?.onBytes?.(at, total)
     }
   } finally {
     response.destroy()
@@ -120,7 +133,7 @@ async function* attempt(download: Download, offset: number): AsyncGenerator<Uint
 }
 
 /** Returns a function that takes each failure, and returns the delay before the next attempt or null. */
-const createRetryPolicy = ({ from = 0, retryMs = 1_000, connectPinned }: Download) => {
+const createRetryPolicy = ({ from = 0, retryMs, connectPinned }: Download) => {
   let progressAt = from
   let failures = 0
   let busyMs = 0
@@ -138,7 +151,7 @@ const createRetryPolicy = ({ from = 0, retryMs = 1_000, connectPinned }: Downloa
     failures += 1
     const isUnderWay = progressAt > from && connectPinned === undefined
     if (failures >= (isUnderWay ? MAX_ATTEMPTS.underWay : MAX_ATTEMPTS.usual)) return null
-    return Math.min(MAX_RETRY_DELAY_MS, retryMs * 2 ** (failures - 1)) * (0.5 + Math.random() / 2)
+    return Math.min(MAX_RETRY_DELAY_MS, retryMs * 2 ** (failures - 1)) * (randomInt(50, 100) / 100)
   }
 }
 
@@ -147,8 +160,9 @@ const createRetryPolicy = ({ from = 0, retryMs = 1_000, connectPinned }: Downloa
  * it, however slow the line. The caller must verify the file's checksum. Throws DroverError binary.origin.
  */
 export async function* streamDownload(url: URL, options: DownloadOptions): AsyncGenerator<Uint8Array> {
-  const { signal, onRetry } = options
-  const download = { ...options, url }
+  const { signal } = options
+  const onRetry = options.progress?.onRetry
+  const download = { maxBytes: Infinity, ...options, ...TIMING, ...options.timing, url }
   const retryDelayMs = createRetryPolicy(download)
   for (let offset = options.from ?? 0; ;)
     try {

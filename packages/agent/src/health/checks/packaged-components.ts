@@ -158,6 +158,9 @@ const diagnose = async (context: K3sContext, name: string): Promise<Diagnosis | 
   return availableReplicas + numberAvailable > 0 ? null : diagnoseUnavailable(context, name, workload)
 }
 
+const limitOf = ({ kind }: Stage, wasAvailable: boolean): number =>
+  kind === 'pulling' && !wasAvailable ? FIRST_PULL_MS : STAGE_LIMITS_MS[kind]
+
 /** Checks that a component has a ready pod. It is reported as starting while each stage ends in time. */
 export const createComponentCheck = (component: Component): K3sCheck => {
   const watch = createChangeWatch()
@@ -170,8 +173,7 @@ export const createComponentCheck = (component: Component): K3sCheck => {
     if (diagnosis === null) return PASSED
     const { fault, stage } = diagnosis
     if (stage === null) return fault
-    const limit = stage.kind === 'pulling' && !wasAvailable ? FIRST_PULL_MS : STAGE_LIMITS_MS[stage.kind]
-    return unchangedMs < limit
+    return unchangedMs < limitOf(stage, wasAvailable)
       ? unknown('ComponentStarting', { subject: component.name, evidence: stage.text, graceMs: 0 })
       : fault
   }

@@ -10,8 +10,8 @@ const detectWith = (outputs: Record<string, string>) => {
   mkdirSync(`${root}/proc/net`, { recursive: true })
   writeFileSync(`${root}/proc/net/ip_tables_names`, 'filter\nnat\n')
   const tools = {
-    has: async (tool) => tool in outputs,
-    read: async (tool) => ({ code: 0, stdout: outputs[tool] ?? '', stderr: '', timedOut: false }),
+    has: async (tool: string) => tool in outputs,
+    read: async (tool: string) => ({ code: 0, stdout: outputs[tool] ?? '', stderr: '', timedOut: false }),
   }
   return withHostOverrides(fakeHostAt(root), { tools }).firewall.inCharge()
 }
@@ -25,7 +25,7 @@ it("k3s's bundled tool finds another firewall's legacy rules", async () => {
   expect(
     await detectWith({ 'k3s/iptables-legacy-save': '*filter\n:INPUT DROP [0:0]\nCOMMIT\n' }),
   ).toMatchObject({
-    evidence: expect.stringContaining(':INPUT DROP'),
+    evidence: expect.stringContaining(':INPUT DROP') as string,
   })
 })
 

@@ -17,7 +17,13 @@ const contentOf = (
   const { pin, authorization, maxBytes, onBytes, onRetry } = download
   const url = new URL(download.url)
   const headers = { 'user-agent': 'drover-agent' }
-  const options = { proxies: readHostProxies(root), headers, signal, maxBytes, onBytes, onRetry }
+  const options = {
+    proxies: readHostProxies(root),
+    headers,
+    signal,
+    maxBytes,
+    progress: { onBytes, onRetry },
+  }
   if (pin === null || url.protocol !== 'https:') return streamDownload(url, options)
   return streamDownload(url, {
     ...options,

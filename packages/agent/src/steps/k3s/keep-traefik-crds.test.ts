@@ -24,8 +24,8 @@ const hostWith = async (files: Record<string, string>): Promise<string> => {
 }
 
 const requestsFor = async (files: Record<string, string>, config: object) => {
-  const requests = []
-  const change = async (request) => (requests.push(request), { status: 200, body: '' })
+  const requests: object[] = []
+  const change = async (request: object) => (requests.push(request), { status: 200, body: '' })
   const host = withHostOverrides(fakeHostAt(await hostWith(files)), { kube: { change } })
   await keepTraefikCrds(host, { role: 'server', config })
   return requests
@@ -35,12 +35,12 @@ it("disabling k3s's Traefik first detaches the chart of its CRDs", async () => {
   expect(await requestsFor(RUNNING, DISABLED)).toMatchObject([
     {
       method: 'PATCH',
-      path: expect.stringMatching(/helmcharts\/traefik-crd$/),
+      path: expect.stringMatching(/helmcharts\/traefik-crd$/) as string,
       body: {
         metadata: { annotations: { 'helmcharts.helm.cattle.io/unmanaged': 'true' }, finalizers: null },
       },
     },
-    { method: 'DELETE', path: expect.stringContaining('clusterrolebindings') },
+    { method: 'DELETE', path: expect.stringContaining('clusterrolebindings') as string },
   ])
 })
 

@@ -78,7 +78,7 @@ it.each([
   ['bytes=4-', 206, '456789', 'bytes 4-9/10'],
   ['bytes=10-', 200, '0123456789', undefined],
   ['bytes=1-2', 200, '0123456789', undefined],
-])('a download with the range %s gets status %i', async (range, status, text, contentRange) => {
+])('a download with the range %s gets status %i', async (...[range, status, text, contentRange]) => {
   const { coordinator } = fixture
   const { sha256 } = await storeInCache(
     coordinator.context.dataDir,

@@ -89,7 +89,7 @@ it.each([
   ['not the server that asks', ONE, 2, '10.0.0.11', []],
   ['not a voter from before a restore', TWO, 1, '10.0.0.11', []],
   ["not a member at another address than its server's", TWO, 2, '10.0.0.99', []],
-])('the voters that can confirm a removal: %s', (_name, asker, incarnation, ip, names) => {
+])('the voters that can confirm a removal: %s', (...[, asker, incarnation, ip, names]) => {
   const state = stateOf([[ONE, etcd(), 5, true]])
   Object.assign(state.hosts.get(ONE)?.facts?.value.facts ?? {}, { k3s: { incarnation } })
   const resolved = { roles, node: { [ONE]: { ip, iface: 'eth0' } } as ResolvedConfig['node'], incarnation: 2 }

@@ -37,6 +37,15 @@ const authenticationConfigOf = ({ files, read }: Host, path: string) => {
   return file === undefined ? undefined : AuthenticationConfigSchema.safeParse(read(file.content)).data
 }
 
+const fileWarnings = (host: Host, path: string, hasFlag: boolean): readonly Message[] => {
+  const config = authenticationConfigOf(host, path)
+  if (config === undefined) return hasFlag ? [] : [createMessage('finding.anonymous-unknown', { path })]
+  const { anonymous = null } = config
+  if (anonymous === null) return hasFlag ? [] : [createMessage('finding.anonymous-default', { path })]
+  if (hasFlag) return [createMessage('finding.anonymous-twice', { path })]
+  return isUnlimited(anonymous) ? [createMessage('finding.anonymous-enabled', { path })] : []
+}
+
 /**
  * k3s passes `anonymous-auth=false` to kube-apiserver unless it finds `authentication-config`, in exactly
  * that spelling. kube-apiserver's own default is on, and it refuses to get the setting from both a flag and
@@ -50,12 +59,7 @@ const apiServerWarnings = (host: Host): readonly Message[] => {
   const hasFlag =
     hasSetting(host, 'kube-apiserver-arg:anonymous-auth') ||
     !itemsOf(host.options['kube-apiserver-arg']).some((item) => /^(?:--)?authentication-config=/.test(item))
-  const config = authenticationConfigOf(host, path)
-  if (config === undefined) return hasFlag ? [] : [createMessage('finding.anonymous-unknown', { path })]
-  const { anonymous = null } = config
-  if (anonymous === null) return hasFlag ? [] : [createMessage('finding.anonymous-default', { path })]
-  if (hasFlag) return [createMessage('finding.anonymous-twice', { path })]
-  return isUnlimited(anonymous) ? [createMessage('finding.anonymous-enabled', { path })] : []
+  return fileWarnings(host, path, hasFlag)
 }
 
 const isUnlimited = ({
