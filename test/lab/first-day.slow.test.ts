@@ -58,6 +58,12 @@ spec:
         - podSelector: { matchLabels: { app: friend } }
         - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: kube-system } }`
 
+const MIDDLEWARE = `
+apiVersion: traefik.io/v1alpha1
+kind: Middleware
+metadata: { name: shop }
+spec: { compress: {} }`
+
 const firewallFor = (admin: string): string => `
 firewall:
   admins: [${admin}/32]
@@ -166,6 +172,19 @@ describe.skipIf(skipOrFail() || skipWithoutLabInternet(SCENARIO) || skipWithoutI
       const received = tour.internet.receivedWebhooks().map((body) => WebhookSchema.parse(body))
       expect(received.filter(({ type }) => type !== 'test')).toEqual([])
       expect(received).not.toEqual([])
+    })
+
+    test.runIf(IS_REAL)("disabling k3s's Traefik keeps its CRDs and their objects", LONG, async () => {
+      const readId = (): Promise<string> =>
+        tour.type('kubectl get middleware shop -o jsonpath={.metadata.uid}')
+      await apply(MIDDLEWARE)
+      const id = await readId()
+      appendFileSync(join(tour.laptop.home, 'drover/home.yaml'), 'options: { disable: [traefik] }\n')
+      await tour.type('drover apply -f home.yaml --yes --wait')
+      await tour.type(
+        'kubectl -n kube-system wait --for delete helmchart/traefik helmchart/traefik-crd --timeout 15m',
+      )
+      expect(await readId()).toBe(id)
     })
   },
 )
