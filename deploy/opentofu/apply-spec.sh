@@ -56,9 +56,11 @@ remove_dead_hosts() {
   if [ -n "$servers" ]; then
     free=$(each_host 'select(listed and .cluster == null) | .name')
     free=${free:-NEW_HOST}
-    fail "Server ${servers%% *} is unreachable, so it can't leave the cluster, and no machine was destroyed.
+    server=${servers%% *}
+    spare=${free%% *}
+    fail "Server $server is unreachable, so it can't leave the cluster, and no machine was destroyed.
 Bring it back, or add a machine and replace it. Then run tofu apply again.
-  drover replace host ${servers%% *} --with ${free%% *}"
+  drover replace host $server --with $spare"
   fi
   agents=$(each_host 'select(leaving_member and (.online | not)) | .name')
   for host in $agents; do drover replace host "$host" --yes --wait; done

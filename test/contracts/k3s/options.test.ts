@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { expect, describe, it } from 'vitest'
 import { findOption, optionTable, ownedOptionReason } from '@drover/protocol/spec'
 
-const VERSION = 'v1.36.2+k3s1'
+const VERSION = 'v1.37.3+k3s1'
 type Flag = { readonly on: string; readonly kind: string }
 type Flags = ReadonlyMap<string, Flag>
 

@@ -125,7 +125,7 @@ describe('--help and invalid arguments have no side effects', () => {
     'drover $name sends no request for --help, an unknown flag or a repeated flag',
     async ({ command, line }) => {
       const values = command.options.filter(
-        ({ required, defaultValue }) => required && !Array.isArray(defaultValue),
+        ({ required, variadic, defaultValue }) => required && !variadic && !Array.isArray(defaultValue),
       )
       const wrong = [
         ['--nonsense'],

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { get } from 'node:https'
+import { setTimeout } from 'node:timers/promises'
 import { createServer } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
@@ -40,8 +41,7 @@ const start = async (name = 'home') => {
   return { ...cluster, clock, forwarder, current, whoAnswers, watch, runPlugin }
 }
 
-const credential = async (folder: string, user = 'home') => {
-  const io = createFakeIo()
+const credential = async (folder: string, user = 'home', io = createFakeIo()) => {
   const code = await runCli(['__credential', folder, user], { ...io, now: Date.now })
   return { code, ...io.said }
 }
@@ -148,7 +148,11 @@ it("a forwarder that doesn't start isn't blamed on another program", async () =>
   const { argv } = process
   onTestFinished(() => void (process.argv = argv))
   process.argv = [process.execPath, '/dev/null']
-  expect((await credential(folder)).err).toContain("Drover's forwarder for home didn't start")
+  const io = createFakeIo({ dial: async () => ({ outcome: 'refused', connectUs: null }) })
+  const sleep = (ms: number): Promise<void> => setTimeout(ms)
+  expect((await credential(folder, 'home', { ...io, sleep })).err).toContain(
+    "Drover's forwarder for home didn't start",
+  )
 })
 
 it('on a Mac, a forwarder that reaches no server while the plugin does is explained by the Local Network permission', async () => {

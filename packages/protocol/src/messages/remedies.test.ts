@@ -10,6 +10,11 @@ const placeholders = (text: string): readonly string[] =>
 /** These fixes have the spec lines to add, which the planner passes as an argument of their own. */
 const COMPUTED_BY_PLANNER = ['finding.file-unlisted', 'finding.file-missing', 'finding.file-removed']
 const WITH_COMPUTED_QUOTA = 'finding.etcd-data'
+/** Arguments that a finding has only for its command. The tests of these findings check the command. */
+const ONLY_IN_FIX: Readonly<Record<string, string>> = {
+  'finding.certificates-end': 'cluster',
+  'finding.token-approves-binaries': 'scope',
+}
 
 describe('finding remedies', () => {
   // Host checks are skipped here, because their own tests verify that their texts use only available
@@ -22,8 +27,10 @@ describe('finding remedies', () => {
   )
   it.each(others)(
     "the suggested fix for %s uses only placeholders that the finding's own message has",
-    (_code, { text, fix }) => {
-      expect(placeholders(text)).toEqual(expect.arrayContaining([...placeholders(fix)]))
+    (code, { text, fix }) => {
+      expect([...placeholders(text), ONLY_IN_FIX[code]]).toEqual(
+        expect.arrayContaining([...placeholders(fix)]),
+      )
     },
   )
 

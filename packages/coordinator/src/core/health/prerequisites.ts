@@ -43,23 +43,27 @@ const afterRestore: Rule = (work) => {
   return run.kind === 'restore' || run.kind === 'delete-cluster' ? [`drover retry ${run.id} --wait`] : []
 }
 
-/** The commands that a cluster's runs can hold back, by their first words. All others are always accepted. */
+/**
+ * The commands that a cluster's runs can hold back, by their words after `drover`. All others are always
+ * accepted.
+ */
 const RULES: Readonly<Record<string, Rule>> = {
-  'drover replace host ': insteadOfWorkingRun,
-  'drover restore ': insteadOfWorkingRun,
-  'drover rotate ': afterSpec,
-  'drover reboot ': afterRestore,
-  'drover uncordon ': afterRestore,
-  'drover upgrade os ': afterRestore,
-  'drover volume backup ': afterWorkingRun,
-  'drover volume restore ': afterWorkingRun,
-  'drover backup verify ': afterActiveRun,
-  'drover etcd defrag ': (work) => (work.isDefragHeld() ? afterActiveRun(work) : []),
+  'replace host': insteadOfWorkingRun,
+  restore: insteadOfWorkingRun,
+  rotate: afterSpec,
+  reboot: afterRestore,
+  uncordon: afterRestore,
+  'upgrade os': afterRestore,
+  'volume backup': afterWorkingRun,
+  'volume restore': afterWorkingRun,
+  'backup verify': afterActiveRun,
+  'etcd defrag': (work) => (work.isDefragHeld() ? afterActiveRun(work) : []),
 }
 
 /** Returns what must be done before the command in a piece of advice is accepted, or null if nothing. */
 export const findPrerequisite = (advice: string, work: ClusterWork): Prerequisite | null => {
-  for (const [prerequisiteOf, rule] of Object.entries(RULES)) {
+  for (const [words, rule] of Object.entries(RULES)) {
+    const prerequisiteOf = ['drover', words, ''].join(' ')
     const commands = advice.includes(prerequisiteOf) ? rule(work) : []
     if (commands.length > 0) return { prerequisite: commands.join(' && '), prerequisiteOf }
   }

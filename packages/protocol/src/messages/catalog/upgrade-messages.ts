@@ -62,7 +62,7 @@ export const UPGRADE_MESSAGES = {
     fix: 'set k3s.version to {first} and apply, then to {want} and apply again',
   },
   'finding.etcd-patch-first': {
-    text: 'k3s {want} has etcd 3.7, which needs etcd 3.6.11 or later on all servers first, and {have} has an older one',
+    text: "k3s {want} has etcd 3.7, which needs etcd 3.6.11 or later on all servers first: {first} has that, and {have} doesn't",
     fix: 'set k3s.version to {first} or a later patch release and apply, then to {want} and apply again',
   },
   'finding.skips-minor': {

@@ -9,9 +9,9 @@ const warningsFor = (text: string): readonly string[] => {
 }
 
 it('accepts a k3s version newer than Drover knows, with a warning', () => {
-  const newer = validSpecReplacing('v1.36.2+k3s1', 'v1.37.0+k3s1')
+  const newer = validSpecReplacing('v1.36.2+k3s1', 'v1.38.0+k3s1')
   expect(warningsFor(newer)).toEqual([
-    'k3s v1.37.0+k3s1 is newer than v1.36, the newest that Drover knows: the spec is checked against the rules for v1.36',
+    'k3s v1.38.0+k3s1 is newer than v1.37, the newest that Drover has been tested with: the spec is checked against the rules for v1.37',
   ])
   expect(warningsFor(validSpecReplacing('v1.36.2+k3s1', 'v1.36.9+k3s1'))).toEqual([])
 })

@@ -26,7 +26,7 @@ export const requireAdminRights = (rights: AdminRights, actions: readonly (strin
   if (binary !== undefined && rights === 'none')
     throw new DroverError(
       'auth.forbidden',
-      `only the role admin can ${binary}: ask an admin to approve this, or to import the file with drover artifacts import and then plan again`,
+      `only the role admin can ${binary}: ask an admin to approve this, or to import the file with drover artifacts import FILE --version TAG, and then plan again`,
     )
 }
 

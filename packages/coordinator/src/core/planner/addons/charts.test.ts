@@ -224,9 +224,10 @@ it("Helm may take back edited fields from a chart's next change on, but doesn't 
 
 it("warns that an old Drover agent loses Traefik's CRDs when the add-on replaces k3s's Traefik", () => {
   const withAgent = (capability: number): string => {
-    const hosts = [buildHost({ name: 'one', capability })]
-    const running = convergedPlannerInput(buildPlannerInput({ hosts, spec: buildSpec({}) }).input)
-    return findingsOf(changeOf(running, [{ name: 'traefik' }]))
+    const running = clusterWith(WEB)
+    const id = hostIdOf('one')
+    const view = { ...running.view, hosts: { [id]: { ...running.view.hosts[id], capability } } }
+    return findingsOf(changeOf({ ...running, view }, [WEB, { name: 'traefik' }]))
   }
   expect(withAgent(Capability.traefikCrds - 1)).toMatch(/^asks: .*deletes its CRDs.* on one is too old/)
   expect(withAgent(Capability.traefikCrds)).toBe('')

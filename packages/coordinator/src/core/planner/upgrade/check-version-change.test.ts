@@ -56,7 +56,7 @@ it("allows a downgrade within a minor version, unless etcd can't be downgraded",
 
 it('an upgrade to the etcd 3.7 of k3s v1.37 needs the etcd of v1.36.2 first', () => {
   expect(findingsFor('v1.36.1+k3s1', 'v1.37.2+k3s1')).toEqual([
-    'k3s v1.37.2+k3s1 has etcd 3.7, which needs etcd 3.6.11 or later on all servers first, and v1.36.1+k3s1 has an older one',
+    "k3s v1.37.2+k3s1 has etcd 3.7, which needs etcd 3.6.11 or later on all servers first: v1.36.2+k3s1 has that, and v1.36.1+k3s1 doesn't",
   ])
   expect(findingsFor('v1.36.2+k3s1', 'v1.37.2+k3s1')).toEqual([])
   expect(findingsFor('v1.36.1+k3s1', 'v1.37.2+k3s1', 'sqlite')).toEqual([])
