@@ -1,4 +1,4 @@
-import { createMessage, NEWEST_KNOWN_K3S_MINOR } from '@drover/protocol'
+import { createMessage, NEWEST_KNOWN_K3S_MINOR, type PlanResponse } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
 import { planWithDefaultVersion, untestedVersionWarning } from './k3s-version.ts'
@@ -7,16 +7,18 @@ const NOT_FOUND = new CliError(2, 'no such release', {
   faults: [{ path: 'k3s.version', reason: "can't be found", value: null, line: null, column: null }],
 })
 const TESTED = { findings: [] }
-const UNTESTED = {
+const UNTESTED: Pick<PlanResponse, 'findings'> = {
   findings: [
     { level: 'asks', said: createMessage('spec.version-newer', { version: 'x', known: 'y' }), on: [] },
   ],
 }
 
-const choose = async (plans: Record<string, object>) => {
-  const planned = await planWithDefaultVersion((version) =>
-    version in plans ? Promise.resolve({ version, plan: plans[version] }) : Promise.reject(NOT_FOUND),
-  )
+const choose = async (plans: Record<string, Pick<PlanResponse, 'findings'>>): Promise<string> => {
+  const planned = await planWithDefaultVersion(async (version) => {
+    const plan = plans[version]
+    if (plan === undefined) throw NOT_FOUND
+    return { version, plan }
+  })
   return planned.version
 }
 

@@ -155,6 +155,11 @@ const createRetryPolicy = ({ from = 0, retryMs, connectPinned }: Download) => {
   }
 }
 
+const toOriginError = ({ host }: URL, cause: unknown): DroverError =>
+  cause instanceof DroverError
+    ? cause
+    : new DroverError('binary.origin', `${host}: ${errorMessageOf(cause)}`, { cause })
+
 /**
  * Streams a file, and continues where a broken or stalled connection left off. Only a lack of progress ends
  * it, however slow the line. The caller must verify the file's checksum. Throws DroverError binary.origin.
@@ -172,10 +177,7 @@ export async function* streamDownload(url: URL, options: DownloadOptions): Async
       }
       return
     } catch (cause) {
-      const error =
-        cause instanceof DroverError
-          ? cause
-          : new DroverError('binary.origin', `${url.host}: ${errorMessageOf(cause)}`, { cause })
+      const error = toOriginError(url, cause)
       const pause = signal.aborted ? null : retryDelayMs(error, offset)
       if (pause === null) throw error
       const reason = busyRetryDelayMs(error, 0) === null ? `${error.message};` : `${url.host} is busy,`
