@@ -8,6 +8,7 @@ import { makeAction } from '../../packages/coordinator/src/core/planner/actions/
 import { createTestClock } from '../kit/coordinator/clock.ts'
 import { startTestCoordinator } from '../kit/coordinator/coordinator.ts'
 import { testReleaseKey, updateParamsOf } from '../kit/release/agent-release.ts'
+import { waitUntilHealthy } from './drover/health.ts'
 import { createReleaseBuilder, type NextRelease, offerRelease } from './drover/next-release.ts'
 import { describeHost, openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
@@ -15,8 +16,12 @@ import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 import { submitOrder } from '../../packages/coordinator/src/hosts/orders/submit-order.ts'
 
-const SPEC =
-  'cluster: home\nk3s: { version: VERSION }\nservers: { names: [one] }\nnetwork: { node: 10.0.0.0/24 }\n'
+const SPEC = `cluster: home
+k3s: { version: VERSION }
+servers: { names: [one] }
+network: { node: 10.0.0.0/24 }
+options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
+`
 const AT_ONCE = ['--yes', '--canary', '0', '--wave-size', '100%', '--wave-wait', '0']
 const SLOW = { timeout: 400_000 }
 
@@ -51,6 +56,8 @@ describe.skipIf(skipOrFail())('updates of the Drover agent', () => {
     const release = await build(version, onRun)
     await offerRelease(site, release)
     await awaitStates(release, 'ready,ready')
+    // A cluster that has just reconnected joins a wave only if it is healthy.
+    await waitUntilHealthy(site)
     return release
   }
   const cutPowerDuringSwitch = async (host: Host, { id }: NextRelease): Promise<void> => {
