@@ -320,6 +320,9 @@ importers:
       reflect-metadata:
         specifier: 'catalog:'
         version: 0.2.2
+      tweetnacl:
+        specifier: 'catalog:'
+        version: 1.0.3
       unbzip2-stream:
         specifier: 'catalog:'
         version: 1.4.3

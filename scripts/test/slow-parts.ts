@@ -7,7 +7,7 @@ const GUESTS = 'test/lab/guest-*'
 /** The named groups of slow tests. Each is a list of glob patterns, without the suffix `.slow.test.ts`. */
 export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   simulation: ['test/kit/sim/**/*'],
-  model: ['test/kit/model/*'],
+  model: ['test/kit/{model,volume-model}/*'],
   crash: ['packages/**/crash', 'test/contracts/step/*'],
   tools: ['test/contracts/*', 'test/docs/*', 'test/page/*', 'scripts/{package,release}/*'],
   postgres: ['test/contracts/store/*'],

@@ -173,7 +173,10 @@ describe('the mode stop', () => {
     site.setClaim(buildClaim('logs'))
     await apply(STOP)
     await runUntil(async () => (await volume('logs')).state === 'saved')
-    expect(await findings()).toEqual(['note finding.volume-workload-stopped'])
+    expect(await findings()).toEqual([
+      'note finding.volume-workload-stopped',
+      'note finding.volumes-not-backed-up',
+    ])
     await runUntil(async () => {
       fixture.coordinator.clock.advance(500)
       return (await findings()).includes('asks finding.volume-workload-stopped')

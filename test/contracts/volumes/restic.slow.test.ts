@@ -153,8 +153,6 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
     for (const folder of folders) packs(folder).slice(0, 1).forEach(damage)
     expect(await drill()).toMatchObject({ outcome: 'failed' })
     await runUntil(() => volumes().damaged.size === 0 && !volumes().isPruning)
-    // restic counts the first attempt as incomplete.
-    expect((await backUp()).reason).toContain('storing the file again')
     expect(await backUp()).toMatchObject({ state: 'saved' })
     check()
     expect(readFileSync(join(await restore('copy'), 'file'))).toEqual(content)

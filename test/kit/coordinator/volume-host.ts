@@ -1,6 +1,6 @@
 // The hosts of a volume site. They run the real steps in a folder, and reach the coordinator over HTTPS.
-import { hash, randomBytes } from 'node:crypto'
-import { createReadStream, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { hash } from 'node:crypto'
+import { createReadStream, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import type { AddressInfo } from 'node:net'
 import { dirname, join } from 'node:path'
 import { Readable } from 'node:stream'
@@ -18,13 +18,14 @@ import { fakeHostAt } from '../../contracts/step/step-case.ts'
 import { READY_POD } from '../../contracts/step/volume-cases.ts'
 import { withHostOverrides } from '../fake-host/override-host.ts'
 import type { TestCoordinator } from './coordinator.ts'
+import { sealForRestic } from './fake-restic.ts'
 
 type ResticCommand = Parameters<HostWriter['restic']['run']>[0]
 
 /** The coordinator's restic in tests without a real one. It can only create a repository. */
 const FAKE_RESTIC = `#!/bin/sh
 [ "$3" = init ] || exit 0
-cd "$RESTIC_REPOSITORY"; mkdir keys; echo config >config; echo key >keys/$(echo key | sha256sum | cut -c-64)`
+cd "$RESTIC_REPOSITORY" && exec '${process.execPath}' '${join(import.meta.dirname, 'fake-restic.ts')}'`
 
 /** Runs a pod's command on this machine, and passes its output through a filter if one is given. */
 const kubectlWith = (filter: string) =>
@@ -33,19 +34,27 @@ const kubectlWith = (filter: string) =>
 /** The steps that only copy files really run. Those that change Kubernetes objects are scripted. */
 export const REAL_STEPS = /^volume\.(?:backup|copy|drill|restore)$/
 
-/** Uploads a random pack and snapshot for a backup, and restores an empty folder. */
+/** Adds up the files directly in a folder. A dump, or a folder without any, counts as 100 bytes. */
+const sizeOf = (folder: string | undefined): number =>
+  folder === undefined || readdirSync(folder).length === 0
+    ? 100
+    : readdirSync(folder).reduce((sum, name) => sum + statSync(join(folder, name)).size, 0)
+
+/** Uploads a random pack and a snapshot for a backup, and restores an empty folder. */
 const runFakeRestic = async (root: string, { access, args, folder, to }: ResticCommand): Promise<void> => {
   if (args[0] === 'restore') mkdirSync(`${root}${folder?.path ?? ''}/volume`)
   if (args[0] !== 'backup' || typeof to !== 'function') return
-  const [client, content] = [createRepositoryClient(access, root), randomBytes(100)]
+  const client = createRepositoryClient(access, root)
+  const content = sealForRestic({ time: '2026-01-01T00:00:00Z', tree: 'a'.repeat(64), paths: ['/volume'] })
   const id = hash('sha256', content)
   try {
     for (const type of ['data', 'snapshots'])
-      await client.write(`${type}/${id}`, Readable.from([content]), 100)
+      await client.write(`${type}/${id}`, Readable.from([content]), content.length)
   } finally {
     client.close()
   }
-  to(JSON.stringify({ message_type: 'summary', snapshot_id: id, total_bytes_processed: 100 }))
+  const bytes = sizeOf(folder && root + folder.path)
+  to(JSON.stringify({ message_type: 'summary', snapshot_id: id, total_bytes_processed: bytes }))
 }
 
 export type VolumeHost = {

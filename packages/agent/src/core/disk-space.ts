@@ -12,6 +12,8 @@ export const describeSpaceShortage = (
 const DEFAULT_BUDGET = { shareOfDisk: 0.1, maxBytes: 5_000_000_000 } as const
 /** k3s evicts pods when less than 5 % of the disk is free, and a kubelet with its own defaults at 10 %. */
 const RESERVED_SHARE_OF_DISK = 0.1
+/** k3s evicts pods below 5%. Files that are about to replace others may use the disk down to this share. */
+export const MIN_FREE_SHARE_OF_DISK = 0.06
 
 /** All values are bytes. `used` is what the copies and the release take now. */
 export type CopySpace = {
@@ -27,11 +29,12 @@ const megabytes = (bytes: number): string => `${String(Math.ceil(bytes / 1_000_0
 export const describeCopySpaceShortage = (
   { used, free, disk, budget }: CopySpace,
   growth: number,
+  reservedShare = RESERVED_SHARE_OF_DISK,
 ): string | null => {
   const limit = budget ?? Math.min(DEFAULT_BUDGET.maxBytes, disk * DEFAULT_BUDGET.shareOfDisk)
   if (used + growth > limit)
     return `the copies would take ${megabytes(used + growth)}, and their budget is ${megabytes(limit)}`
-  const reserved = disk * RESERVED_SHARE_OF_DISK
+  const reserved = disk * reservedShare
   return free - growth >= reserved
     ? null
     : `the disk has ${megabytes(free)} free, and ${megabytes(reserved)} must stay free so that no pod is evicted`

@@ -37,8 +37,15 @@ export type RepositoryCopy = {
   readonly folder: AbsolutePath
   /** False only returns the files that the coordinator has lost. */
   readonly updates: boolean
-  /** Throws unless the copy may have `total` bytes, of which `growth` are new. */
-  readonly checkSpace: (bytes: { readonly total: number; readonly growth: number }) => Promise<void>
+  /**
+   * Throws unless the copy may have `total` bytes, of which `growth` are new. `isBrief` allows less free
+   * space.
+   */
+  readonly checkSpace: (bytes: {
+    readonly total: number
+    readonly growth: number
+    readonly isBrief: boolean
+  }) => Promise<void>
   readonly onProgress: (detail: string) => void
 }
 

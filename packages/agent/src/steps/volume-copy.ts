@@ -1,6 +1,6 @@
 import { DroverError } from '@drover/protocol'
 import { REPOSITORY_COPIES_FOLDER } from '@drover/protocol/volumes'
-import { describeCopySpaceShortage } from '../core/disk-space.ts'
+import { describeCopySpaceShortage, MIN_FREE_SHARE_OF_DISK } from '../core/disk-space.ts'
 import { absolutePath, joinPath } from '../host/path.ts'
 import type { StepModule } from './shared/step.ts'
 import { accessOf } from './volumes/restic.ts'
@@ -16,10 +16,14 @@ export const volumeCopyStep: StepModule<'volume.copy'> = {
       folder,
       updates: copy === 'update',
       onProgress: context.reportProgress,
-      checkSpace: async ({ total, growth }) => {
+      checkSpace: async ({ total, growth, isBrief }) => {
         const [free, disk] = [await host.files.freeBytes(folder), await host.files.diskBytes(folder)]
         const space = { used: total - growth, free, disk, budget: budgetBytes ?? Infinity }
-        const shortage = describeCopySpaceShortage(space, growth)
+        const shortage = describeCopySpaceShortage(
+          space,
+          growth,
+          isBrief ? MIN_FREE_SHARE_OF_DISK : undefined,
+        )
         if (shortage !== null) throw new DroverError('step.space', shortage)
       },
     })

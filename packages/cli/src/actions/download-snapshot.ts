@@ -3,11 +3,10 @@ import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { IncomingMessage } from 'node:http'
 import { errorMessageOf, type SnapshotResponse } from '@drover/protocol'
-import { pluralize } from '@drover/protocol/summary'
+import { pluralize, formatSize } from '@drover/protocol/summary'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import { fsyncPath } from '@drover/protocol/node'
 import type { Io } from '../io.ts'
-import { formatSize } from '../render/text/units.ts'
 import { printResult } from '../output.ts'
 
 /** A snapshot that the coordinator has a backup of, and the file to save it to. */

@@ -1,7 +1,7 @@
 import type { BackupFetchResponse } from '@drover/protocol/backups'
+import { formatSize } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
-import { formatSize } from '../render/text/units.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 
 const POLL_INTERVAL_MS = 500

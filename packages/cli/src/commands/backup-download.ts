@@ -1,12 +1,12 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ARCHIVE_SUFFIX, MANIFEST_SUFFIX } from '@drover/protocol/backups'
+import { formatSize } from '@drover/protocol/summary'
 import { refuseExistingFile, saveDownload } from '../actions/download-snapshot.ts'
 import { withFetchedBackup } from '../actions/wait-for-fetch.ts'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, snapshotArgument } from '../input/arguments.ts'
-import { formatSize } from '../render/text/units.ts'
 import { printResult } from '../output.ts'
 
 const cannotWrite = (path: string) => (error: NodeJS.ErrnoException) => {

@@ -1,9 +1,10 @@
 import type { BackupHosts } from '@drover/protocol'
+import { formatSize } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { renderTable } from '../render/text/columns.ts'
-import { formatAge, formatSize } from '../render/text/units.ts'
+import { formatAge } from '../render/text/units.ts'
 import { printResult } from '../output.ts'
 import { joinLines } from '../sanitize-text.ts'
 

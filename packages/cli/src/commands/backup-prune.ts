@@ -1,11 +1,11 @@
 import { RETENTION_RULES, type RetentionEntry, type RetentionReason } from '@drover/protocol/backups'
-import { pluralize } from '@drover/protocol/summary'
+import { pluralize, formatSize } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { renderList, type ResourceListing } from '../render/text/list-output.ts'
-import { formatSize, formatUtcMinute } from '../render/text/units.ts'
+import { formatUtcMinute } from '../render/text/units.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
 

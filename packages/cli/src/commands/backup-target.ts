@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { type RetentionPolicy, targetLabelOf, type TargetResponse } from '@drover/protocol/backups'
+import { formatSize } from '@drover/protocol/summary'
 import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { addTargetOptions, newTargetOf, targetChangeOf, type TargetOptions } from '../input/target-options.ts'
@@ -7,7 +8,7 @@ import type { Io } from '../io.ts'
 import { renderList, type ResourceListing } from '../render/text/list-output.ts'
 import { sanitizeLines, sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
-import { formatAge, formatSize } from '../render/text/units.ts'
+import { formatAge } from '../render/text/units.ts'
 
 const formatRetention = (retention: RetentionPolicy): string =>
   (['last', 'hourly', 'daily', 'weekly', 'monthly'] as const)

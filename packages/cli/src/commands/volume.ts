@@ -1,3 +1,4 @@
+import { formatSize, pluralize } from '@drover/protocol/summary'
 import {
   ClaimNameSchema,
   type Volume,
@@ -14,7 +15,6 @@ import { confirmByTypingName, insufficientYesOption } from '../input/confirm.ts'
 import type { Io } from '../io.ts'
 import { listCommand, LISTS } from '../lists/index.ts'
 import { printResult } from '../output.ts'
-import { formatSize } from '../render/text/units.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
 
 const POLL_INTERVAL_MS = 1000
@@ -54,7 +54,7 @@ const followBackups = async (io: Io, name: string, queued: readonly string[]): P
 }
 
 const describeResult = ({ name, state, reason, backups: [newest] }: Volume): string =>
-  state === 'saved' && newest !== undefined
+  (state === 'saved' || state === 'shrunk') && newest !== undefined
     ? `backed up ${name} as ${newest.id}: ${formatSize(newest.bytes)}, of which ${formatSize(newest.addedBytes)} were sent${reason === null ? '' : `; ${reason}`}`
     : `${name} wasn't backed up: ${reason ?? state}`
 
@@ -75,9 +75,14 @@ const backup: CliCommand = (command, io) => {
         volumes,
         sanitizeLines(queued.length === 0 ? ['There is no claim to back up.'] : volumes.map(describeResult)),
       )
-      if (volumes.some(({ state }) => state !== 'saved'))
+      if (volumes.some(({ state }) => state !== 'saved' && state !== 'shrunk'))
         throw new CliError(1, 'not every volume was backed up', {
           remedy: 'Fix the cause, then run this command again.',
+        })
+      const shrunk = volumes.find(({ state }) => state === 'shrunk')
+      if (shrunk !== undefined)
+        throw new CliError(1, `${shrunk.name} has suddenly shrunk, so its full backups are kept`, {
+          remedy: `Check that its disk is mounted. If the change is intended: drover volume accept ${name} ${shrunk.name}`,
         })
     })
 }
@@ -92,7 +97,10 @@ const restore: CliCommand = (command, io) => {
     .option(...NAMESPACE_OPTION)
     .option('--lost', 'the claims whose host or folder is gone')
     .option('--all', 'every claim that has a backup, also deleted ones')
-    .option('--backup <id>', "one claim's backup, from drover get volumes -o wide (default: the newest)")
+    .option(
+      '--backup <id>',
+      "one claim's backup, from drover get volumes -o wide (default: the newest full one)",
+    )
     .option('--as <name>', 'restore one claim under this name, beside the original')
     .option('--onto <host>', 'the host that gets the data (default: where it is or was)', nameArgument)
   addApprovalOptions(command)
@@ -130,15 +138,40 @@ const deleteBackups: CliCommand = (command, io) => {
     })
 }
 
+const accept: CliCommand = (command, io) => {
+  command
+    .description(
+      'accept that a claim has shrunk, so that its full backups expire; delete its incomplete ones',
+    )
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .argument('<claim>', 'NAMESPACE/CLAIM', claimArgument)
+    .addHelpText('after', '\nExample: drover volume accept home shop/files')
+    .action(async (name: string, given: string) => {
+      const [namespace = '', claim = ''] = given.split('/')
+      const result = await io.client().call('volume.accept', { params: { name, namespace, claim } })
+      const { acceptedBytes, deleted } = result
+      const done = [
+        ...(acceptedBytes === null
+          ? []
+          : [
+              `accepted that ${given} has ${formatSize(acceptedBytes)}; its earlier backups now expire as usual`,
+            ]),
+        ...(deleted === 0 ? [] : [`deleted ${pluralize(deleted, 'incomplete backup')} of ${given}`]),
+      ]
+      const nothing = `${given} hasn't shrunk, and has no incomplete backup: nothing was changed`
+      printResult(io, result, sanitizeLines(done.length === 0 ? [nothing] : done))
+    })
+}
+
 /** `drover volume SUB` */
 export const volume: CliCommand = (group, io) => {
   group
-    .description('back up and restore the data in local-path volumes')
+    .description('back up and restore the data in volumes')
     .addHelpText('after', '\nExample: drover volume list home')
   listCommand(LISTS.volumes)(
     group.command('list').description('list the claims, and their newest backups'),
     io,
   )
-  for (const [name, define] of Object.entries({ backup, restore, 'delete-backups': deleteBackups }))
+  for (const [name, define] of Object.entries({ backup, restore, accept, 'delete-backups': deleteBackups }))
     define(group.command(name), io)
 }

@@ -13,7 +13,7 @@ const rowOf = (cluster: string, { name, state, reason, backups: [newest] }: Volu
   cells: () => [
     name,
     [
-      (state === 'failed' || state === 'lost') && <StatusIcon is="lost" />,
+      ['failed', 'shrunk', 'lost'].includes(state) && <StatusIcon is="lost" />,
       reason === null ? state : `${state}: ${reason}`,
     ],
     newest === undefined ? 'none' : <Time at={newest.at} />,

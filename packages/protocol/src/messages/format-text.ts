@@ -29,3 +29,11 @@ export const formatPackageList = ({ count, packages }: Packages, max = packages.
   const shown = packages.slice(0, max)
   return `${shown.join(', ')}${count > shown.length ? ` and ${String(count - shown.length)} more` : ''}`
 }
+
+/** Formats a byte count, e.g. 412 kB, 5.1 MB or 1.2 GB. */
+export const formatSize = (bytes: number): string => {
+  if (bytes < 1_000_000) return `${String(Math.ceil(bytes / 1000))} kB`
+  return bytes < 1_000_000_000
+    ? `${(bytes / 1_000_000).toFixed(1)} MB`
+    : `${(bytes / 1_000_000_000).toFixed(1)} GB`
+}

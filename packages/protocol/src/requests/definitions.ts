@@ -185,6 +185,7 @@ export const restoreVolumesRequest = defineRequest({
           volume: z.string(),
           host: HostIdSchema,
           node: z.string(),
+          storage: z.string().optional().describe("where its folder is created; default: the request's"),
           replaces: z.boolean().describe('false: it is restored under a new name'),
           load: podCommandSchema().nullable().describe('set if a dump is loaded'),
         }),

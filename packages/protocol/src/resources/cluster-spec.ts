@@ -137,6 +137,16 @@ const VolumeBackupsSchema = z.strictObject({
     .optional()
     .describe('the claims to back up; default: all'),
   exclude: z.array(ClaimSelectorSchema).max(64).optional().describe('the claims to leave out'),
+  folders: z
+    .array(
+      z
+        .string()
+        .max(1024)
+        .regex(/^(?:\/(?!\.\.?(?:\/|$))[^/\n]+)+\/?$/, 'must be an absolute path below /, such as /mnt/data'),
+    )
+    .max(64)
+    .optional()
+    .describe("other folders than k3s's whose volumes may be read; only an admin can add one"),
   claims: z
     .array(
       ClaimSelectorSchema.extend({

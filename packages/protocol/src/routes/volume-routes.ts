@@ -54,6 +54,21 @@ export const VOLUME_ROUTES = {
     returns: NEW_PLAN_DESCRIPTION,
     errors: ['resource.conflict', 'volume.busy', 'artifact.unknown'],
   },
+  'volume.accept': {
+    method: 'POST',
+    path: '/api/v1/clusters/:name/volumes/:namespace/:claim/accept',
+    right: 'admin',
+    about: 'cluster',
+    summary:
+      'Accept that a claim has shrunk, so that its full backups can expire, and delete its incomplete backups',
+    params: { name: ClusterNameSchema, namespace: objectNameSchema(), claim: objectNameSchema() },
+    response: z.strictObject({
+      acceptedBytes: z.int().min(0).nullable().describe("null if the claim hadn't shrunk"),
+      deleted: z.int().min(0).describe('the number of incomplete backups'),
+    }),
+    returns: 'What was accepted and deleted',
+    errors: ['resource.conflict'],
+  },
   'volume.delete-backups': {
     method: 'DELETE',
     path: '/api/v1/clusters/:name/volumes/:namespace/:claim/backups',

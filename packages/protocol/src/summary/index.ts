@@ -10,6 +10,7 @@ export {
   formatList,
   formatPackageList,
   formatDuration,
+  formatSize,
 } from '../messages/format-text.ts'
 export { buildSummaries, utcTimeFormatter } from './build-summaries.ts'
 export { applyOverviewChange, parseOverviewChanges } from './apply-overview-change.ts'

@@ -35,7 +35,7 @@ export const claimSchema = () =>
     volume: z
       .strictObject({
         name: z.string().max(253),
-        /** Null unless local-path-provisioner manages the volume. */
+        /** Null unless the volume is a folder on one host. Before 0.17.0, only local-path volumes were. */
         local: z.strictObject({ node: z.string().max(253), path: z.string().max(4096) }).nullable(),
         /** Set if Drover created the volume. `incomplete`: its dump hasn't been loaded. */
         restore: z.enum(['complete', 'incomplete']).nullable(),

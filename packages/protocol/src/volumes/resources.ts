@@ -6,6 +6,7 @@ export const VOLUME_STATES = [
   'saved',
   'pending',
   'failed',
+  'shrunk',
   'lost',
   'deleted',
   'excluded',
@@ -28,7 +29,7 @@ const VolumeSchema = z
     state: z
       .enum(VOLUME_STATES)
       .describe(
-        "pending: it awaits its first backup; lost: the claim exists, and its data doesn't; deleted: only backups are left",
+        "pending: it awaits its first backup; shrunk: its newest backup is far smaller than the last full one; lost: the claim exists, and its data doesn't; deleted: only backups are left",
       ),
     reason: z.string().nullable(),
     host: z.string().nullable(),
@@ -73,7 +74,7 @@ export const VolumeRestoreSchema = VolumeSelectionSchema.extend({
     .string()
     .regex(/^[0-9a-f]{8,64}$/, "must be a backup's ID, such as 4f2a9c1e")
     .optional()
-    .describe('for one claim; default: the newest'),
+    .describe('for one claim; default: the newest, or the last full one if the claim has shrunk'),
   as: objectNameSchema().optional().describe('for one claim: a new claim beside it gets the data'),
   onto: NameSchema.optional().describe('the host that gets the data; default: where it is or was'),
 })

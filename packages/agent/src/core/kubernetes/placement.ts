@@ -6,7 +6,9 @@ import { WorkloadPodSchema } from './workload-pods.ts'
 const text = z.string().default('')
 const listOf = <T extends z.ZodType>(item: T) => z.array(item).default([])
 const ResourcesSchema = z.record(z.string(), z.string()).default({})
-const TermSchema = LabelSelectorSchema.extend({ matchFields: LabelSelectorSchema.shape.matchExpressions })
+export const TermSchema = LabelSelectorSchema.extend({
+  matchFields: LabelSelectorSchema.shape.matchExpressions,
+})
 const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution'
 
 export const PlacedPodSchema = WorkloadPodSchema.extend({
@@ -79,16 +81,21 @@ const toleratesTaints = ({ spec: { tolerations } }: PlacedPod, { spec }: Placeme
       ),
   )
 
-const selectsNode = ({ spec }: PlacedPod, { metadata: { name, labels } }: PlacementNode): boolean => {
-  const terms = spec.affinity.nodeAffinity[REQUIRED].nodeSelectorTerms
-  const matches = (term: (typeof terms)[number]): boolean =>
-    matchesSelector(labels, term) &&
-    matchesSelector({ 'metadata.name': name }, { matchLabels: {}, matchExpressions: term.matchFields })
-  return (
-    matchesSelector(labels, { matchLabels: spec.nodeSelector, matchExpressions: [] }) &&
-    (terms.length === 0 || terms.some(matches))
+/** Whether the terms of a required node affinity select a Node. */
+export const matchesTerms = (
+  terms: readonly z.infer<typeof TermSchema>[],
+  { name, labels }: PlacementNode['metadata'],
+): boolean =>
+  terms.length === 0 ||
+  terms.some(
+    (term) =>
+      matchesSelector(labels, term) &&
+      matchesSelector({ 'metadata.name': name }, { matchLabels: {}, matchExpressions: term.matchFields }),
   )
-}
+
+const selectsNode = ({ spec }: PlacedPod, { metadata }: PlacementNode): boolean =>
+  matchesSelector(metadata.labels, { matchLabels: spec.nodeSelector, matchExpressions: [] }) &&
+  matchesTerms(spec.affinity.nodeAffinity[REQUIRED].nodeSelectorTerms, metadata)
 
 const isRepelled = (
   pod: PlacedPod,

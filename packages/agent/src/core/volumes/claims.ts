@@ -1,5 +1,6 @@
 import type { Claim, ClaimRef } from '@drover/protocol/volumes'
 import * as z from 'zod'
+import { matchesTerms, type PlacementNode, TermSchema } from '../kubernetes/placement.ts'
 import { MetadataSchema } from '../kubernetes/workload.ts'
 import { controllerOf, WorkloadPodSchema } from '../kubernetes/workload-pods.ts'
 
@@ -32,17 +33,13 @@ export const PvcSchema = z.object({
 export type Pvc = z.infer<typeof PvcSchema>
 
 const path = z.object({ path: z.string() }).optional()
-const TermSchema = z.object({
-  matchExpressions: z
-    .array(z.object({ key: z.string(), values: z.array(z.string()).default([]) }))
-    .default([]),
-})
 
 export const PvSchema = z.object({
   metadata: MetadataSchema,
   spec: z.object({
     local: path,
     hostPath: path,
+    volumeMode: z.string().default('Filesystem'),
     persistentVolumeReclaimPolicy: z.string().default('Delete'),
     nodeAffinity: z.object({ required: z.object({ nodeSelectorTerms: z.array(TermSchema) }) }).optional(),
   }),
@@ -82,22 +79,43 @@ export const containerFor = (pod: ClaimPod, claim: ClaimRef): string | undefined
     ?.name
 }
 
-const localFolderOf = ({ metadata, spec }: Pv): NonNullable<Claim['volume']>['local'] => {
-  const expressions = spec.nodeAffinity?.required.nodeSelectorTerms.flatMap((term) => term.matchExpressions)
-  const node = expressions?.find(({ key }) => key === HOSTNAME_LABEL)?.values[0]
-  const folder = (spec.local ?? spec.hostPath)?.path
-  const isManaged = Object.entries(PROVISIONER).every(([key, value]) => metadata.annotations[key] === value)
-  return isManaged && node !== undefined && folder !== undefined
-    ? { node: node.slice(0, 253), path: folder.slice(0, 4096) }
-    : null
+type Surroundings = {
+  readonly pods: readonly ClaimPod[]
+  readonly nodes: readonly PlacementNode['metadata'][]
 }
 
-const volumeOf = (pv: Pv): Claim['volume'] => {
+const onlyOf = (names: readonly string[]): string | undefined =>
+  new Set(names).size === 1 ? names[0] : undefined
+
+/**
+ * Returns the one Node that has a volume's folder. Where the affinity allows several, as for most `hostPath`
+ * volumes, it is the Node of the claim's pods. One that has left the cluster is known only by its name.
+ */
+const nodeOf = ({ spec }: Pv, { pods, nodes }: Surroundings): string | undefined => {
+  const terms = spec.nodeAffinity?.required.nodeSelectorTerms ?? []
+  const selected = nodes.filter((node) => matchesTerms(terms, node)).map(({ name }) => name)
+  if (selected.length > 1) return onlyOf(pods.flatMap((pod) => pod.spec.nodeName ?? []))
+  const requirements = terms.flatMap((term) => [...term.matchExpressions, ...term.matchFields])
+  const named = requirements.filter(({ operator }) => operator === 'In')
+  const byName = named.find(({ key }) => key === HOSTNAME_LABEL || key === 'metadata.name')
+  return selected[0] ?? onlyOf(byName?.values ?? named.flatMap(({ values }) => values))
+}
+
+const localFolderOf = (pv: Pv, surroundings: Surroundings): NonNullable<Claim['volume']>['local'] => {
+  const { local, hostPath, volumeMode } = pv.spec
+  const folder = (local ?? hostPath)?.path
+  const node = folder === undefined || volumeMode === 'Block' ? undefined : nodeOf(pv, surroundings)
+  return node === undefined || folder === undefined
+    ? null
+    : { node: node.slice(0, 253), path: folder.slice(0, 4096) }
+}
+
+const volumeOf = (pv: Pv, surroundings: Surroundings): Claim['volume'] => {
   const progress = pv.metadata.annotations[RESTORE_ANNOTATION]
   const restore = progress === 'complete' ? progress : 'incomplete'
   return {
     name: pv.metadata.name,
-    local: localFolderOf(pv),
+    local: localFolderOf(pv, surroundings),
     restore: progress === undefined ? null : restore,
   }
 }
@@ -118,7 +136,7 @@ const BINDING_ANNOTATION = /^(?:pv|volume)\.(?:beta\.)?kubernetes\.io\//
 export const describeClaim = (
   { metadata, spec }: Pvc,
   pv: Pv | undefined,
-  pods: readonly ClaimPod[],
+  { pods, nodes }: Surroundings,
 ): Claim => {
   const users = pods.filter((pod) => usesClaim(pod, metadata) && !hasEnded(pod))
   return {
@@ -136,7 +154,7 @@ export const describeClaim = (
     },
     uid: metadata.uid,
     isDeleting: metadata.deletionTimestamp !== undefined,
-    volume: pv === undefined ? null : volumeOf(pv),
+    volume: pv === undefined ? null : volumeOf(pv, { pods: users, nodes }),
     pods: users.length,
     barePod: users.find((pod) => controllerOf(pod) === undefined)?.metadata.name ?? null,
   }

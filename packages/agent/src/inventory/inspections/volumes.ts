@@ -20,10 +20,11 @@ export const inspectClaims = async (
   const api = createClusterApi(host)
   const scope = only === null ? '/api/v1' : (`/api/v1/namespaces/${only.namespace}` as const)
   const query = only === null ? '' : `fieldSelector=metadata.name%3D${only.name}`
-  const [pvcs, pvs, pods, ...stopped] = await Promise.all([
+  const [pvcs, pvs, pods, nodes, ...stopped] = await Promise.all([
     api.list(`${scope}/persistentvolumeclaims?${query}`, PvcSchema),
     api.list(`${VOLUMES_PATH}?`, PvSchema),
     api.list(`${scope}/pods?`, ClaimPodSchema),
+    api.metadata('/api/v1/nodes'),
     ...STOPPED_WORKLOAD_LISTS.map(([, path]) => api.metadata(path)),
   ])
   const volumes = new Map(pvs.map((pv) => [pv.metadata.name, pv]))
@@ -31,7 +32,10 @@ export const inspectClaims = async (
     .filter(({ metadata }) => claimNameOf(metadata) > after)
     .toSorted((a, b) => (claimNameOf(a.metadata) < claimNameOf(b.metadata) ? -1 : 1))
     .map((pvc) =>
-      describeClaim(pvc, pvc.status.phase === 'Bound' ? volumes.get(pvc.spec.volumeName) : undefined, pods),
+      describeClaim(pvc, pvc.status.phase === 'Bound' ? volumes.get(pvc.spec.volumeName) : undefined, {
+        pods,
+        nodes,
+      }),
     )
   let bytes = 100
   const claims = all.filter(

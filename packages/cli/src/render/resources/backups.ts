@@ -1,10 +1,9 @@
 import type { BackupStatus, ListedBackup } from '@drover/protocol/backups'
-import { formatDuration } from '@drover/protocol/summary'
+import { formatDuration, formatSize } from '@drover/protocol/summary'
 import type { BackupRow } from '../../queries/backups.ts'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { alignColumns } from '../text/columns.ts'
 import { type Column, type OutputFormat, renderList, type ResourceListing } from '../text/list-output.ts'
-import { formatSize } from '../text/units.ts'
 import { snapshotListing } from './listings.ts'
 
 type Display = { readonly output: OutputFormat; readonly now: number; readonly columns: number }

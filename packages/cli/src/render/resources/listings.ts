@@ -9,11 +9,11 @@ import {
   type TaskResponse,
   type TokenResponse,
 } from '@drover/protocol'
-import { countDoneSteps, countTotalSteps, formatDuration } from '@drover/protocol/summary'
+import { countDoneSteps, countTotalSteps, formatDuration, formatSize } from '@drover/protocol/summary'
 import type { SecretResponse } from '@drover/protocol/secrets'
 import { findDownEndpointServer } from './api-endpoint.ts'
 import type { ResourceListing } from '../text/list-output.ts'
-import { formatAge, formatInterval, formatLatency, formatSize } from '../text/units.ts'
+import { formatAge, formatInterval, formatLatency } from '../text/units.ts'
 import { runStateLabel } from '../runs/run.ts'
 import { NO_CLUSTERS_TEXT } from './live-status.ts'
 import { rebootLabel } from './os-updates.ts'

@@ -14,14 +14,6 @@ export const formatUtcMinute = (at: number): string =>
 /** Formats a time in UTC, e.g. `2027-03-01T14:05:09Z`. */
 export const formatUtcSecond = (at: number): string => `${new Date(at).toISOString().slice(0, 19)}Z`
 
-/** Formats a byte count, e.g. 412 kB, 5.1 MB or 1.2 GB. */
-export const formatSize = (bytes: number): string => {
-  if (bytes < 1_000_000) return `${String(Math.ceil(bytes / 1000))} kB`
-  return bytes < 1_000_000_000
-    ? `${(bytes / 1_000_000).toFixed(1)} MB`
-    : `${(bytes / 1_000_000_000).toFixed(1)} GB`
-}
-
 /** Formats microseconds as milliseconds, e.g. 0.4 ms or 24 ms. */
 export const formatLatency = (us: number): string => `${(us / 1000).toFixed(us < 10_000 ? 1 : 0)} ms`
 

@@ -1,13 +1,8 @@
 import { open } from 'node:fs/promises'
 import { DroverError, type StepKind, type StepParams } from '@drover/protocol'
+import { receiveFile } from '../../backups/volumes/authenticate-files.ts'
 import { repositoryOf } from '../../backups/volumes/open-repository.ts'
-import {
-  addFile,
-  listFiles,
-  listRepository,
-  pathIn,
-  type Repository,
-} from '../../backups/volumes/repository-files.ts'
+import { listFiles, listRepository, pathIn, type Repository } from '../../backups/volumes/repository-files.ts'
 import type { Context } from '../../fleet/context.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
 import { verifyOrderTicket } from '../../hosts/orders/secrets/transfer-ticket.ts'
@@ -86,7 +81,7 @@ export const repositoryHandlers: Handlers<'repository'> = {
     const repository = authorize(context, headers.authorization)
     if (!repository.writable.includes(file.split('/')[0] ?? '')) throw wrongTicket()
     const bytes = Number(headers['content-length'] ?? Infinity)
-    await addFile(context, repository, { file, bytes, content: body }).catch((error: unknown) => {
+    await receiveFile(context, repository, { file, bytes, content: body }).catch((error: unknown) => {
       throw error instanceof DroverError || raw.complete
         ? error
         : new DroverError('copy.cut', 'the upload ended early')

@@ -1,12 +1,13 @@
 import type { ClusterName } from '@drover/protocol'
 import type { Volume } from '@drover/protocol/volumes'
-import { deleteClaimBackups } from '../../backups/volumes/prune-repository.ts'
+import { acceptClaimChange, deleteClaimBackups } from '../../backups/volumes/edit-history.ts'
 import { readClaims } from '../../backups/volumes/read-claims.ts'
-import { backupHoldOf } from '../../backups/volumes/volume-task.ts'
+import { backupHoldOf, isQueueBusy } from '../../backups/volumes/volume-input.ts'
 import { planVolumeRestore } from '../../clusters/volumes/plan-restore.ts'
 import { requestVolumeBackups } from '../../clusters/volumes/select-volumes.ts'
+import { isCopyCurrent } from '../../core/volumes/copies.ts'
 import type { Context } from '../../fleet/context.ts'
-import { copyLocationsOf, isCopyCurrent, isRecoveringVolumes } from '../../fleet/state/volume-copies.ts'
+import { copyLocationsOf, isRecoveringVolumes } from '../../fleet/state/volume-copies.ts'
 import { earlierBackupOf, type VolumeStatus, volumeStatusesOf } from '../../fleet/state/volume-status.ts'
 import { volumesOf } from '../../fleet/state/volumes.ts'
 import { databaseIn } from '../../health/findings/volumes.ts'
@@ -17,12 +18,18 @@ import { newPlanResponse, requireCluster } from './helpers/lookups.ts'
 
 const MAX_AGE_MS = 60_000
 
-const progressOf = (context: Context, cluster: ClusterRow, name: string): string | null => {
+const progressOf = (
+  context: Context,
+  cluster: ClusterRow,
+  { name, mode, host }: VolumeStatus,
+): string | null => {
   const { active, requested } = volumesOf(context.state, cluster)
   if (active?.claim !== name) {
     if (!requested.has(name)) return null
     const hold = backupHoldOf(context, cluster)
-    return hold === null ? 'queued' : `queued until ${hold}`
+    if (hold !== null) return `queued until ${hold}`
+    const isHostBusy = mode === 'stop' && host !== undefined && isQueueBusy(context.state, host.id)
+    return isHostBusy ? `queued until ${host.name} has finished a copy or a drill` : 'queued'
   }
   const order = context.state.orders.get(active.order ?? '')?.state
   return order !== undefined && 'detail' in order && order.detail !== '' ? order.detail : 'working'
@@ -46,7 +53,7 @@ const volumeView = (context: Context, cluster: ClusterRow, status: VolumeStatus)
   reason: noteOf(cluster, status),
   host: status.host?.name ?? null,
   mode: status.mode,
-  progress: progressOf(context, cluster, status.name),
+  progress: progressOf(context, cluster, status),
   backups: status.backups.map(({ snapshot, at, mode, bytes, addedBytes, hostName: host, claimUid }) => ({
     id: snapshot.slice(0, 8),
     at,
@@ -89,6 +96,12 @@ export const volumeHandlers: Handlers<'volume'> = {
     const cluster = requireCluster(context, params.name)
     return newPlanResponse(context, await planVolumeRestore({ ...body, context, cluster }, principal.name))
   },
+
+  'volume.accept': (context, { params: { name, namespace, claim }, principal }) =>
+    acceptClaimChange(context, requireCluster(context, name), {
+      claim: `${namespace}/${claim}`,
+      by: principal.name,
+    }),
 
   'volume.delete-backups': async (context, { params: { name, namespace, claim }, principal }) => ({
     deleted: await deleteClaimBackups(context, requireCluster(context, name), {

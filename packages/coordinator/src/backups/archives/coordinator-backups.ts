@@ -1,14 +1,17 @@
 import { mkdir } from 'node:fs/promises'
 import type { Context } from '../../fleet/context.ts'
 import { type CopyVerdict, judgeCopies } from '../../core/backups/copy-retention.ts'
+import { type CopyStanding, mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
 import type { LocalArchive } from '../../fleet/state/archives.ts'
 import { describeSpaceShortage } from '../../system/free-space.ts'
 import {
+  hasChecksum,
   hasSize,
   lastWrittenFirst,
   listArchives,
   removeArchive,
   removeUnfinishedArchives,
+  streamFile,
 } from './archive-files.ts'
 
 type Deps = Pick<Context, 'state' | 'dataDir'>
@@ -48,9 +51,23 @@ export const loadCoordinatorBackups = async (
       context.state.coordinatorBackups.set(archive.manifest.id, archive)
 }
 
+/** Reads the newest backup back. One that is damaged no longer counts, and the one before it is read. */
+const mayDeleteOlder = async (context: Deps): Promise<boolean> => {
+  const standings: CopyStanding[] = []
+  for (const { path, manifest } of newestFirst(context)) {
+    const isIntact = await hasChecksum(streamFile(path), manifest).catch(() => false)
+    standings.push(isIntact ? 'proved' : 'damaged')
+    if (isIntact) break
+    context.state.coordinatorBackups.delete(manifest.id)
+  }
+  return mayDeleteCopy([standings])
+}
+
 export const pruneCoordinatorBackups = async (context: Deps & Pick<Context, 'now'>): Promise<void> => {
   for (const archive of newestFirst(context))
     if (!(await isComplete(archive))) context.state.coordinatorBackups.delete(archive.manifest.id)
+  const isAnyExpired = judgeCoordinatorBackups(context).some(({ isKept }) => !isKept)
+  if (!isAnyExpired || !(await mayDeleteOlder(context))) return
   for (const { manifest, isKept } of judgeCoordinatorBackups(context)) {
     const archive = context.state.coordinatorBackups.get(manifest.id)
     if (!isKept && archive !== undefined) await remove(context, archive)
@@ -58,8 +75,8 @@ export const pruneCoordinatorBackups = async (context: Deps & Pick<Context, 'now
 }
 
 /**
- * Deletes the oldest backups, but never the newest, until this many bytes are free. Describes the shortage if
- * that isn't enough, and otherwise returns null.
+ * Deletes the oldest backups, but never the newest intact one, until this many bytes are free. Describes the
+ * shortage if that isn't enough, and otherwise returns null.
  */
 export const makeRoomForCoordinatorBackup = async (
   context: Deps & Pick<Context, 'freeBytes'>,
@@ -67,6 +84,7 @@ export const makeRoomForCoordinatorBackup = async (
 ): Promise<string | null> => {
   const shortage = async (): Promise<string | null> =>
     describeSpaceShortage(await context.freeBytes(context.dataDir.root), bytes, 'a backup of its own state')
+  if ((await shortage()) === null || !(await mayDeleteOlder(context))) return shortage()
   for (const archive of newestFirst(context).slice(1).toReversed()) {
     if ((await shortage()) === null) break
     await remove(context, archive)

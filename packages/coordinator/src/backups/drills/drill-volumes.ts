@@ -2,11 +2,12 @@ import { randomInt } from 'node:crypto'
 import { DroverError } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { claimNameOf } from '@drover/protocol/volumes'
+import { checkRepository } from '../volumes/check-repository.ts'
 import { repositoryOf } from '../volumes/open-repository.ts'
 import { requireServers } from '../volumes/read-claims.ts'
 import { type Repository, scrubRepository } from '../volumes/repository-files.ts'
 import { requireRestic, runStep, type VolumeJob } from '../volumes/run-step.ts'
-import type { VolumeBackup } from '../../fleet/state/volumes.ts'
+import { queueWork, type VolumeBackup } from '../../fleet/state/volumes.ts'
 
 export type VolumeVerdict = {
   readonly volume?: string
@@ -15,20 +16,41 @@ export type VolumeVerdict = {
 }
 
 const chooseBackup = ({ volumes }: Repository): VolumeBackup | undefined => {
-  const series = [...(volumes.backups?.values() ?? [])]
-  return series[randomInt(series.length || 1)]?.[0]
+  const newest = [...(volumes.backups?.values() ?? [])].flatMap(
+    (history) => history.find(({ snapshot }) => !volumes.incomplete.has(snapshot)) ?? [],
+  )
+  return newest[randomInt(newest.length || 1)]
 }
 
-/** Checks every file of a cluster's volume backups, and restores a sample of one claim's newest backup. */
+/** Returns what is wrong with the repository's files or its structure, or null. */
+const findDamage = async (job: VolumeJob, repository: Repository): Promise<string | null> => {
+  const damaged = await scrubRepository(repository, job.signal)
+  if (damaged > 0) return `have ${pluralize(damaged, 'damaged file')}`
+  const isIntact = await queueWork(repository.volumes, 'check', () => checkRepository(job, repository))
+  return isIntact ? null : 'lack files'
+}
+
+/** Checks a cluster's volume backups, and restores a sample of one claim's newest backup. */
 export const drillVolumes = async (job: VolumeJob): Promise<VolumeVerdict> => {
   const repository = repositoryOf(job.context, job.cluster.uid)
-  const backup = repository && chooseBackup(repository)
-  if (!repository || !backup) return {}
-  const damaged = await scrubRepository(repository, job.signal)
-  if (damaged > 0) {
-    const reason = `the volume backups have ${pluralize(damaged, 'damaged file')}, which Drover now fetches from their copies`
-    return { outcome: 'failed', reason }
+  if (repository === null || (repository.volumes.backups?.size ?? 0) === 0) return {}
+  try {
+    const damage = await findDamage(job, repository)
+    if (damage !== null)
+      return {
+        outcome: 'failed',
+        reason: `the volume backups ${damage}, which Drover now fetches from their copies`,
+      }
+  } catch (error) {
+    if (!(error instanceof DroverError)) throw error
+    return { reason: `the volume backups weren't checked: ${error.message}` }
   }
+  return queueWork(repository.volumes, 'other', () => restoreSample(job, repository))
+}
+
+const restoreSample = async (job: VolumeJob, repository: Repository): Promise<VolumeVerdict> => {
+  const backup = chooseBackup(repository)
+  if (backup === undefined) return {}
   const { namespace, name } = backup.claim
   try {
     const [host] = requireServers(job.context, job.cluster)

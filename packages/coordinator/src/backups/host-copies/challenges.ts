@@ -24,7 +24,7 @@ export const dueChallenges = (
   return [...holder.copies]
     .filter(([path, copy]) => {
       const standing = standingOf(holder, copy, now)
-      return standing === 'unproved' ? local.has(path) : isRoutineDue && standing === 'good'
+      return standing === 'unproved' ? local.has(path) : isRoutineDue && standing === 'proved'
     })
     .toSorted(([, a], [, b]) => a.waitingSince - b.waitingSince)
     .slice(0, COPIES_PER_CHALLENGE)

@@ -44,7 +44,7 @@ const locationOf = (
 ): BackupLocation => {
   const { state, local, now } = pass
   const counted = (isReachable(state, host) && holder.listedAt !== null ? [...holder.copies] : [])
-    .filter(([, copy]) => standingOf(holder, copy, now) === 'good')
+    .filter(([, copy]) => standingOf(holder, copy, now) === 'proved')
     // A recovered coordinator may run on a holder. A second file on its own machine is no second location.
     .filter(([path]) => !isLocal || !local.has(path))
   return {

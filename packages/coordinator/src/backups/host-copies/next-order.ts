@@ -7,6 +7,7 @@ import {
   COORDINATOR_SERIES,
 } from '@drover/protocol/backups'
 import { type CopyChange, planCopyChange, replacesCopy } from '../../core/backups/copy-retention.ts'
+import { type CopyStanding, mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import { hostLocationKey, type LocalArchive } from '../../fleet/state/archives.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -126,26 +127,32 @@ const isSafeElsewhere = ({ state }: CopyPass, series: string, copies: readonly H
   if (holders === undefined) return false
   const intact = copies.filter(({ isDamaged }) => !isDamaged)
   const newest = Math.max(0, ...intact.map(({ manifest }) => credibleTimeOf(manifest)))
-  const isAsNew = (key: string): boolean =>
-    [...(state.backupLocations.get(key)?.copies.values() ?? [])].some(
-      ({ manifest }) => backupSeriesOf(manifest) === series && credibleTimeOf(manifest) >= newest,
-    )
-  return holders.length > 0
-    ? holders.every((host) => isAsNew(hostLocationKey(host)))
-    : [...state.backupLocations].some(([key, { kind }]) => kind !== 'host' && isAsNew(key))
+  // A location lists only the copies that are proved.
+  const asNewIn = (key: string): readonly CopyStanding[] =>
+    [...(state.backupLocations.get(key)?.copies.values() ?? [])]
+      .filter(({ manifest }) => backupSeriesOf(manifest) === series && credibleTimeOf(manifest) >= newest)
+      .map(() => 'proved')
+  const targets = [...state.backupLocations].filter(([, { kind }]) => kind !== 'host')
+  return mayDeleteCopy(
+    holders.length > 0
+      ? holders.map((host) => asNewIn(hostLocationKey(host)))
+      : [targets.flatMap(([key]) => asNewIn(key))],
+  )
 }
 
 /** Returns the copies of deleted snapshots and those that were re-encrypted, once the host has a substitute. */
 const obsoleteCopies = (pass: CopyPass, holder: CopyHolder, series: string): readonly string[] => {
   const copies = heldBySeries(holder).get(series) ?? []
-  const good = copies.filter(
-    (copy) => standingOf(holder, copy, pass.now) === 'good' && !pass.isDeleted(copy.manifest),
-  )
-  const isCovered = good.length > 0 || pass.state.hostCopies.placements?.has(series) === false
+  const live = copies.filter(({ manifest }) => !pass.isDeleted(manifest))
+  const isReplacedBy = (others: readonly HeldCopy[]): boolean =>
+    mayDeleteCopy([others.map((copy) => standingOf(holder, copy, pass.now))])
+  const isCovered = isReplacedBy(live) || pass.state.hostCopies.placements?.has(series) === false
   return copies
     .map(({ manifest }) => manifest)
     .filter((copy) =>
-      pass.isDeleted(copy) ? isCovered : good.some(({ manifest }) => replacesCopy(manifest, copy)),
+      pass.isDeleted(copy)
+        ? isCovered
+        : isReplacedBy(live.filter(({ manifest }) => replacesCopy(manifest, copy))),
     )
     .map(backupPathOf)
 }

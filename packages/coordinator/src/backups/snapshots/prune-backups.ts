@@ -6,6 +6,7 @@ import {
   type BackupRetention,
   retainedBackups,
 } from '../../core/backups/choose-backups.ts'
+import { mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
 import { RECENT_DAYS } from '../../core/backups/retention.ts'
 import { fetchKeyOf } from '../../fleet/state/archives.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -63,10 +64,14 @@ export const judgeBackups = (
   const retention = backupRetentionOf(context, cluster, preview)
   const checked = retention.backups.filter(({ checkedAt }) => checkedAt !== undefined)
   const retained = retainedBackups(checked, retention)
+  const isReplaced = mayDeleteCopy([
+    [...retained.keys()].map(({ damage }) => (damage === undefined ? 'proved' : 'damaged')),
+  ])
   const reasonsToHold = ({ snapshot, checkedAt }: CachedBackup): readonly RetentionReason[] => {
     if (needed.includes(snapshot.name)) return ['restore']
     if (state.backupFetches.get(fetchKeyOf(cluster.uid, snapshot))?.isRequested === true) return ['fetched']
-    return checkedAt === undefined ? ['unchecked'] : []
+    if (checkedAt === undefined) return ['unchecked']
+    return isReplaced ? [] : ['damaged']
   }
   return retention.backups.map((backup) => ({
     backup,

@@ -1,5 +1,7 @@
 import { DroverError, errorMessageOf } from '@drover/protocol'
 import { type BackupManifest, backupSeriesOf } from '@drover/protocol/backups'
+import { type CopyStanding, mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
+import { hasChecksum } from '../archives/archive-files.ts'
 import { PRUNE_TARGETS_TASK } from '../snapshots/deleted-backups.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/epochs.ts'
@@ -26,6 +28,33 @@ type PruneOptions = {
   readonly includes?: (copy: BackupManifest) => boolean
 }
 
+/** S3 has verified each upload's checksum, and keeps verifying it. A folder's file is read back. */
+const standingIn = async (
+  target: TargetLocation,
+  copy: BackupManifest,
+  signal: AbortSignal,
+): Promise<CopyStanding> =>
+  target.kind === 's3' || (await hasChecksum(target.read(copy, signal), copy)) ? 'proved' : 'damaged'
+
+/**
+ * Returns the series whose older copies must stay, because the newest one that is kept isn't intact. The
+ * target then no longer lists that one, so it is uploaded again.
+ */
+const findUnprovedSeries = async (
+  context: PruneTargetDeps,
+  target: TargetLocation,
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> => {
+  const unproved = new Set<string>()
+  const verdicts = await judgeTarget(context, target)
+  for (const [series, own] of Map.groupBy(verdicts, ({ manifest }) => backupSeriesOf(manifest))) {
+    const newest = own.find(({ isKept }) => isKept)?.manifest
+    if (newest === undefined || own.every(({ isKept }) => isKept)) continue
+    if (!mayDeleteCopy([[await standingIn(target, newest, signal)]])) unproved.add(series)
+  }
+  return unproved
+}
+
 /** Removes a target's copies that retention doesn't keep, oldest first. Locked ones are left for later. */
 export const pruneTarget = async (
   context: PruneTargetDeps,
@@ -47,7 +76,9 @@ export const pruneTarget = async (
   // The newer copies must be there now, not only at the last listing.
   await before.refresh?.(signal)
   await supersedeOnNewerBackup(context)
+  const unproved = await findUnprovedSeries(context, current() ?? before, signal)
   for (const copy of (await due(current())).toReversed()) {
+    if (unproved.has(backupSeriesOf(copy))) continue
     await confirmActive(context)
     signal.throwIfAborted()
     assertMayPrune(context)

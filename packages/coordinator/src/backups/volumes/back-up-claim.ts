@@ -1,7 +1,8 @@
 import { DroverError, errorMessageOf, type StepParams, STEPS } from '@drover/protocol'
-import type { Claim, PodCommand } from '@drover/protocol/volumes'
+import { type Claim, claimNameOf, type PodCommand } from '@drover/protocol/volumes'
 import { countFailure } from '../../core/backups/backoff.ts'
-import { type ClaimRule, claimRuleOf, storageFolderOf } from '../../core/backups/volume-policy.ts'
+import { stampFor } from '../../core/volumes/history.ts'
+import { type ClaimRule, claimRuleOf, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
 import type { VolumeStatus } from '../../fleet/state/volume-status.ts'
 import { volumesOf } from '../../fleet/state/volumes.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -50,7 +51,7 @@ const assertUnchanged = async (
     throw new DroverError('volume.workload', 'the claim was deleted or replaced during its backup')
   if (isStopped && claim.pods > 0)
     throw new DroverError(
-      'volume.workload',
+      'volume.owner',
       'something started its workload during the backup: use the mode dump',
     )
 }
@@ -64,16 +65,19 @@ const requireNewSnapshot = async (repository: Repository, snapshot: string): Pro
 
 type Subject = { readonly claim: Claim; readonly host: HostRow }
 
-const folderOf = ({ cluster }: VolumeJob, { volume }: Claim): StepParams<'volume.backup'>['source'] => ({
-  storage: storageFolderOf(cluster.spec),
-  path: volume?.local?.path ?? '',
-})
+const folderOf = ({ cluster }: VolumeJob, { volume }: Claim): StepParams<'volume.backup'>['source'] => {
+  const path = volume?.local?.path ?? ''
+  return { storage: parentFolderOf(cluster.spec, path) ?? storageFolderOf(cluster.spec), path }
+}
 
 const backUp = async (job: VolumeJob, { claim, host }: Subject): Promise<void> => {
   const { context, cluster } = job
-  const [{ template, volume }, rule] = [claim, claimRuleOf(cluster.spec, claim.template)]
-  const [ref, dump] = [{ namespace: template.namespace, name: template.name }, podCommandOf(rule, 'dump')]
-  const [[server], mode] = [requireServers(context, cluster), rule?.mode ?? 'live']
+  const { template, volume } = claim
+  const rule = claimRuleOf(cluster.spec, template)
+  const mode = rule?.mode ?? 'live'
+  const dump = podCommandOf(rule, 'dump')
+  const ref = { namespace: template.namespace, name: template.name }
+  const [server] = requireServers(context, cluster)
   const runner = dump === null ? host : server
   // Whatever can fail early comes before the workload is stopped.
   const restic = await requireRestic(job, runner)
@@ -90,7 +94,7 @@ const backUp = async (job: VolumeJob, { claim, host }: Subject): Promise<void> =
     await deleteFiles(repository, [`snapshots/${result.snapshot}`])
     throw error
   })
-  await addRecord(context, repository, {
+  const backup = {
     ...result,
     at,
     mode,
@@ -100,15 +104,19 @@ const backUp = async (job: VolumeJob, { claim, host }: Subject): Promise<void> =
     isRestoredVolume: volume?.restore !== null,
     host: host.id,
     hostName: host.name,
+    path: volume?.local?.path,
     load: podCommandOf(rule, 'restore'),
-  })
+  }
+  const history = repository.volumes.backups?.get(claimNameOf(template)) ?? []
+  await addRecord(context, repository, { ...backup, ...stampFor(backup, history, context.epoch) })
 }
 
 /** Backs up one claim, and records a failure in the state instead of throwing it. */
 export const backUpClaim = async (job: VolumeJob, { name, claim, host }: VolumeStatus): Promise<void> => {
   const { context, cluster, signal } = job
   const volumes = volumesOf(context.state, cluster)
-  volumes.active = { claim: name, order: null }
+  const isStopped = claim !== undefined && claimRuleOf(cluster.spec, claim.template)?.mode === 'stop'
+  volumes.active = { claim: name, reserved: isStopped ? (host?.id ?? null) : null, order: null }
   // A request that arrives during this backup wants a later one.
   volumes.requested.delete(name)
   try {
@@ -117,16 +125,16 @@ export const backUpClaim = async (job: VolumeJob, { name, claim, host }: VolumeS
   } catch (error) {
     if (signal.aborted) return
     const message = errorMessageOf(error)
-    const isDiskFull = error instanceof DroverError && error.code === 'copy.space'
+    const code = error instanceof DroverError ? error.code : null
     volumes.failures.set(name, {
       ...countFailure(volumes.failures.get(name), context.now()),
       message,
-      isDiskFull,
+      isDiskFull: code === 'copy.space',
+      isOwned: code === 'volume.owner',
     })
     context.log.warn({ cluster: cluster.name }, `the backup of ${name} failed: ${message}`)
   } finally {
-    if (claim !== undefined && claimRuleOf(cluster.spec, claim.template)?.mode === 'stop')
-      await startWorkloads(job)
+    if (isStopped) await startWorkloads(job)
     volumes.active = null
   }
 }

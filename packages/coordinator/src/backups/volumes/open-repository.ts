@@ -1,15 +1,13 @@
-import { execFile } from 'node:child_process'
 import { hash } from 'node:crypto'
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { DroverError } from '@drover/protocol'
 import { writeFileDurably } from '@drover/protocol/node'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { volumesOf } from '../../fleet/state/volumes.ts'
-import { repositoryPasswordOf } from '../../hosts/orders/secrets/repository-keys.ts'
-import { findOwnRestic, type ResticDeps } from '../../hosts/releases/restic-artifact.ts'
+import type { ResticDeps } from '../../hosts/releases/restic-artifact.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
+import { runOwnRestic } from './own-restic.ts'
 import { loadRecords } from './records.ts'
 import type { Repository } from './repository-files.ts'
 
@@ -43,40 +41,23 @@ export const updateRepository = (
     volumes.repository = changed
   })
 
-type Command = { readonly args: readonly string[]; readonly signal: AbortSignal }
-
-/** Runs restic on the coordinator, with one thread and a small heap. */
-export const runOwnRestic = async (
-  context: ResticDeps & Pick<Context, 'keys'>,
-  { uid, folder }: Pick<Repository, 'uid' | 'folder'>,
-  { args, signal }: Command,
-): Promise<void> => {
-  const [program, cwd] = [await findOwnRestic(context), join(folder, 'tmp')]
-  await mkdir(cwd, { recursive: true, mode: 0o700 })
-  const env = { RESTIC_REPOSITORY: folder, TMPDIR: cwd, GOMAXPROCS: '1', GOGC: '25' }
-  await new Promise<void>((resolve, reject) => {
-    const options = { env, cwd, signal, maxBuffer: 16_777_216 }
-    const child = execFile(program, ['--quiet', '--no-cache', ...args], options, (error, _stdout, stderr) => {
-      const reason = stderr.trim().split('\n').slice(-2).join(' ').slice(-400) || error?.message
-      if (error === null) resolve()
-      else reject(new DroverError('volume.failed', `restic ${args[0] ?? ''} failed: ${reason ?? ''}`))
-    })
-    child.stdin?.on('error', () => undefined).end(repositoryPasswordOf(context.keys.kek, uid))
-  })
+/** Writes the folders, and the two files that the database has, unless they are there. */
+export const writeOwnFiles = async ({ folder, config, key }: Repository): Promise<void> => {
+  for (const name of ['keys', 'data', 'index', 'snapshots', 'locks'])
+    await mkdir(join(folder, name), { recursive: true, mode: 0o700 })
+  const keyPath = join('keys', hash('sha256', Buffer.from(key, 'base64')))
+  for (const [path, content] of Object.entries({ config, [keyPath]: key }))
+    if ((await readFile(join(folder, path), 'base64').catch(() => null)) !== content)
+      writeFileDurably(join(folder, path), Buffer.from(content, 'base64'))
 }
 
-/** Writes the files that the database has, removes what a crash has left, and reads the list of backups. */
+/** Removes what a crash has left, and reads the list of backups. */
 export const openRepository = async (
   context: Pick<Context, 'keys'>,
   repository: Repository,
 ): Promise<void> => {
-  const { folder, config, key } = repository
-  await rm(join(folder, 'tmp'), { recursive: true, force: true })
-  for (const name of ['keys', 'data', 'index', 'snapshots', 'locks'])
-    await mkdir(join(folder, name), { recursive: true, mode: 0o700 })
-  const keyFile = Buffer.from(key, 'base64')
-  writeFileDurably(join(folder, 'config'), Buffer.from(config, 'base64'))
-  writeFileDurably(join(folder, 'keys', hash('sha256', keyFile)), keyFile)
+  await rm(join(repository.folder, 'tmp'), { recursive: true, force: true })
+  await writeOwnFiles(repository)
   await loadRecords(context, repository)
 }
 

@@ -3,59 +3,74 @@
 import { createCipheriv, createDecipheriv, hash, randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { claimNameOf } from '@drover/protocol/volumes'
+import { newestFirst } from '../../core/volumes/history.ts'
 import type { Context } from '../../fleet/context.ts'
-import type { VolumeBackup } from '../../fleet/state/volumes.ts'
+import { markDamaged, type VolumeBackup } from '../../fleet/state/volumes.ts'
 import { recordKeyOf } from '../../hosts/orders/secrets/repository-keys.ts'
-import { addFile, deleteFiles, listFiles, pathIn, type Repository } from './repository-files.ts'
+import { addFile, deleteFiles, listFiles, pathIn, readDeleted, type Repository } from './repository-files.ts'
 
 const CIPHER = 'aes-256-gcm'
-const [NONCE_BYTES, TAG_BYTES] = [12, 16]
+const NONCE_BYTES = 12
+const TAG_BYTES = 16
 
 export const allBackupsIn = ({ volumes }: Pick<Repository, 'volumes'>): readonly VolumeBackup[] =>
   [...(volumes.backups?.values() ?? [])].flat()
 
-const publish = ({ volumes }: Repository, backups: readonly VolumeBackup[]): void => {
-  const unique = [...new Map(backups.map((backup) => [backup.file, backup])).values()]
-  volumes.backups = Map.groupBy(
-    unique.toSorted((a, b) => b.at - a.at),
-    ({ claim }) => claimNameOf(claim),
+const setBackups = ({ volumes }: Repository, backups: readonly VolumeBackup[]): void => {
+  volumes.backups = Map.groupBy(newestFirst(backups), ({ claim }) => claimNameOf(claim))
+}
+
+/** Accepting a backup's size records it again with a lineage, and the record without one is then deleted. */
+const publish = async (repository: Repository, added: readonly VolumeBackup[]): Promise<void> => {
+  const all = [...allBackupsIn(repository), ...added]
+  const ranked = all.toSorted((a, b) => Number(a.lineage !== undefined) - Number(b.lineage !== undefined))
+  const current = new Map(ranked.map((backup) => [backup.snapshot, backup]))
+  setBackups(repository, [...current.values()])
+  if (added.length === 0) return
+  repository.volumes.revision += 1
+  repository.volumes.additions += 1
+  const replaced = all.filter(({ snapshot, file }) => current.get(snapshot)?.file !== file)
+  await deleteFiles(
+    repository,
+    replaced.map(({ file }) => file),
   )
 }
 
-/** Returns null for a file that is damaged, or isn't the coordinator's. */
-const readRecord = async (
-  repository: Repository,
-  file: string,
-  key: Uint8Array,
-): Promise<VolumeBackup | null> => {
-  const sealed = await readFile(pathIn(repository, file))
+/** Returns null for a record that is damaged, or isn't the coordinator's. */
+export const openRecord = (
+  { keys }: Pick<Context, 'keys'>,
+  uid: string,
+  sealed: Buffer,
+): Omit<VolumeBackup, 'file'> | null => {
   try {
-    const decipher = createDecipheriv(CIPHER, key, sealed.subarray(0, NONCE_BYTES), {
+    const decipher = createDecipheriv(CIPHER, recordKeyOf(keys.kek, uid), sealed.subarray(0, NONCE_BYTES), {
       authTagLength: TAG_BYTES,
     })
     decipher.setAuthTag(sealed.subarray(-TAG_BYTES))
-    const text = Buffer.concat([
-      decipher.update(sealed.subarray(NONCE_BYTES, -TAG_BYTES)),
-      decipher.final(),
-    ]).toString()
-    return { ...(JSON.parse(text) as VolumeBackup), file }
+    const plain = Buffer.concat([decipher.update(sealed.subarray(NONCE_BYTES, -TAG_BYTES)), decipher.final()])
+    return JSON.parse(plain.toString()) as Omit<VolumeBackup, 'file'>
   } catch {
     return null
   }
 }
 
 /** Reads the records that aren't known yet: all at the start, and later those that a copy has returned. */
-export const loadRecords = async ({ keys }: Pick<Context, 'keys'>, repository: Repository): Promise<void> => {
-  const { volumes, uid } = repository
-  const [known, key] = [new Set(allBackupsIn(repository).map(({ file }) => file)), recordKeyOf(keys.kek, uid)]
+export const loadRecords = async (context: Pick<Context, 'keys'>, repository: Repository): Promise<void> => {
+  const known = new Set(allBackupsIn(repository).map(({ file }) => file))
+  const files = Object.keys(await listFiles(repository, ['records'])).filter((one) => !known.has(one))
+  // The records that an interrupted deletion has left may have lost their snapshots already.
+  const deleted = new Set(files.length === 0 ? [] : await readDeleted(repository))
   const found: VolumeBackup[] = []
-  for (const file of Object.keys(await listFiles(repository, ['records'])).filter((one) => !known.has(one))) {
-    const backup = await readRecord(repository, file, key)
-    if (backup === null) volumes.damaged.add(file)
-    else found.push(backup)
+  for (const file of files.filter((one) => !deleted.has(one))) {
+    const record = openRecord(context, repository.uid, await readFile(pathIn(repository, file)))
+    if (record === null) markDamaged(repository.volumes, file)
+    else found.push({ ...record, file })
   }
-  publish(repository, [...allBackupsIn(repository), ...found])
-  if (found.length > 0) volumes.revision += 1
+  await publish(repository, found)
+  await deleteFiles(
+    repository,
+    files.filter((file) => deleted.has(file)),
+  )
 }
 
 export const addRecord = async (
@@ -73,8 +88,7 @@ export const addRecord = async (
   ])
   const file = `records/${hash('sha256', sealed)}`
   await addFile(context, repository, { file, bytes: sealed.length, content: [sealed] })
-  publish(repository, [...allBackupsIn(repository), { ...backup, file }])
-  repository.volumes.revision += 1
+  await publish(repository, [{ ...backup, file }])
 }
 
 /** Deletes backups. Their data stays until the next prune. */
@@ -87,7 +101,7 @@ export const forgetBackups = async (
     backups.flatMap(({ file, snapshot }) => [file, `snapshots/${snapshot}`]),
   )
   const gone = new Set(backups.map(({ file }) => file))
-  publish(
+  setBackups(
     repository,
     allBackupsIn(repository).filter(({ file }) => !gone.has(file)),
   )

@@ -13,7 +13,7 @@ import {
   repositoryPathOf,
 } from '@drover/protocol/volumes'
 import type { Context } from '../../fleet/context.ts'
-import type { ClusterVolumes } from '../../fleet/state/volumes.ts'
+import { type ClusterVolumes, markDamaged } from '../../fleet/state/volumes.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import { uploadOfFile } from '../targets/upload.ts'
@@ -41,6 +41,9 @@ const orEmpty =
     throw error
   }
 
+export const hasFile = async (repository: Repository, file: string): Promise<boolean> =>
+  (await stat(pathIn(repository, file)).catch(orEmpty(null))) !== null
+
 /** Returns the sizes of the files of some types. Those that refer to others are listed first. */
 export const listFiles = async (
   { folder }: Pick<Repository, 'folder'>,
@@ -56,7 +59,7 @@ export const listFiles = async (
   return sizes
 }
 
-const readDeleted = async ({ folder }: Repository): Promise<readonly string[]> =>
+export const readDeleted = async ({ folder }: Repository): Promise<readonly string[]> =>
   (await readFile(join(folder, DELETED), 'utf8').catch(orEmpty(''))).split('\n').filter((line) => line !== '')
 
 /** A damaged file isn't listed, so its copies return it. */
@@ -79,6 +82,28 @@ export const deleteFiles = async (repository: Repository, files: readonly string
   repository.volumes.revision += 1
 }
 
+/** Runs restic commands that replace files, and records the deletion of those of some types that are gone. */
+export const rewriteRepository = async (
+  repository: Repository,
+  types: readonly string[],
+  rewrite: () => Promise<void>,
+): Promise<void> => {
+  const before = await listFiles(repository, types)
+  try {
+    // Only the coordinator takes locks here, so any lock is from a command that was killed.
+    for (const name of ['locks', 'tmp'])
+      await rm(join(repository.folder, name), { recursive: true, force: true })
+    await rewrite()
+  } finally {
+    const after = await listFiles(repository, types)
+    await deleteFiles(
+      repository,
+      Object.keys(before).filter((file) => !(file in after)),
+    )
+    repository.volumes.revision += 1
+  }
+}
+
 /** Throws `copy.space` unless the coordinator's disk has room for this many bytes beside its reserve. */
 export const requireSpace = async (
   { freeBytes }: Pick<Context, 'freeBytes'>,
@@ -97,20 +122,20 @@ export type NewFile = {
   readonly file: string
   readonly bytes: number
   readonly content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>
+  /** Examines the complete file before it enters the repository. */
+  readonly isWanted?: (path: string) => Promise<boolean>
 }
 
 /** Adds a file durably. Throws `copy.damaged` unless it has the checksum in its name, so none can be changed. */
 export const addFile = async (
   context: Pick<Context, 'freeBytes'>,
   repository: Repository,
-  { file, bytes, content }: NewFile,
+  { file, bytes, content, isWanted }: NewFile,
 ): Promise<void> => {
   await requireSpace(context, repository, bytes)
-  const [partial, path, hash] = [
-    join(repository.folder, 'tmp', randomUUID()),
-    pathIn(repository, file),
-    createHash('sha256'),
-  ]
+  const partial = join(repository.folder, 'tmp', randomUUID())
+  const path = pathIn(repository, file)
+  const hash = createHash('sha256')
   const hashed = async function* (): AsyncGenerator<Uint8Array> {
     for await (const chunk of content) {
       hash.update(chunk)
@@ -123,29 +148,33 @@ export const addFile = async (
     await pipeline(hashed, createWriteStream(partial, { mode: 0o600, flush: true, highWaterMark: 1_048_576 }))
     if (hash.digest('hex') !== repositoryHashOf(file))
       throw new DroverError('copy.damaged', `${file} doesn't have the checksum in its name`)
+    if ((await isWanted?.(partial)) === false) return
     await rename(partial, path)
     await fsyncPath(dirname(path))
     repository.volumes.damaged.delete(file)
+    repository.volumes.storedFiles += 1
   } finally {
     await rm(partial, { force: true })
   }
 }
 
 /** Reads every file, and marks those that don't have their checksum. Returns their number. */
-export const scrubRepository = async (repository: Repository, signal: AbortSignal): Promise<number> => {
+export const scrubRepository = async (
+  repository: Repository,
+  signal: AbortSignal,
+  types?: readonly string[],
+): Promise<number> => {
   const { volumes } = repository
-  for (const [file, bytes] of Object.entries(await listFiles(repository))) {
+  for (const [file, bytes] of Object.entries(await listFiles(repository, types))) {
     signal.throwIfAborted()
     const hash = createHash('sha256')
     try {
       for await (const chunk of uploadOfFile(pathIn(repository, file), { bytes, sha256: '' }).read(0, bytes))
         hash.update(chunk)
     } catch {
-      if ((await stat(pathIn(repository, file)).catch(orEmpty(null))) === null) continue
+      if (!(await hasFile(repository, file))) continue
     }
-    if (hash.digest('hex') !== repositoryHashOf(file)) volumes.damaged.add(file)
+    if (hash.digest('hex') !== repositoryHashOf(file)) markDamaged(volumes, file)
   }
-  // The copies are compared even without damage, because a file may be missing.
-  volumes.revision += 1
   return volumes.damaged.size
 }

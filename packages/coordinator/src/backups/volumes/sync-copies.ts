@@ -5,64 +5,64 @@ import {
   repositoryHashOf,
   repositoryPathOf,
 } from '@drover/protocol/volumes'
-import { countFailure, isRetryDue } from '../../core/backups/backoff.ts'
+import { countFailure } from '../../core/backups/backoff.ts'
+import { type CopyAction, isUpdateDue } from '../../core/volumes/copies.ts'
 import type { Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/epochs.ts'
-import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
-import {
-  type CopyLocation,
-  copyLocationsOf,
-  isCopyCurrent,
-  isSyncDue,
-} from '../../fleet/state/volume-copies.ts'
-import { type RepositoryCopy, VOLUMES_TASK } from '../../fleet/state/volumes.ts'
-import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
-import type { HostRow } from '../../store/hosts.ts'
+import { type CopyLocation, copyLocationsOf } from '../../fleet/state/volume-copies.ts'
+import { markDamaged, type RepositoryCopy, VOLUMES_TASK } from '../../fleet/state/volumes.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 import { isDamage } from '../archives/archive-files.ts'
 import type { StoredFile, TargetStore } from '../targets/target-store.ts'
 import { uploadOfBytes, uploadOfFile } from '../targets/upload.ts'
+import { receiveFile } from './authenticate-files.ts'
 import { repositoryOf, updateRepository } from './open-repository.ts'
 import { loadRecords } from './records.ts'
-import { addFile, listRepository, pathIn, type Repository } from './repository-files.ts'
+import { listRepository, pathIn, type Repository } from './repository-files.ts'
 import { runStep, type VolumeJob } from './run-step.ts'
 
 export type SyncDeps = Pick<Context, 'db' | 'state' | 'now' | 'keys' | 'dataDir' | 'freeBytes' | 'epoch'>
 type Sync = { readonly repository: Repository; readonly copy: RepositoryCopy }
 
-/** A copy that is too full for new files mustn't hold back the prune that would make room. */
-const markReturned = (copy: RepositoryCopy): void => void (copy.synced ??= { revision: -1, at: 0 })
-
-/** Runs one comparison of a copy, and records how it went. */
+/** `sync` calls `onReturned` once the copy has returned every file that the coordinator lacks. */
 const track = async (
   context: SyncDeps,
   { repository, copy }: Sync,
-  sync: () => Promise<unknown>,
+  sync: (onReturned: () => Promise<void>) => Promise<unknown>,
 ): Promise<void> => {
-  const { revision } = repository.volumes
+  const { volumes } = repository
+  const { revision, storedFiles } = volumes
+  const onReturned = async (): Promise<void> => {
+    await loadRecords(context, repository)
+    copy.returned = revision
+  }
   copy.isSyncing = true
   try {
-    // Even a copy that has no room for new files returns the lost ones.
     try {
-      await sync()
+      await sync(onReturned)
     } finally {
       await loadRecords(context, repository)
     }
-    Object.assign(copy, { synced: { revision, at: context.now() }, failure: undefined })
+    Object.assign(copy, { returned: revision, synced: { revision, at: context.now() }, failure: undefined })
   } catch (error) {
     const message = errorMessageOf(error)
     copy.failure = { ...countFailure(copy.failure, context.now()), message }
-    // A host asks for space only after it has returned everything.
-    if (error instanceof DroverError && error.code === 'step.space') markReturned(copy)
     throw error
   } finally {
+    // What the copy has returned can complete a backup.
+    if (volumes.incomplete.size > 0 && volumes.storedFiles !== storedFiles) volumes.additions += 1
     copy.isSyncing = false
     wakeTask(context.state, VOLUMES_TASK)
   }
 }
 
-type TargetSync = Sync & { readonly store: TargetStore; readonly signal: AbortSignal }
+type TargetSync = {
+  readonly repository: Repository
+  readonly store: TargetStore
+  readonly signal: AbortSignal
+  readonly onReturned: () => Promise<void>
+}
 
 /** Tries each version of a file. One that is damaged everywhere is left to the other copies. */
 const recoverFile = async (
@@ -72,7 +72,7 @@ const recoverFile = async (
 ) => {
   for (const version of versions)
     try {
-      return await addFile(context, repository, {
+      return await receiveFile(context, repository, {
         file,
         bytes: version.bytes,
         content: store.read(version, signal),
@@ -99,8 +99,7 @@ const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<void> =>
     new Map([...versions].map(([file, all]) => [file, sizeOf(file, all)])),
   )
   for (const file of recover) await recoverFile(context, sync, [file, versions.get(file) ?? []])
-  await loadRecords(context, repository)
-  markReturned(sync.copy)
+  await sync.onReturned()
   for (const file of add) {
     const [sha256, bytes = 0] = [repositoryHashOf(file), listing.files[file]]
     const upload =
@@ -109,7 +108,7 @@ const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<void> =>
         : uploadOfFile(pathIn(repository, file), { bytes, sha256 })
     await store.write(pathOf(file), upload, signal).catch(async (error: unknown) => {
       if (isDamage(error) && file in (await listRepository(repository)).files)
-        repository.volumes.damaged.add(file)
+        markDamaged(repository.volumes, file)
       throw error
     })
   }
@@ -130,18 +129,16 @@ export type TargetJob = {
 export const dueTargetSyncs = (context: SyncDeps, target: string, store: TargetStore): readonly TargetJob[] =>
   [...context.state.clusters.values()].flatMap((cluster) => {
     const repository = repositoryOf(context, cluster.uid)
+    if (repository === null || repository.volumes.backups === null) return []
     const { copy } =
-      (repository &&
-        copyLocationsOf(context.state, cluster).find(({ name, host }) => host === null && name === target)) ??
-      {}
-    if (
-      repository === null ||
-      copy === undefined ||
-      !(copy.isSyncing || isSyncDue(repository.volumes, copy, context.now()))
-    )
-      return []
+      copyLocationsOf(context.state, cluster).find(({ name, host }) => host === null && name === target) ?? {}
+    const isDue = (one: RepositoryCopy): boolean =>
+      isUpdateDue({ repository: repository.volumes, now: context.now() }, one)
+    if (copy === undefined || !(copy.isSyncing || isDue(copy))) return []
     const run = (signal: AbortSignal) =>
-      track(context, { repository, copy }, () => syncTarget(context, { repository, copy, store, signal }))
+      track(context, { repository, copy }, (onReturned) =>
+        syncTarget(context, { repository, store, signal, onReturned }),
+      )
     return [{ key: `volumes/${cluster.uid}`, slot: 'volumes', run }]
   })
 
@@ -151,38 +148,22 @@ const setHolder = ({ context, cluster }: VolumeJob, host: HostId, holds: boolean
     return stored && { ...stored, holders: holds ? [...others, host] : others }
   })
 
-type HostSync = Sync & { readonly host: HostRow; readonly action: 'update' | 'leave' | 'remove' }
-
-const syncHost = (job: VolumeJob, { repository, copy, host, action }: HostSync): Promise<void> =>
-  track(job.context, { repository, copy }, async () => {
-    const { budgetBytes } = await readSettingOrDefault(job.context.db, 'backup-hosts')
+/** Starts a host's `volume.copy`, whose failure is recorded in the state. A target has its own replicator. */
+export const startHostSync = (job: VolumeJob, { host: id, copy }: CopyLocation, action: CopyAction): void => {
+  const { context, cluster } = job
+  const host = id === null ? undefined : context.state.hosts.get(id)
+  const repository = repositoryOf(context, cluster.uid)
+  if (host === undefined || repository === null) return
+  track(context, { repository, copy }, async (onReturned) => {
+    const { budgetBytes } = await readSettingOrDefault(context.db, 'backup-hosts')
     if (!repository.holders.includes(host.id)) await setHolder(job, host.id, true)
-    await runStep(job, ['volume.copy', host], { repository: repository.name, copy: action, budgetBytes })
+    try {
+      await runStep(job, ['volume.copy', host], { repository: repository.name, copy: action, budgetBytes })
+    } catch (error) {
+      // A host asks for space only after it has returned everything, and a prune may make that room.
+      if (error instanceof DroverError && error.code === 'step.space') await onReturned()
+      throw error
+    }
     if (action === 'remove') await setHolder(job, host.id, false)
-  })
-
-/** A host that is no longer chosen keeps its copy until the chosen places have everything. */
-export const startHostSyncs = (job: VolumeJob, repository: Repository): void => {
-  const [{ state, now }, { volumes }] = [job.context, repository]
-  const locations = copyLocationsOf(state, job.cluster)
-  const chosen = locations.filter(({ isChosen }) => isChosen)
-  const isReplaced =
-    chosen.length > 0 &&
-    chosen.every(({ copy }) => isCopyCurrent(volumes, copy)) &&
-    !isDbRestoreUnconfirmed(state)
-  const actionFor = ({ isChosen, copy }: CopyLocation): HostSync['action'] | null => {
-    if (isChosen) return isSyncDue(volumes, copy, now()) ? 'update' : null
-    if (copy.isSyncing || volumes.isPruning) return null
-    if (copy.synced === null) return 'leave'
-    return isReplaced ? 'remove' : null
-  }
-  for (const location of locations) {
-    const [host, action, { copy }] = [
-      location.host && state.hosts.get(location.host),
-      actionFor(location),
-      location,
-    ]
-    if (host && action !== null && canTakeOrders(state, host) && isRetryDue('host', copy.failure, now()))
-      syncHost(job, { repository, copy, host, action }).catch(() => undefined)
-  }
+  }).catch(() => undefined)
 }

@@ -47,7 +47,7 @@ import { buildPlannerInput } from '../planner-input.ts'
 import { forgetPendingPlans } from '../../fleet/state/pending-plans.ts'
 import { secretsRolledBackBy } from '../../fleet/state/secret-revisions.ts'
 import { findRenderingChanges } from '../../core/planner/addons/changed-values.ts'
-import { noteBackupAges } from '../volumes/backup-notes.ts'
+import { noteBackupAges, noteEndingBackups } from '../volumes/backup-notes.ts'
 
 /** A plan's database row and its parsed content. */
 export type StoredPlan = { readonly row: PlanRow; readonly plan: Plan }
@@ -173,6 +173,7 @@ export const createPlan = async (
     ...unlisted.map(unlistedBinaryFinding),
     ...findRenderingChanges(config, base),
     ...noteBackupAges(context, base, resolved),
+    ...noteEndingBackups(context, base, input.spec),
   ]
   const adminOnly = (await hasUnapprovedBinary(context, unlisted)) ? [IMPORTED_BINARY] : []
   const plan = planWithDiffs(context, config, { runnersUp, findings: [...findings, ...added], adminOnly })

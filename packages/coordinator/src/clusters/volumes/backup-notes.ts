@@ -1,9 +1,10 @@
-import { createMessage, type Finding, type ResolvedConfig } from '@drover/protocol'
-import { formatDuration } from '@drover/protocol/summary'
+import { type ClusterSpec, createMessage, type Finding, type ResolvedConfig } from '@drover/protocol'
+import { formatDuration, formatNameList } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
+import { exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { volumeStatusesOf } from '../../fleet/state/volume-status.ts'
+import { type VolumeStatus, volumeStatusesOf } from '../../fleet/state/volume-status.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isRecoveringVolumes } from '../../fleet/state/volume-copies.ts'
 
@@ -45,5 +46,27 @@ export const noteBackupAges = (
     return isKnown && ages.length === 0
       ? []
       : [finding('note', createMessage('finding.volume-backup-ages', args), [id])]
+  })
+}
+
+/** Names the claims that are backed up now, and no longer would be with another spec. */
+export const noteEndingBackups = (
+  { state, now }: Pick<Context, 'state' | 'now'>,
+  cluster: ClusterRow | undefined,
+  spec: ClusterSpec,
+): readonly Finding[] => {
+  const reasonOf = ({ claim, mode }: VolumeStatus): string | null =>
+    claim === undefined || mode === null
+      ? null
+      : (exclusionOf(spec, claim.template) ?? whyNotCovered(spec, claim))
+  const statuses = cluster === undefined ? [] : volumeStatusesOf(state, cluster, now())
+  return [...Map.groupBy(statuses, reasonOf)].flatMap(([reason, own]) => {
+    const claims = formatNameList(
+      own.map(({ name }) => name),
+      MAX_LISTED,
+    )
+    return reason === null
+      ? []
+      : [finding('note', createMessage('finding.volume-backups-end', { claims, reason }))]
   })
 }

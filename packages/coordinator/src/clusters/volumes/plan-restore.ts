@@ -4,7 +4,7 @@ import { formatDuration } from '@drover/protocol/summary'
 import { claimNameOf, type VolumeRestore } from '@drover/protocol/volumes'
 import { podCommandOf } from '../../backups/volumes/back-up-claim.ts'
 import { archOf } from '../../backups/volumes/run-step.ts'
-import { claimRuleOf, storageFolderOf } from '../../core/backups/volume-policy.ts'
+import { approvedFoldersOf, claimRuleOf, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -35,7 +35,8 @@ const chooseBackups = async (restore: Restore): Promise<readonly Chosen[]> => {
   const chosen = (await selectVolumes(context, cluster, restore))
     .filter(({ state }) => lost === undefined || state === 'lost')
     .flatMap((status) => {
-      const backup = status.backups.find(({ snapshot }) => snapshot.startsWith(id))
+      const lastFull = id === '' ? status.backups.find((one) => one === status.lastFull) : undefined
+      const backup = lastFull ?? status.backups.find(({ snapshot }) => snapshot.startsWith(id))
       if (backup === undefined && claims !== undefined)
         throw unknown(`${status.name} has no backup ${id}`.trim(), cluster)
       return backup === undefined ? [] : [{ ...status, backup }]
@@ -77,20 +78,26 @@ const chooseHost = ({ context: { state }, cluster, onto }: Restore, { host, back
 }
 
 /** The claim as it is now, because its labels or size may have changed since the backup. */
-const templateOf = ({ context, cluster, as }: Restore, { claim, backup, state }: Chosen): Item['claim'] => {
-  const current = claim === undefined || state === 'not-covered' ? backup.claim : claim.template
+const templateOf = ({ context, cluster, as }: Restore, { claim, backup }: Chosen): Item['claim'] => {
+  const current = claim === undefined || claim.volume?.local === null ? backup.claim : claim.template
   if (as === undefined) return current
   const renamed = { ...current, name: as, labels: {}, annotations: {} }
   if (volumesOf(context.state, cluster).claims?.has(claimNameOf(renamed)) !== true) return renamed
   throw new DroverError('resource.conflict', `the claim ${claimNameOf(renamed)} exists: choose another name`)
 }
 
+/** A volume from a folder in `volumeBackups.folders` returns there, which may be another disk than k3s's. */
+const approvedStorageOf = ({ spec }: ClusterRow, { path = '' }: VolumeBackup): string | undefined =>
+  approvedFoldersOf(spec).find((folder) => folder === parentFolderOf(spec, path))
+
 const itemOf = (restore: Restore, chosen: Chosen): Item => {
   const [{ cluster, as }, { snapshot, load }] = [restore, chosen.backup]
   const [claim, host] = [templateOf(restore, chosen), chooseHost(restore, chosen)]
   // Under a new name there is no pod that could load a dump, so the volume gets it as a file.
   const isLoaded = as === undefined && load !== null
+  const storage = approvedStorageOf(cluster, chosen.backup)
   return {
+    ...(storage === undefined ? {} : { storage }),
     claim,
     snapshot,
     volume: `pvc-${randomUUID()}`,
@@ -101,8 +108,8 @@ const itemOf = (restore: Restore, chosen: Chosen): Item => {
   }
 }
 
-const obstacleOf = ({ claim, state }: Chosen): string | null => {
-  if (state === 'not-covered') return "it isn't a local-path volume now"
+const obstacleOf = ({ claim }: Chosen): string | null => {
+  if (claim?.volume?.local === null) return "it isn't a folder on one host now"
   const pod = claim?.barePod ?? null
   return pod === null
     ? null
@@ -141,6 +148,9 @@ const findingsOf = (
       'note',
       createMessage('finding.volume-restore', { claim, age, backup: backup.snapshot.slice(0, 8) }),
     ),
+    ...(id === undefined && backup === chosen.lastFull
+      ? [finding('note', createMessage('finding.volume-restore-last-full', { claim }))]
+      : []),
     ...(id === undefined && earlier !== backup
       ? [
           finding(

@@ -31,7 +31,7 @@ export const isRetryDue = (
   now: Time,
 ): boolean => {
   const delays = DELAYS_MS[kind]
-  return (
-    attempts === undefined || now - attempts.at >= (delays[Math.min(attempts.failed, delays.length) - 1] ?? 0)
-  )
+  // After the clock was set back, the last attempt lies in the future.
+  if (attempts === undefined || attempts.at > now) return true
+  return now - attempts.at >= (delays[Math.min(attempts.failed, delays.length) - 1] ?? 0)
 }

@@ -6,6 +6,7 @@ import {
   type RetentionPolicy,
   type RetentionReason,
 } from '@drover/protocol/backups'
+import { type CopyStanding, mayDeleteCopy } from './deletion-rule.ts'
 import { applyRetention } from './retention.ts'
 
 export type CopyRetention = {
@@ -66,9 +67,6 @@ export const judgeCopies = (
 
 const COPIES_PER_SERIES = 2
 
-/** `unproved` is a copy on a host that was caught lying, until it has answered a challenge for it. */
-export type CopyStanding = 'good' | 'unproved' | 'damaged'
-
 type DatedBackup = { readonly path: string; readonly at: Time }
 type HeldBackup = DatedBackup & { readonly standing: CopyStanding }
 
@@ -101,12 +99,17 @@ export const planCopyChange = ({ held, available, now }: SeriesOnHost): CopyChan
   const missing = available.filter(({ path }) => !isHeld(path))
   const wanted = newestFirst([...held.filter(({ path }) => isHeld(path)), ...missing], now)
   const add = wanted.slice(0, COPIES_PER_SERIES).find(({ path }) => !isHeld(path))
-  const good = held.filter(({ standing }) => standing === 'good')
-  const olderThan = (last: DatedBackup | undefined): readonly string[] =>
-    held.filter(({ at, path }) => at < (last?.at ?? 0) && path !== add?.path).map(({ path }) => path)
+  const replacedBy = (copies: readonly HeldBackup[], count: number): readonly string[] => {
+    const proved = newestFirst(copies, now).filter(({ standing }) => standing === 'proved')
+    const oldestKept = proved.slice(count - 1, count)
+    const isReplaced = (old: HeldBackup): boolean =>
+      mayDeleteCopy([oldestKept.filter(({ at }) => at > old.at).map(({ standing }) => standing)])
+    return held.filter((old) => old.path !== add?.path && isReplaced(old)).map(({ path }) => path)
+  }
+  const added = add === undefined ? [] : [{ ...add, standing: 'proved' as const }]
   return {
     add: add?.path ?? null,
-    drop: olderThan(newestFirst([...good, ...(add === undefined ? [] : [add])], now)[COPIES_PER_SERIES - 1]),
-    spare: add === undefined ? [] : olderThan(newestFirst(good, now)[0]),
+    drop: replacedBy([...held, ...added], COPIES_PER_SERIES),
+    spare: add === undefined ? [] : replacedBy(held, 1),
   }
 }

@@ -85,7 +85,7 @@ it('1,000 clusters on 10,000 hosts are spread evenly, and new hosts move no copi
 
 it('newer copies than the coordinator has, and copies from a wrong clock, are neither replaced nor deleted', () => {
   const dated = (at: number) => ({ path: String(at), at })
-  const held = [5, 6, 999].map((at) => ({ ...dated(at), standing: 'good' as const }))
+  const held = [5, 6, 999].map((at) => ({ ...dated(at), standing: 'proved' as const }))
   expect(planCopyChange({ held, available: [dated(4)], now: 10 })).toEqual({ add: null, drop: [], spare: [] })
   expect(planCopyChange({ held, available: [dated(7)], now: 10 })).toEqual({
     add: '7',

@@ -64,7 +64,10 @@ const bestOf = <T extends RetentionItem>(period: readonly T[]): readonly T[] =>
   [...period.filter(({ at, since }) => since - at <= LATE_ARRIVAL_MS), ...period].slice(0, 1)
 
 /** Applies the counts to good backups, newest first. The newest always stays. */
-const selectByCounts = <T extends RetentionItem>(good: readonly T[], policy: RetentionPolicy): Kept<T> => [
+export const selectByCounts = <T extends RetentionItem>(
+  good: readonly T[],
+  policy: RetentionPolicy,
+): Kept<T> => [
   ...keep(good.slice(0, Math.max(1, policy.last ?? 0)), 'last'),
   ...PERIODS.filter(([rule]) => (policy[rule] ?? 0) > 0).flatMap(([rule, periodOf]) => {
     const periods = [...Map.groupBy(good, ({ at }) => periodOf(at)).values()]

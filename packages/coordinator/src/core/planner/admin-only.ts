@@ -10,6 +10,7 @@ import {
 import { registriesPathOf } from '@drover/protocol/files'
 import { isHarmlessSetting, itemsOf, settingNameOf, settingsIn } from '@drover/protocol/options'
 import { k3sOptionsFor, secretUsesOf } from '@drover/protocol/spec'
+import { approvedFoldersOf } from '../volumes/policy.ts'
 import { finding } from './finding.ts'
 import { formatFirst } from './cluster-state/names.ts'
 import type { ApprovedConfig } from './desired-state/addon-file.ts'
@@ -98,6 +99,10 @@ const dumpRulesOf = (spec: ClusterSpec | undefined): readonly string[] =>
 const addsPodCommand = (spec: ClusterSpec, approved: ClusterSpec | undefined): boolean =>
   dumpRulesOf(spec).some((rule) => !dumpRulesOf(approved).includes(rule))
 
+/** Its volumes are read as root, and whoever can create a PersistentVolume chooses their paths. */
+const addsVolumeFolder = (spec: ClusterSpec, approved: ClusterSpec | undefined): boolean =>
+  approvedFoldersOf(spec).some((folder) => !approvedFoldersOf(approved ?? {}).includes(folder))
+
 const MAX_NAMES = 8
 
 /**
@@ -112,6 +117,7 @@ export const withAdminOnlyChanges = (
   const names = [
     ...adminOnlyChangesOf(plan.spec, approved?.spec),
     ...(addsPodCommand(plan.spec, approved?.spec) ? ['the commands in volumeBackups'] : []),
+    ...(addsVolumeFolder(plan.spec, approved?.spec) ? ['volumeBackups.folders'] : []),
     ...rotatedSecretsOf(plan, approved),
     ...others,
   ]

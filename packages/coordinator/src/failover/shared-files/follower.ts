@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { createWriteStream } from 'node:fs'
-import { rename, rm, stat, utimes } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { readdir, rename, rm, stat, utimes } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { fsyncPath } from '@drover/protocol/node'
 import { makePrivateFolder, orIfMissing } from '../../backups/snapshots/backup-folders.ts'
@@ -14,7 +14,8 @@ import {
 } from '../../store/postgres/shared-file-rows.ts'
 import { describeSpaceShortage, freeDiskBytes, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import { isSameFile, isSharedPath, SHARED_FOLDERS } from './large-files.ts'
-import { inSafeOrder, lacksArchive } from '../../core/backups/file-pair.ts'
+import { mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
+import { archivePathOf, inSafeOrder, lacksArchive } from '../../core/backups/file-pair.ts'
 import { type BackupFailure, countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 
 const PAGE_SIZE = 2_000
@@ -76,6 +77,20 @@ export async function* sharedFileChanges(db: Db, revision: number): AsyncGenerat
 type Pending = { readonly row: SharedFileRow; failure?: BackupFailure }
 
 /**
+ * Whether a file is part of the last complete backup in a folder that is `behind`, because newer files have
+ * yet to be copied. Each copy's checksum was verified when it was written.
+ */
+const isLastBackup = async (root: string, path: string, behind: ReadonlySet<string>): Promise<boolean> => {
+  const folder = dirname(path)
+  if (!behind.has(folder)) return false
+  const names: readonly string[] = await orIfMissing(readdir(join(root, folder)), [])
+  const complete = names.flatMap((name) => archivePathOf(name) ?? []).filter((name) => names.includes(name))
+  const own = archivePathOf(basename(path)) ?? basename(path)
+  const others = complete.filter((name) => name !== own)
+  return complete.includes(own) && !mayDeleteCopy([others.map(() => 'proved')])
+}
+
+/**
  * It deletes a file only if the database records its deletion. An empty or older database therefore costs no
  * backup: the next active coordinator publishes what is missing.
  */
@@ -103,10 +118,13 @@ export const createFollower = (db: Db, root: string): Follower => {
   return {
     catchUp: async (signal, onCopy) => {
       await readChanges()
+      const added = [...pending.values()].filter(({ row }) => row.content !== null)
+      const behind = new Set(added.map(({ row }) => dirname(row.path)))
       for (const path of inSafeOrder([...pending.keys()], (one) => pending.get(one)?.row.content === null)) {
         signal.throwIfAborted()
         const entry = pending.get(path)
         if (entry === undefined || (entry.row.content !== null && lacksArchive(path, held))) continue
+        if (entry.row.content === null && (await isLastBackup(root, path, behind))) continue
         if (!isRetryDue('standby', entry.failure, performance.now())) continue
         try {
           await apply(entry.row, signal, onCopy)

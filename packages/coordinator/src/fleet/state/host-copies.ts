@@ -1,7 +1,7 @@
 import type { HostId, Message, Time } from '@drover/protocol'
 import type { BackupManifest, SignedManifest } from '@drover/protocol/backups'
 import type { SeriesPlacement } from '../../core/backups/place-copies.ts'
-import type { CopyStanding } from '../../core/backups/copy-retention.ts'
+import type { CopyStanding } from '../../core/backups/deletion-rule.ts'
 import { type BackupAttempts, countFailure, isRetryDue } from '../../core/backups/backoff.ts'
 
 export const HOST_COPIES_TASK = 'copy-backups-to-hosts'
@@ -84,7 +84,7 @@ export const emptyHostCopyState = (): HostCopyState => ({
 export const standingOf = ({ caughtAt }: CopyHolder, copy: HeldCopy, now: Time): CopyStanding => {
   if (copy.isDamaged) return 'damaged'
   const isSuspect = caughtAt !== null && now - caughtAt < DAY_MS
-  return isSuspect && copy.provedAt === null ? 'unproved' : 'good'
+  return isSuspect && copy.provedAt === null ? 'unproved' : 'proved'
 }
 
 export const recordProblem = (

@@ -4,7 +4,7 @@ import { hostLocationKey, targetLocationKey } from './archives.ts'
 import { isTargetFor, listTargets } from './backup-index.ts'
 import type { FleetState } from './fleet-state.ts'
 import { hostNameOf } from './host-name.ts'
-import { type ClusterVolumes, type RepositoryCopy, repositoryCopyOf, volumesOf } from './volumes.ts'
+import { type RepositoryCopy, repositoryCopyOf, volumesOf } from './volumes.ts'
 
 /** A place with a copy of a cluster's repository. A host that is no longer chosen has one until it is removed. */
 export type CopyLocation = {
@@ -14,7 +14,6 @@ export type CopyLocation = {
   readonly copy: RepositoryCopy
 }
 
-const RESYNC_MS = 3_600_000
 /** How long hosts get to connect to a coordinator that has just started. */
 const RECONNECT_MS = 90_000
 
@@ -43,15 +42,6 @@ export const copyLocationsOf = (
   }))
 }
 
-export const isCopyCurrent = ({ revision }: ClusterVolumes, { synced }: RepositoryCopy): boolean =>
-  synced?.revision === revision
-
-export const isSyncDue = (volumes: ClusterVolumes, copy: RepositoryCopy, now: Time): boolean =>
-  volumes.backups !== null &&
-  !volumes.isPruning &&
-  !copy.isSyncing &&
-  (!isCopyCurrent(volumes, copy) || now - (copy.synced?.at ?? 0) >= RESYNC_MS)
-
 /** True while a coordinator without backups may still get them from a copy, as after its recovery. */
 export const isRecoveringVolumes = (state: FleetState, cluster: ClusterRow, now: Time): boolean => {
   const { repository, backups } = volumesOf(state, cluster)
@@ -64,7 +54,7 @@ export const isRecoveringVolumes = (state: FleetState, cluster: ClusterRow, now:
     backups === null ||
     state.hostCopies.placements === null ||
     copyLocationsOf(state, cluster).some(
-      ({ host, copy }) => copy.synced === null && copy.failure === undefined && mayAnswer(host),
+      ({ host, copy }) => copy.returned === null && copy.failure === undefined && mayAnswer(host),
     )
   )
 }

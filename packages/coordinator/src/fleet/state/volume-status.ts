@@ -1,6 +1,8 @@
 import { type ClusterSpec, nextCronTime, parseCron, type Time, wallClockOf } from '@drover/protocol'
+import { formatSize } from '@drover/protocol/summary'
 import type { Claim, Volume } from '@drover/protocol/volumes'
-import { claimRuleOf, exclusionOf, volumePolicyOf } from '../../core/backups/volume-policy.ts'
+import { dueTimeOf, fullBackupsOf } from '../../core/volumes/history.ts'
+import { claimRuleOf, exclusionOf, volumePolicyOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
@@ -13,7 +15,11 @@ import type { ClusterVolumes, VolumeBackup } from './volumes.ts'
 export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & {
   readonly claim: Claim | undefined
   readonly host: HostRow | undefined
+  /** The complete backups, newest first. `history` also has the incomplete ones. */
   readonly backups: readonly VolumeBackup[]
+  readonly history: readonly VolumeBackup[]
+  /** The last full backup, while the newer ones are far smaller and nobody has accepted that. */
+  readonly lastFull: VolumeBackup | undefined
   /** When its next backup is due, or null if it gets none. */
   readonly dueAt: Time | null
 }
@@ -37,7 +43,9 @@ export const hostOfClaim = (
     (host) => nodeNameOfHost(resolved, host) === claim?.volume?.local?.node,
   )
 
-type Subject = Pick<VolumeStatus, 'name' | 'host' | 'backups'> & { readonly claim: Claim }
+type Subject = Pick<VolumeStatus, 'name' | 'host' | 'backups' | 'history' | 'lastFull'> & {
+  readonly claim: Claim
+}
 type Verdict = Pick<VolumeStatus, 'state' | 'reason'>
 
 /** A lost volume gets no scheduled backups, because an empty one would become the newest. */
@@ -56,12 +64,10 @@ const lossOf = (
 /** Returns null for a claim that is backed up on schedule. */
 const whyUnscheduled = ({ spec }: ClusterRow, volumes: ClusterVolumes, subject: Subject): Verdict | null => {
   const { template, volume, isDeleting } = subject.claim
-  if (volume?.local === null)
-    return {
-      state: 'not-covered',
-      reason: `it isn't a local-path volume (class: ${template.storageClass || 'none'})`,
-    }
-  const [loss, exclusion] = [lossOf(volumes, subject), exclusionOf(spec, template)]
+  const obstacle = whyNotCovered(spec, subject.claim)
+  if (obstacle !== null) return { state: 'not-covered', reason: obstacle }
+  const loss = lossOf(volumes, subject)
+  const exclusion = exclusionOf(spec, template)
   if (loss !== null && (exclusion === null || subject.backups.length > 0))
     return { state: 'lost', reason: loss }
   if (exclusion !== null) return { state: 'excluded', reason: exclusion }
@@ -70,18 +76,31 @@ const whyUnscheduled = ({ spec }: ClusterRow, volumes: ClusterVolumes, subject: 
 }
 
 /** A restored volume counts as saved, because the backup that filled it is still there. */
-const isSaved = ({ claim: { uid, volume }, backups: [newest] }: Subject): boolean =>
+export const isSaved = ({
+  claim: { uid, volume },
+  backups: [newest],
+}: Pick<Subject, 'claim' | 'backups'>): boolean =>
   newest !== undefined && (newest.claimUid === uid || volume?.restore === 'complete')
 
-const scheduleOf = ({ spec }: ClusterRow, { claim, backups: [newest] }: Subject, now: Time) => {
-  const mode = claimRuleOf(spec, claim.template)?.mode ?? 'live'
-  return { mode, dueAt: newest?.mode === mode && newest.at <= now ? nextTimeAfter(spec)(newest) : now }
+const backupsOf = ({ backups: all, incomplete }: ClusterVolumes, name: string) => {
+  const history = all?.get(name) ?? []
+  const isComplete = ({ snapshot }: VolumeBackup): boolean => !incomplete.has(snapshot)
+  const full = fullBackupsOf(history)
+  const lastFull = full[0] === history[0] ? undefined : (full.find(isComplete) ?? full[0])
+  return { history, backups: history.filter(isComplete), lastFull }
+}
+
+export const describeShrinking = ({ history, lastFull }: Pick<Subject, 'history' | 'lastFull'>): string => {
+  const bytes = history[0]?.bytes ?? 0
+  const now = bytes === 0 ? 'it is empty' : `it has only ${formatSize(bytes)}`
+  return `${now}, and had ${formatSize(lastFull?.bytes ?? 0)} in backup ${lastFull?.snapshot.slice(0, 8) ?? ''}`
 }
 
 const verdictOf = ({ failures }: ClusterVolumes, subject: Subject, lateMs: number): Verdict => {
   const failure = failures.get(subject.name)
   if (failure !== undefined) return { state: 'failed', reason: failure.message }
   if (lateMs > OVERDUE_MS) return { state: 'failed', reason: 'its scheduled backup is overdue' }
+  if (subject.lastFull !== undefined) return { state: 'shrunk', reason: describeShrinking(subject) }
   return isSaved(subject)
     ? { state: 'saved', reason: null }
     : { state: 'pending', reason: 'it awaits its first backup' }
@@ -96,16 +115,19 @@ export const volumeStatusesOf = (
   const volumes = state.volumes.get(cluster.uid)
   if (volumes === undefined) return []
   const statusOf = (name: string): VolumeStatus => {
-    const [claim, backups = []] = [volumes.claims?.get(name), volumes.backups?.get(name)]
+    const claim = volumes.claims?.get(name)
+    const { backups, history, lastFull } = backupsOf(volumes, name)
     const host = hostOfClaim(state, cluster, claim)
-    const common = { name, claim, host, backups, mode: null, dueAt: null }
+    const common = { name, claim, host, backups, history, lastFull, mode: null, dueAt: null }
     if (volumes.claims === null)
       return { ...common, state: 'pending', reason: "the cluster hasn't reported its claims" }
     if (claim === undefined) return { ...common, state: 'deleted', reason: 'the claim no longer exists' }
-    const subject = { name, claim, host, backups }
+    const subject = { ...common, claim }
     const unscheduled = whyUnscheduled(cluster, volumes, subject)
     if (unscheduled !== null) return { ...common, ...unscheduled }
-    const { mode, dueAt } = scheduleOf(cluster, subject, now)
+    const mode = claimRuleOf(cluster.spec, claim.template)?.mode ?? 'live'
+    const { incomplete } = volumes
+    const dueAt = dueTimeOf(history, { mode, now, incomplete, nextTimeAfter: nextTimeAfter(cluster.spec) })
     return { ...common, mode, dueAt, ...verdictOf(volumes, subject, now - (dueAt ?? now)) }
   }
   return [...new Set([...(volumes.claims?.keys() ?? []), ...(volumes.backups?.keys() ?? [])])]

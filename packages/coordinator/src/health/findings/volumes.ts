@@ -1,36 +1,34 @@
 import { createMessage, type Finding, type Time } from '@drover/protocol'
 import { formatDuration, formatNameList, pluralize } from '@drover/protocol/summary'
-import { LOW_DISK_SHARE } from '../../backups/volumes/prune-repository.ts'
-import { claimRuleOf, volumeSettingsOf } from '../../core/backups/volume-policy.ts'
+import { claimRuleOf, exclusionOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf, openRequests } from '../../fleet/state/queries.ts'
 import { workingRunOf } from '../../fleet/state/run-progress.ts'
-import { type CopyLocation, copyLocationsOf, isCopyCurrent } from '../../fleet/state/volume-copies.ts'
 import {
+  describeShrinking,
   earlierBackupOf,
+  isSaved,
   OVERDUE_MS,
   type VolumeStatus,
   volumeStatusesOf,
 } from '../../fleet/state/volume-status.ts'
-import type { ClusterVolumes } from '../../fleet/state/volumes.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { FOREIGN_HOST } from '../foreign-hosts.ts'
 import { COPY_GRACE_MS } from './missing-copies.ts'
+import {
+  FAILURES_BEFORE_ALERT,
+  findRepositoryProblems,
+  type VolumeFindingInput as Input,
+} from './volume-repository.ts'
 
-type Input = {
-  readonly state: FleetState
-  readonly cluster: ClusterRow
-  readonly volumes: ClusterVolumes
-  readonly all: readonly VolumeStatus[]
-  readonly now: Time
-}
-
-/** The third attempt comes six minutes after the first, so a reboot raises no alert. */
-const FAILURES_BEFORE_ALERT = 3
+const MAX_NAMED_CLAIMS = 50
 const RECREATED_NOTICE_MS = 7 * 86_400_000
 
-const namesOf = (volumes: readonly VolumeStatus[]): string => formatNameList(volumes.map(({ name }) => name))
+const namesOf = (volumes: readonly VolumeStatus[]): string =>
+  formatNameList(
+    volumes.map(({ name }) => name),
+    MAX_NAMED_CLAIMS,
+  )
 
 /** Counts the hosts' folders, so that a cluster without volume backups needn't be asked for its claims. */
 const findUnprotected = (state: FleetState, { spec, resolved }: ClusterRow): readonly Finding[] => {
@@ -47,9 +45,10 @@ const findUnprotected = (state: FleetState, { spec, resolved }: ClusterRow): rea
 const findFailures = ({ cluster, volumes, all, now }: Input): readonly Finding[] => {
   const failed = all.filter(({ state }) => state === 'failed')
   const isUrgent = ({ name, dueAt }: VolumeStatus): boolean => {
-    const { failed: attempts = 0, isDiskFull = false } = volumes.failures.get(name) ?? {}
+    const { failed: attempts = 0, isDiskFull = false, isOwned = false } = volumes.failures.get(name) ?? {}
     return (
       isDiskFull ||
+      isOwned ||
       attempts >= FAILURES_BEFORE_ALERT ||
       (now - (dueAt ?? now) > OVERDUE_MS && volumes.active?.claim !== name)
     )
@@ -118,58 +117,34 @@ const findDatabases = ({ cluster, all }: Input): readonly Finding[] =>
       : [finding('note', createMessage('finding.volume-database', { claims: namesOf(own), database }))],
   )
 
-const isBehind = ({ volumes, all, now }: Input, { isChosen, copy }: CopyLocation): boolean =>
-  isChosen &&
-  !isCopyCurrent(volumes, copy) &&
-  (copy.failure?.failed ?? 0) >= FAILURES_BEFORE_ALERT &&
-  all.some(({ backups }) => backups.some(({ at }) => at > (copy.synced?.at ?? 0) && now - at > COPY_GRACE_MS))
+/** Whatever the reason, a claim is named unless it has a current backup, an alert of its own, or is excluded. */
+const findClaimsWithoutBackup = ({ cluster, all }: Input): readonly Finding[] => {
+  const isUnsaved = ({ claim, state, backups }: VolumeStatus): boolean =>
+    claim !== undefined &&
+    exclusionOf(cluster.spec, claim.template) === null &&
+    (state === 'not-covered' || state === 'pending' || (state === 'lost' && backups.length === 0))
+  const hasEnded = ({ claim, state, backups }: VolumeStatus): boolean =>
+    claim !== undefined && state === 'not-covered' && isSaved({ claim, backups })
+  return [...Map.groupBy(all.filter(isUnsaved), ({ reason }) => reason ?? '')].map(([reason, own]) => {
+    const args = { cluster: cluster.name, claims: namesOf(own), reason }
+    return finding(own.some(hasEnded) ? 'asks' : 'note', createMessage('finding.volumes-not-backed-up', args))
+  })
+}
 
-/** A cluster's own tokens read these findings, so they name no foreign host and quote no target's error. */
-const findMissingCopies = (input: Input): readonly Finding[] =>
-  copyLocationsOf(input.state, input.cluster)
-    .filter((location) => isBehind(input, location))
-    .map(({ name, host, copy }) => {
-      const isMember = host !== null && Object.hasOwn(input.cluster.resolved.roles, host)
-      const location = host === null || isMember ? name : FOREIGN_HOST
-      const reason = isMember ? (copy.failure?.message ?? '') : 'it fails'
-      return finding(
-        'asks',
-        createMessage('finding.volume-copy-behind', { cluster: input.cluster.name, location, reason }),
-      )
-    })
-
-const findRepositoryProblems = ({
-  cluster,
-  volumes: { freeShare, pruneFailure },
-}: Input): readonly Finding[] => [
-  ...(freeShare < LOW_DISK_SHARE && volumeSettingsOf(cluster.spec) !== null
-    ? [
-        finding(
-          'asks',
-          createMessage('finding.volume-disk', { cluster: cluster.name, free: Math.floor(freeShare * 100) }),
-        ),
-      ]
-    : []),
-  ...(pruneFailure !== undefined && pruneFailure.failed >= FAILURES_BEFORE_ALERT
-    ? [
-        finding(
-          'asks',
-          createMessage('finding.volume-prune-failed', {
-            cluster: cluster.name,
-            reason: pruneFailure.message,
-          }),
-        ),
-      ]
-    : []),
-]
+const findShrunk = ({ cluster: { name: cluster }, all }: Input): readonly Finding[] =>
+  all
+    .filter(({ mode, lastFull }) => mode !== null && lastFull !== undefined)
+    .map((one) => ({ cluster, claim: one.name, change: describeShrinking(one) }))
+    .map((args) => finding('asks', createMessage('finding.volume-shrunk', args)))
 
 const CHECKS = [
   findStoppedWorkloads,
   findLostData,
   findUnreadable,
   findFailures,
+  findShrunk,
   findRepositoryProblems,
-  findMissingCopies,
+  findClaimsWithoutBackup,
   findDatabases,
 ]
 

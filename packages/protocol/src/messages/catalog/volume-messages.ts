@@ -18,6 +18,7 @@ export const VOLUME_MESSAGES = {
   'step.volume.load': 'load the dump in the pod of {claim}: {command}',
   'outline.restore-volumes': 'restores {count|volume}',
   'volumes.restored': 'restored {claims} in cluster {cluster}',
+  'volumes.accepted': '{who} accepted the loss of data in {claim} or its backups',
   'volumes.deleted': '{who} deleted the backups of {claim}',
 
   'finding.volumes-unprotected': {
@@ -48,6 +49,33 @@ export const VOLUME_MESSAGES = {
       command: 'drover volume restore {cluster} --lost',
     },
   },
+  'finding.volume-shrunk': {
+    text: '{claim} in {cluster} has suddenly shrunk: {change}. Its full backups are kept',
+    fix: 'check that its disk is mounted. To get the data back: drover volume restore {cluster} {claim}. If the change is intended: drover volume accept {cluster} {claim}',
+    condition: { type: 'BackupRecent', reason: 'VolumeShrunk' },
+  },
+  'finding.volume-backups-incomplete': {
+    text: "{count} of {claim} in {cluster} can't be restored, because no copy has returned the missing data (complete: {left}). Nothing is pruned meanwhile",
+    fix: 'bring back any host or target with a copy. To give those backups up: drover volume accept {cluster} {claim}',
+    condition: { type: 'BackupRestorable', reason: 'VolumeBackupIncomplete' },
+  },
+  'finding.volumes-not-backed-up': {
+    text: 'no backup has the current data of {claims} in {cluster}: {reason}',
+    fix: 'change that, or list the claim in volumeBackups.exclude; drover get volumes {cluster} shows each claim',
+    condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
+  },
+  'finding.volume-backups-end': {
+    text: 'the backups of {claims} end with this change: {reason}. The existing ones stay',
+    fix: NO_ACTION,
+  },
+  'finding.volume-prune-held': {
+    text: "the volume backups of {cluster} aren't pruned, because {locations} may have files that the coordinator lacks",
+    fix: 'bring that host or target back, or remove it from Drover if it is permanently lost; drover get hosts shows the hosts',
+  },
+  'finding.volume-restore-last-full': {
+    text: '{claim} has shrunk since its last full backup, so that one is restored. --backup chooses another',
+    fix: NO_ACTION,
+  },
   'finding.volume-recreated': {
     text: 'the claim {claim} in {cluster} was created again; backup {backup} is the newest of the earlier one',
     fix: 'to get that data back, run drover volume restore {cluster} {claim} --backup {backup}',
@@ -67,7 +95,7 @@ export const VOLUME_MESSAGES = {
     condition: { type: 'BackupRedundant', reason: 'VolumeCopyBehind' },
   },
   'finding.volume-prune-failed': {
-    text: "the volume backups of {cluster} can't be pruned or repaired: {reason}",
+    text: "the volume backups of {cluster} can't be checked, pruned or repaired: {reason}",
     fix: 'fix that cause, then run drover backup verify {cluster}',
     condition: { type: 'BackupRestorable', reason: 'VolumePruneFailed' },
   },

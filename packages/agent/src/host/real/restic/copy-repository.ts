@@ -69,18 +69,16 @@ export const copyRepository = async (
     if (!copy.updates) return
     const total = sum(Object.values(listing.files))
     const growth = sum(add.map((file) => listing.files[file] ?? 0))
-    const removeOld = (): Promise<void> =>
-      forEach('removing', remove, (file) => rm(pathOf(file), { force: true }))
-    // Removing first leaves the copy incomplete for a while, so it is done only if that makes the new files fit.
-    await copy.checkSpace({ total, growth }).catch(async () => {
-      await copy.checkSpace({ total, growth: growth - sum(remove.map((file) => own.get(file) ?? 0)) })
-      await removeOld()
-    })
+    const freed = sum(remove.map((file) => own.get(file) ?? 0))
+    // The old files go last, because their backups need them until the files that replace them are here.
+    const isBrief = freed > 0
+    if (add.length > 0) await copy.checkSpace({ total, growth: growth - freed, isBrief: growth <= freed })
+    if (add.length > 0 && isBrief) await copy.checkSpace({ total, growth, isBrief })
     await forEach('fetching', add, async (file) => {
-      await copy.checkSpace({ total, growth: listing.files[file] ?? 0 })
+      await copy.checkSpace({ total, growth: listing.files[file] ?? 0, isBrief })
       await download(client, folder, file)
     })
-    await removeOld()
+    await forEach('removing', remove, (file) => rm(pathOf(file), { force: true }))
   } finally {
     client.close()
   }

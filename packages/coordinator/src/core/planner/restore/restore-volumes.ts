@@ -28,7 +28,8 @@ const actionFor = (
   item: Item,
   [kind, host]: readonly [(typeof STAGES)[number], Member],
 ): Action => {
-  const { storage, restic } = request.params
+  const { restic } = request.params
+  const storage = item.storage ?? request.params.storage
   const { claim, volume, snapshot, node, replaces, load } = item
   const why = createMessage('why.volume.restore', { who: request.askedBy })
   const backup = {

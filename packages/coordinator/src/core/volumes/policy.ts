@@ -1,8 +1,8 @@
 import { type ClusterSpec, K3S_LAYOUT } from '@drover/protocol'
 import type { RetentionPolicy } from '@drover/protocol/backups'
 import { k3sOptionsFor } from '@drover/protocol/spec'
-import type { ClaimTemplate } from '@drover/protocol/volumes'
-import { DEFAULT_BACKUPS_KEPT } from './choose-backups.ts'
+import type { Claim, ClaimTemplate } from '@drover/protocol/volumes'
+import { DEFAULT_BACKUPS_KEPT } from '../backups/choose-backups.ts'
 
 type Settings = Exclude<ClusterSpec['volumeBackups'], false | undefined>
 export type ClaimRule = NonNullable<Settings['claims']>[number]
@@ -46,9 +46,43 @@ export const claimRuleOf = (
   claim: ClaimTemplate,
 ): ClaimRule | undefined => volumeSettingsOf(spec)?.claims?.find(selects(claim))
 
+const withoutFinalSlash = (path: string): string => path.replace(/\/+$/, '')
+
+const defaultStorageOf = (spec: ClusterSpec): string =>
+  `${withoutFinalSlash(String(k3sOptionsFor(spec, 'server')['data-dir'] ?? K3S_LAYOUT.data))}/storage`
+
 /** The folder in which k3s creates local-path volumes. */
-export const storageFolderOf = (spec: ClusterSpec): string => {
-  const options = k3sOptionsFor(spec, 'server')
-  const [folder, data = K3S_LAYOUT.data] = [options['default-local-storage-path'], options['data-dir']]
-  return String(folder ?? `${String(data)}/storage`).replace(/\/+$/, '')
+export const storageFolderOf = (spec: ClusterSpec): string =>
+  withoutFinalSlash(
+    String(k3sOptionsFor(spec, 'server')['default-local-storage-path'] ?? defaultStorageOf(spec)),
+  )
+
+/** The folders that an admin has approved in the spec. */
+export const approvedFoldersOf = (spec: Pick<ClusterSpec, 'volumeBackups'>): readonly string[] =>
+  (volumeSettingsOf(spec)?.folders ?? []).map(withoutFinalSlash)
+
+/**
+ * Returns the folder that a volume must stay within during its backup, or null if its path isn't allowed.
+ * Whoever can create a PersistentVolume chooses that path. k3s's default folder stays allowed when the spec
+ * names another, because k3s doesn't move volumes.
+ */
+export const parentFolderOf = (spec: ClusterSpec, volumePath: string): string | null => {
+  const path = withoutFinalSlash(volumePath.replaceAll(/\/+/g, '/'))
+  if (path.split('/').includes('..')) return null
+  const approved = approvedFoldersOf(spec)
+  const parent = [storageFolderOf(spec), defaultStorageOf(spec), ...approved].find((folder) =>
+    path.startsWith(`${folder}/`),
+  )
+  return parent ?? (approved.includes(path) ? path.slice(0, path.lastIndexOf('/')) || '/' : null)
+}
+
+/** Returns why a claim's volume can't be backed up with this spec, or null if it can or doesn't exist yet. */
+export const whyNotCovered = (spec: ClusterSpec, { template, volume }: Claim): string | null => {
+  if (volume === null) return null
+  if (volume.local === null)
+    return `it isn't a local-path volume, or another folder on one host (class: ${template.storageClass || 'none'})`
+  const { path } = volume.local
+  return claimRuleOf(spec, template)?.mode === 'dump' || parentFolderOf(spec, path) !== null
+    ? null
+    : `its folder ${path} isn't below one in volumeBackups.folders`
 }

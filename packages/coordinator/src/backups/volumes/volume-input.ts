@@ -1,0 +1,134 @@
+// Reads the input of `decideVolumeWork` from the fleet's state.
+import { type HostId, NO_CLUSTER, type StepParams } from '@drover/protocol'
+import type { ClaimState, HostedCopy, VolumeInput } from '../../core/volumes/decide-work.ts'
+import { claimRuleOf, volumePolicyOf } from '../../core/volumes/policy.ts'
+import type { Context } from '../../fleet/context.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { stepParamsOf } from '../../fleet/state/orders.ts'
+import { openRequests } from '../../fleet/state/queries.ts'
+import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
+import { workingRunOf } from '../../fleet/state/run-progress.ts'
+import { type CopyLocation, copyLocationsOf, isRecoveringVolumes } from '../../fleet/state/volume-copies.ts'
+import type { VolumeStatus } from '../../fleet/state/volume-status.ts'
+import { type ClusterVolumes, type VolumeBackup, volumesOf } from '../../fleet/state/volumes.ts'
+import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { OrderRow } from '../../store/orders.ts'
+
+type Deps = Pick<Context, 'state' | 'now'>
+
+/** Below this share of free disk space, the status warns, and pruning is more frequent. */
+export const LOW_DISK_SHARE = 0.15
+/** Limits the load on the coordinator. */
+const MAX_BACKUPS = 4
+
+/** Returns the recent orders, open or not, whose tickets are for a cluster's repository. */
+export const repositoryOrdersOf = (
+  { orders }: FleetState,
+  cluster: ClusterRow,
+  name: string,
+): readonly OrderRow[] => [
+  ...orders.where('cluster', cluster.name).filter(({ kind }) => kind.startsWith('volume.')),
+  ...orders
+    .where('cluster', NO_CLUSTER)
+    .filter(
+      (order) =>
+        order.kind === 'volume.copy' &&
+        (stepParamsOf(order) as StepParams<'volume.copy'>).repository === name,
+    ),
+]
+
+export const snapshotsBeingRestored = (state: FleetState, { name }: ClusterRow): ReadonlySet<string> =>
+  new Set(
+    openRequests(state, name).flatMap(({ kind, params }) =>
+      kind === 'restore-volumes' ? params.volumes.map(({ snapshot }) => snapshot) : [],
+    ),
+  )
+
+export const hasOpenBackup = (state: FleetState, { name }: ClusterRow): boolean =>
+  state.orders
+    .where('cluster', name)
+    .some(({ kind, endedAt }) => endedAt === null && /^(?:volume\.backup|workload\.)/.test(kind))
+
+/** A host runs one of these steps at a time, whichever cluster it is for. */
+export const isQueueBusy = ({ orders }: FleetState, host: HostId): boolean =>
+  orders.where('host', host).some(({ kind, endedAt }) => endedAt === null && kind.startsWith('volume.'))
+
+/** Returns what must end before the cluster's next backup can begin, or null. */
+export const backupHoldOf = ({ state, now }: Deps, cluster: ClusterRow): string | null => {
+  if (workingRunOf(state, cluster.name) !== null) return "the cluster's run has ended"
+  if (isRecoveringVolumes(state, cluster, now())) return 'the earlier backups are fetched from their copies'
+  if (volumesOf(state, cluster).needsRepair) return 'the damaged backups are repaired'
+  if (hasOpenBackup(state, cluster)) return 'an earlier backup has ended'
+  const running = [...state.volumes.values()].filter(({ active }) => active !== null).length
+  return running >= MAX_BACKUPS ? 'a backup of another cluster has ended' : null
+}
+
+export type LocatedCopy = HostedCopy & { readonly location: CopyLocation }
+
+const copiesOf = (state: FleetState, cluster: ClusterRow): readonly LocatedCopy[] => {
+  const reserved = new Set([...state.volumes.values()].map(({ active }) => active?.reserved))
+  return copyLocationsOf(state, cluster).map((location) => {
+    const { host, isChosen, copy } = location
+    const row = host === null ? undefined : state.hosts.get(host)
+    const isReachable = row === undefined || canTakeOrders(state, row)
+    return { ...copy, host, isChosen, isReachable, isReserved: host !== null && reserved.has(host), location }
+  })
+}
+
+const claimStateOf = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { name, claim, host, history, dueAt }: VolumeStatus,
+): ClaimState<VolumeBackup> => {
+  const { requested, failures } = volumesOf(state, cluster)
+  const isCopying = (id: HostId): boolean =>
+    copyLocationsOf(state, cluster).some((location) => location.host === id && location.copy.isSyncing)
+  const mode = (claim && claimRuleOf(cluster.spec, claim.template)?.mode) ?? 'live'
+  const isBusy = (id: HostId): boolean => mode === 'stop' && (isQueueBusy(state, id) || isCopying(id))
+  return {
+    name,
+    history,
+    mode,
+    dueAt,
+    isRequested: requested.has(name),
+    failure: failures.get(name),
+    host: host === undefined ? null : { id: host.id, isBusy: isBusy(host.id) },
+  }
+}
+
+/** Each runs restic on the coordinator, so the fleet does one at a time. */
+const isMaintaining = ({ work }: ClusterVolumes): boolean =>
+  work?.kind === 'check' || work?.kind === 'repair' || work?.kind === 'prune'
+
+export const volumeInputOf = (
+  context: Deps,
+  cluster: ClusterRow,
+  statuses: readonly VolumeStatus[],
+): VolumeInput<VolumeBackup, LocatedCopy> => {
+  const { state } = context
+  const volumes = volumesOf(state, cluster)
+  const { repository, work, read } = volumes
+  const isConfirmed = !isDbRestoreUnconfirmed(state)
+  return {
+    now: context.now(),
+    repository: volumes,
+    copies: state.hostCopies.placements === null ? null : copiesOf(state, cluster),
+    mayDelete: isConfirmed && workingRunOf(state, cluster.name) === null,
+    claims: statuses.map((status) => claimStateOf(state, cluster, status)),
+    retention: volumePolicyOf(cluster.spec).retention,
+    needed: snapshotsBeingRestored(state, cluster),
+    may: {
+      backUp: work === null && read?.error === null && backupHoldOf(context, cluster) === null,
+      followSchedule: isConfirmed,
+      stopWorkloads: volumes.startFailure === undefined,
+      maintain: work === null && ![...state.volumes.values()].some(isMaintaining),
+    },
+    maintenance: repository && {
+      prunedAt: repository.prunedAt,
+      isDiskLow: volumes.freeShare < LOW_DISK_SHARE,
+      failure: volumes.pruneFailure,
+      isInUse: repositoryOrdersOf(state, cluster, repository.name).some(({ endedAt }) => endedAt === null),
+    },
+  }
+}

@@ -1,0 +1,106 @@
+// Decides what happens to the copies of a cluster's repository, and what they allow the coordinator to delete.
+import type { Time } from '@drover/protocol'
+import { type BackupAttempts, isRetryDue } from '../backups/backoff.ts'
+import { type CopyStanding, mayDeleteCopy } from '../backups/deletion-rule.ts'
+
+/** What the coordinator has learned about its own repository since its start. */
+export type RepositoryState = {
+  /** Counts the changes that the copies need. */
+  readonly revision: number
+  /** Counts the changes that need a new check. */
+  readonly additions: number
+  /** The last check of the repository's structure, and the additions that it covers. */
+  readonly checked: { readonly additions: number; readonly at: Time } | null
+  /** The revision at which damage was last found. */
+  readonly damageRevision: number
+  readonly needsRepair: boolean
+  /** The snapshots that still lacked data after the last repair. */
+  readonly incomplete: ReadonlySet<string>
+  /** Set during a prune or a repair, which nothing else may disturb. */
+  readonly isPruning: boolean
+}
+
+/** A host's or a target's copy. */
+export type CopyState = {
+  /** False for a host that only keeps its copy until the chosen locations have everything. */
+  readonly isChosen: boolean
+  readonly isReachable: boolean
+  /** Its host's queue must stay free for the backup of a stopped workload. */
+  readonly isReserved: boolean
+  /** The revision at which it last returned every file that the coordinator lacked. */
+  readonly returned: number | null
+  /** The revision that it last had, and when. */
+  readonly synced: { readonly revision: number; readonly at: Time } | null
+  readonly failure: BackupAttempts | undefined
+  readonly isSyncing: boolean
+}
+
+/** Each action first returns the files that the coordinator lacks. `leave` does nothing else. */
+export type CopyAction = 'update' | 'leave' | 'remove'
+
+export type CopiesInput<C extends CopyState = CopyState> = {
+  readonly now: Time
+  readonly repository: RepositoryState
+  /** Null until the coordinator has chosen the hosts that store copies. */
+  readonly copies: readonly C[] | null
+  /** False while a run changes the cluster, or a restore of the database isn't confirmed. */
+  readonly mayDelete: boolean
+}
+
+const RESYNC_MS = 3_600_000
+/** A disk can lose files at any time, so an older check proves nothing. */
+const MAX_CHECK_AGE_MS = 900_000
+
+export const isChecked = ({ checked, additions, needsRepair }: RepositoryState): boolean =>
+  checked?.additions === additions && !needsRepair
+
+/** The standing of the backups that the coordinator lists. */
+export const ownStandingOf = ({ repository, now }: CopiesInput): CopyStanding => {
+  const isFresh = Math.abs(now - (repository.checked?.at ?? -Infinity)) < MAX_CHECK_AGE_MS
+  return isChecked(repository) && isFresh ? 'proved' : 'unproved'
+}
+
+export const isCopyCurrent = (
+  { revision }: Pick<RepositoryState, 'revision'>,
+  { synced }: Pick<CopyState, 'synced'>,
+): boolean => synced?.revision === revision
+
+/** False while a copy may have files that the coordinator has lost. */
+export const hasReturnedAll = (
+  { damageRevision }: Pick<RepositoryState, 'damageRevision'>,
+  { returned }: Pick<CopyState, 'returned'>,
+): boolean => returned !== null && returned >= damageRevision
+
+/** A copy verifies each file's checksum when it stores it, so one that is current is proved. */
+const isReplaced = ({ repository, copies, mayDelete }: CopiesInput): boolean => {
+  const chosen = (copies ?? []).filter(({ isChosen }) => isChosen)
+  const standings = chosen.map((copy): CopyStanding =>
+    isCopyCurrent(repository, copy) ? 'proved' : 'unproved',
+  )
+  return mayDelete && repository.incomplete.size === 0 && mayDeleteCopy(standings.map((one) => [one]))
+}
+
+const canSync = ({ repository, now }: CopiesInput, copy: CopyState): boolean =>
+  copy.isReachable &&
+  !copy.isReserved &&
+  !copy.isSyncing &&
+  !repository.isPruning &&
+  isRetryDue('host', copy.failure, now)
+
+/** True if a copy that is no longer chosen waits only for a check of the repository. */
+export const isRemovalDue = (input: CopiesInput, copy: CopyState): boolean =>
+  !copy.isChosen && canSync(input, copy) && hasReturnedAll(input.repository, copy) && isReplaced(input)
+
+export const isUpdateDue = (
+  { repository, now }: Pick<CopiesInput, 'repository' | 'now'>,
+  copy: Pick<CopyState, 'synced'>,
+): boolean =>
+  !repository.isPruning &&
+  (!isCopyCurrent(repository, copy) || Math.abs(now - (copy.synced?.at ?? 0)) >= RESYNC_MS)
+
+export const copyActionOf = (input: CopiesInput, copy: CopyState): CopyAction | null => {
+  if (!canSync(input, copy)) return null
+  if (copy.isChosen) return isUpdateDue(input, copy) ? 'update' : null
+  if (!hasReturnedAll(input.repository, copy)) return 'leave'
+  return isRemovalDue(input, copy) && mayDeleteCopy([[ownStandingOf(input)]]) ? 'remove' : null
+}

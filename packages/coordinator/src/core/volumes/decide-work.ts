@@ -1,0 +1,159 @@
+import type { Time } from '@drover/protocol'
+import type { RetentionPolicy } from '@drover/protocol/backups'
+import type { BackupMode } from '@drover/protocol/volumes'
+import { type BackupAttempts, isRetryDue } from '../backups/backoff.ts'
+import { mayDeleteCopy } from '../backups/deletion-rule.ts'
+import {
+  type CopiesInput,
+  type CopyAction,
+  copyActionOf,
+  type CopyState,
+  hasReturnedAll,
+  isChecked,
+  isRemovalDue,
+  ownStandingOf,
+} from './copies.ts'
+import { expiredBackupsOf } from './expiry.ts'
+import type { BackupRecord } from './history.ts'
+
+/** A claim that exists or has backups. */
+export type ClaimState<B extends BackupRecord = BackupRecord> = {
+  readonly name: string
+  /** All its backups, newest first. */
+  readonly history: readonly B[]
+  readonly mode: BackupMode
+  /** Null if it gets no scheduled backups. */
+  readonly dueAt: Time | null
+  readonly isRequested: boolean
+  /** `isOwned`: a controller keeps its workload running, so stopping it again would be in vain. */
+  readonly failure: (BackupAttempts & { readonly isOwned: boolean }) | undefined
+  /** Identifies the host with its folder, and says whether a copy or a drill occupies that host's queue. */
+  readonly host: { readonly id: string; readonly isBusy: boolean } | null
+}
+
+/** The state of one cluster's volumes. */
+export type VolumeInput<B extends BackupRecord, C extends HostedCopy> = CopiesInput<C> & {
+  readonly claims: readonly ClaimState<B>[]
+  readonly retention: RetentionPolicy
+  /** The snapshots that an open restore needs. */
+  readonly needed: ReadonlySet<string>
+  /** Which work may begin. A cluster does one piece at a time, and some are limited for the whole fleet. */
+  readonly may: Readonly<Record<'backUp' | 'followSchedule' | 'stopWorkloads' | 'maintain', boolean>>
+  /** Null before the first backup has created the repository. */
+  readonly maintenance: {
+    readonly prunedAt: Time
+    readonly isDiskLow: boolean
+    readonly failure: BackupAttempts | undefined
+    /** A host has an open order for the repository. */
+    readonly isInUse: boolean
+  } | null
+}
+
+export type HostedCopy = CopyState & { readonly host: string | null }
+type Input = VolumeInput<BackupRecord, HostedCopy>
+
+export type VolumeWork<B> =
+  | { readonly kind: 'backup'; readonly claim: string }
+  | { readonly kind: 'expire'; readonly backups: readonly B[] }
+  | { readonly kind: 'check' | 'repair' | 'prune' }
+
+export type VolumeDecision<B, C> = {
+  readonly work: VolumeWork<B> | null
+  readonly syncs: readonly { readonly copy: C; readonly action: CopyAction }[]
+}
+
+const HOUR_MS = 3_600_000
+const DAY_MS = 24 * HOUR_MS
+
+/** Returns the claims that wait for a backup: the requested ones, and then the longest overdue. */
+const waitingClaimsOf = ({ claims, may, now, repository }: Input): readonly ClaimState[] => {
+  // A backup would refer to the data that is missing.
+  if (!may.backUp || repository.needsRepair) return []
+  const isDue = ({ mode, dueAt, failure }: ClaimState): boolean =>
+    dueAt !== null &&
+    (mode !== 'stop' || (may.stopWorkloads && failure?.isOwned !== true)) &&
+    (dueAt <= now || failure !== undefined) &&
+    isRetryDue('coordinator', failure, now)
+  const due = may.followSchedule ? claims.filter(isDue) : []
+  return [
+    ...claims.filter(({ isRequested }) => isRequested),
+    ...due.toSorted((a, b) => (a.dueAt ?? 0) - (b.dueAt ?? 0)),
+  ]
+}
+
+const isIdle = ({ copies, maintenance }: Input): boolean =>
+  copies !== null && maintenance?.isInUse === false && copies.every(({ isSyncing }) => !isSyncing)
+
+export const isPruneTime = ({ maintenance, now }: Pick<Input, 'maintenance' | 'now'>): boolean =>
+  maintenance !== null && Math.abs(now - maintenance.prunedAt) >= (maintenance.isDiskLow ? HOUR_MS : DAY_MS)
+
+/**
+ * restic takes files that are still on their way back for garbage, and their deletion would reach the copies.
+ * So every known copy must have returned what it has, whether it is chosen and reachable or not.
+ */
+const isPruneDue = (input: Input): boolean => {
+  const { repository, copies, mayDelete } = input
+  return (
+    mayDelete &&
+    isPruneTime(input) &&
+    isIdle(input) &&
+    repository.incomplete.size === 0 &&
+    (copies ?? []).every((copy) => hasReturnedAll(repository, copy))
+  )
+}
+
+/** A repair deletes no data, so it waits only for the copies that can return the intact files now. */
+const isRepairDue = (input: Input): boolean =>
+  isIdle(input) &&
+  (input.copies ?? []).every(
+    (copy) => hasReturnedAll(input.repository, copy) || !copy.isReachable || copy.failure !== undefined,
+  )
+
+const deletionOf = <B>(input: Input, expired: readonly B[]): VolumeWork<B> | null => {
+  if (expired.length > 0) return { kind: 'expire', backups: expired }
+  return isPruneDue(input) ? { kind: 'prune' } : null
+}
+
+const maintenanceOf = <B>(input: Input, expired: readonly B[]): VolumeWork<B> | null => {
+  const { repository, maintenance, may, now } = input
+  if (maintenance === null || !may.maintain || !isRetryDue('coordinator', maintenance.failure, now))
+    return null
+  if (repository.needsRepair) return isRepairDue(input) ? { kind: 'repair' } : null
+  const deletion = deletionOf(input, expired)
+  if (mayDeleteCopy([[ownStandingOf(input)]])) return deletion
+  const copies = input.copies ?? []
+  const isReturning = copies.some((copy) => copy.isSyncing && !hasReturnedAll(repository, copy))
+  const isWanted =
+    !isChecked(repository) || deletion !== null || copies.some((one) => isRemovalDue(input, one))
+  return isWanted && !isReturning ? { kind: 'check' } : null
+}
+
+/**
+ * Decides the next backup, check, repair, expiry or prune of a cluster's volumes, and which copies are
+ * synchronised meanwhile. Nothing is deleted unless a check has just found the remaining backups complete.
+ */
+export const decideVolumeWork = <B extends BackupRecord, C extends HostedCopy>(
+  input: VolumeInput<B, C>,
+): VolumeDecision<B, C> => {
+  const { claims, retention, now, repository, needed } = input
+  const expired = (input.mayDelete ? claims : [])
+    .flatMap(({ history }) =>
+      expiredBackupsOf(history, { retention, now, incomplete: repository.incomplete }),
+    )
+    .filter(({ snapshot }) => !needed.has(snapshot))
+  const waiting = waitingClaimsOf(input)
+  // A workload is stopped only once its backup can begin, and its host gets no new copy until then.
+  const next = waiting.find(({ mode, host }) => mode !== 'stop' || host?.isBusy !== true)
+  const reserved = new Set(waiting.flatMap(({ mode, host }) => (mode === 'stop' ? (host?.id ?? []) : [])))
+  const maintenance = maintenanceOf(input, expired)
+  // One check serves a round of backups. A prune goes first, because it may make room for them.
+  const isRoundOver = next === undefined || expired.some((backup) => next.history.includes(backup))
+  const backup = next === undefined ? null : ({ kind: 'backup', claim: next.name } as const)
+  const work = isRoundOver || isPruneDue(input) ? (maintenance ?? backup) : backup
+  if (work?.kind === 'prune' || work?.kind === 'repair') return { work, syncs: [] }
+  const syncs = (input.copies ?? []).flatMap((copy) => {
+    const action = copy.host !== null && reserved.has(copy.host) ? null : copyActionOf(input, copy)
+    return action === null ? [] : [{ copy, action }]
+  })
+  return { work, syncs }
+}

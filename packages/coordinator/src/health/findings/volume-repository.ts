@@ -1,0 +1,87 @@
+import { createMessage, type Finding, type Time } from '@drover/protocol'
+import { formatNameList, pluralize } from '@drover/protocol/summary'
+import { LOW_DISK_SHARE } from '../../backups/volumes/volume-input.ts'
+import { finding } from '../../core/planner/finding.ts'
+import { hasReturnedAll, isCopyCurrent } from '../../core/volumes/copies.ts'
+import { volumeSettingsOf } from '../../core/volumes/policy.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { type CopyLocation, copyLocationsOf } from '../../fleet/state/volume-copies.ts'
+import type { VolumeStatus } from '../../fleet/state/volume-status.ts'
+import type { ClusterVolumes } from '../../fleet/state/volumes.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { FOREIGN_HOST } from '../foreign-hosts.ts'
+import { COPY_GRACE_MS } from './missing-copies.ts'
+
+export type VolumeFindingInput = {
+  readonly state: FleetState
+  readonly cluster: ClusterRow
+  readonly volumes: ClusterVolumes
+  readonly all: readonly VolumeStatus[]
+  readonly now: Time
+}
+type Input = VolumeFindingInput
+
+/** The third attempt comes six minutes after the first, so a reboot raises no alert. */
+export const FAILURES_BEFORE_ALERT = 3
+const PRUNE_OVERDUE_MS = 2 * 86_400_000
+
+const isMember = ({ resolved }: ClusterRow, { host }: CopyLocation): boolean =>
+  host !== null && Object.hasOwn(resolved.roles, host)
+
+/** A cluster's own tokens read these findings, so they name no foreign host and quote no target's error. */
+const visibleNameOf = (cluster: ClusterRow, location: CopyLocation): string =>
+  location.host === null || isMember(cluster, location) ? location.name : FOREIGN_HOST
+
+const isBehind = ({ volumes, all, now }: Input, { isChosen, copy }: CopyLocation): boolean =>
+  isChosen &&
+  !isCopyCurrent(volumes, copy) &&
+  (copy.failure?.failed ?? 0) >= FAILURES_BEFORE_ALERT &&
+  all.some(({ backups }) => backups.some(({ at }) => at > (copy.synced?.at ?? 0) && now - at > COPY_GRACE_MS))
+
+const findMissingCopies = (input: Input): readonly Finding[] =>
+  copyLocationsOf(input.state, input.cluster)
+    .filter((location) => isBehind(input, location))
+    .map((location) => {
+      const { cluster } = input
+      const reason = isMember(cluster, location) ? (location.copy.failure?.message ?? '') : 'it fails'
+      const args = { cluster: cluster.name, location: visibleNameOf(cluster, location), reason }
+      return finding('asks', createMessage('finding.volume-copy-behind', args))
+    })
+
+const findLowDisk = ({ cluster, volumes: { freeShare } }: Input): readonly Finding[] => {
+  if (freeShare >= LOW_DISK_SHARE || volumeSettingsOf(cluster.spec) === null) return []
+  const args = { cluster: cluster.name, free: Math.floor(freeShare * 100) }
+  return [finding('asks', createMessage('finding.volume-disk', args))]
+}
+
+const findFailedMaintenance = ({ cluster, volumes: { pruneFailure } }: Input): readonly Finding[] => {
+  if (pruneFailure === undefined || pruneFailure.failed < FAILURES_BEFORE_ALERT) return []
+  const args = { cluster: cluster.name, reason: pruneFailure.message }
+  return [finding('asks', createMessage('finding.volume-prune-failed', args))]
+}
+
+const findHeldPrune = ({ state, cluster, volumes, now }: Input): readonly Finding[] => {
+  const isOverdue = now - (volumes.repository?.prunedAt ?? now) > PRUNE_OVERDUE_MS
+  const isStuck = ({ host, copy }: CopyLocation): boolean =>
+    copy.failure !== undefined || (host !== null && state.live.get(host)?.online !== true)
+  const awaited = copyLocationsOf(state, cluster).filter(
+    (location) => !hasReturnedAll(volumes, location.copy) && isStuck(location),
+  )
+  if (awaited.length === 0 || !(isOverdue || volumes.freeShare < LOW_DISK_SHARE)) return []
+  const locations = formatNameList(awaited.map((location) => visibleNameOf(cluster, location)))
+  return [finding('note', createMessage('finding.volume-prune-held', { cluster: cluster.name, locations }))]
+}
+
+const findIncomplete = ({ cluster, all }: Input): readonly Finding[] =>
+  all
+    .filter(({ history, backups }) => history.length > backups.length)
+    .map(({ name, history, backups }) => {
+      const count = pluralize(history.length - backups.length, 'backup')
+      const args = { cluster: cluster.name, claim: name, count, left: backups.length }
+      return finding('asks', createMessage('finding.volume-backups-incomplete', args))
+    })
+
+export const findRepositoryProblems = (input: Input): readonly Finding[] =>
+  [findIncomplete, findLowDisk, findFailedMaintenance, findMissingCopies, findHeldPrune].flatMap((check) =>
+    check(input),
+  )

@@ -1,0 +1,58 @@
+import { seededRandom } from '../builders/random.ts'
+
+export const HOUR_MS = 3_600_000
+export const DAY_MS = 24 * HOUR_MS
+
+export type ClaimName = 'data' | 'logs'
+export type HostName = 'node-1' | 'node-2'
+
+/** What can happen to a site with two claims and two hosts. `files` is how many get through before a failure. */
+export type VolumeEvent =
+  | { readonly kind: 'wait'; readonly backups: number; readonly gapMs: number }
+  | { readonly kind: 'jump'; readonly ms: number }
+  | { readonly kind: 'write' | 'empty' | 'recreate' | 'request' | 'accept'; readonly claim: ClaimName }
+  | { readonly kind: 'toggle-host' | 'wipe-host'; readonly host: HostName }
+  | { readonly kind: 'interrupt-copy' | 'fill-disk'; readonly files: number }
+  | { readonly kind: 'recover'; readonly host: HostName; readonly files: number | null }
+  | { readonly kind: 'lose-pack'; readonly pick: number }
+  | { readonly kind: 'free-disk' | 'junk' | 'restart' }
+
+export type VolumeSequence = {
+  readonly seed: number
+  readonly keep: number
+  readonly keepDaily: number
+  readonly events: readonly VolumeEvent[]
+}
+
+/** Draws a sequence. It doesn't depend on any state, so a real coordinator can replay it. */
+export const drawSequence = (seed: number, length = 14): VolumeSequence => {
+  const random = seededRandom(seed)
+  const pick = <T>(...all: readonly T[]): T => all[Math.floor(random() * all.length)] as T
+  const claim = (): ClaimName => pick('data', 'data', 'logs')
+  const host = (): HostName => pick('node-1', 'node-2')
+  const files = (): number => pick(0, 1, 2, 3, 5, 8)
+  const wait = (): VolumeEvent => ({
+    kind: 'wait',
+    backups: pick(1, 1, 2, 3),
+    gapMs: pick(6 * HOUR_MS, 6 * HOUR_MS, DAY_MS, 12 * DAY_MS),
+  })
+  const change = (): VolumeEvent => ({
+    kind: pick('write', 'write', 'empty', 'recreate', 'recreate', 'request', 'accept'),
+    claim: claim(),
+  })
+  const fault = (): VolumeEvent =>
+    pick<VolumeEvent>(
+      { kind: 'jump', ms: pick(HOUR_MS, -HOUR_MS, 40 * DAY_MS, -40 * DAY_MS) },
+      { kind: pick('toggle-host', 'toggle-host', 'wipe-host'), host: host() },
+      { kind: pick('interrupt-copy', 'fill-disk'), files: files() },
+      { kind: 'recover', host: host(), files: pick(null, files(), files()) },
+      { kind: 'lose-pack', pick: random() },
+      { kind: pick('free-disk', 'free-disk', 'junk', 'restart') },
+    )
+  return {
+    seed,
+    keep: pick(1, 2, 3),
+    keepDaily: pick(0, 0, 2),
+    events: Array.from({ length }, () => pick(wait, change, fault)()),
+  }
+}

@@ -1,0 +1,166 @@
+// Carries out the decisions of `decideVolumeWork` on model repositories, as `backups/volumes` does on real ones.
+import { planRepositoryCopy } from '@drover/protocol/volumes'
+import { type BackupAttempts, countFailure } from '../../../packages/coordinator/src/core/backups/backoff.ts'
+import type { CopyAction } from '../../../packages/coordinator/src/core/volumes/copies.ts'
+import { newestFirst } from '../../../packages/coordinator/src/core/volumes/history.ts'
+import type { ClaimName, HostName } from './events.ts'
+import type { Catalog, ModelBackup, Store } from './model-repository.ts'
+
+export type ModelCopy = {
+  returned: number | null
+  synced: { revision: number; at: number } | null
+  failure: BackupAttempts | undefined
+  /** The sync that is under way. */
+  running: { readonly action: CopyAction; readonly revision: number } | null
+}
+
+/** What survives a restart. A recovery keeps only `holders` and `prunedAt`, which are in the database. */
+export type Disk = { store: Store; deleted: string[]; holders: Set<HostName>; prunedAt: number }
+
+/** `copy` and `disk` count down the files that get through before the link breaks or the disk is full. */
+export type Limits = { copy: number; disk: number }
+
+const newCopy = (): ModelCopy => ({ returned: null, synced: null, failure: undefined, running: null })
+
+export class ModelCoordinator {
+  readonly repository = {
+    revision: 0,
+    additions: 0,
+    checked: null as { additions: number; at: number } | null,
+    damageRevision: 0,
+    needsRepair: false,
+    incomplete: new Set<string>(),
+    isPruning: false,
+  }
+  readonly copies: Record<HostName, ModelCopy> = { 'node-1': newCopy(), 'node-2': newCopy() }
+  readonly requested = new Set<ClaimName>()
+  readonly failures = new Map<ClaimName, BackupAttempts & { isOwned: boolean }>()
+  backups: readonly ModelBackup[] = []
+  readonly disk: Disk
+  private readonly catalog: Catalog
+  private readonly refused = new Set<string>()
+
+  constructor(catalog: Catalog, disk: Disk) {
+    this.catalog = catalog
+    this.disk = disk
+    this.loadRecords()
+  }
+
+  historyOf(claim: ClaimName): readonly ModelBackup[] {
+    return this.backups.filter((backup) => backup.claim === claim)
+  }
+
+  loadRecords(): void {
+    const all = [...this.disk.store].flatMap((file) => this.catalog.records.get(file) ?? [])
+    if (all.every((backup) => this.backups.includes(backup))) return
+    const ranked = all.toSorted((a, b) => Number(a.lineage !== undefined) - Number(b.lineage !== undefined))
+    this.backups = newestFirst([...new Map(ranked.map((backup) => [backup.snapshot, backup])).values()])
+    this.delete(all.filter((backup) => !this.backups.includes(backup)).map(({ file }) => file))
+    this.repository.additions += 1
+  }
+
+  record(backup: Omit<ModelBackup, 'file'>): void {
+    const file = this.catalog.name('records')
+    this.catalog.records.set(file, { ...backup, file })
+    this.disk.store.add(file)
+    this.loadRecords()
+  }
+
+  delete(files: readonly string[]): void {
+    this.disk.deleted.push(...files)
+    for (const file of files) this.disk.store.delete(file)
+    this.repository.revision += 1
+  }
+
+  forget(backups: readonly ModelBackup[]): void {
+    this.delete(backups.flatMap(({ file, snapshot }) => [file, snapshot]))
+    this.backups = this.backups.filter((backup) => !backups.includes(backup))
+  }
+
+  private markDamaged(): void {
+    this.repository.needsRepair = true
+    this.repository.revision += 1
+    this.repository.damageRevision = this.repository.revision
+  }
+
+  private isIntact(): boolean {
+    const { store } = this.disk
+    return (
+      this.catalog.indexedPacks(store).every((file) => store.has(file)) &&
+      !this.catalog.restores(store, this.backups).includes(false)
+    )
+  }
+
+  check(at: number): void {
+    if (!this.isIntact()) return this.markDamaged()
+    this.repository.checked = { additions: this.repository.additions, at }
+    this.repository.incomplete = new Set()
+  }
+
+  repair(at: number): void {
+    const { store } = this.disk
+    if (this.refused.size > 0 || !this.isIntact())
+      this.delete([...this.refused, ...this.catalog.rebuildIndex(store)])
+    this.refused.clear()
+    const restores = this.catalog.restores(store, this.backups)
+    const incomplete = this.backups.filter((_, index) => restores[index] !== true)
+    this.repository.incomplete = new Set(incomplete.map(({ snapshot }) => snapshot))
+    this.repository.checked = { additions: this.repository.additions, at }
+    this.repository.needsRepair = false
+  }
+
+  prune(at: number): void {
+    // restic refuses to prune while data is missing.
+    if (!this.isIntact()) return this.markDamaged()
+    this.delete(this.catalog.prune(this.disk.store, this.backups))
+    this.repository.additions += 1
+    this.disk.prunedAt = at
+  }
+
+  /** Takes a file that a copy returns, unless it is junk or an index of missing packs. */
+  private receive(file: string, from: Store): void {
+    if (file.endsWith('junk') && !file.startsWith('data/')) return void from.delete(file)
+    if (this.catalog.indexes.get(file)?.every((pack) => this.disk.store.has(pack)) !== false) {
+      this.disk.store.add(file)
+      this.refused.delete(file)
+      if (this.repository.incomplete.size > 0) this.repository.additions += 1
+    } else if (!this.refused.has(file)) {
+      this.refused.add(file)
+      this.markDamaged()
+    }
+  }
+
+  /** Returns false if a limit has ended it. */
+  private transfer(store: Store, action: CopyAction, limits: Limits): boolean {
+    const listing = {
+      files: Object.fromEntries([...this.disk.store].map((file) => [file, 1])),
+      deleted: this.disk.deleted,
+    }
+    const { recover, add, remove } = planRepositoryCopy(listing, new Map([...store].map((file) => [file, 1])))
+    const each = (files: readonly string[], work: (file: string) => unknown, limit: keyof Limits): boolean =>
+      files.every((file) => {
+        if (limits[limit] <= 0 || limits.copy <= 0) return false
+        limits[limit] -= 1
+        work(file)
+        return true
+      })
+    if (!each(recover, (file) => this.receive(file, store), 'disk')) return false
+    if (action === 'remove') store.clear()
+    if (action !== 'update') return true
+    return each(add, (file) => store.add(file), 'copy') && each(remove, (file) => store.delete(file), 'copy')
+  }
+
+  finishSync(host: HostName, store: Store | null, { limits, at }: { limits: Limits; at: number }): void {
+    const copy = this.copies[host]
+    const { running } = copy
+    if (running === null) return
+    copy.running = null
+    const isDone = store !== null && this.transfer(store, running.action, limits)
+    if (limits.copy <= 0) limits.copy = Infinity
+    this.loadRecords()
+    if (!isDone) return void (copy.failure = countFailure(copy.failure, at))
+    const { revision } = running
+    Object.assign(copy, { returned: revision, synced: { revision, at }, failure: undefined })
+    if (running.action === 'remove') this.disk.holders.delete(host)
+  }
+}

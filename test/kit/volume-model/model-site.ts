@@ -1,0 +1,353 @@
+// Runs a sequence of events against `decideVolumeWork`, without I/O, and checks the promises after every step.
+import { countFailure } from '../../../packages/coordinator/src/core/backups/backoff.ts'
+import { isCopyCurrent } from '../../../packages/coordinator/src/core/volumes/copies.ts'
+import {
+  decideVolumeWork,
+  type VolumeWork,
+} from '../../../packages/coordinator/src/core/volumes/decide-work.ts'
+import {
+  dueTimeOf,
+  stampFor,
+  withSizeAccepted,
+} from '../../../packages/coordinator/src/core/volumes/history.ts'
+import { seededRandom } from '../builders/random.ts'
+import {
+  type ClaimName,
+  DAY_MS,
+  type HostName,
+  HOUR_MS,
+  type VolumeEvent,
+  type VolumeSequence,
+} from './events.ts'
+import { type Disk, type Limits, ModelCoordinator } from './model-coordinator.ts'
+import { Catalog, type ModelBackup, type Store } from './model-repository.ts'
+import { type MadeBackup, promisedBackupsOf } from './promises.ts'
+
+const CLAIMS: readonly ClaimName[] = ['data', 'logs']
+const HOSTS: readonly HostName[] = ['node-1', 'node-2']
+const MODES = { data: 'live', logs: 'stop' } as const
+const MAX_STEPS = 200
+
+class BrokenPromise extends Error {}
+
+class ModelSite {
+  readonly counts = new Map<string, number>()
+  private readonly catalog = new Catalog()
+  private readonly stores: Record<HostName, Store> = { 'node-1': new Set(), 'node-2': new Set() }
+  private readonly volumes = { data: { name: 'a', chunks: [1] }, logs: { name: 'b', chunks: [2] } }
+  private readonly offline = new Set<HostName>()
+  private readonly limits: Limits = { copy: Infinity, disk: Infinity }
+  private readonly made: MadeBackup[] = []
+  private readonly sequence: VolumeSequence
+  private readonly random: () => number
+  private coordinator: ModelCoordinator
+  /** The coordinator's host, which isn't chosen for a copy. */
+  private local: HostName = 'node-1'
+  private realNow = 1000 * DAY_MS
+  private clockError = 0
+  private jumps = 0
+  private epoch = 1
+  private lastChunk = 2
+  /** The coordinator's disk may have lost a file that no check has missed yet. */
+  private hasUnseenLoss = false
+  /** The backups of each claim since something last called for one. */
+  private readonly unasked = { data: 0, logs: 0 }
+
+  constructor(sequence: VolumeSequence) {
+    this.sequence = sequence
+    this.random = seededRandom(sequence.seed + 1)
+    const disk = { store: new Set<string>(), deleted: [], holders: new Set<HostName>(), prunedAt: this.now }
+    this.coordinator = new ModelCoordinator(this.catalog, disk)
+  }
+
+  private get now(): number {
+    return this.realNow + this.clockError
+  }
+
+  private decide() {
+    const { coordinator, now } = this
+    const { repository, disk } = coordinator
+    const copies = HOSTS.filter((host) => host !== this.local || disk.holders.has(host)).map((host) => ({
+      ...coordinator.copies[host],
+      host,
+      isChosen: host !== this.local,
+      isReachable: !this.offline.has(host),
+      isReserved: false,
+      isSyncing: coordinator.copies[host].running !== null,
+    }))
+    const nextTimeAfter = ({ at }: ModelBackup): number => at + 6 * HOUR_MS
+    const claims = CLAIMS.map((name) => {
+      const history = coordinator.historyOf(name)
+      const mode = MODES[name]
+      return {
+        name,
+        history,
+        mode,
+        dueAt: dueTimeOf(history, { mode, now, nextTimeAfter, incomplete: repository.incomplete }),
+        isRequested: coordinator.requested.has(name),
+        failure: coordinator.failures.get(name),
+        host: { id: 'node-2', isBusy: coordinator.copies['node-2'].running !== null },
+      }
+    })
+    const isRecovering =
+      coordinator.backups.length === 0 &&
+      copies.some(({ isReachable, returned, failure }) => isReachable && returned === null && !failure)
+    return decideVolumeWork({
+      now,
+      repository,
+      copies,
+      claims,
+      mayDelete: true,
+      retention: { last: this.sequence.keep, daily: this.sequence.keepDaily },
+      needed: new Set(),
+      may: { backUp: !isRecovering, followSchedule: true, stopWorkloads: true, maintain: true },
+      maintenance: {
+        prunedAt: disk.prunedAt,
+        isDiskLow: this.limits.disk <= 0,
+        failure: undefined,
+        isInUse: false,
+      },
+    })
+  }
+
+  private backUp(claim: ClaimName): void {
+    const { coordinator, catalog, now } = this
+    if (MODES[claim] === 'stop' && coordinator.copies['node-2'].running !== null)
+      throw new BrokenPromise('a stopped workload waits behind a copy')
+    coordinator.requested.delete(claim)
+    if (this.limits.disk <= 0 || this.offline.has('node-2'))
+      return void coordinator.failures.set(claim, {
+        ...countFailure(coordinator.failures.get(claim), now),
+        isOwned: false,
+      })
+    coordinator.failures.delete(claim)
+    this.unasked[claim] += 1
+    if (this.unasked[claim] > 2) throw new BrokenPromise(`${claim} is backed up again and again`)
+    const { store } = coordinator.disk
+    const { name: volume, chunks } = this.volumes[claim]
+    const known = catalog.chunksIn(catalog.indexedPacks(store))
+    const added = chunks.filter((chunk) => !known.has(chunk))
+    if (added.length > 0) catalog.addIndex(store, [catalog.addPack(store, added)])
+    const snapshot = catalog.name('snapshots')
+    store.add(snapshot)
+    const isEmpty = chunks.length === 0
+    const backup = {
+      snapshot,
+      claim,
+      chunks,
+      volume,
+      claimUid: volume,
+      at: now,
+      mode: MODES[claim],
+      bytes: isEmpty ? 0 : 100,
+    }
+    coordinator.record({ ...backup, ...stampFor(backup, coordinator.historyOf(claim), this.epoch) })
+    const { realNow: realAt, jumps } = this
+    this.made.unshift({
+      snapshot,
+      claim,
+      volume,
+      isEmpty,
+      realAt,
+      jumps,
+      isAccepted: false,
+      isDestroyed: false,
+    })
+    // It can refer to data that a lost disk has taken, which only the next check finds.
+    if (this.hasUnseenLoss) this.markDestroyed([snapshot])
+  }
+
+  private carryOut(work: VolumeWork<ModelBackup>): void {
+    this.counts.set(work.kind, (this.counts.get(work.kind) ?? 0) + 1)
+    if (work.kind === 'backup') this.backUp(work.claim as ClaimName)
+    else if (work.kind === 'expire') this.coordinator.forget(work.backups)
+    else this.coordinator[work.kind](this.now)
+  }
+
+  /** Returns the snapshots whose record and data are all on some disk. */
+  private existing(): ReadonlySet<string> {
+    const files = new Set([
+      ...this.coordinator.disk.store,
+      ...this.stores['node-1'],
+      ...this.stores['node-2'],
+    ])
+    // The copies will follow the coordinator's deletions.
+    for (const file of this.coordinator.disk.deleted) files.delete(file)
+    const chunks = this.catalog.chunksIn(files)
+    const backups = [...files].flatMap((file) => this.catalog.records.get(file) ?? [])
+    const complete = backups.filter(
+      (one) => files.has(one.snapshot) && one.chunks.every((chunk) => chunks.has(chunk)),
+    )
+    return new Set(complete.map(({ snapshot }) => snapshot))
+  }
+
+  private markDestroyed(among?: readonly string[]): void {
+    const existing = this.existing()
+    for (const one of this.made)
+      if (among?.includes(one.snapshot) ?? true) one.isDestroyed ||= !existing.has(one.snapshot)
+  }
+
+  private checkPromises(): void {
+    const existing = this.existing()
+    const { repository, backups } = this.coordinator
+    const isChecked = repository.checked?.additions === repository.additions && !this.hasUnseenLoss
+    for (const { snapshot } of backups) {
+      const isExcused = !isChecked && this.made.some((one) => one.snapshot === snapshot && one.isDestroyed)
+      if (!repository.incomplete.has(snapshot) && !existing.has(snapshot) && !isExcused)
+        throw new BrokenPromise(`${snapshot} is listed, but complete nowhere`)
+    }
+    const moment = { keep: this.sequence.keep, realNow: this.realNow, jumps: this.jumps }
+    for (const claim of CLAIMS)
+      for (const [{ snapshot }, promise] of promisedBackupsOf(
+        this.made.filter((one) => one.claim === claim),
+        moment,
+      ))
+        if (!existing.has(snapshot))
+          throw new BrokenPromise(`${snapshot} of ${claim} is gone, although ${promise}`)
+  }
+
+  /** Makes one decision, and may end a running sync. Returns false once nothing is left to do. */
+  private step(): boolean {
+    const { coordinator } = this
+    const { work, syncs } = this.decide()
+    if (work !== null) this.carryOut(work)
+    if (work?.kind === 'repair' || (work?.kind === 'check' && !coordinator.repository.needsRepair))
+      this.hasUnseenLoss = false
+    for (const { copy, action } of syncs) {
+      coordinator.copies[copy.host].running = { action, revision: coordinator.repository.revision }
+      coordinator.disk.holders.add(copy.host)
+      this.counts.set(action, (this.counts.get(action) ?? 0) + 1)
+    }
+    const running = HOSTS.filter((host) => coordinator.copies[host].running !== null)
+    for (const host of running.filter(() => work === null || this.random() < 0.4))
+      coordinator.finishSync(host, this.offline.has(host) ? null : this.stores[host], {
+        limits: this.limits,
+        at: this.now,
+      })
+    if (work === null && running.length === 0) return false
+    this.checkPromises()
+    return true
+  }
+
+  /** With `mayStop`, the next event can come while work is under way. */
+  private run(mayStop: boolean): void {
+    for (let steps = 0; this.step(); steps += 1) {
+      if (steps > MAX_STEPS) throw new BrokenPromise('the work never ends')
+      if (mayStop && this.random() < 0.05) return
+    }
+  }
+
+  private advance(ms: number): void {
+    this.realNow += ms
+    Object.assign(this.unasked, { data: 0, logs: 0 })
+  }
+
+  private restart(disk: Disk = this.coordinator.disk): void {
+    this.epoch += 1
+    this.advance(60_000)
+    this.coordinator = new ModelCoordinator(this.catalog, disk)
+  }
+
+  private changeClaim(kind: string, claim: ClaimName): void {
+    const { coordinator } = this
+    const volume = this.volumes[claim]
+    this.lastChunk += 1
+    this.unasked[claim] = 0
+    if (kind === 'write') volume.chunks = [...volume.chunks.slice(-1), this.lastChunk]
+    if (kind === 'empty') volume.chunks = []
+    if (kind === 'recreate')
+      this.volumes[claim] = {
+        name: `v${String(this.lastChunk)}`,
+        chunks: this.random() < 0.5 ? [] : [this.lastChunk],
+      }
+    if (kind === 'request') coordinator.requested.add(claim)
+    const accepted = kind === 'accept' ? withSizeAccepted(coordinator.historyOf(claim)) : null
+    if (accepted === null) return
+    coordinator.record(accepted)
+    for (const one of this.made) one.isAccepted ||= one.snapshot === accepted.snapshot
+  }
+
+  private loseData(event: VolumeEvent): void {
+    const { disk } = this.coordinator
+    if (event.kind === 'wipe-host') this.stores[event.host].clear()
+    if (event.kind === 'lose-pack') {
+      const packs = [...disk.store].filter((file) => file.startsWith('data/'))
+      disk.store.delete(packs[Math.floor(event.pick * packs.length)] ?? '')
+    }
+    if (event.kind === 'recover') {
+      this.local = event.host
+      this.offline.delete(event.host)
+      this.limits.disk = event.files ?? Infinity
+      this.restart({ ...disk, store: new Set(), deleted: [] })
+    }
+    this.hasUnseenLoss = true
+    this.markDestroyed()
+  }
+
+  private disturb(event: VolumeEvent): void {
+    if (event.kind === 'jump') {
+      this.clockError += event.ms
+      this.jumps += 1
+    }
+    if (event.kind === 'jump' || event.kind === 'restart') this.restart()
+    if (event.kind === 'toggle-host' && !this.offline.delete(event.host)) this.offline.add(event.host)
+    if (event.kind === 'interrupt-copy') this.limits.copy = event.files
+    if (event.kind === 'fill-disk') this.limits.disk = event.files
+    if (event.kind === 'free-disk') this.limits.disk = Infinity
+    if (event.kind === 'junk')
+      for (const type of ['data', 'index']) this.stores['node-2'].add(`${this.catalog.name(type)}-junk`)
+  }
+
+  apply(event: VolumeEvent): void {
+    if (event.kind === 'wait')
+      for (let count = 0; count < event.backups; count += 1) {
+        this.advance(event.gapMs)
+        this.run(true)
+      }
+    else if ('claim' in event) this.changeClaim(event.kind, event.claim)
+    else if (['wipe-host', 'lose-pack', 'recover'].includes(event.kind)) this.loseData(event)
+    else this.disturb(event)
+    this.run(true)
+  }
+
+  /** Once every fault is over, everything that is listed restores from the coordinator and from its copy. */
+  heal(): void {
+    this.offline.clear()
+    Object.assign(this.limits, { copy: Infinity, disk: Infinity })
+    for (const ms of [2 * HOUR_MS, DAY_MS]) {
+      this.advance(ms)
+      this.run(false)
+    }
+    const { repository, backups, disk, copies } = this.coordinator
+    const listed = backups.filter(({ snapshot }) => !repository.incomplete.has(snapshot))
+    const holder = this.local === 'node-1' ? 'node-2' : 'node-1'
+    if (!isCopyCurrent(repository, copies[holder])) throw new BrokenPromise("the copy isn't current")
+    for (const store of [disk.store, this.stores[holder]])
+      if (this.catalog.restores(store, listed).includes(false))
+        throw new BrokenPromise("a listed backup doesn't restore")
+    if (repository.incomplete.size === 0 && Math.abs(this.now - disk.prunedAt) >= DAY_MS)
+      throw new BrokenPromise('nothing is pruned')
+  }
+}
+
+export type Outcome = { readonly broken: string | null; readonly counts: ReadonlyMap<string, number> }
+
+export const runSequence = (sequence: VolumeSequence): Outcome => {
+  const site = new ModelSite(sequence)
+  const done: VolumeEvent[] = []
+  try {
+    for (const event of [{ kind: 'wait', backups: 1, gapMs: 0 } as const, ...sequence.events]) {
+      done.push(event)
+      site.apply(event)
+    }
+    site.heal()
+    return { broken: null, counts: site.counts }
+  } catch (error) {
+    if (!(error instanceof BrokenPromise)) throw error
+    const events = done.map((event) => Object.values(event).join(' ')).join(', ')
+    return {
+      broken: `seed ${String(sequence.seed)}: ${error.message}, after: ${events}`,
+      counts: site.counts,
+    }
+  }
+}

@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest'
+import { drawSequence } from './events.ts'
+import { runSequence } from './model-site.ts'
+
+it('300 sequences of faults lose no volume backup, and include every kind of work', () => {
+  const outcomes = Array.from({ length: 300 }, (_, index) => runSequence(drawSequence(index + 1)))
+  expect(outcomes.flatMap(({ broken }) => broken ?? []).slice(0, 3)).toEqual([])
+  const kinds = new Set(outcomes.flatMap(({ counts }) => [...counts.keys()]))
+  expect([...kinds].toSorted()).toEqual([
+    'backup',
+    'check',
+    'expire',
+    'leave',
+    'prune',
+    'remove',
+    'repair',
+    'update',
+  ])
+})
