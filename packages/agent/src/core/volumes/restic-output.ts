@@ -36,6 +36,33 @@ const messageIn = (line: string): string => {
   return message ?? [item, error?.message].filter(Boolean).join(': ')
 }
 
+/**
+ * The path is gone, or it or a folder above it has become another type. `readlink` isn't listed, because
+ * restic then stores a link without a target, which fails every restore of that snapshot.
+ */
+const VANISHED = [
+  /(?:^|: )(?:open|lstat|readdirent|xattr\.list) ITEM ?: (?:no such file or directory|not a directory|too many levels of symbolic links)$/,
+  /(?:^|: )open ITEM: no such device or address$/,
+  /" changed type, refusing to archive$/,
+]
+
+/** A repair has dropped data of the previous snapshot from the index, so restic reads it from the volume. */
+const STORED_AGAIN = [
+  /^parts of ITEM not found in the repository index; storing the file again$/,
+  /(?:^|: )tree \w+ is not known; the repository could be damaged, run `repair index` to try to repair it$/,
+]
+
+/** Classifies a line of a backup's error output. After a `harmless` error, the snapshot is still complete. */
+export const classifyBackupLine = (line: string): 'harmless' | 'error' | 'other' => {
+  if (!line.includes('"message_type":"error"')) return 'other'
+  const { item = '', error } = parseJsonAs(ErrorLineSchema, line) ?? {}
+  // A pod chooses the names, so they must not take part in the match.
+  const message = error?.message.replaceAll(item, 'ITEM') ?? ''
+  const isInsideVolume = item.lastIndexOf('/') > 0
+  const patterns = isInsideVolume ? [...VANISHED, ...STORED_AGAIN] : STORED_AGAIN
+  return patterns.some((pattern) => pattern.test(message)) ? 'harmless' : 'error'
+}
+
 const DAMAGE =
   /ciphertext verification failed|invalid data returned|hash does not match|wrong hash|not found in (?:repository|index)|unexpected EOF|too short/i
 

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline'
 import { pipeline } from 'node:stream/promises'
 import { DroverError } from '@drover/protocol'
 import { MIB } from '../../../core/disk-space.ts'
-import { resticErrorOf } from '../../../core/volumes/restic-output.ts'
+import { classifyBackupLine, resticErrorOf } from '../../../core/volumes/restic-output.ts'
 import { RESTIC_ROOT, type ResticCommand, VOLUME_MOUNT } from '../../restic.ts'
 import { TOOL_FOLDERS } from '../../tools.ts'
 import { createRepositoryClient } from './repository-client.ts'
@@ -52,6 +52,10 @@ exec chroot "$root" /restic "$@"`
 
 const LOW_PRIORITY = ['nice', '-n', '19', 'ionice', '-t', '-c', '2', '-n', '7']
 
+const MAX_ERROR_CHARS = 8000
+/** restic has stored a snapshot, but reported errors for some files. */
+const EXIT_INCOMPLETE = 3
+
 type Process = { readonly child: ChildProcessWithoutNullStreams; readonly ended: Promise<string | null> }
 
 /** `ended` resolves with null after a success, and otherwise with the end of the error output. */
@@ -61,7 +65,9 @@ const start = (
 ): Process => {
   const child = spawn(program, args, { ...options, killSignal: 'SIGKILL' })
   let stderr = ''
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(-8000)))
+  child.stderr
+    .setEncoding('utf8')
+    .on('data', (text: string) => (stderr = (stderr + text).slice(-MAX_ERROR_CHARS)))
   child.on('error', ({ message }) => (stderr += message)).stdin.on('error', () => undefined)
   const ended = new Promise<string | null>((resolve) =>
     child.on('close', (code, signal) =>
@@ -94,6 +100,20 @@ const startRestic = (
     env: RESTIC_ENV,
     signal,
   })
+}
+
+/** Like `ended`, but a backup whose errors are all harmless succeeds, and they never displace another error. */
+const awaitBackup = async ({ child, ended }: Process): Promise<string | null> => {
+  const seen = new Set<ReturnType<typeof classifyBackupLine>>()
+  let output = ''
+  createInterface({ input: child.stderr }).on('line', (line) => {
+    const kind = classifyBackupLine(line)
+    seen.add(kind)
+    if (kind !== 'harmless') output = `${output}${line}\n`.slice(-MAX_ERROR_CHARS)
+  })
+  const failure = await ended
+  const isComplete = child.exitCode === EXIT_INCOMPLETE && seen.has('harmless') && !seen.has('error')
+  return failure === null || isComplete ? null : output || failure
 }
 
 const commandFailed = (output: string): DroverError =>
@@ -139,7 +159,7 @@ const runProcesses = async (host: ResticHost, command: ResticCommand, fail: (err
         fail(commandFailed(failure ?? "it didn't read the dump"))
     })
   }
-  const failure = await ended
+  const failure = await (command.args[0] === 'backup' ? awaitBackup({ child, ended }) : ended)
   if (failure !== null) fail(resticErrorOf(failure))
   reader?.child.stdin.end()
   await reader?.ended
