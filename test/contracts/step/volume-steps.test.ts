@@ -1,4 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { DatabaseSync } from 'node:sqlite'
 import type { HostWriter } from '@drover/agent'
 import { DroverError, type StepKind } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
@@ -52,6 +53,18 @@ describe('volume.backup', () => {
     expect(await run(root, 'volume.backup', { index: 1 })).toMatchObject({
       result: { database: 'PostgreSQL' },
     })
+  })
+
+  it('recognizes SQLite by its header, under any name and deep in the volume', async () => {
+    const root = await fresh('volume.backup')
+    const folder = `${root}${VOLUME_FOLDER}/a/b/c/d/e`
+    mkdirSync(folder, { recursive: true })
+    writeFileSync(`${folder}/other.db`, Buffer.alloc(4096))
+    expect(await run(root, 'volume.backup')).toMatchObject({ result: { database: null } })
+    const database = new DatabaseSync(`${folder}/library`)
+    database.exec('create table item (name)')
+    database.close()
+    expect(await run(root, 'volume.backup', { index: 1 })).toMatchObject({ result: { database: 'SQLite' } })
   })
 
   it('passes a dump command as one argument, to the container that mounts the claim', async () => {

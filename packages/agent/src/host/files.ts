@@ -11,6 +11,14 @@ export type FileStat = {
   readonly modifiedMs: number
 }
 
+/** A regular file that `search` has found. */
+export type FoundFile = {
+  readonly name: string
+  readonly bytes: number
+  /** Reads the first bytes as Latin-1. Returns '' once the search has read its maximum of files. */
+  readonly readStart: (bytes: number) => string
+}
+
 export type FilesReader = {
   /**
    * Reads a regular file, or returns null if it doesn't exist. Throws if it exceeds `maxBytes` (default 1
@@ -24,6 +32,15 @@ export type FilesReader = {
   readonly stat: (path: AbsolutePath) => Promise<FileStat | null>
   /** Returns a folder's entry names, sorted, or null if the folder doesn't exist. */
   readonly list: (path: AbsolutePath) => Promise<readonly string[] | null>
+  /**
+   * Returns the first result of `identify` for the regular files below a folder that an untrusted process may
+   * be changing. It follows no symlink, opens no special file, skips what it can't read, and gives up on a
+   * huge tree. The path must have no symlink in it.
+   */
+  readonly search: (
+    folder: AbsolutePath,
+    identify: (file: FoundFile) => string | null,
+  ) => Promise<string | null>
   readonly readLink: (path: AbsolutePath) => Promise<string | null>
   /** Resolves all symlinks in a path. Returns null if it doesn't exist. */
   readonly realPath: (path: AbsolutePath) => Promise<AbsolutePath | null>

@@ -7,6 +7,7 @@ import { type AbsolutePath, absolutePath, joinPath } from '../host/path.ts'
 import { DUMP_FILE, type ResticCommand, VOLUME_MOUNT } from '../host/restic.ts'
 import type { StepContext, StepModule } from './shared/step.ts'
 import { execArguments, findReadyPod, noReadyPod } from './volumes/claim-pods.ts'
+import { databaseOf } from './volumes/database-files.ts'
 import { readOutput, runRestic } from './volumes/restic.ts'
 
 type Folder = { readonly storage: string; readonly path: string }
@@ -24,30 +25,6 @@ const resolveFolder = async (host: HostReader, { storage, path }: Folder): Promi
   if (root === null || real === null) throw new DroverError('volume.path', `its folder ${path} doesn't exist`)
   if (real !== joinPath(root, below) || (await host.files.stat(real))?.kind !== 'folder') throw refused
   return real
-}
-
-const DATABASE_FILES = [
-  [/^PG_VERSION$/, 'PostgreSQL'],
-  [/^(?:ibdata1|aria_log_control)$/, 'MySQL or MariaDB'],
-  [/^WiredTiger$/, 'MongoDB'],
-  [/-wal$|\.sqlite3?$/, 'SQLite'],
-  [/^MANIFEST-\d+$/, 'LevelDB or RocksDB'],
-] as const
-
-const listOrEmpty = async (host: HostReader, folder: AbsolutePath): Promise<readonly string[]> =>
-  (await host.files.list(folder).catch(() => null)) ?? []
-
-/** A database is usually at the top of its volume or in a subfolder such as `pgdata`. */
-const findDatabase = async (host: HostReader, folder: AbsolutePath, depth = 2): Promise<string | null> => {
-  const names = await listOrEmpty(host, folder)
-  const found = DATABASE_FILES.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1]
-  if (found !== undefined || depth === 0) return found ?? null
-  for (const path of names.slice(0, 16).map((name) => joinPath(folder, name))) {
-    const inner =
-      (await host.files.stat(path))?.kind === 'folder' ? await findDatabase(host, path, depth - 1) : null
-    if (inner !== null) return inner
-  }
-  return null
 }
 
 const sourceOf = async (
@@ -69,7 +46,8 @@ export const volumeBackupStep: StepModule<'volume.backup'> = {
   check: async () => ({ is: 'needed', message: 'every order makes a backup' }),
   apply: async (host, context) => {
     const source = await sourceOf(host, context)
-    const database = source.folder === undefined ? null : await findDatabase(host, source.folder.path)
+    const database =
+      source.folder === undefined ? null : await host.files.search(source.folder.path, databaseOf)
     const result = { snapshot: '', bytes: 0, addedBytes: 0, database }
     await runRestic(host, context, {
       ...source,

@@ -192,6 +192,8 @@ export const createFileReader = (root: string): FilesReader => {
     },
     has: async (path) => (await stat(path)) !== null,
     list: async (path) => (await nullIfMissing(callsFor(at(path)).readdir(at(path))))?.toSorted() ?? null,
+    search: async (folder, identify) =>
+      (await import('./search-files.ts')).searchFiles(`${root && (await realpath(root))}${folder}`, identify),
     readLink: async (path) =>
       (await stat(path))?.kind === 'link' ? callsFor(at(path)).readlink(at(path)) : null,
     realPath: async (path) => {

@@ -1,0 +1,92 @@
+import { closeSync, constants, fstatSync, lstatSync, openSync, readlinkSync, readSync } from 'node:fs'
+import { opendir } from 'node:fs/promises'
+import type { FoundFile } from '../files.ts'
+
+// Any path may become a symlink or a device between two calls. So each name is resolved alone, relative to its
+// open folder. Node has no openat, but /proc/self/fd does the same.
+
+/** Refers to a file without opening it. Node doesn't export it; it is the same on x64 and arm64. */
+const O_PATH = 0o10_000_000
+
+type Limits = { entries: number; reads: number; depth: number }
+const LIMITS: Readonly<Limits> = { entries: 300_000, reads: 20_000, depth: 200 }
+
+type Search = { readonly identify: (file: FoundFile) => string | null; readonly left: Limits }
+
+const pathOf = (descriptor: number): string => `/proc/self/fd/${String(descriptor)}`
+
+/** Names are read as Latin-1, which keeps those that aren't valid UTF-8. */
+const pathIn = (folder: number, name: string): Buffer => Buffer.from(`${pathOf(folder)}/${name}`, 'latin1')
+
+const readStart = (path: Buffer, bytes: number): string => {
+  const handle = openSync(path, O_PATH | constants.O_NOFOLLOW)
+  try {
+    if (!fstatSync(handle).isFile()) return ''
+    // A lease on the file would otherwise delay this.
+    const file = openSync(pathOf(handle), constants.O_RDONLY | constants.O_NONBLOCK)
+    try {
+      const buffer = Buffer.alloc(bytes)
+      return buffer.toString('latin1', 0, readSync(file, buffer))
+    } finally {
+      closeSync(file)
+    }
+  } finally {
+    closeSync(handle)
+  }
+}
+
+const identifyFile = ({ identify, left }: Search, folder: number, name: string): string | null => {
+  const path = pathIn(folder, name)
+  try {
+    return identify({
+      name,
+      bytes: lstatSync(path).size,
+      readStart: (bytes) => ((left.reads -= 1) < 0 ? '' : readStart(path, bytes)),
+    })
+  } catch {
+    return null
+  }
+}
+
+const inFolder = async (
+  path: string | Buffer,
+  work: (folder: number) => Promise<string | null>,
+): Promise<string | null> => {
+  let folder: number | undefined
+  try {
+    folder = openSync(path, O_PATH | constants.O_NOFOLLOW | constants.O_DIRECTORY)
+    return await work(folder)
+  } catch {
+    return null
+  } finally {
+    if (folder !== undefined) closeSync(folder)
+  }
+}
+
+/** A folder's own files come first, so that a huge subfolder can't hide them. */
+const searchFolder = async (search: Search, folder: number, depth: number): Promise<string | null> => {
+  const { left } = search
+  const subfolders: string[] = []
+  for await (const entry of await opendir(pathOf(folder), { encoding: 'latin1', bufferSize: 256 })) {
+    left.entries -= 1
+    if (left.entries < 0) return null
+    const found = entry.isFile() ? identifyFile(search, folder, entry.name) : null
+    if (found !== null) return found
+    if (entry.isDirectory() && depth < left.depth) subfolders.push(entry.name)
+  }
+  for (const name of subfolders) {
+    const found = await inFolder(pathIn(folder, name), (inner) => searchFolder(search, inner, depth + 1))
+    if (found !== null || left.entries < 0) return found
+  }
+  return null
+}
+
+/** Implements `files.search`. */
+export const searchFiles = (
+  path: string,
+  identify: Search['identify'],
+  limits = LIMITS,
+): Promise<string | null> =>
+  inFolder(path, async (folder) =>
+    readlinkSync(pathOf(folder)) === path ? searchFolder({ identify, left: { ...limits } }, folder, 0) : null,
+  )

@@ -1,0 +1,21 @@
+import type { FoundFile } from '../../host/files.ts'
+
+/** SQLite's names are for encrypted databases, which have no header. */
+const DATABASE_FILES = [
+  [/^PG_VERSION$/, 'PostgreSQL'],
+  [/^(?:ibdata1|aria_log_control)$/, 'MySQL or MariaDB'],
+  [/^WiredTiger$/, 'MongoDB'],
+  [/-wal$|\.sqlite3?$/, 'SQLite'],
+  [/^MANIFEST-\d+$/, 'LevelDB or RocksDB'],
+] as const
+
+const SQLITE_HEADER = 'SQLite format 3\0'
+const SQLITE_MIN_PAGE_BYTES = 512
+
+/** A database consists of whole pages, so few other files are opened. */
+const isSqlite = ({ bytes, readStart }: FoundFile): boolean =>
+  bytes > 0 && bytes % SQLITE_MIN_PAGE_BYTES === 0 && readStart(SQLITE_HEADER.length) === SQLITE_HEADER
+
+/** Names the database that a file belongs to, or returns null. */
+export const databaseOf = (file: FoundFile): string | null =>
+  DATABASE_FILES.find(([pattern]) => pattern.test(file.name))?.[1] ?? (isSqlite(file) ? 'SQLite' : null)
