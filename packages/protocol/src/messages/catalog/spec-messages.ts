@@ -197,6 +197,18 @@ export const SPEC_MESSAGES = {
     text: "kube-apiserver won't start, because it gets both the flag anonymous-auth and an anonymous section in {path}",
     fix: 'in kube-apiserver-arg, write authentication-config={path} and remove anonymous-auth',
   },
+  'spec.empty-selector.include': {
+    text: 'entry {entry} of volumeBackups.include has no namespace, name or labels, so it includes every claim',
+    fix: 'give it one of them, or remove it',
+  },
+  'spec.empty-selector.exclude': {
+    text: 'entry {entry} of volumeBackups.exclude has no namespace, name or labels, so it excludes every claim, and no volume is backed up',
+    fix: 'give it one of them, or remove it',
+  },
+  'spec.empty-selector.claims': {
+    text: 'entry {entry} of volumeBackups.claims has no namespace, name or labels, so its mode applies to every claim that no earlier entry selects',
+    fix: "give it one of them, unless that's what you want",
+  },
   'finding.anonymous-kubelet': {
     text: 'the kubelet accepts requests without a login, because {path} enables anonymous access',
     fix: 'in that file, write authentication: { anonymous: { enabled: false } }',

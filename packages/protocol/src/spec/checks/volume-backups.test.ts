@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { formatMessage } from '../../messages/format-message.ts'
 import { parseSpec } from '../parse/parse-spec.ts'
 
 const parse = (value: string) =>
@@ -24,3 +25,23 @@ it.each([
   const { spec, ...problems } = parse(text)
   expect([spec ?? null, JSON.stringify(problems)]).toEqual([null, expect.stringContaining(reason)])
 })
+
+const warningsFor = (text: string): readonly string[] => {
+  const parsed = parse(text)
+  if (parsed.spec === null) throw new Error('the spec was refused')
+  return parsed.notes.filter(({ level }) => level === 'asks').map(({ said }) => formatMessage(said))
+}
+
+it.each([
+  [
+    '\n  exclude:\n    - scratch\n    - namespace:',
+    /^entry 2 of volumeBackups.exclude .* excludes every claim/,
+  ],
+  ['{ include: [{ labels: {} }] }', /^entry 1 of volumeBackups.include .* includes every claim/],
+  ['{ claims: [{ name: null, mode: stop }] }', /^entry 1 of volumeBackups.claims .* applies to every claim/],
+])('the empty selector in volumeBackups: %j is accepted with a warning', (text, warning) =>
+  expect(warningsFor(text)).toEqual([expect.stringMatching(warning)]),
+)
+
+it('a selector with a namespace, a name or a label gets no warning', () =>
+  expect(warningsFor('{ exclude: [scratch, { name: cache }, { labels: { backup: "no" } }] }')).toEqual([]))

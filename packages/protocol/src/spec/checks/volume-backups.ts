@@ -1,3 +1,5 @@
+import type { Message } from '../../message.ts'
+import { createMessage } from '../../messages/format-message.ts'
 import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import type { SpecIssue } from '../errors/spec-error.ts'
 
@@ -17,4 +19,15 @@ export const checkVolumeBackups = ({ volumeBackups = false }: ClusterSpec): read
         path,
         reason: `needs a command for the mode dump, such as ${field}: ${EXAMPLES[field]}`,
       }))
+  })
+
+/** A key without a value, such as `- namespace:`, is dropped, and leaves a selector that matches every claim. */
+export const volumeBackupWarningsOf = ({ volumeBackups = false }: ClusterSpec): readonly Message[] =>
+  (['include', 'exclude', 'claims'] as const).flatMap((list) => {
+    const selectors = volumeBackups === false ? [] : (volumeBackups[list] ?? [])
+    const at = selectors.findIndex(
+      ({ namespace, name, labels = {} }) =>
+        (namespace ?? name) === undefined && Object.keys(labels).length === 0,
+    )
+    return at === -1 ? [] : [createMessage(`spec.empty-selector.${list}`, { entry: at + 1 })]
   })

@@ -21,6 +21,7 @@ import { secretWarningsOf } from '../secrets/secret-reasons.ts'
 import { compareK3sVersions, isNewerThanKnown, NEWEST_KNOWN_K3S_MINOR } from '../../k3s/version.ts'
 import { createMessage } from '../../messages/format-message.ts'
 import { optionWarningsOf } from '../checks/option-warnings.ts'
+import { volumeBackupWarningsOf } from '../checks/volume-backups.ts'
 
 /** Formats a value as one line of YAML. */
 const toFlowYaml = (value: unknown): string => {
@@ -68,6 +69,7 @@ const specWarningsOf = (spec: ClusterSpec): readonly Finding[] => {
       : []),
     ...optionWarningsOf(spec),
     ...autoPatchWarningsOf(spec),
+    ...volumeBackupWarningsOf(spec),
   ].map((message) => ({ level: 'asks', said: message, on: [] }))
 }
 
