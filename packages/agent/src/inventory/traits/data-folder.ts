@@ -136,15 +136,22 @@ export const findReleasePinnedTemplates = async ({ data }: CollectorContext): Pr
  * Matches the folder of a local-path volume, which is named after its UID, namespace and
  * PersistentVolumeClaim.
  */
-const VOLUME_FOLDER_PATTERN = /^pvc-[0-9a-f-]{36}_([^_]+)_(.+)$/
+const VOLUME_FOLDER_PATTERN = /^(pvc-[0-9a-f-]{36})_([^_]+)_(.+)$/
 const MAX_VOLUME_NAMES = 32
 
 const isNonEmpty = async (folder: string): Promise<boolean> => (await readdir(folder)).length > 0
 
-const volumeNameOf = (folder: string): string => {
-  const [, namespace, claim] = VOLUME_FOLDER_PATTERN.exec(folder) ?? []
-  return (claim === undefined ? folder : `${namespace ?? ''}/${claim}`).slice(0, 200)
-}
+const claimOf = (folder: string): string => folder.replace(VOLUME_FOLDER_PATTERN, '$2/$3').slice(0, 200)
+
+/** After a restore, a claim has several folders. Each of those is named with its PersistentVolume. */
+const volumeNamesOf = (folders: readonly string[]): readonly string[] =>
+  [...Map.groupBy(folders, claimOf)].flatMap(([claim, group]) =>
+    group.length === 1
+      ? [claim]
+      : group.map(
+          (folder) => `${claim.slice(0, 150)} (${folder.replace(VOLUME_FOLDER_PATTERN, '$1').slice(0, 40)})`,
+        ),
+  )
 
 /**
  * Lists the local-path volumes whose data would be lost with this host's k3s. Folders named by a custom path
@@ -160,6 +167,6 @@ export const readLocalPathVolumes = async ({
   })
   const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name)
   const filled = await Promise.all(folders.map((folder) => isNonEmpty(join(storage, folder))))
-  const names = folders.filter((_, at) => filled[at]).map(volumeNameOf)
+  const names = volumeNamesOf(folders.filter((_, at) => filled[at]))
   return { count: names.length, names: names.toSorted().slice(0, MAX_VOLUME_NAMES) }
 }

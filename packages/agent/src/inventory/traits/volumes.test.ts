@@ -30,6 +30,13 @@ it('counts all local-path volumes but names only the first 32', async () => {
   expect([count, names.length]).toEqual([42, 32])
 })
 
+it('two volumes of one claim are told apart by their PersistentVolumes', async () => {
+  const restored = UID.replace('0b', '1c')
+  for (const uid of [UID, restored]) fill(`pvc-${uid}_app_data`)
+  const { names } = await readLocalPathVolumes(tools)
+  expect(names.slice(0, 2)).toEqual([`app/data (pvc-${UID})`, `app/data (pvc-${restored})`])
+})
+
 it("readLocalPathVolumes throws when the local-path storage folder can't be read", async () => {
   writeFileSync(join(data, 'other'), '')
   await expect(readLocalPathVolumes({ data: join(data, 'other') } as CollectorContext)).rejects.toThrow(
