@@ -1,6 +1,7 @@
 import { DroverError } from '@drover/protocol'
 import { claimNameOf, restoredFolderOf } from '@drover/protocol/volumes'
 import * as z from 'zod'
+import { controllerIn, managerOf, OwnedMetadataSchema } from '../core/kubernetes/ownership.ts'
 import { ConditionsSchema, MetadataSchema } from '../core/kubernetes/workload.ts'
 import {
   claimsPathOf,
@@ -15,15 +16,18 @@ import {
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
 import { changeObject, readObject } from './kubernetes/admin-api.ts'
-import type { StepContext, StepModule } from './shared/step.ts'
+import { blocked, type StepContext, type StepModule } from './shared/step.ts'
 import { listClaimPods } from './volumes/claim-pods.ts'
 
-type Params = StepContext<'volume.bind'>['params']
+type Context = StepContext<'volume.bind'>
+type Params = Context['params']
 
 const NodeSchema = z.object({
   metadata: MetadataSchema,
   status: z.object({ conditions: ConditionsSchema }).prefault({}),
 })
+const OwnedPvcSchema = PvcSchema.extend({ metadata: OwnedMetadataSchema })
+type OwnedPvc = z.infer<typeof OwnedPvcSchema>
 const OwnersSchema = z.object({ metadata: z.object({ ownerReferences: z.array(z.json()).default([]) }) })
 
 const claimPathOf = ({ claim }: Params) => `${claimsPathOf(claim.namespace)}/${claim.name}` as const
@@ -95,22 +99,43 @@ const removeClaim = async (host: HostWriter, params: Params, { metadata, spec }:
   }
 }
 
-const isOfOtherVolume = (pvc: Pvc | null, { volume }: Params): pvc is Pvc =>
+const isOfOtherVolume = (pvc: OwnedPvc | null, { volume }: Params): pvc is OwnedPvc =>
   pvc !== null && pvc.spec.volumeName !== '' && pvc.spec.volumeName !== volume
 
 const isBound = (pvc: Pvc | null, { volume }: Params): boolean =>
   pvc?.spec.volumeName === volume && pvc.status.phase === 'Bound'
 
+const restoreBeside = ({ order, params: { claim } }: Context): string =>
+  `To restore it beside the original: drover volume restore ${order.cluster} ${claimNameOf(claim)} --as ${claim.name}-restored`
+
+/** Deleting this claim too would only start a fight with whatever has created it. */
+const claimRecreated = (context: Context, { metadata, spec }: OwnedPvc): DroverError => {
+  const creator = controllerIn(metadata) ?? managerOf(metadata, 'accessModes') ?? 'something'
+  return new DroverError(
+    'volume.owner',
+    `${creator} created ${claimNameOf(metadata)} again, for the volume ${spec.volumeName} instead of the restored one. ` +
+      `No data was deleted. ${restoreBeside(context)}`,
+  )
+}
+
 export const volumeBindStep: StepModule<'volume.bind'> = {
   kind: 'volume.bind',
-  check: async (host, { params }) => {
-    const pvc = await readObject(host, claimPathOf(params), PvcSchema)
+  check: async (host, context) => {
+    const { params } = context
+    const pvc = await readObject(host, claimPathOf(params), OwnedPvcSchema)
     if (!params.replaces && isOfOtherVolume(pvc, params))
       return {
         is: 'blocked',
         code: 'volume.workload',
         message: `the claim ${claimNameOf(params.claim)} exists now`,
       }
+    // The new claim would keep this owner, and be garbage-collected when the pod restarts.
+    const pod = pvc?.metadata.ownerReferences.find(({ kind }) => kind === 'Pod')
+    if (pod !== undefined && isOfOtherVolume(pvc, params))
+      return blocked(
+        'volume.owner',
+        `${claimNameOf(params.claim)} belongs to Pod ${pod.name}, and is deleted with it. ${restoreBeside(context)}`,
+      )
     const pv = await readObject(host, `${VOLUMES_PATH}/${params.volume}`, PvSchema)
     return isBound(pvc, params) && pv?.spec.persistentVolumeReclaimPolicy === params.claim.reclaimPolicy
       ? { is: 'satisfied', message: 'the claim is bound to the restored volume' }
@@ -118,12 +143,15 @@ export const volumeBindStep: StepModule<'volume.bind'> = {
   },
   note: async (host, { params }) =>
     (await readObject(host, claimPathOf(params), OwnersSchema))?.metadata.ownerReferences ?? [],
-  apply: async (host, { params, reportProgress, signal }, owners) => {
+  apply: async (host, context, owners) => {
+    const { params, reportProgress, signal } = context
     await createVolume(host, params)
+    const original = await readObject(host, claimPathOf(params), PvcSchema)
     await poll(host, { intervalMs: 1000, signal }, async () => {
-      const pvc = await readObject(host, claimPathOf(params), PvcSchema)
+      const pvc = await readObject(host, claimPathOf(params), OwnedPvcSchema)
       if (pvc === null) await createClaim(host, params, owners)
       const isOld = params.replaces && isOfOtherVolume(pvc, params)
+      if (isOld && pvc.metadata.uid !== original?.metadata.uid) throw claimRecreated(context, pvc)
       if (isOld) await removeClaim(host, params, pvc)
       reportProgress(isOld ? "waiting for the claim's pods to end" : 'waiting for the claim to be bound')
       return isBound(pvc, params)

@@ -1,73 +1,119 @@
 import { DroverError } from '@drover/protocol'
 import { claimNameOf, type ClaimRef } from '@drover/protocol/volumes'
-import * as z from 'zod'
-import { MetadataSchema } from '../core/kubernetes/workload.ts'
+import { controllerIn, managerOf } from '../core/kubernetes/ownership.ts'
 import { parseWorkloadName, workloadOf } from '../core/kubernetes/workload-pods.ts'
+import {
+  type ClaimWorkload,
+  createsPodFor,
+  SCALABLE_KINDS,
+  ScalableSchema,
+  workloadNameOf,
+} from '../core/volumes/claim-workloads.ts'
 import { type ClaimPod, hasEnded, STOPPED_LABEL, STOPPED_WORKLOAD_LISTS } from '../core/volumes/claims.ts'
 import type { HostReader } from '../host/host.ts'
 import { poll } from '../host/poll.ts'
 import { createClusterApi } from '../host/read/addons/cluster-api.ts'
-import { changeObject, readObject } from './kubernetes/admin-api.ts'
+import { changeObject } from './kubernetes/admin-api.ts'
 import type { StepModule } from './shared/step.ts'
 import { listClaimPods } from './volumes/claim-pods.ts'
 
 // The number of replicas is kept on the workload itself, so that any server can start it again.
 
-const ScalableSchema = z.object({
-  metadata: MetadataSchema,
-  spec: z.object({
-    replicas: z.number().default(1),
-    persistentVolumeClaimRetentionPolicy: z.object({ whenScaled: z.string().optional() }).optional(),
-  }),
-})
+type ClaimUsers = { readonly pods: readonly ClaimPod[]; readonly workloads: readonly ClaimWorkload[] }
 
-const runningPods = async (host: HostReader, claim: ClaimRef): Promise<readonly ClaimPod[]> =>
-  (await listClaimPods(host, claim)).filter((pod) => !hasEnded(pod))
+const listPathOf = (kind: string, namespace: string) =>
+  `/apis/apps/v1/namespaces/${namespace}/${kind.toLowerCase()}s` as const
 
-const unstoppable = (reason: string): DroverError =>
-  new DroverError('volume.workload', `${reason}: give the claim the mode dump or live`)
-
-/** Returns the path and the replicas of a pod's workload. Throws if it can't be scaled to zero safely. */
-const readOwner = async (host: HostReader, pod: ClaimPod) => {
-  const workload = workloadOf(pod) ?? ''
-  const { kind, namespace, name } = parseWorkloadName(workload)
-  if (kind !== 'Deployment' && kind !== 'StatefulSet')
-    throw unstoppable(
-      `the pod ${pod.metadata.name} belongs to no Deployment or StatefulSet, so it can't be stopped`,
-    )
-  const path = `/apis/apps/v1/namespaces/${namespace}/${kind.toLowerCase()}s/${name}` as const
-  const { spec } = (await readObject(host, path, ScalableSchema)) ?? {}
-  if (spec?.persistentVolumeClaimRetentionPolicy?.whenScaled === 'Delete')
-    throw unstoppable(`${workload} deletes its claims when it is scaled down`)
-  return [path, spec?.replicas ?? 0] as const
+/** The pods are read last, so they include any that a controller created before it saw the scaling. */
+const readUsers = async (host: HostReader, claim: ClaimRef): Promise<ClaimUsers> => {
+  const api = createClusterApi(host)
+  const lists = SCALABLE_KINDS.map(async (kind) =>
+    (await api.list(`${listPathOf(kind, claim.namespace)}?`, ScalableSchema)).map((one) => ({
+      kind,
+      ...one,
+    })),
+  )
+  const all = (await Promise.all(lists)).flat()
+  const pods = (await listClaimPods(host, claim)).filter((pod) => !hasEnded(pod))
+  const withPods = new Set(pods.map(workloadOf))
+  return {
+    pods,
+    workloads: all.filter((one) => withPods.has(workloadNameOf(one)) || createsPodFor(one, claim)),
+  }
 }
+
+const hasReplicas = ({ spec }: ClaimWorkload): boolean => spec.replicas > 0
+
+const isStopped = ({ pods, workloads }: ClaimUsers): boolean =>
+  pods.length === 0 &&
+  workloads.every((one) => !hasReplicas(one) && one.status.observedGeneration >= one.metadata.generation)
+
+const unstoppable = (code: 'volume.workload' | 'volume.owner', reason: string): DroverError =>
+  new DroverError(code, `${reason}: give the claim the mode dump or live`)
+
+const assertPodStoppable = (pod: ClaimPod): void => {
+  const workload = workloadOf(pod)
+  const { name } = pod.metadata
+  // A pod that runs to completion, such as a Job's, may be gone at the next attempt.
+  if (workload === null)
+    throw unstoppable(
+      'volume.workload',
+      `the pod ${name} belongs to no Deployment or StatefulSet, so it can't be stopped`,
+    )
+  if (!SCALABLE_KINDS.includes(parseWorkloadName(workload).kind))
+    throw unstoppable('volume.owner', `the pod ${name} belongs to ${workload}, which would start it again`)
+}
+
+/** Autoscalers and GitOps tools aren't owners, and many leave zero replicas alone, so they are tried. */
+const assertScalable = (workload: ClaimWorkload): void => {
+  const name = workloadNameOf(workload)
+  const owner = controllerIn(workload.metadata)
+  if (owner !== undefined)
+    throw unstoppable('volume.owner', `${name} belongs to ${owner}, which would start it again`)
+  if (workload.spec.persistentVolumeClaimRetentionPolicy?.whenScaled === 'Delete')
+    throw unstoppable('volume.workload', `${name} deletes its claims when it is scaled down`)
+}
+
+const scalingUndone = (workload: ClaimWorkload): DroverError =>
+  new DroverError(
+    'volume.owner',
+    `${managerOf(workload.metadata, 'replicas') ?? 'something'} scaled ${workloadNameOf(workload)} up again: ` +
+      'make it leave spec.replicas alone, or give the claim the mode dump or live',
+  )
 
 export const workloadStopStep: StepModule<'workload.stop'> = {
   kind: 'workload.stop',
   check: async (host, { params: { claim } }) =>
-    (await runningPods(host, claim)).length === 0
-      ? { is: 'satisfied', message: 'no pod uses the claim' }
-      : { is: 'needed', message: 'pods use the claim' },
+    isStopped(await readUsers(host, claim))
+      ? { is: 'satisfied', message: 'no pod or workload uses the claim' }
+      : { is: 'needed', message: 'pods or workloads use the claim' },
   apply: async (host, { params: { claim }, reportProgress }) => {
-    const pods = await runningPods(host, claim)
-    for (const [path, replicas] of new Map(await Promise.all(pods.map((pod) => readOwner(host, pod))))) {
-      const body = { metadata: { labels: { [STOPPED_LABEL]: String(replicas) } }, spec: { replicas: 0 } }
-      if (replicas > 0) await changeObject(host, { method: 'PATCH', path, body })
-    }
+    const { pods, workloads } = await readUsers(host, claim)
+    const running = workloads.filter(hasReplicas)
+    for (const pod of pods) assertPodStoppable(pod)
+    for (const workload of running) assertScalable(workload)
+    for (const { kind, metadata, spec } of running)
+      await changeObject(host, {
+        method: 'PATCH',
+        path: `${listPathOf(kind, metadata.namespace)}/${metadata.name}`,
+        body: { metadata: { labels: { [STOPPED_LABEL]: String(spec.replicas) } }, spec: { replicas: 0 } },
+      })
     reportProgress("waiting for the claim's pods to end")
-    await poll(
-      host,
-      { intervalMs: 500, retries: 600 },
-      async () => (await runningPods(host, claim)).length === 0,
-    )
+    const until = (users: ClaimUsers): boolean => isStopped(users) || users.workloads.some(hasReplicas)
+    await poll(host, { intervalMs: 500, retries: 600, until }, () => readUsers(host, claim))
     return null
   },
   verify: async (host, { params: { claim } }) => {
-    const [pod] = await runningPods(host, claim)
-    if (pod === undefined) return {}
+    const users = await readUsers(host, claim)
+    if (isStopped(users)) return {}
+    const restarted = users.workloads.find(hasReplicas)
+    if (restarted !== undefined) throw scalingUndone(restarted)
+    const [pod] = users.pods
     throw new DroverError(
       'volume.workload',
-      `the pod ${pod.metadata.name} still uses ${claimNameOf(claim)} after 5 min`,
+      pod === undefined
+        ? `Kubernetes hasn't scaled down the workload of ${claimNameOf(claim)} after 5 min: check k3s on the servers`
+        : `the pod ${pod.metadata.name} still uses ${claimNameOf(claim)} after 5 min: see kubectl describe pod -n ${claim.namespace} ${pod.metadata.name}`,
     )
   },
   undo: 'irreversible',

@@ -27,6 +27,14 @@ export const VOLUME_ERRORS = {
     cause: "The claim or its pods aren't in a state that allows this.",
     remedy: 'Do what the message says, then run the command again.',
   },
+  'volume.owner': {
+    status: 409,
+    retryable: false,
+    cause:
+      "An operator, an autoscaler or a GitOps tool manages the claim or its workload, and undoes Drover's change.",
+    remedy:
+      'For a backup, give the claim the mode dump or live in volumeBackups.claims. For a restore, choose a new name with --as.',
+  },
   'volume.busy': {
     status: 503,
     retryable: true,
