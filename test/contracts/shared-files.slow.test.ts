@@ -74,6 +74,24 @@ describe.skipIf(!hasPostgres)('files that coordinators share', () => {
     expect([read(b, BACKUP), await query('select from shared_chunk')]).toEqual([null, []])
   })
 
+  it('a standby keeps its last backup until it has copied the one that replaces it', async () => {
+    const pairOf = (name: string) => ['tar.age', 'manifest'].map((end) => `snapshots/home/${name}.${end}`)
+    const held = () => [...pairOf('old'), ...pairOf('new')].filter((path) => read(b, path) !== null)
+    const publisher = createPublisher(db, a.root, [])
+    for (const path of pairOf('old')) write(a, path, 'old')
+    await publisher.publishAll(signal)
+    await follow()
+    for (const path of pairOf('old')) rmSync(join(a.root, path))
+    for (const path of pairOf('new')) write(a, path, 'new')
+    await publisher.publishAll(signal)
+    await query("update shared_chunk set data = 'bad'")
+    await follow()
+    expect(held()).toEqual(pairOf('old'))
+    await query("update shared_chunk set data = 'new'")
+    await (await follow()).catchUp(signal)
+    expect(held()).toEqual(pairOf('new'))
+  })
+
   it("rejects a damaged copy, and a successor without the file doesn't delete it", async () => {
     write(a, BACKUP, 'intact')
     await createPublisher(db, a.root, []).publishAll(signal)

@@ -59,7 +59,9 @@ const forgedVolume = (name: string, path: string) => [
     kind: 'PersistentVolume',
     metadata: {
       name,
-      annotations: { 'pv.kubernetes.io/provisioned-by': path === '/mnt' ? 'nfs' : 'rancher.io/local-path' },
+      annotations: {
+        'pv.kubernetes.io/provisioned-by': path === '/mnt/disk' ? 'none' : 'rancher.io/local-path',
+      },
     },
     spec: {
       storageClassName: 'manual',
@@ -148,17 +150,24 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volumes') || restic === nu
       expect(await rowsIn()).toEqual(['1000|500500', '1000|500500'])
     })
 
-    test("a forged PersistentVolume can't read the host, and another class isn't covered", async () => {
+    test("a forged PersistentVolume can't read the host, and another folder is backed up once it is approved", async () => {
       const folder = (await one.must(`echo ${STORAGE}/*_shop_files`)).trim()
-      const paths = { etc: '/etc', root: '/', link: `${folder}/root/etc`, nfs: '/mnt' }
+      const paths = { etc: '/etc', root: '/', link: `${folder}/root/etc`, disk: '/mnt/disk' }
       await applyObjects(
         one,
         Object.entries(paths).flatMap(([name, path]) => forgedVolume(name, path)),
       )
       await awaitOutput(one, 'k3s kubectl get pvc -n forged', /(?: Bound .*){4}/)
       const output = await failing('volume backup home -n forged')
-      expect(output.match(/wasn't backed up: on one, its path .* isn't a folder below/g)).toHaveLength(3)
-      expect((await listVolumes(one))['forged/nfs']).toMatchObject({ state: 'not-covered', backups: [] })
+      expect(output).toMatch(/forged\/link wasn't backed up: on one, its path .* isn't a folder below/)
+      const volumes = await listVolumes(one)
+      for (const name of ['etc', 'root', 'disk'])
+        expect(volumes[`forged/${name}`]).toMatchObject({ state: 'not-covered', backups: [] })
+      await one.must('mkdir -p /mnt/disk; echo photo >/mnt/disk/file')
+      await applyHome(site, `${settings()}  folders: [/mnt]\n`)
+      expect(await drover('volume backup home forged/disk')).toContain('backed up forged/disk')
+      await drover('volume restore home forged/disk --as copy --yes --wait')
+      expect(await one.must('cat /mnt/pvc-*_forged_copy/file')).toBe('photo\n')
       await runOn(one, 'k3s kubectl delete namespace forged --wait=false')
     })
 

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
+import { hash, randomBytes } from 'node:crypto'
 import {
   globSync,
   mkdirSync,
@@ -10,7 +10,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { drillVolumes } from '../../../packages/coordinator/src/backups/drills/drill-volumes.ts'
 import { runStateOf } from '../../kit/coordinator/drive.ts'
@@ -156,6 +156,50 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
     expect(await backUp()).toMatchObject({ state: 'saved' })
     check()
     expect(readFileSync(join(await restore('copy'), 'file'))).toEqual(content)
+  })
+
+  it('a drill finds a missing pack outside its sample, and its backup is unlisted until a copy returns it', async () => {
+    write('old', randomBytes(100_000))
+    await turnOn()
+    const [pack] = packs()
+    const intact = readFileSync(pack)
+    write('old', randomBytes(90_000))
+    const { backups } = await backUp()
+    await site.awaitCopies()
+    await runUntil(() => volumes().work === null)
+    const copies = Object.values(site.roots).flatMap((root) => globSync(`${root}/**/${basename(pack)}`))
+    for (const path of [pack, ...copies]) rmSync(path)
+    expect(await drill()).toMatchObject({
+      outcome: 'failed',
+      reason: expect.stringContaining('lack files') as string,
+    })
+    await runUntil(() => volumes().incomplete.size > 0)
+    expect((await volume()).backups).toEqual(backups.slice(0, 1))
+    await site.awaitCopies()
+    writeFileSync(copies[0], intact)
+    fixture.coordinator.clock.advance(3_600_000)
+    await runUntil(async () => (await volume()).backups.length === 2 && volumes().work === null)
+    check()
+  })
+
+  it('junk that an earlier release has accepted is set aside, and leaves the copies', async () => {
+    write('file', 'text')
+    await turnOn()
+    const junk = randomBytes(100)
+    const name = hash('sha256', junk)
+    const found = () =>
+      globSync([site.repository(), site.roots['node-2']].map((root) => `${root}/**/*${name}`))
+    const [copy] = globSync(`${site.roots['node-2']}/var/lib/drover/volume-backups/*`)
+    await site.restart(() =>
+      restartCoordinatorWith(fixture, () => {
+        for (const type of ['index', 'snapshots', 'keys'])
+          for (const folder of [site.repository(), copy]) writeFileSync(join(folder, type, name), junk)
+      }),
+    )
+    await runUntil(() => found().every((path) => path.includes('/set-aside/')))
+    expect(found()).toHaveLength(3)
+    for (const folder of [site.repository(), copy]) check(folder)
+    expect(readFileSync(join(await restore('copy'), 'file'), 'utf8')).toBe('text')
   })
 
   it("a backup stops when the coordinator's disk fills up, and the earlier one still restores", async () => {

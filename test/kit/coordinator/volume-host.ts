@@ -63,6 +63,8 @@ export type VolumeHost = {
   /** The path of a real restic, or null. */
   readonly restic: string | null
   readonly kubectlFilter: string
+  /** Called before each file of a copy, which it can interrupt by throwing. */
+  readonly beforeCopiedFile?: () => void
   readonly signal: AbortSignal
 }
 
@@ -88,6 +90,7 @@ const hostFor = ({
   root,
   restic,
   kubectlFilter,
+  beforeCopiedFile,
   signal,
 }: VolumeHost): HostWriter => {
   const url = `https://127.0.0.1:${String((app.server.address() as AddressInfo).port)}`
@@ -112,7 +115,8 @@ const hostFor = ({
         restic === null
           ? runFakeRestic(root, served(command))
           : runRestic({ root, kubectl: kubectlWith(kubectlFilter), signal }, served(command)),
-      copy: (copy) => copyRepository(root, served(copy), signal),
+      copy: (copy) =>
+        copyRepository(root, { ...served(copy), onProgress: beforeCopiedFile ?? copy.onProgress }, signal),
     },
   })
 }

@@ -91,6 +91,16 @@ it('on a full disk, the task fails with the reason and keeps the newest backup',
   expect(context().state.tasks.get(fixture.task.name)?.failures.get(null)?.message).toContain('0 MB free')
 })
 
+it('on a full disk, a damaged backup is no reason to delete the intact one before it', async () => {
+  await poll(2, 3_600_000)
+  const [newest, intact] = archives()
+  writeFileSync(newest.path, 'junk', { flag: 'r+' })
+  fixture.free = 0
+  await enrol(11)
+  await poll(4)
+  expect(archives()).toEqual([intact])
+})
+
 it('retention keeps the newest five and one for each of 24 hours', () => {
   const all = Array.from(
     { length: 200 },

@@ -139,6 +139,17 @@ describe('pruning', () => {
     expect([namesIn('nas'), onDisk()]).toEqual([['c'], ['a', 'b', 'c']])
   })
 
+  it('a folder keeps its older copies until the newest one reads back intact', async () => {
+    await addTarget('nas', 1)
+    await backUp(['a', 'b'])
+    rot(fileIn('nas', 'b'))
+    await pruneTargets()
+    expect(namesIn('nas')).toEqual(['a'])
+    await upload()
+    await pruneTargets()
+    expect(namesIn('nas')).toEqual(['b'])
+  })
+
   it('a coordinator that loses its database in the middle of pruning deletes nothing more', async () => {
     await addTarget('nas', 1)
     await backUp(['a', 'b', 'c'])

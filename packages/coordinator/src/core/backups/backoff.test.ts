@@ -21,3 +21,7 @@ it.each([
     true,
   ])
 })
+
+it('a retry is due at once after the clock was set back', () => {
+  expect(isRetryDue('host', { failed: 1, at: 86_400_000 }, 0)).toBe(true)
+})

@@ -29,6 +29,7 @@ it.each([
   ['a harmless neighbour', api('oidc-ca-file=/ca'), api('oidc-ca-file=/ca', 'v=2'), undefined],
   ['volume backups', {}, { volumeBackups: {} }, undefined],
   ['a new dump command', dumps('a'), dumps('b'), 'the commands in volumeBackups'],
+  ['a new volume folder', {}, { volumeBackups: { folders: ['/mnt'] } }, 'volumeBackups.folders'],
   ['an approved dump command', dumps('a'), dumps('a'), undefined],
   ['a removal', { options: docker }, {}, undefined],
   ['a move to more hosts', { serverOptions: docker }, { options: docker }, 'docker'],

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest'
+import { ClaimPodSchema, describeClaim, PvcSchema, PvSchema } from './claims.ts'
+
+const nodes = ['one', 'two'].map((name) => ({
+  name,
+  labels: { 'kubernetes.io/hostname': `${name}.lan`, 'openebs.io/nodeid': `id-${name}` },
+}))
+const pvc = PvcSchema.parse({ metadata: { namespace: 'shop', name: 'data' }, spec: {} })
+const podOn = (nodeName: string) =>
+  ClaimPodSchema.parse({
+    metadata: { namespace: 'shop', name: nodeName },
+    spec: { nodeName, volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
+  })
+const pinned = (key: string, values: readonly string[], field = 'matchExpressions') => ({
+  local: { path: '/mnt/data' },
+  nodeAffinity: { required: { nodeSelectorTerms: [{ [field]: [{ key, operator: 'In', values }] }] } },
+})
+const hostPath = { hostPath: { path: '/mnt/data' } }
+
+it.each([
+  ['a hostname label', pinned('kubernetes.io/hostname', ['two.lan']), [], 'two'],
+  ["a provisioner's label", pinned('openebs.io/nodeid', ['id-one']), [], 'one'],
+  ["a Node's name", pinned('metadata.name', ['two'], 'matchFields'), [], 'two'],
+  ['a Node that has left', pinned('kubernetes.io/hostname', ['gone']), [], 'gone'],
+  ['two Nodes', pinned('kubernetes.io/hostname', ['one.lan', 'two.lan']), [], undefined],
+  ['a hostPath with pods on one Node', hostPath, ['two'], 'two'],
+  ['a hostPath with pods on two Nodes', hostPath, ['one', 'two'], undefined],
+  ['a block device', { ...pinned('openebs.io/nodeid', ['id-one']), volumeMode: 'Block' }, [], undefined],
+  ['NFS', { nfs: { server: 'nas', path: '/data' } }, ['one'], undefined],
+])('a volume with %s is a folder on the Node it belongs to, or on none', (_what, spec, pods, node) => {
+  const pv = PvSchema.parse({ metadata: { name: 'pv' }, spec })
+  expect(describeClaim(pvc, pv, { nodes, pods: pods.map(podOn) }).volume?.local?.node).toBe(node)
+})
