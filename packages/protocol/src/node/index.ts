@@ -62,6 +62,15 @@ export {
   type PinnedIdentity,
   fetchKeyRotationRecords,
 } from './succession.ts'
+export {
+  countRotations,
+  foreignSignerError,
+  parseSelfSignedManifest,
+  type SelfSignedManifest,
+  signManifest,
+  verifyManifest,
+} from './signed-manifest.ts'
+export { findAgeIdentities, findCoordinatorKeys } from './find-keys.ts'
 export { presentEpochStatement, signEpochStatement, verifyEpochStatement } from './epoch-statement.ts'
 export { type FrameContent, createFrameChannel, type FrameChannel } from './frame.ts'
 export { sessionIdOf, transcriptHash, encodeHello, parseHandshakeHello } from './hello-bytes.ts'

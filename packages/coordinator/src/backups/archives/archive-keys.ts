@@ -2,7 +2,12 @@ import { hkdfSync } from 'node:crypto'
 import { bech32 } from '@scure/base'
 import { Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption'
 import { DroverError } from '@drover/protocol'
-import { formatPublicKey, parsePublicKey, toVerifyKey, type VerifyKey } from '@drover/protocol/node'
+import {
+  findAgeIdentities,
+  findCoordinatorKeys,
+  formatPublicKey,
+  type VerifyKey,
+} from '@drover/protocol/node'
 
 const derive = (kek: Uint8Array, purpose: string, bytes: number): Buffer =>
   Buffer.from(hkdfSync('sha256', kek, new Uint8Array(), purpose, bytes))
@@ -30,16 +35,13 @@ export type RecoveryKey = {
  * or a terminal's copy of the whole output. Throws `backup.key` if there is none, or one is mistyped.
  */
 export const parseRecoveryKey = async (text: string): Promise<RecoveryKey> => {
-  const identities = text.toUpperCase().match(/AGE-SECRET-KEY-1[0-9A-Z]*/g) ?? []
+  const identities = findAgeIdentities(text)
   if (identities.length === 0)
     throw new DroverError('backup.key', "this isn't a recovery key: no line starts with AGE-SECRET-KEY-1")
   const recipients = await Promise.all(identities.map(identityToRecipient)).catch(() => {
     throw new DroverError('backup.key', 'the recovery key is mistyped or incomplete: its checksum is wrong')
   })
-  const coordinatorKeys = (text.match(/drvk1_[a-z2-7]+/g) ?? []).flatMap(
-    (key) => toVerifyKey(parsePublicKey(key) ?? new Uint8Array()) ?? [],
-  )
-  return { identities, recipients, coordinatorKeys }
+  return { identities, recipients, coordinatorKeys: findCoordinatorKeys(text) }
 }
 
 /** Creates a recovery key. `text` is an age identity file, with the coordinator's public key in a comment. */
