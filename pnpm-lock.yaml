@@ -238,6 +238,9 @@ importers:
       '@drover/protocol':
         specifier: workspace:*
         version: link:../protocol
+      age-encryption:
+        specifier: 'catalog:'
+        version: 0.3.1
       cli-truncate:
         specifier: 'catalog:'
         version: 6.2.0
@@ -3303,7 +3306,7 @@ snapshots:
     dependencies:
       '@noble/ciphers': 2.5.0
       '@noble/curves': 2.5.1
-      '@noble/hashes': 2.4.0
+      '@noble/hashes': 2.5.1
       '@noble/post-quantum': 0.5.4
       '@scure/base': 2.4.0
 

@@ -135,8 +135,8 @@ describe.skipIf(skipOrFail() || ntfy === '')("after the quick start, the coordin
 
   test('one command restores the coordinator, and replaces the dead server', async () => {
     const [terminal, pings] = [tour.typeOnTerminal('drover coordinator restore'), cluster.pings()]
-    await terminal.answer(/Restore the coordinator on \S+\? \[y\/N\]/, 'y\n')
     await terminal.answer(/Paste the recovery key/, `${cluster.recoveryKey}\n`)
+    await terminal.answer(/Restore the coordinator on \S+\? \[y\/N\]/, 'y\n')
     await terminal.answer(/back on\? \[y\/N\]/, 'y\n')
     await terminal.answer(/Server one is down/, 'y\n')
     await terminal.answer(REPLACEMENT_PROMPT, `${SPARE}\n`)

@@ -2,7 +2,8 @@ import { YES_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { finishRecovery } from '../coordinator/finish-recovery.ts'
-import { recoverCoordinator, type RestoreOptions } from '../coordinator/restore.ts'
+import { recoverCoordinator } from '../coordinator/restore.ts'
+import type { RestoreOptions } from '../coordinator/restore-newest.ts'
 import { printResult } from '../output.ts'
 import { addSshOptions, commandLineOf, listOption, parseAdvertise } from '../up/options.ts'
 import { tunnelCommands, tunnelLines } from '../up/report.ts'
@@ -16,8 +17,9 @@ const parseKeyFile = (text: string): string => {
 }
 
 const HELP = `
-If the coordinator's machine is up, this starts its service. Otherwise it restores the newest backup on the
-host that has it, and updates your profile. It refuses while the coordinator answers you or one of the hosts.
+If the coordinator's machine is up, this starts its service. Otherwise it restores the newest authentic backup on
+a host that has it, and updates your profile. It refuses while the coordinator answers you or one of the hosts.
+The recovery key stays on this machine.
 
 Example: drover coordinator restore`
 
@@ -31,6 +33,7 @@ export const restoreCoordinator: CliCommand = (command, io) => {
       'read the recovery key from this file instead of asking',
       parseKeyFile,
     )
+    .option('--without <host...>', "hosts to leave out, because they are faulty or you don't trust them")
     .addOption(
       listOption('--advertise <address>', 'where hosts reach the restored coordinator', parseAdvertise),
     )

@@ -1,13 +1,13 @@
-import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
 import { createHash } from 'node:crypto'
 import { HOST_COPY_LAYOUT } from '@drover/protocol'
-import { expect, it, onTestFinished } from 'vitest'
+import { BackupManifestSchema } from '@drover/protocol/backups'
+import { signManifest } from '@drover/protocol/node'
+import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
+import { createFolderHost as hostWith, createTestSession } from '@drover/test/kit/cli/folder-host.ts'
+import { newManifestKeys } from '@drover/test/kit/coordinator/archives.ts'
+import { expect, it } from 'vitest'
 import type { SshHost } from '../up/check-hosts.ts'
 import type { Release } from '../up/install-coordinator.ts'
-import type { Session } from '../up/session.ts'
 import { chooseRestoreHost } from './choose-restore-host.ts'
 import { findNewestBackup } from './find-backup.ts'
 
@@ -23,11 +23,12 @@ const backup = (createdAt = 2): Files => {
     drover: '0.16.0',
     createdAt,
     bytes: 1,
-    sha256: 'a'.repeat(64),
+    sha256: String(createdAt).repeat(64),
     recipients: [],
     cluster: null,
   }
-  return { [`${HOST_COPY_LAYOUT.copies}/a/coordinator/${id}.manifest`]: `${JSON.stringify(manifest)}\n` }
+  const { text } = signManifest(BackupManifestSchema.parse(manifest), newManifestKeys())
+  return { [`${HOST_COPY_LAYOUT.copies}/a/coordinator/${id}.manifest`]: text }
 }
 
 const storedFiles = (version: string): Files => ({
@@ -42,30 +43,8 @@ const installed = (version: string): Files => ({ [HOST_COPY_LAYOUT.command]: `#!
 const DAMAGE: Files = { [`${HOST_COPY_LAYOUT.release}/VERSION`]: '0.16.1' }
 const PACKAGE: Files = { '/usr/lib/drover/PACKAGE': 'deb' }
 
-/** A host in a folder, on which the survey's script really runs. */
-const hostWith = (label: string, files: Files, optMb = 10_000): SshHost => {
-  const folder = mkdtempSync(join(tmpdir(), 'drover-holder-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(folder + path), { recursive: true })
-    writeFileSync(folder + path, text, { mode: 0o755 })
-  }
-  const run = async (script: string) =>
-    spawnSync('sh', ['-c', script.replaceAll(/\/(?:var|usr)\/lib\/drover/g, `${folder}$&`)], {
-      encoding: 'utf8',
-      env: { PATH: `${folder}/usr/local/bin:/usr/bin:/bin` },
-    })
-  const facts = {
-    arch: 'amd64',
-    glibcMinor: 36,
-    freeMb: { opt: optMb, varLib: 10_000 },
-    coordinatorConfig: null,
-  }
-  return { label, root: { run }, facts } as unknown as SshHost
-}
-
 const choose = async (hosts: readonly SshHost[], version: string | null = '0.16.0'): Promise<string> => {
-  const session = { progress: { stage: () => undefined } } as unknown as Session
+  const session = createTestSession(createFakeIo())
   const own: Release | null =
     version === null ? null : { folder: '', version, entries: [], bytes: 1, arches: ['amd64'] }
   const found = await findNewestBackup(session, hosts, null)

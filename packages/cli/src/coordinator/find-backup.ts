@@ -1,12 +1,19 @@
-import { HOST_COPY_LAYOUT, shellQuote } from '@drover/protocol'
-import { type BackupManifest, BackupManifestSchema } from '@drover/protocol/backups'
+import { DroverError, HOST_COPY_LAYOUT } from '@drover/protocol'
+import type { BackupManifest } from '@drover/protocol/backups'
+import {
+  countRotations,
+  findCoordinatorKeys,
+  foreignSignerError,
+  parseSelfSignedManifest,
+  type VerifyKey,
+} from '@drover/protocol/node'
+import { pluralize } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
-import type { Profile } from '../client/profile.ts'
-import { tryParseJson } from '../input/parse-pasted-json.ts'
 import type { SshHost } from '../up/check-hosts.ts'
 import type { Session } from '../up/session.ts'
+import { queryHost } from './read-from-host.ts'
 
-/** A host with backups of the coordinator. */
+/** A host that shows a backup's manifest. Nothing else that it reports is verified. */
 export type BackupHolder = {
   readonly host: SshHost
   /** The version of the coordinator that it can run. Null if its release is missing, incomplete or damaged. */
@@ -15,64 +22,108 @@ export type BackupHolder = {
   readonly isPackaged: boolean
 }
 
-/** A backup of the coordinator, and the hosts that have it. Its signature is only checked by the restore. */
-export type FoundBackup = { readonly manifest: BackupManifest; readonly holders: readonly BackupHolder[] }
+/** A backup of the coordinator with a verified manifest, and the hosts that claim to have it. */
+export type FoundBackup = {
+  readonly manifest: BackupManifest
+  readonly signer: VerifyKey
+  readonly holders: readonly BackupHolder[]
+}
+
+/** `host` is its first holder. `older` are the other backups, in the order in which to try them. */
+export type NewestBackup = FoundBackup & { readonly host: SshHost; readonly older: readonly FoundBackup[] }
+
+/** The coordinator's public keys: `key` is the profile's, and `fromRecoveryKey` are those in its comments. */
+export type PinnedKeys = { readonly key?: string; readonly fromRecoveryKey?: readonly VerifyKey[] }
+
+export const listPinnedKeys = (pinned: PinnedKeys | null): readonly VerifyKey[] => [
+  ...findCoordinatorKeys(pinned?.key ?? ''),
+  ...(pinned?.fromRecoveryKey ?? []),
+]
 
 /**
- * Prints the coordinator's URL if it answers this host, the version that the host can run, and the manifests
- * of the coordinator's backups. The command of a host that only stores the release has no `--version`.
+ * Prints the manifests of the coordinator's backups between empty lines, and the version that the host can
+ * run. The command of a host that only stores the release has no `--version`.
  */
-const surveyScript = (profile: Profile | null): string => String.raw`
-url=$(sed -n 's/.*"url":"\([^"]*\)".*/\1/p' /var/lib/drover/coordinator.json 2>/dev/null)
-pin=${shellQuote(profile?.pin ?? '')}
-if [ -n "$url" ] && curl -fsgk -m 5 -o /dev/null ${'$'}{pin:+--pinnedpubkey "$pin"} "$url/api/v1/health"; then echo "answers $url"; fi
+const SURVEY_SCRIPT = String.raw`
+for file in ${HOST_COPY_LAYOUT.copies}/*/coordinator/*.manifest; do
+  [ ! -f "$file" ] || { printf '\n\n'; head -n 2 "$file" | grep -a '^{' || echo '{}'; }
+done
+echo
 stored_version() (
   drover-coordinator --help >/dev/null && cd ${HOST_COPY_LAYOUT.release} && sha256sum --check --status SHA256SUMS && cat VERSION
 )
 if version=$({ drover-coordinator --version || stored_version; } 2>/dev/null </dev/null); then echo "version $version"; fi
-[ ! -f /usr/lib/drover/PACKAGE ] || echo packaged
-for file in ${HOST_COPY_LAYOUT.copies}/*/coordinator/*.manifest; do [ ! -f "$file" ] || head -n 1 "$file"; done`
+[ ! -f /usr/lib/drover/PACKAGE ] || echo packaged`
 
-const valueIn = (lines: readonly string[], name: string): string | null =>
-  lines.find((line) => line.startsWith(`${name} `))?.slice(name.length + 1) ?? null
+/** Ranks are compared element by element, and the higher one is better. */
+type Verified = Omit<FoundBackup, 'holders'> & { readonly rank: readonly number[] }
 
-const manifestsIn = (lines: readonly string[]): readonly BackupManifest[] =>
-  lines.flatMap((line) => BackupManifestSchema.safeParse(tryParseJson(line)).data ?? [])
-
-/** Returns the newest backup on the hosts. Throws if the coordinator still answers one of them. */
-export const findNewestBackup = async (
-  { progress }: Pick<Session, 'progress'>,
-  hosts: readonly SshHost[],
-  profile: Profile | null,
-): Promise<FoundBackup> => {
-  progress.stage("Looking for the coordinator's backups")
-  const surveys = await Promise.all(
-    hosts.map(async (host) => ({
-      host,
-      lines: (await host.root.run(surveyScript(profile))).stdout.split('\n'),
-    })),
-  )
-  for (const { host, lines } of surveys) {
-    const url = valueIn(lines, 'answers')
-    if (url !== null)
-      throw new CliError(3, `the coordinator isn't lost: ${host.label} reaches it at ${url}`, {
-        remedy: `Nothing was changed. Check this machine's network to it. If it has moved there: drover recovery connect ${shellQuote(url)}`,
-      })
+/**
+ * A key may have been replaced because it was stolen, so what a later key has signed ranks higher. The epoch
+ * counts before the time, so that a coordinator that was replaced can't provide the newest backup.
+ */
+const verify = (text: string, pinned: PinnedKeys | null): Verified | { readonly reason: string } => {
+  try {
+    const { manifest, signer, succession } = parseSelfSignedManifest(text)
+    const keys = pinned === null ? [signer] : listPinnedKeys(pinned)
+    const counts = keys.map((key) => countRotations(key, signer.publicKey, succession))
+    const accepted = counts.filter((count) => count !== null)
+    const [rotations] = accepted
+    if (rotations === undefined) throw foreignSignerError(signer)
+    if (manifest.cluster !== null) return { reason: 'it describes a backup of a cluster' }
+    const rank = [accepted.length, -counts.indexOf(rotations), rotations, manifest.epoch, manifest.createdAt]
+    return { manifest, signer, rank }
+  } catch (error) {
+    if (!(error instanceof DroverError)) throw error
+    return { reason: error.message }
   }
-  const [manifest] = surveys
-    .flatMap(({ lines }) => manifestsIn(lines))
-    .toSorted((a, b) => b.epoch - a.epoch || b.createdAt - a.createdAt)
-  if (manifest === undefined)
+}
+
+const bestFirst = (a: Verified, b: Verified): number =>
+  b.rank.map((value, at) => value - (a.rank[at] ?? 0)).find((difference) => difference !== 0) ?? 0
+
+const surveyHost = async (
+  session: Pick<Session, 'progress'>,
+  host: SshHost,
+  pinned: PinnedKeys | null,
+): Promise<readonly (Verified & { readonly holder: BackupHolder })[]> => {
+  const output = await queryHost(session, host, SURVEY_SCRIPT)
+  const verdicts = output
+    .split(/\n{2,}/)
+    .filter((block) => block.startsWith('{'))
+    .map((text) => verify(text, pinned))
+  const reasons = verdicts.filter((verdict) => 'reason' in verdict).map(({ reason }) => reason)
+  for (const [reason, { length }] of Map.groupBy(reasons, (one) => one))
+    session.progress.print(`  Ignoring ${pluralize(length, 'manifest')} on ${host.label}: ${reason}.`)
+  const version = /^version (.*)$/m.exec(output)?.[1] ?? null
+  const holder = { host, version, isPackaged: /^packaged$/m.test(output) }
+  return verdicts.filter((verdict) => 'manifest' in verdict).map((verified) => ({ ...verified, holder }))
+}
+
+/**
+ * Returns the newest backup whose manifest is signed by a pinned key or a successor of it. With null, any
+ * signer counts, which is only right for a single host that the user has chosen to trust.
+ */
+export const findNewestBackup = async (
+  session: Pick<Session, 'progress'>,
+  hosts: readonly SshHost[],
+  pinned: PinnedKeys | null,
+): Promise<NewestBackup> => {
+  session.progress.stage("Looking for the coordinator's backups")
+  const surveys = await Promise.all(hosts.map((host) => surveyHost(session, host, pinned)))
+  const copies = surveys.flat().toSorted(bestFirst)
+  const [best] = copies
+  if (best === undefined)
     throw new CliError(1, 'no host that this machine reaches has a backup of the coordinator', {
-      remedy:
-        'Nothing was changed. Name other hosts: drover coordinator restore root@HOST\nFor an off-site target, see "The whole site" in docs/guides/disaster-recovery.md',
+      remedy: `Nothing was changed. Name other hosts: drover coordinator restore root@HOST
+If manifests were ignored, use the complete recovery key, with its line "# coordinator: drvk1_…".
+For an off-site target, see "The whole site" in docs/guides/disaster-recovery.md`,
     })
-  const holders = surveys
-    .filter(({ lines }) => manifestsIn(lines).some(({ id }) => id === manifest.id))
-    .map(({ host, lines }) => ({
-      host,
-      version: valueIn(lines, 'version'),
-      isPackaged: lines.includes('packaged'),
-    }))
-  return { manifest, holders }
+  const backupOf = ({ manifest, signer }: Verified): FoundBackup => {
+    const same = copies.filter((copy) => copy.manifest.sha256 === manifest.sha256)
+    return { manifest, signer, holders: [...new Set(same.map(({ holder }) => holder))] }
+  }
+  const groups = Map.groupBy(copies, ({ manifest }) => manifest.sha256)
+  const older = [...groups.values()].slice(1).flatMap((group) => group.slice(0, 1).map(backupOf))
+  return { ...backupOf(best), host: best.holder.host, older }
 }

@@ -1,35 +1,17 @@
-import { formatDuration } from '@drover/protocol/summary'
 import { asProblem, CliError, nullOnCliError } from '../cli-error.ts'
 import { UnreachableError } from '../client/connect.ts'
 import { type Profile, writeProfile } from '../client/profile.ts'
-import { addressOf } from '../client/urls.ts'
 import { parseDestination } from '../ssh/destination.ts'
 import { createShell } from '../ssh/remote-shell.ts'
 import { ForwardingRefusedError } from '../ssh/ssh-errors.ts'
-import { confirm } from '../up/apply-plan.ts'
 import type { SshHost } from '../up/check-hosts.ts'
-import { openCoordinatorPort } from '../up/coordinator-port.ts'
 import { readHostFacts } from '../up/host-facts.ts'
-import { readHostNetworks } from '../up/host-network.ts'
-import { findRelease } from '../up/install-coordinator.ts'
 import { type Coordinator, currentProfile, logInAsRoot, placeOf, startAndReach } from '../up/login.ts'
-import { COORDINATOR_PORT, type HostOptions } from '../up/options.ts'
 import type { Session } from '../up/session.ts'
-import { chooseRestoreHost } from './choose-restore-host.ts'
-import { findNewestBackup } from './find-backup.ts'
 import { knownHostsOf, reachSurvivors } from './known-hosts.ts'
-import {
-  checkRecoveryKey,
-  installForRestore,
-  readRecoveryKey,
-  refillCache,
-  restoreOnHost,
-} from './restore-on-host.ts'
-
-export type RestoreOptions = Pick<HostOptions, 'identity' | 'sshConfig' | 'yes'> & {
-  readonly recoveryKeyFile?: string
-  readonly advertise: readonly string[]
-}
+import { leaveOutHosts, suggestLeavingOut } from './leave-out-hosts.ts'
+import { refillCache } from './refill-cache.ts'
+import { restoreNewest, type RestoreOptions } from './restore-newest.ts'
 
 /** `backup` is null if the coordinator only had to be started or found. */
 export type Recovered = {
@@ -87,44 +69,6 @@ const logInAgain = async (session: Session, host: SshHost, profile: Profile | nu
   return login
 }
 
-const restoreNewest = async (
-  session: Session,
-  { hosts, profile }: { readonly hosts: readonly SshHost[]; readonly profile: Profile | null },
-  { yes, recoveryKeyFile, advertise }: RestoreOptions,
-): Promise<Recovered> => {
-  const { io, print } = session.progress
-  const backup = await findNewestBackup(session, hosts, profile)
-  const { manifest } = backup
-  const ownRelease = await Promise.resolve()
-    .then(() => findRelease())
-    .catch(nullOnCliError)
-  const { host, release } = chooseRestoreHost(backup, ownRelease, session.commandLine)
-  print(
-    `The newest backup is on ${host.label}. It was taken ${formatDuration(Math.max(0, io.now() - manifest.createdAt))} ago.`,
-  )
-  if (release !== null)
-    print(
-      `That host lacks a complete release of Drover ${manifest.drover}, so it gets this command's, ${release.version}.`,
-    )
-  if (host.facts.coordinatorConfig !== null)
-    print("That host has a coordinator's data, which will be set aside and kept.")
-  if (yes !== true)
-    await confirm(session, `Restore the coordinator on ${host.label}?`, 'Nothing was changed.')
-  const key = await readRecoveryKey(session, recoveryKeyFile)
-  if (release === null) await checkRecoveryKey(session, host, key)
-  else await installForRestore(session, host, { key, release })
-  const url = advertise[0] ?? profile?.url
-  const firewalls = (await readHostNetworks(session, [host])).get(host)?.firewalls ?? []
-  await openCoordinatorPort(session, host, {
-    port: url === undefined ? COORDINATOR_PORT : addressOf(url).port,
-    firewalls,
-  })
-  await restoreOnHost(session, host, { key, advertise })
-  const coordinator = await logInAgain(session, host, profile)
-  await refillCache(session, coordinator.io, host)
-  return { coordinator, host, backup: manifest.id }
-}
-
 /** Brings the coordinator back: starts it if its machine is up, and otherwise restores it on another host. */
 export const recoverCoordinator = async (
   session: Session,
@@ -132,22 +76,32 @@ export const recoverCoordinator = async (
   options: RestoreOptions,
 ): Promise<Recovered> => {
   const saved = currentProfile(session.progress.io)
-  const destinations =
-    names.length > 0 ? names.map(parseDestination) : knownHostsOf(saved).map(({ ssh }) => ssh)
+  const destinations = leaveOutHosts(
+    names.length > 0 ? names.map(parseDestination) : knownHostsOf(saved).map(({ ssh }) => ssh),
+    options.without,
+  )
   if (saved !== null) await refuseIfAnswering(session, saved)
   if (destinations.length === 0)
     throw new CliError(2, "this machine doesn't know how to reach the hosts", {
       remedy: 'Name some as you would to ssh: drover coordinator restore root@10.0.0.12 root@10.0.0.13',
     })
+  session.ifInterrupted('Nothing was restored. If a host holds this up, add --without HOST.')
   const reached = await reachSurvivors(session, destinations)
   // A recovered coordinator runs on SQLite, without the standbys.
   const { urls: _standbys, ...rest } = saved ?? {}
   const profile = saved === null ? null : (rest as Profile)
   for (const host of reached) {
-    const started = profile === null ? null : await startExisting(session, profile, host)
+    const started =
+      profile === null
+        ? null
+        : await startExisting(session, profile, host).catch(suggestLeavingOut(session, [host]))
     if (started !== null) return started
   }
   // Only a host that the user has named may have a coordinator's data replaced.
   const hosts = reached.filter(({ facts }) => names.length > 0 || facts.coordinatorConfig === null)
-  return restoreNewest(session, { hosts, profile }, options)
+  const isHostChosen = names.length > 0 && destinations.length === 1
+  const { host, backup } = await restoreNewest(session, { hosts, profile, isHostChosen }, options)
+  const coordinator = await logInAgain(session, host, profile).catch(suggestLeavingOut(session, [host]))
+  await refillCache(session, coordinator.io, { host, others: reached.filter((other) => other !== host) })
+  return { coordinator, host, backup }
 }

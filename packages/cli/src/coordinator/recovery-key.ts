@@ -1,0 +1,88 @@
+// The recovery key opens every backup, also future ones, so it never leaves this process.
+import { createHash } from 'node:crypto'
+import { readFileSync, statSync } from 'node:fs'
+import type { BackupManifest, SignedManifest } from '@drover/protocol/backups'
+import {
+  decodeText,
+  findAgeIdentities,
+  findCoordinatorKeys,
+  formatPublicKey,
+  generateSigningPair,
+  signingKeyFromSeed,
+  signManifest,
+  type VerifyKey,
+} from '@drover/protocol/node'
+import { CliError } from '../cli-error.ts'
+import type { Session } from '../up/session.ts'
+
+const MAX_KEY_BYTES = 65_536
+
+/** `coordinatorKeys` is empty if only the secret line was kept. */
+export type RecoveryKey = {
+  readonly identities: readonly string[]
+  readonly recipients: readonly string[]
+  readonly coordinatorKeys: readonly VerifyKey[]
+}
+
+const readKeyText = async ({ progress }: Session, file: string | undefined): Promise<string> => {
+  if (file !== undefined && file !== '-') {
+    const stats = statSync(file)
+    const isReadable = stats.isFIFO() || (stats.isFile() && stats.size <= MAX_KEY_BYTES)
+    return isReadable ? decodeText(readFileSync(file)) : ''
+  }
+  progress.pause()
+  return decodeText(
+    await progress.io.readSecret("Paste the recovery key (it isn't shown): ").finally(progress.resume),
+  )
+}
+
+/** Reads the recovery key from a file, the terminal or standard input. */
+export const readRecoveryKey = async (session: Session, file: string | undefined): Promise<RecoveryKey> => {
+  const text = await readKeyText(session, file)
+  const identities = findAgeIdentities(text)
+  const remedy =
+    'Nothing was changed. Paste the key that drover up showed, or name its file with --recovery-key-file FILE.'
+  if (identities.length === 0)
+    throw new CliError(2, "this isn't a recovery key: no line starts with AGE-SECRET-KEY-1", { remedy })
+  const { identityToRecipient } = await import('age-encryption')
+  const recipients = await Promise.all(identities.map(identityToRecipient)).catch(() => {
+    throw new CliError(1, 'the recovery key is mistyped or incomplete: its checksum is wrong', { remedy })
+  })
+  return { identities, recipients, coordinatorKeys: findCoordinatorKeys(text) }
+}
+
+/** A backup that is encrypted and signed with keys that are used for nothing else. */
+export type OneTimeBackup = SignedManifest & {
+  readonly archive: Uint8Array
+  /** Takes the place of the recovery key on the host. */
+  readonly key: string
+}
+
+/**
+ * Decrypts an archive in memory, and encrypts it to a new key. The result is an ordinary backup, so every
+ * release's `drover-coordinator restore` accepts it. Returns null if the archive can't be decrypted.
+ */
+export const reencryptBackup = async (
+  manifest: BackupManifest,
+  original: Uint8Array,
+  { identities }: RecoveryKey,
+): Promise<OneTimeBackup | null> => {
+  const age = await import('age-encryption')
+  const decrypter = new age.Decrypter()
+  for (const identity of identities) decrypter.addIdentity(identity)
+  const plain = await decrypter.decrypt(original).catch(() => null)
+  if (plain === null) return null
+  const identity = await age.generateX25519Identity()
+  const recipient = await age.identityToRecipient(identity)
+  const encrypter = new age.Encrypter()
+  encrypter.addRecipient(recipient)
+  const archive = await encrypter.encrypt(plain)
+  const sha256 = createHash('sha256').update(archive).digest('hex')
+  const id = manifest.id.replace(/-.*/, `-${sha256.slice(0, 12)}`)
+  const signing = signingKeyFromSeed(generateSigningPair().secret)
+  const signed = signManifest(
+    { ...manifest, id, bytes: archive.length, sha256, recipients: [recipient] },
+    { signing, succession: [] },
+  )
+  return { ...signed, archive, key: `${formatPublicKey(signing.publicKey)} ${identity}` }
+}
