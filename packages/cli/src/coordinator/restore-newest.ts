@@ -125,7 +125,13 @@ export const restoreNewest = async (
   options: RestoreOptions,
 ): Promise<{ readonly host: SshHost; readonly backup: string }> => {
   await refuseIfAnsweringHosts(session, search)
-  const key = await readRecoveryKey(session, options.recoveryKeyFile)
+  const key = await readRecoveryKey(session, options.recoveryKeyFile).catch(async (error: unknown) => {
+    // A script that gives neither a key nor --yes has not approved anything, which has its own exit code.
+    const isUnattended = !session.progress.io.isTerminal && options.recoveryKeyFile === undefined
+    if (isUnattended && options.yes !== true)
+      await confirm(session, 'Restore the coordinator?', 'Nothing was changed.')
+    throw error
+  })
   const pinned = pinnedKeysOf(search, key)
   const newest = await findNewestBackup(session, search.hosts, pinned)
   const backup = await fetchBackup(session, newest, key)
