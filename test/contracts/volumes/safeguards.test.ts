@@ -68,7 +68,7 @@ it('a host that stores a copy can add no index, snapshot, key or record that is 
     }
     const line = `PUT /backups/volumes/files/${encodeURIComponent(file)}` as const
     const { json } = await callApi(fixture.coordinator, line, { headers, raw })
-    return `${String(json.code ?? 'ok')} ${existsSync(`${site.repository()}/${file}`) ? 'stored' : 'absent'}`
+    return `${(json.code as string | undefined) ?? 'ok'} ${existsSync(`${site.repository()}/${file}`) ? 'stored' : 'absent'}`
   }
   const results: string[] = []
   site.before = async (order) => {

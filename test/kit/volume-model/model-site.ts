@@ -161,7 +161,10 @@ class ModelSite {
     this.counts.set(work.kind, (this.counts.get(work.kind) ?? 0) + 1)
     if (work.kind === 'backup') this.backUp(work.claim as ClaimName)
     else if (work.kind === 'expire') this.coordinator.forget(work.backups)
-    else this.coordinator[work.kind](this.now)
+    else {
+      this.coordinator[work.kind](this.now)
+      this.hasUnseenLoss &&= this.coordinator.repository.needsRepair
+    }
   }
 
   /** Returns the snapshots whose record and data are all on some disk. */
@@ -187,8 +190,7 @@ class ModelSite {
       if (among?.includes(one.snapshot) ?? true) one.isDestroyed ||= !existing.has(one.snapshot)
   }
 
-  private checkPromises(): void {
-    const existing = this.existing()
+  private checkListed(existing: ReadonlySet<string>): void {
     const { repository, backups } = this.coordinator
     const isChecked = repository.checked?.additions === repository.additions && !this.hasUnseenLoss
     for (const { snapshot } of backups) {
@@ -196,6 +198,11 @@ class ModelSite {
       if (!repository.incomplete.has(snapshot) && !existing.has(snapshot) && !isExcused)
         throw new BrokenPromise(`${snapshot} is listed, but complete nowhere`)
     }
+  }
+
+  private checkPromises(): void {
+    const existing = this.existing()
+    this.checkListed(existing)
     const moment = { keep: this.sequence.keep, realNow: this.realNow, jumps: this.jumps }
     for (const claim of CLAIMS)
       for (const [{ snapshot }, promise] of promisedBackupsOf(
@@ -211,8 +218,6 @@ class ModelSite {
     const { coordinator } = this
     const { work, syncs } = this.decide()
     if (work !== null) this.carryOut(work)
-    if (work?.kind === 'repair' || (work?.kind === 'check' && !coordinator.repository.needsRepair))
-      this.hasUnseenLoss = false
     for (const { copy, action } of syncs) {
       coordinator.copies[copy.host].running = { action, revision: coordinator.repository.revision }
       coordinator.disk.holders.add(copy.host)
@@ -289,10 +294,9 @@ class ModelSite {
       this.clockError += event.ms
       this.jumps += 1
     }
-    if (event.kind === 'jump' || event.kind === 'restart') this.restart()
+    if (['jump', 'restart'].includes(event.kind)) this.restart()
     if (event.kind === 'toggle-host' && !this.offline.delete(event.host)) this.offline.add(event.host)
-    if (event.kind === 'interrupt-copy') this.limits.copy = event.files
-    if (event.kind === 'fill-disk') this.limits.disk = event.files
+    if ('files' in event) this.limits[event.kind === 'fill-disk' ? 'disk' : 'copy'] = event.files ?? Infinity
     if (event.kind === 'free-disk') this.limits.disk = Infinity
     if (event.kind === 'junk')
       for (const type of ['data', 'index']) this.stores['node-2'].add(`${this.catalog.name(type)}-junk`)

@@ -27,7 +27,8 @@ it.each([
   ['a hostPath with pods on two Nodes', hostPath, ['one', 'two'], undefined],
   ['a block device', { ...pinned('openebs.io/nodeid', ['id-one']), volumeMode: 'Block' }, [], undefined],
   ['NFS', { nfs: { server: 'nas', path: '/data' } }, ['one'], undefined],
-])('a volume with %s is a folder on the Node it belongs to, or on none', (_what, spec, pods, node) => {
+])('a volume with %s is a folder on the Node it belongs to, or on none', (...row) => {
+  const [, spec, pods, node] = row
   const pv = PvSchema.parse({ metadata: { name: 'pv' }, spec })
   expect(describeClaim(pvc, pv, { nodes, pods: pods.map(podOn) }).volume?.local?.node).toBe(node)
 })

@@ -18,19 +18,17 @@ import { newPlanResponse, requireCluster } from './helpers/lookups.ts'
 
 const MAX_AGE_MS = 60_000
 
-const progressOf = (
-  context: Context,
-  cluster: ClusterRow,
-  { name, mode, host }: VolumeStatus,
-): string | null => {
+const describeQueued = (context: Context, cluster: ClusterRow, { mode, host }: VolumeStatus): string => {
+  const hold = backupHoldOf(context, cluster)
+  if (hold !== null) return `queued until ${hold}`
+  const isHostBusy = mode === 'stop' && host !== undefined && isQueueBusy(context.state, host.id)
+  return isHostBusy ? `queued until ${host.name} has finished a copy or a drill` : 'queued'
+}
+
+const progressOf = (context: Context, cluster: ClusterRow, status: VolumeStatus): string | null => {
   const { active, requested } = volumesOf(context.state, cluster)
-  if (active?.claim !== name) {
-    if (!requested.has(name)) return null
-    const hold = backupHoldOf(context, cluster)
-    if (hold !== null) return `queued until ${hold}`
-    const isHostBusy = mode === 'stop' && host !== undefined && isQueueBusy(context.state, host.id)
-    return isHostBusy ? `queued until ${host.name} has finished a copy or a drill` : 'queued'
-  }
+  if (active?.claim !== status.name)
+    return requested.has(status.name) ? describeQueued(context, cluster, status) : null
   const order = context.state.orders.get(active.order ?? '')?.state
   return order !== undefined && 'detail' in order && order.detail !== '' ? order.detail : 'working'
 }

@@ -77,8 +77,8 @@ export const pruneTarget = async (
   await before.refresh?.(signal)
   await supersedeOnNewerBackup(context)
   const unproved = await findUnprovedSeries(context, current() ?? before, signal)
-  for (const copy of (await due(current())).toReversed()) {
-    if (unproved.has(backupSeriesOf(copy))) continue
+  const replaced = (await due(current())).filter((copy) => !unproved.has(backupSeriesOf(copy)))
+  for (const copy of replaced.toReversed()) {
     await confirmActive(context)
     signal.throwIfAborted()
     assertMayPrune(context)

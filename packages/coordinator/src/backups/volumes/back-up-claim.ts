@@ -70,9 +70,20 @@ const folderOf = ({ cluster }: VolumeJob, { volume }: Claim): StepParams<'volume
   return { storage: parentFolderOf(cluster.spec, path) ?? storageFolderOf(cluster.spec), path }
 }
 
-const backUp = async (job: VolumeJob, { claim, host }: Subject): Promise<void> => {
+const describeSubject = ({ claim: { template, uid, volume }, host }: Subject) => ({
+  claim: template,
+  claimUid: uid,
+  volume: volume?.name ?? '',
+  isRestoredVolume: volume?.restore !== null,
+  host: host.id,
+  hostName: host.name,
+  path: volume?.local?.path,
+})
+
+const backUp = async (job: VolumeJob, subject: Subject): Promise<void> => {
   const { context, cluster } = job
-  const { template, volume } = claim
+  const { claim, host } = subject
+  const { template } = claim
   const rule = claimRuleOf(cluster.spec, template)
   const mode = rule?.mode ?? 'live'
   const dump = podCommandOf(rule, 'dump')
@@ -94,21 +105,22 @@ const backUp = async (job: VolumeJob, { claim, host }: Subject): Promise<void> =
     await deleteFiles(repository, [`snapshots/${result.snapshot}`])
     throw error
   })
-  const backup = {
-    ...result,
-    at,
-    mode,
-    claim: template,
-    claimUid: claim.uid,
-    volume: volume?.name ?? '',
-    isRestoredVolume: volume?.restore !== null,
-    host: host.id,
-    hostName: host.name,
-    path: volume?.local?.path,
-    load: podCommandOf(rule, 'restore'),
-  }
+  const backup = { ...result, ...describeSubject(subject), at, mode, load: podCommandOf(rule, 'restore') }
   const history = repository.volumes.backups?.get(claimNameOf(template)) ?? []
   await addRecord(context, repository, { ...backup, ...stampFor(backup, history, context.epoch) })
+}
+
+const recordFailure = ({ context, cluster }: VolumeJob, claim: string, error: unknown): void => {
+  const { failures } = volumesOf(context.state, cluster)
+  const message = errorMessageOf(error)
+  const code = error instanceof DroverError ? error.code : null
+  failures.set(claim, {
+    ...countFailure(failures.get(claim), context.now()),
+    message,
+    isDiskFull: code === 'copy.space',
+    isOwned: code === 'volume.owner',
+  })
+  context.log.warn({ cluster: cluster.name }, `the backup of ${claim} failed: ${message}`)
 }
 
 /** Backs up one claim, and records a failure in the state instead of throwing it. */
@@ -123,16 +135,7 @@ export const backUpClaim = async (job: VolumeJob, { name, claim, host }: VolumeS
     if (claim !== undefined && host !== undefined) await backUp(job, { claim, host })
     volumes.failures.delete(name)
   } catch (error) {
-    if (signal.aborted) return
-    const message = errorMessageOf(error)
-    const code = error instanceof DroverError ? error.code : null
-    volumes.failures.set(name, {
-      ...countFailure(volumes.failures.get(name), context.now()),
-      message,
-      isDiskFull: code === 'copy.space',
-      isOwned: code === 'volume.owner',
-    })
-    context.log.warn({ cluster: cluster.name }, `the backup of ${name} failed: ${message}`)
+    if (!signal.aborted) recordFailure(job, name, error)
   } finally {
     if (isStopped) await startWorkloads(job)
     volumes.active = null

@@ -97,8 +97,7 @@ const maintain = async (job: VolumeJob, repository: Repository, work: Maintenanc
         job,
         repository,
       )
-    // The check before each attempt must not make a failing prune look new.
-    if (work.kind !== 'check' || volumes.pruneFailure?.kind === 'check') volumes.pruneFailure = undefined
+    if (volumes.pruneFailure?.kind === work.kind) volumes.pruneFailure = undefined
   } catch (error) {
     const attempts = countFailure(volumes.pruneFailure, job.context.now())
     volumes.pruneFailure = { ...attempts, message: errorMessageOf(error), kind: work.kind }

@@ -84,7 +84,7 @@ const waitingClaimsOf = ({ claims, may, now, repository }: Input): readonly Clai
 const isIdle = ({ copies, maintenance }: Input): boolean =>
   copies !== null && maintenance?.isInUse === false && copies.every(({ isSyncing }) => !isSyncing)
 
-export const isPruneTime = ({ maintenance, now }: Pick<Input, 'maintenance' | 'now'>): boolean =>
+const isPruneTime = ({ maintenance, now }: Input): boolean =>
   maintenance !== null && Math.abs(now - maintenance.prunedAt) >= (maintenance.isDiskLow ? HOUR_MS : DAY_MS)
 
 /**
@@ -114,6 +114,14 @@ const deletionOf = <B>(input: Input, expired: readonly B[]): VolumeWork<B> | nul
   return isPruneDue(input) ? { kind: 'prune' } : null
 }
 
+/** A check is due after every change, and before any deletion. It waits for a copy that is returning files. */
+const isCheckDue = (input: Input, isDeletionDue: boolean): boolean => {
+  const { repository } = input
+  const copies = input.copies ?? []
+  if (copies.some((copy) => copy.isSyncing && !hasReturnedAll(repository, copy))) return false
+  return !isChecked(repository) || isDeletionDue || copies.some((copy) => isRemovalDue(input, copy))
+}
+
 const maintenanceOf = <B>(input: Input, expired: readonly B[]): VolumeWork<B> | null => {
   const { repository, maintenance, may, now } = input
   if (maintenance === null || !may.maintain || !isRetryDue('coordinator', maintenance.failure, now))
@@ -121,11 +129,29 @@ const maintenanceOf = <B>(input: Input, expired: readonly B[]): VolumeWork<B> | 
   if (repository.needsRepair) return isRepairDue(input) ? { kind: 'repair' } : null
   const deletion = deletionOf(input, expired)
   if (mayDeleteCopy([[ownStandingOf(input)]])) return deletion
-  const copies = input.copies ?? []
-  const isReturning = copies.some((copy) => copy.isSyncing && !hasReturnedAll(repository, copy))
-  const isWanted =
-    !isChecked(repository) || deletion !== null || copies.some((one) => isRemovalDue(input, one))
-  return isWanted && !isReturning ? { kind: 'check' } : null
+  return isCheckDue(input, deletion !== null) ? { kind: 'check' } : null
+}
+
+const expiredOf = <B extends BackupRecord>(input: VolumeInput<B, HostedCopy>): readonly B[] => {
+  const { claims, retention, now, repository, needed, mayDelete } = input
+  return (mayDelete ? claims : [])
+    .flatMap(({ history }) =>
+      expiredBackupsOf(history, { retention, now, incomplete: repository.incomplete }),
+    )
+    .filter(({ snapshot }) => !needed.has(snapshot))
+}
+
+const workOf = <B extends BackupRecord>(
+  input: VolumeInput<B, HostedCopy>,
+  next: ClaimState | undefined,
+): VolumeWork<B> | null => {
+  const expired = expiredOf(input)
+  const maintenance = maintenanceOf(input, expired)
+  if (next === undefined) return maintenance
+  // One check serves a round of backups. A prune goes first, because it may make room for them.
+  const isNextRound = expired.some((backup) => next.history.includes(backup))
+  const first = isNextRound || isPruneDue(input) ? maintenance : null
+  return first ?? { kind: 'backup', claim: next.name }
 }
 
 /**
@@ -135,21 +161,11 @@ const maintenanceOf = <B>(input: Input, expired: readonly B[]): VolumeWork<B> | 
 export const decideVolumeWork = <B extends BackupRecord, C extends HostedCopy>(
   input: VolumeInput<B, C>,
 ): VolumeDecision<B, C> => {
-  const { claims, retention, now, repository, needed } = input
-  const expired = (input.mayDelete ? claims : [])
-    .flatMap(({ history }) =>
-      expiredBackupsOf(history, { retention, now, incomplete: repository.incomplete }),
-    )
-    .filter(({ snapshot }) => !needed.has(snapshot))
   const waiting = waitingClaimsOf(input)
   // A workload is stopped only once its backup can begin, and its host gets no new copy until then.
   const next = waiting.find(({ mode, host }) => mode !== 'stop' || host?.isBusy !== true)
   const reserved = new Set(waiting.flatMap(({ mode, host }) => (mode === 'stop' ? (host?.id ?? []) : [])))
-  const maintenance = maintenanceOf(input, expired)
-  // One check serves a round of backups. A prune goes first, because it may make room for them.
-  const isRoundOver = next === undefined || expired.some((backup) => next.history.includes(backup))
-  const backup = next === undefined ? null : ({ kind: 'backup', claim: next.name } as const)
-  const work = isRoundOver || isPruneDue(input) ? (maintenance ?? backup) : backup
+  const work = workOf(input, next)
   if (work?.kind === 'prune' || work?.kind === 'repair') return { work, syncs: [] }
   const syncs = (input.copies ?? []).flatMap((copy) => {
     const action = copy.host !== null && reserved.has(copy.host) ? null : copyActionOf(input, copy)

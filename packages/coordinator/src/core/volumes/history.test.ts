@@ -32,17 +32,17 @@ it('backups are ordered by epoch and counter, after the released ones, which are
 })
 
 it.each([
-  ['an empty volume', { bytes: 10 }, { bytes: 0 }, false],
-  ['a volume that was always empty', { bytes: 0 }, { bytes: 0 }, true],
-  ['less than half', {}, { bytes: 49 * MB }, false],
-  ['half', {}, { bytes: 50 * MB }, true],
-  ['a small volume that has halved', { bytes: 9000 }, { bytes: 3000 }, true],
-  ['a small volume with a twentieth', { bytes: 9000 }, { bytes: 450 }, false],
-  ['a dump after a copy of the files', {}, { bytes: 1, mode: 'dump' }, true],
-  ['no files after a dump', { mode: 'dump' }, { bytes: 0 }, false],
-  ['a recreated, empty claim', {}, { bytes: 0, claimUid: 'two' }, false],
-] as const)('%s counts as full or not', (_what, before, after, isFull) => {
-  expect(ids(fullBackupsOf(historyOf(before, after)))).toBe(isFull ? '1 0' : '0')
+  ['an empty volume', [{ bytes: 10 }, { bytes: 0 }], false],
+  ['a volume that was always empty', [{ bytes: 0 }, { bytes: 0 }], true],
+  ['less than half', [{}, { bytes: 49 * MB }], false],
+  ['half', [{}, { bytes: 50 * MB }], true],
+  ['a small volume that has halved', [{ bytes: 9000 }, { bytes: 3000 }], true],
+  ['a small volume with a twentieth', [{ bytes: 9000 }, { bytes: 450 }], false],
+  ['a dump after a copy of the files', [{}, { bytes: 1, mode: 'dump' }], true],
+  ['no files after a dump', [{ mode: 'dump' }, { bytes: 0 }], false],
+  ['a recreated, empty claim', [{}, { bytes: 0, claimUid: 'two' }], false],
+] as const)('%s counts as full or not', (_what, backups, isFull) => {
+  expect(ids(fullBackupsOf(historyOf(...backups)))).toBe(isFull ? '1 0' : '0')
 })
 
 it('a volume that shrinks gradually stays full after the backups in between have expired', () => {

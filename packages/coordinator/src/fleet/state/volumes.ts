@@ -56,7 +56,7 @@ export type ClusterVolumes = {
   scrubbedAt: Time
   /** restic's key, once a file had to be authenticated. */
   masterKey: Promise<Readonly<Record<'encrypt' | 'k' | 'r', Buffer>>> | null
-  /** The failures of checks, repairs, expiries and prunes since the last one that succeeded. */
+  /** Set from a failed check, repair, expiry or prune until the same kind of work succeeds. */
   pruneFailure: (BackupFailure & { readonly kind: WorkKind }) | undefined
   /** The cluster's one piece of work. `ended` never rejects. */
   work: { readonly kind: WorkKind; readonly ended: Promise<unknown> } | null

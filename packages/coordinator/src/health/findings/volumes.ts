@@ -45,13 +45,13 @@ const findUnprotected = (state: FleetState, { spec, resolved }: ClusterRow): rea
 const findFailures = ({ cluster, volumes, all, now }: Input): readonly Finding[] => {
   const failed = all.filter(({ state }) => state === 'failed')
   const isUrgent = ({ name, dueAt }: VolumeStatus): boolean => {
-    const { failed: attempts = 0, isDiskFull = false, isOwned = false } = volumes.failures.get(name) ?? {}
-    return (
-      isDiskFull ||
-      isOwned ||
-      attempts >= FAILURES_BEFORE_ALERT ||
-      (now - (dueAt ?? now) > OVERDUE_MS && volumes.active?.claim !== name)
+    const failure = volumes.failures.get(name)
+    if (
+      failure !== undefined &&
+      (failure.isDiskFull || failure.isOwned || failure.failed >= FAILURES_BEFORE_ALERT)
     )
+      return true
+    return now - (dueAt ?? now) > OVERDUE_MS && volumes.active?.claim !== name
   }
   const first = failed.find(isUrgent) ?? failed[0]
   if (first === undefined) return []
