@@ -109,6 +109,7 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
     rmSync(join(storage(), 'data/old'))
     write('new', 'text')
     await backUp()
+    await site.drover('volume accept home shop/data')
     await runUntil(async () => (await volume()).backups.length === 1)
     await site.restart(() =>
       restartCoordinatorWith(fixture, () => {

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto'
 import { existsSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { basename } from 'node:path'
 import type { Order } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { callApi } from '../../kit/coordinator/call-api.ts'
@@ -98,6 +99,25 @@ it('nothing is pruned while a host that may have lost files is unreachable, and 
   expect(volumes().repository.prunedAt).toBe(prunedAt)
   await site.restart(restartCoordinatorWith)
   await runUntil(() => volumes().repository.prunedAt !== prunedAt)
+})
+
+it('a copy on a full disk keeps its old backup until the new one fits beside it', async () => {
+  await apply('volumeBackups: { keep: 1 }')
+  await untilState('saved')
+  await untilIdle()
+  const copied = () =>
+    globSync(`${site.roots['node-2']}/**/snapshots/*`).map((path) => basename(path).slice(0, 8))
+  const before = copied()
+  site.hostFreeBytes = 50_000_000
+  await backUp()
+  await runUntil(async () => (await volume()).backups.length === 1)
+  fixture.coordinator.clock.advance(60_000)
+  await runUntil(() => [...volumes().copies.values()].every(({ failure }) => failure?.failed > 1))
+  expect(copied()).toEqual(before)
+  site.hostFreeBytes = 80_000_000
+  fixture.coordinator.clock.advance(300_000)
+  await site.awaitCopies()
+  expect(copied()).toEqual([(await volume()).backups[0].id])
 })
 
 it("a backup whose snapshot no copy has isn't listed, and raises an alert until it is given up", async () => {

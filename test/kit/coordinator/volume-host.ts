@@ -63,6 +63,8 @@ export type VolumeHost = {
   /** The path of a real restic, or null. */
   readonly restic: string | null
   readonly kubectlFilter: string
+  /** Of a disk of 1 GB. Default: this machine's free space. */
+  readonly hostFreeBytes?: number
   /** Called before each file of a copy, which it can interrupt by throwing. */
   readonly beforeCopiedFile?: () => void
   readonly signal: AbortSignal
@@ -90,6 +92,7 @@ const hostFor = ({
   root,
   restic,
   kubectlFilter,
+  hostFreeBytes,
   beforeCopiedFile,
   signal,
 }: VolumeHost): HostWriter => {
@@ -101,7 +104,10 @@ const hostFor = ({
   const pods = { status: 200, body: JSON.stringify({ items: [READY_POD] }) }
   const host = fakeHostAt(root, (request) => (request.url.includes('/pods?') ? pods : undefined))
   return withHostOverrides(host, {
-    files: { diskBytes: async () => 10 ** 9 },
+    files: {
+      diskBytes: async () => 10 ** 9,
+      freeBytes: async (path) => hostFreeBytes ?? host.files.freeBytes(path),
+    },
     net: {
       download: async (wanted) => {
         const content = readFileSync(join(context.dataDir.artifacts, wanted.url.slice(-64)))

@@ -44,6 +44,7 @@ const initialState = () => ({
   claims: new Map<string, Claim>(),
   hasStopped: false,
   kubectlFilter: '',
+  hostFreeBytes: undefined as number | undefined,
   beforeCopiedFile: undefined as (() => void) | undefined,
   /** Called before a host runs a step. */
   before: (_order: Order): unknown => undefined,
