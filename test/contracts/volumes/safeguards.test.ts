@@ -47,6 +47,8 @@ it('a volume that has shrunk alerts, and keeps its full backup until an admin ac
     { args: { backup: full.id } },
     { code: 'finding.volume-restore-last-full' },
   ])
+  await fixture.approve(plan)
+  await runUntil(() => runStateOf(fixture.coordinator) === 'done')
   const token = await fixture.coordinator.token('operator')
   const accept = 'POST /api/v1/clusters/home/volumes/shop/data/accept'
   expect((await callApi(fixture.coordinator, accept, { token })).status).toBe(403)
@@ -114,7 +116,8 @@ it('a copy on a full disk keeps its old backup until the new one fits beside it'
   fixture.coordinator.clock.advance(60_000)
   await runUntil(() => [...volumes().copies.values()].every(({ failure }) => failure?.failed > 1))
   expect(copied()).toEqual(before)
-  site.hostFreeBytes = 80_000_000
+  // 100 MB must stay free in the end, which leaves room for the difference, and not for both backups.
+  site.hostFreeBytes = 100_000_400
   fixture.coordinator.clock.advance(300_000)
   await site.awaitCopies()
   expect(copied()).toEqual([(await volume()).backups[0].id])

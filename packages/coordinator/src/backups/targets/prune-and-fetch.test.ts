@@ -1,4 +1,5 @@
 import {
+  createReadStream,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -208,6 +209,7 @@ describe('pruning', () => {
     publishTargetLocation(context(), target, {
       unreadable: () => [],
       list: async () => copies,
+      read: () => createReadStream(fileIn('nas', 'b')),
       remove,
     } as unknown as OwnBackups)
     expect(rows(await api('POST /api/v1/pruning', { target: 'nas' }))).toEqual([

@@ -1,12 +1,11 @@
-import type { ClusterSpec } from '@drover/protocol'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { parentFolderOf } from './policy.ts'
 
-const spec = {
-  network: {},
+const spec = buildSpec({
   options: { 'default-local-storage-path': '/mnt/big/' },
   volumeBackups: { folders: ['/srv/data/', '/photos'] },
-} as unknown as ClusterSpec
+})
 
 it.each([
   ['/mnt/big/pvc-1', '/mnt/big'],

@@ -21,6 +21,12 @@ export const checkVolumeBackups = ({ volumeBackups = false }: ClusterSpec): read
       }))
   })
 
+const EMPTY_SELECTOR = {
+  include: 'spec.empty-selector.include',
+  exclude: 'spec.empty-selector.exclude',
+  claims: 'spec.empty-selector.claims',
+} as const
+
 /** A key without a value, such as `- namespace:`, is dropped, and leaves a selector that matches every claim. */
 export const volumeBackupWarningsOf = ({ volumeBackups = false }: ClusterSpec): readonly Message[] =>
   (['include', 'exclude', 'claims'] as const).flatMap((list) => {
@@ -29,5 +35,5 @@ export const volumeBackupWarningsOf = ({ volumeBackups = false }: ClusterSpec): 
       ({ namespace, name, labels = {} }) =>
         (namespace ?? name) === undefined && Object.keys(labels).length === 0,
     )
-    return at === -1 ? [] : [createMessage(`spec.empty-selector.${list}`, { entry: at + 1 })]
+    return at === -1 ? [] : [createMessage(EMPTY_SELECTOR[list], { entry: at + 1 })]
   })
