@@ -1,6 +1,13 @@
 import { expect, it } from 'vitest'
 import { expiredBackupsOf } from './expiry.ts'
-import { type BackupRecord, fullBackupsOf, newestFirst, stampFor, withSizeAccepted } from './history.ts'
+import {
+  type BackupRecord,
+  dueTimeOf,
+  fullBackupsOf,
+  newestFirst,
+  stampFor,
+  withSizeAccepted,
+} from './history.ts'
 
 const DAY_MS = 86_400_000
 const MB = 1_000_000
@@ -63,4 +70,11 @@ it("an earlier volume's backup expires after 31 days of backups, and not after a
   const daily = (count: number) => later(Array.from({ length: count }, (_, day) => day + 1))
   const isExpired = (history: readonly BackupRecord[]) => expiredAt(history, history[0].at).endsWith(' 0')
   expect([daily(30), daily(31), later([400, 401])].map(isExpired)).toEqual([false, true, false])
+})
+
+it('a volume that replaces one that has shrunk is backed up at once', () => {
+  const schedule = { mode: 'live', now: 5, nextTimeAfter: () => 9, incomplete: new Set<string>() } as const
+  const dueOn = (volume: string, bytes: number) =>
+    dueTimeOf(historyOf({}, { bytes }), { ...schedule, volume })
+  expect([dueOn('one', 0), dueOn('two', 0), dueOn('two', 100 * MB)]).toEqual([9, 5, 9])
 })

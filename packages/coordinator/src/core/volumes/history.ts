@@ -85,6 +85,8 @@ export const withSizeAccepted = <B extends BackupRecord>(history: readonly B[]):
 
 type Schedule<B> = {
   readonly mode: BackupMode
+  /** The claim's current volume. */
+  readonly volume: string
   readonly now: Time
   readonly nextTimeAfter: (backup: B) => Time | null
   /** The snapshots that lack data. */
@@ -96,10 +98,13 @@ type Schedule<B> = {
  * future causes one more, which then is the newest. An incomplete one is repeated within the hour.
  */
 export const dueTimeOf = <B extends BackupRecord>(
-  [newest]: readonly B[],
-  { mode, now, nextTimeAfter, incomplete }: Schedule<B>,
+  history: readonly B[],
+  { mode, volume, now, nextTimeAfter, incomplete }: Schedule<B>,
 ): Time | null => {
+  const [newest] = history
   if (newest?.mode !== mode || newest.at > now) return now
+  // A restore has replaced the volume that shrank, and its backup ends the alert.
+  if (newest.volume !== volume && fullBackupsOf(history)[0] !== newest) return now
   const next = nextTimeAfter(newest)
   return incomplete.has(newest.snapshot) ? Math.min(next ?? Infinity, newest.at + HOUR_MS) : next
 }

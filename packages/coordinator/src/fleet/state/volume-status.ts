@@ -126,8 +126,8 @@ export const volumeStatusesOf = (
     const unscheduled = whyUnscheduled(cluster, volumes, subject)
     if (unscheduled !== null) return { ...common, ...unscheduled }
     const mode = claimRuleOf(cluster.spec, claim.template)?.mode ?? 'live'
-    const { incomplete } = volumes
-    const dueAt = dueTimeOf(history, { mode, now, incomplete, nextTimeAfter: nextTimeAfter(cluster.spec) })
+    const schedule = { mode, now, volume: claim.volume?.name ?? '', incomplete: volumes.incomplete }
+    const dueAt = dueTimeOf(history, { ...schedule, nextTimeAfter: nextTimeAfter(cluster.spec) })
     return { ...common, mode, dueAt, ...verdictOf(volumes, subject, now - (dueAt ?? now)) }
   }
   return [...new Set([...(volumes.claims?.keys() ?? []), ...(volumes.backups?.keys() ?? [])])]

@@ -51,7 +51,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-shrunk': {
     text: '{claim} in {cluster} has suddenly shrunk: {change}. Its full backups are kept',
-    fix: 'check that its disk is mounted. To get the data back: drover volume restore {cluster} {claim}. If the change is intended: drover volume accept {cluster} {claim}',
+    fix: 'if its disk is missing, mount it and run drover volume backup {cluster} {claim}. To get the data back: drover volume restore {cluster} {claim}. If the change is intended: drover volume accept {cluster} {claim}',
     condition: { type: 'BackupRecent', reason: 'VolumeShrunk' },
   },
   'finding.volume-backups-incomplete': {
