@@ -87,7 +87,8 @@ export const RELEASE_GATE: readonly TestStage[] = [
     'test/contracts/failover',
     'test/contracts/shared-files',
   ]),
-  stage(2, [
+  // Two clusters of a real k3s starve each other on two cores.
+  stage((process.env['K3S_BIN'] ?? '') === '' ? 2 : 1, [
     'test/lab/agent-update',
     'test/lab/disaster-recovery',
     'test/lab/install-packages',
