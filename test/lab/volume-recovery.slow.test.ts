@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { RESERVED_DISK_BYTES } from '../../packages/coordinator/src/system/free-space.ts'
 import { findRestic } from '../kit/restic.ts'
 import { skipWithoutWorkloads } from './drover/example-specs.ts'
 import {
@@ -32,6 +33,7 @@ import { skipOrFail } from './skip-or-fail.ts'
 
 const restic = findRestic()
 const HOME = '/var/lib/drover-coordinator'
+const POLICY = '/etc/drover/policy.json'
 const REPOSITORY = `${HOME}/volumes/home.*`
 const SPEC = `agents: { names: [two] }
 volumeBackups: { keep: 1, claims: [{ namespace: db, mode: stop }] }
@@ -39,7 +41,7 @@ volumeBackups: { keep: 1, claims: [{ namespace: db, mode: stop }] }
 const SUMMARY = "select count(*), md5(string_agg(payload, '' order by n)) from orders"
 /** Enough random data for several of restic's packs. */
 const addRows = (from: number, to: number): string =>
-  `insert into orders select n, (select string_agg(md5(random()::text || n), '') from generate_series(1, 50))
+  `insert into orders select n, (select string_agg(md5(random()::text || n || i), '') from generate_series(1, 50) i)
    from generate_series(${String(from)}, ${String(to)}) n`
 
 describe.skipIf(skipOrFail() || skipWithoutWorkloads('volume-recovery') || restic === null)(
@@ -76,34 +78,34 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('volume-recovery') || resti
     }, 1_200_000)
     afterAll(() => site.close())
 
-    test('a recovery that is interrupted after the first pack holds the prune back', async () => {
-      // An agent that is killed and kept off leaves the return unfinished.
-      const interrupt = two.must(
-        `until ls ${REPOSITORY}/data/*/* 2>/dev/null; do sleep 0.02; done
-        systemctl mask --runtime drover-agent; pkill -9 -f /opt/drover/; systemctl stop drover-agent`,
-        { timeoutMs: 300_000 },
+    test('a recovery that runs out of disk space holds the prune back', async () => {
+      // The copy returns nothing until the disk is prepared.
+      await two.writeFile(POLICY, '{ "version": 1, "deny_types": ["volume.copy"] }')
+      await recoverCoordinator(two, await two.readFile('/root/recovery.key'))
+      await Promise.all([importK3s(site, two), importRestic(two, restic ?? '')])
+      await restoreClusterOnto(two, two)
+      await runOn(two, 'drover recovery confirm --yes && systemctl stop drover-coordinator')
+      await two.must(
+        `mount -t tmpfs -o size=${String(RESERVED_DISK_BYTES + 25_000_000)} tmpfs ${HOME}/volumes`,
       )
-      await Promise.all([interrupt, recoverCoordinator(two, await two.readFile('/root/recovery.key'))])
-      expect(await countFiles(`${REPOSITORY}/records`)).toBe(0)
-      await importRestic(two, restic ?? '')
-      await runOn(two, 'drover recovery confirm --yes; systemctl stop drover-coordinator')
-      // Days pass, so that a prune is due.
+      await two.must(`chown drover: ${HOME}/volumes; rm ${POLICY}`)
+      // A prune is due, as after some days.
       const database = new DatabaseSync(join(two.root, HOME, 'drover.db'))
       database.exec(`update setting set value = (
-        select json_group_object(key, json_set(value, '$.prunedAt', 0)) from json_each(setting.value)
+        select json_group_object(one.key, json_set(one.value, '$.prunedAt', 0)) from json_each(setting.value) one
       ) where key = 'volume-repositories'`)
       database.close()
-      const packs = await countFiles(`${REPOSITORY}/data/*/*`)
       await two.must('systemctl start drover-coordinator')
       await awaitOutput(two, 'drover status home', /aren't pruned, because two may have files/)
-      expect(await countFiles(`${REPOSITORY}/data/*/*`)).toBe(packs)
-    })
+      await awaitOutput(two, `ls ${REPOSITORY}/data/*/*`, /data\/\w\w\/\w{64}/)
+      expect([await countFiles(`${REPOSITORY}/records`), await countFiles(`${REPOSITORY}/deleted`)]).toEqual([
+        0, 0,
+      ])
+    }, 900_000)
 
-    test('once it is finished, the prune runs, and PostgreSQL is restored with every row', async () => {
-      await two.must('systemctl unmask --runtime drover-agent; systemctl start drover-agent')
+    test('with more space, it finishes, the prune runs, and PostgreSQL is restored with every row', async () => {
+      await two.must(`mount -o remount,size=4g ${HOME}/volumes`)
       await awaitOutput(two, `cat ${REPOSITORY}/deleted`, /data\//)
-      await importK3s(site, two)
-      await restoreClusterOnto(two, two)
       await importImage(two, image)
       await runOn(two, 'drover volume restore home --lost --yes --wait')
       expect(await sql(two, SUMMARY)).toBe(rows)
