@@ -85,6 +85,8 @@ const readingWork = (job: VolumeJob, repository: Repository | null): Work => {
 
 type Maintenance = Exclude<VolumeWork<VolumeBackup>, { readonly kind: 'backup' }>
 
+const MAINTENANCE = { check: checkRepository, repair: repairRepository, prune: pruneRepository } as const
+
 /** Records a failure in the state instead of throwing it. */
 const maintain = async (job: VolumeJob, repository: Repository, work: Maintenance): Promise<void> => {
   const { volumes } = repository
@@ -92,11 +94,7 @@ const maintain = async (job: VolumeJob, repository: Repository, work: Maintenanc
   try {
     await confirmActive(job.context)
     if (work.kind === 'expire') await forgetBackups(repository, work.backups)
-    else
-      await { check: checkRepository, repair: repairRepository, prune: pruneRepository }[work.kind](
-        job,
-        repository,
-      )
+    else await MAINTENANCE[work.kind](job, repository)
     if (volumes.pruneFailure?.kind === work.kind) volumes.pruneFailure = undefined
   } catch (error) {
     const attempts = countFailure(volumes.pruneFailure, job.context.now())
