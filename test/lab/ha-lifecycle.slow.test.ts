@@ -12,6 +12,8 @@ import { until } from './until.ts'
 
 const example = fileURLToPath(new URL('../../deploy/examples/ha-three.yaml', import.meta.url))
 const SERVERS = ['one', 'three', 'two'] as const
+/** A real k3s can need more than a minute to start beside two others on two cores. */
+const BOOT_LIMIT = { limitMs: 180_000 }
 const LONG_TIMEOUT = { timeoutMs: 580_000 }
 
 describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
@@ -122,11 +124,16 @@ describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
         : null,
     )
     await host(firstServer).boot()
-    await until('all to be connected again', async () =>
-      (await members()).every(({ apart }) => apart?.length === 0) ? true : null,
+    await until(
+      'all to be connected again',
+      async () => ((await members()).every(({ apart }) => apart?.length === 0) ? true : null),
+      BOOT_LIMIT,
     )
-    await until('it answers again', async () =>
-      kubectlVia(firstServer, 'get', 'configmap', 'after', '-n', 'default', '-o', 'name').catch(() => null),
+    await until(
+      'it answers again',
+      async () =>
+        kubectlVia(firstServer, 'get', 'configmap', 'after', '-n', 'default', '-o', 'name').catch(() => null),
+      BOOT_LIMIT,
     )
     expect((await etcdMembersOn(host(second))).map(({ id }) => id).toSorted()).toEqual(
       before.map(({ id }) => id).toSorted(),
