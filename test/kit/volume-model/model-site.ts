@@ -302,7 +302,8 @@ class ModelSite {
     }
     if (['jump', 'restart'].includes(event.kind)) this.restart()
     if (event.kind === 'toggle-host' && !this.offline.delete(event.host)) this.offline.add(event.host)
-    if ('files' in event) this.limits[event.kind === 'fill-disk' ? 'disk' : 'copy'] = event.files ?? Infinity
+    if (event.kind === 'interrupt-copy') this.limits.copy = event.files
+    if (event.kind === 'fill-disk') this.limits.disk = event.files
     if (event.kind === 'free-disk') this.limits.disk = Infinity
     if (event.kind === 'junk')
       for (const type of ['data', 'index']) this.stores['node-2'].add(`${this.catalog.name(type)}-junk`)

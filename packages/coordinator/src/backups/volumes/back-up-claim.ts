@@ -128,7 +128,7 @@ export const backUpClaim = async (job: VolumeJob, { name, claim, host }: VolumeS
   const { context, cluster, signal } = job
   const volumes = volumesOf(context.state, cluster)
   const isStopped = claim !== undefined && claimRuleOf(cluster.spec, claim.template)?.mode === 'stop'
-  volumes.active = { claim: name, reserved: isStopped ? (host?.id ?? null) : null, order: null }
+  volumes.active = { claim: name, reserved: isStopped ? host?.id : undefined, order: null }
   // A request that arrives during this backup wants a later one.
   volumes.requested.delete(name)
   try {

@@ -77,7 +77,7 @@ export type ClusterVolumes = {
   readonly requested: Set<string>
   readonly failures: Map<string, BackupFailure & { readonly isDiskFull: boolean; readonly isOwned: boolean }>
   /** The claim that is being backed up, and its current order. For the mode `stop`, `reserved` is its host. */
-  active: { readonly claim: string; readonly reserved: HostId | null; order: string | null } | null
+  active: { readonly claim: string; readonly reserved: HostId | undefined; order: string | null } | null
 }
 
 /** Returns a cluster's entry, which is created on first use. */
