@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { setAsideForeignFiles } from '../../../packages/coordinator/src/backups/volumes/authenticate-files.ts'
+import { quarantineForeignFiles } from '../../../packages/coordinator/src/backups/volumes/authenticate-files.ts'
 import { checkRepository } from '../../../packages/coordinator/src/backups/volumes/check-repository.ts'
 import {
   openRepository,
@@ -29,7 +29,7 @@ it.skipIf(restic === null)(
     const repository = repositoryOf(context, job.cluster.uid)
     await openRepository(context, repository)
     expect(
-      await setAsideForeignFiles(context, repository, ['keys', 'index', 'snapshots', 'records']),
+      await quarantineForeignFiles(context, repository, ['keys', 'index', 'snapshots', 'records']),
     ).toEqual([])
     expect(await checkRepository(job, repository)).toBe(true)
     await pruneRepository(job, repository)

@@ -182,7 +182,7 @@ describe.skipIf(restic === null || process.getuid() !== 0)(
         await applyFaults()
         for (const ms of [2 * HOUR_MS, DAY_MS]) await wait(ms)
         const list = await site.list()
-        expect([list.copies.map(({ current }) => current), volumes().pruneFailure]).toEqual([
+        expect([list.copies.map(({ current }) => current), volumes().maintenanceFailure]).toEqual([
           [true],
           undefined,
         ])

@@ -124,7 +124,7 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
       [site.repository(), copy].every((folder) => statSync(packs(folder)[0]).size < 10_000),
     )
     await site.awaitCopies()
-    expect(volumes().pruneFailure).toBeUndefined()
+    expect(volumes().maintenanceFailure).toBeUndefined()
     for (const folder of [site.repository(), join(copy, readdirSync(copy)[0])]) check(folder)
     expect(readdirSync(await restore('copy'))).toEqual(['new'])
   })
@@ -183,7 +183,7 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
     check()
   })
 
-  it('junk that an earlier release has accepted is set aside, and leaves the copies', async () => {
+  it('junk that an earlier release has accepted is quarantined, and leaves the copies', async () => {
     write('file', 'text')
     await turnOn()
     const junk = randomBytes(100)
@@ -197,7 +197,7 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
           for (const folder of [site.repository(), copy]) writeFileSync(join(folder, type, name), junk)
       }),
     )
-    await runUntil(() => found().every((path) => path.includes('/set-aside/')))
+    await runUntil(() => found().every((path) => path.includes('/quarantine/')))
     expect(found()).toHaveLength(3)
     for (const folder of [site.repository(), copy]) check(folder)
     expect(readFileSync(join(await restore('copy'), 'file'), 'utf8')).toBe('text')

@@ -3,6 +3,7 @@ import { existsSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { Order } from '@drover/protocol'
 import { expect, it } from 'vitest'
+import { queueWork } from '../../../packages/coordinator/src/fleet/state/volumes.ts'
 import { callApi } from '../../kit/coordinator/call-api.ts'
 import { runStateOf, SMALL_SPEC } from '../../kit/coordinator/drive.ts'
 import { sealForRestic } from '../../kit/coordinator/fake-restic.ts'
@@ -59,6 +60,15 @@ it('a volume that has shrunk alerts, and keeps its full backup until an admin ac
   await runUntil(async () => (await sizes()).length === 1)
   expect([await sizes(), (await volume()).state, await findings()]).toEqual([[0], 'saved', []])
   expect((await site.drover('volume accept home shop/data')).out).toContain('nothing was changed')
+})
+
+it('a requested backup shows that it waits for a prune', async () => {
+  await apply('volumeBackups: true')
+  await untilState('saved')
+  await untilIdle()
+  void queueWork(volumes(), 'prune', () => new Promise(() => undefined))
+  await api('POST /api/v1/clusters/home/volumes/backup', {})
+  expect((await volume()).progress).toBe('queued until restic prune has ended on the coordinator')
 })
 
 it('a host that stores a copy can add no index, snapshot, key or record that is not authentic', async () => {

@@ -21,6 +21,8 @@ const MAX_AGE_MS = 60_000
 const describeQueued = (context: Context, cluster: ClusterRow, { mode, host }: VolumeStatus): string => {
   const hold = backupHoldOf(context, cluster)
   if (hold !== null) return `queued until ${hold}`
+  const kind = volumesOf(context.state, cluster).work?.kind
+  if (kind === 'check' || kind === 'prune') return `queued until restic ${kind} has ended on the coordinator`
   const isHostBusy = mode === 'stop' && host !== undefined && isQueueBusy(context.state, host.id)
   return isHostBusy ? `queued until ${host.name} has finished a copy or a drill` : 'queued'
 }

@@ -67,7 +67,7 @@ export const receiveFile = async (
 }
 
 /** Has the files that were in the repository and aren't authentic. */
-const SET_ASIDE = 'set-aside'
+const QUARANTINE = 'quarantine'
 
 /** A file that lacks the checksum in its name is damaged instead, and a copy may have it intact. */
 const isForeign = async (context: Deps, repository: Repository, file: string): Promise<boolean> => {
@@ -77,12 +77,12 @@ const isForeign = async (context: Deps, repository: Repository, file: string): P
 }
 
 /** Takes the files of some types that aren't authentic out of the repository and its copies. Returns them. */
-export const setAsideForeignFiles = async (
+export const quarantineForeignFiles = async (
   context: Deps & Pick<Context, 'log'>,
   repository: Repository,
   types: readonly string[],
 ): Promise<readonly string[]> => {
-  const folder = join(repository.folder, SET_ASIDE)
+  const folder = join(repository.folder, QUARANTINE)
   const foreign: string[] = []
   for (const [file, bytes] of Object.entries(await listFiles(repository, types))) {
     if (bytes <= MAX_METADATA_BYTES && !(await isForeign(context, repository, file))) continue

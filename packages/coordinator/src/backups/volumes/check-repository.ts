@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises'
 import { repositoryHashOf } from '@drover/protocol/volumes'
 import { markDamaged } from '../../fleet/state/volumes.ts'
-import { setAsideForeignFiles } from './authenticate-files.ts'
+import { quarantineForeignFiles } from './authenticate-files.ts'
 import { writeOwnFiles } from './open-repository.ts'
 import { runOwnRestic } from './own-restic.ts'
 import { allBackupsIn } from './records.ts'
@@ -26,14 +26,14 @@ const findMissingSnapshots = async (repository: Repository): Promise<readonly st
 const hasIntactStructure = async (job: VolumeJob, repository: Repository): Promise<boolean> => {
   const { context, signal } = job
   await writeOwnFiles(repository)
-  await setAsideForeignFiles(context, repository, ['keys'])
+  await quarantineForeignFiles(context, repository, ['keys'])
   const summaries: string[] = []
   const onLine = (line: string): void => void summaries.push(line)
   try {
     await runOwnRestic(context, repository, { args: ['check', '--no-lock', '--json'], signal, onLine })
   } catch (error) {
     signal.throwIfAborted()
-    if ((await setAsideForeignFiles(context, repository, ['index', 'snapshots'])).length > 0)
+    if ((await quarantineForeignFiles(context, repository, ['index', 'snapshots'])).length > 0)
       return hasIntactStructure(job, repository)
     if (summaries.some((line) => /"num_errors":[1-9]/.test(line))) return false
     if ((await scrubRepository(repository, signal, ['index', 'snapshots'])) > 0) return false

@@ -20,7 +20,7 @@ type LowLevel = {
   readonly crypto_onetimeauth: (...args: [Buffer, number, Buffer, number, number, Buffer]) => void
 }
 
-export const resticMacOf = ({ k, r }: ResticKey, nonce: Buffer, ciphertext: Buffer): Buffer => {
+const resticMacOf = ({ k, r }: ResticKey, nonce: Buffer, ciphertext: Buffer): Buffer => {
   const mac = Buffer.alloc(MAC_BYTES)
   const key = Buffer.concat([r, createCipheriv('aes-128-ecb', k, null).update(nonce)])
   const { lowlevel } = nacl as typeof nacl & { readonly lowlevel: LowLevel }

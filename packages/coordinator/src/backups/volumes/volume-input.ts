@@ -127,7 +127,7 @@ export const volumeInputOf = (
     maintenance: repository && {
       prunedAt: repository.prunedAt,
       isDiskLow: volumes.freeShare < LOW_DISK_SHARE,
-      failure: volumes.pruneFailure,
+      failure: volumes.maintenanceFailure,
       isInUse: repositoryOrdersOf(state, cluster, repository.name).some(({ endedAt }) => endedAt === null),
     },
   }

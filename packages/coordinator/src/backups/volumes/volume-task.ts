@@ -95,10 +95,10 @@ const maintain = async (job: VolumeJob, repository: Repository, work: Maintenanc
     await confirmActive(job.context)
     if (work.kind === 'expire') await forgetBackups(repository, work.backups)
     else await MAINTENANCE[work.kind](job, repository)
-    if (volumes.pruneFailure?.kind === work.kind) volumes.pruneFailure = undefined
+    if (volumes.maintenanceFailure?.kind === work.kind) volumes.maintenanceFailure = undefined
   } catch (error) {
-    const attempts = countFailure(volumes.pruneFailure, job.context.now())
-    volumes.pruneFailure = { ...attempts, message: errorMessageOf(error), kind: work.kind }
+    const attempts = countFailure(volumes.maintenanceFailure, job.context.now())
+    volumes.maintenanceFailure = { ...attempts, message: errorMessageOf(error), kind: work.kind }
   } finally {
     volumes.isPruning = false
   }

@@ -57,7 +57,7 @@ export type ClusterVolumes = {
   /** restic's key, once a file had to be authenticated. */
   masterKey: Promise<Readonly<Record<'encrypt' | 'k' | 'r', Buffer>>> | null
   /** Set from a failed check, repair, expiry or prune until the same kind of work succeeds. */
-  pruneFailure: (BackupFailure & { readonly kind: WorkKind }) | undefined
+  maintenanceFailure: (BackupFailure & { readonly kind: WorkKind }) | undefined
   /** The cluster's one piece of work. `ended` never rejects. */
   work: { readonly kind: WorkKind; readonly ended: Promise<unknown> } | null
   /** The share of the coordinator's disk that is free. */
@@ -100,7 +100,7 @@ export const volumesOf = (
     scrubbedAt: 0,
     masterKey: null,
     isPruning: false,
-    pruneFailure: undefined,
+    maintenanceFailure: undefined,
     work: null,
     freeShare: 1,
     claims: null,

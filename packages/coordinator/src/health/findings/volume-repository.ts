@@ -54,9 +54,9 @@ const findLowDisk = ({ cluster, volumes: { freeShare } }: Input): readonly Findi
   return [finding('asks', createMessage('finding.volume-disk', args))]
 }
 
-const findFailedMaintenance = ({ cluster, volumes: { pruneFailure } }: Input): readonly Finding[] => {
-  if (pruneFailure === undefined || pruneFailure.failed < FAILURES_BEFORE_ALERT) return []
-  const args = { cluster: cluster.name, reason: pruneFailure.message }
+const findFailedMaintenance = ({ cluster, volumes: { maintenanceFailure } }: Input): readonly Finding[] => {
+  if (maintenanceFailure === undefined || maintenanceFailure.failed < FAILURES_BEFORE_ALERT) return []
+  const args = { cluster: cluster.name, reason: maintenanceFailure.message }
   return [finding('asks', createMessage('finding.volume-prune-failed', args))]
 }
 
