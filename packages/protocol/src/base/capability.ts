@@ -125,6 +125,13 @@ export const Capability = {
   traefikCrds: 13,
   /** From level 13 (0.16.0), the Drover agent asks etcd's voters whether its server's member was removed. */
   removalCheck: 13,
+
+  /** From level 14 (0.18.0), a server's Drover agent runs CoreDNS and Traefik on several hosts. */
+  failover: 14,
+  /** From level 14, a server's Drover agent reports what the loss of a host stops, and lists running Jobs. */
+  hostLoss: 14,
+  /** From level 14, a server's Drover agent marks the Node of a host that is off as out of service. */
+  outOfService: 14,
 } as const
 
 /** The capability level of this build's Drover agent. */
