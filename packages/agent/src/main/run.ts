@@ -2,7 +2,7 @@ import { hostname } from 'node:os'
 import { dirname, extname, join } from 'node:path'
 import process from 'node:process'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '@drover/protocol'
-import { equalBytes, keyFingerprint } from '@drover/protocol/node'
+import { createTcpDialer, equalBytes, keyFingerprint } from '@drover/protocol/node'
 import { type AgentConfig, readAgentConfig } from '../config.ts'
 import { createKubeApiPoller } from '../facts/read-cluster.ts'
 import { createHostFactsReader } from '../facts/read-facts.ts'
@@ -36,6 +36,7 @@ import { readJournalHead } from '../runner/journal-head.ts'
 import { repairClaimFile, repairFencesFile } from '../runner/repair-state-files.ts'
 import { openJournalStore } from '../runner/journal-store.ts'
 import { startDriftRepairs } from '../drift-repair/index.ts'
+import { PROBE_TIMEOUT_MS, startWorkloadFailover } from '../failover/index.ts'
 import { startCoordinatorWatch } from '../resident/coordinator-watch.ts'
 import { createAlertSender } from './spawn-alert.ts'
 import { createClusterInspector } from './spawn-inspection.ts'
@@ -174,9 +175,19 @@ const serve = async ({ version, paths, config, keys, store, identities }: ServeO
       log,
     },
   })
+  const stopFailover = startFailoverOn(host)
   await waitForStopSignal()
+  stopFailover()
   await resident.stop()
 }
+
+const startFailoverOn = (host: HostWriter): (() => void) =>
+  startWorkloadFailover({
+    host,
+    dial: createTcpDialer({ from: null, withinMs: PROBE_TIMEOUT_MS }),
+    monotonic: () => performance.now(),
+    log,
+  })
 
 const factSourcesOf = (host: HostWriter): Pick<AgentDaemonOptions, 'facts' | 'health'> => ({
   facts: (isAtRest) => {

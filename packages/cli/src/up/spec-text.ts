@@ -97,6 +97,9 @@ export const renderSpec = ({
     'servers:',
     `  names: ${flow(servers)}`,
     ...(agents.length === 0 ? [] : ['# Agents only run workloads.', 'agents:', `  names: ${flow(agents)}`]),
+    ...(servers.length + agents.length > 1
+      ? [commented('workloadFailover: true', 'DNS, ingress and applications outlive a dead host')]
+      : []),
     ...networkLines({ nodeNetwork, wireguard }),
     ...(tlsSans.length === 0
       ? []

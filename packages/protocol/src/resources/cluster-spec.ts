@@ -333,6 +333,12 @@ export const ClusterSpecSchema = z
       .optional()
       .describe('add-ons to install on the cluster, one at a time'),
     vip: VipSchema.optional().describe('a virtual IP for the Kubernetes API; default: none'),
+    workloadFailover: z
+      .boolean()
+      .optional()
+      .describe(
+        "true: run CoreDNS and Traefik on several hosts, and move a dead host's traffic and stateless pods within seconds; default: false",
+      ),
     apiEndpoint: z
       .string()
       .regex(

@@ -7,7 +7,7 @@ import type { LoopbackResponse } from '../../host/loopback.ts'
 
 const StatusSchema = z.object({ message: z.string() })
 
-const apiError = (request: string, response: LoopbackResponse | null): DroverError => {
+export const apiError = (request: string, response: LoopbackResponse | null): DroverError => {
   if (response === null) return new DroverError('step.tool', "the Kubernetes API doesn't answer")
   const reason = parseJsonAs(StatusSchema, response.body)?.message ?? `HTTP ${String(response.status)}`
   return new DroverError('step.tool', `the Kubernetes API refused ${request}: ${reason.slice(0, 300)}`)

@@ -28,6 +28,7 @@ import { findAutoPatchNews } from '../status/auto-patch.ts'
 import { findLowEtcdSpace } from './etcd-space.ts'
 import { findFillingDisks, findLowRunTmpfsSpace } from './disk-space.ts'
 import { findVolumeProblems } from './volumes.ts'
+import { findMissingWorkloadFailover } from './workload-failover.ts'
 
 type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
@@ -74,5 +75,6 @@ export const findClusterProblems = (
     ...findAutoPatchNews(state, cluster, now),
     ...findPendingReboots(state, cluster),
     ...findK3sEndOfLife(cluster, now),
+    ...findMissingWorkloadFailover(cluster),
   ]
 }

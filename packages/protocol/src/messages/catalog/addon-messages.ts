@@ -112,6 +112,11 @@ export const ADDON_MESSAGES = {
     "add-on {name} was rolled back, because its change didn't become ready: {why}. The rollback has failed too: {now}. Fix the cause and retry",
   'wait.chart.locked': `Longhorn stays until you confirm that its volumes may be deleted: kubectl -n longhorn-system patch settings.longhorn.io deleting-confirmation-flag --type merge -p '{"value":"true"}'`,
   'wait.chart.locked.ends': 'its removal is confirmed',
+  'finding.no-workload-failover': {
+    text: 'if a host dies, cluster DNS and ingress may be down for six minutes, because k3s runs one pod of each',
+    fix: 'add workloadFailover: true to the spec and apply it, or workloadFailover: false to hide this notice',
+  },
+  'agent-too-old.workload-failover': 'workloadFailover',
   'agent-too-old.chart': 'the chart of add-on {name}',
   'finding.chart-version': {
     text: 'add-on {name} changes from version {from} to {to}',

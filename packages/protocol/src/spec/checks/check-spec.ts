@@ -15,6 +15,7 @@ import { compareK3sVersions } from '../../k3s/version.ts'
 import { OLDEST_ADOPTABLE_K3S, OLDEST_NEW_K3S } from '../../systems/features.ts'
 import { k3sFoldersOf, unusableFolderReason } from '../../k3s/folders.ts'
 import { type OptionSection, optionSectionsOf } from '../options/options.ts'
+import { FAILOVER_MANIFEST } from '../../failover/index.ts'
 import { VIP_SETTINGS } from '../../k3s/vip.ts'
 import { cidrContains, cidrsIn, cidrStringsOverlap, familyOf, parseCidr } from '../../net/cidr.ts'
 import { checkVolumeBackups } from './volume-backups.ts'
@@ -39,23 +40,22 @@ const vipError = ({ network }: ClusterSpec, address: string): string | null => {
 const checkVip = (spec: ClusterSpec): readonly SpecIssue[] => {
   const address = spec.vip?.address
   const reason = address === undefined ? null : vipError(spec, address)
-  const at =
-    spec.vip?.by === 'kube-vip'
-      ? (spec.addons ?? []).findIndex(({ name }) => name === VIP_SETTINGS.manifest)
-      : -1
-  return [
-    ...(reason === null ? [] : [{ path: ['vip', 'address'], value: address, reason }]),
-    ...(at === -1
-      ? []
-      : [
-          {
-            path: ['addons', at, 'name'],
-            value: VIP_SETTINGS.manifest,
-            reason: 'is what vip installs: choose another name',
-          },
-        ]),
-  ]
+  return reason === null ? [] : [{ path: ['vip', 'address'], value: address, reason }]
 }
+
+/** Returns the spec field that installs a manifest of this name. */
+const fieldInstalling = (spec: ClusterSpec, name: string): string | null => {
+  if (spec.vip?.by === 'kube-vip' && name === VIP_SETTINGS.manifest) return 'vip'
+  return spec.workloadFailover === true && name.startsWith(FAILOVER_MANIFEST) ? 'workloadFailover' : null
+}
+
+const checkReservedAddonNames = (spec: ClusterSpec): readonly SpecIssue[] =>
+  (spec.addons ?? []).flatMap(({ name }, index) => {
+    const field = fieldInstalling(spec, name)
+    if (field === null) return []
+    const reason = `is what ${field} installs: choose another name`
+    return [{ path: ['addons', index, 'name'], value: name, reason }]
+  })
 
 const checkSection = ({ path: section, options }: OptionSection): readonly SpecIssue[] => {
   const kubeletOf = (option: string) => ({
@@ -127,6 +127,7 @@ const CHECKS: readonly SpecCheck[] = [
   checkNetwork,
   checkApiEndpointAndSans,
   checkVip,
+  checkReservedAddonNames,
   checkCni,
   checkFirewallSpec,
   checkOptions,

@@ -13,6 +13,8 @@ import { loginFilesOf, renderChart } from './chart.ts'
 import { ADDON_REVISION, resolvedChartOf } from './resolve-charts.ts'
 import { renderLonghorn } from './longhorn.ts'
 import { renderKubeVip } from '../vip/kube-vip.ts'
+import { renderVipIngress } from '../failover/vip-ingress.ts'
+import { renderWorkloadFailover } from '../failover/workload-failover.ts'
 import { withSecrets } from './manifest-secrets.ts'
 import { renderMetallb } from './metallb.ts'
 import { renderMonitoring } from './monitoring.ts'
@@ -32,7 +34,11 @@ const RENDERERS: Readonly<Record<string, AddonRenderer>> = {
 }
 
 /** Manifests that other spec fields need. They are applied before all add-ons. */
-const SYSTEM_MANIFESTS: readonly ((approved: ApprovedConfig) => readonly AddonFile[])[] = [renderKubeVip]
+const SYSTEM_MANIFESTS: readonly ((approved: ApprovedConfig) => readonly AddonFile[])[] = [
+  renderKubeVip,
+  renderWorkloadFailover,
+  renderVipIngress,
+]
 
 /** A manifest file as it should be stored on every server. */
 export type AddonManifest = {

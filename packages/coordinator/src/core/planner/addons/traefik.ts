@@ -1,7 +1,9 @@
 import { ADDON_CHARTS, type ChartValues, type ClusterSpec, type Role, subtractPorts } from '@drover/protocol'
-import { disabledComponentsOf } from '@drover/protocol/spec'
+import { FAST_RECONNECT_ENV } from '@drover/protocol/failover'
+import { chartNamespaceOf, disabledComponentsOf } from '@drover/protocol/spec'
 import { portOpeningsOf } from '../firewall/ports.ts'
-import { helmChartFile } from './chart.ts'
+import { vipIngressServiceOf } from '../failover/vip-ingress.ts'
+import { dependentObjectsFile, helmChartFile } from './chart.ts'
 import type { AddonRenderer } from '../desired-state/addon-file.ts'
 import { blockingTaintsOf } from '../desired-state/node-labels.ts'
 
@@ -51,9 +53,14 @@ const placementOf = (spec: ClusterSpec, revision: number): ChartValues => {
 }
 
 /** Renders the Traefik ingress, which runs on every schedulable host where its ports are open. */
-export const renderTraefik: AddonRenderer = (addon, { spec }) => [
-  helmChartFile(addon, ADDON_CHARTS.traefik, {
-    ...(hasLoadBalancer(spec) ? LOAD_BALANCER_VALUES : HOST_PORT_VALUES),
-    ...placementOf(spec, addon.resolved.revision),
-  }),
-]
+export const renderTraefik: AddonRenderer = (addon, { spec }) => {
+  const vipService = vipIngressServiceOf(spec, chartNamespaceOf(addon))
+  return [
+    helmChartFile(addon, ADDON_CHARTS.traefik, {
+      ...(hasLoadBalancer(spec) ? LOAD_BALANCER_VALUES : HOST_PORT_VALUES),
+      ...placementOf(spec, addon.resolved.revision),
+      ...(spec.workloadFailover === true ? { env: [...FAST_RECONNECT_ENV] } : {}),
+    }),
+    ...(vipService === null ? [] : [dependentObjectsFile(addon, 'vip', vipService)]),
+  ]
+}

@@ -1,0 +1,100 @@
+// Decides when a Node's host counts as silent. A late Lease alone doesn't, because a restart of k3s or a busy
+// CPU delays it too. The host's kernel must also have stopped answering at an address where it used to.
+import type { FailoverTiming } from '@drover/protocol/failover'
+
+/** The kubelet renews its Lease four times within the Lease's duration. */
+const RENEWALS_PER_LEASE = 4
+const RENEWAL_JITTER_MS = 1_000
+/** How often a working Node is probed, to learn whether this server can reach it at all. */
+const BASELINE_INTERVAL_MS = { reachable: 300_000, unreachable: 60_000 }
+/** One probe may time out only because this process was kept waiting. */
+const MIN_MISSES = 2
+
+export type NodeLease = { readonly renewTime: string; readonly durationSeconds: number }
+
+export type FailoverAction = 'mark-not-ready' | 'evict'
+
+/** What a server knows about one Node. Times are in ms on its monotonic clock, so clock jumps don't matter. */
+export type NodeWatch = {
+  readonly lease: NodeLease
+  /** When the Lease was last seen to change. */
+  readonly renewedAt: number
+  /** True in the round in which it was seen to change. */
+  readonly isJustRenewed: boolean
+  readonly probedAt: number | null
+  /** The address that has answered a probe. Null for a Node behind NAT, or behind a firewall that drops them. */
+  readonly reachableAt: string | null
+  /** The probes that have gone unanswered since the last answer or renewal. */
+  readonly silence: { readonly since: number; readonly until: number; readonly misses: number } | null
+  readonly done: readonly FailoverAction[]
+}
+
+export const observeLease = (watch: NodeWatch | undefined, lease: NodeLease, now: number): NodeWatch => {
+  const working = { lease, renewedAt: now, silence: null, done: [] }
+  if (watch === undefined) return { ...working, isJustRenewed: false, probedAt: null, reachableAt: null }
+  if (watch.lease.renewTime === lease.renewTime) return { ...watch, isJustRenewed: false }
+  if (watch.silence === null) return { ...watch, ...working, isJustRenewed: true }
+  // The Node works although it hasn't answered, so its silence means nothing until it answers again.
+  return { ...working, isJustRenewed: true, probedAt: null, reachableAt: null }
+}
+
+const isOverdue = ({ lease, renewedAt }: NodeWatch, now: number): boolean =>
+  now - renewedAt > (lease.durationSeconds * 1000) / RENEWALS_PER_LEASE + RENEWAL_JITTER_MS
+
+/** A working Node is probed right after a renewal, so that a later renewal disproves a miss. */
+export const needsProbe = (watch: NodeWatch, now: number): boolean => {
+  const isReachable = watch.reachableAt !== null
+  if (!watch.isJustRenewed) return isReachable && isOverdue(watch, now) && !watch.done.includes('evict')
+  const intervalMs = isReachable ? BASELINE_INTERVAL_MS.reachable : BASELINE_INTERVAL_MS.unreachable
+  return watch.probedAt === null || now - watch.probedAt > intervalMs
+}
+
+export type Probe = {
+  readonly address: string
+  /** A refused connection is an answer. */
+  readonly isAnswered: boolean
+  readonly startedAt: number
+  readonly endedAt: number
+}
+
+export const observeProbe = (watch: NodeWatch, probe: Probe): NodeWatch => {
+  const probed = { ...watch, probedAt: probe.endedAt }
+  if (probe.isAnswered) return { ...probed, reachableAt: probe.address, silence: null }
+  if (probe.address !== watch.reachableAt) return { ...probed, reachableAt: null, silence: null }
+  const since = watch.silence?.since ?? probe.startedAt
+  return { ...probed, silence: { since, until: probe.endedAt, misses: (watch.silence?.misses ?? 0) + 1 } }
+}
+
+const silentMsOf = ({ silence }: NodeWatch): number =>
+  silence !== null && silence.misses >= MIN_MISSES ? silence.until - silence.since : 0
+
+export type DueAction = { readonly node: string; readonly action: FailoverAction }
+
+/**
+ * Returns what to do now. If most Nodes are silent, the fault is more likely in this server's network, and
+ * nothing is done.
+ */
+export const decideFailover = (
+  watches: ReadonlyMap<string, NodeWatch>,
+  timing: FailoverTiming,
+  now: number,
+): readonly DueAction[] => {
+  const silent = [...watches].filter(([, watch]) => watch.silence !== null && isOverdue(watch, now))
+  if (silent.length * 2 > watches.size) return []
+  // A Node is marked first, or the scheduler could put the replacements of its pods on it.
+  const stages: readonly { readonly action: FailoverAction; readonly seconds: number }[] = [
+    { action: 'mark-not-ready', seconds: timing.notReadySeconds },
+    { action: 'evict', seconds: timing.evictSeconds },
+  ]
+  return silent.flatMap(([node, watch]) => {
+    const next = stages.find(({ action }) => !watch.done.includes(action))
+    return next !== undefined && silentMsOf(watch) >= next.seconds * 1000
+      ? [{ node, action: next.action }]
+      : []
+  })
+}
+
+export const observeDone = (watch: NodeWatch, action: FailoverAction): NodeWatch => ({
+  ...watch,
+  done: [...watch.done, action],
+})

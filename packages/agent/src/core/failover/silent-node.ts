@@ -1,0 +1,80 @@
+// What the servers change for a silent host. Kubernetes's node controller makes the same changes later, and a
+// kubelet that is still alive reverts the conditions by itself.
+import * as z from 'zod'
+import { controllerOf, isLive, WorkloadPodSchema } from '../kubernetes/workload-pods.ts'
+
+const ConditionsSchema = z.array(z.looseObject({ type: z.string(), status: z.string() })).default([])
+
+export const SilentNodeSchema = z.object({
+  metadata: z.object({ resourceVersion: z.string() }),
+  status: z.object({
+    conditions: ConditionsSchema,
+    addresses: z.array(z.object({ type: z.string(), address: z.string() })).default([]),
+  }),
+})
+
+const { metadata, spec, status } = WorkloadPodSchema.shape
+export const SilentPodSchema = z.object({
+  metadata: metadata.extend({ resourceVersion: z.string() }),
+  spec: spec.extend({
+    tolerations: z
+      .array(z.object({ key: z.string().optional(), tolerationSeconds: z.number().optional() }))
+      .default([]),
+    volumes: z.array(z.record(z.string(), z.unknown())).default([]),
+  }),
+  status: status
+    .unwrap()
+    .extend({
+      conditions: z
+        .array(z.looseObject({ type: z.string(), status: z.string(), reason: z.string().default('') }))
+        .default([]),
+    })
+    .prefault({}),
+})
+export type SilentPod = z.infer<typeof SilentPodSchema>
+
+type WithConditions = {
+  readonly metadata: { readonly resourceVersion: string }
+  readonly status: { readonly conditions: z.infer<typeof ConditionsSchema> }
+}
+
+/**
+ * Returns the status patch that ends a Node's or pod's readiness, or null if it isn't Ready. The patch fails
+ * if the kubelet has reported since the object was read.
+ */
+export const notReadyPatchOf = (
+  object: WithConditions,
+  readiness: 'False' | 'Unknown',
+  time: string,
+): object | null => {
+  const { conditions } = object.status
+  if (!conditions.some((one) => one.type === 'Ready' && one.status === 'True')) return null
+  const change = {
+    status: readiness,
+    reason: 'HostSilent',
+    message: "The host has stopped renewing its Lease, and doesn't answer a server's Drover agent.",
+    lastTransitionTime: time,
+  }
+  return {
+    metadata: { resourceVersion: object.metadata.resourceVersion },
+    status: { conditions: conditions.map((one) => (one.type === 'Ready' ? { ...one, ...change } : one)) },
+  }
+}
+
+/** The keys of a volume that holds no data beyond the pod's life. */
+const STATELESS_VOLUME_KEYS = ['name', 'configMap', 'secret', 'projected', 'downwardAPI', 'emptyDir', 'image']
+const DEFAULT_TOLERATION_SECONDS = 300
+
+/** Any other toleration than the one that the API server adds is the user's own choice. */
+const hasDefaultToleration = ({ spec: { tolerations } }: SilentPod): boolean =>
+  tolerations.some(
+    ({ key, tolerationSeconds }) =>
+      key === 'node.kubernetes.io/unreachable' && tolerationSeconds === DEFAULT_TOLERATION_SECONDS,
+  )
+
+/** True if a second copy of the pod does no harm while the first still runs on a partitioned host. */
+export const isStateless = (pod: SilentPod): boolean =>
+  isLive(pod) &&
+  controllerOf(pod)?.kind === 'ReplicaSet' &&
+  hasDefaultToleration(pod) &&
+  pod.spec.volumes.flatMap(Object.keys).every((key) => STATELESS_VOLUME_KEYS.includes(key))

@@ -1,0 +1,188 @@
+// Decides how k3s's CoreDNS and Traefik are spread over the Nodes. k3s's manifests leave these fields open, so
+// the changes outlast a restart. An annotation records each value that Drover has set, and a field that
+// someone else has changed is left alone.
+import { parseK3sVersion } from '@drover/protocol'
+import { FAST_RECONNECT_ENV } from '@drover/protocol/failover'
+import * as z from 'zod'
+import { LabelsSchema } from '../kubernetes/label-selector.ts'
+import { managerOf, OwnedMetadataSchema } from '../kubernetes/ownership.ts'
+import { fitsOnAny, PlacedPodSchema, PlacementNodeSchema } from '../kubernetes/placement.ts'
+import { isLive, type WorkloadPod } from '../kubernetes/workload-pods.ts'
+
+const REPLICAS = 'drover/replicas'
+const DISTRIBUTION = 'drover/traffic-distribution'
+const HOSTNAME = 'kubernetes.io/hostname'
+/** The first minor version in which `PreferSameNode` is on by default. */
+const SAME_NODE_SINCE = 34
+
+export type SpreadComponent = {
+  readonly name: 'coredns' | 'traefik'
+  readonly service: string
+  readonly maxReplicas: number
+  readonly env: typeof FAST_RECONNECT_ENV
+}
+
+/** Each replica watches all Services, so a large cluster doesn't get one on every Node. */
+export const SPREAD_COMPONENTS: readonly SpreadComponent[] = [
+  { name: 'coredns', service: 'kube-dns', maxReplicas: 16, env: [] },
+  { name: 'traefik', service: 'traefik', maxReplicas: 3, env: FAST_RECONNECT_ENV },
+]
+
+const MetadataSchema = OwnedMetadataSchema.extend({ resourceVersion: z.string() })
+
+/** A merge patch replaces lists, so their items keep all fields, and get no defaults. */
+const PodSpecSchema = z.looseObject({
+  containers: z.array(
+    z.looseObject({
+      args: z.array(z.string()).optional(),
+      env: z.array(z.looseObject({ name: z.string() })).optional(),
+      ports: z.array(z.looseObject({ hostPort: z.number().optional() })).optional(),
+    }),
+  ),
+  volumes: z.array(z.record(z.string(), z.unknown())).optional(),
+  topologySpreadConstraints: z
+    .array(z.looseObject({ topologyKey: z.string(), matchLabelKeys: z.array(z.string()).optional() }))
+    .optional(),
+})
+type PodSpec = z.infer<typeof PodSpecSchema>
+
+export const SpreadDeploymentSchema = z.object({
+  metadata: MetadataSchema,
+  spec: z.object({
+    replicas: z.number().default(1),
+    selector: z.object({ matchLabels: LabelsSchema }),
+    template: z.object({ spec: PodSpecSchema }),
+  }),
+  status: z.object({ readyReplicas: z.number().default(0) }).prefault({}),
+})
+export type SpreadDeployment = z.infer<typeof SpreadDeploymentSchema>
+
+export const SpreadServiceSchema = z.object({
+  metadata: MetadataSchema,
+  spec: z.object({ trafficDistribution: z.string().optional() }),
+})
+export type SpreadService = z.infer<typeof SpreadServiceSchema>
+
+export const SpreadNodeSchema = PlacementNodeSchema.extend({
+  status: PlacementNodeSchema.shape.status
+    .unwrap()
+    .extend({ nodeInfo: z.object({ kubeletVersion: z.string().default('') }).prefault({}) })
+    .prefault({}),
+})
+export type SpreadNode = z.infer<typeof SpreadNodeSchema>
+
+export type SpreadInput = {
+  readonly component: SpreadComponent
+  readonly deployment: SpreadDeployment
+  readonly nodes: readonly SpreadNode[]
+  readonly pods: readonly WorkloadPod[]
+  /** The user's values for its Helm chart, as text. */
+  readonly chartValues: string
+}
+
+/** Each Helm upgrade sets the chart's default again. */
+const hasOwnReplicas = ({ deployment: { metadata, spec }, chartValues }: SpreadInput): boolean => {
+  if (/^[^#\n]*replicas/im.test(chartValues)) return true
+  const recorded = metadata.annotations[REPLICAS] ?? '1'
+  const isChartDefault = spec.replicas === 1 && managerOf(metadata, 'replicas')?.startsWith('helm') === true
+  return recorded !== String(spec.replicas) && !isChartDefault
+}
+
+/** Traefik's own ACME client needs a single replica, and so may a volume. Host ports would block its updates. */
+const needsSingleReplica = ({ containers, volumes = [] }: PodSpec): boolean =>
+  volumes.some((volume) => 'persistentVolumeClaim' in volume) ||
+  containers.some(
+    ({ args = [], ports = [] }) =>
+      args.some((arg) => /^--certificatesresolvers\./i.test(arg)) ||
+      ports.some(({ hostPort }) => hostPort !== undefined),
+  )
+
+/**
+ * Counts the Nodes that take a replica or still have one. The count falls only once a pod has left its Node,
+ * so that Kubernetes removes that pod's Pending replacement, and not a working replica.
+ */
+const countReplicas = ({ component, deployment, nodes, pods }: SpreadInput): number => {
+  const template = PlacedPodSchema.parse({
+    metadata: deployment.metadata,
+    spec: { ...deployment.spec.template.spec, containers: [] },
+  })
+  const occupied = new Set(pods.filter(isLive).map(({ spec }) => spec.nodeName))
+  const { length } = nodes.filter(
+    (node) => occupied.has(node.metadata.name) || fitsOnAny(template, [{ node, pods: [] }]),
+  )
+  return Math.max(1, Math.min(length, component.maxReplicas))
+}
+
+/** Without `matchLabelKeys`, the old pods count during an update, which often ends with two on one Node. */
+const spreadConstraintsPatch = ({ spec: { selector, template } }: SpreadDeployment): Partial<PodSpec> => {
+  const { topologySpreadConstraints: all = [] } = template.spec
+  const byHost = all.find(({ topologyKey }) => topologyKey === HOSTNAME)
+  if (byHost?.matchLabelKeys !== undefined) return {}
+  const base = byHost ?? {
+    topologyKey: HOSTNAME,
+    maxSkew: 1,
+    whenUnsatisfiable: 'DoNotSchedule',
+    labelSelector: selector,
+  }
+  const others = all.filter((one) => one !== byHost)
+  return { topologySpreadConstraints: [{ ...base, matchLabelKeys: ['pod-template-hash'] }, ...others] }
+}
+
+const envPatch = ({ component, deployment }: SpreadInput): Partial<PodSpec> => {
+  const [main, ...sidecars] = deployment.spec.template.spec.containers
+  const env = main?.env ?? []
+  const missing = component.env.filter(({ name }) => env.every((one) => one.name !== name))
+  return missing.length === 0 ? {} : { containers: [{ ...main, env: [...env, ...missing] }, ...sidecars] }
+}
+
+/** Returns the merge patch for a component's Deployment, or null if it needs none. */
+export const deploymentPatchOf = (input: SpreadInput): object | null => {
+  const { metadata, spec, status } = input.deployment
+  if (hasOwnReplicas(input) || needsSingleReplica(spec.template.spec)) return null
+  const replicas = countReplicas(input)
+  // A new pod template restarts the pods, and CoreDNS's update strategy would stop its only one first.
+  const mayRestart = status.readyReplicas !== 1
+  const podSpec = mayRestart ? { ...spreadConstraintsPatch(input.deployment), ...envPatch(input) } : {}
+  const hasNewTemplate = Object.keys(podSpec).length > 0
+  if (replicas === spec.replicas && !hasNewTemplate) return null
+  return {
+    metadata: { resourceVersion: metadata.resourceVersion, annotations: { [REPLICAS]: String(replicas) } },
+    spec: { replicas, ...(hasNewTemplate ? { template: { spec: podSpec } } : {}) },
+  }
+}
+
+/** Returns the merge patch that makes each Node use its own replica, or null. */
+export const servicePatchOf = (service: SpreadService, nodes: readonly SpreadNode[]): object | null => {
+  const { metadata, spec } = service
+  const isSupported = nodes.every(
+    ({ status }) => parseK3sVersion(status.nodeInfo.kubeletVersion)[1] >= SAME_NODE_SINCE,
+  )
+  if (!isSupported || spec.trafficDistribution !== undefined || DISTRIBUTION in metadata.annotations)
+    return null
+  return {
+    metadata: {
+      resourceVersion: metadata.resourceVersion,
+      annotations: { [DISTRIBUTION]: 'PreferSameNode' },
+    },
+    spec: { trafficDistribution: 'PreferSameNode' },
+  }
+}
+
+/** Returns the merge patch that restores k3s's single replica, or null if Drover has set no number. */
+export const deploymentResetOf = ({ metadata, spec }: SpreadDeployment): object | null => {
+  const recorded = metadata.annotations[REPLICAS]
+  if (recorded === undefined) return null
+  return {
+    metadata: { resourceVersion: metadata.resourceVersion, annotations: { [REPLICAS]: null } },
+    spec: recorded === String(spec.replicas) ? { replicas: 1 } : {},
+  }
+}
+
+export const serviceResetOf = ({ metadata, spec }: SpreadService): object | null => {
+  const recorded = metadata.annotations[DISTRIBUTION]
+  if (recorded === undefined) return null
+  return {
+    metadata: { resourceVersion: metadata.resourceVersion, annotations: { [DISTRIBUTION]: null } },
+    spec: recorded === spec.trafficDistribution ? { trafficDistribution: null } : {},
+  }
+}

@@ -1,0 +1,88 @@
+// A server's part of `workloadFailover`. It runs in the resident process, with or without a coordinator.
+import { errorMessageOf, k3sAddonName, manifestPath } from '@drover/protocol'
+import { FAILOVER_MANIFEST, type FailoverTiming, parseFailoverSettings } from '@drover/protocol/failover'
+import * as z from 'zod'
+import type { HostReader } from '../host/host.ts'
+import { absolutePath } from '../host/path.ts'
+import { readObject } from '../steps/kubernetes/admin-api.ts'
+import { resetComponents, spreadComponents } from './spread-components.ts'
+import { createNodeWatcher, type NodeWatchTools } from './watch-nodes.ts'
+
+const WATCH_INTERVAL_MS = 2_000
+/** A probe ends within its round, and lasts long enough for a second SYN packet. */
+export const PROBE_TIMEOUT_MS = 1_800
+const SPREAD_INTERVAL_MS = 10_000
+/** Each round lists the Leases of all Nodes, so each further group of this many lengthens the interval. */
+const NODES_PER_INTERVAL = 100
+
+const readTiming = async (host: HostReader): Promise<FailoverTiming | null> =>
+  parseFailoverSettings((await host.files.text(absolutePath(manifestPath(FAILOVER_MANIFEST)))) ?? '')
+
+/** A server also loses the file when it leaves its cluster, so only the API can tell that failover is off. */
+const isTurnedOff = async (host: HostReader): Promise<boolean> => {
+  const path = `/api/v1/namespaces/kube-system/configmaps/${k3sAddonName(FAILOVER_MANIFEST)}` as const
+  return (await readObject(host, path, z.object({}))) === null
+}
+
+/** One round of work. Resolves with the time in ms from its start to that of the next. */
+export type FailoverRound = () => Promise<number>
+
+export const createWatchRound = (tools: NodeWatchTools): FailoverRound => {
+  let watch: ReturnType<typeof createNodeWatcher> | null = null
+  return async () => {
+    const timing = await readTiming(tools.host)
+    if (timing === null) {
+      watch = null
+      return SPREAD_INTERVAL_MS
+    }
+    watch ??= createNodeWatcher(tools)
+    const nodes = await watch(timing)
+    return WATCH_INTERVAL_MS * Math.max(1, Math.ceil(nodes / NODES_PER_INTERVAL))
+  }
+}
+
+export const createSpreadRound = (tools: NodeWatchTools): FailoverRound => {
+  let needsReset = false
+  return async () => {
+    if ((await readTiming(tools.host)) !== null) {
+      needsReset = true
+      await spreadComponents(tools)
+    } else if (needsReset && (await isTurnedOff(tools.host)))
+      needsReset = !(await resetComponents(tools.host))
+    return SPREAD_INTERVAL_MS
+  }
+}
+
+/** Repeats a round until it is stopped. An error is logged once, because the API may be down for long. */
+const repeat = (round: FailoverRound, retryMs: number, { monotonic, log }: NodeWatchTools): (() => void) => {
+  let timer: NodeJS.Timeout | undefined
+  let isStopped = false
+  let lastError = ''
+  const run = async (): Promise<void> => {
+    const startedAt = monotonic()
+    let intervalMs = retryMs
+    try {
+      intervalMs = await round()
+      lastError = ''
+    } catch (error) {
+      if (errorMessageOf(error) !== lastError) log(`workload failover is waiting: ${errorMessageOf(error)}`)
+      lastError = errorMessageOf(error)
+    }
+    if (!isStopped) timer = setTimeout(() => void run(), Math.max(0, startedAt + intervalMs - monotonic()))
+  }
+  void run()
+  return () => {
+    isStopped = true
+    clearTimeout(timer)
+  }
+}
+
+/** Returns a function that stops it. On a host without the settings, it only checks for their file. */
+export const startWorkloadFailover = (tools: NodeWatchTools): (() => void) => {
+  const stopWatching = repeat(createWatchRound(tools), WATCH_INTERVAL_MS, tools)
+  const stopSpreading = repeat(createSpreadRound(tools), SPREAD_INTERVAL_MS, tools)
+  return () => {
+    stopWatching()
+    stopSpreading()
+  }
+}

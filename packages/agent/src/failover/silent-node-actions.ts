@@ -1,0 +1,66 @@
+import * as z from 'zod'
+import type { FailoverAction } from '../core/failover/node-watch.ts'
+import {
+  isStateless,
+  notReadyPatchOf,
+  SilentNodeSchema,
+  type SilentPod,
+  SilentPodSchema,
+} from '../core/failover/silent-node.ts'
+import { parseWorkloadName, podNameOf, workloadOf } from '../core/kubernetes/workload-pods.ts'
+import type { HostWriter } from '../host/host.ts'
+import { changeObject, readObject } from '../steps/kubernetes/admin-api.ts'
+import { listObjects, patchUnlessChanged } from './objects.ts'
+
+/** Resolves with the line to log once it is complete, and with null if it must be repeated. */
+type Action = (host: HostWriter, node: string) => Promise<string | null>
+
+const StrategySchema = z.object({
+  spec: z.object({ strategy: z.object({ type: z.string().default('') }).prefault({}) }),
+})
+
+const listPods = (host: HostWriter, node: string): Promise<readonly SilentPod[]> =>
+  listObjects(host, `/api/v1/pods?fieldSelector=spec.nodeName%3D${node}`, SilentPodSchema)
+
+const podPathOf = ({ metadata }: SilentPod): `/${string}` =>
+  `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`
+
+/** The pods come first: the node controller marks them only if it changes the Node's condition itself. */
+const markNotReady: Action = async (host, node) => {
+  const time = new Date().toISOString().replace(/\.\d+Z$/, 'Z')
+  let isComplete = true
+  for (const pod of await listPods(host, node)) {
+    const patch = notReadyPatchOf(pod, 'False', time)
+    if (patch !== null && !(await patchUnlessChanged(host, `${podPathOf(pod)}/status`, patch)))
+      isComplete = false
+  }
+  if (!isComplete) return null
+  const object = await readObject(host, `/api/v1/nodes/${node}`, SilentNodeSchema)
+  const patch = object && notReadyPatchOf(object, 'Unknown', time)
+  if (patch !== null && !(await patchUnlessChanged(host, `/api/v1/nodes/${node}/status`, patch))) return null
+  return `${node} is silent, so its Node and pods are marked as not ready`
+}
+
+/** The strategy Recreate is how a Deployment says that two copies must not run at once. */
+const allowsTwoCopies = async (host: HostWriter, pod: SilentPod): Promise<boolean> => {
+  const { kind, namespace, name } = parseWorkloadName(workloadOf(pod) ?? '')
+  if (kind !== 'Deployment') return true
+  const path = `/apis/apps/v1/namespaces/${namespace}/deployments/${name}` as const
+  return (await readObject(host, path, StrategySchema))?.spec.strategy.type !== 'Recreate'
+}
+
+/** An ordinary deletion: the pod stays Terminating until its kubelet is back, and is replaced meanwhile. */
+const evict: Action = async (host, node) => {
+  const evicted: string[] = []
+  for (const pod of (await listPods(host, node)).filter(isStateless)) {
+    if (!(await allowsTwoCopies(host, pod))) continue
+    await changeObject(host, { method: 'DELETE', path: podPathOf(pod) })
+    evicted.push(podNameOf(pod))
+  }
+  return `${node} is still silent, so its stateless pods are evicted: ${evicted.join(', ') || 'none is left'}`
+}
+
+export const SILENT_NODE_ACTIONS: Readonly<Record<FailoverAction, Action>> = {
+  'mark-not-ready': markNotReady,
+  evict,
+}

@@ -1,0 +1,85 @@
+import * as z from 'zod'
+import {
+  deploymentPatchOf,
+  deploymentResetOf,
+  servicePatchOf,
+  serviceResetOf,
+  SPREAD_COMPONENTS,
+  type SpreadComponent,
+  SpreadDeploymentSchema,
+  type SpreadNode,
+  SpreadNodeSchema,
+  SpreadServiceSchema,
+} from '../core/failover/spread.ts'
+import { WorkloadPodSchema } from '../core/kubernetes/workload-pods.ts'
+import type { HostWriter } from '../host/host.ts'
+import { readObject } from '../steps/kubernetes/admin-api.ts'
+import { listObjects, patchUnlessChanged } from './objects.ts'
+
+type Tools = { readonly host: HostWriter; readonly log: (line: string) => void }
+
+const CORE = '/api/v1/namespaces/kube-system'
+/** Far more than any component has replicas, and few enough for the resident process's memory. */
+const MAX_NODES = 100
+
+const ChartConfigSchema = z.object({
+  spec: z.object({ valuesContent: z.string().default(''), values: z.unknown().optional() }).prefault({}),
+})
+
+const deploymentPathOf = ({ name }: SpreadComponent): `/${string}` =>
+  `/apis/apps/v1/namespaces/kube-system/deployments/${name}`
+const servicePathOf = ({ service }: SpreadComponent): `/${string}` => `${CORE}/services/${service}`
+
+const readChartValues = async (host: HostWriter, { name }: SpreadComponent): Promise<string> => {
+  const path = `/apis/helm.cattle.io/v1/namespaces/kube-system/helmchartconfigs/${name}` as const
+  const config = await readObject(host, path, ChartConfigSchema)
+  return config === null ? '' : `${config.spec.valuesContent}\n${JSON.stringify(config.spec.values ?? {})}`
+}
+
+/** Someone else's Deployment of the same name, as after `disable: [coredns]`, isn't k3s's and stays as it is. */
+const isPackaged = async (host: HostWriter, { name }: SpreadComponent): Promise<boolean> =>
+  (await readObject(host, `/apis/k3s.cattle.io/v1/namespaces/kube-system/addons/${name}`, z.object({}))) !==
+  null
+
+const spreadComponent = async (
+  { host, log }: Tools,
+  component: SpreadComponent,
+  nodes: readonly SpreadNode[],
+): Promise<void> => {
+  if (!(await isPackaged(host, component))) return
+  const service = await readObject(host, servicePathOf(component), SpreadServiceSchema)
+  if (service !== null)
+    await patchUnlessChanged(host, servicePathOf(component), servicePatchOf(service, nodes))
+  const path = deploymentPathOf(component)
+  const deployment = await readObject(host, path, SpreadDeploymentSchema)
+  if (deployment === null) return
+  const labels = Object.entries(deployment.spec.selector.matchLabels).map((pair) => pair.join('='))
+  const selector = encodeURIComponent(labels.join(','))
+  const pods = await listObjects(host, `${CORE}/pods?labelSelector=${selector}`, WorkloadPodSchema)
+  const chartValues = await readChartValues(host, component)
+  const patch = deploymentPatchOf({ component, deployment, nodes, pods, chartValues })
+  if (await patchUnlessChanged(host, path, patch))
+    log(`workload failover: spread ${component.name} over the Nodes`)
+}
+
+/** Runs k3s's CoreDNS and Traefik on several Nodes. All servers may do this at once. */
+export const spreadComponents = async (tools: Tools): Promise<void> => {
+  const nodes = await listObjects(tools.host, `/api/v1/nodes?limit=${String(MAX_NODES)}`, SpreadNodeSchema)
+  if (nodes.length === 0) return
+  for (const component of SPREAD_COMPONENTS) await spreadComponent(tools, component, nodes)
+}
+
+/** Returns them to k3s's defaults. Resolves with true once nothing was left to change. */
+export const resetComponents = async (host: HostWriter): Promise<boolean> => {
+  const patches: (object | null)[] = []
+  for (const component of SPREAD_COMPONENTS) {
+    const deployment = await readObject(host, deploymentPathOf(component), SpreadDeploymentSchema)
+    const service = await readObject(host, servicePathOf(component), SpreadServiceSchema)
+    const deploymentPatch = deployment && deploymentResetOf(deployment)
+    const servicePatch = service && serviceResetOf(service)
+    await patchUnlessChanged(host, deploymentPathOf(component), deploymentPatch)
+    await patchUnlessChanged(host, servicePathOf(component), servicePatch)
+    patches.push(deploymentPatch, servicePatch)
+  }
+  return patches.every((patch) => patch === null)
+}

@@ -1,0 +1,95 @@
+import type { FailoverTiming } from '@drover/protocol/failover'
+import type { Dial } from '@drover/protocol/node'
+import * as z from 'zod'
+import {
+  decideFailover,
+  type DueAction,
+  needsProbe,
+  type NodeWatch,
+  observeDone,
+  observeLease,
+  observeProbe,
+} from '../core/failover/node-watch.ts'
+import { SilentNodeSchema } from '../core/failover/silent-node.ts'
+import type { HostWriter } from '../host/host.ts'
+import { readObject } from '../steps/kubernetes/admin-api.ts'
+import { listObjects } from './objects.ts'
+import { SILENT_NODE_ACTIONS } from './silent-node-actions.ts'
+
+/** Every firewall between Nodes opens this port. Without a kubelet, the host's kernel refuses connections. */
+const KUBELET_PORT = 10_250
+const MAX_PROBES_PER_ROUND = 32
+
+const LeaseSchema = z.object({
+  metadata: z.object({ name: z.string() }),
+  spec: z
+    .object({ renewTime: z.string().default(''), leaseDurationSeconds: z.number().default(40) })
+    .prefault({}),
+})
+
+export type NodeWatchTools = {
+  readonly host: HostWriter
+  readonly dial: Dial
+  readonly monotonic: () => number
+  readonly log: (line: string) => void
+}
+
+const probeNode = async (tools: NodeWatchTools, name: string, watch: NodeWatch): Promise<NodeWatch> => {
+  const node = await readObject(tools.host, `/api/v1/nodes/${name}`, SilentNodeSchema)
+  const address = node?.status.addresses.find(({ type }) => type === 'InternalIP')?.address
+  if (address === undefined) return watch
+  const startedAt = tools.monotonic()
+  const { outcome } = await tools.dial({ ip: address, port: KUBELET_PORT })
+  const isAnswered = outcome === 'open' || outcome === 'refused'
+  return observeProbe(watch, { address, isAnswered, startedAt, endedAt: tools.monotonic() })
+}
+
+/** Records each completed action in `watches`. One that fails is thrown only after the others have run. */
+const actOnSilentNodes = async (
+  { host, log }: NodeWatchTools,
+  watches: Map<string, NodeWatch>,
+  due: readonly DueAction[],
+): Promise<void> => {
+  const failures: unknown[] = []
+  for (const { node, action } of due) {
+    const line = await SILENT_NODE_ACTIONS[action](host, node).catch((error: unknown) => {
+      failures.push(error)
+      return null
+    })
+    const watch = watches.get(node)
+    if (line === null || watch === undefined) continue
+    watches.set(node, observeDone(watch, action))
+    log(`workload failover: ${line}`)
+  }
+  if (failures.length > 0) throw failures[0]
+}
+
+/**
+ * Creates a function that runs one round of watching the Nodes, and resolves with their number. The Leases
+ * are read through etcd's quorum, so a server that is cut off itself does nothing.
+ */
+export const createNodeWatcher = (tools: NodeWatchTools): ((timing: FailoverTiming) => Promise<number>) => {
+  const { host, monotonic } = tools
+  let watches = new Map<string, NodeWatch>()
+  return async (timing) => {
+    const path = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases'
+    const leases = await listObjects(host, path, LeaseSchema)
+    const now = monotonic()
+    watches = new Map(
+      leases.map(({ metadata: { name }, spec }) => {
+        const lease = { renewTime: spec.renewTime, durationSeconds: spec.leaseDurationSeconds }
+        return [name, observeLease(watches.get(name), lease, now)]
+      }),
+    )
+    const due = [...watches]
+      .filter(([, watch]) => needsProbe(watch, now))
+      .toSorted(([, a], [, b]) => Number(a.isJustRenewed) - Number(b.isJustRenewed))
+      .slice(0, MAX_PROBES_PER_ROUND)
+    const probed = await Promise.all(
+      due.map(async ([name, watch]) => [name, await probeNode(tools, name, watch)] as const),
+    )
+    for (const [name, watch] of probed) watches.set(name, watch)
+    await actOnSilentNodes(tools, watches, decideFailover(watches, timing, now))
+    return watches.size
+  }
+}
