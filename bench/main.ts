@@ -6,6 +6,7 @@ import { measureIdleAgent } from './agent-at-rest.ts'
 import { measureAgentInCluster } from './agent-in-cluster.ts'
 import { measureAgentUpdate } from './agent-update.ts'
 import { measureAgentWithFirewall } from './agent-with-firewall.ts'
+import { measureApplication } from './application.ts'
 import { measureBackupUpload } from './backup-upload.ts'
 import { measureConfigurations } from './configs.ts'
 import { measureDownloadSize } from './download-size.ts'
@@ -41,6 +42,7 @@ const BENCHES = [
   { name: 'agent-guarded', takes: '3 min', measure: measureAgentWithFirewall },
   { name: 'agent-in-cluster', takes: '6 min', measure: measureAgentInCluster },
   { name: 'agent-update', takes: '1 min', measure: measureAgentUpdate },
+  { name: 'application', takes: '25 min', measure: measureApplication },
   { name: 'configs', takes: '1 min', measure: measureConfigurations },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },
   { name: 'download', takes: 'seconds', measure: measureDownloadSize },

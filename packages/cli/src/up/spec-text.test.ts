@@ -27,7 +27,15 @@ describe('the spec of drover up', () => {
       cluster: '007',
       servers: { names: ['true'] },
       agents: { names: ['1e3', 'null'] },
+      workloadFailover: true,
     })
+  })
+
+  it('has no workloadFailover for a single host', () => {
+    const hosts = { servers: ['one'], agents: [], files: [], tlsSans: [] }
+    const network = { nodeNetwork: null, wireguard: false, firewall: null }
+    const text = renderSpec({ cluster: 'home', version: 'v1.36.2+k3s1', ...hosts, ...network })
+    expect(text).not.toContain('workloadFailover')
   })
 
   it.each([

@@ -14,6 +14,7 @@ const [ONE, TWO] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb'] as [HostId, Host
 
 type Scenario = {
   readonly snapshots?: false
+  readonly spec?: object
   /** The ages in hours of the server's good snapshots, each of which has a backup. */
   readonly taken?: readonly number[]
   /** The days until each host's certificates expire. `authority` is the same for the CA. */
@@ -79,6 +80,8 @@ const findingsFor = (scenario: Scenario): readonly (readonly [string, object])[]
     spec: {
       snapshots: scenario.snapshots ?? { schedule: '0 */6 * * *', timeZone: 'UTC', keep: 3 },
       servers: { count: 3 },
+      workloadFailover: true,
+      ...scenario.spec,
       k3s: { version: scenario.version ?? 'v1.36.2+k3s1' },
     },
   } as unknown as ClusterRow
@@ -94,6 +97,11 @@ const findingsFor = (scenario: Scenario): readonly (readonly [string, object])[]
 
 it('findClusterProblems reports nothing for a healthy cluster', () => {
   expect(findingsFor({})).toEqual([])
+})
+
+it('a spec with several hosts gets a notice until it has chosen workloadFailover', () => {
+  const notices = [undefined, false].map((workloadFailover) => findingsFor({ spec: { workloadFailover } }))
+  expect(notices).toEqual([[['note finding.no-workload-failover', {}]], []])
 })
 
 describe('certificate expiry', () => {
