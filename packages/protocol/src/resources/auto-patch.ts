@@ -29,7 +29,7 @@ export const AutoPatchStatusSchema = z.strictObject({
   state: z
     .enum(['unknown', 'current', 'waiting', 'due', 'blocked', 'installing', 'stopped', 'skipped'])
     .describe(
-      'unknown: the channel has no usable answer; due: it starts as soon as other clusters leave room; skipped: the release was rolled back or cancelled',
+      'unknown: the channel has no usable answer; due: it waits for its turn in a rollout; skipped: the release was rolled back or cancelled',
     ),
   channel: z.string().describe('the minor version that the cluster follows, such as v1.36'),
   version: z.string().nullable().describe('the release that the state is about'),

@@ -5,7 +5,7 @@ import { RolloutStrategySchema } from './strategy.ts'
 
 export const RolloutIdSchema = z.string().regex(/^ro-[a-z2-7]{16}$/)
 
-const ROLLOUT_KINDS = ['apply', 'agent-update', 'reboot'] as const
+const ROLLOUT_KINDS = ['apply', 'agent-update', 'reboot', 'auto-patch'] as const
 export type RolloutKindName = (typeof ROLLOUT_KINDS)[number]
 
 export const RolloutStateSchema = z

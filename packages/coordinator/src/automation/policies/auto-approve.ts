@@ -81,7 +81,13 @@ const findUndonePatch = ({ spec, resolved, findings, cluster }: Plan): string | 
     ? `that would downgrade k3s: review it with drover apply ${cluster}`
     : null
 
-const approvablePlan = async ({ plan, precondition }: AutomaticChange): Promise<StoredPlan | string> => {
+type Planning = Pick<AutomaticChange, 'plan' | 'precondition'>
+
+/** Returns the plan if a policy may approve it, and otherwise the reason why not. */
+export const approvablePlan = async (
+  state: FleetState,
+  { plan, precondition }: Planning,
+): Promise<StoredPlan | string> => {
   const result = await plan()
   if (typeof result === 'string') return result
   const { adminOnly, cluster } = result.plan
@@ -89,7 +95,10 @@ const approvablePlan = async ({ plan, precondition }: AutomaticChange): Promise<
     return `only an admin may change ${adminOnly}: review it with drover apply ${cluster}`
   const fatal = result.plan.findings.find(({ level }) => level === 'fatal')
   return fatal === undefined
-    ? (findUndonePatch(result.plan) ?? precondition?.(result.plan) ?? result)
+    ? (findUndonePatch(result.plan) ??
+        precondition?.(result.plan) ??
+        findUndoneManualChange(state, result.plan) ??
+        result)
     : formatMessage(fatal.said)
 }
 
@@ -105,9 +114,7 @@ export const planAndAutoApprove = async (
   const subject = { cluster: name, ...(change.host === undefined ? {} : { host: change.host }) }
   const findHold = (): string | null =>
     appliesSpec(change.kind) ? specHoldOf(context.state.specRuns.get(name)) : null
-  const planned = findHold() ?? (await approvablePlan(change))
-  const result =
-    typeof planned === 'string' ? planned : (findUndoneManualChange(context.state, planned.plan) ?? planned)
+  const result = findHold() ?? (await approvablePlan(context.state, change))
   if (typeof result === 'string') {
     if (change.blockedMessage !== undefined && result !== policyFailure(context.state, change.task, name))
       await context.emitEvent({ ...subject, at: context.now(), said: change.blockedMessage(result) })

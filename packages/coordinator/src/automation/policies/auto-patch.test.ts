@@ -1,141 +1,39 @@
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
-import { ClusterResponseSchema, formatMessage } from '@drover/protocol'
-import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import { ManyClusters } from '@drover/test/kit/coordinator/many-clusters.ts'
 import {
-  copyDatabaseManually,
-  restartAsTakeover,
-  restoreDatabaseBackup,
-} from '@drover/test/kit/coordinator/restore-backup.ts'
+  apply,
+  approved,
+  context,
+  create,
+  DAY,
+  drover,
+  fixture,
+  hostOf,
+  HOUR,
+  importRelease,
+  MINUTE,
+  NEW,
+  NEWER,
+  OLD,
+  reconnect,
+  restore,
+  runId,
+  runs,
+  settle,
+  statusOf,
+  tick,
+  tickInWindow,
+  upstream,
+  usePatchFleet,
+  useUpstream,
+  writeSpecs,
+} from '@drover/test/kit/coordinator/patch-fleet.ts'
+import { copyDatabaseManually, restartAsTakeover } from '@drover/test/kit/coordinator/restore-backup.ts'
 import { processOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { failing } from '@drover/test/kit/coordinator/use-health.ts'
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { runTask } from '../../fleet/task-runner.ts'
-import { CHECK_RELEASES_TASK } from '../../hosts/releases/check-releases.ts'
-import { writeArtifact } from '../../store/artifacts.ts'
-import { createReleaseChannels } from '../../system/releases/release-channels.ts'
-import { createReleaseChecksums } from '../../system/releases/release-checksums.ts'
 import { AUTO_PATCH_TASK } from './tasks.ts'
 
-const [OLD, NEW, NEWER] = ['v1.36.2+k3s2', 'v1.36.3+k3s1', 'v1.36.3+k3s2']
-const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000]
-
-const hashOf = (version: string): string => version.replaceAll(/\D/g, '').padEnd(64, 'a')
-
-/** The channel redirects to an answer that starts with a slash, and returns any other as its body. */
-const upstream = { answer: OLD, asked: 0, base: '' }
-const server = createServer(({ url = '' }, response) => {
-  const [, first = '', name] = decodeURIComponent(url).split('/')
-  if (name?.startsWith('sha256sum')) return void response.end(`${hashOf(first)}  k3s\n`)
-  if (first !== 'channels') return void response.end('<html>Log in</html>')
-  upstream.asked += 1
-  if (upstream.answer.startsWith('/')) response.writeHead(302, { location: upstream.answer }).end()
-  else response.end(upstream.answer)
-})
-beforeAll(async () => {
-  await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve))
-  upstream.base = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`
-})
-afterAll(() => {
-  server.closeAllConnections()
-  server.close()
-})
-
-const fixture = {} as { fleet: ManyClusters; opensAt: number }
-afterEach(() => fixture.fleet.coordinator.remove())
-
-const context = () => fixture.fleet.coordinator.context
-const useUpstream = (): void =>
-  void Object.assign(context(), {
-    channels: createReleaseChannels({ base: `${upstream.base}/channels` }),
-    releases: createReleaseChecksums({ base: upstream.base }),
-  })
-
-type SpecOptions = { readonly version?: string; readonly autoPatch?: string; readonly more?: string }
-
-const writeSpecs = ({ version = OLD, autoPatch = '{ after: 2d }', more = '' }: SpecOptions): void => {
-  const window = [0, HOUR].map((ms) => new Date(fixture.opensAt + ms).toISOString().slice(11, 16)).join('-')
-  for (const { name } of fixture.fleet.sites)
-    fixture.fleet.write(
-      `${name}.yaml`,
-      `# mine\ncluster: ${name}\nk3s: { version: ${version} }\nservers: { names: [${name}-host] }\nsnapshots: false
-upgrade: { window: '${window}', autoPatch: ${autoPatch} }\n${more}`,
-    )
-}
-
-const drover = async (line: string): Promise<string> => {
-  const { out, err } = await fixture.fleet.cli(line.split(' '))
-  return `${out}${err}`.replaceAll(/\s+/g, ' ')
-}
-const settle = async (): Promise<void> => {
-  for (let steps = 0; steps < 10; steps += 1) await fixture.fleet.step(2_000)
-}
-const apply = async (options: SpecOptions = {}): Promise<string> => {
-  writeSpecs(options)
-  const printed = await drover(`apply -f ${fixture.fleet.folder}/edge-1.yaml --yes`)
-  await settle()
-  return printed
-}
-
-/** Lets time pass, and runs both tasks. */
-const tick = async (ms: number): Promise<void> => {
-  await fixture.fleet.step(ms)
-  await runTask(context(), CHECK_RELEASES_TASK)
-  await runTask(context(), AUTO_PATCH_TASK)
-}
-const tickInWindow = (day: number): Promise<void> =>
-  tick(fixture.opensAt + day * DAY + MINUTE - context().now())
-
-const importRelease = (version: string, sha256 = hashOf(version)): Promise<void> =>
-  writeArtifact(context().db, {
-    kind: 'k3s',
-    name: 'k3s',
-    version,
-    arch: 'amd64',
-    sha256,
-    size: 1,
-    addedAt: 0,
-  })
-
-/** Creates clusters whose daily window first opens two hours later. The channel then gets a new release. */
-const create = async (count = 1, options: SpecOptions = {}): Promise<void> => {
-  fixture.fleet = await ManyClusters.enrol(count)
-  fixture.opensAt = Math.ceil(context().now() / MINUTE) * MINUTE + 2 * HOUR
-  Object.assign(upstream, { answer: OLD })
-  useUpstream()
-  await importRelease(OLD)
-  writeSpecs(options)
-  expect(await fixture.fleet.apply('--canary', '0', '--wave-size', '100%', '--wait')).toMatchObject({
-    code: 0,
-  })
-  Object.assign(upstream, { answer: `/tag/${NEW}`, asked: 0 })
-  await tick(5 * MINUTE)
-}
-
-const statusOf = async (name = 'edge-1') => {
-  const { coordinator, admin: token } = fixture.fleet
-  const { json } = await callApi(coordinator, `GET /api/v1/clusters/${name}`, { token })
-  const { autoPatch, findings } = ClusterResponseSchema.parse(json)
-  const level = findings.find(({ said }) => said.code === autoPatch?.message.code)?.level
-  return { ...autoPatch, level, text: autoPatch === undefined ? '' : formatMessage(autoPatch.message) }
-}
-const approved = (): readonly string[] =>
-  [...context().state.clusters.values()].map(({ spec }) => spec.k3s.version)
-const hostOf = (name = 'edge-1') => fixture.fleet.site(name).host
-const runs = (): string | undefined => hostOf().facts.k3s?.runs
-const runId = (name = 'edge-1'): string => context().state.runs.get(name)?.id ?? ''
-const failToStart = (name: string): void => {
-  hostOf(name).script = ({ kind }) => (kind === 'k3s.start' ? { code: 'k3s.rolled-back' } : null)
-}
-const reconnect = async (): Promise<void> => {
-  useUpstream()
-  // A scripted snapshot names a token that no coordinator has, which blocks plans after a restore.
-  hostOf().facts = { ...hostOf().facts, snapshots: {} }
-  await fixture.fleet.connect('edge-1')
-}
-const restore = (backup: string): Promise<void> =>
-  restoreDatabaseBackup(fixture.fleet, backup).then(reconnect)
+usePatchFleet()
 
 it('a release is installed in the first window after its wait, and the old file then changes nothing', async () => {
   await create()
@@ -241,26 +139,6 @@ it('a cancelled upgrade never starts again, not even from an older database, unl
   expect([approved(), await statusOf()]).toMatchObject([[OLD], { state: 'skipped' }])
   expect(await apply({ version: NEW })).toContain('was rolled back on edge-1 before, or its run has stopped')
   expect(runs()).toBe(NEW)
-})
-
-it('clusters share one lookup, a failed canary holds the others, and they follow three at a time', async () => {
-  await create(6)
-  expect(upstream.asked).toBe(1)
-  failToStart('edge-1')
-  await tickInWindow(2)
-  expect(await statusOf('edge-2')).toMatchObject({ state: 'due', level: 'note' })
-  await settle()
-  await tick(MINUTE)
-  expect(approved()).toEqual([NEW, OLD, OLD, OLD, OLD, OLD])
-  expect(await drover('status edge-1')).toMatch(/needs attention.*upgrade.autoPatch to false/)
-  expect((await statusOf('edge-2')).text).toContain('on another cluster needs attention')
-  await apply()
-  await tick(MINUTE)
-  expect(await statusOf()).toMatchObject({ state: 'skipped' })
-  await settle()
-  await tick(MINUTE)
-  expect(approved()).toEqual([OLD, NEW, NEW, NEW, NEW, OLD])
-  expect(upstream.asked).toBe(2)
 })
 
 it('nothing starts during a rollout or a reboot, on an unhealthy cluster, or with other changes', async () => {

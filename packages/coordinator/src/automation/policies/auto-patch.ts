@@ -1,120 +1,118 @@
-import { type Action, createMessage, formatMessage, type Message, type Plan } from '@drover/protocol'
-import { wantsAutoPatch } from '@drover/protocol/maintenance'
-import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
-import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
-import { actionsOf, describeAction } from '../../core/rollouts/compare-plans.ts'
-import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { findPatchHold } from '../../fleet/state/patch-holds.ts'
-import { buildPlannerView } from '../../fleet/state/planner-view.ts'
-import { workingRunOf } from '../../fleet/state/run-progress.ts'
+import { createMessage } from '@drover/protocol'
+import { hasMissedTurn, patchStrategyOf, withItem } from '../../core/rollouts/patch-rollout.ts'
+import { newItem, type Rollout, type RolloutItem } from '../../core/rollouts/rollout.ts'
+import { isAutoPatchRun } from '../../core/run/purpose.ts'
+import type { Context } from '../../fleet/context.ts'
+import { assertNotSuperseded } from '../../fleet/leadership/supersede.ts'
+import { findClusterItem, findPatchRollout } from '../../fleet/state/patch-rollouts.ts'
+import { policyFailure } from '../../fleet/state/tasks.ts'
 import { patchOutlookOf } from '../../health/status/auto-patch.ts'
-import {
-  findArtifacts,
-  findUnlistedBinaries,
-  hasUnapprovedBinary,
-} from '../../hosts/releases/find-artifacts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { findUnhealthy, hasRunJustEnded, planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
+import { advanceRollout } from '../rollouts/advance-rollouts.ts'
+import { emptyRollout, sortItems, startedRollout } from '../rollouts/create-rollout.ts'
+import { saveRollouts } from '../rollouts/save-rollout.ts'
+import { findUnhealthy, hasRunJustEnded } from './auto-approve.ts'
+import { PATCH_APPROVER, planPatch } from './plan-patch.ts'
 
-const APPROVER = 'upgrade.autoPatch in the spec'
+type AwaitedRelease = { readonly version: string; readonly isDue: boolean }
 
-/** How many clusters install a release at once: this share of those with the policy, but at least `min`. */
-const CONCURRENCY = { share: 0.1, min: 3 } as const
-
-const UPGRADE_STEPS: readonly Action['kind'][] = [
-  'binary.install',
-  'snapshot.take',
-  'node.drain',
-  'k3s.start',
-  'node.uncordon',
-]
-
-/** The warnings about harm that an upgrade would do. A person must read them first. */
-const BLOCKING_WARNINGS: readonly Message['code'][] = [
-  'finding.other-upgrader',
-  'finding.pinned-template',
-  'finding.manifests-undone',
-  'finding.goes-back',
-]
-
-const dueVersionOf = ({ state, now }: PolicyDeps, cluster: ClusterRow): string | null => {
+/** Returns the release that a cluster is to get, now or later. */
+const awaitedReleaseOf = ({ state, now }: Context, cluster: ClusterRow): AwaitedRelease | null => {
   const outlook = patchOutlookOf(state, cluster, now())
-  return outlook?.state === 'due' ? (outlook.release?.version ?? null) : null
+  const version = outlook?.release?.version ?? null
+  return outlook === null || version === null || !['waiting', 'due', 'blocked'].includes(outlook.state)
+    ? null
+    : { version, isDue: outlook.state === 'due' }
 }
-
-/** One cluster goes first as a canary, and the others follow a few at a time once one has the release. */
-const hasRoomFor = (state: FleetState, version: string): boolean => {
-  const followers = [...state.clusters.values()].filter(({ spec }) => wantsAutoPatch(spec))
-  const upgrading = followers.filter(({ name }) => workingRunOf(state, name)?.origin === 'auto-patch')
-  const hasVersion = ({ spec }: ClusterRow): boolean => spec.k3s.version === version
-  const isProven = followers.some(
-    (one) => hasVersion(one) && state.specRuns.get(one.name)?.state.kind === 'done',
-  )
-  return (
-    upgrading.length < Math.max(CONCURRENCY.min, followers.length * CONCURRENCY.share) &&
-    (isProven || !upgrading.some(hasVersion))
-  )
-}
-
-/** Whether a release has waited long enough, the window is open, and nothing holds the cluster back. */
-export const isPatchDue = (context: PolicyDeps, cluster: ClusterRow): boolean =>
-  dueVersionOf(context, cluster) !== null
 
 /**
- * Plans the approved config with another release. Nothing is resolved again, so the plan picks up no new
- * host, secret or add-on setting.
+ * Whether a cluster has to be put into its release's rollout. The first one that is due starts the rollout.
+ * Others join at once, so that cancelling it drops the release for them too.
  */
-const planPatch = async (
-  context: PolicyDeps,
+export const needsPatchRollout = (context: Context, cluster: ClusterRow): boolean => {
+  const release = awaitedReleaseOf(context, cluster)
+  if (release === null) return false
+  const rollout = findPatchRollout(context.state, release.version)
+  if (rollout === undefined) return release.isDue
+  const item = findClusterItem(rollout, cluster.name)
+  return item?.uid !== cluster.uid || item.state === 'skipped' || (release.isDue && hasMissedTurn(item))
+}
+
+const waitingItemOf = ({ name, uid }: ClusterRow): RolloutItem => newItem({ name, cluster: name, uid })
+
+/** An automatic upgrade to this release that an earlier rollout or version left unfinished is the canary. */
+const firstItemOf = (context: Context, cluster: ClusterRow, version: string): RolloutItem | null => {
+  if (awaitedReleaseOf(context, cluster)?.version === version) return waitingItemOf(cluster)
+  const run = context.state.specRuns.get(cluster.name)
+  if (cluster.spec.k3s.version !== version || run === undefined) return null
+  if (!isAutoPatchRun(run) || run.state.kind === 'done') return null
+  const { id, startedAt } = run
+  return {
+    ...waitingItemOf(cluster),
+    state: 'running',
+    isCanary: true,
+    wave: 1,
+    attempt: 1,
+    run: id,
+    startedAt,
+  }
+}
+
+/** Starts a rollout of all clusters that await a release, whatever their windows and delays. */
+const startPatchRollout = async (context: Context, version: string): Promise<Rollout> => {
+  const clusters = [...context.state.clusters.values()]
+  const items = sortItems(clusters.flatMap((cluster) => firstItemOf(context, cluster, version) ?? []))
+  const request = {
+    kind: 'auto-patch',
+    title: `upgrade k3s to ${version}`,
+    params: version,
+    strategy: patchStrategyOf(items.length),
+    by: PATCH_APPROVER,
+  } as const
+  const wave = items.some(({ isCanary }) => isCanary) ? 1 : 0
+  const draft = { ...emptyRollout(request, context.now()), items, wave }
+  const { after, event } = startedRollout(draft, PATCH_APPROVER, context.now())
+  await saveRollouts(context, [{ before: null, after }], [event])
+  return after
+}
+
+/** Throws the reason why a cluster can't be upgraded, which the status shows while the task backs off. */
+const assertUpgradable = async (context: Context, cluster: ClusterRow, version: string): Promise<void> => {
+  const why = await planPatch(context, cluster, version)
+  if (typeof why !== 'string') return
+  const { name } = cluster
+  if (why !== policyFailure(context.state, 'auto-patch', name)) {
+    const message = createMessage('patch.blocked', { cluster: name, version, why })
+    await context.emitEvent({ cluster: name, at: context.now(), said: message })
+  }
+  throw new Error(why)
+}
+
+/** Puts a cluster into its release's rollout, which decides when it is upgraded. */
+export const joinPatchRollout = async (
+  context: Context,
   cluster: ClusterRow,
-  version: string,
-): Promise<StoredPlan | string> => {
-  const { state, now } = context
-  const spec = { ...cluster.spec, k3s: { ...cluster.spec.k3s, version } }
-  const { hosts } = buildPlannerView(state, { cluster: cluster.name, hosts: 'members', now: now() })
-  const archs = new Set(Object.values(hosts).map(({ arch }) => arch))
-  const { artifacts, findings } = await findArtifacts(context, spec, archs)
-  const unread = findings.find(({ said }) => said.code === 'finding.no-sums')
-  if (unread !== undefined) return formatMessage(unread.said)
-  // A drain was forced only for the run that it blocked.
-  const { forced: _forced, ...kept } = cluster.resolved
-  const resolved = { ...kept, artifacts }
-  if (await hasUnapprovedBinary(context, await findUnlistedBinaries(context, { spec, resolved })))
-    return "the release's checksums don't confirm the imported binary, so only an admin may approve it, or import it again"
-  await waitForLeftoverOrders(context, cluster.name)
-  return createRequestPlan(context, {
-    cluster: { ...cluster, spec, resolved },
-    requests: [],
-    by: APPROVER,
-    findings,
-    isDryRun: true,
+  signal: AbortSignal,
+): Promise<void> => {
+  const release = awaitedReleaseOf(context, cluster)
+  if (release === null) return
+  const { version, isDue } = release
+  const open = findPatchRollout(context.state, version)
+  const item = open && findClusterItem(open, cluster.name)
+  if (isDue && (open === undefined || (item !== undefined && hasMissedTurn(item)))) {
+    if (hasRunJustEnded(context, cluster) && (await findUnhealthy(context, cluster)) !== null) return
+    await assertUpgradable(context, cluster, version)
+  }
+  const started = await context.withLock(async () => {
+    assertNotSuperseded(context.state)
+    // A user may have changed the cluster, or skipped it, during the planning.
+    const isCurrent = context.state.clusters.get(cluster.name) === cluster
+    if (!isCurrent || awaitedReleaseOf(context, cluster)?.version !== version) return null
+    const before = findPatchRollout(context.state, version)
+    if (before === undefined) return isDue ? startPatchRollout(context, version) : null
+    await saveRollouts(context, [{ before, after: withItem(before, waitingItemOf(cluster)) }])
+    return null
   })
-}
-
-const findMoreThanUpgrade = (state: FleetState, plan: Plan): string | null => {
-  const other = actionsOf(plan).find(({ kind }) => !UPGRADE_STEPS.includes(kind))
-  if (other !== undefined)
-    return `its plan has more than the upgrade (${describeAction(other, hostNameOf(state, other.host))}): review that with drover apply ${plan.cluster}`
-  const warning = plan.findings.find(({ said }) => BLOCKING_WARNINGS.includes(said.code))
-  return warning === undefined ? null : formatMessage(warning.said)
-}
-
-/** Upgrades a cluster to the patch release that is due. Throws the reason if it can't. */
-export const installPatch = async (context: PolicyDeps, cluster: ClusterRow): Promise<void> => {
-  const [{ state }, version] = [context, dueVersionOf(context, cluster)]
-  if (version === null || !hasRoomFor(state, version)) return
-  const unhealthy = await findUnhealthy(context, cluster)
-  if (unhealthy !== null && hasRunJustEnded(context, cluster)) return
-  const args = { cluster: cluster.name, version }
-  await planAndAutoApprove(context, cluster, {
-    task: 'auto-patch',
-    kind: 'spec',
-    by: APPROVER,
-    startedMessage: createMessage('patch.begun', { ...args, have: cluster.spec.k3s.version }),
-    blockedMessage: (why) => createMessage('patch.blocked', { ...args, why }),
-    plan: async () => unhealthy ?? planPatch(context, cluster, version),
-    // A rollout may have begun, or another cluster failed, during the planning.
-    precondition: (plan) => findPatchHold(state, cluster, version) ?? findMoreThanUpgrade(state, plan),
-  })
+  // The canary starts while the check above is fresh.
+  if (started !== null) await advanceRollout(context, started.id, signal)
 }

@@ -1,4 +1,4 @@
-import { installPatch, isPatchDue } from './auto-patch.ts'
+import { joinPatchRollout, needsPatchRollout } from './auto-patch.ts'
 import { catchUpSkippedHosts, isCatchUpDue } from './catch-up.ts'
 import { isCertificateRenewalDue, renewCertificates } from './renew-certificates.ts'
 import { isOsMaintenanceDue, maintainOs } from './os-updates.ts'
@@ -39,11 +39,12 @@ export const OS_UPDATES_TASK = policy('os-updates', {
   perCluster: maintainOs,
 })
 
-/** Installs patch releases of k3s. */
+/** Starts the rollouts of k3s's patch releases. */
 export const AUTO_PATCH_TASK = policy('auto-patch', {
-  summary: 'Installs patch releases of k3s in the upgrade window, where the spec has upgrade.autoPatch',
-  isDue: isPatchDue,
-  perCluster: installPatch,
+  summary:
+    'Starts the rollout of a patch release of k3s in the upgrade window, where the spec has upgrade.autoPatch',
+  isDue: needsPatchRollout,
+  perCluster: joinPatchRollout,
 })
 
 /** The tasks that approve plans automatically, as the spec or an earlier approval allows. */

@@ -87,10 +87,21 @@ const startItems = async (context: Context, id: string, signal: AbortSignal): Pr
   }
 }
 
+const reportsOfUndoneItems = (context: Context, rollout: Rollout): readonly Report[] => {
+  const { findUndone } = kindOf(rollout)
+  if (findUndone === undefined) return []
+  return rollout.items
+    .filter(({ state }) => state === 'verifying' || state === 'watching' || state === 'done')
+    .flatMap((item) => {
+      const message = findUndone(context, rollout, item)
+      return message === null ? [] : [{ item, progress: { state: 'failed', message } }]
+    })
+}
+
 const pollItems = async (context: Context, id: string): Promise<void> => {
   const rollout = context.state.rollouts.get(id)
   if (rollout === undefined) return
-  const reports: Report[] = []
+  const reports = [...reportsOfUndoneItems(context, rollout)]
   for (const item of rollout.items.filter(({ state }) => state === 'running'))
     reports.push(await reportOf(item, () => kindOf(rollout).progress(context, rollout, item)))
   await recordReports(context, id, reports)
@@ -125,14 +136,26 @@ const decide = async (context: Context, id: string): Promise<void> => {
   await updateRollout(context, id, (current) => (current === before ? after : current))
 }
 
+/** Takes a rollout one step further, unless another task is doing so, which would start its items twice. */
+export const advanceRollout = async (context: Context, id: string, signal: AbortSignal): Promise<void> => {
+  const { advancingRollouts } = context.state
+  if (advancingRollouts.has(id)) return
+  advancingRollouts.add(id)
+  try {
+    await pollItems(context, id)
+    await decide(context, id)
+    await startItems(context, id, signal)
+  } finally {
+    advancingRollouts.delete(id)
+  }
+}
+
 /** Takes each open rollout one step further. One that throws doesn't hold up the others. */
 export const advanceRollouts = async (context: Context, signal: AbortSignal): Promise<void> => {
   const errors: unknown[] = []
   for (const id of context.state.rollouts.keys())
     try {
-      await pollItems(context, id)
-      await decide(context, id)
-      await startItems(context, id, signal)
+      await advanceRollout(context, id, signal)
     } catch (error) {
       errors.push(error)
     }

@@ -13,7 +13,8 @@ import { commonObstacleOf } from './obstacles.ts'
 
 export type ItemInRollout = { readonly rollout: Rollout; readonly item: RolloutItem }
 
-export const originOf = ({ id }: Rollout): RunOrigin => `rollout/${id}`
+export const originOf = ({ id, kind }: Rollout): RunOrigin =>
+  kind === 'auto-patch' ? `auto-patch/${id}` : `rollout/${id}`
 
 export const approverOf = ({ id, approvedBy, createdBy }: Rollout): string =>
   `${approvedBy ?? createdBy} (rollout ${id})`

@@ -1,6 +1,7 @@
 import { createMessage, formatMessage, type Time } from '@drover/protocol'
 import { chooseWave, namedCanariesOf } from './choose-wave.ts'
 import { baselineOf, checkChangedItem, checkEarlierItem, type Fault, findRootFault } from './health-gate.ts'
+import { endIfNothingWaits } from './patch-rollout.ts'
 import {
   isChanging,
   type ItemProgress,
@@ -168,10 +169,10 @@ const finishCancelled = (rollout: Rollout, now: Time): Rollout =>
  * waiting time, and marks the items of the next wave as `starting`.
  */
 export const decideRollout = (before: Rollout, observations: Observations): Rollout => {
-  const rollout = withHealthChecked(before, observations)
+  const rollout = endIfNothingWaits(withHealthChecked(before, observations))
   if (rollout.state === 'cancelled') return finishCancelled(rollout, observations.now)
   if (rollout.state === 'stopped') return rollout
   const failed = rollout.items.find(isFailed)
-  if (failed !== undefined) return stoppedAt(rollout, failed)
+  if (failed !== undefined) return endIfNothingWaits(stoppedAt(rollout, failed))
   return isActive(rollout) ? advanceWaves(rollout, observations) : rollout
 }

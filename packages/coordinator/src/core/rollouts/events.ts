@@ -22,15 +22,15 @@ const waveMessageOf = ({ id, wave, items }: Rollout): Message => {
 const skipEventsOf = (id: string, { name, cluster, message }: RolloutItem): readonly RolloutEvent[] =>
   message === null ||
   message.code === 'rollout.item.cancelled' ||
-  message.code === 'rollout.item.newer-rollout'
+  message.code === 'rollout.item.newer-rollout' ||
+  message.code === 'rollout.item.patch-withdrawn'
     ? []
     : [{ cluster, said: createMessage('rollout.skipped', { id, name, why: formatMessage(message) }) }]
 
 /** Returns the events that describe how an approved rollout has changed. */
 export const eventsBetween = (before: Rollout, after: Rollout): readonly RolloutEvent[] => {
-  const skipped = after.items.filter(
-    ({ state }, index) => state === 'skipped' && before.items[index]?.state !== 'skipped',
-  )
+  const skippedBefore = new Set(before.items.flatMap(({ name, state }) => (state === 'skipped' ? name : [])))
+  const skipped = after.items.filter(({ name, state }) => state === 'skipped' && !skippedBefore.has(name))
   const said = before.state === after.state ? null : stateMessageOf(after)
   const cluster = after.items.find(({ name }) => name === said?.args['name'])?.cluster ?? null
   return [

@@ -8,7 +8,11 @@ export const POLICY_TASKS = ['repair', 'catch-up', 'os-updates', 'renew-certific
 export type PolicyTask = (typeof POLICY_TASKS)[number]
 
 /** Who started a run: a person or script, a policy of the spec, or the rollout with this ID. */
-export type RunOrigin = 'user' | PolicyTask | `rollout/${string}`
+export type RunOrigin = 'user' | PolicyTask | `${'rollout' | 'auto-patch'}/${string}`
+
+/** Whether `upgrade.autoPatch` started a run. Before 0.18.0, the origin had no rollout's ID. */
+export const isAutoPatchRun = ({ origin }: { readonly origin: RunOrigin }): boolean =>
+  origin === 'auto-patch' || origin.startsWith('auto-patch/')
 
 /**
  * A drain, uncordon, reboot or restore of volumes skips the spec's rules. Every other run also applies

@@ -85,6 +85,8 @@ export type FleetState = {
   readonly requests: ReadonlyMap<string, RequestRow>
   /** The rollouts that are approved and haven't ended. */
   readonly rollouts: ReadonlyMap<string, Rollout>
+  /** The IDs of the rollouts that a task is advancing right now. */
+  readonly advancingRollouts: Set<string>
   /** Since when each cluster's run has been waiting for each condition, by cluster name and wait key. */
   readonly waiting: ReadonlyMap<string, ReadonlyMap<string, Time>>
   /** Each host's latest scheduled snapshot results, by scheduled time and then by attempt, newest first. */
@@ -213,6 +215,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   }),
   requests: new Map(),
   rollouts: new Map(),
+  advancingRollouts: new Set(),
   waiting: new Map(),
   scheduledJobs: new Map(),
   trials: new Map(),

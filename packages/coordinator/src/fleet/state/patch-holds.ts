@@ -3,6 +3,7 @@ import { specHoldOf } from '../../core/run/purpose.ts'
 import { agentsSkippedBy } from '../../core/run/run.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from './fleet-state.ts'
+import { findClusterItem, findPatchRollout } from './patch-rollouts.ts'
 import { isDbRestoreUnconfirmed, isSuperseded } from './recovery.ts'
 import { hasUnfinishedRun } from './run-progress.ts'
 
@@ -10,14 +11,15 @@ import { hasUnfinishedRun } from './run-progress.ts'
  * A rollout would take a new k3s version for a newer spec, and still watches the clusters of its current
  * wave.
  */
-const findRolloutHold = ({ rollouts }: FleetState, name: string): string | null => {
-  const rollout = [...rollouts.values()].find(({ items, state, wave }) =>
-    items.some(
-      (item) =>
-        item.cluster === name &&
-        (isWaitingForTurn(item) || isChanging(item) || (state === 'running' && item.wave === wave)),
-    ),
-  )
+const findRolloutHold = (state: FleetState, name: string, version: string): string | null => {
+  const own = findPatchRollout(state, version)
+  const rollout = [...state.rollouts.values()].find((other) => {
+    const item = findClusterItem(other, name)
+    if (other === own || item === undefined) return false
+    return (
+      isWaitingForTurn(item) || isChanging(item) || (other.state === 'running' && item.wave === other.wave)
+    )
+  })
   return rollout === undefined ? null : `the cluster is in rollout ${rollout.id}`
 }
 
@@ -31,21 +33,10 @@ const findRunHold = (state: FleetState, name: string): string | null => {
     : null
 }
 
-/** The release may be the cause. The other cluster isn't named, because a token may be limited to this one. */
-const findFailureElsewhere = ({ specRuns, clusters }: FleetState, version: string): string | null =>
-  [...specRuns.values()].some(
-    ({ origin, state: { kind }, cluster }) =>
-      origin === 'auto-patch' &&
-      (kind === 'asking' || kind === 'failed') &&
-      clusters.get(cluster)?.spec.k3s.version === version,
-  )
-    ? 'its installation on another cluster needs attention: see drover status'
-    : null
-
 /** Returns why a cluster can't get a patch release automatically even in its window, or null. */
 export const findPatchHold = (state: FleetState, { name }: ClusterRow, version: string): string | null => {
   if (isSuperseded(state)) return 'another coordinator has taken over'
   if (isDbRestoreUnconfirmed(state))
     return "the coordinator's database is from a backup: check it, then run drover recovery confirm"
-  return findRunHold(state, name) ?? findRolloutHold(state, name) ?? findFailureElsewhere(state, version)
+  return findRunHold(state, name) ?? findRolloutHold(state, name, version)
 }

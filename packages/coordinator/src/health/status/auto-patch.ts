@@ -1,10 +1,12 @@
 import { compareK3sVersions, createMessage, type Finding, type Message, type Time } from '@drover/protocol'
 import { autoPatchDelayMs, type AutoPatchStatus } from '@drover/protocol/maintenance'
 import { formatWindowTime, nextOpening } from '../../core/planner/upgrade/maintenance-window.ts'
+import { isAutoPatchRun } from '../../core/run/purpose.ts'
 import { isRunActive } from '../../core/run/run.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findPatchHold } from '../../fleet/state/patch-holds.ts'
 import { isReleaseSkipped, minorVersionOf, offerKeyOf } from '../../fleet/state/patch-releases.ts'
+import { findPatchRollout } from '../../fleet/state/patch-rollouts.ts'
 import { MIN_REPORTED_FAILURE_MS } from '../../fleet/state/tasks.ts'
 import { describeReleaseSource } from '../../hosts/releases/check-releases.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -32,7 +34,7 @@ const formatTime = ({ spec }: ClusterRow, at: Time): string => {
 
 const outlookOfRun = ({ state, cluster: { name, spec } }: Subject): PatchOutlook | null => {
   const [run, { version }] = [state.specRuns.get(name), spec.k3s]
-  if (run?.origin !== 'auto-patch' || run.state.kind === 'done') return null
+  if (run === undefined || !isAutoPatchRun(run) || run.state.kind === 'done') return null
   const seen = state.patchReleases.offers.get(offerKeyOf(spec.k3s))?.release
   const release = seen?.version === version ? seen : { version, since: null }
   const args = { cluster: name, version, run: run.id }
@@ -98,9 +100,26 @@ export const patchOutlookOf = (state: FleetState, cluster: ClusterRow, now: Time
   )
 }
 
+/** Adds what the release's rollout means for a cluster that waits for it. A stopped one has its own alert. */
+const withRollout = (state: FleetState, outlook: PatchOutlook): PatchOutlook => {
+  const { release } = outlook
+  const rollout = findPatchRollout(state, release?.version)
+  if (rollout === undefined || release === undefined || !['waiting', 'due'].includes(outlook.state))
+    return outlook
+  const args = { ...outlook.message.args, id: rollout.id }
+  if (rollout.state === 'paused' || rollout.state === 'stopped') {
+    const message = createMessage('finding.patch-halted', { ...args, state: rollout.state })
+    return { state: 'blocked', release, message }
+  }
+  return outlook.state === 'due'
+    ? { ...outlook, message: createMessage('finding.patch-queued', args) }
+    : outlook
+}
+
 /** Adds why a due release hasn't started, which becomes a warning if it lasts. */
 const reportedOutlookOf = (state: FleetState, cluster: ClusterRow, now: Time): PatchOutlook | null => {
-  const outlook = patchOutlookOf(state, cluster, now)
+  const own = patchOutlookOf(state, cluster, now)
+  const outlook = own === null ? null : withRollout(state, own)
   const failure = state.tasks.get('auto-patch')?.failures.get(cluster.name)
   if (outlook?.state !== 'due' || failure === undefined) return outlook
   const message = createMessage('finding.patch-blocked', { ...outlook.message.args, why: failure.message })

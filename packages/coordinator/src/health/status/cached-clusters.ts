@@ -4,6 +4,7 @@ import { checkBackupProtection } from '../findings/backup-protection.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { POLICY_TASKS } from '../../core/run/purpose.ts'
 import { offerKeyOf } from '../../fleet/state/patch-releases.ts'
+import { findPatchRollout } from '../../fleet/state/patch-rollouts.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import { backupsOfCluster } from '../../fleet/state/backups.ts'
 import { validCacheEntry, MAX_RECHECK_INTERVAL_MS, recheckIntervalOf } from '../../fleet/state/cache-entry.ts'
@@ -81,6 +82,7 @@ const sourcesOf = (
   const { roles, lost } = cluster.resolved
   const members = Object.keys(roles) as HostId[]
   const offerKey = offerKeyOf(cluster.spec.k3s)
+  const patchRollout = findPatchRollout(state, state.patchReleases.offers.get(offerKey)?.release?.version)
   const sources: unknown[] = [
     cluster,
     pending,
@@ -93,6 +95,7 @@ const sourcesOf = (
     state.drills.records.get(cluster.uid),
     state.etcdDefrags.get(cluster.name),
     state.patchReleases.checkedAt.has(offerKey) && state.patchReleases.offers.get(offerKey),
+    patchRollout && `${patchRollout.id} ${patchRollout.state}`,
     ...POLICY_TASKS.map((task) => policyFailure(state, task, cluster.name)),
     ...rowsOf(state, Object.keys(lost ?? {})),
   ]

@@ -9,6 +9,12 @@ export const AUTO_PATCH_MESSAGES = {
   'patch.blocked': "the window of {cluster} is open, but k3s {version} can't be installed: {why}",
   'patch.seen': '{source} has k3s {version}',
 
+  // The rollout of a release.
+  'rollout.patch-ended': 'rollout {id} has ended, because no cluster waits for k3s {version} any more',
+  'rollout.item.patch-blocked': "it can't be upgraded now; to see why, run drover status {cluster}",
+  'rollout.item.patch-withdrawn': 'k3s {version} is no longer the release that it follows',
+  'rollout.item.patch-undone': 'it was rolled back from k3s {version}',
+
   // The status.
   'finding.patch-checking': {
     text: 'Drover is about to look for patch releases of k3s {channel}',
@@ -34,6 +40,14 @@ export const AUTO_PATCH_MESSAGES = {
     text: 'k3s {version}, first seen on {since}, is due, and waits for its turn among the clusters',
     fix: NO_ACTION,
   },
+  'finding.patch-queued': {
+    text: 'k3s {version}, first seen on {since}, is due, and waits for its turn in rollout {id}',
+    fix: 'to see what it waits for, run drover rollout status {id}',
+  },
+  'finding.patch-halted': {
+    text: "k3s {version} isn't installed while rollout {id} is {state}",
+    fix: 'to see why, run drover rollout status {id}; to go on, run drover rollout resume {id}; to drop this release, run drover rollout cancel {id}',
+  },
   'finding.patch-held': {
     text: "k3s {version}, first seen on {since}, isn't installed for now: {why}",
     fix: 'once that is over, Drover installs it in the window',
@@ -51,7 +65,7 @@ export const AUTO_PATCH_MESSAGES = {
     fix: 'to finish it, run drover apply {cluster}; to give it up, set k3s.version to the earlier release and upgrade.autoPatch to false, and apply the spec',
   },
   'finding.patch-skipped': {
-    text: "k3s {version} isn't installed automatically, because it was rolled back or its run has stopped before; later releases are",
+    text: "k3s {version} isn't installed automatically, because it was rolled back, its run has stopped, or its rollout was cancelled or skipped this cluster; later releases are",
     fix: 'to install it anyway, set k3s.version to {version} and apply the spec',
   },
 
@@ -67,7 +81,7 @@ export const AUTO_PATCH_MESSAGES = {
     fix: "if you don't want to roll back, set k3s.version to {have}",
   },
   'finding.patch-again': {
-    text: 'k3s {version} was rolled back on {cluster} before, or its run has stopped',
+    text: 'k3s {version} was rolled back on {cluster} before, or its run has stopped or its rollout was given up',
     fix: 'approve the plan only if the cause is fixed',
   },
   'finding.way-back.auto-patch': {

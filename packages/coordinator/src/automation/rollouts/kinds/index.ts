@@ -5,6 +5,7 @@ import type { Obstacle, Rollout, RolloutItem } from '../../../core/rollouts/roll
 import { commonObstacleOf } from '../obstacles.ts'
 import { AGENT_UPDATE_KIND } from './agent-update.ts'
 import { APPLY_KIND } from './apply.ts'
+import { AUTO_PATCH_KIND } from './auto-patch.ts'
 import type { RolloutKind } from './kind.ts'
 import { REBOOT_KIND } from './reboot.ts'
 
@@ -12,6 +13,7 @@ const KINDS: Readonly<Partial<Record<RolloutKindName, RolloutKind>>> = {
   apply: APPLY_KIND,
   reboot: REBOOT_KIND,
   'agent-update': AGENT_UPDATE_KIND,
+  'auto-patch': AUTO_PATCH_KIND,
 }
 
 export const kindOf = ({ kind }: Rollout): RolloutKind => {

@@ -1,3 +1,4 @@
+import type { Message } from '@drover/protocol'
 import type { Context } from '../../../fleet/context.ts'
 import type { ItemProgress, Obstacle, Rollout, RolloutItem } from '../../../core/rollouts/rollout.ts'
 
@@ -20,6 +21,8 @@ export type RolloutKind = {
   ) => ItemProgress | Promise<ItemProgress>
   /** The kind's own reason why an item can't start now. It is polled for all waiting items, so keep it cheap. */
   readonly obstacle?: (context: Context, rollout: Rollout, item: RolloutItem) => Obstacle | null
+  /** Polled for the items whose change is complete. Returns how it was undone since, which fails the item. */
+  readonly findUndone?: (context: Context, rollout: Rollout, item: RolloutItem) => Message | null
   /**
    * Whether an item that is done has left out hosts that were offline. It is asked after the last wave, and
    * such an item is postponed.

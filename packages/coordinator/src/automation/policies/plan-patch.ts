@@ -1,0 +1,85 @@
+import { type Action, formatMessage, type Message, type Plan } from '@drover/protocol'
+import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
+import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
+import { actionsOf, describeAction } from '../../core/rollouts/compare-plans.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { hostNameOf } from '../../fleet/state/host-name.ts'
+import { findPatchHold } from '../../fleet/state/patch-holds.ts'
+import { buildPlannerView } from '../../fleet/state/planner-view.ts'
+import {
+  findArtifacts,
+  findUnlistedBinaries,
+  hasUnapprovedBinary,
+} from '../../hosts/releases/find-artifacts.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { approvablePlan, findUnhealthy, type PolicyDeps } from './auto-approve.ts'
+
+export const PATCH_APPROVER = 'upgrade.autoPatch in the spec'
+
+const UPGRADE_STEPS: readonly Action['kind'][] = [
+  'binary.install',
+  'snapshot.take',
+  'node.drain',
+  'k3s.start',
+  'node.uncordon',
+]
+
+/** The warnings about harm that an upgrade would do. A person must read them first. */
+const BLOCKING_WARNINGS: readonly Message['code'][] = [
+  'finding.other-upgrader',
+  'finding.pinned-template',
+  'finding.manifests-undone',
+  'finding.goes-back',
+]
+
+/**
+ * Plans the approved config with another release. Nothing is resolved again, so the plan picks up no new
+ * host, secret or add-on setting.
+ */
+const planUpgrade = async (
+  context: PolicyDeps,
+  cluster: ClusterRow,
+  version: string,
+): Promise<StoredPlan | string> => {
+  const { state, now } = context
+  const spec = { ...cluster.spec, k3s: { ...cluster.spec.k3s, version } }
+  const { hosts } = buildPlannerView(state, { cluster: cluster.name, hosts: 'members', now: now() })
+  const archs = new Set(Object.values(hosts).map(({ arch }) => arch))
+  const { artifacts, findings } = await findArtifacts(context, spec, archs)
+  const unread = findings.find(({ said }) => said.code === 'finding.no-sums')
+  if (unread !== undefined) return formatMessage(unread.said)
+  // A drain was forced only for the run that it blocked.
+  const { forced: _forced, ...kept } = cluster.resolved
+  const resolved = { ...kept, artifacts }
+  if (await hasUnapprovedBinary(context, await findUnlistedBinaries(context, { spec, resolved })))
+    return "the release's checksums don't confirm the imported binary, so only an admin may approve it, or import it again"
+  await waitForLeftoverOrders(context, cluster.name)
+  return createRequestPlan(context, {
+    cluster: { ...cluster, spec, resolved },
+    requests: [],
+    by: PATCH_APPROVER,
+    findings,
+    isDryRun: true,
+  })
+}
+
+const findMoreThanUpgrade = (state: FleetState, plan: Plan): string | null => {
+  const other = actionsOf(plan).find(({ kind }) => !UPGRADE_STEPS.includes(kind))
+  if (other !== undefined)
+    return `its plan has more than the upgrade (${describeAction(other, hostNameOf(state, other.host))}): review that with drover apply ${plan.cluster}`
+  const warning = plan.findings.find(({ said }) => BLOCKING_WARNINGS.includes(said.code))
+  return warning === undefined ? null : formatMessage(warning.said)
+}
+
+/** Plans a cluster's upgrade to a patch release, or returns why it can't be approved automatically. */
+export const planPatch = (
+  context: PolicyDeps,
+  cluster: ClusterRow,
+  version: string,
+): Promise<StoredPlan | string> =>
+  approvablePlan(context.state, {
+    plan: async () => (await findUnhealthy(context, cluster)) ?? planUpgrade(context, cluster, version),
+    // Another rollout may have begun during the planning.
+    precondition: (plan) =>
+      findPatchHold(context.state, cluster, version) ?? findMoreThanUpgrade(context.state, plan),
+  })
