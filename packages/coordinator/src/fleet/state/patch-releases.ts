@@ -7,6 +7,10 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { RolloutChange } from '../../store/rollouts.ts'
 import type { RunRow } from '../../store/runs.ts'
 import type { ReleaseOffer } from '../../store/setting-values.ts'
+import type { CacheEntry } from './cache-entry.ts'
+
+/** When a cluster gets a release, and the times as its status shows them. */
+export type PatchSchedule = { readonly installAt: Time; readonly at: string; readonly since: string }
 
 /** What `upgrade.autoPatch` knows about k3s releases. The maps are by `offerKeyOf`. */
 export type PatchReleases = {
@@ -14,6 +18,8 @@ export type PatchReleases = {
   readonly offers: Map<string, ReleaseOffer>
   /** When this process last looked. An offer from before its start may have been withdrawn since. */
   readonly checkedAt: Map<string, Time>
+  /** A cache, because time zones are slow and a rollout asks about each waiting cluster every second. */
+  readonly schedules: WeakMap<ClusterRow, CacheEntry<PatchSchedule>>
   /** The file `removed`, which outlasts a restore of the database. */
   removals: { readonly has: (id: string) => boolean }
 }
@@ -21,6 +27,7 @@ export type PatchReleases = {
 export const emptyPatchReleases = (): PatchReleases => ({
   offers: new Map(),
   checkedAt: new Map(),
+  schedules: new WeakMap(),
   removals: new Set(),
 })
 

@@ -3,9 +3,15 @@ import { autoPatchDelayMs, type AutoPatchStatus } from '@drover/protocol/mainten
 import { formatWindowTime, nextOpening } from '../../core/planner/upgrade/maintenance-window.ts'
 import { isAutoPatchRun } from '../../core/run/purpose.ts'
 import { isRunActive } from '../../core/run/run.ts'
+import { validCacheEntry } from '../../fleet/state/cache-entry.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findPatchHold } from '../../fleet/state/patch-holds.ts'
-import { isReleaseSkipped, minorVersionOf, offerKeyOf } from '../../fleet/state/patch-releases.ts'
+import {
+  isReleaseSkipped,
+  minorVersionOf,
+  offerKeyOf,
+  type PatchSchedule,
+} from '../../fleet/state/patch-releases.ts'
 import { findPatchRollout } from '../../fleet/state/patch-rollouts.ts'
 import { MIN_REPORTED_FAILURE_MS } from '../../fleet/state/tasks.ts'
 import { describeReleaseSource } from '../../hosts/releases/check-releases.ts'
@@ -26,6 +32,7 @@ export type PatchOutlook = {
 
 /** A channel may be down for a while without harm. */
 const CHANNEL_WARNING_MS = 86_400_000
+const MINUTE_MS = 60_000
 
 const formatTime = ({ spec }: ClusterRow, at: Time): string => {
   const zone = spec.upgrade?.timeZone ?? 'UTC'
@@ -43,14 +50,27 @@ const outlookOfRun = ({ state, cluster: { name, spec } }: Subject): PatchOutlook
     : { state: 'stopped', release, message: createMessage('finding.patch-stopped', args) }
 }
 
-const outlookOfNewer = ({ state, cluster, now }: Subject, release: Release): PatchOutlook => {
+const scheduleOf = ({ state, cluster, now }: Subject, release: Release): PatchSchedule => {
+  const { schedules } = state.patchReleases
+  const cached = validCacheEntry(schedules.get(cluster), [release], now)
+  if (cached !== null) return cached.made
+  const earliest = Math.max(now, release.since + (autoPatchDelayMs(cluster.spec) ?? 0))
+  const installAt = nextOpening(cluster.spec, earliest) ?? earliest
+  const made = { installAt, at: formatTime(cluster, installAt), since: formatTime(cluster, release.since) }
+  // An open window closes on a full minute.
+  const to = installAt > now ? installAt : now - (now % MINUTE_MS) + MINUTE_MS
+  schedules.set(cluster, { sources: [release], from: now, to, made })
+  return made
+}
+
+const outlookOfNewer = (subject: Subject, release: Release): PatchOutlook => {
+  const { state, cluster, now } = subject
   const { version } = release
   if (isReleaseSkipped(state.patchReleases, cluster, version))
     return { state: 'skipped', release, message: createMessage('finding.patch-skipped', { version }) }
-  const earliest = Math.max(now, release.since + (autoPatchDelayMs(cluster.spec) ?? 0))
-  const installAt = nextOpening(cluster.spec, earliest) ?? earliest
-  const args = { version, have: cluster.spec.k3s.version, since: formatTime(cluster, release.since) }
-  const [why, at] = [findPatchHold(state, cluster, version), formatTime(cluster, installAt)]
+  const { installAt, at, since } = scheduleOf(subject, release)
+  const args = { version, have: cluster.spec.k3s.version, since }
+  const why = findPatchHold(state, cluster, version)
   if (why !== null)
     return { state: 'blocked', release, message: createMessage('finding.patch-held', { ...args, why }) }
   return installAt > now

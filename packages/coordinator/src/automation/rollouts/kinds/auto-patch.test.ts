@@ -3,6 +3,7 @@ import {
   approved,
   context,
   create,
+  DAY,
   drover,
   failToStart,
   fixture,
@@ -135,6 +136,18 @@ it('each cluster keeps its window and delay, and a canary that has broken by the
   await breakK3s('edge-1')
   await tickInWindow(5)
   expect([approved(), alerts()]).toEqual([[NEW, NEW, OLD], expect.stringContaining('stopped at edge-1')])
+})
+
+it('a cluster whose window closes before its turn waits for the next one', async () => {
+  await create(2)
+  await tick(fixture.opensAt + 2 * DAY + 55 * MINUTE - context().now())
+  await passWave()
+  expect([approved(), await statusOf('edge-2')]).toMatchObject([
+    [NEW, OLD],
+    { state: 'waiting', installAt: fixture.opensAt + 3 * DAY },
+  ])
+  await tickInWindow(3)
+  expect(approved()).toEqual([NEW, NEW])
 })
 
 it('an offline or unhealthy cluster holds nobody back, and follows once it has recovered', async () => {
