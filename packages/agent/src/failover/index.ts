@@ -53,20 +53,20 @@ export const createSpreadRound = (tools: NodeWatchTools): FailoverRound => {
   }
 }
 
-/** Repeats a round until it is stopped. An error is logged once, because the API may be down for long. */
+/** Repeats a round until it is stopped. Only the first error in a row is logged, because the API may be down for long. */
 const repeat = (round: FailoverRound, retryMs: number, { monotonic, log }: NodeWatchTools): (() => void) => {
   let timer: NodeJS.Timeout | undefined
   let isStopped = false
-  let lastError = ''
+  let isFailing = false
   const run = async (): Promise<void> => {
     const startedAt = monotonic()
     let intervalMs = retryMs
     try {
       intervalMs = await round()
-      lastError = ''
+      isFailing = false
     } catch (error) {
-      if (errorMessageOf(error) !== lastError) log(`workload failover is waiting: ${errorMessageOf(error)}`)
-      lastError = errorMessageOf(error)
+      if (!isFailing) log(`workload failover is waiting: ${errorMessageOf(error)}`)
+      isFailing = true
     }
     if (!isStopped) timer = setTimeout(() => void run(), Math.max(0, startedAt + intervalMs - monotonic()))
   }
