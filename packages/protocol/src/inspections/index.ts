@@ -1,6 +1,8 @@
 // An inspection is a read-only question that the coordinator asks a server about its cluster.
 import type * as z from 'zod'
 import { DEPRECATED_REQUESTS, HELM_OBJECTS } from './api-use.ts'
+import { HOST_LOSS } from './host-loss.ts'
+import { RUNNING_JOBS } from './jobs.ts'
 import { INTERRUPTIONS, LATE_WORKLOADS, NODE_WORKLOADS } from './workloads.ts'
 import { CLAIMS, VOLUME_FOLDERS } from './volumes.ts'
 
@@ -9,6 +11,8 @@ export const INSPECTIONS = {
   'deprecated-requests': DEPRECATED_REQUESTS,
   'helm-objects': HELM_OBJECTS,
   interruptions: INTERRUPTIONS,
+  'host-loss': HOST_LOSS,
+  'running-jobs': RUNNING_JOBS,
   'node-workloads': NODE_WORKLOADS,
   'late-workloads': LATE_WORKLOADS,
   claims: CLAIMS,
@@ -24,4 +28,6 @@ export { MAX_API_NAME_LENGTH, MAX_API_USES, MAX_UNREAD_RELEASES } from './api-us
 /** A report must fit into one control message, so each topic limits its lists. */
 export const MAX_REPORT_BYTES = 60_000
 
+export { LOSS_OUTCOMES, type LossOutcome } from './host-loss.ts'
+export type { RunningJob } from './jobs.ts'
 export type { Interruption, LateWorkloads, NodeWorkloads } from './workloads.ts'

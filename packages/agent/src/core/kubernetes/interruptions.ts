@@ -29,7 +29,7 @@ export type ClusterObjects = {
 const LONG_GRACE_SECONDS = 300
 
 /** Names what a drain would evict with the pod. Longhorn's own pods are covered by its volumes. */
-const subjectOf = (pod: PlacedPod): string | null => {
+export const subjectOf = (pod: PlacedPod): string | null => {
   if (controllerOf(pod) === undefined) return `Pod ${podNameOf(pod)}`
   const workload = workloadOf(pod)
   return workload === null || isDaemonSet(workload) || isInstanceManager(podNameOf(pod)) ? null : workload

@@ -15,7 +15,15 @@ export const PlacedPodSchema = WorkloadPodSchema.extend({
   spec: WorkloadPodSchema.shape.spec.extend({
     terminationGracePeriodSeconds: z.number().default(30),
     nodeSelector: LabelsSchema.default({}),
-    tolerations: listOf(z.object({ key: text, operator: text, value: text, effect: text })),
+    tolerations: listOf(
+      z.object({
+        key: text,
+        operator: text,
+        value: text,
+        effect: text,
+        tolerationSeconds: z.number().optional(),
+      }),
+    ),
     containers: listOf(z.object({ resources: z.object({ requests: ResourcesSchema }).prefault({}) })),
     volumes: listOf(z.object({ persistentVolumeClaim: z.object({ claimName: text }).optional() })),
     affinity: z
@@ -93,7 +101,7 @@ export const matchesTerms = (
       matchesSelector({ 'metadata.name': name }, { matchLabels: {}, matchExpressions: term.matchFields }),
   )
 
-const selectsNode = ({ spec }: PlacedPod, { metadata }: PlacementNode): boolean =>
+export const selectsNode = ({ spec }: PlacedPod, { metadata }: PlacementNode): boolean =>
   matchesSelector(metadata.labels, { matchLabels: spec.nodeSelector, matchExpressions: [] }) &&
   matchesTerms(spec.affinity.nodeAffinity[REQUIRED].nodeSelectorTerms, metadata)
 

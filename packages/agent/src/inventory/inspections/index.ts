@@ -7,7 +7,9 @@ import {
   MAX_REPORT_BYTES,
 } from '@drover/protocol/inspections'
 import type { HostReader } from '../../host/host.ts'
+import { inspectHostLoss } from './host-loss.ts'
 import { inspectInterruptions } from './interruptions.ts'
+import { inspectRunningJobs } from './jobs.ts'
 import { inspectLateWorkloads, inspectNodeWorkloads } from './node-workloads.ts'
 import { inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
 import { inspectClaims, inspectVolumeFolders } from './volumes.ts'
@@ -20,6 +22,8 @@ const INSPECTORS: {
   ) => Promise<InspectionReport<T>>
 } = {
   interruptions: inspectInterruptions,
+  'host-loss': inspectHostLoss,
+  'running-jobs': inspectRunningJobs,
   'deprecated-requests': inspectDeprecatedRequests,
   'helm-objects': inspectHelmObjects,
   'node-workloads': inspectNodeWorkloads,

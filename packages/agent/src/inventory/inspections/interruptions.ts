@@ -1,9 +1,4 @@
-import {
-  type InspectionParams,
-  type InspectionReport,
-  type Interruption,
-  MAX_REPORT_BYTES,
-} from '@drover/protocol/inspections'
+import type { InspectionParams, InspectionReport, Interruption } from '@drover/protocol/inspections'
 import {
   DisruptionBudgetSchema,
   findInterruptions,
@@ -15,6 +10,7 @@ import type { HostReader } from '../../host/host.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
 import { readLonghornObjects } from '../../host/read/longhorn.ts'
 import { runningPodsQuery } from '../../host/read/workload-pods.ts'
+import { takeFitting } from './report-budget.ts'
 
 const findLastReplicas = async (
   host: HostReader,
@@ -48,7 +44,6 @@ export const inspectInterruptions = async (
     ...(await findLastReplicas(host, params.nodes ?? nodes.map(({ metadata }) => metadata.name))),
     ...findInterruptions({ pods, nodes, budgets, volumes }, params),
   ].toSorted((a, b) => Number(isRoutine(a)) - Number(isRoutine(b)))
-  let bytes = 100
-  const items = all.filter((item) => (bytes += JSON.stringify(item).length + 1) <= MAX_REPORT_BYTES)
+  const items = takeFitting(all)
   return { items, omitted: all.length - items.length }
 }

@@ -1,0 +1,52 @@
+import {
+  type InspectionParams,
+  type InspectionReport,
+  LOSS_OUTCOMES,
+  MAX_REPORT_BYTES,
+} from '@drover/protocol/inspections'
+import { findLosses, LossNodeSchema } from '../../core/kubernetes/host-loss.ts'
+import { jobOf, JobPodSchema } from '../../core/kubernetes/jobs.ts'
+import { longhornVolumes } from '../../core/kubernetes/longhorn.ts'
+import { BoundVolumeSchema } from '../../core/kubernetes/volume-homes.ts'
+import type { HostReader } from '../../host/host.ts'
+import { ApiUnavailableError } from '../../host/kube.ts'
+import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
+import { readLonghornObjects } from '../../host/read/longhorn.ts'
+import { runningPodsQuery } from '../../host/read/workload-pods.ts'
+import { listJobs } from './jobs.ts'
+import { takeFitting } from './report-budget.ts'
+
+type Report = InspectionReport<'host-loss'>
+
+/** DNS and ingress come first, and what still has a ready pod last. */
+const rankOf = ({ service, readyElsewhere, outcome }: Report['workloads'][number]): number =>
+  LOSS_OUTCOMES.indexOf(outcome) +
+  LOSS_OUTCOMES.length * (Number(service === null) + Number(readyElsewhere > 0))
+
+/** Reports what stops without Nodes. The volumes get at most half of a report that is too long. */
+export const inspectHostLoss = async (
+  host: HostReader,
+  params: InspectionParams<'host-loss'>,
+): Promise<Report> => {
+  const api = createClusterApi(host)
+  const [pods, nodes, volumes, lists] = await Promise.all([
+    api.list(`/api/v1/pods?${runningPodsQuery()}`, JobPodSchema),
+    api.list('/api/v1/nodes?', LossNodeSchema),
+    api.list('/api/v1/persistentvolumes?', BoundVolumeSchema),
+    readLonghornObjects(host.kube),
+  ])
+  if (lists === null) throw new ApiUnavailableError("the Kubernetes API doesn't list Longhorn's volumes")
+  const jobs = pods.some((pod) => jobOf(pod) !== null) ? await listJobs(api) : []
+  const all = findLosses({ pods, nodes, volumes, jobs, longhorn: longhornVolumes(lists) }, params)
+  const fixed = { notReady: all.notReady, volumes: takeFitting(all.volumes, MAX_REPORT_BYTES / 2) }
+  const sorted = all.workloads.toSorted((a, b) => rankOf(a) - rankOf(b))
+  const workloads = takeFitting(sorted, JSON.stringify(fixed).length)
+  return {
+    ...fixed,
+    workloads,
+    omitted: {
+      workloads: sorted.length - workloads.length,
+      volumes: all.volumes.length - fixed.volumes.length,
+    },
+  }
+}
