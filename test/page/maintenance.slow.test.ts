@@ -99,6 +99,7 @@ describe.skipIf(hasNoBrowser())('maintenance on the web page', { timeout: 120_00
     const name = 'Deployment shop/<i>web</i>'
     const reports = {
       interruptions: { items: [], omitted: 0 },
+      'running-jobs': { items: [], omitted: 0 },
       'node-workloads': { workloads: [{ name, ready: 2, isDaemonSet: false }], volumes: [], containers: [] },
       'late-workloads': { workloads: [{ name, problem: 'has 1 of 2' }], volumes: [] },
     }

@@ -2,6 +2,7 @@ import { Capability, createMessage, type Finding, formatNameList } from '@drover
 import type { InspectionTopic } from '@drover/protocol/inspections'
 import { finding } from '../../core/planner/finding.ts'
 import { INTERRUPTIONS_CHECK } from '../../core/planner/maintenance/check-interruptions.ts'
+import { JOBS_CHECK } from '../../core/planner/maintenance/check-jobs.ts'
 import type { PlanCheck, PlanIntent, PlanReview } from '../../core/planner/plan-check.ts'
 import { API_CLIENTS_CHECK, HELM_RELEASES_CHECK } from '../../core/planner/upgrade/check-api-use.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
@@ -20,10 +21,11 @@ const noteOldAgents = (
   cluster: ClusterRow,
   {
     what,
+    capability: needed = Capability.workloadChecks,
     oldAgentMessage = 'finding.not-inspected.old-agent',
-  }: Pick<PlanCheck<InspectionTopic>, 'what' | 'oldAgentMessage'>,
+  }: Pick<PlanCheck<InspectionTopic>, 'what' | 'capability' | 'oldAgentMessage'>,
 ): readonly Finding[] => {
-  const old = serversOf(context, cluster).filter(({ capability }) => capability < Capability.workloadChecks)
+  const old = serversOf(context, cluster).filter(({ capability }) => capability < needed)
   const args = { what, cluster: cluster.name, hosts: formatNameList(old.map(({ name }) => name)) }
   return old.length === 0 ? [] : [finding('note', createMessage(oldAgentMessage, args))]
 }
@@ -32,10 +34,12 @@ const noteOldAgents = (
 const onServers =
   <T extends InspectionTopic>(check: PlanCheck<T>): Check =>
   async (context, cluster, intent) => {
-    const { topic, what, servers, findings } = check
+    const { topic, what, servers, findings, capability: needed = 0 } = check
     const params = check.params(intent)
     if (params === null) return () => []
-    const asked = inspectingServersOf(context, cluster).slice(0, servers === 'one' ? 1 : Infinity)
+    const asked = inspectingServersOf(context, cluster)
+      .filter(({ capability }) => capability >= needed)
+      .slice(0, servers === 'one' ? 1 : Infinity)
     const answers = await Promise.all(
       asked.map(async (host) => ({
         server: host.id,
@@ -56,6 +60,7 @@ const onServers =
 
 const CHECKS: readonly Check[] = [
   onServers(INTERRUPTIONS_CHECK),
+  onServers(JOBS_CHECK),
   onServers(HELM_RELEASES_CHECK),
   onServers(API_CLIENTS_CHECK),
 ]

@@ -1,5 +1,5 @@
 import { Capability, type Json } from '@drover/protocol'
-import type { InspectionParams, Interruption } from '@drover/protocol/inspections'
+import type { InspectionParams, Interruption, RunningJob } from '@drover/protocol/inspections'
 import { beforeEach, describe, expect, it } from 'vitest'
 import {
   enrolThreeServersAndWorker,
@@ -26,12 +26,20 @@ const specWith = (agents: string): string =>
 describe('a server and three agents in one batch', () => {
   const fixture = useSite(enrolThreeServersAndWorker)
   let site: ReturnType<typeof maintenanceSiteOf>
-  let cluster: { web: string[]; late: string[]; degraded: boolean; items: Interruption[]; error?: Error }
+  let cluster: {
+    web: string[]
+    late: string[]
+    degraded: boolean
+    items: Interruption[]
+    jobs?: RunningJob[]
+    error?: Error
+  }
 
   const answer = (topic: string, params: Json): Json | Error => {
     const { node, before } = params as InspectionParams<'late-workloads'>
     if (cluster.error) return cluster.error
     if (topic === 'interruptions') return { items: cluster.items, omitted: 0 }
+    if (topic === 'running-jobs') return { items: cluster.jobs ?? [], omitted: 0 }
     const hasWeb = cluster.web.includes(node)
     if (topic === 'node-workloads')
       return {
@@ -194,6 +202,37 @@ describe('a server and three agents in one batch', () => {
     await site.drover(`retry ${site.runId()} --skip-wait`)
     await pass(12)
     expect([site.log.length, runStateOf(fixture.coordinator)]).toEqual([3, 'done'])
+  })
+
+  it("the plan lists the Jobs on its hosts, warns of those that won't be retried, and doesn't ask an older agent", async () => {
+    const job = { node: 'node-2', survivesEviction: true, survivesReboot: true }
+    cluster.jobs = [
+      { ...job, name: 'Job shop/report' },
+      { ...job, name: 'Job shop/train', survivesReboot: false },
+      { ...job, name: 'Job shop/import', survivesEviction: false, survivesReboot: false },
+      { ...job, name: 'Job shop/other', node: 'node-3' },
+    ]
+    const plan = async (flags = ''): Promise<string> =>
+      flat((await site.drover(`reboot node-2 --dry-run${flags}`)).out)
+    const drained = await plan()
+    expect(drained).toMatch(
+      /WARNING these Jobs are running and won't be retried[^:]*: Job shop\/import \(on node-2\) /,
+    )
+    expect(drained).toContain('from the beginning: Job shop/report (on node-2), Job shop/train (on node-2)')
+    expect(drained).not.toContain('shop/other')
+    expect(await plan(' --no-drain')).toContain(
+      'allow it: Job shop/import (on node-2), Job shop/train (on node-2)',
+    )
+
+    const { state } = fixture.coordinator.context
+    patchState(state, {
+      hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: Capability.hostLoss - 1 })),
+    })
+    const old = await plan()
+    expect(old).toContain(
+      "the running Jobs of home can't be checked, because the Drover agent on node-1 is too old",
+    )
+    expect(old).not.toContain('shop/import')
   })
 
   it("the plan names what its hosts' drains or reboots interrupt, and says if the Drover agents can't wait", async () => {

@@ -27,6 +27,8 @@ export type PlanCheck<T extends InspectionTopic> = {
   readonly topic: T
   /** Completes "… of home couldn't be checked". */
   readonly what: string
+  /** What a server's Drover agent needs to answer; default: `workloadChecks`. */
+  readonly capability?: number
   /** Replaces the usual note about Drover agents that can't answer. */
   readonly oldAgentMessage?: MessageCode
   /** `all` is for what differs between servers, such as their metrics. */

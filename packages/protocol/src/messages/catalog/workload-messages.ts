@@ -68,6 +68,14 @@ export const WORKLOAD_MESSAGES = {
     text: 'these may take long to shut down, and a drain waits at most 20 min: {names}',
     fix: 'nothing to do; if the run stops, retry it once the pods have ended',
   },
+  'finding.interrupts.jobs': {
+    text: 'these Jobs are running, and their pods will start again from the beginning: {names}',
+    fix: 'nothing to do; to keep their progress, approve once they have ended',
+  },
+  'finding.interrupts.jobs-fail': {
+    text: "these Jobs are running and won't be retried, because their backoff limit or pod failure policy doesn't allow it: {names}",
+    fix: 'approve once they have ended, or create them again afterwards; kubectl get jobs -A lists them',
+  },
   'finding.interrupts.omitted': {
     text: '{count|more workload} may be interrupted too',
     fix: 'to see those of one host, run drover reboot HOST --dry-run',

@@ -27,6 +27,10 @@ const treatmentsOf = ({ phases }: Plan): ReadonlyMap<HostId, Treatment> => {
   return treatments
 }
 
+/** Returns the hosts that a plan drains or reboots, by the names of their Nodes. */
+export const treatedNodesOf = (plan: Plan, input: PlannerInput) =>
+  new Map([...treatmentsOf(plan)].map(([id, treatment]) => [nodeNameOf(input, id), { id, treatment }]))
+
 const isEvicted = ({ treatment }: Affected): boolean => treatment !== 'stopped'
 const hasAllPods = ({ ready, readyHere }: Affected): boolean => ready > 0 && readyHere === ready
 const isPinned = (one: Affected): boolean => isEvicted(one) && one.obstacle !== null
@@ -84,7 +88,7 @@ const CATEGORIES: readonly Category[] = [
   },
 ]
 
-const MAX_NAMES = 10
+export const MAX_NAMES = 10
 
 const findingsFor = (input: PlannerInput, affected: readonly Affected[]): readonly Finding[] =>
   CATEGORIES.flatMap(({ code, applies, isSerious, detail }) => {
@@ -117,9 +121,7 @@ export const INTERRUPTIONS_CHECK: PlanCheck<'interruptions'> = {
     return resolved.leaving === undefined ? null : { nodes: nodesOf(resolved.leaving), returns: false }
   },
   findings: (reports, { plan, input }) => {
-    const hosts = new Map(
-      [...treatmentsOf(plan)].map(([id, treatment]) => [nodeNameOf(input, id), { id, treatment }]),
-    )
+    const hosts = treatedNodesOf(plan, input)
     const { items = [], omitted = 0 } = reports[0]?.report ?? {}
     if (hosts.size === 0) return []
     const affected = items.flatMap((item) => {
