@@ -25,8 +25,20 @@ const oneLine = (text: string): string => text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+
 const titleOf = ({ type, sentence }: AlertPayload): string =>
   oneLine(type === 'over' ? `Resolved: ${sentence}` : sentence)
 
+/** With a title and a URL, this fits into the 2,000 characters that Discord accepts. */
+const MAX_DETAIL_CHARS = 1_200
+
+/** A line that is cut loses its last word, which may be part of a host's name in a command. */
+const detailOf = (line: string): string =>
+  line.length > 500 ? oneLine(line).replace(/ \S*$/, ' …') : oneLine(line)
+
+const firstLinesOf = (lines: readonly string[]): readonly string[] => {
+  let chars = 0
+  return lines.map(detailOf).filter((line) => (chars += line.length + 1) <= MAX_DETAIL_CHARS)
+}
+
 const linesOf = ({ type, lines, url }: AlertPayload): readonly string[] => [
-  ...(type === 'over' ? [] : lines.slice(0, 2).map(oneLine)),
+  ...(type === 'over' ? [] : firstLinesOf(lines)),
   url,
 ]
 
