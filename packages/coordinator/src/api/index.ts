@@ -36,6 +36,7 @@ import { standbyHandlers } from './routes/standbys.ts'
 import { tokenHandlers } from './routes/tokens.ts'
 import { specHandlers } from './routes/specs.ts'
 import { usageHandlers } from './routes/usage.ts'
+import { whatIfHandlers } from './routes/what-if.ts'
 import type { Handlers } from './types.ts'
 import { repositoryHandlers } from './routes/repositories.ts'
 import { volumeHandlers } from './routes/volumes.ts'
@@ -53,6 +54,7 @@ export const HANDLERS: Handlers<string> = {
   ...osUpdateHandlers,
   ...secretHandlers,
   ...conditionHandlers,
+  ...whatIfHandlers,
   ...planHandlers,
   ...rolloutHandlers,
   ...runHandlers,

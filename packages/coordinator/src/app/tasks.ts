@@ -12,6 +12,7 @@ import { KUBECONFIG_TASK } from '../clusters/kubeconfigs/revoke.ts'
 import { READ_WORKLOADS_TASK } from '../clusters/workloads/read-workloads.ts'
 import { CHECK_RELEASES_TASK } from '../hosts/releases/check-releases.ts'
 import { expireOrders } from '../hosts/orders/expire-orders.ts'
+import { READ_OUTAGES_TASK } from '../health/host-loss/read-outages.ts'
 import { SEND_ALERTS_TASK } from '../health/notify/send-alerts.ts'
 import { SEND_HEARTBEATS_TASK } from '../health/notify/send-heartbeats.ts'
 import { createWatchTask } from '../health/notify/watching-hosts.ts'
@@ -75,6 +76,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
       await updateMetrics(deps)
     },
   },
+  READ_OUTAGES_TASK,
   SEND_ALERTS_TASK,
   SEND_HEARTBEATS_TASK,
   createWatchTask(),

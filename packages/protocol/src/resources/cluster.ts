@@ -13,6 +13,7 @@ import { MessageSchema } from '../message.ts'
 import { AutoPatchStatusSchema } from './auto-patch.ts'
 import { ClusterSpecSchema } from './cluster-spec.ts'
 import { EtcdResponseSchema } from './etcd.ts'
+import { OutageSchema } from './host-loss.ts'
 import { FindingResponseSchema, WaitResponseSchema } from './plan.ts'
 import { MANIFEST_TOO_LONG, MAX_MANIFEST_CHARS } from './addon-spec.ts'
 
@@ -87,6 +88,7 @@ export const ClusterResponseSchema = z
       .optional()
       .describe('the add-ons in the spec; absent: none'),
     autoPatch: AutoPatchStatusSchema.optional().describe('absent: the spec has no upgrade.autoPatch'),
+    outage: OutageSchema.optional().describe('the workloads that lost hosts affect; absent: no host is lost'),
     why: z.array(MessageSchema),
     run: RunIdSchema.nullable().describe('the current or last run'),
     pending: PlanIdSchema.nullable().describe('a plan that is waiting for approval'),

@@ -3,6 +3,7 @@ import { TimeSchema } from '../base/ids.ts'
 import { MessageSchema } from '../message.ts'
 import { ConditionSchema } from './condition.ts'
 import { EventSeqSchema } from './event.ts'
+import { OutageSchema } from './host-loss.ts'
 import { FindingResponseSchema, WaitResponseSchema } from './plan.ts'
 import { RunResponseSchema } from './run.ts'
 
@@ -49,6 +50,7 @@ const ClusterOverviewSchema = z
       .describe('hosts that need a step to match the approved spec; null: unknown'),
     waits: z.array(WaitResponseSchema),
     findings: z.array(FindingResponseSchema),
+    outage: OutageSchema.optional().describe('the workloads that lost hosts affect; absent: no host is lost'),
     conditions: z
       .array(ConditionSchema)
       .optional()

@@ -16,6 +16,7 @@ import {
   summarizeNoWrites,
   summarizeUnreachableHosts,
 } from './host-concerns.ts'
+import { withDamage } from './outage-damage.ts'
 import { compareNames, formatNameList } from '../messages/host-names.ts'
 import {
   summarizeBlockedRun,
@@ -105,10 +106,9 @@ const summarizeCluster = (context: StatusCheckContext): readonly Summary[] => {
     for (const name of found.flatMap(({ about }) => about)) mentioned.add(name)
     return found.map((one) => withOutageMute(context, one))
   })
-  return [...ofHosts, ...OTHER_CONCERNS.flatMap((concern) => concern(context))].map((one) => ({
-    ...one,
-    cluster: context.cluster.name,
-  }))
+  return [...ofHosts, ...OTHER_CONCERNS.flatMap((concern) => concern(context))].map((one) =>
+    withDamage(context, { ...one, cluster: context.cluster.name }),
+  )
 }
 
 const simpleSummary = (

@@ -67,9 +67,10 @@ const describeServerFailure = (cluster: ClusterResponse, member: Member): string
     ? "the API and all data would be unavailable until it's back or restored from a snapshot: no other server has a copy; pods on agents would keep running"
     : `${describeQuorumImpact(cluster.etcd, member.host)}${describeEndpointImpact(cluster, member)}`
 
-const AGENT_FAILURE_TEXT =
-  'the control plane would keep running; after a few minutes, Kubernetes would start its pods elsewhere'
-
 /** Describes what would happen to the etcd quorum and the API endpoint if a host failed now. */
+export const describeControlPlaneImpact = (cluster: ClusterResponse, member: Member): string =>
+  member.role === 'agent' ? 'the control plane would keep running' : describeServerFailure(cluster, member)
+
+/** The same for a reader who gets no list of the host's workloads. */
 export const describeFailureImpact = (cluster: ClusterResponse, member: Member): string =>
-  member.role === 'agent' ? AGENT_FAILURE_TEXT : describeServerFailure(cluster, member)
+  `${describeControlPlaneImpact(cluster, member)}${member.role === 'agent' ? '; after a few minutes, Kubernetes would start its pods elsewhere' : ''}`

@@ -115,7 +115,7 @@ export const summarizeNoRedundancy: ClusterStatusCheck = (context) => {
   const lost = context.hosts.filter(
     ({ name, silentSince }) => silentSince !== null && loss.hosts.includes(name),
   )
-  const replace = `${context.cluster.name} is running on the others. A server that comes back catches up automatically. To replace one that is permanently lost, run \`${replaceCommandOf(context, lost[0]?.name ?? '')}\`.`
+  const replace = `The control plane of ${context.cluster.name} is running on the others. A server that comes back catches up automatically. To replace one that is permanently lost, run \`${replaceCommandOf(context, lost[0]?.name ?? '')}\`.`
   const text =
     cause === undefined && lost.length > 0
       ? { sentence: `${describeLostHosts(context, lost)} ${loss.message}`, lines: [replace] }
@@ -136,7 +136,7 @@ const describeOutageImpact = (hosts: readonly HostOverview[]): string => {
   if (hosts.every(isK3sStillRunning))
     return `k3s is still running there. Drover can't change ${it} until ${they}.`
   return hosts.some(({ others }) => others.node === 'notReady')
-    ? "Where a Node isn't Ready, Kubernetes starts its pods elsewhere after 5 min."
+    ? "Where a Node isn't Ready, its pods get no traffic from Services."
     : "Drover can't tell whether k3s is still running there."
 }
 

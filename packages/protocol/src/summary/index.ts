@@ -28,10 +28,12 @@ export {
   describeUnreachableHost,
   isHostDown,
   isHostUnreachable,
+  isK3sStillRunning,
   UNREACHABLE_AFTER_MS,
 } from './host-status.ts'
 export { compareNames, formatNameList } from '../messages/host-names.ts'
-export { describeFailureImpact, isApiEndpoint } from './failure-impact.ts'
+export type { HostWhatIf, LostWorkload, Outage, WhatIf } from '../resources/host-loss.ts'
+export { describeControlPlaneImpact, describeFailureImpact, isApiEndpoint } from './failure-impact.ts'
 export { formatMessage, createMessage } from '../messages/format-message.ts'
 export { isInformationalFinding } from '../messages/remedies.ts'
 export { type PlanStepGroup, buildPlanStepGroups, planRiskWarnings } from './step-lines.ts'

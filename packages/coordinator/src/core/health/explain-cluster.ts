@@ -1,4 +1,6 @@
 import type { HostConditionType } from '@drover/protocol'
+import type { LostWorkload } from '@drover/protocol/summary'
+import { hostThatStopped } from './outage.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
 import { damagedDatastoreFix, outageOf } from './quorum.ts'
 import {
@@ -27,6 +29,8 @@ type SharedCauses = {
   /** The same, while Kubernetes may not have moved the host's pods yet. */
   readonly pods: Verdict | undefined
   readonly network: Verdict | undefined
+  /** Why the host is down that a server has found to keep a workload from running, however long ago. */
+  readonly stopped: (isMeant: (workload: LostWorkload) => boolean) => Verdict | undefined
 }
 
 /** The pod network fails between two hosts, and these reasons don't say at which end. */
@@ -113,7 +117,9 @@ const explainBackups = (cluster: ClusterVerdicts, { api, down }: SharedCauses) =
 }
 
 const explainServices = (cluster: ClusterVerdicts, causes: SharedCauses): ClusterVerdicts => {
-  const { api, host, pods, network } = causes
+  const { api, host, pods, network, stopped } = causes
+  const { ComponentsAvailable: components } = cluster
+  const lostHost = stopped(({ name }) => name.endsWith(` kube-system/${components.subject ?? ''}`))
   const writes = explainWrites(cluster, causes)
   const platform = api ?? Object.values(writes).find(isFalse) ?? pods ?? network
   const ofWorkloads = (verdict: Verdict): Verdict =>
@@ -122,7 +128,7 @@ const explainServices = (cluster: ClusterVerdicts, causes: SharedCauses): Cluste
     ...cluster,
     ...writes,
     PodNetworkAvailable: asEffectOf(cluster.PodNetworkAvailable, api ?? host ?? network),
-    ComponentsAvailable: ofWorkloads(cluster.ComponentsAvailable),
+    ComponentsAvailable: asEffectOf(ofWorkloads(components), lostHost),
     AddonsAvailable: ofWorkloads(cluster.AddonsAvailable),
     SnapshotRecent: asEffectOf(cluster.SnapshotRecent, api),
     ...explainBackups(cluster, causes),
@@ -195,9 +201,13 @@ export const explainAcrossHosts = (
     host: down.map(hostFaultOf)[0],
     pods: down.filter(isRecent).map(hostFaultOf)[0],
     network: networkCauseOf(hosts, faults),
+    stopped: (isMeant) => faults.get(hostThatStopped(input.outage, isMeant) ?? ''),
   }
   const explained = explainServices(cluster, causes)
-  const shared = { ...causes, dns: dnsCauseOf(explained) }
+  const shared = {
+    ...causes,
+    dns: causes.stopped(({ service }) => service === 'dns') ?? dnsCauseOf(explained),
+  }
   const old = hosts.find(({ member }) => !member.canCheck)
   return {
     cluster: mapVerdicts(explained, (verdict) =>

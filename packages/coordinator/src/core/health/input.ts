@@ -49,6 +49,8 @@ export type ConditionInput = {
   readonly findings: Findings
   /** Null on SQLite. */
   readonly etcd: EtcdResponse | null
+  /** What lost hosts have stopped. */
+  readonly outage?: ClusterResponse['outage']
   readonly addons: readonly { readonly ready: boolean }[]
   /** The server whose address kubeconfigs have, unless only its Drover agent is offline. */
   readonly endpointServer: string | undefined

@@ -34,6 +34,7 @@ import type { EtcdDefrags } from './etcd-defrags.ts'
 import type { FreeSpaceSample, KubeconfigRecord, Mute } from '../../store/setting-values.ts'
 import type { CacheEntry } from './cache-entry.ts'
 import type { KnownCoordinator } from './coordinators.ts'
+import type { OutageReading } from './outages.ts'
 import { emptyPatchReleases, type PatchReleases } from './patch-releases.ts'
 import { emptyRecoveryState, type RecoveryState } from './recovery.ts'
 import type { TaskStatus } from './tasks.ts'
@@ -113,6 +114,8 @@ export type FleetState = {
   readonly trials: FirewallTrials
   /** By cluster, for those with an unfinished run. */
   readonly workloadWatches: Map<string, WorkloadWatch>
+  /** By cluster, for those that have lost a host. */
+  readonly outages: Map<string, OutageReading>
   /** Each cluster's latest network check result. */
   readonly networkChecks: Map<string, NetworkCheckResult>
   /** Upload attempts for snapshots that aren't backed up yet. */
@@ -220,6 +223,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   scheduledJobs: new Map(),
   trials: new Map(),
   workloadWatches: new Map(),
+  outages: new Map(),
   networkChecks: new Map(),
   backups: new IndexedMap<string, CachedBackup, 'cluster'>({ cluster: ({ snapshot }) => [snapshot.cluster] }),
   backupOwners: new Map(),

@@ -185,6 +185,7 @@ export const readConditionInput = (
     members: hosts.map(memberOf),
     findings: view.findings,
     etcd: view.etcd,
+    outage: view.outage,
     addons: view.addons ?? [],
     endpointServer: endpointServerOf(view),
     isPlanned: round !== undefined,

@@ -72,5 +72,6 @@ export const buildClusterEntry = async (
     differs: driftedHostsOf(context.state, row.name),
     waits: view.waits,
     findings: view.findings,
+    ...(view.outage === undefined ? {} : { outage: view.outage }),
   }
 }

@@ -90,6 +90,7 @@ const sourcesOf = (
     state.waiting.get(cluster.name),
     state.runs.get(cluster.name),
     state.networkChecks.get(cluster.name),
+    state.outages.get(cluster.name)?.outage,
     state.backupErrors.get(cluster.name),
     backupsOfCluster(state, cluster),
     state.drills.records.get(cluster.uid),

@@ -108,6 +108,11 @@ const reasonsView = memoizeByIdentity((why: ResolvedConfig['why']): ClusterRespo
 const apiStateOf = (api: ObservedCluster['api'], now: number): ClusterResponse['api'] =>
   api !== undefined && now - api.seenAt <= STALE_AFTER_MS.host ? api.value : 'unknown'
 
+const outageView = ({ outages }: FleetState, { name }: ClusterRow): Pick<ClusterResponse, 'outage'> => {
+  const reading = outages.get(name)
+  return reading === undefined ? {} : { outage: reading.outage }
+}
+
 type Inspection = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
   readonly problems: readonly Finding[]
@@ -170,6 +175,7 @@ export const clusterView = (
     schedules,
     ...(cluster.spec.addons === undefined ? {} : { addons }),
     ...autoPatchView(state, cluster, now),
+    ...outageView(state, cluster),
     why: reasonsView(cluster.resolved.why),
     run: (state.runs.get(cluster.name)?.id ?? null) as ClusterResponse['run'],
     pending: pending as ClusterResponse['pending'],

@@ -30,6 +30,7 @@ export const OPENAPI_TAGS: { readonly [N in RoutePrefix]: Tag } = {
   cluster: CLUSTERS,
   maintenance: { name: 'Maintenance', description: 'Drains and reboots of hosts' },
   condition: CLUSTERS,
+  'what-if': CLUSTERS,
   'os-update': CLUSTERS,
   etcd: CLUSTERS,
   secret: CLUSTERS,

@@ -1,0 +1,42 @@
+import type { Outage } from '@drover/protocol/summary'
+import { describeOutcomes, describeStopped } from './describe-workloads.ts'
+
+type Loss = Omit<Outage['hosts'][number], 'lines'>
+
+type Circumstances = Pick<Outage, 'error' | 'omitted'> & {
+  readonly cluster: string
+  /** Its Drover agent is connected, so the host isn't off, and only its k3s has to come back. */
+  readonly isOnline: boolean
+}
+
+const MAX_NAMES = 5
+
+const remediesOf = (host: string, cluster: string) => ({
+  held: `If you are sure that the host is off, free them with \`drover declare-off ${host}\`.`,
+  'local-volume': `If the host is permanently lost, replace it, then run \`drover volume restore ${cluster} --lost\`.`,
+})
+
+const describeExtent = ({ host, confirmed }: Loss, stopped: string | null): string => {
+  const effect =
+    stopped === null ? 'no workload is without a ready pod' : `no ready pod is left for ${stopped}`
+  if (!confirmed) return `Kubernetes hasn't marked ${host} NotReady. If it is down, ${effect}.`
+  return stopped === null
+    ? `No workload is without a ready pod because of ${host}.`
+    : `Because of ${host}, ${effect}.`
+}
+
+/** Says which workloads have stopped because of a host, and what becomes of them. */
+export const describeDamage = (
+  loss: Loss,
+  { cluster, error, omitted, isOnline }: Circumstances,
+): string[] => {
+  const { host, workloads } = loss
+  if (error !== null) return [`Drover can't tell which workloads are affected: ${error}.`]
+  const stopped = describeStopped(workloads, omitted > 0)
+  const remedies = isOnline ? {} : remediesOf(host, cluster)
+  return [
+    ...(stopped === null && omitted > 0 ? [] : [describeExtent(loss, stopped)]),
+    ...describeOutcomes(workloads, { host, maxNames: MAX_NAMES, remedies }),
+    ...(omitted === 0 ? [] : [`To list more workloads, run \`drover what-if ${host}\`.`]),
+  ]
+}

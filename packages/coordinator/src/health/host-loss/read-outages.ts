@@ -1,0 +1,86 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { HostOverview, Overview } from '@drover/protocol'
+import { isReadingDue, mayHaveLostPods, outageFrom } from '../../core/health/outage.ts'
+import type { Context } from '../../fleet/context.ts'
+import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
+import { isReconnecting } from '../../fleet/state/reconnecting.ts'
+import type { Task } from '../../fleet/task.ts'
+import { overviewFeedOf } from '../overview/feed.ts'
+import { inspectHostLoss } from './inspect-host-loss.ts'
+
+/** Limits the clusters that are asked in one round. The others follow in the next. */
+const MAX_CONCURRENT = 100
+
+/** Returns the hosts whose pods may be gone, by cluster. */
+const findSuspects = (
+  { clusters, hosts, startedAt }: Overview,
+  now: number,
+): ReadonlyMap<string, readonly HostOverview[]> => {
+  const troubled = hosts.filter(
+    ({ silentSince, others }) => silentSince !== null || others.node === 'notReady',
+  )
+  if (troubled.length === 0) return new Map()
+  const runs = new Map(clusters.map(({ name, run }) => [name, run]))
+  const suspects = troubled.filter(
+    (host) =>
+      host.cluster !== null && mayHaveLostPods(host, { run: runs.get(host.cluster) ?? null, startedAt, now }),
+  )
+  return Map.groupBy(suspects, ({ cluster }) => cluster ?? '')
+}
+
+const subjectOf = (suspects: readonly HostOverview[]): string =>
+  suspects.map(({ name, others }) => `${name} ${String(others.node)}`).join()
+
+const readOutage = async (
+  context: Context,
+  name: string,
+  suspects: readonly HostOverview[],
+): Promise<void> => {
+  const { state } = context
+  const cluster = state.clusters.get(name)
+  if (cluster === undefined) return
+  const online = new Map(suspects.map((host) => [host.name, host.silentSince === null]))
+  const hosts = memberHostsOf(state, cluster.resolved.roles).flatMap((host) => {
+    const isOnline = online.get(host.name)
+    return isOnline === undefined
+      ? []
+      : { host: host.name, node: nodeNameOfHost(cluster.resolved, host), isOnline }
+  })
+  const nodes = hosts.map(({ node }) => node)
+  const outage = outageFrom(name, hosts, await inspectHostLoss(context, cluster, { nodes, together: true }))
+  const before = state.outages.get(name)
+  const subject = subjectOf(suspects)
+  state.outages.set(name, {
+    subject,
+    since: before?.subject === subject ? before.since : context.now(),
+    at: context.now(),
+    outage: before !== undefined && isDeepStrictEqual(before.outage, outage) ? before.outage : outage,
+  })
+}
+
+/** Asks the servers of each cluster that has lost a host which workloads are affected. Others aren't asked. */
+export const readOutages = async (context: Context): Promise<void> => {
+  const { outages } = context.state
+  const suspects = findSuspects(await overviewFeedOf(context).latest(), context.now())
+  for (const name of outages.keys()) if (!suspects.has(name)) outages.delete(name)
+  const isDue = (name: string, hosts: readonly HostOverview[]): boolean => {
+    const last = outages.get(name)
+    return last?.subject !== subjectOf(hosts) || isReadingDue(last, context.now())
+  }
+  const readAt = (name: string): number => outages.get(name)?.at ?? 0
+  await Promise.all(
+    [...suspects]
+      .filter(([name, hosts]) => !isReconnecting(context, name) && isDue(name, hosts))
+      .toSorted(([a], [b]) => readAt(a) - readAt(b))
+      .slice(0, MAX_CONCURRENT)
+      .map(([name, hosts]) => readOutage(context, name, hosts)),
+  )
+}
+
+export const READ_OUTAGES_TASK: Task = {
+  name: 'read-outages',
+  summary: 'Asks servers which workloads a lost host has stopped',
+  everyMs: 5_000,
+  run: readOutages,
+}
