@@ -44,6 +44,7 @@ import { upgrade } from './upgrade.ts'
 import { version } from './version.ts'
 import { schema, validate } from './validate.ts'
 import { listCommand, LISTS } from '../lists/index.ts'
+import { whatIf } from './what-if.ts'
 import { volume } from './volume.ts'
 
 const SPEC: CommandEntry = {
@@ -164,6 +165,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
     logs: { define: logs, summary: 'show the logs of a host or cluster' },
     doctor: { define: doctor, summary: 'run all health checks, and show how to fix what is wrong' },
     check: { define: check, summary: "check a host's requirements or a cluster's network" },
+    'what-if': { define: whatIf, summary: 'show what would stop if a host died' },
   },
   'Change:': {
     apply: { define: apply, summary: 'show what a spec would change, ask, and apply it' },

@@ -11,6 +11,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import { usePage } from '../live/page-context.ts'
 import { withQuery } from '../page-location.ts'
 import { FormattedText } from './text.tsx'
+import { WhatIfLines } from './what-if.tsx'
 
 const SLIDE_DURATION_MS = 120
 
@@ -126,13 +127,16 @@ export const QuorumDiagram = ({ cluster, servers, details }: Props) => {
           ),
       )}
       <Brackets cluster={cluster} spare={clusterFaultTolerance(cluster) - (pressed === undefined ? 0 : 1)} />
-      <p class={pressed === undefined ? 'then soft' : 'then'} aria-live="polite">
-        <FormattedText>
-          {details && pressed
-            ? `If ${pressed.host} died, ${describeFailureImpact(details, pressed)}.`
-            : 'Press a server to simulate losing it.'}
-        </FormattedText>
-      </p>
+      <div class={pressed === undefined ? 'then soft' : 'then'} aria-live="polite">
+        <p>
+          <FormattedText>
+            {details && pressed
+              ? `If ${pressed.host} died, ${describeFailureImpact(details, pressed)}.`
+              : 'Press a server to simulate losing it.'}
+          </FormattedText>
+        </p>
+        {pressed && <WhatIfLines cluster={cluster.name} host={pressed.host} />}
+      </div>
     </div>
   )
 }

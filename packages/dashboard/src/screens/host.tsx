@@ -97,6 +97,9 @@ const describeClusterRole = (cluster: ClusterResponse | null, { name }: HostOver
   ]
 }
 
+const describeDamage = (cluster: ClusterOverview | undefined, { name }: HostOverview): readonly string[] =>
+  cluster?.outage?.hosts.find(({ host }) => host === name)?.lines ?? []
+
 const describeMaintenance = ({ cordoned, rebootPending }: HostOverview): readonly string[] => [
   ...(cordoned ? ['It is cordoned, so no new pods start on it.'] : []),
   ...(rebootPending ? ['A reboot is pending.'] : []),
@@ -130,6 +133,7 @@ export const HostScreen = ({ host }: { readonly host: HostOverview }) => {
         {...headline}
         lines={[
           ...headline.lines,
+          ...describeDamage(own, host),
           ...fingerprintHint(host, details),
           ...found,
           ...describeClusterRole(cluster, host),
