@@ -133,6 +133,7 @@ describe('a silent host', () => {
     ]
     for (const pod of pods) cluster.objects[path(pod.metadata.name)] = pod
     cluster.objects['/apis/apps/v1/namespaces/shop/deployments/recreate'] = {
+      metadata: { name: 'recreate', namespace: 'shop' },
       spec: { strategy: { type: 'Recreate' } },
     }
     await cluster.watchFor(32)

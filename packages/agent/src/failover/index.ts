@@ -1,9 +1,9 @@
 // A server's part of `workloadFailover`. It runs in the resident process, with or without a coordinator.
-import { errorMessageOf, k3sAddonName, manifestPath } from '@drover/protocol'
-import { FAILOVER_MANIFEST, type FailoverTiming, parseFailoverSettings } from '@drover/protocol/failover'
+import { errorMessageOf, k3sAddonName } from '@drover/protocol'
+import { FAILOVER_MANIFEST } from '@drover/protocol/failover'
 import * as z from 'zod'
 import type { HostReader } from '../host/host.ts'
-import { absolutePath } from '../host/path.ts'
+import { readFailoverTiming } from '../host/read/failover-timing.ts'
 import { readObject } from '../steps/kubernetes/admin-api.ts'
 import { resetComponents, spreadComponents } from './spread-components.ts'
 import { createNodeWatcher, type NodeWatchTools } from './watch-nodes.ts'
@@ -14,9 +14,6 @@ export const PROBE_TIMEOUT_MS = 1_800
 const SPREAD_INTERVAL_MS = 10_000
 /** Each round lists the Leases of all Nodes, so each further group of this many lengthens the interval. */
 const NODES_PER_INTERVAL = 100
-
-const readTiming = async (host: HostReader): Promise<FailoverTiming | null> =>
-  parseFailoverSettings((await host.files.text(absolutePath(manifestPath(FAILOVER_MANIFEST)))) ?? '')
 
 /** A server also loses the file when it leaves its cluster, so only the API can tell that failover is off. */
 const isTurnedOff = async (host: HostReader): Promise<boolean> => {
@@ -30,7 +27,7 @@ export type FailoverRound = () => Promise<number>
 export const createWatchRound = (tools: NodeWatchTools): FailoverRound => {
   let watch: ReturnType<typeof createNodeWatcher> | null = null
   return async () => {
-    const timing = await readTiming(tools.host)
+    const timing = await readFailoverTiming(tools.host)
     if (timing === null) {
       watch = null
       return SPREAD_INTERVAL_MS
@@ -44,7 +41,7 @@ export const createWatchRound = (tools: NodeWatchTools): FailoverRound => {
 export const createSpreadRound = (tools: NodeWatchTools): FailoverRound => {
   let needsReset = false
   return async () => {
-    if ((await readTiming(tools.host)) !== null) {
+    if ((await readFailoverTiming(tools.host)) !== null) {
       needsReset = true
       await spreadComponents(tools)
     } else if (needsReset && (await isTurnedOff(tools.host)))
@@ -53,7 +50,10 @@ export const createSpreadRound = (tools: NodeWatchTools): FailoverRound => {
   }
 }
 
-/** Repeats a round until it is stopped. Only the first error in a row is logged, because the API may be down for long. */
+/**
+ * Repeats a round until it is stopped. Only the first error in a row is logged, because the API may be down
+ * for long.
+ */
 const repeat = (round: FailoverRound, retryMs: number, { monotonic, log }: NodeWatchTools): (() => void) => {
   let timer: NodeJS.Timeout | undefined
   let isStopped = false

@@ -1,11 +1,12 @@
-import * as z from 'zod'
 import type { FailoverAction } from '../core/failover/node-watch.ts'
 import {
+  forbidsTwoCopies,
   isStateless,
   notReadyPatchOf,
   SilentNodeSchema,
   type SilentPod,
   SilentPodSchema,
+  StrategySchema,
 } from '../core/failover/silent-node.ts'
 import { parseWorkloadName, podNameOf, workloadOf } from '../core/kubernetes/workload-pods.ts'
 import type { HostWriter } from '../host/host.ts'
@@ -14,10 +15,6 @@ import { listObjects, patchUnlessChanged } from './objects.ts'
 
 /** Resolves with the line to log once it is complete, and with null if it must be repeated. */
 type Action = (host: HostWriter, node: string) => Promise<string | null>
-
-const StrategySchema = z.object({
-  spec: z.object({ strategy: z.object({ type: z.string().default('') }).prefault({}) }),
-})
 
 const listPods = (host: HostWriter, node: string): Promise<readonly SilentPod[]> =>
   listObjects(host, `/api/v1/pods?fieldSelector=spec.nodeName%3D${node}`, SilentPodSchema)
@@ -41,12 +38,12 @@ const markNotReady: Action = async (host, node) => {
   return `${node} is silent, so its Node and pods are marked as not ready`
 }
 
-/** The strategy Recreate is how a Deployment says that two copies must not run at once. */
 const allowsTwoCopies = async (host: HostWriter, pod: SilentPod): Promise<boolean> => {
   const { kind, namespace, name } = parseWorkloadName(workloadOf(pod) ?? '')
   if (kind !== 'Deployment') return true
   const path = `/apis/apps/v1/namespaces/${namespace}/deployments/${name}` as const
-  return (await readObject(host, path, StrategySchema))?.spec.strategy.type !== 'Recreate'
+  const deployment = await readObject(host, path, StrategySchema)
+  return deployment === null || !forbidsTwoCopies(deployment)
 }
 
 /** An ordinary deletion: the pod stays Terminating until its kubelet is back, and is replaced meanwhile. */

@@ -1,7 +1,8 @@
 // What the servers change for a silent host. Kubernetes's node controller makes the same changes later, and a
 // kubelet that is still alive reverts the conditions by itself.
 import * as z from 'zod'
-import { controllerOf, isLive, WorkloadPodSchema } from '../kubernetes/workload-pods.ts'
+import { type PlacedPod, PlacedPodSchema } from '../kubernetes/placement.ts'
+import { controllerOf, isLive } from '../kubernetes/workload-pods.ts'
 
 const ConditionsSchema = z.array(z.looseObject({ type: z.string(), status: z.string() })).default([])
 
@@ -13,15 +14,9 @@ export const SilentNodeSchema = z.object({
   }),
 })
 
-const { metadata, spec, status } = WorkloadPodSchema.shape
-export const SilentPodSchema = z.object({
+const { metadata, status } = PlacedPodSchema.shape
+export const SilentPodSchema = PlacedPodSchema.extend({
   metadata: metadata.extend({ resourceVersion: z.string() }),
-  spec: spec.extend({
-    tolerations: z
-      .array(z.object({ key: z.string().optional(), tolerationSeconds: z.number().optional() }))
-      .default([]),
-    volumes: z.array(z.record(z.string(), z.unknown())).default([]),
-  }),
   status: status
     .unwrap()
     .extend({
@@ -66,15 +61,24 @@ const STATELESS_VOLUME_KEYS = ['name', 'configMap', 'secret', 'projected', 'down
 const DEFAULT_TOLERATION_SECONDS = 300
 
 /** Any other toleration than the one that the API server adds is the user's own choice. */
-const hasDefaultToleration = ({ spec: { tolerations } }: SilentPod): boolean =>
+const hasDefaultToleration = ({ spec: { tolerations } }: PlacedPod): boolean =>
   tolerations.some(
     ({ key, tolerationSeconds }) =>
       key === 'node.kubernetes.io/unreachable' && tolerationSeconds === DEFAULT_TOLERATION_SECONDS,
   )
 
 /** True if a second copy of the pod does no harm while the first still runs on a partitioned host. */
-export const isStateless = (pod: SilentPod): boolean =>
+export const isStateless = (pod: PlacedPod): boolean =>
   isLive(pod) &&
   controllerOf(pod)?.kind === 'ReplicaSet' &&
   hasDefaultToleration(pod) &&
   pod.spec.volumes.flatMap(Object.keys).every((key) => STATELESS_VOLUME_KEYS.includes(key))
+
+export const StrategySchema = z.object({
+  metadata: z.object({ name: z.string(), namespace: z.string() }),
+  spec: z.object({ strategy: z.object({ type: z.string().default('') }).prefault({}) }),
+})
+
+/** The strategy Recreate is how a Deployment says that two copies must not run at once. */
+export const forbidsTwoCopies = ({ spec }: z.infer<typeof StrategySchema>): boolean =>
+  spec.strategy.type === 'Recreate'

@@ -1,6 +1,7 @@
 // Finds what stops without a Node. It serves both a Node that is dead and one that is only assumed to be.
 import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
 import * as z from 'zod'
+import { isStateless } from '../failover/silent-node.ts'
 import { subjectOf } from './interruptions.ts'
 import { type Job, jobNameOf, jobOf, type JobPod } from './jobs.ts'
 import type { LonghornVolume } from './longhorn.ts'
@@ -26,6 +27,8 @@ type Objects = {
   readonly volumes: readonly BoundVolume[]
   readonly longhorn: readonly LonghornVolume[]
   readonly jobs: readonly Job[]
+  /** With `workloadFailover`: how long stateless pods stay on a silent Node, and the Deployments it spares. */
+  readonly earlyEviction: { readonly seconds: number; readonly spared: ReadonlySet<string> } | null
 }
 
 type Losses = Omit<InspectionReport<'host-loss'>, 'omitted'>
@@ -66,6 +69,7 @@ const indexObjects = (objects: Objects) => {
   const uses = pods.flatMap((pod) => claimsOf(pod).map((claim) => ({ claim, pod })))
   return {
     notReady,
+    earlyEviction: objects.earlyEviction,
     byNode: Map.groupBy(pods, ({ spec }) => spec.nodeName),
     byName: Map.groupBy(pods, nameOf),
     byService: Map.groupBy(pods, serviceOf),
@@ -130,6 +134,11 @@ const isReplaced = (pod: JobPod, outcome: Workload['outcome'], readyElsewhere: n
   return !isDistinct || outcome === 'moves' || outcome === 'starting'
 }
 
+const stayOf = (name: string, pod: JobPod, { earlyEviction }: Index): number =>
+  earlyEviction !== null && isStateless(pod) && !earlyEviction.spared.has(name)
+    ? earlyEviction.seconds
+    : evictionSecondsOf(pod)
+
 const judge = (name: string, pods: LostPods['pods'], scenario: Scenario): Omit<Workload, 'node'> | null => {
   const [pod] = pods
   const all = scenario.index.byName.get(name) ?? []
@@ -139,7 +148,7 @@ const judge = (name: string, pods: LostPods['pods'], scenario: Scenario): Omit<W
   if (isAbandoned(all) || (jobOf(pod) !== null && job === undefined)) return null
   const outcome = outcomeOf({ pods, unready: others.filter((one) => !isServing(one)), job }, scenario)
   if (isReplaced(pod, outcome, readyElsewhere)) return null
-  const evictionSeconds = outcome === 'moves' ? evictionSecondsOf(pod) : null
+  const evictionSeconds = outcome === 'moves' ? stayOf(name, pod, scenario.index) : null
   return { name, service: stoppedServiceOf(pod, scenario), readyElsewhere, outcome, evictionSeconds }
 }
 

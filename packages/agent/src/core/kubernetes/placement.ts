@@ -25,7 +25,7 @@ export const PlacedPodSchema = WorkloadPodSchema.extend({
       }),
     ),
     containers: listOf(z.object({ resources: z.object({ requests: ResourcesSchema }).prefault({}) })),
-    volumes: listOf(z.object({ persistentVolumeClaim: z.object({ claimName: text }).optional() })),
+    volumes: listOf(z.looseObject({ persistentVolumeClaim: z.object({ claimName: text }).optional() })),
     affinity: z
       .object({
         nodeAffinity: z

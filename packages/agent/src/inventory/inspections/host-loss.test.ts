@@ -1,3 +1,4 @@
+import { renderFailoverSettings } from '@drover/protocol/failover'
 import { type InspectionParams, INSPECTIONS } from '@drover/protocol/inspections'
 import { describe, expect, it } from 'vitest'
 import type { HostReader } from '../../host/host.ts'
@@ -97,14 +98,14 @@ const job = (name: string, spec: object, failed?: number) => ({
 type Lists = Readonly<Record<string, readonly object[]>>
 
 /** A server whose API has these lists, by the last part of their path. */
-const serverWith = (lists: Lists): HostReader => {
+const serverWith = (lists: Lists, manifest: string | null = null): HostReader => {
   const get: HostReader['kube']['get'] = async (_identity, path) => {
     const items = lists[path.split('?')[0]?.split('/').at(-1) ?? '']
     return items === undefined
       ? { status: 404, body: '' }
       : { status: 200, body: JSON.stringify({ metadata: {}, items }) }
   }
-  return { kube: { get } } as HostReader
+  return { kube: { get }, files: { text: async () => manifest } } as unknown as HostReader
 }
 
 const ALIVE = ['one', 'two', 'three'].map((name) => node(name))
@@ -125,6 +126,24 @@ const WEB = 'Deployment shop/web'
 const DB = 'StatefulSet shop/db'
 const COREDNS = 'Deployment kube-system/coredns'
 const DNS_LABELS = { 'k8s-app': 'kube-dns' }
+
+it('with workloadFailover, only stateless pods are said to move early', async () => {
+  const lists = {
+    nodes: ALIVE,
+    pods: [
+      pod(WEB, 'one'),
+      pod('Deployment shop/files', 'one', { claim: 'shared' }),
+      pod('Deployment shop/cron', 'one'),
+    ],
+    deployments: [
+      { metadata: { name: 'cron', namespace: 'shop' }, spec: { strategy: { type: 'Recreate' } } },
+    ],
+  }
+  const server = serverWith(lists, renderFailoverSettings({ notReadySeconds: 3, evictSeconds: 23 }))
+  expect(await inspectCluster(server, 'host-loss', { nodes: ['one'], together: true })).toMatchObject({
+    workloads: [20, 300, 300].map((evictionSeconds) => ({ evictionSeconds })),
+  })
+})
 
 describe("k3s's only CoreDNS pod is on a Node that dies", () => {
   const dns = (on: string | undefined, state: keyof typeof STATUSES) =>

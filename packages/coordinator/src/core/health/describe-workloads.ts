@@ -10,8 +10,11 @@ type Wording = {
 }
 
 const describeDelay = (workloads: readonly LostWorkload[]): string => {
-  const seconds = Math.max(...workloads.map(({ evictionSeconds }) => evictionSeconds ?? 0))
-  return seconds === 0 ? '' : `, ${formatDuration(seconds * 1000)} after the Node turns NotReady`
+  const all = workloads.map(({ evictionSeconds }) => evictionSeconds ?? 0)
+  const longest = Math.max(...all)
+  if (longest === 0) return ''
+  const delays = new Set([Math.min(...all), longest].map((seconds) => formatDuration(seconds * 1000)))
+  return `, ${[...delays].join(' to ')} after the Node turns NotReady`
 }
 
 /** In the order in which they are shown, so that a short alert has those that need a person. */

@@ -102,7 +102,7 @@ export const MAINTENANCE_MESSAGES = {
   },
   'finding.drain.not-ready': {
     text: "the Node of {host} isn't Ready, so it is cordoned without evicting its pods",
-    fix: 'nothing to do; Kubernetes starts its pods elsewhere after 5 min',
+    fix: 'nothing to do; the pods of its Deployments start elsewhere within 6 min',
   },
   'finding.maintenance.no-node': {
     text: '{host} has no Node in {cluster}',
