@@ -10,7 +10,14 @@ export const WorkloadPodSchema = z.object({
     deletionTimestamp: z.string().optional(),
     labels: z.record(z.string(), z.string()).default({}),
     ownerReferences: z
-      .array(z.object({ kind: z.string(), name: z.string(), controller: z.boolean().default(false) }))
+      .array(
+        z.object({
+          apiVersion: z.string().optional(),
+          kind: z.string(),
+          name: z.string(),
+          controller: z.boolean().default(false),
+        }),
+      )
       .default([]),
   }),
   spec: z.object({ nodeName: z.string().optional(), restartPolicy: z.string().default('Always') }),

@@ -2,6 +2,8 @@ import * as z from 'zod'
 import { podNotReadyReason } from '../../core/kubernetes/pods.ts'
 import { ConditionsSchema } from '../../core/kubernetes/workload.ts'
 import {
+  controllerOf,
+  isDaemonSet,
   isLive,
   isServing,
   podNameOf,
@@ -10,6 +12,7 @@ import {
   WorkloadPodSchema,
 } from '../../core/kubernetes/workload-pods.ts'
 import type { ClusterApi } from './addons/cluster-api.ts'
+import { readCustomReplicas } from './custom-owner.ts'
 
 /** Leaves out the pods that have ended, of which a cluster may keep thousands. */
 export const runningPodsQuery = (...more: readonly string[]): string =>
@@ -41,18 +44,37 @@ const ScaledSchema = z.object({
   status: z.object({ conditions: ConditionsSchema }).prefault({}),
 })
 
-/** Returns null if the workload is gone, and undefined for a kind without replicas. */
-const readScaled = async (api: ClusterApi, workload: string) => {
+/** Returns the path of a workload that Kubernetes itself scales, and undefined for any other kind. */
+export const scaledPathOf = (workload: string): `/${string}` | undefined => {
   const { kind, namespace, name } = parseWorkloadName(workload)
   const group = SCALED_KINDS[kind]
-  return group && api.object(`${group}/namespaces/${namespace}/${kind.toLowerCase()}s/${name}`, ScaledSchema)
+  return group && `${group}/namespaces/${namespace}/${kind.toLowerCase()}s/${name}`
 }
 
-/** Returns how many pods a workload is meant to have: 0 if it is gone, and null for a kind without replicas. */
-export const readDesiredReplicas = async (api: ClusterApi, workload: string): Promise<number | null> => {
+/** Returns null if the workload is gone, and undefined for a kind without replicas. */
+const readScaled = async (api: ClusterApi, workload: string) => {
+  const path = scaledPathOf(workload)
+  return path && api.object(path, ScaledSchema)
+}
+
+/** A custom resource may have the kind of a built-in one, as OpenKruise's StatefulSet does. */
+const isCustom = (workload: string, apiVersion = 'apps/v1'): boolean =>
+  scaledPathOf(workload) === undefined || !['apps/v1', 'v1'].includes(apiVersion)
+
+/**
+ * Returns how many pods the workload with these pods is meant to have: 0 if it is gone, and null if it
+ * doesn't say.
+ */
+export const readDesiredReplicas = async (
+  api: ClusterApi,
+  workload: string,
+  [pod]: readonly WorkloadPod[],
+): Promise<number | null> => {
+  if (isDaemonSet(workload)) return null
+  const apiVersion = pod && controllerOf(pod)?.apiVersion
+  if (isCustom(workload, apiVersion)) return readCustomReplicas(api, workload, apiVersion)
   const found = await readScaled(api, workload)
-  if (found === undefined) return null
-  return found === null || found.metadata.deletionTimestamp !== undefined ? 0 : found.spec.replicas
+  return found && found.metadata.deletionTimestamp === undefined ? found.spec.replicas : 0
 }
 
 /** Says why a workload with these pods lacks a ready one. */

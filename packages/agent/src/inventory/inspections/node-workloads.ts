@@ -55,13 +55,18 @@ type LateParams = InspectionParams<'late-workloads'>
 
 const MAX_EXPLAINED = 3
 
-/** Without a number of replicas, only the pods that the workload's controller has created can be missing. */
+/**
+ * A workload without a number of replicas is expected to have as many pods as before, because its operator
+ * may not have replaced an evicted one yet. Only a DaemonSet decides at once whether the Node gets a pod.
+ */
 const countExpected = async (
   api: ClusterApi,
   { name, ready }: NodeWorkloads['workloads'][number],
   { pods, returns }: { readonly pods: readonly WorkloadPod[]; readonly returns: boolean },
 ): Promise<number> => {
-  const desired = (await readDesiredReplicas(api, name)) ?? pods.filter(isLive).length
+  const desired = isDaemonSet(name)
+    ? pods.filter(isLive).length
+    : ((await readDesiredReplicas(api, name, pods)) ?? ready)
   return Math.min(ready, desired - (returns ? 0 : pods.filter(isUnschedulable).length))
 }
 

@@ -48,7 +48,7 @@ const evictAllButLast = async (
     const [last, ...others] = serving
     if (last === undefined || serving.some(({ spec }) => spec.nodeName !== node)) continue
     // Waiting is pointless if no replacement fits anywhere, or none is wanted any more.
-    if (pods.some(isUnschedulable) || ((await readDesiredReplicas(api, workload)) ?? 2) < 2) continue
+    if (pods.some(isUnschedulable) || ((await readDesiredReplicas(api, workload, pods)) ?? 2) < 2) continue
     const evicted = await Promise.all(others.map((pod) => evict(host, pod)))
     if (evicted.length > 0 && !evicted.includes(true)) continue
     const [pod, why] = [podNameOf(last), await explainMissingPods(api, workload, pods)]
