@@ -12,6 +12,7 @@ import { type DrainObstacle, findDrainObstacles, kubectlTargetOf } from '../core
 import type { HostWriter } from '../host/host.ts'
 import type { RunResult } from '../host/tools.ts'
 import { poll } from '../host/poll.ts'
+import { readDrainOwners } from './kubernetes/drain-owners.ts'
 import { moveReplicasFirst } from './kubernetes/keep-ready.ts'
 import { addDrainLabel, checkNodeStepTarget, uncordonAndUnlabel } from './kubernetes/nodes.ts'
 import {
@@ -66,7 +67,8 @@ const findBlockers = async (host: HostWriter, node: string, ran: RunResult): Pro
       { evidence: ran.stderr.slice(-4000) },
     )
   const budgets = parseBudgets(await queryKubectl(host, DRAIN_QUERIES.budgets))
-  const obstacles = findDrainObstacles({ pods, budgets, blocked, lastReplicas, now: Date.now() })
+  const owners = await readDrainOwners(host, { pods, budgets, blocked })
+  const obstacles = findDrainObstacles({ pods, budgets, blocked, lastReplicas, owners, now: Date.now() })
   return { obstacles: obstacles.slice(0, MAX_OBSTACLES), left: pods.length, forced }
 }
 

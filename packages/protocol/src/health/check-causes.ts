@@ -111,7 +111,8 @@ export const CHECK_CAUSES = {
   },
   ComponentScaledToZero: {
     message: '{subject} is unavailable, because its Deployment is scaled to zero',
-    advice: 'run `kubectl -n kube-system scale deployment {subject} --replicas=1`',
+    advice:
+      'run `kubectl -n kube-system scale deployment {subject} --replicas=1`; if a HelmChartConfig, an autoscaler or a GitOps tool sets the zero, change it there instead',
   },
   ComponentStarting: { message: '{subject} is starting' },
   ComponentUnavailable: {
@@ -137,7 +138,8 @@ export const CHECK_CAUSES = {
   },
   APIServiceUnavailable: {
     message: "the aggregated API {subject} doesn't answer, which blocks the deletion of namespaces",
-    advice: 'repair its Service, or remove it with `kubectl delete apiservice {subject}`',
+    advice:
+      'repair its Service, or uninstall the add-on or chart that would create it again; if that is gone already, run `kubectl delete apiservice {subject}`',
   },
 
   NodeMissing: { message: '{host} has no Node in Kubernetes: it was deleted', command: APPLY_COMMAND },

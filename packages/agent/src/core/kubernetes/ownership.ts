@@ -24,3 +24,31 @@ export const controllerIn = ({ ownerReferences }: OwnedMetadata): string | undef
 /** Names the field manager of a field in `spec`. Whoever changes a value takes it over from all others. */
 export const managerOf = ({ managedFields }: OwnedMetadata, field: string): string | undefined =>
   managedFields.find(({ manager, fieldsV1 }) => manager !== '' && `f:${field}` in fieldsV1['f:spec'])?.manager
+
+const withPrefix = (prefix: string, name: string | undefined): string | undefined =>
+  name === undefined || name === '' ? undefined : `${prefix} ${name}`
+
+const argoApplicationOf = (metadata: OwnedMetadata): string | undefined => {
+  const { annotations, labels, managedFields } = metadata
+  // Before version 3, Argo CD tracks objects by a label that many charts set too.
+  const isApplied = managedFields.some(({ manager }) => manager.startsWith('argocd-'))
+  return (
+    annotations['argocd.argoproj.io/tracking-id']?.split(':')[0] ??
+    labels['argocd.argoproj.io/instance'] ??
+    (isApplied ? labels['app.kubernetes.io/instance'] : undefined)
+  )
+}
+
+const k3sManifestOf = ({ annotations }: OwnedMetadata): string | undefined =>
+  annotations['objectset.rio.cattle.io/owner-gvk']?.endsWith('Kind=Addon') === true
+    ? annotations['objectset.rio.cattle.io/owner-name']
+    : undefined
+
+/** Names what would undo an edit of the object, such as `Cluster db` or `the Helm release shop`. */
+export const ownerOf = (metadata: OwnedMetadata): string | undefined =>
+  controllerIn(metadata) ??
+  withPrefix("Flux's HelmRelease", metadata.labels['helm.toolkit.fluxcd.io/name']) ??
+  withPrefix("Flux's Kustomization", metadata.labels['kustomize.toolkit.fluxcd.io/name']) ??
+  withPrefix("Argo CD's Application", argoApplicationOf(metadata)) ??
+  withPrefix('the Helm release', metadata.annotations['meta.helm.sh/release-name']) ??
+  withPrefix("k3s's add-on manifest", k3sManifestOf(metadata))

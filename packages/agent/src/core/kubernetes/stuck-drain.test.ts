@@ -43,6 +43,7 @@ it.each([
       budgets: parseBudgets(budgets.join('\n')),
       blocked,
       lastReplicas: ['shop/data'],
+      owners: { budgets: new Map(), replicas: new Map() },
       now: Date.parse('2026-12-20T14:00:00Z'),
     }
     expect(findDrainObstacles(state)).toMatchObject([

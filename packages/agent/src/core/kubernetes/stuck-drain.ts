@@ -13,12 +13,16 @@ export type DrainObstacle = {
   readonly remedy: string
 }
 
+/** What would undo an edit: of each PodDisruptionBudget by name, and of the replicas of each pod by name. */
+export type DrainOwners = Readonly<Record<'budgets' | 'replicas', ReadonlyMap<string, string | undefined>>>
+
 /** A Node's remaining pods. `blocked` names those whose eviction a budget has refused. */
 export type DrainState = {
   readonly pods: readonly EvictedPod[]
   readonly budgets: readonly Budget[]
   readonly blocked: readonly string[]
   readonly lastReplicas: readonly string[] | null
+  readonly owners: DrainOwners
   readonly now: number
 }
 
@@ -55,30 +59,46 @@ const explainTermination = ({ name, terminating }: EvictedPod, now: number): rea
   ]
 }
 
-const explainOverlap = (pod: EvictedPod, budgets: readonly Budget[]): readonly DrainObstacle[] => {
+const explainOverlap = (pod: EvictedPod, { budgets, owners }: DrainState): readonly DrainObstacle[] => {
   const names = budgets.filter((budget) => budgetSelectsPod(budget, pod)).map(({ name }) => name)
   const [, second] = names
   if (second === undefined || pod.terminating !== undefined) return []
   const reason = `Kubernetes can't evict ${pod.name}, because it has several PodDisruptionBudgets: ${names.join(', ')}`
-  return [
-    {
-      kind: 'budget',
-      reason,
-      remedy: `keep only one, for example: kubectl delete pdb ${kubectlTargetOf(second)}`,
-    },
-  ]
+  const spare = [second, ...names].find((name) => owners.budgets.get(name) === undefined) ?? second
+  const owner = owners.budgets.get(spare)
+  const remedy =
+    owner === undefined
+      ? `keep only one, for example: kubectl delete pdb ${kubectlTargetOf(spare)}`
+      : `keep only one, for example by turning off ${spare} in ${owner}, which would create it again`
+  return [{ kind: 'budget', reason, remedy }]
+}
+
+const adviseRelaxing = (budget: Budget | undefined, { budgets }: DrainOwners): string => {
+  if (budget === undefined) return 'relax the budget: kubectl get pdb -A'
+  const owner = budgets.get(budget.name)
+  return owner === undefined
+    ? `relax the budget: kubectl edit pdb ${kubectlTargetOf(budget.name)}`
+    : `relax the budget in ${owner}, which would undo an edit of the budget itself`
+}
+
+/** Returns the pod and the budget that a remedy is about. */
+export const findFirstHeld = ({
+  pods,
+  budgets,
+  blocked,
+}: Pick<DrainState, 'pods' | 'budgets' | 'blocked'>) => {
+  const held = pods.filter(({ name }) => blocked.includes(name) && !isInstanceManager(name))
+  const budget = budgets.find((one) => one.isExhausted && held.some((pod) => budgetSelectsPod(one, pod)))
+  return { budget, pod: held.find((pod) => budget === undefined || budgetSelectsPod(budget, pod)) }
 }
 
 const explainBudgets = (state: DrainState): readonly DrainObstacle[] => {
   const blocked = state.blocked.filter((name) => !isInstanceManager(name))
   if (blocked.length === 0) return []
-  const held = state.pods.filter(({ name }) => blocked.includes(name))
-  const budget = state.budgets.find(
-    (one) => one.isExhausted && held.some((pod) => budgetSelectsPod(one, pod)),
-  )
-  const command =
-    budget === undefined ? 'kubectl get pdb -A' : `kubectl edit pdb ${kubectlTargetOf(budget.name)}`
-  const remedy = `run more replicas elsewhere, or relax the budget: ${command}`
+  const { budget, pod } = findFirstHeld(state)
+  const scaler = pod && state.owners.replicas.get(pod.name)
+  const scaling = `run more replicas elsewhere${scaler === undefined ? '' : ` by changing ${scaler}`}`
+  const remedy = `${scaling}, or ${adviseRelaxing(budget, state.owners)}`
   return [{ kind: 'budget', reason: describeBlockedPods(blocked, state), remedy }]
 }
 
@@ -95,7 +115,7 @@ const explainLonghorn = ({ blocked, lastReplicas }: DrainState): readonly DrainO
     {
       kind: 'longhorn',
       reason: `${held}, because the host has the last healthy replica of ${formatNameList(lastReplicas)}`,
-      remedy: `add a replica on another host, or let such volumes go offline with their host: kubectl patch ${setting} --type=merge -p '{"value":"allow-if-replica-is-stopped"}'`,
+      remedy: `add a replica on another host, or let such volumes go offline with their host. Change defaultSettings.nodeDrainPolicy if Longhorn's Helm values set it, and otherwise run: kubectl patch ${setting} --type=merge -p '{"value":"allow-if-replica-is-stopped"}'`,
     },
   ]
 }
@@ -104,9 +124,6 @@ const explainLonghorn = ({ blocked, lastReplicas }: DrainState): readonly DrainO
 export const findDrainObstacles = (state: DrainState): readonly DrainObstacle[] =>
   [
     ...explainBudgets(state),
-    ...state.pods.flatMap((pod) => [
-      ...explainOverlap(pod, state.budgets),
-      ...explainTermination(pod, state.now),
-    ]),
+    ...state.pods.flatMap((pod) => [...explainOverlap(pod, state), ...explainTermination(pod, state.now)]),
     ...explainLonghorn(state),
   ].toSorted((a, b) => Number(a.kind === 'grace') - Number(b.kind === 'grace'))
