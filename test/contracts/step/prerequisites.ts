@@ -19,6 +19,8 @@ export const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = 
   'node.drain': RUNNING,
   'node.uncordon': RUNNING,
   'node.cordon': RUNNING,
+  'node.declare-off': RUNNING,
+  'node.reinstate': RUNNING,
   'host.reboot': [],
   'node.label': RUNNING,
   'node.delete': RUNNING,

@@ -6,11 +6,12 @@ import { toRunResult } from './k3s.ts'
 /** `marked` is true if the Node has Drover's drained label. `patch` is merged into the Node object. */
 export type ModelNode = { readonly cordoned: boolean; readonly marked: boolean; readonly patch?: unknown }
 
-/** Answers an admin's GET request to an API server that is ready and has no Longhorn. */
+/** Answers an admin's GET request to an API server that is ready and has no Longhorn and no Leases. */
 export const handleApiRead = (
   path: string,
   findNode: (name: string) => ModelNode | undefined,
 ): LoopbackResponse => {
+  if (path.includes('/kube-node-lease/')) return { status: 404, body: '{}' }
   if (path.includes('/apis/longhorn.io/')) return { status: 404, body: '404 page not found\n' }
   const [, name] = /\/api\/v1\/nodes\/([^/]+)$/.exec(path) ?? []
   if (name === undefined) return { status: 200, body: 'ok' }

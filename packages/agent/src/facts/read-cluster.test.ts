@@ -17,6 +17,7 @@ const NODES_PATH = '/api/v1/nodes?includeObject=None'
 const DRAINED_PATH = `${NODES_PATH}&labelSelector=drover%2Fdrained`
 const NONE = '{"items":[]}'
 const GIVEN_PATH = '/api/v1/nodes?labelSelector=drover%2Fgiven&limit=50'
+const DECLARED_OFF_PATH = '/api/v1/nodes?labelSelector=drover%2Fdeclared-off'
 type Handler = (response: ServerResponse) => void
 const VOTERS_PATH = '/api/v1/nodes?labelSelector=node-role.kubernetes.io%2Fetcd%3Dtrue'
 const ok =
@@ -71,6 +72,7 @@ describe('createKubeApiPoller', () => {
       [VOTERS_PATH]: ok(NONE),
       [DRAINED_PATH]: ok(NONE),
       [GIVEN_PATH]: ok(NONE),
+      [DECLARED_OFF_PATH]: ok(NONE),
     }
   })
   afterAll(() => {
@@ -119,6 +121,27 @@ describe('createKubeApiPoller', () => {
     expect(times()).toBe(2)
     handlers[DRAINED_PATH] = ok('no list')
     expect(await readCluster()).toEqual({ ready: true, nodes: null })
+  })
+
+  it("flags a Node with Drover's out-of-service taint, and follows it on every poll until the taint is gone", async () => {
+    const listing = (taint: object): Handler => {
+      const metadata = { name: 'one', labels: { 'drover/declared-off': '1767225600' } }
+      const taints = [{ key: 'node.kubernetes.io/out-of-service', effect: 'NoExecute', ...taint }]
+      return ok(JSON.stringify({ items: [{ metadata, spec: { taints } }] }))
+    }
+    const readCluster = createKubeApiPoller({ url, tls: folder })
+    const isFlagged = async (): Promise<unknown> => (await readCluster())?.nodes?.[0]?.declaredOff
+    handlers[DECLARED_OFF_PATH] = listing({ timeAdded: '2026-01-01T00:00:00Z' })
+    expect(await isFlagged()).toBe(true)
+    handlers[DECLARED_OFF_PATH] = ok('no list')
+    expect(await isFlagged()).toBe(true)
+    handlers[DECLARED_OFF_PATH] = listing({})
+    expect(await isFlagged()).toBeUndefined()
+    await readCluster()
+    expect(requests.filter((request) => request.url === DECLARED_OFF_PATH)).toHaveLength(3)
+    handlers[NODES_PATH] = ok(NODES.replace('True', 'Unknown'))
+    handlers[DECLARED_OFF_PATH] = listing({ timeAdded: '2026-01-01T00:00:00Z' })
+    expect(await isFlagged()).toBe(true)
   })
 
   it('the Node labels that Drover set are read page by page and cached until a forced refresh', async () => {

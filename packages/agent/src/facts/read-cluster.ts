@@ -3,6 +3,7 @@ import { Agent, request } from 'node:https'
 import { DRAINED_LABEL, MANAGED_LABELS_KEY, type ObservedNode, TIME_LIMITS_MS } from '@drover/protocol'
 import { parseNodeList, parseVoterConditions } from '../core/kubernetes/node-list.ts'
 import { TABLE_ACCEPT_HEADER } from '../core/kubernetes/table.ts'
+import { DECLARED_OFF_LABEL, parseDeclaredOffNodes } from '../core/kubernetes/out-of-service.ts'
 import { parseManagedLabelsPage } from '../core/kubernetes/managed-labels.ts'
 
 /**
@@ -18,11 +19,8 @@ const RETRY_DELAY_MS = 2_000
 /** Fetches a path from the API server. Resolves with the body on success, and null otherwise. */
 type FetchKubeApiBody = (path: string) => Promise<string | null>
 
-/**
- * Adds the Drover-managed labels and taints to each Node in a list. Returns the list unchanged until the
- * first label query succeeds.
- */
-type AddManagedLabels = (
+/** Adds to a list of Nodes what takes another query. Returns the list unchanged until that first succeeds. */
+type AddToNodes = (
   get: FetchKubeApiBody,
   nodes: readonly ObservedNode[],
   refresh: boolean,
@@ -51,7 +49,7 @@ const fetchManagedLabels = async (get: FetchKubeApiBody): Promise<ManagedLabelsR
  * Creates a function that adds managed labels to Nodes from a cache, refreshed periodically and after each
  * step. If a refresh fails, the previous result is used.
  */
-const createLabelEnricher = (): AddManagedLabels => {
+const createLabelEnricher = (): AddToNodes => {
   let cached: ReadonlyMap<string, readonly string[]> | null = null
   let until = Number.NEGATIVE_INFINITY
   return async (get, nodes, refresh) => {
@@ -65,6 +63,21 @@ const createLabelEnricher = (): AddManagedLabels => {
     const current = new Map(nodes.map(({ name }) => [name, cached?.get(name) ?? []]))
     cached = current
     return nodes.map((node) => ({ ...node, given: [...(current.get(node.name) ?? [])] }))
+  }
+}
+
+const DECLARED_OFF_PATH = `/api/v1/nodes?labelSelector=${encodeURIComponent(DECLARED_OFF_LABEL)}`
+
+/**
+ * Creates a function that flags the Nodes that are declared off. It asks when a refresh is due, and on every
+ * poll while a Node isn't Ready or is flagged. If that fails, the previous result is used.
+ */
+const createDeclaredOffEnricher = (): AddToNodes => {
+  let names: ReadonlySet<string> = new Set()
+  return async (get, nodes, refresh) => {
+    if (refresh || names.size > 0 || nodes.some(({ ready }) => !ready))
+      names = parseDeclaredOffNodes((await get(DECLARED_OFF_PATH)) ?? '') ?? names
+    return nodes.map((node) => (names.has(node.name) ? { ...node, declaredOff: true } : node))
   }
 }
 
@@ -116,6 +129,7 @@ export const createKubeApiPoller = (
     conditions: new Map(),
   }
   const addManagedLabels = createLabelEnricher()
+  const addDeclaredOff = createDeclaredOffEnricher()
   return async (refresh = false) => {
     const credentials = await readCredentials(source.tls)
     if (credentials === null) return null
@@ -141,13 +155,9 @@ export const createKubeApiPoller = (
       const response = await get(path, 'application/json')
       return response?.status === 200 ? response.body : null
     }
-    return {
-      ready: true,
-      nodes:
-        nodes === null
-          ? null
-          : await addManagedLabels(getJson, withVoters(nodes, voters.conditions), refresh),
-    }
+    if (nodes === null) return { ready: true, nodes }
+    const labelled = await addManagedLabels(getJson, withVoters(nodes, voters.conditions), refresh)
+    return { ready: true, nodes: await addDeclaredOff(getJson, labelled, isDue) }
   }
 }
 

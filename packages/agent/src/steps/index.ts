@@ -16,6 +16,8 @@ const STEP_MODULES: { readonly [K in StepKind]: () => Promise<StepModule<K>> } =
   'etcd.promote': async () => (await import('./etcd-promote.ts')).etcdPromoteStep,
   'node.drain': async () => (await import('./node-drain.ts')).nodeDrainStep,
   'node.uncordon': async () => (await import('./node-uncordon.ts')).nodeUncordonStep,
+  'node.declare-off': async () => (await import('./node-declare-off.ts')).nodeDeclareOffStep,
+  'node.reinstate': async () => (await import('./node-reinstate.ts')).nodeReinstateStep,
   'node.cordon': async () => (await import('./node-cordon.ts')).nodeCordonStep,
   'host.reboot': async () => (await import('./host-reboot.ts')).hostRebootStep,
   'node.label': async () => (await import('./node-label.ts')).nodeLabelStep,

@@ -22,6 +22,59 @@ export const MAINTENANCE_ERRORS = {
       'On the host, `systemd-inhibit --list` and `systemctl list-jobs` show what holds it up. End that, then try again.',
   },
 
+  // Declaring a host off.
+  'declare-off.answers': {
+    status: 409,
+    retryable: true,
+    cause: "The host still answers, or Kubernetes hasn't noticed its loss yet. Its pods may be running.",
+    remedy:
+      'Switch the host off, wait a minute, and run `drover declare-off HOST` again. To move the pods off a running host, run `drover drain HOST`.',
+  },
+  'declare-off.unchecked': {
+    status: 409,
+    retryable: true,
+    cause: 'No other host of the cluster reported whether it can reach the host.',
+    remedy: 'Run `drover declare-off HOST` again.',
+  },
+  'declare-off.no-node': {
+    status: 409,
+    retryable: false,
+    cause: 'The host has no Node, so no pod or volume waits for it.',
+    remedy: 'See which cluster each host is in with `drover get hosts`.',
+  },
+  'declare-off.only-server': {
+    status: 409,
+    retryable: false,
+    cause: "The host is its cluster's only server, so nothing can move its pods while it is off.",
+    remedy:
+      'Start the host again. If it is permanently lost, run `drover restore CLUSTER --latest --onto HOST` with another host.',
+  },
+  'declare-off.no-api': {
+    status: 409,
+    retryable: true,
+    cause: 'No online server has a working Kubernetes API, for example because etcd has lost its quorum.',
+    remedy: 'Bring back a majority of the servers; `drover status` says how. Then try again.',
+  },
+  'declare-off.old-agent': {
+    status: 409,
+    retryable: false,
+    cause: "The servers' Drover agents are older than 0.18.0.",
+    remedy: 'Run `drover upgrade agents`, then try again.',
+  },
+  'declare-off.foreign-taint': {
+    status: 409,
+    retryable: false,
+    cause: "Someone else gave the Node the out-of-service taint, so Drover won't remove it.",
+    remedy:
+      'Once the host is back, run `kubectl taint node HOST node.kubernetes.io/out-of-service-`. To leave that to Drover, run it now, and then `drover declare-off HOST`.',
+  },
+  'declare-off.not-back': {
+    status: 409,
+    retryable: true,
+    cause: "A host that was declared off hasn't fully returned, so its Node keeps the taint.",
+    remedy: 'Drover tries again by itself. To remove the taint now, run `drover declare-off HOST --undo`.',
+  },
+
   // etcd's compaction and defragmentation.
   'etcd.not-used': {
     status: 409,

@@ -34,6 +34,8 @@ import { kubeconfigRevokeStep } from './kubeconfig-revoke.ts'
 import { manifestsSetStep } from './manifests-set.ts'
 import { hostRebootStep } from './host-reboot.ts'
 import { nodeCordonStep } from './node-cordon.ts'
+import { nodeDeclareOffStep } from './node-declare-off.ts'
+import { nodeReinstateStep } from './node-reinstate.ts'
 import { nodeDeleteStep } from './node-delete.ts'
 import { nodeDrainStep } from './node-drain.ts'
 import { nodeLabelStep } from './node-label.ts'
@@ -77,6 +79,8 @@ export const STEPS = {
   'node.drain': nodeDrainStep,
   'node.uncordon': nodeUncordonStep,
   'node.cordon': nodeCordonStep,
+  'node.declare-off': nodeDeclareOffStep,
+  'node.reinstate': nodeReinstateStep,
   'host.reboot': hostRebootStep,
   'node.label': nodeLabelStep,
   'node.delete': nodeDeleteStep,

@@ -63,6 +63,8 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   },
   'node.uncordon': { min: Capability.upgradeDrain, required: { always: Capability.reboot } },
   'node.cordon': { min: Capability.reboot },
+  'node.declare-off': { min: Capability.outOfService },
+  'node.reinstate': { min: Capability.outOfService },
   'host.reboot': { min: Capability.reboot },
   'node.label': { min: Capability.nodeLabels },
   'node.delete': { ...BASE, optional: { longhorn: Capability.workloadChecks } },

@@ -14,6 +14,7 @@ export const ObservedNodeSchema = z.lazy(() =>
     ready: z.boolean(),
     cordoned: z.boolean(),
     drained: z.literal(true).optional().describe('Drover cordoned it for an upgrade, and will uncordon it'),
+    declaredOff: z.literal(true).optional().describe('it has the out-of-service taint, and Drover set it'),
     given: LabelsAndTaintsSchema.optional().describe(
       'labels and taints that Drover gave it and that it still has; absent: not known',
     ),

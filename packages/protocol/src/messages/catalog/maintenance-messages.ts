@@ -2,6 +2,23 @@ import { type Catalog, NO_ACTION } from './definition.ts'
 
 /** Messages about the maintenance of hosts. */
 export const MAINTENANCE_MESSAGES = {
+  // Declaring a host off.
+  'step.node.declare-off': 'mark {host} as out of service, which frees its pods and volumes',
+  'step.node.declare-off.irreversible': 'Kubernetes deletes the pods',
+  'step.node.reinstate': 'remove the out-of-service taint from {host}',
+  'step.node.reinstate.irreversible': 'only a person can declare a host off again',
+  'why.declare-off': '{who} declared {host} off',
+  'why.reinstate.returned': '{host} is back, so it is no longer declared off',
+  'why.reinstate.requested': '{who} withdrew the declaration that {host} is off',
+  'finding.declared-off': {
+    text: '{host} is declared off, so its pods and volumes are free to move',
+    fix: 'start it again, which undoes that; if it is permanently lost, run drover replace host {host}',
+  },
+  'finding.declared-off.returned': {
+    text: '{host} is back, but takes no pods until Drover has removed its out-of-service taint',
+    fix: 'that takes about 15 s; if it lasts, run drover declare-off {host} --undo',
+  },
+
   // Drains and reboots.
   'step.host.reboot': 'reboot',
   'step.host.reboot.irreversible': "a reboot can't be undone",

@@ -1,0 +1,55 @@
+import { DroverError } from '@drover/protocol'
+import * as z from 'zod'
+import { type ServiceNode, ServiceNodeSchema } from '../../core/kubernetes/out-of-service.ts'
+import type { HostReader, HostWriter } from '../../host/host.ts'
+import { poll } from '../../host/poll.ts'
+import { readObject } from './admin-api.ts'
+
+const LeaseSchema = z.object({
+  spec: z.object({ renewTime: z.string().default(''), leaseDurationSeconds: z.number().default(40) }),
+})
+
+/** Covers the jitter of a renewal, and its request. */
+const RENEWAL_MARGIN_MS = 2_000
+const MAX_WATCH_MS = 60_000
+/** A patch can conflict with the writes of the kubelet and of controllers. */
+const MAX_ATTEMPTS = 5
+
+export const readServiceNode = (host: HostReader, name: string): Promise<ServiceNode | null> =>
+  readObject(host, `/api/v1/nodes/${name}`, ServiceNodeSchema)
+
+/**
+ * Watches a Node's Lease for one interval of its kubelet, which is a quarter of its duration. Returns true if
+ * it was renewed. Comparing its time with this host's would depend on both clocks.
+ */
+export const watchLease = async (host: HostReader, node: string): Promise<boolean> => {
+  const path = `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${node}` as const
+  const before = await readObject(host, path, LeaseSchema)
+  const intervalMs = ((before?.spec.leaseDurationSeconds ?? 40) * 1000) / 4
+  await host.pause(Math.min(MAX_WATCH_MS, intervalMs + RENEWAL_MARGIN_MS))
+  return (await readObject(host, path, LeaseSchema))?.spec.renewTime !== before?.spec.renewTime
+}
+
+/** Patches a Node. `decide` sees the Node anew for each attempt, and returns null if nothing is left to do. */
+export const patchServiceNode = async (
+  host: HostWriter,
+  name: string,
+  decide: (node: ServiceNode) => object | null,
+): Promise<void> => {
+  let evidence = ''
+  const isDone = await poll(host, { intervalMs: 500, retries: MAX_ATTEMPTS - 1 }, async () => {
+    const node = await readServiceNode(host, name)
+    const patch = node && decide(node)
+    if (patch === null) return true
+    const ran = await host.kube.kubectl([
+      'patch',
+      'node',
+      name,
+      '--type=merge',
+      `--patch=${JSON.stringify(patch)}`,
+    ])
+    evidence = ran.stderr
+    return ran.code === 0
+  })
+  if (!isDone) throw new DroverError('step.tool', `couldn't change the taints of Node ${name}`, { evidence })
+}
