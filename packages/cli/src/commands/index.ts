@@ -29,6 +29,7 @@ import { recovery } from './recovery.ts'
 import { release } from './release.ts'
 import { releaseKey } from './release-key.ts'
 import { replace } from './replace.ts'
+import { declareOff } from './declare-off.ts'
 import { drain, reboot, uncordon } from './maintenance.ts'
 import { restore } from './restore.ts'
 import { restoreCoordinator } from './restore-coordinator.ts'
@@ -69,6 +70,11 @@ const HOST: CommandEntry = {
     drain: { define: drain, short: 'drain', summary: 'move the pods off a host, and keep new ones away' },
     uncordon: { define: uncordon, short: 'uncordon', summary: 'let a drained host accept pods again' },
     reboot: { define: reboot, short: 'reboot', summary: 'reboot hosts or clusters without losing a quorum' },
+    'declare-off': {
+      define: declareOff,
+      short: 'declare-off',
+      summary: 'free the StatefulSet pods of a host that is off',
+    },
     replace: { define: replace, short: 'replace host', summary: 'replace a permanently lost host' },
   },
 }

@@ -9,6 +9,7 @@ import { overviewFeedOf } from '../health/overview/feed.ts'
 import { DRILL_TASK } from '../backups/drills/drill-task.ts'
 import { AUTOMATIC_DEFRAG_TASK, DEFRAG_TASK } from '../clusters/etcd/tasks.ts'
 import { KUBECONFIG_TASK } from '../clusters/kubeconfigs/revoke.ts'
+import { REINSTATE_TASK } from '../clusters/declare-off/reinstate-task.ts'
 import { READ_WORKLOADS_TASK } from '../clusters/workloads/read-workloads.ts'
 import { CHECK_RELEASES_TASK } from '../hosts/releases/check-releases.ts'
 import { expireOrders } from '../hosts/orders/expire-orders.ts'
@@ -51,6 +52,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   AUTOMATIC_DEFRAG_TASK,
   DEFRAG_TASK,
   KUBECONFIG_TASK,
+  REINSTATE_TASK,
   ROLLOUT_TASK,
   READ_WORKLOADS_TASK,
   {

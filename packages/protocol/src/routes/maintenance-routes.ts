@@ -7,6 +7,7 @@ import {
   RebootBodySchema,
   RebootRolloutBodySchema,
 } from '../maintenance/bodies.ts'
+import { DeclareOffBodySchema, OffDeclarationSchema } from '../maintenance/declare-off.ts'
 import { PlanSchema } from '../resources/plan.ts'
 import { RolloutSchema } from '../rollouts/rollout.ts'
 import { NEW_PLAN_DESCRIPTION, type Routes } from './route.ts'
@@ -24,6 +25,14 @@ const PLANS_FOR_CLUSTER = {
   returns: NEW_PLAN_DESCRIPTION,
   errors: ['resource.conflict'],
 } as const
+
+const DECLARATION_ERRORS = [
+  'declare-off.no-node',
+  'declare-off.only-server',
+  'declare-off.no-api',
+  'declare-off.old-agent',
+  'resource.conflict',
+] as const
 
 export const MAINTENANCE_ROUTES = {
   'maintenance.drain': {
@@ -82,6 +91,42 @@ export const MAINTENANCE_ROUTES = {
     params: { name: NameSchema, id: OrderIdSchema },
     response: HostRebootSchema,
     returns: 'The reboot',
+  },
+  'maintenance.declare-off': {
+    method: 'POST',
+    path: '/api/v1/hosts/:name/declare-off',
+    right: 'operate',
+    about: 'host',
+    summary: 'Declare that a host is off, so that Kubernetes frees its StatefulSet pods and volumes',
+    status: 202,
+    rate: 'plan',
+    params: { name: NameSchema },
+    body: DeclareOffBodySchema,
+    response: OffDeclarationSchema,
+    returns: 'The declaration; poll it by its `id` while it is running',
+    errors: [...DECLARATION_ERRORS, 'declare-off.answers', 'declare-off.unchecked'],
+  },
+  'maintenance.undo-declare-off': {
+    method: 'POST',
+    path: '/api/v1/hosts/:name/declare-off/undo',
+    right: 'operate',
+    about: 'host',
+    summary: 'Withdraw the declaration that a host is off, without waiting for its return',
+    status: 202,
+    params: { name: NameSchema },
+    response: OffDeclarationSchema,
+    returns: 'The withdrawal; poll it by its `id` while it is running',
+    errors: DECLARATION_ERRORS,
+  },
+  'maintenance.read-declare-off': {
+    method: 'GET',
+    path: '/api/v1/hosts/:name/declare-off/:id',
+    right: 'read',
+    about: 'host',
+    summary: 'Get the state of a declaration that a host is off, or of its withdrawal',
+    params: { name: NameSchema, id: OrderIdSchema },
+    response: OffDeclarationSchema,
+    returns: 'The declaration or withdrawal',
   },
 } as const satisfies Routes
 

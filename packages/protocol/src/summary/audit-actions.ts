@@ -34,6 +34,8 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'maintenance.uncordon': 'plan to uncordon hosts of #',
   'maintenance.reboot': 'plan to reboot hosts of #',
   'maintenance.reboot-many': 'start a rollout of reboots',
+  'maintenance.declare-off': 'declare the host # off',
+  'maintenance.undo-declare-off': 'withdraw the declaration that the host # is off',
   'maintenance.reboot-host': 'reboot the host #',
   'kubeconfig.issue': 'issue a kubeconfig of #',
   'kubeconfig.revoke': 'revoke the personal kubeconfig #',

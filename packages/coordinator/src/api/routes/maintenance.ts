@@ -3,6 +3,8 @@ import type { Context } from '../../fleet/context.ts'
 import { requireHost } from '../../fleet/state/host-name.ts'
 import { planDrain, planReboot, planUncordon } from '../../clusters/maintenance/plan-maintenance.ts'
 import { readHostReboot, rebootFreeHost } from '../../clusters/maintenance/reboot-free-host.ts'
+import { declareOff, undoDeclareOff } from '../../clusters/declare-off/declare-off.ts'
+import { readDeclaration } from '../../clusters/declare-off/read-declaration.ts'
 import { startRebootRollout } from '../../automation/rollouts/kinds/reboot.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -25,7 +27,7 @@ const requireMembers = (
   })
 }
 
-/** Handlers for drains and reboots. */
+/** Handlers for drains, reboots and hosts that are off. */
 export const maintenanceHandlers: Handlers<'maintenance'> = {
   'maintenance.drain': async (context, { params, body, principal: { name: by } }) => {
     const cluster = requireCluster(context, params.name)
@@ -65,4 +67,12 @@ export const maintenanceHandlers: Handlers<'maintenance'> = {
 
   'maintenance.read-reboot': async (context, { params }) =>
     readHostReboot(context, requireHost(context.state, params.name), params.id),
+
+  'maintenance.declare-off': (context, { params, body, principal }) =>
+    declareOff(context, params.name, { ...body, by: principal.name }),
+
+  'maintenance.undo-declare-off': (context, { params, principal }) =>
+    undoDeclareOff(context, params.name, principal.name),
+
+  'maintenance.read-declare-off': (context, { params }) => readDeclaration(context, params.name, params.id),
 }

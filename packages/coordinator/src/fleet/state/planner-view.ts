@@ -203,7 +203,12 @@ const hostView = (options: HostViewInput): HostView => {
     ...(measured === null ? {} : { measured }),
     ...(options.doubts ? doubtOf(state, host) : {}),
     ...plannerFactsOf(host),
-    external: { ...nodeOf(host, observation), ...options.others, ...confirmedRulesOf(state, host) },
+    external: {
+      ...nodeOf(host, observation),
+      ...outOfServiceOf(options),
+      ...options.others,
+      ...confirmedRulesOf(state, host),
+    },
   }
 }
 
@@ -282,6 +287,15 @@ export const observedClusterOf = (state: FleetState, { resolved }: ClusterRow): 
     nodes: observation?.nodes ?? {},
     nodeOf: (host) => nodeOf(host, observation).node,
   }
+}
+
+/** A host that is back takes no pods while it is still declared off, so no run may go on to the next one. */
+const outOfServiceOf = ({ state, host, observation }: HostViewInput): Pick<HostView['external'], 'node'> => {
+  if (observation === null || !isHostOnline(state, host)) return {}
+  const node = nodeIn(observation.nodes, nodeNameOfHost({ node: observation.resolved }, host))
+  if (node?.declaredOff !== true) return {}
+  // A user's cordon keeps pods away in any case.
+  return node.cordoned && node.drained !== true ? {} : { node: 'notReady' }
 }
 
 /** Returns the state of the host's Node, as the servers report it. */

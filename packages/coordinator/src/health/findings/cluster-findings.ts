@@ -25,6 +25,7 @@ import {
   findUnscheduledUpgrade,
 } from './upgrades.ts'
 import { findAutoPatchNews } from '../status/auto-patch.ts'
+import { findDeclaredOffHosts } from './declared-off.ts'
 import { findLowEtcdSpace } from './etcd-space.ts'
 import { findFillingDisks, findLowRunTmpfsSpace } from './disk-space.ts'
 import { findVolumeProblems } from './volumes.ts'
@@ -63,6 +64,7 @@ export const findClusterProblems = (
     ...checkBackupProtection(state, cluster, now).findings,
     ...findVolumeProblems(state, cluster, now),
     ...(blocked.length === 0 ? findMissingServers(state, cluster, etcd) : []),
+    ...findDeclaredOffHosts(state, cluster),
     ...findDeadNodes(state, cluster),
     ...findLowEtcdSpace(state, cluster, now),
     ...findStuckCharts(state, cluster),

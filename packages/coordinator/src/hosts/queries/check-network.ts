@@ -39,7 +39,7 @@ const externalOf = ({ inventory }: HostRow, ip: string | undefined): Pick<ProbeE
  * Returns the hosts to probe at their first or second node address, servers first. Hosts that are leaving the
  * cluster are excluded.
  */
-const endpointsOf = (
+export const endpointsOf = (
   { state }: QueryDeps,
   resolved: ResolvedConfig,
   which: 'ip' | 'secondIp' = 'ip',

@@ -1,0 +1,66 @@
+// Decides whether a person may declare a host off. Silence never suffices, but any answer forbids it.
+import { Capability, DroverError } from '@drover/protocol'
+
+/** An online server of the host's cluster. */
+export type DeclaringServer = {
+  readonly name: string
+  readonly capability: number
+  readonly isApiUp: boolean
+}
+
+/** Returns the servers that can change a Node's taint. Throws if there is none. */
+export const requireDeclaringServers = <S extends DeclaringServer>(
+  cluster: string,
+  servers: readonly S[],
+): readonly [S, ...S[]] => {
+  const working = servers.filter(({ isApiUp }) => isApiUp)
+  if (working.length === 0)
+    throw new DroverError(
+      'declare-off.no-api',
+      `no online server of ${cluster} has a working Kubernetes API, so nothing can move pods`,
+    )
+  const [first, ...others] = working.filter(({ capability }) => capability >= Capability.outOfService)
+  if (first !== undefined) return [first, ...others]
+  const names = working.map(({ name }) => name).join(', ')
+  throw new DroverError(
+    'declare-off.old-agent',
+    `the Drover agent on ${names} is too old to declare a host off`,
+  )
+}
+
+/** Another host's attempt to connect. `isOwnAddress` is false for the address of a NAT in front of the host. */
+export type HostProbe = {
+  readonly from: string
+  readonly ip: string
+  readonly port: number
+  readonly isOwnAddress: boolean
+  readonly outcome: 'open' | 'refused' | 'timeout' | 'unreachable'
+}
+
+export type HostSigns = {
+  readonly isConnected: boolean
+  readonly isEtcdMemberActive: boolean
+  readonly isNodeReady: boolean
+  readonly probes: readonly HostProbe[]
+}
+
+/** A refusal comes from a running kernel, so it is an answer too. */
+const isAnswer = ({ outcome, isOwnAddress }: HostProbe): boolean =>
+  outcome === 'open' || (outcome === 'refused' && isOwnAddress)
+
+const findAnswer = (signs: HostSigns): string | null => {
+  if (signs.isConnected) return 'its Drover agent is connected'
+  if (signs.isEtcdMemberActive) return 'its etcd member is active'
+  const probe = signs.probes.find(isAnswer)
+  if (probe !== undefined) {
+    const verb = probe.outcome === 'open' ? 'accepted' : 'refused'
+    return `${probe.ip} ${verb} a connection from ${probe.from} to port ${String(probe.port)}`
+  }
+  return signs.isNodeReady ? 'its Node is Ready, and Kubernetes takes up to a minute to notice a loss' : null
+}
+
+/** Throws if the host answers anyone. */
+export const assertSilent = (host: string, signs: HostSigns): void => {
+  const answer = findAnswer(signs)
+  if (answer !== null) throw new DroverError('declare-off.answers', `${host} may still be running: ${answer}`)
+}
