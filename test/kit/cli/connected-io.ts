@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { type Problem, type RouteInput, type RouteName, ROUTES, routeUrl } from '@drover/protocol'
 import { CliError } from '../../../packages/cli/src/cli-error.ts'
 import type { Client } from '../../../packages/cli/src/client/client.ts'
@@ -25,6 +26,11 @@ export const runCliAgainst = async (
     return JSON.parse(text)
   }
   const client = { ...io.client(), call } as Client
-  const code = await runCli(argv, { ...io, now: coordinator.clock.now, client: () => client })
+  // A command that polls would otherwise keep the coordinator and the scripted hosts from running.
+  const sleep = async (ms: number): Promise<void> => {
+    await io.sleep(ms)
+    await setImmediate()
+  }
+  const code = await runCli(argv, { ...io, sleep, now: coordinator.clock.now, client: () => client })
   return { code, ...io.said }
 }

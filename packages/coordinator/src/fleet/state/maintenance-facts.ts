@@ -31,7 +31,8 @@ export const withMaintenanceFacts = (state: FleetState, input: PlannerInput, ask
     const host = state.hosts.get(id)
     if (host === undefined) return view
     const boot = host.facts?.boot
-    const healthy = nodes[nodeNameOfHost(cluster.resolved, host)]?.ready === true && passesNodeCheck(host)
+    const node = nodes[nodeNameOfHost(cluster.resolved, host)]
+    const healthy = node?.ready === true && node.declaredOff !== true && passesNodeCheck(host)
     const facts = { ...(boot === undefined ? {} : { boot }), healthy, evicted: evicted.has(id) }
     return { ...view, external: { ...view.external, ...facts } }
   }
