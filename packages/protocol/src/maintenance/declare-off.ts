@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { OrderIdSchema } from '../base/ids.ts'
-import { freedSchema } from '../steps/node-declare-off.ts'
+import { freedSchema } from './freed.ts'
 
 /** Body of POST /hosts/NAME/declare-off. */
 export const DeclareOffBodySchema = z.strictObject({

@@ -1,6 +1,6 @@
 export { type HostReboot, type RebootOptions, RebootOptionsSchema } from './bodies.ts'
 export type { OffDeclaration } from './declare-off.ts'
-export { type Freed, MAX_FREED_NAMES } from '../steps/node-declare-off.ts'
+export { type Freed, MAX_FREED_NAMES } from './freed.ts'
 export { DEFAULT_REBOOT_TIMEOUT_MINUTES, MAX_REBOOT_TIMEOUT_MINUTES } from './reboot-timeout.ts'
 export {
   MAX_PACKAGE_NAME_LENGTH,
