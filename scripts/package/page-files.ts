@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { createMessage, FINDINGS, type MessageCode, MESSAGES, type Route, ROUTES } from '@drover/protocol'
@@ -9,8 +9,14 @@ import { bundledPackagesOf } from '../bundle/bundled-packages.ts'
 
 const SOURCES = fileURLToPath(new URL('../../packages/dashboard/src', import.meta.url))
 
+const SOURCE_TEXT = globSync('**/*.{ts,tsx}', { cwd: SOURCES })
+  .map((file) => readFileSync(join(SOURCES, file), 'utf8'))
+  .join('\n')
+
+/** Only the routes that the page names are bundled, so it must not build a route's name from parts. */
 const CALLS = Object.entries<Route>(ROUTES)
   .filter(([name, route]) => route.allowsWebSession === true || name === 'session.begin')
+  .filter(([name]) => SOURCE_TEXT.includes(`'${name}'`) || SOURCE_TEXT.includes(`"${name}"`))
   .map(([name, { method, path, right }]) => [name, { method, path, right }] as const)
 
 /**

@@ -1,12 +1,12 @@
 // A server's part of `workloadFailover`. It runs in the resident process, with or without a coordinator.
+// Its modules are loaded on demand, because their schemas would take memory on every other host.
 import { errorMessageOf, k3sAddonName } from '@drover/protocol'
 import { FAILOVER_MANIFEST } from '@drover/protocol/failover'
 import * as z from 'zod'
 import type { HostReader } from '../host/host.ts'
 import { readFailoverTiming } from '../host/read/failover-timing.ts'
 import { readObject } from '../steps/kubernetes/admin-api.ts'
-import { resetComponents, spreadComponents } from './spread-components.ts'
-import { createNodeWatcher, type NodeWatchTools } from './watch-nodes.ts'
+import type { createNodeWatcher, NodeWatchTools } from './watch-nodes.ts'
 
 const WATCH_INTERVAL_MS = 2_000
 /** A probe ends within its round, and lasts long enough for a second SYN packet. */
@@ -32,7 +32,7 @@ export const createWatchRound = (tools: NodeWatchTools): FailoverRound => {
       watch = null
       return SPREAD_INTERVAL_MS
     }
-    watch ??= createNodeWatcher(tools)
+    watch ??= (await import('./watch-nodes.ts')).createNodeWatcher(tools)
     const nodes = await watch(timing)
     return WATCH_INTERVAL_MS * Math.max(1, Math.ceil(nodes / NODES_PER_INTERVAL))
   }
@@ -43,7 +43,7 @@ export const createSpreadRound = (tools: NodeWatchTools): FailoverRound => {
   return async () => {
     if ((await readFailoverTiming(tools.host)) !== null) {
       needsReset = true
-      await spreadComponents(tools)
+      await (await import('./spread-components.ts')).spreadComponents(tools)
     } else if (needsReset && (await isTurnedOff(tools.host)))
       needsReset = !(await resetComponents(tools.host))
     return SPREAD_INTERVAL_MS

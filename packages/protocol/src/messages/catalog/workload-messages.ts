@@ -38,7 +38,7 @@ export const WORKLOAD_MESSAGES = {
   },
   'finding.interrupts.single': {
     text: 'these have only one ready pod, and are down until it is ready again: {names}',
-    fix: 'run two replicas of what must stay up',
+    fix: 'run two replicas of what must stay up; if an operator, autoscaler or chart sets their number, change it there',
   },
   'finding.interrupts.together': {
     text: "these go down, because all their ready pods are on one host and can't move first: {names}",
@@ -58,7 +58,7 @@ export const WORKLOAD_MESSAGES = {
   },
   'finding.interrupts.budget': {
     text: 'PodDisruptionBudgets allow no disruption of these now, and stop the drain if that lasts: {names}',
-    fix: 'run more replicas, or relax the budgets; kubectl get pdb -A lists them',
+    fix: 'run more replicas, or relax the budgets, in the operator, chart or repository that manages them; kubectl get pdb -A lists them',
   },
   'finding.interrupts.last-replica': {
     text: "Longhorn's instance-manager budget stops the drain of a host that has a volume's last healthy replica: {names}",
