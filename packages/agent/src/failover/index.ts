@@ -42,10 +42,13 @@ export const createSpreadRound = (tools: NodeWatchTools): FailoverRound => {
   let needsReset = false
   return async () => {
     if ((await readFailoverTiming(tools.host)) !== null) {
+      const { spreadComponents } = await import('./spread-components.ts')
       needsReset = true
-      await (await import('./spread-components.ts')).spreadComponents(tools)
-    } else if (needsReset && (await isTurnedOff(tools.host)))
+      await spreadComponents(tools)
+    } else if (needsReset && (await isTurnedOff(tools.host))) {
+      const { resetComponents } = await import('./spread-components.ts')
       needsReset = !(await resetComponents(tools.host))
+    }
     return SPREAD_INTERVAL_MS
   }
 }
