@@ -196,15 +196,24 @@ describe('spreading CoreDNS and Traefik', () => {
     expect(state.changes).toEqual([])
   })
 
-  it('follows the Nodes that take pods, and counts a cordoned one until its pod has left', async () => {
+  it('follows the Nodes that take pods, and counts a tainted one until its pod has left', async () => {
     const { spread, replicasOf, objects } = openCluster()
     objects['/api/v1/nodes/four'] = nodeOf('four')
     objects['/api/v1/nodes/five'] = nodeOf('five', { taints: [{ key: 'gpu', effect: 'NoSchedule' }] })
-    objects['/api/v1/nodes/three'] = nodeOf('three', { unschedulable: true })
+    objects['/api/v1/nodes/three'] = nodeOf('three', { taints: [{ key: 'gpu', effect: 'NoSchedule' }] })
     objects[`/api/v1${SYSTEM}/pods/coredns`] = podOf('coredns')
     await spread()
     expect([PATHS.coredns, PATHS.traefik].map(replicasOf)).toEqual([4, 3])
     Reflect.deleteProperty(objects, `/api/v1${SYSTEM}/pods/coredns`)
+    await spread()
+    expect(replicasOf(PATHS.coredns)).toBe(3)
+  })
+
+  it('keeps the replica of a Node that is drained or down, so that maintenance waits for it', async () => {
+    const { spread, replicasOf, objects } = openCluster()
+    const taints = [{ key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' }]
+    objects['/api/v1/nodes/two'] = nodeOf('two', { unschedulable: true })
+    objects['/api/v1/nodes/three'] = nodeOf('three', { taints })
     await spread()
     expect(replicasOf(PATHS.coredns)).toBe(3)
   })

@@ -97,9 +97,19 @@ const needsSingleReplica = ({ containers, volumes = [] }: PodSpec): boolean =>
       ports.some(({ hostPort }) => hostPort !== undefined),
   )
 
+/** The Node without its cordon, and without the taints that Kubernetes gives it while it is down. */
+const asInService = (node: SpreadNode): SpreadNode => ({
+  ...node,
+  spec: {
+    unschedulable: false,
+    taints: node.spec.taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/')),
+  },
+})
+
 /**
- * Counts the Nodes that take a replica or still have one. The count falls only once a pod has left its Node,
- * so that Kubernetes removes that pod's Pending replacement, and not a working replica.
+ * Counts the Nodes that take a replica or still have one. A Node that is down or drained counts too, so that
+ * maintenance waits for its replica before it takes the next host. The count falls only once a pod has left
+ * its Node, so that Kubernetes removes that pod's Pending replacement, and not a working replica.
  */
 const countReplicas = ({ component, deployment, nodes, pods }: SpreadInput): number => {
   const template = PlacedPodSchema.parse({
@@ -108,7 +118,8 @@ const countReplicas = ({ component, deployment, nodes, pods }: SpreadInput): num
   })
   const occupied = new Set(pods.filter(isLive).map(({ spec }) => spec.nodeName))
   const { length } = nodes.filter(
-    (node) => occupied.has(node.metadata.name) || fitsOnAny(template, [{ node, pods: [] }]),
+    (node) =>
+      occupied.has(node.metadata.name) || fitsOnAny(template, [{ node: asInService(node), pods: [] }]),
   )
   return Math.max(1, Math.min(length, component.maxReplicas))
 }
