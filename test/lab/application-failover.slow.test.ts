@@ -98,7 +98,7 @@ describe.skipIf(skipOrFail() || missing !== null)('a shop on the quick start wit
         (await listPodRows(one, `app=${app}`).catch(() => [])).some(
           (pod) => pod.isReady && pod.node !== 'three',
         )
-      expect((await tour.laptop.sh('.local/bin/drover declare-off three --yes')).code).not.toBe(0)
+      await expect(tour.type('drover declare-off three --yes')).rejects.toThrow('three may still be running')
       const heal = await cutOff(three)
       await until('the single replica to move', async () => (await runsElsewhere('single')) || null, WAIT)
       expect(await listPodRows(one, 'app=ledger')).toMatchObject([{ node: 'three', isDeleted: false }])
@@ -124,7 +124,9 @@ describe.skipIf(skipOrFail() || missing !== null)('a shop on the quick start wit
     LONG,
     async (name) => {
       const victim = tour.lab.host(name)
-      expect(await cutPowerUnderShop(tour, victim)).toMatchObject({ dns: 0 })
+      const errors = await cutPowerUnderShop(tour, victim)
+      process.stdout.write(`${SCENARIO}: seconds of errors without ${name}: ${JSON.stringify(errors)}\n`)
+      expect(errors.dns).toBe(0)
       expect(await readinessOf(othersOf(tour, victim)[0], victim)).toBe('HostSilent')
       await bootUnderShop(victim)
       await waitForSpread(victim, 3)
