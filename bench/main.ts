@@ -42,7 +42,7 @@ const BENCHES = [
   { name: 'agent-guarded', takes: '3 min', measure: measureAgentWithFirewall },
   { name: 'agent-in-cluster', takes: '6 min', measure: measureAgentInCluster },
   { name: 'agent-update', takes: '1 min', measure: measureAgentUpdate },
-  { name: 'application', takes: '25 min', measure: measureApplication },
+  { name: 'application', takes: '30 min', measure: measureApplication },
   { name: 'configs', takes: '1 min', measure: measureConfigurations },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },
   { name: 'download', takes: 'seconds', measure: measureDownloadSize },

@@ -117,6 +117,8 @@ export type ShopProbes = {
   readonly waitUntilSteady: (since: number) => Promise<void>
   /** Returns the seconds from `since` to the start of the last failed request of each kind. */
   readonly errorsAfter: (since: number) => Readonly<Record<Figure, number>>
+  /** Lists, for each kind of request, the seconds after `since` in which one failed. */
+  readonly describeFailures: (since: number) => string
   readonly stop: () => void
 }
 
@@ -149,6 +151,14 @@ export const startShopProbes = async (tour: QuickStart, hosts: readonly Host[]):
     Object.fromEntries(figures.map((figure) => [figure, lastError(since, figure) / 1000])) as never
   return {
     errorsAfter,
+    describeFailures: (since) =>
+      figures
+        .map((figure) => {
+          const failed = after(since, figure).filter(({ isOk }) => !isOk)
+          const seconds = new Set(failed.map(({ startedAt }) => Math.floor((startedAt - since) / 1000)))
+          return `${figure} in the seconds [${[...seconds].join(' ')}]`
+        })
+        .join(', '),
     waitUntilSteady: async (since) => {
       const saw = (): Promise<string> => Promise.resolve(JSON.stringify(errorsAfter(since)))
       await until('steady answers', () => figures.every((one) => isSteady(since, one)) || null, {
@@ -185,6 +195,7 @@ export const cutPowerUnderShop = async (
     const cutAt = Date.now()
     await victim.powerCut()
     await probes.waitUntilSteady(cutAt)
+    process.stdout.write(`failed requests without ${victim.name}: ${probes.describeFailures(cutAt)}\n`)
     return probes.errorsAfter(cutAt)
   } finally {
     probes.stop()
