@@ -82,7 +82,8 @@ describe.skipIf(skipOrFail() || missing !== null)('a shop on the quick start wit
       const three = tour.lab.host('three')
       const before = await shopPods(one)
       const heal = await cutOff(three)
-      await waitForReadiness(one, three, 'HostSilent').finally(heal)
+      await waitForReadiness(one, three, 'HostSilent')
+      await heal()
       await waitForReadiness(one, three, 'KubeletReady')
       await expect.poll(() => shopPods(one), { timeout: WAIT.limitMs }).toEqual(before)
     },

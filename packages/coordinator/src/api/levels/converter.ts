@@ -118,11 +118,19 @@ const textConverter = ({ pattern, max = Infinity }: ShapeOf<'text'>): LevelConve
     typeof value === 'string' && value.length <= max && matcher.test(value) ? value : UNCONVERTIBLE
 }
 
+/**
+ * A healthy cluster had no findings at the older levels, whose specs also lack the field that this notice
+ * names.
+ */
+const isNewerNotice = (item: unknown): boolean =>
+  isObject(item) && isObject(item['said']) && item['said']['code'] === 'finding.no-workload-failover'
+
 const listConverter = ({ of, max }: ShapeOf<'list'>, compile: Compile): LevelConverter => {
   const item = compile(of)
   return (value) =>
     Array.isArray(value)
       ? value
+          .filter((one) => !isNewerNotice(one))
           .map(item)
           .filter((converted) => converted !== UNCONVERTIBLE)
           .slice(0, max)

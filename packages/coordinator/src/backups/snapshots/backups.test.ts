@@ -32,7 +32,10 @@ import { pruneBackups } from './prune-backups.ts'
 import { finalizeBackupUpload } from './receive-upload.ts'
 
 const HOUR_MS = 3_600_000
-const SPEC = SMALL_SPEC.replace('snapshots: false', 'snapshots: { schedule: "0 * * * *", keep: 2 }')
+const SPEC = SMALL_SPEC.replace(
+  'snapshots: false',
+  'snapshots: { schedule: "0 * * * *", keep: 2 }\nworkloadFailover: false',
+)
 const fixture = useSite()
 const { takeSnapshot, dropSnapshots, advanceSeconds, api, live, overview } = useBackups(fixture)
 
