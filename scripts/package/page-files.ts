@@ -32,12 +32,14 @@ const pageMessagesPlugin: Plugin = {
       Object.entries(MESSAGES).filter(([code]) => BUNDLED_MESSAGES.test(code)),
     )
     // Of the findings, the page only has to know which ones have no next step to show.
-    const informational = [...FINDINGS]
-      .filter(([code]) => isInformationalFinding(createMessage(code as MessageCode)))
-      .map(([code, { fix }]) => [code, { fix }])
+    const informational = [...FINDINGS].filter(([code]) =>
+      isInformationalFinding(createMessage(code as MessageCode)),
+    )
+    const names = informational.map(([code]) => code.replace('finding.', '')).toSorted()
+    const definition = JSON.stringify({ fix: informational[0]?.[1].fix })
     bundler.onLoad({ filter: /catalog\/all-messages\.ts$/ }, () => ({
       contents: `export const MESSAGES = ${JSON.stringify(included)}
-export const FINDINGS = new Map(${JSON.stringify(informational)})`,
+export const FINDINGS = new Map('${names.join(' ')}'.split(' ').map((name) => ['finding.' + name, ${definition}]))`,
     }))
   },
 }

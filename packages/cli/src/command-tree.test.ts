@@ -95,6 +95,6 @@ describe('every command', () => {
     const { out } = (await runCliCommand(['--help'], { columns: 80 })).said
     const groups = out.slice(out.indexOf('Get started:'), out.indexOf("For a command's options"))
     expect(out).toMatch(/Quick start:\n {2}drover up /)
-    expect(groups.split('\n').filter((line) => line.startsWith(' '))).toHaveLength(31)
+    expect(groups.split('\n').filter((line) => line.startsWith(' '))).toHaveLength(32)
   })
 })

@@ -131,7 +131,10 @@ describe('snapshot backups', () => {
       order.kind === 'snapshot.copy' ? { code: 'copy.unreached', message: 'no way' } : null
     await advanceSeconds(2)
     const plan = await post('clusters/home/forecast', {
-      spec: SMALL_SPEC.replace('snapshots: false', 'snapshots: { schedule: "0 * * * *", keep: 2 }'),
+      spec: SMALL_SPEC.replace(
+        'snapshots: false',
+        'snapshots: { schedule: "0 * * * *", keep: 2 }\nworkloadFailover: false',
+      ),
     })
     expect(plan.text).not.toContain('snapshot.copy')
     await approve(plan)
