@@ -16,9 +16,13 @@ type Deps = CommitDeps & Pick<Context, 'keys' | 'dataDir' | 'wallTime' | 'withLo
 /** Warnings about upcoming problems, keyed by cluster and message code. */
 export type EarlyWarnings = ReadonlyMap<string, NewEvent>
 
-/** Findings that are skipped here because other code emits events for them. */
-const CODES_WITH_OWN_EVENTS: readonly string[] = ['finding.no-snapshot', 'finding.repair-blocked']
-const needsEvent = ({ said: message }: Finding): boolean => !CODES_WITH_OWN_EVENTS.includes(message.code)
+/** Other code emits events for the first two, and the third is advice for the status, not news. */
+const SKIPPED_CODES: readonly string[] = [
+  'finding.no-snapshot',
+  'finding.repair-blocked',
+  'finding.no-workload-failover',
+]
+const needsEvent = ({ said: message }: Finding): boolean => !SKIPPED_CODES.includes(message.code)
 
 const clusterWarnings = (
   { state, now }: Deps,

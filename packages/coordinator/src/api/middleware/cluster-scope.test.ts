@@ -119,7 +119,8 @@ describe('a cluster-scoped token', () => {
     )) {
       // Skip the routes that query hosts or need further parameters.
       if (['host.logs', 'host.component', 'cluster.component', 'cluster.members'].includes(name)) continue
-      if (name === 'maintenance.read-reboot' || name === 'etcd.read-defrag') continue
+      if (['maintenance.read-reboot', 'maintenance.read-declare-off', 'etcd.read-defrag'].includes(name))
+        continue
       expect([name, (await apiRequest(lineOf(route, fixture.home), token)).status]).toEqual([name, 200])
     }
     const names = async (path: string): Promise<unknown> =>

@@ -39,7 +39,11 @@ const follow = async (first: Overview, token: string): Promise<{ live: Overview 
   apply().catch(() => undefined)
   return seen
 }
-const content = (live: Overview | null): unknown => live && [live.clusters, live.hosts]
+/** The schema drops the text of each message, as it does for a fresh read. */
+const content = (live: Overview | null): unknown => {
+  const parsed = live && ROUTES['live.read'].response.parse(live)
+  return parsed && [parsed.clusters, parsed.hosts]
+}
 
 it('applying the streamed changes, including missed ones, gives the same overview as a fresh read', async () => {
   const first = await read()

@@ -87,7 +87,7 @@ beforeEach(async () => {
   fixture.coordinator = await startTestCoordinator()
   fixture.site = await enrolServerAndWorker(fixture.coordinator)
   fixture.admin = await fixture.coordinator.token('admin')
-  await approve(await post('clusters/home/forecast', { spec: SMALL_SPEC }))
+  await approve(await post('clusters/home/forecast', { spec: `${SMALL_SPEC}\nworkloadFailover: false` }))
   await advanceSecondsUntil(fixture.coordinator, fixture.site, {
     until: () => runStateOf(fixture.coordinator) === 'done',
   })
@@ -131,10 +131,7 @@ describe('snapshot backups', () => {
       order.kind === 'snapshot.copy' ? { code: 'copy.unreached', message: 'no way' } : null
     await advanceSeconds(2)
     const plan = await post('clusters/home/forecast', {
-      spec: SMALL_SPEC.replace(
-        'snapshots: false',
-        'snapshots: { schedule: "0 * * * *", keep: 2 }\nworkloadFailover: false',
-      ),
+      spec: SMALL_SPEC.replace('snapshots: false', 'snapshots: { schedule: "0 * * * *", keep: 2 }'),
     })
     expect(plan.text).not.toContain('snapshot.copy')
     await approve(plan)

@@ -32,7 +32,9 @@ describe('two machines with the same host key', () => {
     await reportFacts(coordinator, at(), site.nodes)
   }
   const begin = async (): Promise<void> => {
-    const made = await post('/api/v1/clusters/home/forecast', { spec: SMALL_SPEC })
+    const made = await post('/api/v1/clusters/home/forecast', {
+      spec: `${SMALL_SPEC}\nworkloadFailover: false`,
+    })
     expect(
       await post(`/api/v1/forecasts/${String(made.json['id'])}/approve`, { hash: made.json['hash'] }),
     ).toMatchObject({ status: 201 })
