@@ -39,11 +39,7 @@ const follow = async (first: Overview, token: string): Promise<{ live: Overview 
   apply().catch(() => undefined)
   return seen
 }
-/** The schema drops the text of each message, as it does for a fresh read. */
-const content = (live: Overview | null): unknown => {
-  const parsed = live && ROUTES['live.read'].response.parse(live)
-  return parsed && [parsed.clusters, parsed.hosts]
-}
+const content = (live: Overview | null): unknown => live && [live.clusters, live.hosts]
 
 it('applying the streamed changes, including missed ones, gives the same overview as a fresh read', async () => {
   const first = await read()
@@ -57,7 +53,9 @@ it('applying the streamed changes, including missed ones, gives the same overvie
   await expect
     .poll(() => seen.live?.clusters)
     .toMatchObject([{ run: null, votes: { of: 3, up: 3, needed: 2 } }])
-  const last = content(await read())
+  // Unlike `json`, the response's text has the text of each message, as the stream does.
+  const { text } = await callApi(fixture.coordinator, 'GET /api/v1/live', { token: fixture.admin })
+  const last = content(JSON.parse(text) as Overview)
   await expect.poll(() => content(seen.live)).toEqual(last)
 })
 
