@@ -20,7 +20,7 @@ describe.skipIf(hasNoBrowser())('volumes on the web page', { timeout: 120_000 },
     await site.until()
     const { coordinator, hosts } = site
     const { state, now } = coordinator.context
-    const local = { node: 'node-1', path: '/data' }
+    const local = { node: 'node-1', path: '/var/lib/rancher/k3s/storage/data' }
     const claims = ['cache', 'data'].map((name) =>
       buildClaim(name, { volume: { name, local, restore: null } }),
     )
