@@ -11,6 +11,7 @@ import {
   observeProbe,
 } from '../core/failover/node-watch.ts'
 import { SilentNodeSchema } from '../core/failover/silent-node.ts'
+import { NODE_LEASES_PATH, NodeLeaseSpecSchema } from '../core/kubernetes/node-lease.ts'
 import type { HostWriter } from '../host/host.ts'
 import { readObject } from '../steps/kubernetes/admin-api.ts'
 import { listObjects } from './objects.ts'
@@ -22,9 +23,7 @@ const MAX_PROBES_PER_ROUND = 32
 
 const LeaseSchema = z.object({
   metadata: z.object({ name: z.string() }),
-  spec: z
-    .object({ renewTime: z.string().default(''), leaseDurationSeconds: z.number().default(40) })
-    .prefault({}),
+  spec: NodeLeaseSpecSchema.prefault({}),
 })
 
 export type NodeWatchTools = {
@@ -72,8 +71,7 @@ export const createNodeWatcher = (tools: NodeWatchTools): ((timing: FailoverTimi
   const { host, monotonic } = tools
   let watches = new Map<string, NodeWatch>()
   return async (timing) => {
-    const path = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases'
-    const leases = await listObjects(host, path, LeaseSchema)
+    const leases = await listObjects(host, NODE_LEASES_PATH, LeaseSchema)
     const now = monotonic()
     watches = new Map(
       leases.map(({ metadata: { name }, spec }) => {

@@ -77,7 +77,7 @@ export const declareOff: CliCommand = (command, io) => {
   command
     .description('declare that a silent host is off, so that its StatefulSet pods and volumes can move')
     .argument('<host>', 'a host that you know is off')
-    .option('--dry-run', 'only check that the host answers nobody')
+    .option('--dry-run', 'only check that the host is unreachable')
     .option('--undo', "withdraw the declaration without waiting for the host's return")
     .option('-y, --yes', "don't ask")
     .addHelpText('after', '\nExample: drover declare-off node-3\nDrover undoes it when the host is back.')

@@ -1,7 +1,7 @@
 // With `workloadFailover`, the coordinator writes one manifest to each server. The Drover agents there read
 // their settings from that file, so they need no coordinator when a host dies.
 import * as z from 'zod'
-import { tryParseJson } from '../k3s/manifest.ts'
+import { k3sAddonName, tryParseJson } from '../k3s/manifest.ts'
 
 /** The manifest with the settings. Its ConfigMap is named like its k3s Addon. */
 export const FAILOVER_MANIFEST = 'workload-failover'
@@ -25,7 +25,7 @@ export const renderFailoverSettings = ({ notReadySeconds, evictSeconds }: Failov
   const configMap = {
     apiVersion: 'v1',
     kind: 'ConfigMap',
-    metadata: { name: `drover-${FAILOVER_MANIFEST}`, namespace: 'kube-system' },
+    metadata: { name: k3sAddonName(FAILOVER_MANIFEST), namespace: 'kube-system' },
     data: { notReadySeconds: String(notReadySeconds), evictSeconds: String(evictSeconds) },
   }
   return `${JSON.stringify(configMap)}\n`

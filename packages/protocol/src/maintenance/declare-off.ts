@@ -4,7 +4,7 @@ import { freedSchema } from './freed.ts'
 
 /** Body of POST /hosts/NAME/declare-off. */
 export const DeclareOffBodySchema = z.strictObject({
-  dryRun: z.boolean().optional().describe('only check that the host answers nobody'),
+  dryRun: z.boolean().optional().describe('only check that the host is unreachable'),
 })
 
 /** A declaration that a host is off, or its withdrawal. */

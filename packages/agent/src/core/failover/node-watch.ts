@@ -1,9 +1,8 @@
 // Decides when a Node's host counts as silent. A late Lease alone doesn't, because a restart of k3s or a busy
 // CPU delays it too. The host's kernel must also have stopped answering at an address where it used to.
 import type { FailoverTiming } from '@drover/protocol/failover'
+import { renewalIntervalMs } from '../kubernetes/node-lease.ts'
 
-/** The kubelet renews its Lease four times within the Lease's duration. */
-const RENEWALS_PER_LEASE = 4
 const RENEWAL_JITTER_MS = 1_000
 /** How often a working Node is probed, to learn whether this server can reach it at all. */
 const BASELINE_INTERVAL_MS = { reachable: 300_000, unreachable: 60_000 }
@@ -39,7 +38,7 @@ export const observeLease = (watch: NodeWatch | undefined, lease: NodeLease, now
 }
 
 const isOverdue = ({ lease, renewedAt }: NodeWatch, now: number): boolean =>
-  now - renewedAt > (lease.durationSeconds * 1000) / RENEWALS_PER_LEASE + RENEWAL_JITTER_MS
+  now - renewedAt > renewalIntervalMs(lease.durationSeconds) + RENEWAL_JITTER_MS
 
 /** A working Node is probed right after a renewal, so that a later renewal disproves a miss. */
 export const needsProbe = (watch: NodeWatch, now: number): boolean => {

@@ -1,13 +1,17 @@
 import { DroverError } from '@drover/protocol'
 import * as z from 'zod'
+import {
+  DEFAULT_LEASE_SECONDS,
+  NODE_LEASES_PATH,
+  NodeLeaseSpecSchema,
+  renewalIntervalMs,
+} from '../../core/kubernetes/node-lease.ts'
 import { type ServiceNode, ServiceNodeSchema } from '../../core/kubernetes/out-of-service.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { poll } from '../../host/poll.ts'
 import { readObject } from './admin-api.ts'
 
-const LeaseSchema = z.object({
-  spec: z.object({ renewTime: z.string().default(''), leaseDurationSeconds: z.number().default(40) }),
-})
+const LeaseSchema = z.object({ spec: NodeLeaseSpecSchema })
 
 /** Covers the jitter of a renewal, and its request. */
 const RENEWAL_MARGIN_MS = 2_000
@@ -23,9 +27,9 @@ export const readServiceNode = (host: HostReader, name: string): Promise<Service
  * it was renewed. Comparing its time with this host's would depend on both clocks.
  */
 export const watchLease = async (host: HostReader, node: string): Promise<boolean> => {
-  const path = `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${node}` as const
+  const path = `${NODE_LEASES_PATH}/${node}` as const
   const before = await readObject(host, path, LeaseSchema)
-  const intervalMs = ((before?.spec.leaseDurationSeconds ?? 40) * 1000) / 4
+  const intervalMs = renewalIntervalMs(before?.spec.leaseDurationSeconds ?? DEFAULT_LEASE_SECONDS)
   await host.pause(Math.min(MAX_WATCH_MS, intervalMs + RENEWAL_MARGIN_MS))
   return (await readObject(host, path, LeaseSchema))?.spec.renewTime !== before?.spec.renewTime
 }

@@ -57,8 +57,8 @@ export const patchObstacleOf = (version: string, { have, outlook }: PatchCandida
 }
 
 /**
- * Ends a stopped or paused patch rollout that holds no cluster back. Nobody started it, so nobody should have
- * to cancel it, and a cluster that has failed has an alert of its own.
+ * Ends a stopped or paused patch rollout that holds no cluster back. It started by itself, so no user should
+ * have to cancel it, and a cluster that has failed has an alert of its own.
  */
 export const endIfNothingWaits = (rollout: Rollout): Rollout => {
   const { id, kind, state, items } = rollout

@@ -250,11 +250,11 @@ describe('drover what-if', () => {
   })
 
   it("refuses an unknown name and a host that isn't a member, and answers a viewer of that cluster", async () => {
-    expect(await drover('what-if nobody')).toMatchObject({
+    expect(await drover('what-if node-99')).toMatchObject({
       code: 1,
-      err: expect.stringContaining('no cluster or host called nobody') as string,
+      err: expect.stringContaining('no cluster or host called node-99') as string,
     })
-    expect((await api('GET /api/v1/clusters/home/what-if?host=nobody')).status).toBe(404)
+    expect((await api('GET /api/v1/clusters/home/what-if?host=node-99')).status).toBe(404)
     const { json } = await api('POST /api/v1/access', { role: 'viewer', cluster: 'home' })
     const token = String(json['token'])
     expect((await callApi(fixture.coordinator, 'GET /api/v1/clusters/home/what-if', { token })).status).toBe(

@@ -150,7 +150,7 @@ it('a cluster whose window closes before its turn waits for the next one', async
   expect(approved()).toEqual([NEW, NEW])
 })
 
-it('an offline or unhealthy cluster holds nobody back, and follows once it has recovered', async () => {
+it('an offline or unhealthy cluster delays no other, and follows once it has recovered', async () => {
   await create(4)
   await fixture.fleet.disconnect('edge-1')
   await breakK3s('edge-2')
