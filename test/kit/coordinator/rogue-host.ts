@@ -52,6 +52,7 @@ export const FORGED_FACTS: {
   deniedOptions: () => ['*'],
   rebootPending: () => ({ reasons: ['a lie'] }),
   osUpdates: () => ({ isUnsupported: true }),
+  failoverGaps: () => ({ unwatched: ['invented'], singleReplica: ['traefik'] }),
   etcdFull: () => ({ sizeMb: 1, quotaMb: 1 }),
   backupCopies: () => 'invented',
   agent: () => ({ release: '9.9.9-invented', key: 'invented', denied: null }),

@@ -74,7 +74,14 @@ const openCluster = () => {
     [PATHS.dnsAddon.replace('coredns', 'traefik')]: {},
     [PATHS.settings]: {},
   }
-  const state = { now: 0, manifest: SETTINGS, off: [''], refused: '', changes: [] as KubeChange[] }
+  const state = {
+    now: 0,
+    manifest: SETTINGS,
+    off: [''],
+    behindNat: '',
+    refused: '',
+    changes: [] as KubeChange[],
+  }
   const listOf = (path: string): object[] | undefined => {
     const within = (part: string) => Object.keys(objects).filter((key) => key.includes(part))
     if (path.includes('/nodes?')) return within('/nodes/').map((key) => objects[key] ?? {})
@@ -96,17 +103,23 @@ const openCluster = () => {
     else objects[path] = objectAt(mergePatch(objects[path], request.body))
     return { status: 200, body: '' }
   }
+  const gaps = {}
   const tools = {
     host: { files: { text: async () => state.manifest }, kube: { get, change } } as unknown as HostWriter,
     dial: async ({ ip }: { ip: string }) =>
-      ({ outcome: state.off.includes(ip) ? 'unreachable' : 'refused', connectUs: null }) as const,
+      ({
+        outcome: [...state.off, state.behindNat].includes(ip) ? 'unreachable' : 'refused',
+        connectUs: null,
+      }) as const,
     monotonic: () => state.now,
     log: () => undefined,
+    reportGaps: (found: object) => void Object.assign(gaps, found),
   }
   const watch = createWatchRound(tools)
   return {
     objects,
     state,
+    gaps,
     spread: createSpreadRound(tools),
     watchFor: async (seconds: number) => {
       const end = state.now + seconds * 1000
@@ -174,6 +187,18 @@ describe('a silent host', () => {
     await watchFor(600)
     expect(state.changes).toEqual([])
   })
+})
+
+it('reports a working Node that answers no probe until it does, and never a dead one', async () => {
+  const { watchFor, state, gaps } = openCluster()
+  state.behindNat = 'two'
+  await watchFor(32)
+  state.off = ['three']
+  await watchFor(60)
+  expect(gaps).toEqual({ unwatched: ['two'] })
+  state.behindNat = ''
+  await watchFor(80)
+  expect(gaps).toEqual({ unwatched: [] })
 })
 
 describe('spreading CoreDNS and Traefik', () => {
@@ -244,11 +269,15 @@ describe('spreading CoreDNS and Traefik', () => {
     { containers: [{ args: ['--certificatesresolvers.le.acme.storage=/data/acme.json'] }] },
     { containers: [{ ports: [{ hostPort: 80 }] }] },
     { volumes: [{ name: 'data', persistentVolumeClaim: {} }] },
-  ])('leaves a Traefik with %j on one replica', async (podSpec) => {
-    const { spread, replicasOf, objects } = openCluster()
+  ])('leaves a Traefik with %j on one replica, and reports that', async (podSpec) => {
+    const { spread, replicasOf, objects, gaps } = openCluster()
     objects[PATHS.traefik] = deploymentOf('traefik', podSpec)
     await spread()
     expect(replicasOf(PATHS.traefik)).toBe(1)
+    expect(gaps).toEqual({ singleReplica: ['traefik'] })
+    objects[PATHS.chartConfig] = { spec: { valuesContent: 'deployment:\n  replicas: 1' } }
+    await spread()
+    expect(gaps).toEqual({ singleReplica: [] })
   })
 
   it("leaves a CoreDNS that isn't k3s's", async () => {

@@ -1,7 +1,7 @@
 // A server's part of `workloadFailover`. It runs in the resident process, with or without a coordinator.
 // Its modules are loaded on demand, because their schemas would take memory on every other host.
-import { errorMessageOf, k3sAddonName } from '@drover/protocol'
-import { FAILOVER_MANIFEST } from '@drover/protocol/failover'
+import { errorMessageOf, k3sAddonName, type ReportedFacts } from '@drover/protocol'
+import { FAILOVER_MANIFEST, MAX_UNWATCHED_NODES } from '@drover/protocol/failover'
 import * as z from 'zod'
 import type { HostReader } from '../host/host.ts'
 import { readFailoverTiming } from '../host/read/failover-timing.ts'
@@ -24,27 +24,32 @@ const isTurnedOff = async (host: HostReader): Promise<boolean> => {
 /** One round of work. Resolves with the time in ms from its start to that of the next. */
 export type FailoverRound = () => Promise<number>
 
-export const createWatchRound = (tools: NodeWatchTools): FailoverRound => {
+type Gaps = NonNullable<ReportedFacts['failoverGaps']>
+export type RoundTools = NodeWatchTools & { readonly reportGaps: (gaps: Partial<Gaps>) => void }
+
+export const createWatchRound = (tools: RoundTools): FailoverRound => {
   let watch: ReturnType<typeof createNodeWatcher> | null = null
   return async () => {
     const timing = await readFailoverTiming(tools.host)
     if (timing === null) {
       watch = null
+      tools.reportGaps({ unwatched: [], singleReplica: [] })
       return SPREAD_INTERVAL_MS
     }
     watch ??= (await import('./watch-nodes.ts')).createNodeWatcher(tools)
-    const nodes = await watch(timing)
-    return WATCH_INTERVAL_MS * Math.max(1, Math.ceil(nodes / NODES_PER_INTERVAL))
+    const { nodeCount, unwatched } = await watch(timing)
+    tools.reportGaps({ unwatched: unwatched.slice(0, MAX_UNWATCHED_NODES) })
+    return WATCH_INTERVAL_MS * Math.max(1, Math.ceil(nodeCount / NODES_PER_INTERVAL))
   }
 }
 
-export const createSpreadRound = (tools: NodeWatchTools): FailoverRound => {
+export const createSpreadRound = (tools: RoundTools): FailoverRound => {
   let needsReset = false
   return async () => {
     if ((await readFailoverTiming(tools.host)) !== null) {
       const { spreadComponents } = await import('./spread-components.ts')
       needsReset = true
-      await spreadComponents(tools)
+      tools.reportGaps({ singleReplica: await spreadComponents(tools) })
     } else if (needsReset && (await isTurnedOff(tools.host))) {
       const { resetComponents } = await import('./spread-components.ts')
       needsReset = !(await resetComponents(tools.host))
@@ -80,12 +85,28 @@ const repeat = (round: FailoverRound, retryMs: number, { monotonic, log }: NodeW
   }
 }
 
-/** Returns a function that stops it. On a host without the settings, it only checks for their file. */
-export const startWorkloadFailover = (tools: NodeWatchTools): (() => void) => {
+export type WorkloadFailover = {
+  /** Returns the fact `failoverGaps`. */
+  readonly readGaps: () => Promise<ReportedFacts['failoverGaps']>
+  readonly stop: () => void
+}
+
+/** On a host without the settings, it only checks for their file. */
+export const startWorkloadFailover = (watchTools: NodeWatchTools): WorkloadFailover => {
+  let gaps: Gaps = { unwatched: [], singleReplica: [] }
+  const tools: RoundTools = {
+    ...watchTools,
+    reportGaps: (found) => {
+      gaps = { ...gaps, ...found }
+    },
+  }
   const stopWatching = repeat(createWatchRound(tools), WATCH_INTERVAL_MS, tools)
   const stopSpreading = repeat(createSpreadRound(tools), SPREAD_INTERVAL_MS, tools)
-  return () => {
-    stopWatching()
-    stopSpreading()
+  return {
+    readGaps: async () => (gaps.unwatched.length + gaps.singleReplica.length > 0 ? gaps : undefined),
+    stop: () => {
+      stopWatching()
+      stopSpreading()
+    },
   }
 }

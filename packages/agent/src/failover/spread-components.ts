@@ -2,6 +2,7 @@ import * as z from 'zod'
 import {
   deploymentPatchOf,
   deploymentResetOf,
+  isStuckOnOneNode,
   servicePatchOf,
   serviceResetOf,
   SPREAD_COMPONENTS,
@@ -41,32 +42,40 @@ const isPackaged = async (host: HostWriter, { name }: SpreadComponent): Promise<
   (await readObject(host, `/apis/k3s.cattle.io/v1/namespaces/kube-system/addons/${name}`, z.object({}))) !==
   null
 
+/** Resolves with true if the component has to stay on one Node. */
 const spreadComponent = async (
   { host, log }: Tools,
   component: SpreadComponent,
   nodes: readonly SpreadNode[],
-): Promise<void> => {
-  if (!(await isPackaged(host, component))) return
+): Promise<boolean> => {
+  if (!(await isPackaged(host, component))) return false
   const service = await readObject(host, servicePathOf(component), SpreadServiceSchema)
   if (service !== null)
     await patchUnlessChanged(host, servicePathOf(component), servicePatchOf(service, nodes))
   const path = deploymentPathOf(component)
   const deployment = await readObject(host, path, SpreadDeploymentSchema)
-  if (deployment === null) return
+  if (deployment === null) return false
   const labels = Object.entries(deployment.spec.selector.matchLabels).map((pair) => pair.join('='))
   const selector = encodeURIComponent(labels.join(','))
   const pods = await listObjects(host, `${CORE}/pods?labelSelector=${selector}`, WorkloadPodSchema)
   const chartValues = await readChartValues(host, component)
-  const patch = deploymentPatchOf({ component, deployment, nodes, pods, chartValues })
-  if (await patchUnlessChanged(host, path, patch))
+  const input = { component, deployment, nodes, pods, chartValues }
+  if (await patchUnlessChanged(host, path, deploymentPatchOf(input)))
     log(`workload failover: spread ${component.name} over the Nodes`)
+  return isStuckOnOneNode(input)
 }
 
-/** Runs k3s's CoreDNS and Traefik on several Nodes. All servers may do this at once. */
-export const spreadComponents = async (tools: Tools): Promise<void> => {
+/**
+ * Runs k3s's CoreDNS and Traefik on several Nodes, and resolves with those that have to stay on one. All
+ * servers may do this at once.
+ */
+export const spreadComponents = async (tools: Tools): Promise<SpreadComponent['name'][]> => {
   const nodes = await listObjects(tools.host, `/api/v1/nodes?limit=${String(MAX_NODES)}`, SpreadNodeSchema)
-  if (nodes.length === 0) return
-  for (const component of SPREAD_COMPONENTS) await spreadComponent(tools, component, nodes)
+  if (nodes.length === 0) return []
+  const stuck: SpreadComponent['name'][] = []
+  for (const component of SPREAD_COMPONENTS)
+    if (await spreadComponent(tools, component, nodes)) stuck.push(component.name)
+  return stuck
 }
 
 /** Returns them to k3s's defaults. Resolves with true once nothing was left to change. */

@@ -4,6 +4,7 @@ import * as z from 'zod'
 import {
   decideFailover,
   type DueAction,
+  isUnwatched,
   needsProbe,
   type NodeWatch,
   observeDone,
@@ -63,11 +64,13 @@ const actOnSilentNodes = async (
   if (failures.length > 0) throw failures[0]
 }
 
+type NodeWatcher = (timing: FailoverTiming) => Promise<{ nodeCount: number; unwatched: string[] }>
+
 /**
- * Creates a function that runs one round of watching the Nodes, and resolves with their number. The Leases
- * are read through etcd's quorum, so a server that is cut off itself does nothing.
+ * Creates a function that runs one round of watching the Nodes. The Leases are read through etcd's quorum, so
+ * a server that is cut off itself does nothing.
  */
-export const createNodeWatcher = (tools: NodeWatchTools): ((timing: FailoverTiming) => Promise<number>) => {
+export const createNodeWatcher = (tools: NodeWatchTools): NodeWatcher => {
   const { host, monotonic } = tools
   let watches = new Map<string, NodeWatch>()
   return async (timing) => {
@@ -88,6 +91,7 @@ export const createNodeWatcher = (tools: NodeWatchTools): ((timing: FailoverTimi
     )
     for (const [name, watch] of probed) watches.set(name, watch)
     await actOnSilentNodes(tools, watches, decideFailover(watches, timing, now))
-    return watches.size
+    const unwatched = [...watches].filter(([, watch]) => isUnwatched(watch, now)).map(([name]) => name)
+    return { nodeCount: watches.size, unwatched }
   }
 }

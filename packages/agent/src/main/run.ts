@@ -36,7 +36,7 @@ import { readJournalHead } from '../runner/journal-head.ts'
 import { repairClaimFile, repairFencesFile } from '../runner/repair-state-files.ts'
 import { openJournalStore } from '../runner/journal-store.ts'
 import { startDriftRepairs } from '../drift-repair/index.ts'
-import { PROBE_TIMEOUT_MS, startWorkloadFailover } from '../failover/index.ts'
+import { PROBE_TIMEOUT_MS, startWorkloadFailover, type WorkloadFailover } from '../failover/index.ts'
 import { startCoordinatorWatch } from '../resident/coordinator-watch.ts'
 import { createAlertSender } from './spawn-alert.ts'
 import { createClusterInspector } from './spawn-inspection.ts'
@@ -116,6 +116,7 @@ const serve = async ({ version, paths, config, keys, store, identities }: ServeO
   await repairFencesFile(host, { ...repairInput, epoch: store.epoch() })
   await repairClaimFile(host, repairInput)
   const takeover = openTakeoverStore(`${paths.state}/coordinator.json`, { epoch: store.epoch, log })
+  const failover = startFailoverOn(host)
   const resident = await startAgentDaemon({
     link: {
       coordinator: {
@@ -163,7 +164,7 @@ const serve = async ({ version, paths, config, keys, store, identities }: ServeO
         serverNow,
         log,
       }),
-    ...factSourcesOf(host),
+    ...factSourcesOf(host, failover),
     collect: createInventoryCollector(host.units, children),
     output: {
       onLink: (state) => {
@@ -175,13 +176,12 @@ const serve = async ({ version, paths, config, keys, store, identities }: ServeO
       log,
     },
   })
-  const stopFailover = startFailoverOn(host)
   await waitForStopSignal()
-  stopFailover()
+  failover.stop()
   await resident.stop()
 }
 
-const startFailoverOn = (host: HostWriter): (() => void) =>
+const startFailoverOn = (host: HostWriter): WorkloadFailover =>
   startWorkloadFailover({
     host,
     dial: createTcpDialer({ from: null, withinMs: PROBE_TIMEOUT_MS }),
@@ -189,7 +189,10 @@ const startFailoverOn = (host: HostWriter): (() => void) =>
     log,
   })
 
-const factSourcesOf = (host: HostWriter): Pick<AgentDaemonOptions, 'facts' | 'health'> => ({
+const factSourcesOf = (
+  host: HostWriter,
+  failover: WorkloadFailover,
+): Pick<AgentDaemonOptions, 'facts' | 'health'> => ({
   facts: (isAtRest) => {
     const cluster = createKubeApiPoller({
       url: 'https://127.0.0.1:6443',
@@ -200,7 +203,7 @@ const factSourcesOf = (host: HostWriter): Pick<AgentDaemonOptions, 'facts' | 'he
       read: createHostFactsReader({
         host,
         cluster,
-        readers: { ...readers, ...createStatefulReaders(Date.now) },
+        readers: { ...readers, ...createStatefulReaders(Date.now), failoverGaps: failover.readGaps },
       }),
       stop,
     }

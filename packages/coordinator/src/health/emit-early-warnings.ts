@@ -1,4 +1,5 @@
 import type { Finding } from '@drover/protocol'
+import { isAdvice } from '@drover/protocol/summary'
 import { findCoordinatorFindings } from './findings/coordinator-findings.ts'
 import { commit } from '../fleet/commit.ts'
 import type { CommitDeps, Context } from '../fleet/context.ts'
@@ -11,18 +12,13 @@ import { readSetting } from '../store/settings.ts'
 
 type Deps = CommitDeps & Pick<Context, 'keys' | 'dataDir' | 'wallTime' | 'withLock'>
 
-/** Key of the setting that lists the warnings that were already emitted and still apply. */
-
 /** Warnings about upcoming problems, keyed by cluster and message code. */
 export type EarlyWarnings = ReadonlyMap<string, NewEvent>
 
-/** Other code emits events for the first two, and the third is advice for the status, not news. */
-const SKIPPED_CODES: readonly string[] = [
-  'finding.no-snapshot',
-  'finding.repair-blocked',
-  'finding.no-workload-failover',
-]
-const needsEvent = ({ said: message }: Finding): boolean => !SKIPPED_CODES.includes(message.code)
+/** Other code emits the events for these. */
+const SKIPPED_CODES: readonly string[] = ['finding.no-snapshot', 'finding.repair-blocked']
+const needsEvent = ({ said: message }: Finding): boolean =>
+  !isAdvice(message) && !SKIPPED_CODES.includes(message.code)
 
 const clusterWarnings = (
   { state, now }: Deps,

@@ -12,6 +12,7 @@ import {
 } from './k3s.ts'
 import { k3sConfigFact, sysctlsFact, trustedCaFact } from './config.ts'
 import { etcdFact, etcdFullFact, etcdPeersFact } from './etcd.ts'
+import { failoverGapsFact } from './failover.ts'
 import { firewallFact } from './firewall.ts'
 import { healthFact } from './health.ts'
 import { installablePackagesFact, osUpdatesFact, rebootPendingFact } from './os-updates.ts'
@@ -52,6 +53,7 @@ export const HOST_FACTS = {
   deniedOptions: deniedOptionsFact,
   rebootPending: rebootPendingFact,
   osUpdates: osUpdatesFact,
+  failoverGaps: failoverGapsFact,
 } as const
 
 type Facts = typeof HOST_FACTS

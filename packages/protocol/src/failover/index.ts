@@ -3,6 +3,8 @@
 import * as z from 'zod'
 import { k3sAddonName, tryParseJson } from '../k3s/manifest.ts'
 
+export { MAX_UNWATCHED_NODES } from '../facts/failover.ts'
+
 /** The manifest with the settings. Its ConfigMap is named like its k3s Addon. */
 export const FAILOVER_MANIFEST = 'workload-failover'
 

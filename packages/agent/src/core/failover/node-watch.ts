@@ -48,6 +48,10 @@ export const needsProbe = (watch: NodeWatch, now: number): boolean => {
   return watch.probedAt === null || now - watch.probedAt > intervalMs
 }
 
+/** True for a Node that works but doesn't answer probes, so that its death wouldn't be noticed. */
+export const isUnwatched = (watch: NodeWatch, now: number): boolean =>
+  watch.probedAt !== null && watch.reachableAt === null && !isOverdue(watch, now)
+
 export type Probe = {
   readonly address: string
   /** A refused connection is an answer. */

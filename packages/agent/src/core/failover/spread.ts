@@ -97,6 +97,10 @@ const needsSingleReplica = ({ containers, volumes = [] }: PodSpec): boolean =>
       ports.some(({ hostPort }) => hostPort !== undefined),
   )
 
+/** True if its settings keep a component on one of several Nodes, and the user hasn't named that number. */
+export const isStuckOnOneNode = (input: SpreadInput): boolean =>
+  !hasOwnReplicas(input) && needsSingleReplica(input.deployment.spec.template.spec) && input.nodes.length > 1
+
 /** The Node without its cordon, and without the taints that Kubernetes gives it while it is down. */
 const asInService = (node: SpreadNode): SpreadNode => ({
   ...node,

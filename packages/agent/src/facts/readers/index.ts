@@ -56,6 +56,8 @@ export const FACT_READERS: FactReaders = {
   osUpdates: readOsUpdates,
   // The checks take seconds, so only the resident process runs them.
   health: async () => null,
+  // Only the resident process watches the Nodes.
+  failoverGaps: async () => undefined,
 }
 
 /** These readers share one cache, so that a binary that was replaced by hand is hashed and run only once. */

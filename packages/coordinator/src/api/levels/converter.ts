@@ -1,5 +1,5 @@
 import { type ErrorCode, ERRORS, formatMessage, type Message, once, remedyFor } from '@drover/protocol'
-import { isInformationalFinding } from '@drover/protocol/summary'
+import { isAdvice, isInformationalFinding } from '@drover/protocol/summary'
 import type { FrozenApiLevel, ObjectShape, ResponseShape } from './shape.ts'
 
 /**
@@ -118,19 +118,15 @@ const textConverter = ({ pattern, max = Infinity }: ShapeOf<'text'>): LevelConve
     typeof value === 'string' && value.length <= max && matcher.test(value) ? value : UNCONVERTIBLE
 }
 
-/**
- * A healthy cluster had no findings at the older levels, whose specs also lack the field that this notice
- * names.
- */
-const isNewerNotice = (item: unknown): boolean =>
-  isObject(item) && isObject(item['said']) && item['said']['code'] === 'finding.no-workload-failover'
+const isAdviceFinding = (item: unknown): boolean =>
+  isObject(item) && isObject(item['said']) && isAdvice(item['said'] as Message)
 
 const listConverter = ({ of, max }: ShapeOf<'list'>, compile: Compile): LevelConverter => {
   const item = compile(of)
   return (value) =>
     Array.isArray(value)
       ? value
-          .filter((one) => !isNewerNotice(one))
+          .filter((one) => !isAdviceFinding(one))
           .map(item)
           .filter((converted) => converted !== UNCONVERTIBLE)
           .slice(0, max)

@@ -29,7 +29,7 @@ import { findDeclaredOffHosts } from './declared-off.ts'
 import { findLowEtcdSpace } from './etcd-space.ts'
 import { findFillingDisks, findLowRunTmpfsSpace } from './disk-space.ts'
 import { findVolumeProblems } from './volumes.ts'
-import { findMissingWorkloadFailover } from './workload-failover.ts'
+import { findFailoverGaps, findMissingWorkloadFailover } from './workload-failover.ts'
 
 type HealthInputs = Pick<ClusterResponse, 'schedules' | 'etcd'> & {
   readonly addons: NonNullable<ClusterResponse['addons']>
@@ -78,5 +78,6 @@ export const findClusterProblems = (
     ...findPendingReboots(state, cluster),
     ...findK3sEndOfLife(cluster, now),
     ...findMissingWorkloadFailover(cluster),
+    ...findFailoverGaps(state, cluster),
   ]
 }

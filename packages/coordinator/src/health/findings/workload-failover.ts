@@ -1,5 +1,9 @@
 import { createMessage, type Finding } from '@drover/protocol'
+import { formatNameList } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
 /** Names the spec line that keeps applications answering, until a spec with several hosts has chosen. */
@@ -7,3 +11,19 @@ export const findMissingWorkloadFailover = ({ spec, resolved }: ClusterRow): rea
   spec.workloadFailover === undefined && Object.keys(resolved.roles).length > 1
     ? [finding('note', createMessage('finding.no-workload-failover'))]
     : []
+
+/** Reports where `workloadFailover` won't help. One server that reaches a Node is enough to watch it. */
+export const findFailoverGaps = (state: FleetState, { resolved }: ClusterRow): readonly Finding[] => {
+  const servers = memberHostsOf(state, resolved.roles)
+    .filter((host) => resolved.roles[host.id] === 'server' && isHostOnline(state, host))
+    .map((host) => ({ node: nodeNameOfHost(resolved, host), gaps: host.facts?.value.facts.failoverGaps }))
+  const unwatched = [...new Set(servers.flatMap(({ gaps }) => gaps?.unwatched ?? []))].filter((name) =>
+    servers.every(({ node, gaps }) => node === name || gaps?.unwatched.includes(name)),
+  )
+  const messages = [...new Set(servers.flatMap(({ gaps }) => gaps?.singleReplica ?? []))].map((name) =>
+    createMessage('finding.failover-single-replica', { name }),
+  )
+  if (unwatched.length > 0)
+    messages.push(createMessage('finding.failover-unwatched', { nodes: formatNameList(unwatched) }))
+  return messages.map((message) => finding('note', message))
+}

@@ -115,7 +115,21 @@ export const ADDON_MESSAGES = {
   'finding.no-workload-failover': {
     text: 'if a host dies, cluster DNS and ingress may be down for six minutes, because k3s runs one pod of each',
     fix: 'add workloadFailover: true to the spec and apply it, or workloadFailover: false to hide this notice',
+    isAdvice: true,
   },
+  'finding.failover-unwatched': {
+    text: 'workload failover is off for {nodes}, which no other server reaches on port 10250. After a power cut there, pods are replaced only after six minutes',
+    fix: 'allow port 10250/tcp from the servers. Behind NAT, give such a Node no workload that must fail over quickly',
+    isAdvice: true,
+  },
+  'finding.failover-single-replica': {
+    text: '{name} stays on one host, because it has a certificate resolver, a volume claim or host ports',
+    fix: "remove that setting, for example by using cert-manager. To hide this notice, name its replicas in the chart's values",
+    isAdvice: true,
+  },
+  'wait.failover-settings': "k3s hasn't applied the settings of workloadFailover yet",
+  'wait.failover-settings.why': "k3s hasn't applied the settings of workloadFailover yet: {why}",
+  'wait.failover-settings.ends': 'it has applied them',
   'agent-too-old.workload-failover': 'workloadFailover',
   'agent-too-old.chart': 'the chart of add-on {name}',
   'finding.chart-version': {

@@ -18,6 +18,11 @@ export type FindingDefinition = {
   /** The suggested fix, which is shown after "next:". */
   readonly fix: string
   readonly condition?: FindingCondition
+  /**
+   * Standing advice for a healthy cluster. It is no event, and is hidden from clients that are too old to
+   * know it, because they expect a healthy cluster to have no findings.
+   */
+  readonly isAdvice?: true
 }
 
 /** Message templates by code. Each `{name}` is replaced with the argument of that name. */

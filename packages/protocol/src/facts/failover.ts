@@ -1,0 +1,25 @@
+import * as z from 'zod'
+import { defineFact } from './define-fact.ts'
+
+export const MAX_UNWATCHED_NODES = 20
+
+/** Where a server can't provide `workloadFailover`. Absent if there is no such gap. */
+export const failoverGapsFact = defineFact({
+  schema: z.lazy(() =>
+    z
+      .strictObject({
+        unwatched: z
+          .array(z.string().max(253))
+          .max(MAX_UNWATCHED_NODES)
+          .readonly()
+          .describe("the working Nodes that don't answer this server's probes"),
+        singleReplica: z
+          .array(z.enum(['coredns', 'traefik']))
+          .max(2)
+          .readonly()
+          .describe('the packaged components whose settings allow no second replica'),
+      })
+      .optional(),
+  ),
+  bare: undefined,
+})
