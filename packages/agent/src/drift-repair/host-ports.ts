@@ -1,13 +1,11 @@
-import { K3S_LAYOUT } from '@drover/protocol'
 import { type PortMapping, parsePortMapping } from '../core/k3s/port-mappings.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath, joinPath } from '../host/path.ts'
 import { readNatChain } from '../host/read/nat-chain.ts'
 import { runUnconfined } from '../host/transient-units.ts'
-import { K3S_TOOLS_FOLDER, TOOL_FOLDERS } from '../host/tools.ts'
+import { K3S_BIN_FOLDER, K3S_TOOLS_FOLDER, TOOL_FOLDERS } from '../host/tools.ts'
 
 const CNI_RESULTS_DIR = absolutePath('/var/lib/cni/results')
-const CNI_PLUGINS_DIR = `${K3S_LAYOUT.data}/data/current/bin`
 
 /** Cached because a pod's CNI result file never changes, and is checked every few seconds. */
 const MAPPING_CACHE = new WeakMap<HostReader, ReadonlyMap<string, PortMapping | null>>()
@@ -45,7 +43,7 @@ export const findMissingHostPorts = async (host: HostReader): Promise<readonly P
 
 /** Runs the portmap CNI plugin again to recreate the pods' hostPort rules, without restarting the pods. */
 export const restoreHostPorts = async (host: HostWriter, pods: readonly PortMapping[]): Promise<void> => {
-  const found = { CNI_PATH: CNI_PLUGINS_DIR, PATH: [...TOOL_FOLDERS, K3S_TOOLS_FOLDER].join(':') }
+  const found = { CNI_PATH: K3S_BIN_FOLDER, PATH: [...TOOL_FOLDERS, K3S_TOOLS_FOLDER].join(':') }
   for (const { env, stdin } of pods)
-    await runUnconfined(host, [`${CNI_PLUGINS_DIR}/portmap`], { env: { ...env, ...found }, stdin })
+    await runUnconfined(host, [`${K3S_BIN_FOLDER}/portmap`], { env: { ...env, ...found }, stdin })
 }

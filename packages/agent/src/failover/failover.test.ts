@@ -104,8 +104,18 @@ const openCluster = () => {
     return { status: 200, body: '' }
   }
   const gaps = {}
+  const conntrack = { listing: (): string => '', deleted: [] as string[] }
+  const run = async (tool: string, args: string[]) => {
+    if (args[0] === '-D') conntrack.deleted.push(`${tool} ${args.join(' ')}`)
+    return { stdout: args[0] === '-L' ? conntrack.listing() : '' }
+  }
+  const programs = { has: async (tool: string) => tool.startsWith('k3s/'), change: run }
   const tools = {
-    host: { files: { text: async () => state.manifest }, kube: { get, change } } as unknown as HostWriter,
+    host: {
+      files: { text: async () => state.manifest },
+      kube: { get, change },
+      tools: programs,
+    } as unknown as HostWriter,
     dial: async ({ ip }: { ip: string }) =>
       ({
         outcome: [...state.off, state.behindNat].includes(ip) ? 'unreachable' : 'refused',
@@ -120,6 +130,7 @@ const openCluster = () => {
     objects,
     state,
     gaps,
+    conntrack,
     spread: createSpreadRound(tools),
     watchFor: async (seconds: number) => {
       const end = state.now + seconds * 1000
@@ -179,6 +190,24 @@ describe('a silent host', () => {
     await watchFor(4)
     expect(readinessOf('/api/v1/nodes/three')).toBe('Unknown')
     expect(objects).not.toHaveProperty([path('web')])
+  })
+
+  it("has the unanswered connections to its pods deleted until it is evicted, and nobody else's", async () => {
+    const { watchFor, state, conntrack } = await openWithDeadHost()
+    const entry = (port: number, destination: string, backend: string) =>
+      `tcp 6 118 SYN_SENT src=10.42.0.23 dst=${destination} sport=${String(port)} dport=80 [UNREPLIED] src=${backend} dst=10.42.0.23 sport=80 dport=${String(port)} mark=0 use=1`
+    conntrack.listing = () =>
+      [
+        entry(34_294, '10.43.0.102', '10.42.2.15'),
+        entry(state.now / 1000, '10.43.0.102', '10.42.1.7'),
+        entry(34_296, '192.0.2.1', '192.0.2.1'),
+      ].join('\n')
+    await watchFor(60)
+    expect(new Set(conntrack.deleted.splice(0))).toEqual(
+      new Set(['k3s/conntrack -D -p tcp --state SYN_SENT --reply-src 10.42.2.15']),
+    )
+    await watchFor(60)
+    expect(conntrack.deleted).toEqual([])
   })
 
   it('is left to Kubernetes once the settings are gone', async () => {

@@ -25,7 +25,7 @@ export type MutatingTool =
   | 'systemd-run'
   | 'umount'
   | 'sync'
-  | 'conntrack'
+  | `${'' | 'k3s/'}conntrack`
   | 'chcon'
   | 'restorecon'
   | NetfilterTool<'restore'>
@@ -33,8 +33,9 @@ export type MutatingTool =
 /** The folders searched for programs, in order. Programs elsewhere are never run. */
 export const TOOL_FOLDERS = ['/usr/sbin', '/usr/bin', '/sbin', '/bin'] as const
 
-/** The folder where k3s unpacks its bundled programs. It is used only for tools named `k3s/…`. */
-export const K3S_TOOLS_FOLDER = `${K3S_LAYOUT.data}/data/current/bin/aux`
+/** The folders where k3s unpacks its bundled programs. They are used only for tools named `k3s/…`. */
+export const K3S_BIN_FOLDER = `${K3S_LAYOUT.data}/data/current/bin`
+export const K3S_TOOLS_FOLDER = `${K3S_BIN_FOLDER}/aux`
 
 /**
  * A program's exit code (null after a signal or timeout) and output. Each stream is capped at 256 KiB,

@@ -97,6 +97,10 @@ export const decideFailover = (
   })
 }
 
+/** True from when a Node is marked until its pods are evicted. Its pods leave their Services in that time. */
+export const isFailingOver = ({ done }: NodeWatch): boolean =>
+  done.includes('mark-not-ready') && !done.includes('evict')
+
 export const observeDone = (watch: NodeWatch, action: FailoverAction): NodeWatch => ({
   ...watch,
   done: [...watch.done, action],

@@ -1,6 +1,12 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { K3S_TOOLS_FOLDER, type ReadOnlyTool, type RunResult, TOOL_FOLDERS } from '../tools.ts'
+import {
+  K3S_BIN_FOLDER,
+  K3S_TOOLS_FOLDER,
+  type ReadOnlyTool,
+  type RunResult,
+  TOOL_FOLDERS,
+} from '../tools.ts'
 
 const MAX_OUTPUT_BYTES = 262_144
 /** How long to wait for a killed program to exit. */
@@ -19,10 +25,8 @@ const envOf = (file: string): Readonly<Record<string, string>> =>
  */
 export const toolPath = (name: string): string | null => {
   const [, bundledName] = /^k3s\/(.+)$/.exec(name) ?? []
-  const paths =
-    bundledName === undefined
-      ? TOOL_FOLDERS.map((folder) => `${folder}/${name}`)
-      : [`${K3S_TOOLS_FOLDER}/${bundledName}`]
+  const folders = bundledName === undefined ? TOOL_FOLDERS : [K3S_TOOLS_FOLDER, K3S_BIN_FOLDER]
+  const paths = folders.map((folder) => `${folder}/${bundledName ?? name}`)
   return paths.find((path) => existsSync(path)) ?? null
 }
 
