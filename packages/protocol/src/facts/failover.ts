@@ -1,7 +1,6 @@
 import * as z from 'zod'
+import { MAX_UNWATCHED_NODES } from '../failover/index.ts'
 import { defineFact } from './define-fact.ts'
-
-export const MAX_UNWATCHED_NODES = 20
 
 /** Where a server can't provide `workloadFailover`. Absent if there is no such gap. */
 export const failoverGapsFact = defineFact({
