@@ -117,6 +117,17 @@ describe.skipIf(hasNoBrowser())('maintenance on the web page', { timeout: 120_00
     await expect.poll(() => pass(0).then(() => runStateOf(site.coordinator))).toBe('done')
   })
 
+  it("pressing a server shows what its loss would stop, with the workloads' names as text", async () => {
+    const lost = { name: 'StatefulSet shop/<i>db</i>', node: 'node-1', service: null, readyElsewhere: 0 }
+    const workloads = [{ ...lost, outcome: 'held', evictionSeconds: null }]
+    const report = { notReady: [], workloads, volumes: [], omitted: { workloads: 0, volumes: 0 } }
+    for (const { id } of site.hosts)
+      enableInspections(site.coordinator, id, (topic) => (topic === 'host-loss' ? report : new Error(topic)))
+    await visit('/c/home', /Press a server/)
+    await tabToAndPress(page, /^node-1/)
+    await waitForText(page, /If node-1 died.*Waiting for node-1.*StatefulSet shop.<i>db<.i>/, 'main')
+  })
+
   it('a free host reboots after a second press', async () => {
     await visit('/h/node-6', /Reboot…/)
     await tabToAndPress(page, /^Reboot…/)
