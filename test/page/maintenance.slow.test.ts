@@ -126,6 +126,7 @@ describe.skipIf(hasNoBrowser())('maintenance on the web page', { timeout: 120_00
     await visit('/c/home', /Press a server/)
     await tabToAndPress(page, /^node-1/)
     await waitForText(page, /If node-1 died.*Waiting for node-1.*StatefulSet shop.<i>db<.i>/, 'main')
+    expect(await page.$('.then i')).toBeNull()
   })
 
   it('a free host reboots after a second press', async () => {
