@@ -16,7 +16,7 @@ import { SilentNodeSchema } from '../core/failover/silent-node.ts'
 import { NODE_LEASES_PATH, NodeLeaseSpecSchema } from '../core/kubernetes/node-lease.ts'
 import type { HostWriter } from '../host/host.ts'
 import { readObject } from '../steps/kubernetes/admin-api.ts'
-import { createConnectionDropper } from './drop-stale-connections.ts'
+import { createConntrackCleanup } from './conntrack-cleanup.ts'
 import { listObjects } from './objects.ts'
 import { SILENT_NODE_ACTIONS } from './silent-node-actions.ts'
 
@@ -75,7 +75,7 @@ type NodeWatcher = (timing: FailoverTiming) => Promise<{ nodeCount: number; unwa
 export const createNodeWatcher = (tools: NodeWatchTools): NodeWatcher => {
   const { host, monotonic } = tools
   let watches = new Map<string, NodeWatch>()
-  const dropStaleConnections = createConnectionDropper(host.tools)
+  const startConntrackCleanup = createConntrackCleanup(host.tools, tools.log)
   return async (timing) => {
     const leases = await listObjects(host, NODE_LEASES_PATH, LeaseSchema)
     const now = monotonic()
@@ -93,7 +93,7 @@ export const createNodeWatcher = (tools: NodeWatchTools): NodeWatcher => {
       due.map(async ([name, watch]) => [name, await probeNode(tools, name, watch)] as const),
     )
     for (const [name, watch] of probed) watches.set(name, watch)
-    if ([...watches.values()].some(isFailingOver)) await dropStaleConnections()
+    if ([...watches.values()].some(isFailingOver)) startConntrackCleanup()
     await actOnSilentNodes(tools, watches, decideFailover(watches, timing, now))
     const unwatched = [...watches].filter(([, watch]) => isUnwatched(watch, now)).map(([name]) => name)
     return { nodeCount: watches.size, unwatched }

@@ -6,7 +6,7 @@ import { k3sAddonName, tryParseJson } from '../k3s/manifest.ts'
 /** The manifest with the settings. Its ConfigMap is named like its k3s Addon. */
 export const FAILOVER_MANIFEST = 'workload-failover'
 
-/** How many Nodes a server names that don't answer its probes. */
+/** A server reports at most this many Nodes that don't answer its probes. */
 export const MAX_UNWATCHED_NODES = 20
 
 /** How long a host must answer nothing, not even with a TCP reset, before the servers act. */

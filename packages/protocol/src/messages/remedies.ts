@@ -13,6 +13,7 @@ export const remedyFor = ({ code, args, nextStep }: Message): string | null => {
 /** True for a finding whose remedy only says that there is nothing to do. */
 export const isInformationalFinding = ({ code }: Message): boolean => FINDINGS.get(code)?.fix === NO_ACTION
 
+/** True for a finding that suggests an improvement of a healthy cluster. */
 export const isAdvice = ({ code }: Pick<Message, 'code'>): boolean => FINDINGS.get(code)?.isAdvice === true
 
 /** The explanation of a failed host check: the problem, why it matters, and the fix. */

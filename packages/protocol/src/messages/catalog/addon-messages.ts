@@ -11,7 +11,7 @@ export const ADDON_MESSAGES = {
   'why.packages': 'add-on {name} needs them on {host}',
   'wait.manifest': "add-on {name} isn't ready yet",
   'wait.manifest.why': "add-on {name} isn't ready yet: {why}",
-  'wait.manifest.ends': 'its pods are ready',
+  'wait.manifest.ends': 'k3s has applied it, and any pods of it are ready',
   'wait.manifest.gone': 'the resources of add-on {name} are being deleted',
   'wait.manifest.gone.why': 'the resources of add-on {name} are being deleted: {why}',
   'wait.manifest.gone.ends': 'they are all gone',
@@ -124,12 +124,9 @@ export const ADDON_MESSAGES = {
   },
   'finding.failover-single-replica': {
     text: '{name} stays on one host, because it has a certificate resolver, a volume claim or host ports',
-    fix: "remove that setting, for example by using cert-manager. To hide this notice, name its replicas in the chart's values",
+    fix: 'remove that setting, for example by using cert-manager. To hide this notice, set deployment.replicas in its HelmChartConfig',
     isAdvice: true,
   },
-  'wait.failover-settings': "k3s hasn't applied the settings of workloadFailover yet",
-  'wait.failover-settings.why': "k3s hasn't applied the settings of workloadFailover yet: {why}",
-  'wait.failover-settings.ends': 'it has applied them',
   'agent-too-old.workload-failover': 'workloadFailover',
   'agent-too-old.chart': 'the chart of add-on {name}',
   'finding.chart-version': {

@@ -6,7 +6,6 @@ import {
   type PlannerInput,
   type Wait,
 } from '@drover/protocol'
-import { FAILOVER_MANIFEST } from '@drover/protocol/failover'
 import { addonTimeoutMinutes } from '@drover/protocol/spec'
 import type { Member } from '../cluster-state/members.ts'
 
@@ -31,25 +30,11 @@ const assumeReady = (servers: readonly Member[], name: string): ClusterViewPatch
   ),
 })
 
-/** These manifests have no pods, and the spec doesn't list them among its add-ons. */
-const isFailoverSettings = ({ name }: PendingManifest): boolean =>
-  name === FAILOVER_MANIFEST || name === `${FAILOVER_MANIFEST}-vip`
-
-const endOf = (pending: PendingManifest): Message => {
-  if (pending.isLeaving) return createMessage('wait.manifest.gone.ends')
-  return createMessage(isFailoverSettings(pending) ? 'wait.failover-settings.ends' : 'wait.manifest.ends')
-}
-
-const reasonOf = (pending: PendingManifest): Message => {
-  const { name, said: message, isLeaving } = pending
+const reasonOf = ({ name, said: message, isLeaving }: PendingManifest): Message => {
   if (isLeaving)
     return message === null
       ? createMessage('wait.manifest.gone', { name })
       : createMessage('wait.manifest.gone.why', { name, why: message })
-  if (isFailoverSettings(pending))
-    return message === null
-      ? createMessage('wait.failover-settings')
-      : createMessage('wait.failover-settings.why', { why: message })
   return message === null
     ? createMessage('wait.manifest', { name })
     : createMessage('wait.manifest.why', { name, why: message })
@@ -64,7 +49,7 @@ export const waitForManifest = (
   servers: readonly Member[],
   pending: PendingManifest,
 ): Wait => {
-  const { name } = pending
+  const { name, isLeaving } = pending
   const addon = input.spec.addons?.find((one) => one.name === pending.addon)
   return {
     kind: 'manifest',
@@ -72,7 +57,7 @@ export const waitForManifest = (
     key: `manifest@${name}${input.isIdle ? '/idle' : ''}`,
     reason: reasonOf(pending),
     on: servers.slice(0, 1).map(({ id }) => id),
-    endsWhen: endOf(pending),
+    endsWhen: isLeaving ? createMessage('wait.manifest.gone.ends') : createMessage('wait.manifest.ends'),
     limit: addonTimeoutMinutes(addon ?? {}) * 60_000,
     assume: assumeReady(servers, name),
   }
