@@ -14,6 +14,8 @@ const ONE_CHANGE = new Set([
   'snapshot.copy',
   'node.drain',
   'node.label',
+  'node.declare-off',
+  'node.reinstate',
   'host.reboot',
   'etcd.remove',
   'chart.restart',
