@@ -6,6 +6,7 @@ import { measureIdleAgent } from './agent-at-rest.ts'
 import { measureAgentInCluster } from './agent-in-cluster.ts'
 import { measureAgentUpdate } from './agent-update.ts'
 import { measureAgentWithFirewall } from './agent-with-firewall.ts'
+import { measureNewRouter } from './new-router.ts'
 import { measureApplication } from './application.ts'
 import { measureBackupUpload } from './backup-upload.ts'
 import { measureConfigurations } from './configs.ts'
@@ -42,6 +43,7 @@ const BENCHES = [
   { name: 'agent-guarded', takes: '3 min', measure: measureAgentWithFirewall },
   { name: 'agent-in-cluster', takes: '6 min', measure: measureAgentInCluster },
   { name: 'agent-update', takes: '1 min', measure: measureAgentUpdate },
+  { name: 'new-router', takes: '12 min', measure: measureNewRouter },
   { name: 'application', takes: '30 min', measure: measureApplication },
   { name: 'configs', takes: '1 min', measure: measureConfigurations },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },

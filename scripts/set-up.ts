@@ -23,8 +23,12 @@ const PACKAGES = {
 /** For lab hosts with their own kernel. Only the option `--guests` adds these. */
 const GUEST_PACKAGES = 'qemu-system-x86 qemu-system-arm qemu-user-static e2fsprogs openssh-client'
 
-/** For `test:online`, and the imitations of the Internet and of a Mac. The option `--quick` leaves these out. */
-const SLOW_PACKAGES = 'pebble docker-registry skopeo vde-switch vde-wirefilter bzip2 libarchive-tools busybox'
+/**
+ * For `test:online`, and the imitations of the Internet, a home router and a Mac. The option `--quick` leaves
+ * these out.
+ */
+const SLOW_PACKAGES =
+  'pebble docker-registry skopeo vde-switch vde-wirefilter bzip2 libarchive-tools busybox dnsmasq-base'
 
 /** Each option limits the set-up to what one command needs. */
 const SUBSETS = {

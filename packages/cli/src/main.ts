@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline/promises'
 import { CliError } from './cli-error.ts'
 import { createClient } from './client/client.ts'
+import { createSuccessorFinder } from './client/successor.ts'
 import { decodeText, dial } from '@drover/protocol/node'
 import { rememberingClusters } from './direct/known-fleet.ts'
 import { promptSecret } from './input/prompt-secret.ts'
@@ -44,9 +45,13 @@ const saveUrls = (profile: Profile): void => {
   }
 }
 
+const err: Io['err'] = (text) => void process.stderr.write(text)
+const sleep: Io['sleep'] = (ms) => new Promise((resolve) => void setTimeout(resolve, ms))
+const onReplaced = createSuccessorFinder({ err, sleep, save: saveUrls })
+
 const io: Io = {
   out: (text) => void process.stdout.write(text),
-  err: (text) => void process.stderr.write(text),
+  err,
   isTerminal: process.stdout.isTTY && process.stdin.isTTY && process.env['TERM'] !== 'dumb',
   get columns() {
     return process.stdout.isTTY ? process.stdout.columns : 0
@@ -58,7 +63,7 @@ const io: Io = {
   profile: readPinnedProfile,
   client: () => {
     const profile = readPinnedProfile()
-    const hooks = { err: io.err, sleep: io.sleep, onPinChange: writeProfile, onUrlsChange: saveUrls }
+    const hooks = { err, sleep, onPinChange: writeProfile, onUrlsChange: saveUrls, onReplaced }
     return rememberingClusters(createClient(profile, hooks), profile)
   },
   ask: (question) => (process.stdin.isTTY ? promptOnTerminal(question) : Promise.resolve(null)),
@@ -66,7 +71,7 @@ const io: Io = {
   readSecret: async (prompt) =>
     process.stdin.isTTY ? Buffer.from(await promptSecret(prompt)) : readStandardInput(),
   dial,
-  sleep: (ms) => new Promise((resolve) => void setTimeout(resolve, ms)),
+  sleep,
 }
 
 for (const stream of [process.stdout, process.stderr]) {

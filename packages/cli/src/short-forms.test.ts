@@ -20,6 +20,7 @@ const CASES: Readonly<Record<string, readonly [args: string, code: number]>> = {
   drain: ['node-1', 1],
   uncordon: ['home', 1],
   'declare-off': ['node-1', 1],
+  shutdown: ['home', 1],
   reboot: ['node-1 --no-drain', 1],
   'replace host': ['node-1 --with node-4', 3],
   adopt: ['home --from node-1', 1],

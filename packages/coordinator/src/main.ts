@@ -1,10 +1,12 @@
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { proxySettingsFromEnv } from '@drover/protocol'
+import { readLanAddresses } from '@drover/protocol/node'
 import { PROCESS_TERMINAL } from './app/commands/prompt.ts'
 import type { DatabaseCommandContext } from './app/commands/init.ts'
 import { startSystemdWatchdog } from './system/systemd-watchdog.ts'
-import { runWithClockChangeRestart } from './app/startup/restart-on-clock-change.ts'
+import { followOwnAddress } from './app/startup/follow-own-address.ts'
+import { runWithRestarts } from './app/startup/restart-on-change.ts'
 import { createLog, type Log } from './system/log.ts'
 import { readSettings } from './system/data-dir.ts'
 import { containerHostAddresses, localAddresses } from './system/local-addresses.ts'
@@ -44,6 +46,14 @@ const restartProcess = (): never => {
   process.exit(1)
 }
 
+/** A full disk or damaged settings mustn't stop a running coordinator. A start reports them itself. */
+const followAddressOf = async ({ dataDir }: DatabaseCommandContext, log: Log): Promise<boolean> => {
+  const own = { all: localAddresses(), lan: readLanAddresses() }
+  const urls = await followOwnAddress(dataDir, own).catch(() => null)
+  if (urls !== null) log.warn({}, `this machine has a new address: advertising ${urls.join(' ')}`)
+  return urls !== null
+}
+
 const serve = async (target: DatabaseCommandContext, unlock: () => void): Promise<void> => {
   const log = createLog(process.env['DROVER_LOG'] ?? 'info')
   const url = readDatabaseUrl(target.dataDir)
@@ -66,7 +76,9 @@ const serve = async (target: DatabaseCommandContext, unlock: () => void): Promis
     log.error({ error }, 'restart failed')
     process.exit(1)
   }
-  const starting = runWithClockChangeRestart({ begin, failed })
+  // On PostgreSQL, the coordinators know each other by their addresses.
+  const followAddress = async (): Promise<boolean> => url === undefined && followAddressOf(target, log)
+  const starting = runWithRestarts({ begin, failed, followAddress })
   // A standby may wait for months, so it is supervised and can be stopped from the beginning.
   if (url === undefined) await starting
   const stopWatchdog = startSystemdWatchdog(process.env)

@@ -444,3 +444,6 @@ export {
   MAX_PAGE_SIZE,
   NEXT_CURSOR_HEADER,
 } from './resources/list-query.ts'
+export { compareRaftPositions, type RaftPosition } from './base/raft-position.ts'
+export { LAN_NETWORKS } from './net/ranges.ts'
+export { POWERED_OFF_BOOT } from './steps/host-reboot.ts'

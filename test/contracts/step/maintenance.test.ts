@@ -32,6 +32,14 @@ it("a host whose Drover agent is disabled isn't rebooted", async () => {
   expect(readK3sEventLog(root)).toEqual([])
 })
 
+it("a host is powered off although its Drover agent wouldn't start again", async () => {
+  const root = await fresh('host.reboot')
+  writeFileSync(`${root}/etc/systemd/system/drover-agent.service`, '[Service]\n')
+  const powerOff = { ...order, params: { ...order.params, powerOff: true } } as typeof order
+  expect(await executeStepOnFakeHost({ root, order: powerOff })).toMatchObject({ type: 'DONE' })
+  expect(readK3sEventLog(root)).toEqual(['reboot'])
+})
+
 it('a reboot that systemd refuses fails with its reason', async () => {
   const root = await fresh('host.reboot')
   const real = fakeHostAt(root)

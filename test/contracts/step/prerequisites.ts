@@ -43,6 +43,7 @@ export const PREREQUISITES: { readonly [K in StepKind]: readonly StepKind[] } = 
   'k3s.restore': RUNNING,
   'k3s.set-aside': RUNNING,
   'etcd.leave': RUNNING,
+  'etcd.stop': RUNNING,
   'etcd.discard': RUNNING,
   ...ETCD_STEP_PREREQUISITES,
   'snapshot.fetch': RUNNING,

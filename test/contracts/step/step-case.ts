@@ -34,6 +34,7 @@ import {
   keepSetting,
   makeK3sUnmanaged,
 } from '../../kit/fake-host/unmanaged-k3s.ts'
+import { writeEtcdLog } from '../../kit/fake-host/etcd-log.ts'
 import { simulateEtcdJoin } from '../../kit/fake-host/sim-etcd.ts'
 import { updateHostState } from '../../kit/fake-host/host-state.ts'
 import { AGENT_STEP_PARAMS, AGENT_STEP_SETUP, fakeAgentDownload } from './agent-update-cases.ts'
@@ -159,6 +160,7 @@ export const STEP_TEST_PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   },
   'etcd.discard': { cluster: CLUSTER, incarnation: 1 },
   'etcd.leave': { cluster: CLUSTER, incarnation: 1, ip: '10.0.0.99' },
+  'etcd.stop': { cluster: CLUSTER, incarnation: 2, seed: STEP_TEST_HOST_ID, log: { term: 2, index: 3 } },
   'k3s.set-aside': { cluster: CLUSTER, incarnation: 2, seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') },
   'snapshot.fetch': { snapshot: OLDER_SNAPSHOT, request: REQUEST },
   'backup.drill': {
@@ -337,6 +339,7 @@ const NEEDS_ETCD: ReadonlySet<StepTestCase> = new Set([
   'etcd.promote',
   'etcd.remove',
   'etcd.leave',
+  'etcd.stop',
   'etcd.discard',
   'etcd.compact',
   'etcd.defrag',
@@ -364,6 +367,7 @@ const EXISTING_SNAPSHOTS: Partial<Record<StepKind, readonly string[]>> = {
 const EXTERNAL_SETUP: Partial<Record<StepKind, (root: string) => void>> = {
   'etcd.promote': (root) => simulateEtcdJoin(root, JOINING_ETCD_MEMBER),
   'etcd.discard': (root) => rmSync(`${root}${SERVER}/db/etcd/member/wal`, { recursive: true }),
+  'etcd.stop': writeEtcdLog,
   ...COPY_STEP_SETUP,
   ...AGENT_STEP_SETUP,
   ...ETCD_STEP_SETUP,

@@ -18,6 +18,7 @@ import {
 import { runTask } from '../../../packages/coordinator/src/fleet/task-runner.ts'
 import { patchState } from '../../../packages/coordinator/src/fleet/state/patch-state.ts'
 import { createClient } from '../../../packages/cli/src/client/client.ts'
+import { createSuccessorFinder } from '../../../packages/cli/src/client/successor.ts'
 import { newManifestKeys, writeTestArchive } from '../../kit/coordinator/archives.ts'
 import { createMemoryLog } from '../../kit/coordinator/memory-log.ts'
 import { freePort } from '../../kit/free-port.ts'
@@ -173,6 +174,47 @@ it('agents find a coordinator recovered on a holder, while the old address hangs
   )
   await reaches(released, 'holder')
   expect(JSON.parse(storedBy('current'))).toMatchObject({ url: urlOf('holder') })
+})
+
+it('a host finds a coordinator with a new address on its own network, and not a stranger at the old one', async () => {
+  const lan = { lo: '127.0.0.1/29' }
+  const agent = await enrol('local', { lan })
+  const routed = await enrol('routed', { lan: { lo: '127.0.0.5/30' } })
+  await stopAt('old')
+  const listenAt = (place: Place) => ['--advertise', urlOf(place), '--listen', new URL(urlOf(place)).host]
+  await runInitCommand(listenAt('old'), { dataDir: dataDirOf('holder'), now: Date.now() })
+  await startAt('holder')
+  await runInitCommand(listenAt('elsewhere'), { dataDir: dataDirOf('old'), now: Date.now() })
+  await startAt('old')
+  await reaches(agent, 'elsewhere')
+  expect(JSON.parse(storedBy('local'))).toMatchObject({ url: urlOf('elsewhere'), lanInterface: 'lo' })
+  expect(JSON.parse(storedBy('routed'))).not.toHaveProperty('lanInterface')
+  expect(routed.connectedTo()).toBeNull()
+})
+
+it('a replaced coordinator names its successor, which the CLI uses only once it has answered with the same key', async () => {
+  await recoverAt('own')
+  await startAt('old')
+  await runTask(contextAt('own'), COMPARE_EPOCHS_TASK)
+  const listHostsAtOld = async () => {
+    const { pin, key, token } = fixture.login
+    const seen = { saved: [] as string[], text: '' }
+    const hooks = { err: (text: string) => void (seen.text += text), sleep: async () => undefined }
+    const onReplaced = createSuccessorFinder({ ...hooks, save: ({ url }) => void seen.saved.push(url) })
+    const client = createClient({ version: 1, url: urlOf('old'), pin, key, token }, { ...hooks, onReplaced })
+    await client.call('host.list')
+    return { ...seen, status: (await client.call('health.read')).status }
+  }
+  expect(await listHostsAtOld()).toMatchObject({ saved: [urlOf('own')], status: 'ok' })
+  await stopAt('own')
+  const args = ['--advertise', urlOf('own'), '--listen', new URL(urlOf('own')).host]
+  await runInitCommand(args, { dataDir: dataDirOf('holder'), now: Date.now() })
+  await startAt('holder')
+  expect(await listHostsAtOld()).toEqual({
+    saved: [],
+    status: 'degraded',
+    text: `warning: the coordinator at ${urlOf('old')} has been replaced, so what it reports is out of date. To use the new one: drover recovery connect ${urlOf('own')}\n`,
+  })
 })
 
 it('with the hosts split, the old coordinator stops, sends its hosts over, and stays stopped for ten restarts', async () => {

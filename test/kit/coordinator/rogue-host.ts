@@ -53,6 +53,8 @@ export const FORGED_FACTS: {
   rebootPending: () => ({ reasons: ['a lie'] }),
   osUpdates: () => ({ isUnsupported: true }),
   failoverGaps: () => ({ unwatched: ['invented'], singleReplica: ['traefik'] }),
+  fallbackLink: () => true,
+  etcdStopped: () => 2,
   etcdFull: () => ({ sizeMb: 1, quotaMb: 1 }),
   backupCopies: () => 'invented',
   agent: () => ({ release: '9.9.9-invented', key: 'invented', denied: null }),

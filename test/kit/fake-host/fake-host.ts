@@ -156,7 +156,7 @@ const runTool = (root: string, { tool, args, stdin }: ToolCall): RunResult =>
   updateHostState(root, (state) => {
     if (tool === 'nft') return runNft(root, state, args)
     if (tool === 'systemd-run') runUnit(root, state, args)
-    if (tool === 'systemctl' && args[0] === 'reboot') simReboot(root, state)
+    if (tool === 'systemctl' && ['reboot', 'poweroff'].includes(args[0] ?? '')) simReboot(root, state)
     if (tool === 'umount') state.mounts = state.mounts.filter((point) => point !== args.at(-1))
     if (tool === 'iptables-restore') state.iptables = stdin
     if (tool === 'ip') runIp(root, args)

@@ -142,6 +142,7 @@ export const diskWriter = (disk: SimDisk, now: () => number): Omit<FilesWriter, 
       mode,
       modifiedMs: now(),
     }),
+  append: () => Promise.reject(new Error('simulated hosts have no etcd log')),
   makeFolder: async (path, mode) => {
     if (disk.has(path)) return
     makeFolders(disk, dirname(path))

@@ -29,6 +29,7 @@ export type ResidentAgentOptions = {
   readonly times?: Partial<LinkTimeouts>
   readonly isReleased?: boolean
   readonly claimedEpoch?: number
+  readonly lan?: Readonly<Record<string, string>>
 }
 
 const ignore = (): undefined => undefined
@@ -51,7 +52,7 @@ const NO_LOGS = {
 /** Starts the real resident agent, without steps or facts, on the `agent.json` and state files in a folder. */
 export const startResidentAgent = async (
   folder: string,
-  { times, isReleased = false, claimedEpoch = 0 }: ResidentAgentOptions = {},
+  { times, isReleased = false, claimedEpoch = 0, lan = {} }: ResidentAgentOptions = {},
 ): Promise<ResidentAgent> => {
   const { urls, pin, coordinator: key } = readAgentConfig(join(folder, 'agent.json'))
   const keys = openNodeKeys(join(folder, 'keys'))
@@ -67,7 +68,7 @@ export const startResidentAgent = async (
   const states: LinkState[] = []
   const { stop } = await startAgentDaemon({
     link: {
-      coordinator: { urls, pin, key },
+      coordinator: { urls, pin, key, lanAddresses: () => lan },
       keys: { node: keys.node, sealPub: keys.seal.publicKey },
       store: isReleased ? store : { ...store, takeover },
       times: { retry: () => 50, search: 100, ...times },

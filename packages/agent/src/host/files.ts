@@ -64,6 +64,8 @@ export type FilesWriter = FilesReader & {
    * Creates missing folders (0755).
    */
   readonly write: (path: AbsolutePath, content: string | Uint8Array, mode: number) => Promise<void>
+  /** Adds bytes to an existing file. A crash may leave only some of them. */
+  readonly append: (path: AbsolutePath, content: Uint8Array) => Promise<void>
   readonly makeFolder: (path: AbsolutePath, mode: number) => Promise<void>
   /** Removes a file or symlink, if it exists. */
   readonly remove: (path: AbsolutePath) => Promise<void>
@@ -94,6 +96,7 @@ export type FilesWriter = FilesReader & {
 /** The mutating methods of `host.files`. */
 export const FILES_MUTATING_METHODS: HostSubsystem<FilesReader, FilesWriter> = {
   write: targetFromFirstArg,
+  append: targetFromFirstArg,
   makeFolder: targetFromFirstArg,
   remove: targetFromFirstArg,
   removeEmpty: targetFromFirstArg,

@@ -1,5 +1,5 @@
 import { errorMessageOf } from '@drover/protocol'
-import { presentEpochStatement } from '@drover/protocol/node'
+import { lanInterfaceOf, presentEpochStatement } from '@drover/protocol/node'
 import { isLaterTerm, SESSION_TIMEOUTS_MS } from '@drover/protocol/wire'
 import { attemptConnection } from './connection-attempt.ts'
 import { type CoordinatorSearch, createCoordinatorSearch } from './coordinator-search.ts'
@@ -193,7 +193,10 @@ const runUntilClosed = async <M extends LinkMessageSchemas>(
     options.store.accepted({ nodeId, state, enrolment, endpoints, epoch }),
   )
   running.search.stop()
-  options.store.takeover?.update({ url })
+  options.store.takeover?.update({
+    url,
+    lanInterface: lanInterfaceOf(url, options.coordinator.lanAddresses?.() ?? {}),
+  })
   if (isStopped(running)) result.socket.close(1000)
   running.session = runSession(options, result, {
     times,

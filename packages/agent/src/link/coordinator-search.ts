@@ -1,10 +1,10 @@
-import { openPinnedSocket } from '@drover/protocol/node'
+import { openPinnedSocket, searchLan } from '@drover/protocol/node'
 import type { DisconnectCause, LinkCoordinator, LinkStore } from './types.ts'
 
 /**
- * Looks for the coordinator's certificate at all of its possible addresses while the host is disconnected. It
- * runs beside the usual attempts, so it never delays them, and they delay it with neither timeouts nor
- * backoff.
+ * Looks for the coordinator's certificate at all of its possible addresses while the host is disconnected,
+ * and on the host's own network if it was there. It runs beside the usual attempts, so it never delays them,
+ * and they delay it with neither timeouts nor backoff.
  */
 export type CoordinatorSearch = {
   /**
@@ -44,27 +44,44 @@ const probe = async (coordinator: LinkCoordinator, url: string, signal: AbortSig
   return url
 }
 
+/** A coordinator that only restarts is back before the second round, and one that is off may be so for days. */
+const isLanRound = (round: number): boolean => [2, 4, 8].includes(round) || round % 16 === 0
+
+const searchOwnNetwork = async (sources: Sources, signal: AbortSignal): Promise<string | null> => {
+  const { url, lanInterface = '' } = sources.store.takeover?.read() ?? {}
+  const ownCidr = sources.coordinator.lanAddresses?.()[lanInterface]
+  if (url === undefined || ownCidr === undefined) return null
+  return searchLan({ ownCidr, url, pin: sources.coordinator.pin, signal })
+}
+
 export const createCoordinatorSearch = (
-  { coordinator, store: { takeover } }: Sources,
+  sources: Sources,
   { everyMs, urls }: SearchOptions,
 ): CoordinatorSearch => {
+  const { coordinator, store } = sources
+  const { takeover } = store
   const notBefore = new Map<string, number>()
   let waiter: { readonly abort: AbortController; readonly trying: string | undefined } | null = null
   let found: string | null = null
   let running: AbortController | null = null
+  /** The rounds since a coordinator last answered. */
+  let round = 0
 
+  const isDue = (url: string): boolean =>
+    url !== waiter?.trying && performance.now() >= (notBefore.get(url) ?? 0)
   const searchOnce = async (signal: AbortSignal): Promise<void> => {
     const all = new Set([...(await urls()), ...(takeover?.read().fallbacks ?? [])])
-    const due = [...all].filter(
-      (url) => url !== waiter?.trying && performance.now() >= (notBefore.get(url) ?? 0),
-    )
-    const url = await Promise.any(due.map((one) => probe(coordinator, one, AbortSignal.any([signal]))))
-    if (signal.aborted || url === waiter?.trying) return
+    round += 1
+    const triesLan = isLanRound(round)
+    const probes = [...all].filter(isDue).map((one) => probe(coordinator, one, AbortSignal.any([signal])))
+    const url = await Promise.any(probes).catch(() => (triesLan ? searchOwnNetwork(sources, signal) : null))
+    if (url === null || signal.aborted || !isDue(url)) return
     found = url
     waiter?.abort.abort()
   }
   const start = (): AbortController => {
     const search = new AbortController()
+    round = 0
     // The random part spreads the hosts out, because they all lose the coordinator at once.
     const timer = setInterval(
       () => void searchOnce(search.signal).catch(() => undefined),
@@ -89,7 +106,9 @@ export const createCoordinatorSearch = (
     noteFailure: (url, { code }, retryInMs) => {
       const pauseMs =
         code === 'refused' || code === 'superseded' ? Math.max(retryInMs, 3 * everyMs) : retryInMs
-      if (!NOT_REACHED.includes(code)) notBefore.set(url, performance.now() + pauseMs)
+      if (NOT_REACHED.includes(code)) return
+      notBefore.set(url, performance.now() + pauseMs)
+      round = 0
     },
     stop: () => {
       running?.abort()

@@ -6,7 +6,7 @@ import type {
   SignedEnrolment,
   TakeoverInfo,
 } from '@drover/protocol/wire'
-import type { HandshakeCredentials, SigningKey, VerifyKey } from '@drover/protocol/node'
+import type { HandshakeCredentials, LanAddresses, SigningKey, VerifyKey } from '@drover/protocol/node'
 import type * as z from 'zod'
 
 /**
@@ -18,6 +18,8 @@ export type LinkCoordinator = {
   readonly pin: string
   readonly key: VerifyKey
   proxies?: () => ProxySettings
+  /** If omitted, the host never searches its own network for the coordinator. */
+  lanAddresses?: () => LanAddresses
   /**
    * Applies the coordinator's signed list of key changes and returns true if `pin` changed. If omitted, the
    * pin never changes.
@@ -62,8 +64,14 @@ export type LinkStore = {
 export type TakeoverStore = {
   /** The highest epoch that the host has accepted, or 0 before it enrols. */
   readonly epoch: () => number
-  /** `url` is the address that worked last, or that an operator has set. */
-  readonly read: () => Partial<TakeoverInfo> & { readonly url?: string }
+  /**
+   * `url` is the address that worked last, or that an operator has set. `lanInterface` is set if that was on
+   * one of this host's own networks.
+   */
+  readonly read: () => Partial<TakeoverInfo> & {
+    readonly url?: string
+    readonly lanInterface?: string | undefined
+  }
   /** Stores the given fields durably. It never throws: the session matters more. */
   readonly update: (fields: ReturnType<TakeoverStore['read']>) => void
 }

@@ -2,7 +2,7 @@ import { hostname } from 'node:os'
 import { dirname, extname, join } from 'node:path'
 import process from 'node:process'
 import { DROVER_LAYOUT, K3S_LAYOUT } from '@drover/protocol'
-import { createTcpDialer, equalBytes, keyFingerprint } from '@drover/protocol/node'
+import { createTcpDialer, equalBytes, keyFingerprint, readLanAddresses } from '@drover/protocol/node'
 import { type AgentConfig, readAgentConfig } from '../config.ts'
 import { createKubeApiPoller } from '../facts/read-cluster.ts'
 import { createHostFactsReader } from '../facts/read-facts.ts'
@@ -128,6 +128,7 @@ const serve = async ({ version, paths, config, keys, store, identities }: ServeO
           return identities.current().key
         },
         proxies: readHostProxies,
+        lanAddresses: readLanAddresses,
         applySuccession: identities.applySuccession,
       },
       keys: { node: keys.node, sealPub: keys.seal.publicKey },

@@ -47,20 +47,27 @@ const isShuttingDown = async ({ tools }: HostReader): Promise<boolean> =>
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   if (await hasRebooted(host, context)) return { is: 'satisfied', message: 'the host has rebooted' }
+  if (context.params.powerOff === true) return { is: 'needed', message: 'the host is on' }
   const disabled = await whyNotAtBoot(host, 'drover-agent')
   if (disabled !== null) return blocked('reboot.no-return', disabled)
   return (await checkQuorumForRestart(host)) ?? { is: 'needed', message: "the host hasn't rebooted yet" }
 }
 
-const apply = async (host: HostWriter, context: Context): Promise<null> => {
+const awaitSafeReboot = async (host: HostReader, context: Context): Promise<void> => {
   await awaitIdlePackageManager(host, context.reportProgress)
   // That may have taken minutes, in which another server may have failed.
   const refusal = await checkQuorumForRestart(host)
   if (refusal !== null) throw new DroverError(refusal.code, refusal.message)
-  const { code, stderr } = await host.tools.change('systemctl', ['reboot'])
+}
+
+/** A poweroff waits for nothing, because the power may be about to fail. */
+const apply = async (host: HostWriter, context: Context): Promise<null> => {
+  const verb = context.params.powerOff === true ? 'poweroff' : 'reboot'
+  if (verb === 'reboot') await awaitSafeReboot(host, context)
+  const { code, stderr } = await host.tools.change('systemctl', [verb])
   // The shutdown may kill systemctl itself, and systemd refuses a second request after a crash of this step.
   if (code !== 0 && code !== null && !(await isShuttingDown(host)))
-    throw new DroverError('reboot.failed', `systemctl reboot failed: ${stderr.trim().slice(0, 500)}`, {
+    throw new DroverError('reboot.failed', `systemctl ${verb} failed: ${stderr.trim().slice(0, 500)}`, {
       evidence: stderr,
     })
   context.reportProgress('shutting down')

@@ -27,6 +27,7 @@ const STEP_MODULES: { readonly [K in StepKind]: () => Promise<StepModule<K>> } =
   'etcd.compact': async () => (await import('./etcd-compact.ts')).etcdCompactStep,
   'etcd.defrag': async () => (await import('./etcd-defrag.ts')).etcdDefragStep,
   'etcd.disarm': async () => (await import('./etcd-disarm.ts')).etcdDisarmStep,
+  'etcd.stop': async () => (await import('./etcd-stop.ts')).etcdStopStep,
   'etcd.leave': async () => (await import('./etcd-leave.ts')).etcdLeaveStep,
   'kubeconfig.read': async () => (await import('./kubeconfig-read.ts')).kubeconfigReadStep,
   'tokens.read': async () => (await import('./tokens-read.ts')).tokensReadStep,

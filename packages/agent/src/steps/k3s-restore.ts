@@ -8,7 +8,8 @@ import { DATASTORE_PATHS, K3S_SERVER_FOLDER, rollbackCopyPath } from '../host/re
 import { currentTokenFingerprint, readSnapshot, snapshotFile } from '../host/read/snapshots.ts'
 import { matchClaim, matchClaimOrEarlier } from './preconditions/claim.ts'
 import { restoreRollbackCopy } from './restore/bootstrap-files.ts'
-import { hasClusterResetUnit, removeClusterResetUnit, restoreEtcdSnapshot } from './restore/restore-etcd.ts'
+import { hasClusterResetUnit, removeClusterResetUnits, resetCluster } from './restore/cluster-reset.ts'
+import { checkRestoreFromLog, restoreFromLog } from './restore/restore-from-log.ts'
 import {
   applyServerUndoState,
   bytesToRestore,
@@ -108,6 +109,7 @@ const checkSnapshotFile = async (
 
 const checkPreconditions = async (host: HostReader, context: Context): Promise<BlockedCheck | null> => {
   const { snapshot: name } = context.params
+  if (name === undefined) return checkRestoreFromLog(host, context)
   const snapshot = await readSnapshot(host, name)
   if (snapshot === null) return blocked('snapshot.unknown', `this host has no complete snapshot ${name}`)
   const fault =
@@ -139,17 +141,26 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 const hasNewClaim = async (host: HostReader, { params }: Context): Promise<boolean> =>
   typeof (await matchClaim(host, params)) !== 'string'
 
+const replaceData = (host: HostWriter, context: Context): Promise<void> => {
+  const { snapshot: name, datastore } = context.params
+  if (name === undefined) return restoreFromLog(host, context)
+  const snapshot = snapshotFile({ name, datastore })
+  return datastore === 'etcd'
+    ? resetCluster(host, context, { snapshot })
+    : restoreSqliteSnapshot(host, context, snapshot)
+}
+
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
-  const { cluster, incarnation, seed, datastore } = context.params
+  const { cluster, incarnation, seed } = context.params
   if (!(await hasNewClaim(host, context))) {
-    if (datastore === 'etcd') await restoreEtcdSnapshot(host, context)
-    else await restoreSqliteSnapshot(host, context)
+    await replaceData(host, context)
+    await host.files.removeTree(restoreStagingDir(context))
     // Record that k3s has run here, so that the restored data isn't mistaken for the remains of an
     // interrupted first start.
     if (!(await host.files.has(HOST_PATHS.wasActive))) await host.files.write(HOST_PATHS.wasActive, '', 0o644)
     await writeClaim(host, { cluster, incarnation, seed })
   }
-  await removeClusterResetUnit(host, context)
+  await removeClusterResetUnits(host, context)
   return null
 }
 
@@ -163,11 +174,12 @@ const verify: StepModule<'k3s.restore'>['verify'] = async (host, context) => {
     (await isRestoredDbUntouched(host))
   if (isUnused && (await host.files.sha256(DATASTORE_PATHS.sqlite)) !== params.sha256)
     throw new DroverError('snapshot.damaged', `${DATASTORE_PATHS.sqlite} isn't the snapshot`)
-  return { objects: (await readSnapshot(host, params.snapshot))?.objects ?? 0, aside: rollbackDirOf(context) }
+  const snapshot = params.snapshot === undefined ? null : await readSnapshot(host, params.snapshot)
+  return { objects: snapshot?.objects ?? 0, aside: rollbackDirOf(context) }
 }
 
 const rollBackData = async (host: HostWriter, context: Context, hadData: boolean): Promise<void> => {
-  await removeClusterResetUnit(host, context)
+  await removeClusterResetUnits(host, context)
   if (await host.files.has(rollbackDirOf(context))) {
     await stopAndDisableServer(host)
     await host.files.removeTree(DATASTORE_PATHS.folder)

@@ -3,6 +3,8 @@ import * as z from 'zod'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { HOST_PATHS, readK3sStartRecord } from '../host/read/k3s-markers.ts'
 import { checkK3sStart } from './start/check.ts'
+import { syncShutdownDelay } from './start/shutdown-delay.ts'
+import { updateNodeAddress } from './start/node-address.ts'
 import { createRemovalWatch, prepareRejoinIfRemoved, recoverFromRemoval } from './start/rejoin.ts'
 import { noteK3sStart, undoK3sStart } from './start/undo.ts'
 import { POLLS_AFTER_RESTART, waitUntilK3sStable } from './k3s/wait-until-stable.ts'
@@ -55,6 +57,15 @@ const recoverAndRestart = async (host: HostWriter, context: Context, error: unkn
   await startK3sIfNeeded(host, startOf(context))
 }
 
+/** The network policy controller starts some seconds after the kubelet, and may have read the old address. */
+const POLLS_AFTER_MOVE = 15
+
+const finishMove = async (host: HostWriter, context: Context): Promise<void> => {
+  const { role, datastore } = context.params
+  if (role === 'server' && (await updateNodeAddress(host)))
+    await waitUntilK3sStable(host, context, { role, datastore, polls: POLLS_AFTER_MOVE })
+}
+
 const apply = async (host: HostWriter, context: Context): Promise<{ seconds: number; cured: boolean }> => {
   const { role, ca, certificates } = context.params
   if (ca !== undefined) await pinTokens(host, role, ca)
@@ -64,6 +75,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
   if (await needsCertificateRenewal(host, certificates))
     await renewCertificates(host, role, context.reportProgress)
   await prepareRejoinIfRemoved(host, context)
+  await syncShutdownDelay(host)
   const isFirst = !(await host.files.has(HOST_PATHS.wasActive))
   await startK3sIfNeeded(host, startOf(context))
   try {
@@ -72,6 +84,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
     await recoverAndRestart(host, context, error)
     await awaitStart(host, context)
   }
+  await finishMove(host, context)
   await saveTokenList(host, isFirst)
   await cleanUpOldFlannelBackend(host, isOtherFlannel)
   return { seconds: Math.round(context.elapsed() / 1000), cured: await wasFirstStartReset(host, context) }

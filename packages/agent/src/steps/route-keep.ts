@@ -1,4 +1,4 @@
-import { DroverError, FALLBACK_ROUTE } from '@drover/protocol'
+import { DroverError, FALLBACK_ROUTE, type HostFacts } from '@drover/protocol'
 import * as z from 'zod'
 import { hasDroverHeader } from '../core/k3s/install/unit.ts'
 import {
@@ -32,8 +32,14 @@ const isPersisted = async (host: HostReader, { params }: Context): Promise<boole
   return unit.enabled && !unit.stale && (await host.files.text(ROUTE_UNIT_FILE)) === renderRouteUnit(params)
 }
 
+/** With `always`, a real default route doesn't count. */
+const readRouteState = async (host: HostReader, { params }: Context): Promise<HostFacts['route']> => {
+  const routes = await readRoutes(host)
+  return defaultRouteState(params.always === true ? routes.filter(isDummyDefaultRoute) : routes)
+}
+
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  const state = defaultRouteState(await readRoutes(host))
+  const state = await readRouteState(host, context)
   if (state === 'real') return { is: 'satisfied', message: 'this host has a default route of its own' }
   const message = await findConflict(host)
   if (message !== null) return blocked('route.taken', message)
@@ -55,10 +61,10 @@ const note: StepModule<'route.keep'>['note'] = async (host, { order }) => {
 }
 
 /** Waits until the route unit has succeeded or failed. */
-const awaitUnit = async (host: HostReader, { signal }: Context): Promise<void> => {
-  await poll(host, { intervalMs: POLL_INTERVAL_MS, signal }, async () => {
+const awaitUnit = async (host: HostReader, context: Context): Promise<void> => {
+  await poll(host, { intervalMs: POLL_INTERVAL_MS, signal: context.signal }, async () => {
     const { active } = await host.units.state(FALLBACK_ROUTE.unit)
-    const state = defaultRouteState(await readRoutes(host))
+    const state = await readRouteState(host, context)
     return active === 'failed' || state === 'real' || (state === 'ours' && active === 'active')
   })
 }
@@ -74,7 +80,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 }
 
 const verify: StepModule<'route.keep'>['verify'] = async (host, context) => {
-  const route = defaultRouteState(await readRoutes(host))
+  const route = await readRouteState(host, context)
   if (route === 'none') {
     const { lines } = await host.units.log(FALLBACK_ROUTE.unit, '')
     throw new DroverError('step.tool', "the route didn't come up", { evidence: lines.slice(-20).join('\n') })

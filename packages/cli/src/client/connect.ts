@@ -24,6 +24,9 @@ const TCP_TIMEOUT_MS = 10_000
 /** No coordinator has answered. */
 export class UnreachableError extends CliError {}
 
+/** Something other than the profile's coordinator has answered at its address. */
+export class WrongServerError extends CliError {}
+
 /**
  * Handles a changed TLS key. Returns the updated profile if the coordinator proves with its signing key that
  * the presented pin is its own, and null otherwise.
@@ -63,12 +66,12 @@ export const connectPinned = async (profile: Profile, timeoutMs: number): Promis
   const currentProfile = found === profile.pin ? profile : await verifyNewPin(profile, found)
   if (currentProfile !== null) return { socket, currentProfile }
   socket.destroy()
-  throw new CliError(
+  throw new WrongServerError(
     1,
     `the server at ${profile.url} isn't the coordinator in your profile: its key has pin ${found}`,
     {
       remedy:
-        'Either something else is answering at this address, or the coordinator was set up again: compare the pin, then log in again with `drover login`.',
+        'If another machine has taken its address, drover status searches for it. If the coordinator was set up again, compare the pin, then log in again with `drover login`.',
     },
   )
 }

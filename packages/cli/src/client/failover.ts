@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import type { TLSSocket } from 'node:tls'
 import { isDeepStrictEqual } from 'node:util'
-import { COORDINATORS_HEADER, STANDBY_HEADER } from '@drover/protocol/wire'
+import { COORDINATORS_HEADER, REPLACED_BY_HEADER, STANDBY_HEADER } from '@drover/protocol/wire'
 import { CliError } from '../cli-error.ts'
 import { LOCAL_NETWORK_ADVICE, withLocalNetworkAdvice } from '../local-network.ts'
 import { connectPinned, connectTls, UnreachableError } from './connect.ts'
@@ -16,6 +16,11 @@ export type FailoverHooks = {
   readonly sleep: (ms: number) => Promise<void>
   readonly onPinChange?: (profile: Profile) => void
   readonly onUrlsChange?: (profile: Profile) => void
+  /**
+   * Called if the coordinator reports that it was replaced. Resolves with the profile of the new one, or
+   * null.
+   */
+  readonly onReplaced?: (profile: Profile, urls: readonly string[]) => Promise<Profile | null>
 }
 
 /** One request. `if-unread` repeats it only if no active coordinator can have received it. */
@@ -46,8 +51,8 @@ const MAX_PROBE_FAILURES = 2
 
 const urlsOf = ({ url, urls = [] }: Profile): readonly string[] => [...new Set([...urls, url])]
 
-const listedUrls = ({ headers }: IncomingMessage): readonly string[] =>
-  String(headers[COORDINATORS_HEADER] ?? '')
+const listedUrls = ({ headers }: IncomingMessage, header = COORDINATORS_HEADER): readonly string[] =>
+  String(headers[header] ?? '')
     .split(' ')
     .filter((url) => ProfileSchema.shape.url.safeParse(url).success && URL.canParse(url))
 
@@ -100,6 +105,26 @@ const interrupted = ({ message }: CliError): CliError =>
       'It may have received the request. A standby takes over within seconds: check with drover status, and run the command again if needed.',
   })
 
+/** Switches the session to the successor of a replaced coordinator. Resolves with false if it stays. */
+const leaveIfReplaced = async (
+  session: Session,
+  url: string,
+  response: IncomingMessage,
+): Promise<boolean> => {
+  if (response.headers[REPLACED_BY_HEADER] === undefined) return false
+  const urls = listedUrls(response, REPLACED_BY_HEADER)
+  const successor = (await session.hooks.onReplaced?.({ ...session.profile, url }, urls)) ?? null
+  if (successor === null || successor.url === url) return false
+  response.destroy()
+  session.profile = successor
+  return true
+}
+
+const replacedMiss = (url: string): Miss => ({
+  error: new CliError(1, `the coordinator at ${url} has been replaced`, { remedy: 'Run the command again.' }),
+  isStandby: true,
+})
+
 const tryUrl = async <T>(
   session: Session,
   { url, timeoutMs }: { readonly url: string; readonly timeoutMs: number },
@@ -111,6 +136,7 @@ const tryUrl = async <T>(
     isSent = true
     const response = await send(socket, { ...session.profile, url })
     if (response.headers[STANDBY_HEADER] !== undefined) return standbyMiss(session, url, response)
+    if (await leaveIfReplaced(session, url, response)) return replacedMiss(url)
     // An error may come from a load balancer, which lists no coordinators.
     if ((response.statusCode ?? 500) < 300) rememberUrls(session, url, response)
     return { value: await read({ ...session.profile, url }, response) }

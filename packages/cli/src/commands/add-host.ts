@@ -26,7 +26,7 @@ const nextLine = (hosts: readonly EnrolledHost[]): string => {
 }
 
 const addHosts = async (session: Session, names: readonly string[], options: HostOptions) => {
-  const checked = await checkHosts(session, names, options.coordinator)
+  const checked = await checkHosts(session, names, options)
   const coordinator = await findCoordinator(session, checked)
   if (coordinator === null)
     throw new CliError(1, 'there is no coordinator to add the hosts to', {

@@ -30,6 +30,7 @@ import { release } from './release.ts'
 import { releaseKey } from './release-key.ts'
 import { replace } from './replace.ts'
 import { declareOff } from './declare-off.ts'
+import { shutdown } from './shutdown.ts'
 import { drain, reboot, uncordon } from './maintenance.ts'
 import { restore } from './restore.ts'
 import { restoreCoordinator } from './restore-coordinator.ts'
@@ -70,6 +71,7 @@ const HOST: CommandEntry = {
     drain: { define: drain, short: 'drain', summary: 'move the pods off a host, and keep new ones away' },
     uncordon: { define: uncordon, short: 'uncordon', summary: 'let a drained host accept pods again' },
     reboot: { define: reboot, short: 'reboot', summary: 'reboot hosts or clusters without losing a quorum' },
+    shutdown: { define: shutdown, short: 'shutdown', summary: 'power a cluster off cleanly' },
     'declare-off': {
       define: declareOff,
       short: 'declare-off',

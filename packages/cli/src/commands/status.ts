@@ -2,7 +2,8 @@ import { Option } from 'commander'
 import { type ClusterResponse, formatNameList, type RouteResponse } from '@drover/protocol'
 import { sanitizeText } from '../sanitize-text.ts'
 import { CliError, nullOnCliError } from '../cli-error.ts'
-import { UnreachableError } from '../client/connect.ts'
+import { UnreachableError, WrongServerError } from '../client/connect.ts'
+import { followMovedCoordinator } from '../direct/moved-coordinator.ts'
 import { reportWithoutCoordinator } from '../direct/offline-status.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
@@ -21,6 +22,16 @@ import { watchStatus } from '../follow/watch-status.ts'
 import { nameArgument, outputOption } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 import { clustersToShow, isLargeFleet, unhealthyClustersIn } from '../queries/large-fleet.ts'
+import { usesFailover } from '../direct/set-up-failover.ts'
+
+/** A kubeconfig that can't be read mustn't hide the status. */
+const hasFailover = (io: Io, cluster: string): boolean => {
+  try {
+    return usesFailover(io.profile(), cluster, undefined)
+  } catch {
+    return false
+  }
+}
 
 const withRuns = (io: Io, clusters: readonly ClusterResponse[]): Promise<readonly ClusterStatus[]> =>
   Promise.all(clusters.map(async (cluster) => ({ cluster, run: await fetchClusterRun(io, cluster) })))
@@ -53,7 +64,11 @@ const buildStatusText = async (io: Io, name: string | undefined): Promise<string
   return [
     ...(overview === null ? [] : [renderLines(summaryLines(summariesOf(overview, name)), io.columns)]),
     ...statuses.map(({ cluster, run }) =>
-      renderClusterStatus(cluster, run, { now: io.now(), columns: io.columns }),
+      renderClusterStatus(cluster, run, {
+        now: io.now(),
+        columns: io.columns,
+        hasFailover: hasFailover(io, cluster.name),
+      }),
     ),
     ...(others === 0
       ? []
@@ -108,6 +123,8 @@ const printStatusOrCheckServers = async (io: Io, name: string | undefined): Prom
   try {
     await printStatus(io, name).finally(() => clearTimeout(notice))
   } catch (error) {
+    const mayHaveMoved = error instanceof UnreachableError || error instanceof WrongServerError
+    if (mayHaveMoved && (await followMovedCoordinator(io))) return printStatus(io, name)
     throw error instanceof UnreachableError ? await reportWithoutCoordinator(io, name, error) : error
   }
 }

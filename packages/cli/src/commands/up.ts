@@ -7,6 +7,7 @@ import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { bringUp } from '../up/bring-up.ts'
 import { readK3sFiles } from '../up/k3s-files.ts'
+import { parseNetworkOption } from '../up/node-network.ts'
 import { addHostOptions, commandLineOf, listOption, parseAdvertise, type UpOptions } from '../up/options.ts'
 import { reportCluster } from '../up/report.ts'
 import { withSession } from '../up/session.ts'
@@ -86,6 +87,11 @@ export const up: CliCommand = (command, io) => {
     .addOption(listOption('--k3s-binary <file>', "k3s binary, for hosts that can't download it"))
     .addOption(listOption('--k3s-images <file>', "image archive, for hosts that can't pull images"))
     .addOption(listOption('--advertise <address>', 'where hosts reach a new coordinator', parseAdvertise))
+    .option(
+      '--network <interface|cidr>',
+      "the network between a new cluster's nodes, such as a VPN's",
+      parseNetworkOption,
+    )
     .option('--no-firewall', "add no firewall to a new cluster, and open no port in the hosts' own")
     .option('--no-wireguard', "don't encrypt a new cluster's pod traffic between public addresses")
     .option('--adopt', 'take over the k3s cluster that already runs on the hosts')

@@ -4,10 +4,12 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { dirname, join, resolve } from 'node:path'
 import * as z from 'zod'
 import type { ClusterResponse } from '@drover/protocol'
+import { lanInterfaceOf, readLanAddresses } from '@drover/protocol/node'
 import type { Client } from '../client/client.ts'
 import { mainProfilePath } from '../client/contexts.ts'
 import type { Profile } from '../client/profile.ts'
-import { urlOf } from '../client/urls.ts'
+import { addressOf, urlOf } from '../client/urls.ts'
+import { withNewAddress } from '../ssh/destination.ts'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
 
 export const API_PORT = 6443
@@ -93,11 +95,47 @@ export const rememberHosts = (
   ignoringFileErrors(() => saveIfChanged(join(fleet, 'hosts.json'), JSON.stringify(all)))
 }
 
+const LanSchema = z.object({ iface: z.string().optional() })
+
+/** Returns the interface of this machine on whose own network the coordinator last answered. */
+export const readLanInterface = (fleet: string): string | undefined =>
+  readSaved(join(fleet, 'lan.json'), LanSchema)?.iface
+
+export const saveLanInterface = (fleet: string, iface: string | undefined): void =>
+  saveIfChanged(join(fleet, 'lan.json'), JSON.stringify({ iface }))
+
 export const readMembers = (folder: string): readonly KnownMember[] =>
   readSaved(join(folder, 'members.json'), MembersSchema) ?? []
 
 export const saveMembers = (folder: string, members: readonly KnownMember[]): void =>
   ignoringFileErrors(() => saveIfChanged(join(folder, 'members.json'), JSON.stringify(members)))
+
+const nodeAddressOf = (members: readonly KnownMember[], host: string): string | undefined => {
+  const [url] = members.find(({ name }) => name === host)?.urls ?? []
+  return url === undefined ? undefined : addressOf(url).ip
+}
+
+/** Updates the logins that name a member by a node address which has changed. */
+const followMovedHosts = (
+  fleet: string,
+  before: readonly KnownMember[],
+  now: readonly KnownMember[],
+): void => {
+  const known = readKnownHosts(fleet)
+  const moved = known.flatMap((host) => {
+    const [from, to] = [nodeAddressOf(before, host.name), nodeAddressOf(now, host.name)]
+    if (from === undefined || to === undefined || from === to) return []
+    const ssh = withNewAddress(host.ssh, { from, to })
+    const addresses = host.addresses.map((ip) => (ip === from ? to : ip))
+    return [{ ...host, ssh, addresses, hostname: host.hostname === from ? to : host.hostname }]
+  })
+  if (moved.length > 0)
+    rememberHosts(
+      fleet,
+      moved,
+      known.map(({ name }) => name),
+    )
+}
 
 export const rememberCluster = (fleet: string, { name, members }: ClusterResponse): void => {
   const all = members.map(({ host, role, ip, externalIps = [] }) => ({
@@ -106,7 +144,9 @@ export const rememberCluster = (fleet: string, { name, members }: ClusterRespons
     urls: [ip, ...externalIps].map((address) => urlOf(address, API_PORT)),
   }))
   const agents = all.filter(({ isServer }) => !isServer).slice(0, MAX_AGENTS)
-  saveMembers(clusterFolderOf(fleet, name), [...all.filter(({ isServer }) => isServer), ...agents])
+  const folder = clusterFolderOf(fleet, name)
+  followMovedHosts(fleet, readMembers(folder), all)
+  saveMembers(folder, [...all.filter(({ isServer }) => isServer), ...agents])
 }
 
 export const knownClusterNames = (fleet: string): readonly string[] =>
@@ -146,19 +186,17 @@ const rememberClusters = (fleet: string, clusters: readonly ClusterResponse[], i
 }
 
 /** Wraps a client, so that the servers of the clusters that any command reads are saved. */
-export const rememberingClusters = (client: Client, profile: Pick<Profile, 'key'>): Client => ({
+export const rememberingClusters = (client: Client, profile: Pick<Profile, 'key' | 'url'>): Client => ({
   ...client,
   call: async (name, ...given) => {
     const response = await client.call(name, ...given)
     const isList = name === 'cluster.list'
     if (isList || name === 'cluster.read')
-      ignoringFileErrors(() =>
-        rememberClusters(
-          fleetFolderOf(profile),
-          [response].flat() as ClusterResponse[],
-          isList && given.length === 0,
-        ),
-      )
+      ignoringFileErrors(() => {
+        const fleet = fleetFolderOf(profile)
+        rememberClusters(fleet, [response].flat() as ClusterResponse[], isList && given.length === 0)
+        saveLanInterface(fleet, lanInterfaceOf(profile.url, readLanAddresses()))
+      })
     return response
   },
 })

@@ -12,6 +12,7 @@ import {
   rememberHosts,
   rememberingClusters,
 } from './known-fleet.ts'
+import { parseDestination } from '../ssh/destination.ts'
 
 beforeEach(useEmptyConfig)
 
@@ -92,5 +93,32 @@ it('any list of clusters saves their servers, which get their ssh logins, and fo
       urls: ['https://192.0.2.1:6443', 'https://[2001:db8::1]:6443', 'https://one.example:6443'],
       ssh: { text: 'root@one', args: ['root@one'] },
     },
+  ])
+})
+
+it("a login by address follows its host's move, and keeps checking the host key that ssh knows", async () => {
+  const fleet = fleetFolderOf(profile)
+  const list = (...ips: string[]) => {
+    const members = ips.map((ip, index) => ({ host: ['one', 'two', 'three'][index], role: 'server', ip }))
+    return rememberingClusters({ call: async () => [{ name: 'home', members }] } as never, profile).call(
+      'cluster.list',
+    )
+  }
+  const logins = { one: 'root@192.0.2.1', two: 'ada@192.0.2.2:2222', three: 'three.example' }
+  const hosts = Object.entries(logins).map(([name, text]) => ({
+    ...host(name, text),
+    ssh: parseDestination(text),
+  }))
+  rememberHosts(fleet, hosts, Object.keys(logins))
+  await list('192.0.2.1', '192.0.2.2', '192.0.2.3')
+  await list('192.0.2.2', '192.0.2.1', '192.0.2.3')
+  await list('192.0.2.7', '192.0.2.1', '192.0.2.9')
+  expect(readKnownServers(clusterFolderOf(fleet, 'home')).map(({ ssh }) => ssh)).toEqual([
+    { text: 'root@192.0.2.7', args: ['-o', 'HostKeyAlias=192.0.2.1', 'root@192.0.2.7'] },
+    {
+      text: 'ada@192.0.2.1:2222',
+      args: ['-o', 'HostKeyAlias=[192.0.2.2]:2222', '-p', '2222', 'ada@192.0.2.1'],
+    },
+    { text: 'three.example', args: ['three.example'] },
   ])
 })

@@ -80,6 +80,26 @@ export const VERBOSE_OPTION = [
 const maxOutageMinutes = ({ phases }: PlanResponse): number =>
   phases.some(({ lines }) => lines.some(({ kind }) => kind === 'host.reboot')) ? 30 : 2
 
+/** A shutdown's run lasts until the hosts are on again, and its coordinator may go off before it can say so. */
+const isShutDown = (plan: PlanResponse, last: RunResponse, silentMs: number): boolean =>
+  last.waits.some(({ reason }) => reason.code === 'wait.shutdown.off') ||
+  (silentMs > SHUTDOWN_SILENCE_MS &&
+    plan.findings.some(({ said }) => said.code === 'finding.shutdown.coordinator'))
+
+const SHUTDOWN_SILENCE_MS = 10_000
+
+/** Shows a run's state. Returns true once it has ended. */
+const showRun = (
+  io: Io,
+  run: RunResponse,
+  { plan, screen }: { readonly plan: PlanResponse; readonly screen: RunDisplay },
+): boolean => {
+  screen.show(run)
+  printResult(io, { plan, run })
+  if (run.state === 'done') io.out(sanitizeText(`${runResultLines(run, plan).join('\n')}\n`))
+  return !isRunActive(run)
+}
+
 /**
  * Shows a run's progress, and what it is waiting for, until it ends. A terminal gets one updating line per
  * host, and a pipe one plain line per step. Both end with the result and the next command.
@@ -89,6 +109,7 @@ export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise
   const runProbes = createPortProber(io)
   const minutes = maxOutageMinutes(plan)
   let lastResponseAt = io.now()
+  let last: RunResponse | null = null
   for (;;) {
     const askedAt = io.now()
     const run = await fetchRun(io, id).catch((error: unknown) => {
@@ -101,15 +122,19 @@ export const followRun = async (io: Io, id: string, plan: PlanResponse): Promise
     const pauseMs = run === null ? POLL_INTERVAL_MS : pacedMs(POLL_INTERVAL_MS, io.now() - askedAt)
     if (run !== null) {
       lastResponseAt = io.now()
-      screen.show(run)
-      printResult(io, { plan, run })
-      if (run.state === 'done') io.out(sanitizeText(`${runResultLines(run, plan).join('\n')}\n`))
-      if (!isRunActive(run)) return throwUnlessDone(run)
+      last = run
+      if (showRun(io, run, { plan, screen })) return throwUnlessDone(run)
       await runProbes(run).catch((error: unknown) =>
         screen.showError(
           `couldn't report which ports this command reached: ${sanitizeLine(String(error))}\n`,
         ),
       )
+    }
+    if (last !== null && isShutDown(plan, last, io.now() - lastResponseAt)) {
+      io.out(
+        `The last host of ${plan.cluster} is powering off. Turn the hosts on in any order, and it returns by itself.\n`,
+      )
+      return last
     }
     await io.sleep(Math.min(pauseMs, MAX_PAUSE_MS))
   }

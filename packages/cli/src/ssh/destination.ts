@@ -27,3 +27,23 @@ export const parseDestination = (text: string): Destination => {
   const name = `${user === undefined ? '' : `${user}@`}${host.replaceAll(/[[\]]/g, '')}`
   return { text, args: [...(port === undefined ? [] : ['-p', port]), name] }
 }
+
+/**
+ * Returns a login for a host's new address, if it names the old one. ssh goes on checking the host key that
+ * it knows for the first address, even if another machine has that now.
+ */
+export const withNewAddress = (
+  login: Destination,
+  { from, to }: { readonly from: string; readonly to: string },
+): Destination => {
+  const options = login.args.slice(0, -1)
+  const name = login.args.at(-1) ?? ''
+  if (name.slice(name.lastIndexOf('@') + 1) !== from) return login
+  const port = options.includes('-p') ? options[options.indexOf('-p') + 1] : '22'
+  const alias = port === '22' ? from : `[${from}]:${port ?? ''}`
+  const hasAlias = options.some((option) => option.startsWith('HostKeyAlias='))
+  return {
+    text: login.text.replace(from, to),
+    args: [...(hasAlias ? [] : ['-o', `HostKeyAlias=${alias}`]), ...options, name.replace(from, to)],
+  }
+}

@@ -10,7 +10,13 @@ import { readHostNetworks } from './host-network.ts'
 import { hostsLackingNft, installNft } from './install-nft.ts'
 import { importK3sFiles, type K3sFile, missingBinaryProblems } from './k3s-files.ts'
 import { type Coordinator, findCoordinator } from './login.ts'
-import { checkNewCoordinator, type Machines, startNewCoordinator } from './new-coordinator.ts'
+import {
+  checkNewCoordinator,
+  type Machines,
+  startNewCoordinator,
+  withAdvertiseOnNetwork,
+} from './new-coordinator.ts'
+import { specWithNewAddresses, withKnownLogins } from './moved-hosts.ts'
 import type { UpOptions } from './options.ts'
 import { type Overview, renderOverview } from './overview.ts'
 import { planAgain, planCluster } from './plan-cluster.ts'
@@ -132,6 +138,7 @@ const enrolAndApply = async (
   throwProblems(session, [await upload], 'The hosts stay enrolled.')
   await followOpenRun(session, io, target)
   session.progress.stage('Planning')
+  const movedSpec = await specWithNewAddresses(session, io, { target, hosts })
   const inputs = {
     target,
     hosts,
@@ -139,6 +146,7 @@ const enrolAndApply = async (
     options,
     protection,
     coordinatorUrl: enrolment.url ?? coordinator.url,
+    movedSpec,
   }
   const first = await planCluster(io, inputs).catch((error: unknown) => explainVersion(session, error))
   const hasNewSecrets = options.yes !== true && (await askForMissingSecrets(session, io, first))
@@ -147,7 +155,8 @@ const enrolAndApply = async (
     plan,
     file: target.file,
     files,
-    isApproved,
+    // The overview has said nothing of a move.
+    isApproved: options.yes === true || (isApproved && movedSpec === undefined),
     areOwnFirewallsOpen: !options.firewall,
   })
   return { coordinator, target, hosts }
@@ -158,7 +167,7 @@ const withNewCoordinator = async (
   request: UpRequest,
   machines: Machines,
 ): Promise<UpResult> => {
-  const { options } = request
+  const options = withAdvertiseOnNetwork(request.options, machines)
   const { hosts, networks } = machines
   const expected = await chooseCluster(session, { io: null, known: [] }, request)
   const protection = await planProtection(session, { hosts, networks, target: expected, options })
@@ -180,7 +189,10 @@ const withNewCoordinator = async (
 /** Takes the hosts to a running cluster. Each stage finds out what is already done, so a rerun continues. */
 export const bringUp = async (session: Session, request: UpRequest): Promise<UpResult> => {
   const { names, options, files } = request
-  const checked = await checkHosts(session, names, options.coordinator)
+  const checked = await checkHosts(session, names, {
+    coordinator: options.coordinator,
+    withLogins: (typed) => withKnownLogins(session.progress.io, typed),
+  })
   const { hosts } = checked
   throwProblems(session, [...stoppedK3sProblems(hosts), ...missingBinaryProblems(files, hosts)])
   checkRunningK3s(hosts, request)

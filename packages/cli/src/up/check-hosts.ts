@@ -101,14 +101,20 @@ export const reachHosts = async (
   return Promise.all(logins.map(async (login) => (login instanceof CliError ? login : inspect(login))))
 }
 
+type CheckOptions = {
+  readonly coordinator?: string | undefined
+  /** Replaces what the user typed with saved logins. */
+  readonly withLogins?: (typed: readonly Destination[]) => Promise<readonly Destination[]>
+}
+
 /** Connects to all hosts and reads their facts, without changing any. Throws with the problems of all. */
 export const checkHosts = async (
   session: Session,
   names: readonly string[],
-  coordinator: string | undefined,
+  { coordinator, withLogins = async (typed) => typed }: CheckOptions,
 ): Promise<CheckedHosts> => {
   const all = coordinator === undefined || names.includes(coordinator) ? names : [...names, coordinator]
-  const results = await reachHosts(session, all.map(parseDestination))
+  const results = await reachHosts(session, await withLogins(all.map(parseDestination)))
   const listed = results.slice(0, names.length).filter((host): host is SshHost => !(host instanceof CliError))
   const checked = throwProblems<SshHost>(session, [
     ...results,

@@ -61,6 +61,15 @@ const contradictedOption = (text: string, { k3sVersion, servers }: UpOptions, fi
   return image && { flag: '--k3s-images', spec: `doesn't list ${image.name} (SHA-256 ${image.sha256})` }
 }
 
+const contradictedNetwork = (text: string, { network }: UpOptions) => {
+  const node = parseDocument(text, { schema: 'failsafe' }).getIn(['network', 'node'])
+  if (network === undefined || network === node) return undefined
+  return {
+    flag: '--network',
+    spec: typeof node === 'string' ? `has network.node ${node}` : 'has no network.node',
+  }
+}
+
 const contradictedOptOut = (text: string, options: UpOptions) => {
   const { firewall, wireguard } = protectionIn(text)
   if (firewall && !options.firewall) return { flag: '--no-firewall', spec: 'has a firewall' }
@@ -78,7 +87,9 @@ const checkOptionsFit = (
   const found =
     text === undefined
       ? undefined
-      : (contradictedOption(text, options, files) ?? contradictedOptOut(text, options))
+      : (contradictedOption(text, options, files) ??
+        contradictedOptOut(text, options) ??
+        contradictedNetwork(text, options))
   if (found === undefined) return
   throw new CliError(
     2,

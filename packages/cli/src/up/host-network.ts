@@ -73,10 +73,14 @@ const HOST_FIREWALLS = ['ufw', 'firewalld', 'iptables'] as const
 /** A firewall in which Drover can open ports. `iptables` stands for rules that are loaded at boot. */
 export type HostFirewall = (typeof HOST_FIREWALLS)[number]
 
+export type InterfaceAddress = { readonly iface: string; readonly cidr: string; readonly isLeased: boolean }
+
 /** What decides how a host is protected. It is read before anything is changed. */
 export type HostNetwork = {
   /** With their prefix length, and without those of containers and VPNs. */
   readonly addresses: readonly string[]
+  /** The IPv4 addresses, those of VPNs included. */
+  readonly interfaces: readonly InterfaceAddress[]
   /** The destinations of the IPv4 routes, other than the default. */
   readonly routes: readonly string[]
   /** The ports that sshd listens on. That of this connection comes first. */
@@ -119,6 +123,7 @@ has() { command -v "$1" >/dev/null; }
 exec 2>/dev/null
 virtual='^(lo$|cni|flannel|kube-|veth|docker|br-|virbr|cali|lxc|lxd|incus|podman|cilium|nodelocaldns|dummy|drover|tailscale|zt|wg|tun|tap)'
 ip -o address show scope global | awk -v skip="$virtual" '$2 !~ skip { print ($5 == "peer" ? $4 ($3 == "inet" ? "/32" : "/128") : $4) }' | fact address
+ip -o -4 address show scope global | awk '$2 !~ /^(cni|flannel|kube-|docker)/ { print $2, $4 ($5 == "peer" ? "/32" : ""), / dynamic / }' | fact interface
 ip -4 route show | awk '$1 ~ /\// { print $1 }' | fact route
 ss -Hltunp | awk '$5 !~ /^(127\.|\[::1\]|\[::ffff:127\.|\[fe80)/ { n = split($5, part, ":"); print part[n] "/" $1, $7 }' | fact listener
 cat /etc/ssh/ssh_host_ed25519_key.pub /etc/ssh/ssh_host_*_key.pub | head -n 1 | cut -d' ' -f1,2 | fact hostKey
@@ -165,6 +170,9 @@ export const parseHostNetwork = (output: string, sshConnection: string): HostNet
   const loaded = firewalls.length === 0 ? all('loaded').map((rule) => `the iptables rule "${rule}"`) : []
   return {
     addresses: all('address').filter((address) => /^[\da-f.:]+\/\d+$/.test(address)),
+    interfaces: all('interface')
+      .map((line) => line.split(' '))
+      .map(([iface = '', cidr = '', isLeased]) => ({ iface, cidr, isLeased: isLeased === '1' })),
     routes: all('route').filter((route) => /^[\d.]+\/\d+$/.test(route)),
     sshPorts,
     sshClient: sshClient.replace(/^::ffff:(?=\d+\.)/, ''),

@@ -62,10 +62,11 @@ done`)
 
 /** Throws unless the coordinator at the URL has the pinned key, and accepts the token. */
 const loginAt = async (io: Io, credentials: Credentials, url: string): Promise<Login> => {
-  const client = rememberingClusters(createClient({ ...credentials, url }, io), credentials)
+  const target = { ...credentials, url }
+  const client = rememberingClusters(createClient(target, io), target)
   const { epoch } = await client.call('health.read')
   await client.call('cluster.list')
-  const profile = { ...credentials, url, epoch }
+  const profile = { ...target, epoch }
   return { io: overrideIo(io, { client: () => client, profile: () => profile }), url, tunnel: null, profile }
 }
 

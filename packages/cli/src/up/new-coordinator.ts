@@ -1,13 +1,14 @@
 import { existsSync } from 'node:fs'
 import { CliError } from '../cli-error.ts'
 import type { SshHost } from './check-hosts.ts'
-import { chooseAddresses } from './choose-addresses.ts'
+import { chooseAddresses, ipOf } from './choose-addresses.ts'
 import { closeUnusedPort, openCoordinatorPort } from './coordinator-port.ts'
 import { foreignHostProblem } from './enrol-hosts.ts'
 import type { HostFirewall, HostNetworks } from './host-network.ts'
 import { findRelease, installCoordinator, type Release, releaseProblems } from './install-coordinator.ts'
 import { type Coordinator, type CoordinatorPlace, logIn } from './login.ts'
-import { addressOf } from '../client/urls.ts'
+import { nodeAddressOf } from './node-network.ts'
+import { addressOf, urlOf } from '../client/urls.ts'
 import { COORDINATOR_PORT, type UpOptions } from './options.ts'
 import { type Session, throwProblems } from './session.ts'
 
@@ -32,6 +33,16 @@ const withAddresses = async (
   session.progress.stage(`Checking that the hosts can reach ${host.label}`)
   const { advertise, fromHere } = await chooseAddresses(session, { host, hosts }, given)
   return { ...planned, advertise, urls: fromHere === null ? [] : [fromHere] }
+}
+
+/** With `--network`, the hosts also reach a coordinator that is on that network through it. */
+export const withAdvertiseOnNetwork = (options: UpOptions, { host, networks }: Machines): UpOptions => {
+  const own = networks.get(host)
+  if (options.network === undefined || options.advertise.length > 0 || own === undefined) return options
+  const address = nodeAddressOf([host, own], options.network)
+  return address === undefined
+    ? options
+    : { ...options, advertise: [urlOf(ipOf(address.cidr), COORDINATOR_PORT)] }
 }
 
 export type Machines = {

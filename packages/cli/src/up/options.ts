@@ -24,6 +24,8 @@ export type UpOptions = HostOptions & {
   readonly k3sBinary: readonly string[]
   readonly k3sImages: readonly string[]
   readonly advertise: readonly string[]
+  /** An interface or a CIDR. */
+  readonly network?: string
   readonly recoveryKeyFile?: string
   readonly adopt?: boolean
   readonly alertUrl?: string

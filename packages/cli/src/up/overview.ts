@@ -6,6 +6,7 @@ import type { Target } from './choose-cluster.ts'
 import type { Enrolment } from './enrol-hosts.ts'
 import { describeK3sVersion, untestedVersionWarning } from './k3s-version.ts'
 import type { NewCoordinator } from './new-coordinator.ts'
+import { leaseNote } from './node-network.ts'
 import { addressOf } from '../client/urls.ts'
 import type { UpOptions } from './options.ts'
 import { FIREWALL_NAMES, protectionLines } from './protection-lines.ts'
@@ -76,11 +77,12 @@ export const renderOverview = (overview: Overview, columns: number): string => {
         ]),
   ]
   const table = alignColumns([['HOST', 'HOSTNAME', 'ARCH', 'ROLE'], ...rows], columns)
-  const warning = untestedVersionWarning(overview.target, overview.options)
+  const { joining, chosen } = overview.protection
+  const servers = joining.filter(([host]) => roleOf(overview, host) === 'k3s server')
+  const notes = [
+    leaseNote(servers, chosen?.nodeNetwork),
+    untestedVersionWarning(overview.target, overview.options),
+  ].flatMap((note) => (note === null ? [] : ['', note]))
   const list = steps.map((step) => `  - ${step}`)
-  return sanitizeText(
-    ['', ...table, '', 'Drover will:', ...list, ...(warning === null ? [] : ['', warning]), '', ''].join(
-      '\n',
-    ),
-  )
+  return sanitizeText(['', ...table, '', 'Drover will:', ...list, ...notes, '', ''].join('\n'))
 }

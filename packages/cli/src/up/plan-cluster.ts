@@ -23,7 +23,7 @@ import { planWithDefaultVersion } from './k3s-version.ts'
 import { addressOf } from '../client/urls.ts'
 import type { UpOptions } from './options.ts'
 import { ANYWHERE, type Protection } from './protection.ts'
-import { defaultServerCount, renderSpec, withAgents } from './spec-text.ts'
+import { defaultServerCount, editedText, renderSpec, withAgents } from './spec-text.ts'
 
 /** Lists the image archives of each architecture for which the spec has none. */
 const addImages = (doc: Document, files: readonly K3sFile[]): void => {
@@ -50,8 +50,7 @@ export const withK3sFiles = (text: string, files: readonly K3sFile[], isApproved
   doc.setIn(['k3s', 'version'], binary.version)
   doc.setIn(['k3s', 'origin'], 'cache')
   addImages(doc, files)
-  const edited = doc.toString({ flowCollectionPadding: false, lineWidth: 0 })
-  return text.includes('\r\n') ? edited.replaceAll(/\r?\n/g, '\r\n') : edited
+  return editedText(doc, text)
 }
 
 export type ClusterInputs = {
@@ -62,6 +61,8 @@ export type ClusterInputs = {
   readonly protection: Protection
   /** The URL at which the hosts reach the coordinator. */
   readonly coordinatorUrl: string
+  /** The text of the spec with the hosts' new addresses, if any has moved. */
+  readonly movedSpec?: string | undefined
 }
 
 /** The names and addresses, other than its node address, at which this machine may reach a server. */
@@ -93,8 +94,8 @@ const newSpec = (inputs: ClusterInputs, version: string): string => {
   const count = options.servers ?? defaultServerCount(hosts.length)
   const names = hosts.map(({ host }) => host.name)
   const machines = hosts.map(({ ssh }) => ssh)
-  const { privateNetwork = null, wireguard = false, firewall = null } = protection.chosen ?? {}
-  const nodeNetwork = privateNetwork ?? nodeNetworkOf(machines, coordinatorUrl)
+  const { wireguard = false, firewall = null } = protection.chosen ?? {}
+  const nodeNetwork = protection.chosen?.nodeNetwork ?? nodeNetworkOf(machines, coordinatorUrl)
   return renderSpec({
     cluster: target.name,
     version,
@@ -191,7 +192,7 @@ const planExistingSpec = async (io: Io, inputs: ClusterInputs, existing: string)
 /** Writes or extends the spec, and plans it. A spec that the coordinator rejects isn't written. */
 export const planCluster = async (io: Io, inputs: ClusterInputs): Promise<PlanResponse> => {
   const { target, options } = inputs
-  const existing = target.written ?? target.approved?.text
+  const existing = inputs.movedSpec ?? target.written ?? target.approved?.text
   if (existing === undefined && options.adopt === true) return planAdoption(io, inputs)
   const { text, plan } =
     existing === undefined ? await planNewSpec(io, inputs) : await planExistingSpec(io, inputs, existing)

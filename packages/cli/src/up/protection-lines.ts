@@ -20,16 +20,16 @@ const namesOf = (hosts: readonly NetworkedHost[]): string => formatNameList(host
 /** Continues an item of the overview's list on further lines. */
 const withDetails = (item: string, details: readonly string[]): string => [item, ...details].join('\n      ')
 
-const networkLines = ({
-  privateNetwork,
-  isOnPublicAddresses,
-  wireguard,
-}: NewProtection): readonly string[] => {
-  if (privateNetwork !== null) return [`connect the nodes over their private network ${privateNetwork}`]
-  if (!isOnPublicAddresses) return []
-  return wireguard
-    ? ['encrypt pod traffic with WireGuard, because nodes use public addresses (to opt out: --no-wireguard)']
-    : ['leave pod traffic between hosts unencrypted, although nodes use public addresses']
+const networkLines = ({ nodeNetwork, isOnPublicAddresses, wireguard }: NewProtection): readonly string[] => {
+  const kind = isOnPublicAddresses ? 'network' : 'private network'
+  const chosen = nodeNetwork === null ? [] : [`connect the nodes over their ${kind} ${nodeNetwork}`]
+  if (!isOnPublicAddresses) return chosen
+  return [
+    ...chosen,
+    wireguard
+      ? 'encrypt pod traffic with WireGuard, because nodes use public addresses (to opt out: --no-wireguard)'
+      : 'leave pod traffic between hosts unencrypted, although nodes use public addresses',
+  ]
 }
 
 const firewallLine = (

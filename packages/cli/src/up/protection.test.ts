@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { SshHost } from './check-hosts.ts'
 import { type HostNetwork, parseHostNetwork } from './host-network.ts'
+import { leaseNote, missingNetworkProblems, parseNetworkOption } from './node-network.ts'
 import { privateCandidates } from './private-network.ts'
 import { ANYWHERE, chooseProtection, type NetworkedHost, protectionIn } from './protection.ts'
 
@@ -10,7 +11,7 @@ const networkOf = (...facts: readonly string[]): HostNetwork =>
     '192.0.2.7 50000 10.0.0.11 22\n',
   ) as HostNetwork
 const hostWith = (addresses: readonly string[], ...facts: readonly string[]): NetworkedHost => [
-  { facts: { addresses } } as SshHost,
+  { label: addresses[0], facts: { addresses } } as SshHost,
   networkOf(...addresses.map((address) => `address=${address}`), ...facts),
 ]
 const DEFAULTS = { firewall: true, wireguard: true }
@@ -112,5 +113,33 @@ it('reads what an existing spec asks of its hosts', () => {
   expect(protectionIn('firewall: {admins: []}\noptions: {flannel-backend: wireguard-native}')).toEqual({
     firewall: true,
     wireguard: true,
+  })
+})
+
+describe('the network between the nodes', () => {
+  const leased = hostWith(
+    ['192.168.1.5/24'],
+    'interface=eth0 192.168.1.5/24 1',
+    'interface=wg0 10.8.0.5/24 0',
+  )
+  const fixed = hostWith(['203.0.113.6/24'], 'interface=eth0 203.0.113.6/24 0')
+
+  it('decides which servers are named for their DHCP lease', () => {
+    expect(leaseNote([leased, fixed], null)).toMatch(/^192.168.1.5\/24 has its address from DHCP/)
+    expect(['wg0', '10.8.0.0/24'].map((network) => leaseNote([leased], network))).toEqual([null, null])
+  })
+
+  it('must be on every host', () =>
+    expect(missingNetworkProblems([leased, fixed], 'wg0').map(({ message }) => message)).toEqual([
+      '203.0.113.6/24 has no IPv4 address on wg0; it has 203.0.113.6/24 on eth0',
+    ]))
+
+  it('gets WireGuard if it is chosen and public', () =>
+    expect(chooseProtection([leased, fixed], 'eth0', DEFAULTS)).toMatchObject({ wireguard: true }))
+
+  it('is an interface or an IPv4 network', () => {
+    expect(['tailscale0', '10.8.0.5/24'].map(parseNetworkOption)).toEqual(['tailscale0', '10.8.0.0/24'])
+    for (const text of ['', '10.8.0.5', '10.8.0.0/33', 'fd00::/64', 'eth0; reboot'])
+      expect(() => parseNetworkOption(text)).toThrow('is neither an interface nor an IPv4 network')
   })
 })

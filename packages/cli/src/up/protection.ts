@@ -8,6 +8,7 @@ import { ipOf } from './choose-addresses.ts'
 import type { Target } from './choose-cluster.ts'
 import type { HostNetwork, HostNetworks } from './host-network.ts'
 import { nftInstallCommand } from './install-nft.ts'
+import { missingNetworkProblems, nodeAddressOf } from './node-network.ts'
 import type { UpOptions } from './options.ts'
 import { CLUSTER_RANGES, findPrivateNetwork } from './private-network.ts'
 import { type Session, throwProblems } from './session.ts'
@@ -18,7 +19,8 @@ export type NewFirewall = { readonly admins: readonly string[]; readonly ssh: re
 
 /** How a new spec keeps strangers out. */
 export type NewProtection = {
-  readonly privateNetwork: string | null
+  /** The value of `network.node`: the user's choice, or a private network between hosts with public addresses. */
+  readonly nodeNetwork: string | null
   /** True if a node's address is public. */
   readonly isOnPublicAddresses: boolean
   readonly wireguard: boolean
@@ -59,20 +61,24 @@ const adminsOf = (networks: readonly HostNetwork[]): readonly string[] => {
   ])
 }
 
-/** Decides on the firewall and on encryption, once it is known whether the hosts share a private network. */
+/** Decides on the firewall and on encryption, once it is known on which network the nodes are. */
 export const chooseProtection = (
   hosts: readonly NetworkedHost[],
-  privateNetwork: string | null,
+  nodeNetwork: string | null,
   options: Pick<UpOptions, 'firewall' | 'wireguard'>,
 ): NewProtection => {
   const networks = hosts.map(([, network]) => network)
-  const isOnPublicAddresses = privateNetwork === null && hosts.some(isPublicByDefault)
+  const isOnPublicAddresses = hosts.some((host) =>
+    nodeNetwork === null
+      ? isPublicByDefault(host)
+      : isPublicAddress(ipOf(nodeAddressOf(host, nodeNetwork)?.cidr ?? '')),
+  )
   const needsFirewall = networks.some((one) => publicAddressOf(one) !== undefined || one.firewalls.length > 0)
   const ssh = [...new Set(networks.flatMap(({ sshPorts }) => sshPorts))]
   // A single host gets WireGuard for the sake of later ones, so it isn't refused for lacking it.
   const isWireguardUseful = networks.length > 1 || networks[0]?.hasWireguard === true
   return {
-    privateNetwork,
+    nodeNetwork,
     isOnPublicAddresses,
     wireguard: options.wireguard && isOnPublicAddresses && isWireguardUseful,
     firewall: options.firewall && needsFirewall ? { admins: adminsOf(networks), ssh } : null,
@@ -138,6 +144,20 @@ const forExistingSpec = (session: Session, joining: readonly NetworkedHost[], te
   return { joining, chosen: null, hasFirewall: firewall }
 }
 
+const chooseNodeNetwork = async (
+  session: Session,
+  hosts: readonly NetworkedHost[],
+  { network }: UpOptions,
+): Promise<string | null> => {
+  if (network !== undefined) {
+    throwProblems(session, missingNetworkProblems(hosts, network))
+    return network
+  }
+  if (hosts.length < 2 || !hosts.some(isPublicByDefault)) return null
+  session.progress.stage('Looking for a private network between the hosts')
+  return findPrivateNetwork(hosts)
+}
+
 /** Decides how the joining `hosts` are protected, and throws if one of them can't be. Changes nothing. */
 export const planProtection = async (
   session: Session,
@@ -147,13 +167,7 @@ export const planProtection = async (
   const joining = [...networks].filter(([host]) => hosts.includes(host))
   const text = target.written ?? target.approved?.text
   if (text !== undefined) return forExistingSpec(session, joining, text)
-  const isWorthSearching = joining.length > 1 && joining.some(isPublicByDefault)
-  if (isWorthSearching) session.progress.stage('Looking for a private network between the hosts')
-  const chosen = chooseProtection(
-    joining,
-    isWorthSearching ? await findPrivateNetwork(joining) : null,
-    options,
-  )
+  const chosen = chooseProtection(joining, await chooseNodeNetwork(session, joining, options), options)
   const choices = `Or connect the hosts by a private network. Or, to send pod traffic unencrypted: ${session.commandLine} --no-wireguard`
   const optOut = `run: ${session.commandLine} --no-firewall`
   throwProblems(session, [

@@ -17,7 +17,7 @@ export const parseReplacement = (text: string): string =>
 
 /** Enrols a machine, and returns its name as a host. */
 export const enrolOverSsh = async (session: Session, login: string, io: Io): Promise<string> => {
-  const { hosts } = await checkHosts(session, [login], undefined)
+  const { hosts } = await checkHosts(session, [login], {})
   const [enrolled] = await withEnrolment(session, { io, hosts, label: [] }, (one) =>
     enrolHosts(session, io, one),
   )

@@ -1,5 +1,5 @@
 import { SPEC_SCHEMA_COMMENT } from '@drover/protocol'
-import { isMap, isSeq, parseDocument, Scalar, stringify } from 'yaml'
+import { type Document, isMap, isSeq, parseDocument, Scalar, stringify } from 'yaml'
 import type { K3sFile } from './k3s-files.ts'
 import type { NewFirewall } from './protection.ts'
 
@@ -36,18 +36,20 @@ const imageLines = (files: readonly K3sFile[]): readonly string[] => {
   return lines.length === 0 ? [] : ['  images:', ...lines]
 }
 
-const networkLines = ({
-  nodeNetwork,
-  wireguard,
-}: Pick<NewSpec, 'nodeNetwork' | 'wireguard'>): readonly string[] => {
-  const lines = [
-    ...(nodeNetwork === null
-      ? []
-      : [commented(`  node: ${nodeNetwork}`, 'the network on which the hosts reach each other')]),
-    ...(wireguard ? [commented('  flannel: wireguard-native', 'encrypts pod traffic between hosts')] : []),
-  ]
-  return lines.length === 0 ? [] : ['network:', ...lines]
-}
+const networkLines = (
+  { nodeNetwork, wireguard }: Pick<NewSpec, 'nodeNetwork' | 'wireguard'>,
+  isSingle: boolean,
+): readonly string[] => [
+  'network:',
+  commented('  followAddresses: true', 'a host that gets a new address is moved to it automatically'),
+  ...(isSingle
+    ? [commented('  standalone: true', 'the only host starts its pods even without a network')]
+    : []),
+  ...(nodeNetwork === null
+    ? []
+    : [commented(`  node: ${flow(nodeNetwork)}`, 'the network on which the hosts reach each other')]),
+  ...(wireguard ? [commented('  flannel: wireguard-native', 'encrypts pod traffic between hosts')] : []),
+]
 
 const firewallLines = ({
   admins,
@@ -100,7 +102,8 @@ export const renderSpec = ({
     ...(servers.length + agents.length > 1
       ? [commented('workloadFailover: true', 'DNS, ingress and applications outlive a dead host')]
       : []),
-    ...networkLines({ nodeNetwork, wireguard }),
+    commented('shutdownGraceSeconds: 60', 'how long a poweroff or reboot waits for pods to stop'),
+    ...networkLines({ nodeNetwork, wireguard }, servers.length + agents.length === 1),
     ...(tlsSans.length === 0
       ? []
       : [commented(`tlsSans: ${flow(tlsSans)}`, 'more addresses at which kubectl may reach the API')]),
@@ -110,6 +113,12 @@ export const renderSpec = ({
 
 const quotedIfNeeded = (name: string): Scalar =>
   Object.assign(new Scalar(name), flow(name) === name ? {} : { type: Scalar.QUOTE_DOUBLE })
+
+/** Writes an edited spec with the line endings of its original text. */
+export const editedText = (doc: Document, original: string): string => {
+  const edited = doc.toString(FLOW)
+  return original.includes('\r\n') ? edited.replaceAll(/\r?\n/g, '\r\n') : edited
+}
 
 /** Adds hosts to `agents.names`, and keeps the comments. Returns null if `agents` has another form. */
 export const withAgents = (text: string, names: readonly string[]): string | null => {
@@ -123,6 +132,5 @@ export const withAgents = (text: string, names: readonly string[]): string | nul
   const listed = agents.get('names')
   if (!isSeq(listed)) return null
   listed.items.push(...names.map(quotedIfNeeded))
-  const edited = doc.toString(FLOW)
-  return text.includes('\r\n') ? edited.replaceAll(/\r?\n/g, '\r\n') : edited
+  return editedText(doc, text)
 }

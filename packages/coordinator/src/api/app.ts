@@ -1,7 +1,7 @@
 import type { Server } from 'node:https'
 import { fastify, type FastifyHttpsOptions } from 'fastify'
 import { serializerCompiler, validatorCompiler, type ZodTypeProvider } from 'fastify-type-provider-zod'
-import { COORDINATORS_HEADER } from '@drover/protocol/wire'
+import { COORDINATORS_HEADER, REPLACED_BY_HEADER } from '@drover/protocol/wire'
 import { useSlowReaderTimeout } from './middleware/slow-reader-timeout.ts'
 import { useBodyTimeout } from './middleware/body-timeout.ts'
 import { limitConnections } from './middleware/connection-limits.ts'
@@ -20,11 +20,12 @@ import type { Api } from './types.ts'
 import type { Context } from '../fleet/context.ts'
 import { HTTP_SERVER_LIMITS } from '../fleet/hub/policy.ts'
 
-/** On PostgreSQL, lists the addresses that clients try after a failover. */
-const useCoordinatorsHeader = (app: Api, { state, settings }: Pick<Context, 'state' | 'settings'>): void => {
-  if (state.coordinators.size === 0) return
-  app.addHook('onRequest', async (_request, reply) => {
-    reply.raw.setHeader(COORDINATORS_HEADER, settings.advertise.join(' '))
+/** Names the other coordinators: those on PostgreSQL to try after a failover, and one that has replaced this. */
+const useCoordinatorsHeaders = (app: Api, { state, settings }: Pick<Context, 'state' | 'settings'>): void => {
+  app.addHook('onRequest', async (_request, { raw }) => {
+    const { superseded } = state.recovery
+    if (state.coordinators.size > 0) raw.setHeader(COORDINATORS_HEADER, settings.advertise.join(' '))
+    if (superseded !== null) raw.setHeader(REPLACED_BY_HEADER, superseded.endpoints.join(' ') || 'unknown')
   })
 }
 
@@ -60,7 +61,7 @@ export const buildApp = async (context: Context, limits: ApiLimits = API_LIMITS)
   limitConnections(app.server, limits.connections)
   useBodyTimeout(app)
   useSlowReaderTimeout(app)
-  useCoordinatorsHeader(app, context)
+  useCoordinatorsHeaders(app, context)
   useApiLevel(app, context)
   useOriginCheck(app, context)
   useAuthorization(app, context, limits)

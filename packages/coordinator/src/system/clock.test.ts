@@ -8,7 +8,7 @@ import {
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
 import { createMonotonicClock } from './clock.ts'
-import { runWithClockChangeRestart } from '../app/startup/restart-on-clock-change.ts'
+import { runWithRestarts } from '../app/startup/restart-on-change.ts'
 
 const HOUR_MS = 3_600_000
 const fixture = {} as { coordinator: TestCoordinator; token: string }
@@ -76,11 +76,11 @@ it('restarts an idle coordinator after the system clock was changed', async () =
     done.push('start')
     return { context, stop: async () => void done.push('stop') }
   }
-  const following = await runWithClockChangeRestart({ begin, failed: () => undefined })
-  await following.look()
+  const following = await runWithRestarts({ begin, failed: () => undefined })
+  await following.check()
   expect(done).toEqual(['start'])
   clock.set(-HOUR_MS)
-  await following.look()
+  await following.check()
   expect(done).toEqual(['start', 'stop', 'start'])
   await following.stop()
   expect(done).toEqual(['start', 'stop', 'start', 'stop'])

@@ -56,6 +56,7 @@ export type DataDir = ReturnType<typeof dataDirAt> & {
 export const dataDirAt = (root: string) => ({
   root,
   settings: join(root, 'config.json'),
+  advertisedInterfaces: join(root, 'advertised-interfaces.json'),
   database: join(root, 'drover.db'),
   removed: join(root, 'removed'),
   sharedRevisions: join(root, 'shared-revisions.json'),

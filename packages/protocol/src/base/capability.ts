@@ -132,6 +132,15 @@ export const Capability = {
   hostLoss: 14,
   /** From level 14, a server's Drover agent marks the Node of a host that is off as out of service. */
   outOfService: 14,
+
+  /** From level 15 (0.19.0), a server's Drover agent restores its cluster from the log of its etcd member. */
+  clusterMove: 15,
+  /** From level 15, the firewall's admin networks follow a host to another private network. */
+  movingAdmins: 15,
+  /** From level 15, the Drover agent keeps the fallback route beside a real one. */
+  standalone: 15,
+  /** From level 15, the Drover agent powers its host off, and lets pods stop before any shutdown. */
+  shutdown: 15,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -257,6 +257,13 @@ export const STEP_ERRORS = {
     remedy:
       'The message says what it was waiting for; `drover logs HOST` for the joining server shows more. Check that the servers can reach each other on TCP 2379 and 2380, then run `drover retry RUN`.',
   },
+  'etcd.log-changed': {
+    status: 409,
+    retryable: false,
+    cause:
+      "etcd has run again since its cluster's move was planned, so another server may have newer writes.",
+    remedy: 'No data was changed. Plan the move again with `drover apply CLUSTER`.',
+  },
   'etcd.remove': {
     status: 409,
     retryable: true,

@@ -92,3 +92,9 @@ export const etcdPeersFact = defineFactWithView({
   bare: null,
   view: () => null,
 })
+
+/** The new incarnation for which `etcd.stop` has stopped the host's member. Absent if k3s may start again. */
+export const etcdStoppedFact = defineFact({
+  schema: z.lazy(() => z.int().min(2).optional()),
+  bare: undefined,
+})

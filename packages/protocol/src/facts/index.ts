@@ -11,13 +11,13 @@ import {
   podsUnreadyAfterUpgradeFact,
 } from './k3s.ts'
 import { k3sConfigFact, sysctlsFact, trustedCaFact } from './config.ts'
-import { etcdFact, etcdFullFact, etcdPeersFact } from './etcd.ts'
+import { etcdFact, etcdFullFact, etcdPeersFact, etcdStoppedFact } from './etcd.ts'
 import { failoverGapsFact } from './failover.ts'
 import { firewallFact } from './firewall.ts'
 import { healthFact } from './health.ts'
 import { installablePackagesFact, osUpdatesFact, rebootPendingFact } from './os-updates.ts'
 import { manifestsFact } from './manifests.ts'
-import { defaultRouteFact, vipFact } from './network.ts'
+import { defaultRouteFact, fallbackLinkFact, vipFact } from './network.ts'
 import { driftFact, nodePasswordFact } from './drift.ts'
 
 /**
@@ -33,12 +33,14 @@ export const HOST_FACTS = {
   k3s: k3sFact,
   sysctls: sysctlsFact,
   route: defaultRouteFact,
+  fallbackLink: fallbackLinkFact,
   snapshots: snapshotsFact,
   schedule: snapshotScheduleFact,
   manifests: manifestsFact,
   firewall: firewallFact,
   etcd: etcdFact,
   etcdFull: etcdFullFact,
+  etcdStopped: etcdStoppedFact,
   peers: etcdPeersFact,
   trust: trustedCaFact,
   relabels: canRelabelNodeFact,

@@ -24,3 +24,6 @@ export const vipFact = defineFact({
  * `real`. A blackhole route counts as `real`.
  */
 export const defaultRouteFact = defineFact({ schema: z.enum(['real', 'ours', 'none']), bare: 'real' })
+
+/** Set if the host has Drover's fallback link at every boot, whatever other routes it has. */
+export const fallbackLinkFact = defineFact({ schema: z.literal(true).optional(), bare: undefined })

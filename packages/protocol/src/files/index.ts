@@ -31,3 +31,4 @@ export {
   needsRestartForFiles,
   writtenFilesOf,
 } from '../k3s/spec-files.ts'
+export { SHUTDOWN_KUBELET_PATH, shutdownSecondsIn } from './graceful-shutdown.ts'

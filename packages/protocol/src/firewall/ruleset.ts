@@ -76,6 +76,14 @@ const rules = () => ({
     .max(2)
     .exactOptional()
     .describe('IP protocols that carry pod traffic between nodes; default: none'),
+  plannedNetworks: z
+    .array(z.cidrv4())
+    .min(1)
+    .max(16)
+    .exactOptional()
+    .describe(
+      "the host's own networks; at a private address outside them, all private sources count as admins; default: they never do",
+    ),
 })
 
 /** The addresses of a cluster's nodes and servers. */
@@ -137,6 +145,9 @@ const canonicalRules = (ruleset: FirewallRules): FirewallRules => {
     overlay: mergeCidrs(ruleset.overlay),
     ...(outside.length > 0 && dependsOnMembers(ruleset, admit) ? { outside } : {}),
     ...(ruleset.vrrp === true ? { vrrp: true } : {}),
+    ...(ruleset.plannedNetworks === undefined || !admit.some(({ from }) => from === 'admins')
+      ? {}
+      : { plannedNetworks: mergeCidrs(ruleset.plannedNetworks) }),
     ...(ruleset.routed === undefined ? {} : { routed: mergeCidrs(ruleset.routed) }),
     ...(ruleset.protocols === undefined ? {} : { protocols: sorted(ruleset.protocols) }),
   }

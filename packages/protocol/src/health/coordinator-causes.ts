@@ -88,8 +88,8 @@ export const COORDINATOR_CAUSES = {
   VoterMissing: { message: '{cluster} has no etcd vote from {subject}' },
   APIDown: { message: "{cluster} can't accept writes: no API server answers" },
   EndpointServerDown: {
-    message: 'Kubeconfigs for {cluster} point to {host}, whose API server is down',
-    advice: 'until it is back, get one that works with `drover kubeconfig {cluster} --server {subject}`',
+    message: 'Kubeconfigs for {cluster} without failover point to {host}, whose API server is down',
+    advice: 'if your kubectl fails, get one that works with `drover kubeconfig {cluster} --server {subject}`',
   },
   NoRestorePoint: { message: '{cluster} has no restore point', command: 'drover snapshot create {cluster}' },
 } as const satisfies Causes

@@ -108,7 +108,7 @@ export const K3S_CAUSES = {
   NodeAddressMissing: {
     message: "k3s can't start on {host}: the host no longer has its node IP",
     advice:
-      'give {host} its previous address again (to keep a new one, see docs/guides/multiple-networks.md)',
+      'wait two minutes if the spec has network.followAddresses. Otherwise give {host} its previous address or keep the new one',
     command: APPLY_COMMAND,
   },
   CgroupsUnusable: {

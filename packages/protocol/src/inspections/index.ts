@@ -1,5 +1,6 @@
 // An inspection is a read-only question that the coordinator asks a server about its cluster.
-import type * as z from 'zod'
+import * as z from 'zod'
+import { RaftPositionSchema } from '../base/raft-position.ts'
 import { DEPRECATED_REQUESTS, HELM_OBJECTS } from './api-use.ts'
 import { HOST_LOSS } from './host-loss.ts'
 import { RUNNING_JOBS } from './jobs.ts'
@@ -15,6 +16,8 @@ export const INSPECTIONS = {
   'running-jobs': RUNNING_JOBS,
   'node-workloads': NODE_WORKLOADS,
   'late-workloads': LATE_WORKLOADS,
+  /** The end of the server's etcd log, read from its disk. Null if it has none. */
+  'etcd-log': { params: z.strictObject({}), report: RaftPositionSchema.nullable() },
   claims: CLAIMS,
   'volume-folders': VOLUME_FOLDERS,
 } as const

@@ -39,6 +39,8 @@ export const DROVER_LAYOUT = {
   state: '/var/lib/drover',
   claim: '/var/lib/drover/claim.json',
   wasActive: '/var/lib/drover/k3s-was-active',
+  /** The incarnation for which `etcd.stop` has stopped this host's member. */
+  etcdStopped: '/var/lib/drover/etcd-stopped',
   started: '/var/lib/drover/k3s-started.json',
   held: '/var/lib/drover/k3s-held.json',
   installed: '/var/lib/drover/k3s-installed.json',
@@ -50,6 +52,8 @@ export const DROVER_LAYOUT = {
   nodePassword: '/var/lib/drover/node-password',
   secretMasks: '/var/lib/drover/secret-masks',
   sysctlFile: '/etc/sysctl.d/90-drover.conf',
+  /** logind reads its drop-ins in the order of their names, and the last one wins. */
+  logindFile: '/etc/systemd/logind.conf.d/zz-drover.conf',
   sysctlBefore: '/var/lib/drover/sysctl-before.json',
   schedules: '/var/lib/drover/schedules.json',
   fired: '/var/lib/drover/schedules-fired.json',
@@ -87,6 +91,7 @@ export const FALLBACK_ROUTE = {
   link: 'drover-route',
   unit: 'drover-route',
   unitFile: '/etc/systemd/system/drover-route.service',
+  ip: '203.0.113.254',
   address: '203.0.113.254/31',
   gateway: '203.0.113.255',
   metric: 2_031_130,

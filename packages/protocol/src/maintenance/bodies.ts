@@ -31,6 +31,17 @@ export type RebootOptions = z.infer<typeof RebootOptionsSchema>
 /** Body of POST /clusters/NAME/reboot. */
 export const RebootBodySchema = z.strictObject({ hosts, ...RebootOptionsSchema.shape, dryRun })
 
+/** Body of POST /clusters/NAME/shutdown. */
+export const ShutdownBodySchema = z.strictObject({
+  deadlineMinutes: z
+    .int()
+    .min(1)
+    .max(60)
+    .optional()
+    .describe('by when the last host is to be off; default: 5'),
+  dryRun,
+})
+
 /** Body of POST /reboots. */
 export const RebootRolloutBodySchema = z.strictObject({
   clusters: z.array(z.strictObject({ name: NameSchema, hosts })).max(MAX_ROLLOUT_ITEMS),

@@ -14,6 +14,8 @@ export const withoutRunningStepWaits = (waits: readonly WaitResponse[]): readonl
  * eventually, an offline host doesn't block the others, and a CNI is installed by the operator.
  */
 const WAITS_WITHOUT_LIMIT: readonly WaitResponse['reason']['code'][] = [
+  'wait.shutdown',
+  'wait.shutdown.off',
   'wait.window',
   'wait.window.renew',
   'wait.window.reboot',

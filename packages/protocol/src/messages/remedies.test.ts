@@ -12,6 +12,8 @@ const COMPUTED_BY_PLANNER = ['finding.file-unlisted', 'finding.file-missing', 'f
 const WITH_COMPUTED_QUOTA = 'finding.etcd-data'
 /** Arguments that a finding has only for its command. The tests of these findings check the command. */
 const ONLY_IN_FIX: Readonly<Record<string, string>> = {
+  'finding.cluster-moved': 'addresses',
+  'finding.move-minority': 'onto',
   'finding.certificates-end': 'cluster',
   'finding.token-approves-binaries': 'scope',
 }

@@ -1,6 +1,8 @@
 import { isInAny, parseAddress } from './cidr.ts'
 
-const PRIVATE_NETWORKS = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', 'fc00::/7']
+/** The ranges of RFC 1918, from which home routers assign addresses. */
+export const LAN_NETWORKS = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16'] as const
+const PRIVATE_NETWORKS = [...LAN_NETWORKS, '100.64.0.0/10', 'fc00::/7']
 /** Loopback, link-local and site-local addresses. */
 const LOCAL_NETWORKS = ['127.0.0.0/8', '169.254.0.0/16', '::1/128', 'fe80::/9']
 

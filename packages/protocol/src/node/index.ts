@@ -105,3 +105,4 @@ export {
 export { TAR_BLOCK_BYTES, TAR_END, tarEntry, tarHeader, tarPadding, type TarEntry } from './tar.ts'
 export { certificatePin, openPinnedSocket } from './pinned-socket.ts'
 export { createFileDurably, fsyncFolderSync, fsyncPath, writeFileDurably } from './write-durable.ts'
+export { type LanAddresses, lanInterfaceOf, readLanAddresses, searchLan } from './lan-search.ts'

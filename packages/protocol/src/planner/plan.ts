@@ -1,3 +1,4 @@
+import type { RaftPosition } from '../base/raft-position.ts'
 import type { HostId, Ms, Role, Time } from '../base/ids.ts'
 import type { EtcdTiming } from '../k3s/etcd.ts'
 import type { Request } from '../requests/index.ts'
@@ -95,6 +96,7 @@ type WaitKind =
   | 'recheck'
   | 'removal-offline'
   | 'server-restart'
+  | 'shutdown'
   | 'skipped-agent'
   | 'stale-facts'
   | 'upgraded'
@@ -229,6 +231,13 @@ export type ResolvedConfig = {
    * when empty.
    */
   readonly forced?: readonly HostId[]
+  /**
+   * Set in the plan that moves a whole etcd cluster to new addresses. `servers` are a majority of its
+   * members, and `log` is the newest of their logs, which the first server has.
+   */
+  readonly move?: { readonly servers: readonly HostId[]; readonly log: RaftPosition }
+  /** Set if k3s runs at the address of the fallback link. `node` still has the host's own address. */
+  readonly standalone?: true
   readonly node: Readonly<Record<HostId, ResolvedNode>>
   /**
    * Each host's external address, on an interface other than the node's. Omitted if the spec has no external
@@ -284,6 +293,7 @@ export type ResolvedFirewall = {
    * - `isFlushed`: firewalld is running, and its reloads flush the rules of k3s.
    * - `externalIp`: its address in the external network, if flannel sends pod traffic there.
    * - `flannelIps`: its addresses on flannel's interface, if that isn't the node interface.
+   * - `plannedNetworks`: its IPv4 networks, if the admins follow it to another private one.
    * - `vpnPort`: the UDP port of the VPN tunnel that the node address is on.
    */
   readonly hosts: Readonly<
@@ -297,6 +307,7 @@ export type ResolvedFirewall = {
         readonly vpnPort?: number
         readonly externalIp?: string
         readonly flannelIps?: readonly string[]
+        readonly plannedNetworks?: readonly string[]
       }
     >
   >

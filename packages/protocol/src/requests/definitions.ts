@@ -103,6 +103,10 @@ export const rebootRequest = defineRequest({
       voters: votersSchema(),
       timeoutMinutes: z.int().min(1),
       inWindow: z.literal(true).optional().describe("only in the spec's upgrade window"),
+      powerOff: z
+        .strictObject({ last: z.array(HostIdSchema).describe("the coordinator's hosts") })
+        .optional()
+        .describe('power the hosts off within the timeout instead, and wait until they are turned on'),
     }),
 })
 

@@ -339,6 +339,12 @@ export const ClusterSpecSchema = z
       .describe(
         "true: run CoreDNS and Traefik on several hosts, and move a dead host's traffic and stateless pods within seconds; default: false",
       ),
+    shutdownGraceSeconds: z
+      .int()
+      .min(10)
+      .max(900)
+      .optional()
+      .describe("how long a host's poweroff or reboot waits for its pods to stop; default: it doesn't wait"),
     apiEndpoint: z
       .string()
       .regex(

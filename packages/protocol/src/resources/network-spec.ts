@@ -53,6 +53,18 @@ export const NetworkSpecSchema = z.strictObject({
   services: cidrs
     .default(DEFAULT_NETWORK_RANGES[4].services)
     .describe("CIDR of Services, or one of each IP family for dual stack; it can't be changed later"),
+  followAddresses: z
+    .boolean()
+    .optional()
+    .describe(
+      'true: move a host to its new address automatically, while etcd keeps its quorum; default: false',
+    ),
+  standalone: z
+    .boolean()
+    .optional()
+    .describe(
+      'true: while the cluster is one host on SQLite, its Node has a fixed address and starts without a network; default: false',
+    ),
   joinUrl: joinUrl
     .optional()
     .describe("the URL that agents join through, such as a load balancer's; default: that of a server"),

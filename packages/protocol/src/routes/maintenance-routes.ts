@@ -6,6 +6,7 @@ import {
   NodeMaintenanceBodySchema,
   RebootBodySchema,
   RebootRolloutBodySchema,
+  ShutdownBodySchema,
 } from '../maintenance/bodies.ts'
 import { DeclareOffBodySchema, OffDeclarationSchema } from '../maintenance/declare-off.ts'
 import { PlanSchema } from '../resources/plan.ts'
@@ -52,6 +53,12 @@ export const MAINTENANCE_ROUTES = {
     path: '/api/v1/clusters/:name/reboot',
     summary: "Plan a rolling reboot of a cluster's hosts; the plan must be approved",
     body: RebootBodySchema,
+  },
+  'maintenance.shutdown': {
+    ...PLANS_FOR_CLUSTER,
+    path: '/api/v1/clusters/:name/shutdown',
+    summary: "Plan a snapshot and the poweroff of a cluster's hosts; the plan must be approved",
+    body: ShutdownBodySchema,
   },
   'maintenance.reboot-many': {
     method: 'POST',

@@ -68,5 +68,12 @@ export {
 } from './release/choose-release.ts'
 export type { VersionAliasQuery } from './release/version-alias.ts'
 export { type SecretUse, secretsOfManifest, secretUsesOf } from './secrets/secret-uses.ts'
-export { filesNamedByRegistries, type HostFile, registriesTextOf, specFilesFor } from './spec-files.ts'
+export {
+  filesNamedByRegistries,
+  type HostFile,
+  registriesTextOf,
+  shutdownTextOf,
+  specFilesFor,
+} from './spec-files.ts'
 export { createTextCache, type TextCache } from './text-cache.ts'
+export { type AddressEdit, type AddressMove, findAddressEdits, withAddressEdits } from './renumber.ts'

@@ -1,6 +1,7 @@
 // Which of a spec's files each host gets.
 import { registriesPathOf, standardPathOf } from '../files/destination.ts'
 import { renderRegistries } from '../files/content.ts'
+import { renderShutdownKubeletConfig, SHUTDOWN_KUBELET_PATH } from '../files/graceful-shutdown.ts'
 import type { NamedFile } from '../files/named-files.ts'
 import type { K3sConfig } from '../k3s/config.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
@@ -34,7 +35,10 @@ export const registriesTextOf = (spec: ClusterSpec): string | null => {
   return text
 }
 
-/** Returns a host's entries of `files`, and its `registries.yaml`. */
+export const shutdownTextOf = ({ shutdownGraceSeconds: seconds }: ClusterSpec): string | null =>
+  seconds === undefined ? null : renderShutdownKubeletConfig(seconds)
+
+/** Returns a host's entries of `files`, its `registries.yaml`, and its kubelet's shutdown settings. */
 export const specFilesFor = (spec: ClusterSpec, host: FileRecipient): readonly HostFile[] => {
   const byPath = new Map(
     (spec.files ?? [])
@@ -44,6 +48,8 @@ export const specFilesFor = (spec: ClusterSpec, host: FileRecipient): readonly H
   )
   const registries = registriesTextOf(spec)
   if (registries !== null) byPath.set(registriesPathOf(host.options), registries)
+  const shutdown = shutdownTextOf(spec)
+  if (shutdown !== null) byPath.set(SHUTDOWN_KUBELET_PATH, shutdown)
   return [...byPath].map(([path, content]) => ({ path, content }))
 }
 

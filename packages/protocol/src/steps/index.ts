@@ -7,6 +7,7 @@ import { archiveReadStep } from './archive-read.ts'
 import { releaseStoreStep } from './release-store.ts'
 import { backupDrillStep } from './backup-drill.ts'
 import { binaryInstallStep } from './binary-install.ts'
+import { etcdStopStep } from './etcd-stop.ts'
 import { etcdLeaveStep } from './etcd-leave.ts'
 import { etcdPromoteStep } from './etcd-promote.ts'
 import { etcdRemoveStep } from './etcd-remove.ts'
@@ -86,6 +87,7 @@ export const STEPS = {
   'node.delete': nodeDeleteStep,
   'etcd.remove': etcdRemoveStep,
   'etcd.leave': etcdLeaveStep,
+  'etcd.stop': etcdStopStep,
   'kubeconfig.read': kubeconfigReadStep,
   'k3s.uninstall': k3sUninstallStep,
   'k3s.release': k3sReleaseStep,

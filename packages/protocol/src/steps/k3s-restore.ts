@@ -21,9 +21,15 @@ export const k3sRestoreStep = defineStep({
       incarnation: z.int().min(2).describe('the new one'),
       seed: HostIdSchema.describe('the host that starts from the snapshot'),
       datastore: z.enum(['sqlite', 'etcd']).describe('of the cluster, and so also of the snapshot'),
-      snapshot: SnapshotNameSchema,
-      sha256: Sha256Schema,
-      request: RequestIdSchema,
+      snapshot: SnapshotNameSchema.optional(),
+      sha256: Sha256Schema.optional(),
+      request: RequestIdSchema.optional(),
+      fromLog: z
+        .literal(true)
+        .optional()
+        .describe(
+          "instead of those three: make the snapshot from the complete log of the host's stopped etcd member",
+        ),
     }),
   result: () =>
     z.strictObject({
@@ -32,11 +38,13 @@ export const k3sRestoreStep = defineStep({
     }),
   class: () => 'destroy',
   describe: (params) =>
-    createMessage('step.k3s.restore', {
-      cluster: params.cluster,
-      snapshot: params.snapshot,
-      incarnation: params.incarnation,
-    }),
+    params.snapshot === undefined
+      ? createMessage('step.k3s.restore.log', { cluster: params.cluster })
+      : createMessage('step.k3s.restore', {
+          cluster: params.cluster,
+          snapshot: params.snapshot,
+          incarnation: params.incarnation,
+        }),
   touches: (params) => [
     { what: 'unit', name: 'k3s.service', how: 'changed' },
     { what: 'file', name: `${K3S_LAYOUT.data}/server/db.before-${String(params.incarnation)}`, how: 'made' },

@@ -17,14 +17,21 @@ export const ensureDefaultRouteStep = defineStep({
         .string()
         .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,14}$/, 'must be the name of a network interface')
         .describe('the interface of the node address'),
+      always: z
+        .literal(true)
+        .optional()
+        .describe('keep the link and its default route beside a real one, which has priority'),
     }),
   result: () =>
     z.strictObject({
       route: z.enum(['real', 'ours']).describe('what the host has now; ours only if there is no other'),
     }),
   class: () => 'prepare',
-  describe: ({ services, iface }) => createMessage('step.route.keep', { services, iface }),
-  touches: ({ services, iface }) => [
+  describe: ({ services, iface, always }) =>
+    always === true
+      ? createMessage('step.route.keep.always', { link: FALLBACK_ROUTE.link })
+      : createMessage('step.route.keep', { services, iface }),
+  touches: ({ services, iface, always }) => [
     { what: 'unit', name: FALLBACK_ROUTE.unitFile, how: 'made' },
     { what: 'link', name: `${FALLBACK_ROUTE.link} with ${FALLBACK_ROUTE.address}`, how: 'made' },
     {
@@ -32,9 +39,24 @@ export const ensureDefaultRouteStep = defineStep({
       name: `default via ${FALLBACK_ROUTE.gateway} dev ${FALLBACK_ROUTE.link} metric ${FALLBACK_ROUTE.metric}`,
       how: 'made',
     },
-    { what: 'route', name: `${services} dev ${iface} metric ${FALLBACK_ROUTE.metric}`, how: 'made' },
+    ...(always === true
+      ? []
+      : [
+          {
+            what: 'route',
+            name: `${services} dev ${iface} metric ${FALLBACK_ROUTE.metric}`,
+            how: 'made',
+          } as const,
+        ]),
   ],
-  effect: (_view, host) => ({ hosts: { [host]: { route: 'ours' } } }),
+  effect: (view, host, { always }) => {
+    if (always !== true) return { hosts: { [host]: { route: 'ours' } } }
+    return {
+      hosts: {
+        [host]: { route: view.hosts[host]?.own.route === 'real' ? 'real' : 'ours', fallbackLink: true },
+      },
+    }
+  },
   undo: 'undoes',
   example: { services: '10.43.0.0/16', iface: 'eth0' },
 })

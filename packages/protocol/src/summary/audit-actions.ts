@@ -32,6 +32,7 @@ export const AUDIT_ACTIONS: Readonly<Record<AuditedRoute, string | null>> = {
   'cluster.kubeconfig': 'request the kubeconfig of #',
   'maintenance.drain': 'plan to drain hosts of #',
   'maintenance.uncordon': 'plan to uncordon hosts of #',
+  'maintenance.shutdown': 'plan to shut down #',
   'maintenance.reboot': 'plan to reboot hosts of #',
   'maintenance.reboot-many': 'start a rollout of reboots',
   'maintenance.declare-off': 'declare the host # off',

@@ -10,6 +10,7 @@ export {
   WIRE_LIMITS,
   type MessageLimitCategory,
   COORDINATORS_HEADER,
+  REPLACED_BY_HEADER,
   STANDBY_HEADER,
 } from './limits.ts'
 export {

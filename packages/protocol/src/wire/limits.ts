@@ -65,5 +65,11 @@ export type CloseCode = (typeof CLOSE_CODES)[keyof typeof CLOSE_CODES]
 /** On PostgreSQL, every response lists the URLs of all coordinators in this header, the active one's first. */
 export const COORDINATORS_HEADER = 'drover-coordinators'
 
+/**
+ * A coordinator that another has replaced sets this header on every response. It lists the new one's URLs, or
+ * is `unknown`.
+ */
+export const REPLACED_BY_HEADER = 'drover-replaced-by'
+
 /** A standby sets this header. It has done nothing with the request, which can be sent to another coordinator. */
 export const STANDBY_HEADER = 'drover-standby'

@@ -2,6 +2,8 @@ import {
   canonicalRuleset,
   type FirewallSource,
   formatIpAddress,
+  LAN_NETWORKS,
+  mergeCidrs,
   parseCidr,
   type PortOrRange,
   type Ruleset,
@@ -62,10 +64,14 @@ const buildAllowances = ({
   overlay,
   vrrp,
   protocols = [],
+  plannedNetworks,
 }: Ruleset): readonly FirewallAllowance[] => {
   const sources: Readonly<Record<FirewallSource, readonly string[]>> = {
     anyone: ['0.0.0.0/0', '::/0'],
-    admins: aggregateCidrs(admins, MAX_SOURCES),
+    admins: aggregateCidrs(
+      plannedNetworks === undefined ? admins : mergeCidrs([...admins, ...LAN_NETWORKS]),
+      MAX_SOURCES,
+    ),
     nodes: aggregateCidrs(nodes, MAX_SOURCES),
     servers: aggregateCidrs(servers, MAX_SOURCES),
   }

@@ -1,6 +1,7 @@
 import {
   type AllowRule,
   type FirewallMembers,
+  LAN_NETWORKS,
   type PortOrRange,
   portBounds,
   type FirewallRules,
@@ -213,6 +214,25 @@ const tunnelProtocolRules = (ruleset: FirewallRules, id: string): readonly NftEx
   )
 
 /**
+ * Lets the local network in as admins once a new router has given the host an address in another private one.
+ * These rules match nothing until then, and need neither the Drover agent nor the coordinator.
+ */
+const newNetworkRules = ({ plannedNetworks, admit }: FirewallRules): readonly NftExpr[] =>
+  plannedNetworks === undefined
+    ? []
+    : admit
+        .filter(({ from }) => from === 'admins')
+        .map(({ proto, ports }) => [
+          nftMatch(nftPayload('ip', 'daddr'), nftValueOrSet(plannedNetworks.map(network)), '!='),
+          ...['daddr', 'saddr'].map((field) =>
+            nftMatch(nftPayload('ip', field), nftValueOrSet(LAN_NETWORKS.map(network))),
+          ),
+          nftMatch({ fib: { result: 'type', flags: ['daddr', 'iif'] } }, 'local'),
+          nftMatch(nftPayload(proto, 'dport'), portsOf(ports)),
+          NFT_ACCEPT,
+        ])
+
+/**
  * Returns the nftables rules for a ruleset, in order and ending with a drop. The ruleset must be in canonical
  * form.
  */
@@ -243,6 +263,7 @@ export const buildNftChainRules = (ruleset: FirewallRules, id: string): readonly
       NFT_ACCEPT,
     ]),
   ),
+  ...newNetworkRules(ruleset),
   NFT_DROP,
 ]
 

@@ -106,6 +106,10 @@ const podTrafficOf = (rules: readonly NftExpr[]): Pick<Ruleset, 'routed' | 'prot
   return { ...(routed.length === 0 ? {} : { routed }), ...(protocols.length === 0 ? {} : { protocols }) }
 }
 
+/** Only the rules for a new network begin by excluding destinations. */
+const plannedNetworksOf = (expr: NftExpr): readonly string[] =>
+  jsonField(expr[0], 'match', 'op') === '!=' ? destinationsOf([expr.slice(0, 1)]) : []
+
 const membersOf = (table: NftTable, id: string): FirewallMembers => {
   const of = (list: 'nodes' | 'servers'): string[] =>
     MEMBER_SETS.filter((one) => one.list === list).flatMap(({ prefix }) =>
@@ -121,7 +125,9 @@ const membersOf = (table: NftTable, id: string): FirewallMembers => {
  * generate exactly those rules again.
  */
 export const reconstructRuleset = (table: NftTable, id: string): Ruleset | null => {
-  const rules = table.rules.get(generationChainName(id)) ?? []
+  const all = table.rules.get(generationChainName(id)) ?? []
+  const rules = all.filter((expr) => plannedNetworksOf(expr).length === 0)
+  const plannedNetworks = all.flatMap(plannedNetworksOf)
   const found = rules
     .filter((expr) => !isForPods(expr))
     .map(admitOf)
@@ -134,11 +140,12 @@ export const reconstructRuleset = (table: NftTable, id: string): Ruleset | null 
     admit: found.map(({ admit }) => admit),
     overlay: [...destinationsOf(rules.filter((expr) => !isAccept(expr)))],
     ...podTrafficOf(rules),
+    ...(plannedNetworks.length === 0 ? {} : { plannedNetworks }),
     ...(outside.length === 0 ? {} : { outside }),
     ...(admitsProtocol(rules, VRRP_PROTOCOL) ? { vrrp: true } : {}),
   })
   const wanted = buildNftChainRules(ruleset, id).map(normalizeNftRule)
   const isExact =
-    wanted.length === rules.length && rules.every((expr, index) => normalizeNftRule(expr) === wanted[index])
+    wanted.length === all.length && all.every((expr, index) => normalizeNftRule(expr) === wanted[index])
   return isExact && generationIdOf(rulesDigest(ruleset)) === id ? ruleset : null
 }

@@ -68,6 +68,18 @@ describe('reading the nftables table', () => {
       expect(read(text).active?.digests).toEqual(rulesetDigests(shared))
   })
 
+  it('the networks outside which admins follow a host can be read back from its nftables rules', () => {
+    const following: Ruleset = {
+      ...RULES,
+      plannedNetworks: ['10.0.0.0/24', '192.168.9.0/24'],
+      routed: ['10.42.0.0/16'],
+    }
+    expect(read(file(following)).active).toMatchObject({
+      digests: rulesetDigests(following),
+      ruleset: { plannedNetworks: following.plannedNetworks, routed: following.routed },
+    })
+  })
+
   it('the public interfaces of a ruleset can be read back from its nftables rules', () => {
     for (const outside of [['eth1'], ['eth1', 'eth2']]) {
       const withOutside: Ruleset = { ...RULES, outside, vrrp: true }

@@ -40,7 +40,12 @@ export const findConflictingRoute = (routes: readonly ProcRoute[]): string | nul
 }
 
 /** The service CIDR, and the interface with the node IP that it should be routed through. */
-export type DesiredServiceRoute = { readonly services: string; readonly iface: string }
+export type DesiredServiceRoute = {
+  readonly services: string
+  readonly iface: string
+  /** The dummy interface and its default route stay beside a real one, and there is no service route. */
+  readonly always?: true | undefined
+}
 
 /**
  * Exits with 1 if another interface has a default route, which makes systemd skip the unit without failing
@@ -51,13 +56,35 @@ const NO_REAL_DEFAULT_CONDITION = `awk '$$2 == "00000000" && $$8 == "00000000" &
 const serviceRoute = ({ services, iface }: DesiredServiceRoute): string =>
   `${services} dev ${iface} metric ${String(FALLBACK_ROUTE.metric)}`
 
+const CREATE_LINK = `ExecStart=-ip link add dev ${FALLBACK_ROUTE.link} type dummy
+ExecStart=-ip link add dev ${FALLBACK_ROUTE.link} type bridge
+ExecStart=ip link set dev ${FALLBACK_ROUTE.link} up
+ExecStart=ip -4 address replace ${FALLBACK_ROUTE.address} dev ${FALLBACK_ROUTE.link}
+ExecStart=ip -4 route replace default via ${FALLBACK_ROUTE.gateway} dev ${FALLBACK_ROUTE.link} metric ${String(FALLBACK_ROUTE.metric)} proto static`
+
+/** It has no `ExecStop`, because a restart mustn't take the Node's address and flannel's interface away. */
+const PERMANENT_LINK_UNIT = `${DROVER_FILE_HEADER}
+[Unit]
+Description=Address and default route for k3s that need no network
+After=network-pre.target
+Before=k3s.service k3s-agent.service
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+${CREATE_LINK}
+
+[Install]
+WantedBy=multi-user.target
+`
+
 /**
  * Renders the systemd unit that creates the dummy default route at boot, without the Drover agent or a shell.
  * It runs before k3s but after the network is up, so that it can skip hosts with a real default route. The
  * route uses a dummy interface, or an empty bridge if the kernel lacks those. A second route, to the service
  * CIDR, keeps the node IP as the source of service traffic.
  */
-export const renderRouteUnit = (wanted: DesiredServiceRoute): string => `${DROVER_FILE_HEADER}
+const renderFallbackUnit = (wanted: DesiredServiceRoute): string => `${DROVER_FILE_HEADER}
 [Unit]
 Description=Default route for k3s on a host that has none
 After=network-pre.target network-online.target
@@ -67,11 +94,7 @@ Before=k3s.service k3s-agent.service
 Type=oneshot
 RemainAfterExit=yes
 ExecCondition=${NO_REAL_DEFAULT_CONDITION}
-ExecStart=-ip link add dev ${FALLBACK_ROUTE.link} type dummy
-ExecStart=-ip link add dev ${FALLBACK_ROUTE.link} type bridge
-ExecStart=ip link set dev ${FALLBACK_ROUTE.link} up
-ExecStart=ip -4 address replace ${FALLBACK_ROUTE.address} dev ${FALLBACK_ROUTE.link}
-ExecStart=ip -4 route replace default via ${FALLBACK_ROUTE.gateway} dev ${FALLBACK_ROUTE.link} metric ${String(FALLBACK_ROUTE.metric)} proto static
+${CREATE_LINK}
 ExecStart=-ip -4 route replace ${serviceRoute(wanted)} proto static
 ExecStop=-ip -4 route delete ${serviceRoute(wanted)}
 ExecStop=-ip link delete dev ${FALLBACK_ROUTE.link}
@@ -80,8 +103,12 @@ ExecStop=-ip link delete dev ${FALLBACK_ROUTE.link}
 WantedBy=multi-user.target
 `
 
+export const renderRouteUnit = (wanted: DesiredServiceRoute): string =>
+  wanted.always === true ? PERMANENT_LINK_UNIT : renderFallbackUnit(wanted)
+
 /** Parses the service route from Drover's route unit. Returns null for any other text. */
 export const parseRouteUnit = (text: string): DesiredServiceRoute | null => {
+  if (text === PERMANENT_LINK_UNIT) return { services: '', iface: '', always: true }
   const found = /^ExecStop=-ip -4 route delete (\S+) dev (\S+) metric \d+$/m.exec(text)
   const [, services, iface] = found ?? []
   return !text.startsWith(`${DROVER_FILE_HEADER}\n`) || services === undefined || iface === undefined
@@ -110,6 +137,7 @@ export const findDummyRouteFault = (
   desired: DesiredServiceRoute | null,
 ): DummyRouteFault | null => {
   if (desired === null) return null
+  if (desired.always === true) return routes.some(isDummyDefaultRoute) ? null : 'gone'
   const state = defaultRouteState(routes)
   if (state === 'real')
     return routes.some(isDummyDefaultRoute) || routes.some(isDroverServiceRoute) ? 'not-needed' : null

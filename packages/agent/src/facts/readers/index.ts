@@ -8,6 +8,7 @@ import { readFirewall } from './firewall.ts'
 import { createUnrecoveredPodsReader, readUnrecoveredPods } from './late-pods.ts'
 import { createCachingBinaryInspector, inspectBinary } from '../../host/read/k3s-binary.ts'
 import { readFullEtcd } from '../../host/read/datastore.ts'
+import { readEtcdStopped } from '../../host/read/etcd-log.ts'
 import { readLinkedFolders } from '../../host/read/k3s-folders.ts'
 import { readClusterCaHashes, readNodePassword } from '../../host/read/tokens.ts'
 import { readInstallablePackages } from '../../host/read/packages.ts'
@@ -19,7 +20,7 @@ import { readOsUpdates, readRebootPending } from './os-updates.ts'
 import type { FactReader } from './reader.ts'
 import { defaultRouteState } from '../../core/linux/default-route.ts'
 import { readClaim, readK3sInstallRecord } from '../../host/read/k3s-markers.ts'
-import { readRoutes } from '../../host/read/network.ts'
+import { readDesiredServiceRoute, readRoutes } from '../../host/read/network.ts'
 
 /** A reader for each host fact in the protocol. */
 export type FactReaders = { readonly [K in SelfReportedFactName]: FactReader<K> }
@@ -34,12 +35,14 @@ export const FACT_READERS: FactReaders = {
   k3s: readK3sFact,
   sysctls: readSysctls,
   route: async (host) => defaultRouteState(await readRoutes(host)),
+  fallbackLink: async (host) => (await readDesiredServiceRoute(host))?.always,
   snapshots: readSnapshots,
   schedule: readSchedule,
   manifests: readManifests,
   firewall: readFirewall,
   etcd: readEtcdMemberFact,
   etcdFull: readFullEtcd,
+  etcdStopped: readEtcdStopped,
   peers: readReachableEtcdPeers,
   trust: readClusterCaHashes,
   // Drover agents that can't update a Node's labels don't send this field.

@@ -54,6 +54,7 @@ export const HOST_PATHS = {
   started: absolutePath(DROVER_LAYOUT.started),
   held: absolutePath(DROVER_LAYOUT.held),
   wasActive: absolutePath(DROVER_LAYOUT.wasActive),
+  etcdStopped: absolutePath(DROVER_LAYOUT.etcdStopped),
   previousBinary: absolutePath(DROVER_LAYOUT.previousBinary),
   state: absolutePath(DROVER_LAYOUT.state),
 } as const

@@ -1,5 +1,6 @@
 import { createReadStream } from 'node:fs'
 import {
+  appendFile,
   chmod,
   chown,
   copyFile,
@@ -168,6 +169,7 @@ export const createFileWriter = (root: string): Omit<FilesWriter, keyof FilesRea
       changeDurably(path, () =>
         withTemporaryCleanup(at(path), () => writeAtomically(at(path), content, mode)),
       ),
+    append: (path, content) => appendFile(at(path), content, { flush: true }),
     remove: async (path) => {
       await nullIfMissing(unlink(temporaryPathOf(at(path)))) // Also remove a temporary file left by a crash.
       if ((await nullIfMissing(lstat(at(path)))) === null) return

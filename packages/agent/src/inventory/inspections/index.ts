@@ -7,6 +7,8 @@ import {
   MAX_REPORT_BYTES,
 } from '@drover/protocol/inspections'
 import type { HostReader } from '../../host/host.ts'
+import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
+import { readLogPosition } from '../../host/read/etcd-log.ts'
 import { inspectHostLoss } from './host-loss.ts'
 import { inspectInterruptions } from './interruptions.ts'
 import { inspectRunningJobs } from './jobs.ts'
@@ -28,6 +30,7 @@ const INSPECTORS: {
   'helm-objects': inspectHelmObjects,
   'node-workloads': inspectNodeWorkloads,
   'late-workloads': inspectLateWorkloads,
+  'etcd-log': (host) => readLogPosition(host, DATASTORE_PATHS.wal),
   claims: inspectClaims,
   'volume-folders': inspectVolumeFolders,
 }

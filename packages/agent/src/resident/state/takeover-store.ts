@@ -7,6 +7,7 @@ import { readJsonFile, readOrQuarantine } from './state-file.ts'
 
 const StoredSchema = z.object({
   url: coordinatorUrlSchema.exactOptional(),
+  lanInterface: z.string().max(64).optional(),
   fallbacks: takeoverInfoSchema.shape.fallbacks.exactOptional(),
   standbys: takeoverInfoSchema.shape.standbys,
   signed: takeoverInfoSchema.shape.signed.exactOptional(),

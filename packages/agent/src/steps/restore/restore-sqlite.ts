@@ -2,7 +2,6 @@ import { DroverError } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, joinPath } from '../../host/path.ts'
 import { DATASTORE_PATHS, K3S_SERVER_FOLDER, rollbackCopyPath } from '../../host/read/datastore.ts'
-import { snapshotFile } from '../../host/read/snapshots.ts'
 import type { StepContext } from '../shared/step.ts'
 import { stashBootstrapFiles } from './bootstrap-files.ts'
 import { clearDatastore, stopAndDisableServer } from './server-state.ts'
@@ -24,13 +23,13 @@ const isPlaced = async (host: HostReader, { params }: Context): Promise<boolean>
   (await host.files.sha256(DATASTORE_PATHS.sqlite)) === params.sha256
 
 /** The snapshot is copied before k3s is stopped, so that a full disk causes no downtime. */
-const swapInSnapshot = async (host: HostWriter, context: Context): Promise<void> => {
+const swapInSnapshot = async (host: HostWriter, context: Context, file: AbsolutePath): Promise<void> => {
   const { params } = context
   const [staging, rollbackDir] = [restoreStagingDir(context), rollbackCopyPath(params.incarnation)]
   const copy = joinPath(staging, 'state.db')
   context.reportProgress('copying the snapshot')
   await host.files.makeFolder(staging, 0o700)
-  await host.files.copy(snapshotFile({ name: params.snapshot, datastore: 'sqlite' }), copy)
+  await host.files.copy(file, copy)
   if ((await host.files.sha256(copy)) !== params.sha256)
     throw new DroverError('snapshot.damaged', `${copy} doesn't match what was read`)
   context.reportProgress('stopping k3s')
@@ -43,9 +42,12 @@ const swapInSnapshot = async (host: HostWriter, context: Context): Promise<void>
  * Replaces the datastore directory with one that holds only the snapshot as `state.db`, and keeps the old one
  * as a rollback copy.
  */
-export const restoreSqliteSnapshot = async (host: HostWriter, context: Context): Promise<void> => {
+export const restoreSqliteSnapshot = async (
+  host: HostWriter,
+  context: Context,
+  file: AbsolutePath,
+): Promise<void> => {
   if (await isPlaced(host, context)) await stopAndDisableServer(host)
-  else await swapInSnapshot(host, context)
+  else await swapInSnapshot(host, context, file)
   await stashBootstrapFiles(host, rollbackCopyPath(context.params.incarnation))
-  await host.files.removeTree(restoreStagingDir(context))
 }

@@ -26,6 +26,7 @@ describe('API endpoint line', () => {
       "https://10.0.0.11:6443, which kubeconfigs point to, isn't responding: node-1 is down. For a kubeconfig that works: drover kubeconfig home --server node-2",
     ])
     expect(apiEndpointLines(withFirst({ k3s: 'failed' }))).toHaveLength(2)
+    expect(apiEndpointLines(withFirst(LOST), true)[1]).toMatch(/node-1 is down\. Yours fails over/)
   })
 
   it("the status keeps the kubeconfig's API address when only that server's Drover agent is offline", () => {

@@ -61,9 +61,12 @@ const vipProblem = (cluster: ClusterResponse): string | null => {
 
 /**
  * Renders the API's state and a working address. If the address in kubeconfigs doesn't work, a second line
- * shows why and how to get a new kubeconfig.
+ * shows why and how to get a new kubeconfig, unless the user's own has failover.
  */
-export const apiEndpointLines = (cluster: ClusterResponse): readonly [string, ...string[]] => {
+export const apiEndpointLines = (
+  cluster: ClusterResponse,
+  hasFailover = false,
+): readonly [string, ...string[]] => {
   const downServer = findDownEndpointServer(cluster)
   const endpoint = cluster.apiEndpoint ?? ''
   const fault = vipProblem(cluster)
@@ -76,6 +79,6 @@ export const apiEndpointLines = (cluster: ClusterResponse): readonly [string, ..
   if (other === undefined) return [`API ${cluster.api}`, downText]
   return [
     `API ${cluster.api}   ${endpoint.replace(downServer.ip, other.ip)}`,
-    `${downText}${kubeconfigHint(cluster)}`,
+    `${downText}${hasFailover ? '. Yours fails over to the other servers' : kubeconfigHint(cluster)}`,
   ]
 }

@@ -42,10 +42,10 @@ const memberTable = (cluster: ClusterResponse, { now, columns }: RunRenderOption
 export const renderClusterStatus = (
   cluster: ClusterResponse,
   run: RunResponse | null,
-  view: RunRenderOptions,
+  view: RunRenderOptions & { readonly hasFailover?: boolean },
 ): string => {
   const { columns } = view
-  const [api, ...more] = apiEndpointLines(cluster)
+  const [api, ...more] = apiEndpointLines(cluster, view.hasFailover)
   const head = [`Cluster ${cluster.name}   ${api}   revision ${String(cluster.revision)}`, ...more]
   const parts = [
     wrapLines(head, columns),

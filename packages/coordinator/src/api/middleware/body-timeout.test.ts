@@ -1,6 +1,9 @@
+import { once } from 'node:events'
+import { Agent, type IncomingMessage, request } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
+import { text } from 'node:stream/consumers'
 import { fastify, type FastifyInstance } from 'fastify'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { useBodyTimeout } from './body-timeout.ts'
 import type { Api } from '../types.ts'
 
@@ -9,12 +12,15 @@ const fixture = {} as { app: FastifyInstance }
 beforeEach(async () => {
   fixture.app = fastify()
   useBodyTimeout(fixture.app as unknown as Api, 200)
-  fixture.app.addHook('onRequest', async (request) => {
-    if (request.url === '/refused') throw new Error('refused')
+  fixture.app.addHook('onRequest', async ({ url }) => {
+    if (url === '/refused') throw new Error('refused')
   })
   fixture.app.post('/', () => 'all there')
   fixture.app.get('/', () => 'all there')
   fixture.app.put('/refused', { config: { route: { takes: 'file' } } as never }, () => 'never')
+  fixture.app.put('/file', { config: { route: { takes: 'file' } } as never }, ({ socket }) =>
+    String([socket.remotePort, socket.listenerCount('timeout')]),
+  )
   await fixture.app.listen({ host: '127.0.0.1', port: 0 })
 })
 afterEach(() => fixture.app.close())
@@ -66,3 +72,19 @@ it.each([
     )
   },
 )
+
+it('uploads leave no listener on a connection that is reused', async () => {
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 })
+  onTestFinished(() => agent.destroy())
+  const { port } = fixture.app.server.address() as AddressInfo
+  const upload = async (): Promise<string> => {
+    const headers = { 'content-type': 'text/plain' }
+    const sent = request({ agent, host: '127.0.0.1', port, method: 'PUT', path: '/file', headers }).end(
+      'data',
+    )
+    return text(((await once(sent, 'response')) as [IncomingMessage])[0])
+  }
+  const first = await upload()
+  expect(first).toMatch(/^\d+,\d+$/)
+  expect([await upload(), await upload()]).toEqual([first, first])
+})

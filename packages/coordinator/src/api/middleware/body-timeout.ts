@@ -23,7 +23,8 @@ export const useBodyTimeout = (app: Api, bodyTimeoutMs = BODY_TIMEOUT_MS): void 
       if (!raw.complete) destroyIfIncomplete(raw, bodyTimeoutMs)
     })
     if (request.routeOptions.config.route?.takes === 'file') {
-      raw.socket.setTimeout(UPLOAD_IDLE_TIMEOUT_MS, () => raw.socket.destroy())
+      // Node's server closes a socket that times out. A listener would stay on one that is reused.
+      raw.socket.setTimeout(UPLOAD_IDLE_TIMEOUT_MS)
       return
     }
     const timer = setTimeout(() => {

@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import { DroverError, type RouteName } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
+import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { isPageNavigation } from '../responses/web-page.ts'
 import { isWebPageRequest } from './web-session.ts'
 import type { Api } from '../types.ts'
@@ -16,6 +17,10 @@ const ANY_ADDRESS_ROUTES: readonly (RouteName | undefined)[] = [
 ]
 
 const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '[::1]']
+
+/** DNS rebinding needs a name, so the address at which a request has arrived is safe even if it is new. */
+const namesLocalAddress = ({ headers: { host = '' }, socket: { localAddress } }: FastifyRequest): boolean =>
+  localAddress !== undefined && host.replaceAll(/:\d{1,5}$|[[\]]/g, '') === unmapIpv4(localAddress)
 
 const isRouteForHosts = ({ routeOptions: { config } }: FastifyRequest): boolean =>
   config.route?.right === 'ticket' || ANY_ADDRESS_ROUTES.includes(config.name)
@@ -35,7 +40,7 @@ export const useOriginCheck = (app: Api, context: Pick<Context, 'settings' | 'st
   }
   app.addHook('onRequest', async (request) => {
     const { host = '' } = request.headers
-    if (!isOwnName(host) && !isRouteForHosts(request))
+    if (!isOwnName(host) && !namesLocalAddress(request) && !isRouteForHosts(request))
       throw new DroverError('request.host', "this coordinator doesn't advertise that name")
     if (request.raw.url?.startsWith('/') !== true)
       throw new DroverError('request.invalid', 'the request target must be a path')

@@ -1,7 +1,12 @@
 import { DroverError, type HostId } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { requireHost } from '../../fleet/state/host-name.ts'
-import { planDrain, planReboot, planUncordon } from '../../clusters/maintenance/plan-maintenance.ts'
+import {
+  planDrain,
+  planReboot,
+  planShutdown,
+  planUncordon,
+} from '../../clusters/maintenance/plan-maintenance.ts'
 import { readHostReboot, rebootFreeHost } from '../../clusters/maintenance/reboot-free-host.ts'
 import { declareOff, undoDeclareOff } from '../../clusters/declare-off/declare-off.ts'
 import { readDeclaration } from '../../clusters/declare-off/read-declaration.ts'
@@ -46,6 +51,12 @@ export const maintenanceHandlers: Handlers<'maintenance'> = {
     const hosts = requireMembers(context, cluster, body.hosts)
     return newPlanResponse(context, await planReboot(context, cluster, { ...body, hosts, by }))
   },
+
+  'maintenance.shutdown': async (context, { params, body, principal: { name: by } }) =>
+    newPlanResponse(
+      context,
+      await planShutdown(context, requireCluster(context, params.name), { ...body, by }),
+    ),
 
   'maintenance.reboot-many': async (context, { body, principal }) => {
     const { clusters, freeHosts, strategy, ...options } = body

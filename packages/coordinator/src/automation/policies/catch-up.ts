@@ -8,6 +8,7 @@ import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
+import { newNodeAddressesOf } from '../../fleet/state/new-addresses.ts'
 import { isOffline } from '../../fleet/state/queries.ts'
 
 /**
@@ -16,9 +17,15 @@ import { isOffline } from '../../fleet/state/queries.ts'
  */
 const APPROVER = 'catch-up'
 
+/** The approved settings of such a host would name its old address, so it has to be moved instead. */
+const hasMoved = ({ clusters, hosts }: PolicyDeps['state'], cluster: string, id: HostId): boolean => {
+  const [resolved, host] = [clusters.get(cluster)?.resolved, hosts.get(id)]
+  return resolved !== undefined && host !== undefined && newNodeAddressesOf(resolved, host).length > 0
+}
+
 /** Returns the hosts that a run skipped and that have since come back online or been removed. */
 const returnedHosts = ({ state }: PolicyDeps, run: RunRow): readonly HostId[] =>
-  agentsSkippedBy(run).filter((id) => !isOffline(state, id))
+  agentsSkippedBy(run).filter((id) => !isOffline(state, id) && !hasMoved(state, run.cluster, id))
 
 const hasNoActions = ({ phases }: Plan): boolean => phases.every(({ lines }) => lines.length === 0)
 

@@ -1,6 +1,7 @@
 import { joinPatchRollout, needsPatchRollout } from './auto-patch.ts'
 import { catchUpSkippedHosts, isCatchUpDue } from './catch-up.ts'
 import { isCertificateRenewalDue, renewCertificates } from './renew-certificates.ts'
+import { followAddresses, isAddressMoveDue } from './follow-addresses.ts'
 import { isOsMaintenanceDue, maintainOs } from './os-updates.ts'
 import { isRepairDue, repairCluster } from './auto-repair.ts'
 import type { PolicyTask } from '../../core/run/purpose.ts'
@@ -16,6 +17,12 @@ export const REPAIR_TASK = policy('repair', {
   summary: 'Replaces a dead server, where the spec has repair',
   isDue: isRepairDue,
   perCluster: repairCluster,
+})
+
+export const FOLLOW_ADDRESSES_TASK = policy('follow-addresses', {
+  summary: 'Moves a host to its new address, where the spec has network.followAddresses',
+  isDue: isAddressMoveDue,
+  perCluster: followAddresses,
 })
 
 /** Finishes runs on hosts that were offline. */
@@ -50,6 +57,7 @@ export const AUTO_PATCH_TASK = policy('auto-patch', {
 /** The tasks that approve plans automatically, as the spec or an earlier approval allows. */
 export const AUTO_APPROVING_TASKS: readonly Task[] = [
   REPAIR_TASK,
+  FOLLOW_ADDRESSES_TASK,
   CATCH_UP_TASK,
   AUTO_PATCH_TASK,
   OS_UPDATES_TASK,

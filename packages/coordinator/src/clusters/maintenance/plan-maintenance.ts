@@ -14,6 +14,7 @@ import { isCoordinatorHost } from '../../core/planner/firewall/resolve-firewall.
 import type { Choice, MaintenanceRequest } from '../../core/planner/maintenance/request.ts'
 import { chooseDrains, chooseUncordons } from '../../core/planner/maintenance/choose-drains.ts'
 import { chooseReboots } from '../../core/planner/maintenance/choose-reboots.ts'
+import { chooseShutdown } from '../../core/planner/maintenance/shut-down.ts'
 import { isRunActive, isRunOver } from '../../core/run/run.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import { withMaintenanceFacts } from '../../fleet/state/maintenance-facts.ts'
@@ -54,16 +55,18 @@ export const checkUnfinishedRun = (
 
 type Maintenance<K extends MaintenanceRequest['kind']> = MaintenanceOptions & {
   readonly kind: K
+  /** False if the plan doesn't depend on the workloads. */
+  readonly inspects?: boolean
   readonly choose: (input: PlannerInput) => Choice<RequestParams<K>>
 }
 
 const planMaintenance = async <K extends MaintenanceRequest['kind']>(
   context: OperationDeps,
   found: ClusterRow,
-  { kind, choose, hosts, by, dryRun = false }: Maintenance<K>,
+  { kind, choose, hosts, by, dryRun = false, inspects = true }: Maintenance<K>,
 ): Promise<StoredPlan> => {
   const review =
-    kind === 'uncordon'
+    kind === 'uncordon' || !inspects
       ? () => []
       : await inspectForPlan(context, { kind, hosts, spec: found.spec, resolved: found.resolved })
   return planWhenIdle(context, found, async () => {
@@ -83,6 +86,9 @@ const planMaintenance = async <K extends MaintenanceRequest['kind']>(
   })
 }
 
+const coordinatorHostsOf = ({ location }: OperationDeps, input: PlannerInput): readonly HostId[] =>
+  membersOf(input).flatMap((member) => (isCoordinatorHost(location, member) ? [member.id] : []))
+
 /** Stores a request to reboot a cluster's hosts, and creates its plan. */
 export const planReboot = (
   context: OperationDeps,
@@ -95,10 +101,22 @@ export const planReboot = (
     choose: (input) =>
       chooseReboots(input, {
         ...options,
-        coordinatorHosts: membersOf(input).flatMap((member) =>
-          isCoordinatorHost(context.location, member) ? [member.id] : [],
-        ),
+        coordinatorHosts: coordinatorHostsOf(context, input),
       }),
+  })
+
+/** Stores a request to power a cluster off, and creates its plan. */
+export const planShutdown = (
+  context: OperationDeps,
+  cluster: ClusterRow,
+  options: MaintenanceOptions & { readonly deadlineMinutes?: number | undefined },
+): Promise<StoredPlan> =>
+  planMaintenance(context, cluster, {
+    ...options,
+    kind: 'reboot',
+    inspects: false,
+    choose: (input) =>
+      chooseShutdown(input, { ...options, coordinatorHosts: coordinatorHostsOf(context, input) }),
   })
 
 /** Stores a request to drain hosts until they are uncordoned, and creates its plan. */

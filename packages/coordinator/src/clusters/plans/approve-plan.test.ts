@@ -77,3 +77,12 @@ it('rejects an old plan for a cluster that has since been created and deleted', 
   const answer = await fixture.approve(old)
   expect([answer.status, answer.text]).toEqual([409, expect.stringContaining('another plan')])
 })
+
+it("a new run's waits don't inherit the time for which the cluster has already waited", async () => {
+  await finish(await fixture.forecast())
+  const { state } = fixture.coordinator.context
+  const plan = await fixture.forecast(withRepair('30m'))
+  ;(state.waiting as Map<string, unknown>).set('home', new Map([['vote@two', 1]]))
+  await fixture.approve(plan)
+  expect(state.waiting.get('home')?.has('vote@two')).toBe(false)
+})

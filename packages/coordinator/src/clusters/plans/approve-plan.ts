@@ -165,6 +165,8 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
     runs: [...(replaced === null ? [] : [replaced]), run],
     orders: open === undefined ? [] : supersedeQueuedOrders(context, open, run.id),
     requests: withdrawOtherRequests(context, plan),
+    // The time limits of the run's waits begin now, however long the cluster has been waiting already.
+    waits: [{ cluster, since: new Map() }],
     events: [
       { at: now, cluster, run: run.id, said: createMessage('run.started', { forecast: row.id, who: by }) },
     ],

@@ -24,7 +24,7 @@ import {
   type ResolveResult,
   withKeptDatastore,
 } from '../../core/planner/resolve/resolve-config.ts'
-import type { HostConnection } from '../../core/planner/cluster-state/resolve-input.ts'
+import type { HostConnection, ResolveInput } from '../../core/planner/cluster-state/resolve-input.ts'
 import type { PlanReview } from '../../core/planner/plan-check.ts'
 import { newId } from '../../system/ids.ts'
 import { isNoOpPlan } from '../../fleet/state/no-op-plan.ts'
@@ -56,7 +56,7 @@ export type StoredPlan = { readonly row: PlanRow; readonly plan: Plan }
 export type HostScope = 'all' | 'members'
 
 /** The spec to plan, who requested the plan and from which address, and which hosts it may use. */
-export type PlanRequest = {
+export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
   readonly spec: ClusterSpec
   readonly by: string
   /**
@@ -72,10 +72,10 @@ export type PlanRequest = {
   readonly isDryRun?: boolean
   /**
    * Lets a member switch to another IP address if it no longer has its old one. Set when the operator applies
-   * the spec.
+   * the spec, and for `network.followAddresses`.
    */
   readonly followsAddresses?: true
-  /** Set for an automatic repair, whose plan no operator reviews. */
+  /** Set for an automatic repair or move, whose plan no operator reviews. */
   readonly unasked?: true | undefined
   /** The hashes of the k3s files, if the hosts have those already. Neither the cache nor the release is asked. */
   readonly artifacts?: ResolvedConfig['artifacts']
@@ -111,10 +111,12 @@ export const resolveSpec = async (
     ...(options.isAdoption === true ? { isAdoption: true } : {}),
     followsAddresses: options.followsAddresses,
     unasked: options.unasked,
+    etcdLogs: options.etcdLogs,
+    isRestore: options.isRestore,
   })
   const resolved = await withSecretRevisions(context, result.resolved, {
     spec: options.spec,
-    takesNewValues: options.followsAddresses === true,
+    takesNewValues: options.followsAddresses === true && options.unasked !== true,
   })
   return {
     ...result,

@@ -14,6 +14,7 @@ import { findBlockedJoins } from '../../hosts/queries/check-network.ts'
 import { type SubmittedSpec, writeSpecText } from '../../store/plan-notes.ts'
 import { createPlan, type PlanRequest, previewResolvedConfig, type StoredPlan } from './create-plan.ts'
 import { findAddressConflicts } from './find-address-conflicts.ts'
+import { readEtcdLogs } from './read-etcd-logs.ts'
 import { inspectForPlan } from './inspect-for-plan.ts'
 import { measureRoundTrips } from './measure-round-trips.ts'
 import { refreshHostsForSpec } from './refresh-hosts.ts'
@@ -74,6 +75,7 @@ export const planSpec = async (
     measureRoundTrips(context, spec, among),
     waitForLeftoverOrders(context, spec.cluster),
   ])
+  const etcdLogs = await readEtcdLogs(context, spec)
   // The cluster may have changed while the hosts reported.
   const start = startingPointOf(context, request.spec)
   const stored = await createPlan(
@@ -84,6 +86,7 @@ export const planSpec = async (
       notes: [...notes, ...start.notes, ...used, ...blocked],
       review,
       followsAddresses: true,
+      etcdLogs,
     },
     start.previous,
   )

@@ -17,6 +17,7 @@ import {
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { intactBackupOf } from '../../fleet/state/backups.ts'
+import { newNodeAddressesOf } from '../../fleet/state/new-addresses.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { hostNameOf, requireHost } from '../../fleet/state/host-name.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
@@ -54,11 +55,18 @@ const requireTarget = (context: PlanningDeps, cluster: ClusterRow, name: string)
 
 /**
  * Throws if a server is connected, because the restore then has to happen there. The target of an unfinished
- * restore is listed as a server, but doesn't count until it has the data.
+ * restore is listed as a server, but doesn't count until it has the data. Nor does one that has lost its
+ * address, at which a restore in place would fail.
  */
 const requireServersLost = (context: PlanningDeps, cluster: ClusterRow, target: HostRow): void => {
   const hasData = hasRunAsServer(target)
-  const online = serverIdsOf(cluster).find((id) => isOnline(context, id) && (id !== target.id || hasData))
+  const hasMoved = (id: HostId): boolean => {
+    const host = context.state.hosts.get(id)
+    return host !== undefined && newNodeAddressesOf(cluster.resolved, host).length > 0
+  }
+  const online = serverIdsOf(cluster).find(
+    (id) => isOnline(context, id) && !hasMoved(id) && (id !== target.id || hasData),
+  )
   if (online !== undefined)
     throw new DroverError(
       'resource.conflict',
@@ -118,6 +126,7 @@ export const prepareRestoreOntoHost = async (
       by,
       ...(from === undefined ? {} : { from }),
       versionWord: previous.versionWord,
+      isRestore: true,
       ...scopeOf(cluster, target),
     },
     previous,

@@ -134,8 +134,9 @@ const restoreInPlace = async (
     options.withK3s === true
       ? await withSnapshotK3sVersion(context, cluster, { snapshot, by: options.by })
       : cluster
+  const { move: _move, ...kept } = base.resolved
   const resolved = await withSnapshotToken(context, cluster.name, {
-    resolved: { ...base.resolved, incarnation: cluster.resolved.incarnation + 1, seed },
+    resolved: { ...kept, incarnation: cluster.resolved.incarnation + 1, seed },
     fingerprint: snapshot.token,
   })
   const findings = [

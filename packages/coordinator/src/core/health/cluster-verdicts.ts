@@ -9,7 +9,7 @@ import { ifK3sDown } from './explain-host.ts'
 import { verdictOfFindings, verdictsOfFindings } from './finding-verdicts.ts'
 import { verdictOfCheck } from './host-verdicts.ts'
 import type { ConditionInput, EvaluatedMember } from './input.ts'
-import { namesOf, outageOf, quorumVerdict } from './quorum.ts'
+import { ifServersUnobserved, namesOf, outageOf, quorumVerdict } from './quorum.ts'
 import {
   AGENT_TOO_OLD,
   asEffectOf,
@@ -83,7 +83,10 @@ const apiVerdict = (servers: readonly EvaluatedMember[], { endpointServer }: Con
   const proven = broken.find(({ verdicts }) => isTrue(verdicts.Reachable))
   if (proven === undefined && broken.length === servers.length) return withoutServers(servers) ?? CHECKING
   if (proven !== undefined && broken.length === servers.length)
-    return asEffectOf(failed('APIDown', { hosts: namesOf(broken) }), apiFaultOf(proven))
+    return (
+      ifServersUnobserved(servers) ??
+      asEffectOf(failed('APIDown', { hosts: namesOf(broken) }), apiFaultOf(proven))
+    )
   const down = broken.find(({ member }) => member.name === endpointServer)
   if (down === undefined) return withoutServers(servers) ?? PASSED
   const subject = servers.find((server) => !broken.includes(server))?.member.name

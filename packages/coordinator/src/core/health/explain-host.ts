@@ -10,6 +10,7 @@ const ABOUT_CERTIFICATES = /^Certificate(?:Expired|NotYetValid)$/
 const VAGUE_DRIFT: ReadonlySet<string> = new Set(['RestartPending', 'SpecNotApplied'])
 /** With these findings `drover apply` can't help, so their remedy comes before that of what they cause. */
 const BEYOND_APPLY: ReadonlySet<string> = new Set([
+  'finding.cluster-moved',
   'finding.data-lost',
   'finding.ran-newer',
   'finding.node-password',

@@ -30,6 +30,25 @@ export const namesOf = (hosts: readonly EvaluatedMember[]): readonly string[] =>
 export const outageOf = ({ Reachable, K3sRunning }: HostVerdicts): Verdict | undefined =>
   [Reachable, K3sRunning].find((one) => isFalse(one) || one.reason === 'WaitingForPeers')
 
+/** True for a server that would be out of the cluster whatever the other servers do. */
+const hasOwnOutage = ({ verdicts }: EvaluatedMember): boolean => {
+  const outage = outageOf(verdicts)
+  const hasMoved = verdicts.MatchesSpec.reason === 'NodeAddressMissing'
+  return hasMoved || (outage !== undefined && !SYMPTOMS_OF_LOST_QUORUM.has(outage.reason))
+}
+
+/**
+ * Returns a verdict of Unknown if a majority of the servers is unreachable, and none of the others could tell
+ * whether that majority still runs. A disconnected Drover agent doesn't prove that its k3s is down.
+ */
+export const ifServersUnobserved = (servers: readonly EvaluatedMember[]): Verdict | undefined => {
+  const unreachable = servers.filter(({ verdicts }) => !isTrue(verdicts.Reachable))
+  return unreachable.length >= quorumOf(servers.length) &&
+    servers.every((one) => unreachable.includes(one) || hasOwnOutage(one))
+    ? asEffectOf(CHECKING, unreachable[0]?.verdicts.Reachable)
+    : undefined
+}
+
 /** Returns why a server's etcd member doesn't vote. An unreachable server counts while its peers reach it. */
 const lostVoteOf = ({ member, verdicts }: EvaluatedMember, { etcd }: ConditionInput): Verdict | undefined => {
   const listed = etcd?.members.find(({ host }) => host === member.name)
@@ -94,8 +113,8 @@ const countVotes = (servers: readonly EvaluatedMember[], input: ConditionInput) 
 /** Judges etcd's quorum. It is True only if every voter votes. */
 export const quorumVerdict = (servers: readonly EvaluatedMember[], input: ConditionInput): Verdict => {
   if (input.etcd === null) return NOT_APPLICABLE
-  if (!servers.some(({ verdicts }) => isTrue(verdicts.Reachable)))
-    return asEffectOf(CHECKING, servers[0]?.verdicts.Reachable)
+  const unobserved = ifServersUnobserved(servers)
+  if (unobserved !== undefined) return unobserved
   const { voters, lost, pending, up } = countVotes(servers, input)
   const [first] = lost
   if (first === undefined)

@@ -10,6 +10,7 @@ import {
   type Request,
   toleratedFailures,
 } from '@drover/protocol'
+import { isMaintenanceRequest, type MaintenanceRequest } from './maintenance/request.ts'
 import { formatList, pluralize } from '@drover/protocol/summary'
 import { adminOnlyActionOf } from './admin-only.ts'
 import { ROTATION_KINDS } from './rotation/index.ts'
@@ -73,6 +74,9 @@ const describeBackupRequest = (cluster: string, { kind, params }: Request): read
     : []
 }
 
+const describeMaintenance = ({ kind, params }: MaintenanceRequest): Message =>
+  createMessage('powerOff' in params ? 'outline.shutdown' : MAINTENANCE[kind], { count: params.hosts.length })
+
 const describeRequest = (cluster: string, request: Request): readonly Message[] => {
   const { kind, params } = request
   if (kind === 'delete-cluster')
@@ -83,8 +87,7 @@ const describeRequest = (cluster: string, request: Request): readonly Message[] 
         what: formatMessage(createMessage(ROTATION_KINDS[params.what].name)),
       }),
     ]
-  if (kind === 'reboot' || kind === 'drain' || kind === 'uncordon')
-    return [createMessage(MAINTENANCE[kind], { count: params.hosts.length })]
+  if (isMaintenanceRequest(request)) return [describeMaintenance(request)]
   if (kind === 'os-update') return [createMessage(OS_UPDATE[params.install], { count: params.hosts.length })]
   return describeBackupRequest(cluster, request)
 }
@@ -130,7 +133,9 @@ const describeSpecChange = ({ plan, found, nameOf }: OutlineInput): readonly Mes
         hosts: describeExtraHosts(after, null) || 'no hosts',
       }),
     ]
+  const isMove = plan.resolved.move !== undefined && plan.resolved.incarnation > found.resolved.incarnation
   const reshaped = [
+    ...(isMove ? [createMessage('outline.move', { cluster: plan.cluster })] : []),
     ...describeRoleChanges(found.resolved, plan.resolved, nameOf),
     ...describeShapeChange(shapeOf(found, nameOf), after),
   ]

@@ -2,7 +2,7 @@ import type { PlannerInput, Round, Rule } from '@drover/protocol'
 import { checkAgentCapabilities, checkRefusedSettings } from './agent-support.ts'
 import { runPreflight } from './preflight/preflight.ts'
 import { checkInvariants } from './invariants/check-invariants.ts'
-import { deletionRequestOf, isSnapshotRestored, restoreRequestOf } from './requests.ts'
+import { deletionRequestOf, isRestoring, isSnapshotRestored } from './requests.ts'
 import { adoptExistingK3s } from './adoption/adopt-existing.ts'
 import { applyPlannerRules } from './apply-rules.ts'
 import { awaitLateReports, awaitQuorum } from './membership/await-quorum.ts'
@@ -37,6 +37,7 @@ import { restartOutdatedK3s } from './host-setup/restart-changed.ts'
 import { rotateDatastoreCredential } from './rotation/rotate-datastore.ts'
 import { deleteClusterRule } from './membership/delete-cluster.ts'
 import { serveKubeconfig } from './membership/serve-kubeconfig.ts'
+import { moveCluster } from './restore/move-cluster.ts'
 import { restoreSnapshotRule } from './restore/restore-snapshot.ts'
 import { stopPreRestoreMembers } from './restore/set-aside-old-members.ts'
 import { setEarlyManifests, setManifests } from './addons/set-manifests.ts'
@@ -129,8 +130,8 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
   // Schedule snapshots even while other hosts remain to be adopted, because an offline host can delay that
   // for a long time.
   if (pending.length > 0) return [adoptExistingK3s, setSnapshotSchedule, takeSnapshots]
-  if (restoreRequestOf(input) !== undefined && !isSnapshotRestored(input))
-    return [repairAdoptedSettings, restoreSnapshotRule]
+  if (isRestoring(input) && !isSnapshotRestored(input))
+    return [repairAdoptedSettings, restoreSnapshotRule, moveCluster]
   // The other rules wait for an API that can't come up before this is done.
   if (serversAwaitingQuota(input).length > 0) return [raiseEtcdQuota, takeSnapshots, serveKubeconfig]
   return hasSettingsToMerge(input) ? [mergeKeptSettings, takeSnapshots, serveKubeconfig] : RULES

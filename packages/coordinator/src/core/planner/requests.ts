@@ -32,6 +32,22 @@ export const restoreRequestOf = ({
 }: Pick<PlannerInput, 'requests'>): RequestOfKind<'restore'> | undefined =>
   requests.filter(isRequestOfKind('restore')).find(({ state }) => state === 'open')
 
+/**
+ * True while the cluster's data is being replaced: with a snapshot, or in a move with a server's etcd log. A
+ * move's config stays after its run, so it counts only until the moved cluster has a snapshot, or serves
+ * another request.
+ */
+export const isRestoring = (input: PlannerInput): boolean => {
+  const { move, incarnation } = input.resolved
+  if (restoreRequestOf(input) !== undefined) return true
+  if (move === undefined) return false
+  if (!isSnapshotRestored(input)) return true
+  const hasNewSnapshot = ({ own }: Member): boolean =>
+    Object.values(own.snapshots).some((one) => one.incarnation === incarnation && one.foreign !== true)
+  const isOtherRun = input.requests.some((request) => request.state === 'open' && needsApproval(request))
+  return !isOtherRun && !membersOf(input, 'server').some(hasNewSnapshot)
+}
+
 /** True for request kinds that need an approved plan. The other kinds only need an authorized user. */
 export const needsApproval = ({ kind }: Pick<Request, 'kind'>): boolean => REQUESTS[kind].needsApproval
 

@@ -14,6 +14,7 @@ import { approvalKeyOf } from '../reconciler/check-approval.ts'
 
 const REMOVING_STEPS: ReadonlySet<Action['kind']> = new Set([
   'etcd.leave',
+  'etcd.stop',
   'etcd.remove',
   'etcd.discard',
   'node.delete',

@@ -4,7 +4,14 @@ import { formatMessage, type RequestKind, type Run } from '@drover/protocol'
 export type RunKind = 'spec' | RequestKind
 
 /** The tasks that approve plans automatically. Their failures are shown as findings of the cluster. */
-export const POLICY_TASKS = ['repair', 'catch-up', 'os-updates', 'renew-certificates', 'auto-patch'] as const
+export const POLICY_TASKS = [
+  'repair',
+  'catch-up',
+  'os-updates',
+  'renew-certificates',
+  'auto-patch',
+  'follow-addresses',
+] as const
 export type PolicyTask = (typeof POLICY_TASKS)[number]
 
 /** Who started a run: a person or script, a policy of the spec, or the rollout with this ID. */

@@ -29,6 +29,7 @@ export type RunEvent =
   | { readonly kind: 'order-done'; readonly key: ActionKey }
   | {
       readonly kind: 'order-failed'
+      readonly isTolerated?: boolean
       readonly key: ActionKey
       readonly code: ErrorCode
       readonly said: Message
@@ -96,7 +97,7 @@ const failed = (run: Run, event: Extract<RunEvent, { kind: 'order-failed' }>): R
   const next = countAttempt(run, event.key, 'failed')
   if (agentsSkippedBy(run).length > 0 && BAD_CHANGE_CODES.has(event.code))
     return withState(next, { kind: 'failed', said: event.said })
-  return isRunActive(run) && !ERRORS[event.code].retryable
+  return isRunActive(run) && event.isTolerated !== true && !ERRORS[event.code].retryable
     ? withState(next, { kind: 'asking', said: event.said })
     : next
 }

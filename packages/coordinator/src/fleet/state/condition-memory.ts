@@ -14,6 +14,7 @@ export type K3sChange = Pick<OrderRow, 'kind' | 'run' | 'createdAt' | 'endedAt'>
 
 const interruptsK3s = (kind: string): boolean =>
   kind === 'etcd.leave' ||
+  kind === 'etcd.stop' ||
   kind === 'etcd.discard' ||
   (kind.startsWith('k3s.') && !['k3s.config', 'k3s.merge-settings', 'k3s.repair-settings'].includes(kind))
 

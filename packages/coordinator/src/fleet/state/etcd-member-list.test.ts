@@ -40,7 +40,7 @@ const stateOf = (
 }
 const node = { [TWO]: { ip: 'fd00::12', iface: 'eth0' } } as ResolvedConfig['node']
 const listed = (state: FleetState, ip: string): unknown =>
-  etcdMembershipAt(etcdMemberListOf(state, { roles, node }), ip)
+  etcdMembershipAt(etcdMemberListOf(state, { roles, node }), ip, TWO)
 
 describe("a host's etcd membership", () => {
   it("a host is found in etcd's member list by its IP address, however the address is written", () => {
@@ -48,6 +48,12 @@ describe("a host's etcd membership", () => {
     expect(listed(state, '10.0.0.11')).toEqual({ listed: 'voter' })
     expect(listed(state, 'fd00:0::12')).toEqual({ listed: 'learner' })
     expect(listed(state, '10.0.0.13')).toEqual({ listed: 'none' })
+  })
+
+  it("the member at a host's address isn't its own if it is named after another server", () => {
+    const state = stateOf([[ONE, etcd(), 5, true]])
+    Object.assign(state.hosts.get(ONE) ?? {}, { name: 'one' })
+    expect(listed(state, '10.0.0.11')).toEqual({ listed: 'none' })
   })
 
   it('the newest etcd member list wins when two voters report different ones', () => {

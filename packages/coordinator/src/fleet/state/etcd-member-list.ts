@@ -12,7 +12,10 @@ import type { FleetState } from './fleet-state.ts'
 import { isHostOnline, serverIdsIn } from './queries.ts'
 
 /** The etcd member list as voters report it, by node address. Null if no voter reports one. */
-export type EtcdMemberList = ReadonlyMap<string, HostFacts['listed']> | null
+export type EtcdMemberList = ReadonlyMap<string, ListedMember> | null
+
+/** `owner` is the server that the member is named after, if any. */
+type ListedMember = { readonly listed: HostFacts['listed']; readonly owner: HostId | undefined }
 
 const PEER_URL_HOST = /^https?:\/\/(?:\[([^\]]+)\]|([^:/[\]]+)):[0-9]+$/
 
@@ -41,7 +44,7 @@ const memberListReportOf = (state: FleetState, id: HostId): readonly MemberListR
   return etcd?.members && isVotingByOwnReport(etcd) ? [{ seenAt: facts.seenAt, members: etcd.members }] : []
 }
 
-type MemberEntries = readonly (readonly [address: string, HostFacts['listed']])[]
+type MemberEntries = readonly (readonly [address: string, ListedMember])[]
 
 /**
  * Returns the etcd members that were promoted to voter after a given time. A promotion step only succeeds
@@ -57,7 +60,9 @@ const promotedSince = (
     .flatMap(({ kind, state, endedAt, change }) => {
       const ip = change === null ? undefined : node[change]?.ip
       const isNewer = kind === 'etcd.promote' && state.kind === 'done' && endedAt !== null && endedAt > time
-      return isNewer && ip !== undefined ? [[canonical(ip), 'voter'] as const] : []
+      return isNewer && ip !== undefined
+        ? [[canonical(ip), { listed: 'voter', owner: change ?? undefined }] as const]
+        : []
     })
 
 /** Returns the newest etcd member list reported by a connected voter, or null if there is none. */
@@ -68,19 +73,32 @@ export const etcdMemberListOf = (
   const reports = serverIdsIn(resolved.roles).flatMap((id) => memberListReportOf(state, id))
   const [newest] = reports.toSorted((a, b) => b.seenAt - a.seenAt)
   if (newest === undefined) return null
-  const entries: MemberEntries = newest.members.map(({ peer, learner }) => [
+  const servers = serverIdsIn(resolved.roles)
+  // k3s names a member after its Node, with a random suffix.
+  const ownerOf = (member: string): HostId | undefined =>
+    servers.find(
+      (id) => (resolved.node[id]?.name ?? state.hosts.get(id)?.name) === member.replace(/-[\da-f]{8}$/, ''),
+    )
+  const entries: MemberEntries = newest.members.map(({ name, peer, learner }) => [
     addressOfPeer(peer),
-    learner ? 'learner' : 'voter',
+    { listed: learner ? 'learner' : 'voter', owner: ownerOf(name) },
   ])
   return new Map([...entries, ...promotedSince(state, resolved, newest.seenAt)])
 }
 
-/** Returns the etcd membership of the host with this node address. Empty if no member list is known. */
+/**
+ * Returns the etcd membership of a host by its node address. Empty if no member list is known. After servers
+ * have swapped addresses, the member there may be another's.
+ */
 export const etcdMembershipAt = (
   memberList: EtcdMemberList,
   ip: string | undefined,
-): Pick<HostView['external'], 'listed'> =>
-  memberList === null || ip === undefined ? {} : { listed: memberList.get(canonical(ip)) ?? 'none' }
+  host: HostId,
+): Pick<HostView['external'], 'listed'> => {
+  if (memberList === null || ip === undefined) return {}
+  const { listed = 'none', owner = host } = memberList.get(canonical(ip)) ?? {}
+  return { listed: owner === host ? listed : 'none' }
+}
 
 export type EtcdVoters = NonNullable<StepParams<'k3s.start'>['voters']>
 

@@ -116,6 +116,8 @@ export type FleetState = {
   readonly workloadWatches: Map<string, WorkloadWatch>
   /** By cluster, for those that have lost a host. */
   readonly outages: Map<string, OutageReading>
+  /** The members that have lost their node address, with their new addresses and since when they have them. */
+  readonly movedHosts: Map<HostId, { readonly addresses: string; readonly since: Time }>
   /** Each cluster's latest network check result. */
   readonly networkChecks: Map<string, NetworkCheckResult>
   /** Upload attempts for snapshots that aren't backed up yet. */
@@ -224,6 +226,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   trials: new Map(),
   workloadWatches: new Map(),
   outages: new Map(),
+  movedHosts: new Map(),
   networkChecks: new Map(),
   backups: new IndexedMap<string, CachedBackup, 'cluster'>({ cluster: ({ snapshot }) => [snapshot.cluster] }),
   backupOwners: new Map(),

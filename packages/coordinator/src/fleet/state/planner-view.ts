@@ -5,6 +5,7 @@ import {
   type HostId,
   type HostView,
   type HostMeasurements,
+  FALLBACK_ROUTE,
   nodeIpFromConfig,
   type ObservedNode,
   toPlannerFacts,
@@ -60,7 +61,10 @@ export const buildPlannerView = (
       host,
       observation: member ? observation : null,
       others: member
-        ? { ...etcdMembershipAt(memberList, memberAddress(host, node)), ...hostCaPinStatus(ca, host) }
+        ? {
+            ...etcdMembershipAt(memberList, memberAddress(host, node), host.id),
+            ...hostCaPinStatus(ca, host),
+          }
         : {},
       now: options.now,
       doubts: options.hosts === 'members',
@@ -205,7 +209,7 @@ const hostView = (options: HostViewInput): HostView => {
     ...plannerFactsOf(host),
     external: {
       ...nodeOf(host, observation),
-      ...outOfServiceOf(options),
+      ...unusableNodeOf(options),
       ...options.others,
       ...confirmedRulesOf(state, host),
     },
@@ -289,11 +293,33 @@ export const observedClusterOf = (state: FleetState, { resolved }: ClusterRow): 
   }
 }
 
-/** A host that is back takes no pods while it is still declared off, so no run may go on to the next one. */
-const outOfServiceOf = ({ state, host, observation }: HostViewInput): Pick<HostView['external'], 'node'> => {
+/**
+ * True after a move, while the Node still has an address that its host has lost. k3s keeps exiting until
+ * then.
+ */
+const hasOldAddress = ({ inventory }: HostRow, { ip }: ObservedNode, wanted: string | undefined): boolean => {
+  const addresses =
+    inventory.sections.network?.nics.flatMap((nic) => nic.addresses.map((one) => one.ip)) ?? []
+  // The inventory may leave out the link of a standalone host.
+  return (
+    ip !== '' &&
+    ip !== FALLBACK_ROUTE.ip &&
+    wanted !== undefined &&
+    addresses.includes(wanted) &&
+    !addresses.includes(ip)
+  )
+}
+
+/**
+ * A Ready Node takes no pods while it is still declared off, or has its host's old address. So no run may end
+ * or go on to the next host.
+ */
+const unusableNodeOf = ({ state, host, observation }: HostViewInput): Pick<HostView['external'], 'node'> => {
   if (observation === null || !isHostOnline(state, host)) return {}
   const node = nodeIn(observation.nodes, nodeNameOfHost({ node: observation.resolved }, host))
-  if (node?.declaredOff !== true) return {}
+  if (node === undefined) return {}
+  if (hasOldAddress(host, node, observation.resolved[host.id]?.ip)) return { node: 'notReady' }
+  if (node.declaredOff !== true) return {}
   // A user's cordon keeps pods away in any case.
   return node.cordoned && node.drained !== true ? {} : { node: 'notReady' }
 }

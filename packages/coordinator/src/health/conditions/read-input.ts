@@ -46,6 +46,7 @@ const STOPPING_STEPS: ReadonlySet<string> = new Set([
   'k3s.uninstall',
   'k3s.release',
   'etcd.leave',
+  'etcd.stop',
   'etcd.discard',
 ])
 

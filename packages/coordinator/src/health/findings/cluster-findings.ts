@@ -13,7 +13,7 @@ import {
   findRepeatedErrors,
   findReturnedHostsWithVolumes,
 } from './hosts.ts'
-import { findBlockedRepairs, findLostQuorum, findMissingServers } from './servers.ts'
+import { findBlockedRepairs, findLostQuorum, findMissingServers, findMovedCluster } from './servers.ts'
 import { findExpiringCertificates, findOldCaCertificates } from './certificates.ts'
 import { findSnapshotProblems } from './snapshots.ts'
 import {
@@ -47,15 +47,16 @@ export const findClusterProblems = (
   { schedules, etcd, addons, now }: HealthInputs,
 ): Finding[] => {
   const blocked = findBlockedRepairs(state, cluster)
+  const moved = findMovedCluster(state, cluster, now)
   return [
     ...findRemovedMembers(state, cluster),
-    ...findLostQuorum(state, cluster, now),
+    ...(moved.length > 0 ? moved : findLostQuorum(state, cluster, now)),
     ...blocked,
     ...findReturnedHostsWithVolumes(state, cluster, now),
     ...findSkippedHosts(state, cluster),
     ...findUnscheduledUpgrade(state, cluster),
     ...findRepeatedErrors(state, cluster),
-    ...findMissingNodeAddresses(state, cluster),
+    ...(moved.length > 0 ? [] : findMissingNodeAddresses(state, cluster)),
     ...findBlockedNetworkPaths(state, cluster),
     ...findUnrecoveredPods(state, cluster),
     ...findFlappingHosts(state, cluster, now),

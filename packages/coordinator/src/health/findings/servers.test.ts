@@ -11,12 +11,17 @@ const findingsFor = (servers: string): readonly string[] => {
     const isUp = is === 'votes' || is === 'silent'
     const etcd = isUp ? { id, member: 'voter', healthy: true, leader: 's1' } : null
     const facts = { ...DEFAULT_REPORTED_FACTS, etcd, k3s: { wasActive: true, state: isUp ? 'active' : is } }
-    state.hosts.set(id, { id, name: id, facts: { value: { facts }, seenAt: 5 } } as never)
+    state.hosts.set(id, {
+      id,
+      name: id,
+      inventory: { sections: {} },
+      facts: { value: { facts }, seenAt: 5 },
+    } as never)
     state.live.set(id, { online: is !== 'silent', onlineAt: 0, clockOffsetMs: null })
   }
   const roles = Object.fromEntries([...state.hosts.keys()].map((id) => [id, 'server']))
-  return findLostQuorum(state, { name: 'home', resolved: { roles } } as never, 10).map(({ said: message }) =>
-    formatMessage(message),
+  return findLostQuorum(state, { name: 'home', resolved: { roles, node: {} } } as never, 10).map(
+    ({ said: message }) => formatMessage(message),
   )
 }
 

@@ -1,4 +1,5 @@
 import {
+  compareNames,
   createMessage,
   desiredServerCount,
   type EtcdResponse,
@@ -16,6 +17,7 @@ import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
+import { newNodeAddressesOf } from '../../fleet/state/new-addresses.ts'
 
 type State = Pick<FleetState, 'runs' | 'plans' | 'hosts' | 'live'>
 
@@ -74,10 +76,10 @@ export const findBlockedRepairs = (state: FleetState, cluster: ClusterRow): read
 const runsK3s = ({ facts }: HostRow): boolean => isK3sRunning(facts?.value.facts.k3s)
 
 /**
- * Reports a cluster with too few running servers for an etcd quorum. It counts the servers that run k3s
- * instead of asking etcd, because k3s exits without a quorum. Reports nothing while a plan is being executed.
- * It also reports nothing if an online server has a healthy etcd voter, because the unreachable servers may
- * then still be running.
+ * Reports a cluster with too few running servers for an etcd quorum. It counts the servers that run k3s at
+ * their node address instead of asking etcd, because k3s exits without a quorum. Reports nothing while a plan
+ * is being executed. It also reports nothing if an online server has a healthy etcd voter, because the
+ * unreachable servers may then still be running.
  */
 export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: number): readonly Finding[] => {
   const {
@@ -87,7 +89,10 @@ export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: numb
   const servers = memberHostsOf(state, roles).filter(
     ({ id, facts }) => roles[id] === 'server' && facts?.value.facts.k3s?.wasActive === true,
   )
-  const missing = servers.filter((host) => !isHostOnline(state, host) || !runsK3s(host))
+  const missing = servers.filter(
+    (host) =>
+      !isHostOnline(state, host) || !runsK3s(host) || newNodeAddressesOf(cluster.resolved, host).length > 0,
+  )
   const [left, quorum] = [servers.length - missing.length, quorumOf(servers.length)]
   if (left === 0 || left >= quorum || etcdReportsOf(state, cluster, now).some(isCurrentVoter)) return []
   const run = state.runs.get(name)
@@ -101,4 +106,38 @@ export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: numb
   })
   const ids = missing.map(({ id }) => id)
   return [finding('asks', message, ids)]
+}
+
+/** Reports an etcd cluster in which too few servers still have their address for a quorum. */
+export const findMovedCluster = (state: FleetState, cluster: ClusterRow, now: number): readonly Finding[] => {
+  const { name, resolved } = cluster
+  const run = state.runs.get(name)
+  if (resolved.etcd === undefined || (run !== undefined && isRunActive(run))) return []
+  const servers = memberHostsOf(state, resolved.roles).filter(({ id }) => resolved.roles[id] === 'server')
+  const online = servers
+    .filter((host) => isHostOnline(state, host))
+    .toSorted((a, b) => compareNames(a.name, b.name))
+    .map((host) => ({
+      host,
+      before: resolved.node[host.id]?.ip,
+      after: newNodeAddressesOf(resolved, host)[0],
+    }))
+  const moved = online.filter(({ after }) => after !== undefined)
+  if (servers.length > 1 && etcdReportsOf(state, cluster, now).some(isCurrentVoter)) return []
+  const quorum = quorumOf(servers.length)
+  // A disconnected server may be running, unless a majority is online and has no leader.
+  const running = online.length < quorum ? servers : online
+  if (moved.length === 0 || running.length - moved.length >= quorum) return []
+  const message = createMessage('finding.cluster-moved', {
+    cluster: name,
+    moves: moved.map(({ host, after }) => `${host.name} has ${String(after)}`).join(', '),
+    addresses: online.map(({ before, after }) => after ?? before).join(' '),
+  })
+  return [
+    finding(
+      'asks',
+      message,
+      moved.map(({ host }) => host.id),
+    ),
+  ]
 }

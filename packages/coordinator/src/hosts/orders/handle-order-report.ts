@@ -7,6 +7,7 @@ import {
   type OrderReport,
   parseScheduledJobId,
 } from '@drover/protocol'
+import { isShuttingDown } from '../../core/planner/maintenance/request.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { needsApproval } from '../../core/planner/requests.ts'
@@ -16,7 +17,7 @@ import { adoptedNamedSecrets } from './secrets/adopted-secrets.ts'
 import { adoptedTokenSecrets } from './secrets/adopted-tokens.ts'
 import { type ClosedRequest, closeRequest, type RequestRow } from '../../store/requests.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { serverIdsIn } from '../../fleet/state/queries.ts'
+import { approvedRequestsOf, serverIdsIn } from '../../fleet/state/queries.ts'
 import { storeReportedTokens } from './secrets/store-reported-tokens.ts'
 import { stringFieldOf } from '../../system/string-field.ts'
 import { readOwningCluster } from '../../store/cluster-identities.ts'
@@ -83,7 +84,9 @@ const commitOrderResult = async (context: Deps, order: OrderRow): Promise<void> 
   }
   const message = orderResultMessage(context, order)
   const run = await currentRun(context, order)
-  const updatedRun = run === null ? null : advanceRun(run, { order, message, now: context.now() })
+  const isTolerated = isShuttingDown({ requests: approvedRequestsOf(context.state, order.cluster) })
+  const updatedRun =
+    run === null ? null : advanceRun(run, { order, message, now: context.now(), isTolerated })
   const retry = retrySnapshotOnOtherServer(context.state, order)
   const answered = retry === null ? closeRequestOf(context, order) : null
   const host = hostNameOf(context.state, order.host)
@@ -123,14 +126,25 @@ const currentRun = async (context: Deps, order: OrderRow): Promise<RunRow | null
 
 const advanceRun = (
   run: RunRow,
-  options: { readonly order: OrderRow; readonly message: Message; readonly now: number },
+  options: {
+    readonly order: OrderRow
+    readonly message: Message
+    readonly now: number
+    readonly isTolerated: boolean
+  },
 ): RunRow => {
-  const { order, message, now } = options
+  const { order, message, now, isTolerated } = options
   const { state } = order
   if (state.kind === 'superseded') return run
   const event =
     state.kind === 'failed' || state.kind === 'refused'
-      ? ({ kind: 'order-failed', key: order.actionKey, code: state.code, said: message } as const)
+      ? ({
+          kind: 'order-failed',
+          key: order.actionKey,
+          code: state.code,
+          said: message,
+          isTolerated,
+        } as const)
       : ({ kind: 'order-done', key: order.actionKey } as const)
   const next = transitionRun(run, event)
   return { ...run, ...next, endedAt: run.endedAt ?? (next.state.kind === 'failed' ? now : null) }

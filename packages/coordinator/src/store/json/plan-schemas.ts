@@ -41,6 +41,10 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
   lost: storedMapSchema(z.looseObject({ role, at: number })).optional(),
   adopts: StringListSchema.optional(),
   forced: StringListSchema.optional(),
+  move: z
+    .looseObject({ servers: StringListSchema, log: z.looseObject({ term: number, index: number }) })
+    .optional(),
+  standalone: z.literal(true).optional(),
   node: storedMapSchema(
     z.looseObject({
       ip: text,

@@ -21,6 +21,31 @@ export const MAINTENANCE_MESSAGES = {
 
   // Drains and reboots.
   'step.host.reboot': 'reboot',
+  'step.host.power-off': 'power off',
+  'why.power-off': 'a shutdown of {cluster} was requested',
+  'why.snapshot.shutdown': 'the cluster is about to be shut down',
+  'agent-too-old.shutdown': 'a shutdown',
+  'outline.shutdown': 'powers off {count|host}',
+  'wait.shutdown': 'the cluster is shutting down',
+  'wait.shutdown.off': 'the cluster is shut down',
+  'wait.shutdown.ends': 'its hosts are turned on, in any order',
+  'finding.shutdown': {
+    text: "Drover can't turn the hosts of {cluster} on again: that takes their power buttons, or the return of power",
+    fix: 'make sure that someone can reach them',
+  },
+  'finding.shutdown.unreachable': {
+    text: "{host} is unreachable, so it isn't powered off",
+    fix: 'if it is still running, run poweroff there',
+  },
+  'finding.shutdown.coordinator': {
+    text: "the coordinator runs on {host}, which goes last; the CLI doesn't work until it is on again",
+    fix: 'turn it on together with the others',
+  },
+  'finding.shutdown.failed': { text: "{host} wasn't powered off: {why}", fix: 'run poweroff there' },
+  'finding.shutdown.no-grace': {
+    text: "the pods of {cluster} aren't given their grace periods in a shutdown",
+    fix: 'add shutdownGraceSeconds: 60 to the spec, and apply it first',
+  },
   'step.host.reboot.irreversible': "a reboot can't be undone",
   'step.node.cordon': 'keep {host} cordoned until you run drover uncordon {host}',
   'step.node.cordon.irreversible': 'a Node stays cordoned until someone uncordons it',

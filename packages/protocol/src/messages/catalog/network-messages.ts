@@ -61,9 +61,34 @@ export const NETWORK_MESSAGES = {
     condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
   },
   'finding.moved-quorum': {
-    text: 'etcd knows {hosts} at {had}, and changes its members only with {quorum} of {voters} votes; servers that still have their address: {left}',
-    fix: 'give them their addresses back (a second address on the interface will do), then move one at a time',
+    text: 'the etcd of {cluster} knows {hosts} at {had}, and changes its members only with {quorum} of {voters} votes; servers that still have their address: {left}',
+    fix: 'to move the whole cluster, run drover apply {cluster}',
   },
+  'finding.cluster-moved': {
+    text: 'cluster {cluster} is down, because its servers have new addresses: {moves}',
+    fix: 'to move it there with all its data, run drover up {addresses}',
+    condition: { type: 'MatchesSpec', reason: 'NodeAddressMissing' },
+  },
+  'finding.move': {
+    text: 'too few servers of {cluster} still have their etcd address, so the whole cluster moves. k3s stops on {hosts}, and starts again from the data of {seed}, which has every acknowledged write. Each server keeps its old data in {folder}',
+    fix: 'if the old addresses are about to return, wait for them instead: the cluster then recovers by itself',
+  },
+  'finding.move-late': {
+    text: '{host} is off, so it stays out of the cluster until it is back; its old data is then moved to a rollback copy',
+    fix: 'turn it on whenever you like',
+  },
+  'finding.move-minority': {
+    text: 'only {have} of the {servers} servers of {cluster} can take part in a move to the new addresses, and any {quorum} have every acknowledged write: {why}',
+    fix: "bring the others back, and plan again. If they're permanently lost, this shows what a restore loses before it asks: drover restore {cluster} --latest --onto {onto}",
+  },
+  'firewall.follows':
+    'if a new router puts {host} into another private network, private addresses count as admins there until the next apply',
+  'address.standalone':
+    "{host} is the only host, so its Node has {ip} on {link}, which is there without a network; its own address is the Node's external one",
+  'why.route.standalone': '{host} has to start k3s without a network',
+  'step.route.keep.always': 'keep the link {link} with a fallback default route, at every boot',
+  'why.move.stop': 'a majority has to stop, so that etcd accepts no more writes at the old addresses',
+  'why.move.restore': "{host} has the newest etcd log, and an etcd member can't change its address",
   'finding.moved-endpoint': {
     text: 'kubeconfigs of {cluster} point to {had}, and the API is at {endpoint} from now on',
     fix: 'afterwards, get a new one with drover kubeconfig {cluster}',

@@ -7,6 +7,7 @@ export const PLAN_MESSAGES = {
   'outline.delete': 'deletes {cluster} with all its data',
   'outline.release': 'releases {cluster} from Drover and leaves its k3s running',
   'outline.restore': 'restores {cluster} from snapshot {snapshot}',
+  'outline.move': 'moves {cluster} to its new addresses',
   'outline.delete-snapshot': 'deletes snapshot {snapshot}',
   'outline.rotate': 'replaces {what}',
   'outline.add': 'adds {hosts}',

@@ -28,6 +28,10 @@ export const RUN_MESSAGES = {
   'witness.reached': '{witnesses} reached {host} on {ports} through its new firewall rules',
   'host.enrolled': '{host} enrolled from {address}',
   'host.online': '{host} connected',
+  'address-move.begun':
+    'the address of {hosts} has changed, so Drover updates {cluster}, as network.followAddresses in its spec says',
+  'address-move.blocked':
+    "the address of {hosts} has changed, but Drover can't follow it automatically: {why}",
   'repair.begun':
     '{host} has been gone for {minutes} min, so Drover replaces it, as repair in the spec of {cluster} says',
   'repair.blocked':

@@ -55,6 +55,9 @@ export const STEP_MESSAGES = {
   'step.snapshot.tidy.irreversible': "what is removed can't be recovered",
   'step.k3s.restore':
     'restore cluster {cluster} from snapshot {snapshot}; the current data is moved to a rollback copy',
+  'step.k3s.restore.log':
+    'start cluster {cluster} afresh from all the writes in this etcd member; its data is kept as a rollback copy',
+  'step.etcd.stop': 'stop k3s until the cluster has moved',
   'step.etcd.leave': 'stop k3s, and move the data of its etcd member at {ip} to a rollback copy',
   'step.k3s.set-aside':
     'stop k3s and move its data to a rollback copy, so that the host can join the restored cluster {cluster}',

@@ -99,6 +99,9 @@ export const K3S_RELEASE_PATHS: readonly string[] = [
   DROVER_LAYOUT.installed,
 ]
 
+/** The kubelet writes its own drop-in for a graceful shutdown, and never removes it. */
+export const LOGIND_FILES = [DROVER_LAYOUT.logindFile, '/etc/systemd/logind.conf.d/99-kubelet.conf'] as const
+
 /** Files that Drover, k3s or its CNI wrote to folders that also hold the user's files. */
 export const K3S_FILES = [
   K3S_LAYOUT.dropIn,
@@ -115,6 +118,7 @@ export const K3S_FILES = [
   k3sUnitFileOf('server'),
   k3sUnitFileOf('agent'),
   FALLBACK_ROUTE.unitFile,
+  ...LOGIND_FILES,
   VIP_SETTINGS.unitFile,
   VIP_SETTINGS.config,
   ...CNI_FILES,
@@ -138,6 +142,7 @@ export const K3S_MARKER_FILES = [
   DROVER_LAYOUT.secretMasks,
   DROVER_LAYOUT.installed,
   DROVER_LAYOUT.wasActive,
+  DROVER_LAYOUT.etcdStopped,
   DROVER_LAYOUT.previousBinary,
   DROVER_LAYOUT.workingSettings,
 ] as const
@@ -148,6 +153,7 @@ export const FOLDERS_REMOVED_IF_EMPTY = [
   '/etc/rancher/k3s',
   '/etc/rancher',
   '/var/lib/rancher',
+  '/etc/systemd/logind.conf.d',
   '/run/netns',
   '/run/nri',
   ...['/volume/exec', '/volume', ''].map((name) => `/usr/libexec/kubernetes/kubelet-plugins${name}`),

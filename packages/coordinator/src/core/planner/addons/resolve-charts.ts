@@ -50,8 +50,8 @@ const resolveChart = (input: ResolveInput, addon: AddonSpec): ResolvedChart => {
   if (approved === undefined || input.previous === null) return changed
   const before = resolvedChartOf(input.previous, approved)
   const isSame = canonicalJson(addon as Json) === canonicalJson(approved as Json)
-  // Only a user's apply follows addresses, and only such a plan may bring what a new release has changed.
-  if (isSame && input.followsAddresses !== true) return before
+  // Only a user's apply may bring what a new release has changed.
+  if (isSame && (input.followsAddresses !== true || input.unasked === true)) return before
   if (before.version !== version) return { ...changed, isUpgraded: true }
   const { isLegacy: _isLegacy, ...rest } = before
   return isSame ? { ...before, ...current } : { ...rest, ...changed }

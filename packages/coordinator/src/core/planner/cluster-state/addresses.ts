@@ -1,11 +1,17 @@
-import type { HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
+import { FALLBACK_ROUTE, type HostId, type PlannerInput, type ResolvedConfig } from '@drover/protocol'
 import { familyOf, hostSettingsOf, ipFamiliesOf, k3sOptionsFor } from '@drover/protocol/spec'
 import { apiUrl } from '../../api-url.ts'
 import { hostNameOf } from './names.ts'
 
 type Input = Pick<PlannerInput, 'spec' | 'view'> & {
-  readonly resolved: Pick<ResolvedConfig, 'roles' | 'node' | 'apiEndpoint'>
+  readonly resolved: Pick<ResolvedConfig, 'roles' | 'node' | 'apiEndpoint' | 'standalone'>
 }
+
+/** Returns the internal address of a member's Node. */
+export const internalAddressOf = (
+  { node, standalone }: Pick<ResolvedConfig, 'node' | 'standalone'>,
+  id: HostId,
+): string | undefined => (standalone === true ? FALLBACK_ROUTE.ip : node[id]?.ip)
 
 /** Kubernetes requires an advertised address of the primary IP family. */
 const ofPrimaryFamily = ({ spec }: Input, addresses: readonly (string | undefined)[]): string | undefined =>
@@ -18,6 +24,7 @@ const ofPrimaryFamily = ({ spec }: Input, addresses: readonly (string | undefine
 export const advertisedAddressOf = (input: Input, id: HostId): string => {
   const own = k3sOptionsFor(input.spec, 'server', hostNameOf(input, id))['advertise-address']
   if (typeof own === 'string') return own
+  if (input.resolved.standalone === true) return FALLBACK_ROUTE.ip
   const { ip = '', secondIp, externalIps = [] } = input.resolved.node[id] ?? {}
   return ofPrimaryFamily(input, [...externalIps, ip, secondIp]) ?? ip
 }

@@ -29,23 +29,41 @@ export const hasClusterFiles = ({ own }: HostView, cluster: string): boolean =>
 export const hasDroverFirewall = ({ own: { firewall } }: HostView): boolean =>
   firewall.active !== null || firewall.staged !== null || firewall.unread?.traces === true
 
-const isMember = ({ own, external }: HostView): boolean =>
-  own.k3s?.datastore === 'etcd' || (external.listed ?? 'none') !== 'none'
+const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0
+
+/**
+ * While no voter reports the member list, a server without data may still be on it, unless the first server
+ * is the only one with data, as after a restore. A member from before that restore is on no list.
+ */
+const mayBeMember = (
+  { resolved, view }: Pick<PlannerInput, 'resolved' | 'view'>,
+  host: HostView,
+): boolean => {
+  const current = incarnationOf(view.hosts[resolved.seed])
+  const hasData = (one: HostView | undefined): boolean =>
+    one?.own.k3s?.datastore === 'etcd' && incarnationOf(one) >= current
+  if (host.own.k3s?.datastore === 'etcd') return hasData(host)
+  if (host.external.listed !== undefined) return host.external.listed !== 'none'
+  return (Object.keys(resolved.roles) as HostId[]).some(
+    (id) => id !== resolved.seed && hasData(view.hosts[id]),
+  )
+}
 
 /**
  * Returns a server's old address if etcd or its data still uses it while the resolved config has a new one.
  * Null otherwise.
  */
 export const previousEtcdAddressOf = (
-  { resolved }: Pick<PlannerInput, 'resolved'>,
+  input: Pick<PlannerInput, 'resolved' | 'view'>,
   host: HostView & { readonly id: HostId },
 ): string | null => {
+  const { resolved } = input
   const { id, own } = host
   if (resolved.etcd === undefined || resolved.roles[id] !== 'server') return null
   // An address that was put in the drop-in by hand isn't the one that etcd knows.
   if (isDropInChanged(host)) return null
   const configuredIp = nodeIpFromConfig(own.config?.text ?? '')
-  return isMember(host) && configuredIp !== resolved.node[id]?.ip ? configuredIp : null
+  return mayBeMember(input, host) && configuredIp !== resolved.node[id]?.ip ? configuredIp : null
 }
 
 /** True if the host's next k3s start will use a different version than it last ran. */

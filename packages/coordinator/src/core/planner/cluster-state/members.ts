@@ -56,15 +56,19 @@ export const serverIdsOf = (roles: ResolvedConfig['roles']): HostId[] =>
 const isAnyServerReachable = (input: PlannerInput): boolean =>
   membersOf(input, 'server').some((server) => isReachable(input, server))
 
+/** A server that was off while its cluster moved has no vote in the moved one. */
+const hasMissedMove = ({ resolved: { move, incarnation } }: PlannerInput, { id, own }: Member): boolean =>
+  move !== undefined && !move.servers.includes(id) && (own.claim?.incarnation ?? incarnation) < incarnation
+
 /**
- * True for a joined k3s agent that has been offline long enough for the plan to continue without it. False if
- * it went offline while k3s was starting, because the start may be the cause and could take down the next
- * host too.
+ * True for a joined k3s agent that has been offline long enough for the plan to continue without it, and
+ * likewise for a server that has missed a move. False if it went offline while k3s was starting, because the
+ * start may be the cause and could take down the next host too.
  */
 export const isSkippableOfflineAgent = (input: PlannerInput, member: Member): boolean => {
   const { id, role, clone, own } = member
   return (
-    role === 'agent' &&
+    (role === 'agent' || hasMissedMove(input, member)) &&
     own.k3s?.wasActive === true &&
     clone !== true &&
     isOfflinePastGrace(input, member) &&

@@ -1,4 +1,4 @@
-import type { ClusterSpec, HostId, PlannerInput, ResolvedConfig } from '@drover/protocol'
+import type { ClusterSpec, HostId, PlannerInput, RaftPosition, ResolvedConfig } from '@drover/protocol'
 
 /** The addresses of the coordinator's machine, and the port that hosts connect to. */
 type MachineAddress = { readonly addresses: readonly string[]; readonly port: number }
@@ -28,6 +28,10 @@ export type ResolveInput = Omit<PlannerInput, 'resolved'> & {
   readonly isAdoption?: true
   /** Set if a member that lost its address may get a new one. Omitted when no operator will review the plan. */
   readonly followsAddresses?: true | undefined
+  /** Each asked server's etcd log, or why it is unknown. Only with it can a plan move the whole cluster. */
+  readonly etcdLogs?: Readonly<Record<HostId, RaftPosition | string>> | undefined
+  /** Set if the cluster is restored onto its only server. */
+  readonly isRestore?: true | undefined
   /** Set for an automatic repair. Selectors then only choose the missing server, whatever labels have changed. */
   readonly unasked?: true | undefined
   /** The coordinator's own addresses and port, if known. */

@@ -1,6 +1,7 @@
 import {
   etcdArgs,
   etcdQuotaMb,
+  FALLBACK_ROUTE,
   type HostId,
   K3S_LAYOUT,
   type K3sConfig,
@@ -127,6 +128,18 @@ const proxyKeys = ({ resolved }: PlannerInput, id: HostId, options: K3sConfig): 
     : {}
 }
 
+/** Load balancer Services show the external address, so a standalone host has its own there. */
+const addressKeys = ({ resolved }: PlannerInput, id: HostId, options: K3sConfig): K3sConfig => {
+  const { ip = '', secondIp, iface = '', flannelIface } = resolved.node[id] ?? {}
+  return resolved.standalone === true
+    ? {
+        'node-ip': FALLBACK_ROUTE.ip,
+        'flannel-iface': FALLBACK_ROUTE.link,
+        'node-external-ip': options['node-external-ip'] ?? [ip],
+      }
+    : { 'node-ip': secondIp === undefined ? ip : `${ip},${secondIp}`, 'flannel-iface': flannelIface ?? iface }
+}
+
 /** Returns the first server's config for after its data has moved from SQLite to etcd. */
 export const configAfterEtcdMigration = (input: PlannerInput): K3sConfig =>
   withoutPendingEncryption(input, configOf(input, { id: input.resolved.seed, afterMigration: true }))
@@ -142,7 +155,6 @@ export const hostConfig = (input: PlannerInput, id: HostId): K3sConfig =>
 const configOf = (input: PlannerInput, target: ConfigTarget): K3sConfig => {
   const { id } = target
   const role = input.resolved.roles[id] ?? 'agent'
-  const { ip = '', secondIp, iface = '', flannelIface } = input.resolved.node[id] ?? {}
   const options = k3sOptionsFor(input.spec, role, hostNameOf(input, id))
   return {
     ...options,
@@ -150,7 +162,6 @@ const configOf = (input: PlannerInput, target: ConfigTarget): K3sConfig => {
     ...nodeKeys(input, id),
     ...(role === 'server' ? serverKeys(input, target, options) : agentKeys(input, id)),
     'node-name': nodeNameOf(input, id),
-    'node-ip': secondIp === undefined ? ip : `${ip},${secondIp}`,
-    'flannel-iface': flannelIface ?? iface,
+    ...addressKeys(input, id, options),
   }
 }

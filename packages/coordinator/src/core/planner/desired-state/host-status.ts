@@ -95,7 +95,9 @@ export const hasSysctls = (input: PlannerInput, member: Member): boolean => {
 
 /** True if the host has an IPv4 default route (its own or Drover's), or the cluster has no IPv4 services. */
 export const hasDefaultRoute = (input: PlannerInput, { own }: Member): boolean =>
-  own.route !== 'none' || !ipFamiliesOf(input.spec).includes(4)
+  input.resolved.standalone === true
+    ? own.fallbackLink === true
+    : own.route !== 'none' || !ipFamiliesOf(input.spec).includes(4)
 
 /** True if the k3s unit is running and was started with the files now on disk. */
 export const isRunningCurrentConfig = ({ own: { k3s } }: Member): boolean =>

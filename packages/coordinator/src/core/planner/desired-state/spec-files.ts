@@ -11,6 +11,7 @@ import {
   type HostFile,
   k3sOptionsFor,
   registriesTextOf,
+  shutdownTextOf,
   specFilesFor,
 } from '@drover/protocol/spec'
 import type { ApprovedConfig } from './addon-file.ts'
@@ -59,8 +60,12 @@ export const fileOrdersFor = (input: PlannerInput, id: HostId): readonly FileOrd
     }
   })
 
-/** Finds the content of one of a spec's files, or of its `registries.yaml`, by its hash. */
+/** Finds the content of a file that a spec gives its hosts by its hash. */
 export const findSpecFile = ({ spec }: Pick<ApprovedConfig, 'spec'>, sha256: string): string | undefined =>
-  [...(spec.files ?? []).map(({ content }) => content), registriesTextOf(spec) ?? []]
+  [
+    ...(spec.files ?? []).map(({ content }) => content),
+    registriesTextOf(spec) ?? [],
+    shutdownTextOf(spec) ?? [],
+  ]
     .flat()
     .find((content) => digestOf(content) === sha256)

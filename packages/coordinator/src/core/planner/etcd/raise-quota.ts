@@ -16,7 +16,7 @@ import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hostConfig } from '../desired-state/host-config.ts'
 import { hasDesiredConfig } from '../desired-state/host-status.ts'
-import { restoreRequestOf } from '../requests.ts'
+import { isRestoring } from '../requests.ts'
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 
 const desiredQuotaMb = (input: PlannerInput, { id }: Member): number =>
@@ -24,7 +24,7 @@ const desiredQuotaMb = (input: PlannerInput, { id }: Member): number =>
 
 /** Returns the reachable servers whose etcd is full, and gets room from the spec's quota. */
 export const serversAwaitingQuota = (input: PlannerInput): readonly Member[] =>
-  restoreRequestOf(input) === undefined
+  !isRestoring(input)
     ? remainingMembersOf(input, 'server').filter(
         (server) =>
           server.own.etcdFull !== null &&

@@ -7,6 +7,8 @@ import {
   type HostView,
   includesPort,
   isInAny,
+  LAN_NETWORKS,
+  mergeCidrs,
   type Message,
   type PlannerInput,
   type ResolvedConfig,
@@ -189,6 +191,28 @@ const flannelAddressesOf = (
   return flannelIps.length === 0 ? {} : { flannelIps }
 }
 
+/**
+ * With `network.followAddresses`, a host whose whole local network are admins keeps it so behind a new
+ * router. Otherwise nobody could reach it, nor a coordinator on it.
+ */
+const plannedNetworksOf = (
+  { spec }: ResolveInput,
+  { measured }: HostView,
+  { ip, guarded }: { readonly ip: string; readonly guarded: readonly string[] },
+): Pick<HostFirewallConfig, 'plannedNetworks'> => {
+  if (spec.network.followAddresses !== true || !isInAny(LAN_NETWORKS, ip)) return {}
+  const admins = mergeCidrs(spec.firewall?.admins ?? [])
+  const areAdmins = (cidrs: readonly string[]): boolean =>
+    mergeCidrs([...admins, ...cidrs]).join() === admins.join()
+  const own = (measured?.value.addresses ?? [])
+    .filter((one) => guarded.includes(one.iface) && !one.ip.includes(':'))
+    .map((one) => `${one.ip}/${String(one.prefix)}`)
+  const lan = own.filter((cidr) => cidr.startsWith(`${ip}/`) && !cidr.endsWith('/32'))
+  return lan.length > 0 && areAdmins(lan) && !areAdmins(LAN_NETWORKS)
+    ? { plannedNetworks: mergeCidrs(own) }
+    : {}
+}
+
 const hostOf = (input: ResolveInput, id: HostId, nodes: ResolvedNodes): HostFirewallConfig | null => {
   const host = input.view.hosts[id]
   const node = nodes.node[id]
@@ -204,6 +228,7 @@ const hostOf = (input: ResolveInput, id: HostId, nodes: ResolvedNodes): HostFire
     ...externalAccessOf(input, nodes, { id, outside }),
     ...flannelAddressesOf(input, host, node),
     ...flushedOf(input, host, before),
+    ...plannedNetworksOf(input, host, { ip: node.ip, guarded }),
   }
 }
 
@@ -227,6 +252,7 @@ export const resolveFirewall = (
     why.push(createMessage('firewall.guards', { host: name, interfaces: host.guarded.join(', ') }))
     if (host.outside !== undefined)
       why.push(createMessage('firewall.outside', { host: name, interfaces: host.outside.join(', ') }))
+    if (host.plannedNetworks !== undefined) why.push(createMessage('firewall.follows', { host: name }))
     if (host.vpnPort !== undefined)
       why.push(createMessage('firewall.vpn', { host: name, port: host.vpnPort }))
     if (host.coordinator !== null)

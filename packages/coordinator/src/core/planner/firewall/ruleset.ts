@@ -8,6 +8,7 @@ import {
   normalizeMemberAddresses,
   type PlannerInput,
   type ResolvedConfig,
+  type ResolvedFirewall,
   type Role,
   rulesDigest,
   type Ruleset,
@@ -76,6 +77,14 @@ const podTrafficOf = (spec: ClusterSpec): Pick<Ruleset, 'routed' | 'protocols'> 
   }
 }
 
+const ownNetworksOf = ({
+  outside,
+  plannedNetworks,
+}: ResolvedFirewall['hosts'][HostId]): Pick<Ruleset, 'outside' | 'plannedNetworks'> => ({
+  ...(outside === undefined ? {} : { outside: [...outside] }),
+  ...(plannedNetworks === undefined ? {} : { plannedNetworks: [...plannedNetworks] }),
+})
+
 const buildDesiredFirewall = (
   input: Pick<PlannerInput, 'spec' | 'resolved'>,
   sources: MemberAddresses,
@@ -101,7 +110,7 @@ const buildDesiredFirewall = (
       .flatMap(splitCommaList)
       .filter((cidr, at, all) => !all.slice(0, at).some((one) => cidrStringsOverlap(one, cidr))),
     ...podTrafficOf(spec),
-    ...(host.outside === undefined ? {} : { outside: [...host.outside] }),
+    ...ownNetworksOf(host),
     ...(role === 'server' && spec.vip?.by === 'keepalived' ? { vrrp: true } : {}),
   })
   const ruleset: Ruleset = { ...rules, ...sources.list }

@@ -11,7 +11,7 @@ import {
 } from '@drover/protocol'
 import type { Member } from '../cluster-state/members.ts'
 import { isOfflinePastGrace } from '../cluster-state/membership.ts'
-import { restoreRequestOf } from '../requests.ts'
+import { isRestoring, restoreRequestOf } from '../requests.ts'
 import type { DesiredFirewall } from './ruleset.ts'
 
 /**
@@ -39,7 +39,7 @@ const isProbingMember = (input: PlannerInput, id: HostId): boolean => {
   const host = input.view.hosts[id]
   if (host === undefined || host.online.value) return host !== undefined
   return (
-    restoreRequestOf(input) === undefined &&
+    !isRestoring(input) &&
     !((hasAdminProber(input) || isSshOpenToAll(input.spec)) && isOfflinePastGrace(input, host))
   )
 }

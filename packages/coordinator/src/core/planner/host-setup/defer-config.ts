@@ -15,7 +15,8 @@ import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { hasStartOrder } from '../cluster-state/orders-in-flight.ts'
 import { hasCurrentClaim, isTokenPinnedToCa } from '../desired-state/host-status.ts'
 import { hasCurrentCredentials } from '../desired-state/rotation.ts'
-import { restoreRequestOf } from '../requests.ts'
+import { internalAddressOf } from '../cluster-state/addresses.ts'
+import { isRestoring } from '../requests.ts'
 import { labelNodes } from './label-nodes.ts'
 import { writeConfig } from './write-config.ts'
 import { actionsIn } from '../actions/rule-results.ts'
@@ -38,7 +39,7 @@ const hasUsableFiles = (input: PlannerInput, member: Member): boolean =>
   hasCurrentClaim(input, member) &&
   hasCurrentCredentials(input, member) &&
   isTokenPinnedToCa(input, member) &&
-  nodeIpFromConfig(member.own.config?.text ?? '') === input.resolved.node[member.id]?.ip
+  nodeIpFromConfig(member.own.config?.text ?? '') === internalAddressOf(input.resolved, member.id)
 
 const causesRestart = (member: Member, { params }: ConfigWrite): boolean =>
   needsRestartForFiles(member, params.files) ||
@@ -47,7 +48,7 @@ const causesRestart = (member: Member, { params }: ConfigWrite): boolean =>
 
 const deferredWrites = (input: PlannerInput): DeferredWrites => {
   const result = writeConfig.decide(input)
-  if (result.kind !== 'act' || restoreRequestOf(input) !== undefined) return new Map()
+  if (result.kind !== 'act' || isRestoring(input)) return new Map()
   const members = new Map(remainingMembersOf(input).map((member) => [member.id, member]))
   return new Map(
     result.actions.flatMap((write) => {

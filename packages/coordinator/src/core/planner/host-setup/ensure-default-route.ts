@@ -9,8 +9,13 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const node = input.resolved.node[member.id]
   if (node === undefined || !hasDesiredBinary(input, member) || hasDefaultRoute(input, member)) return null
   const services = cidrsIn(input.spec.network.services).find((cidr) => familyOf(cidr) === 4) ?? ''
+  const params = { services, iface: node.iface }
+  if (input.resolved.standalone === true) {
+    const why = createMessage('why.route.standalone', { host: member.name })
+    return { action: makeAction(['route.keep', member.id], { ...params, always: true }, why) }
+  }
   const why = createMessage('why.route', { host: member.name, services })
-  return { action: makeAction(['route.keep', member.id], { services, iface: node.iface }, why) }
+  return { action: makeAction(['route.keep', member.id], params, why) }
 }
 
 /**

@@ -6,6 +6,7 @@ import { isSkippableOfflineAgent, type Member, remainingMembersOf } from '../clu
 import { hasDesiredConfig } from '../desired-state/host-status.ts'
 import { hasOutdatedSharedSettings, needsRestart } from '../actions/start-action.ts'
 import { isOnEtcd } from '../cluster-state/datastore.ts'
+import { isPreRestoreMember } from '../cluster-state/old-members.ts'
 import { isBeingConfigured } from '../cluster-state/orders-in-flight.ts'
 import { upgradeHealthWaits } from '../upgrade/await-upgraded.ts'
 import { agentRestartBatchOf } from '../upgrade/batch.ts'
@@ -14,6 +15,10 @@ import { membersWaitingForWindow, waitForMaintenanceWindow } from '../upgrade/ma
 import { skippedAgentWait } from '../waits/wait-skipped-agent.ts'
 import { waitForMatchingCa } from '../waits/wait.ts'
 import { missingPrerequisites } from './start-prerequisites.ts'
+
+/** A server that has missed a restore or a move serves no agent until it has joined again. */
+const currentServersOf = (input: PlannerInput): readonly Member[] =>
+  remainingMembersOf(input, 'server').filter((server) => !isPreRestoreMember(input, server))
 
 /** True if the agent is about to run a newer k3s version than the server. */
 const isOlder = (server: Member, agent: Member): boolean => {
@@ -28,7 +33,7 @@ const isLagging = (input: PlannerInput, server: Member): boolean =>
 /** Returns a server that must renew its certificates before the agent does, even if its k3s is still starting. */
 const serverToRenewFirst = (input: PlannerInput, agent: Member): Member | undefined =>
   certificateRotation.isBehind(input, agent)
-    ? remainingMembersOf(input, 'server').find((server) => certificateRotation.isBehind(input, server))
+    ? currentServersOf(input).find((server) => certificateRotation.isBehind(input, server))
     : undefined
 
 /**
@@ -42,7 +47,7 @@ const serverToUpdateFirst = (input: PlannerInput, agent: Member): Member | undef
   const { k3s, binary } = agent.own
   const isSame = (k3s?.runs ?? binary?.version) === binary?.version
   if (k3s?.wasActive === true && isSame && !hasOutdatedSharedSettings(input, agent)) return undefined
-  return remainingMembersOf(input, 'server')
+  return currentServersOf(input)
     .filter(({ own }) => own.k3s?.wasActive === true)
     .find((server) => isOlder(server, agent) || isLagging(input, server))
 }
@@ -68,9 +73,7 @@ const hasNothingToLose = (input: PlannerInput, agent: Member): boolean =>
   !hasPendingVersionChange(agent) &&
   !isSkippableOfflineAgent(input, agent) &&
   waitForMatchingCa(input) === null &&
-  remainingMembersOf(input, 'server').every(
-    (server) => hasDesiredConfig(input, server) && !needsRestart(input, server),
-  )
+  currentServersOf(input).every((server) => hasDesiredConfig(input, server) && !needsRestart(input, server))
 
 /**
  * True if a server should restart before any other server joins: either it isn't voting, perhaps because of

@@ -11,7 +11,7 @@ import { checkEtcdInvariants } from './etcd-members.ts'
 import { checkFirewallInvariants } from './firewall-steps.ts'
 import { checkRemovalInvariants } from './removals.ts'
 import { checkEtcdMigrationInvariants } from './etcd-migration.ts'
-import { deletionRequestOf, hostsSkippedByDeletion, restoreRequestOf } from '../requests.ts'
+import { deletionRequestOf, hostsSkippedByDeletion, isRestoring } from '../requests.ts'
 import { hasFreshReport } from '../cluster-state/freshness.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { isOfflinePastGrace, membershipOf } from '../cluster-state/membership.ts'
@@ -100,7 +100,7 @@ const checkSingleInit = (input: PlannerInput, actions: readonly Action[]): reado
  */
 const checkSingleFirstServer = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { cluster } = input.spec
-  if (restoreRequestOf(input) !== undefined) return []
+  if (isRestoring(input)) return []
   return initialisations(input, actions).flatMap(({ host }) => {
     const other = Object.entries(input.view.hosts).find(
       ([id, { own }]) =>
@@ -149,15 +149,18 @@ const checkAgentsRemovedFirst = (input: PlannerInput, actions: readonly Action[]
   )
 }
 
-/** No default route is added to a host that may already have one. */
+/** No default route is added to a host that may already have one, unless the spec asks for a permanent link. */
 const checkSingleDefaultRoute = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
   actions
-    .filter(({ kind, host }) => kind === 'route.keep' && input.view.hosts[host]?.own.route !== 'none')
+    .filter(
+      ({ kind, host, params }) =>
+        kind === 'route.keep' && params.always !== true && input.view.hosts[host]?.own.route !== 'none',
+    )
     .map(({ host }) => violation(input, host, createMessage('finding.has-route')))
 
 /** A cluster's data is replaced only on the operator's request, and only on the first server. */
 const checkRestoreRequested = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
-  const isRequested = restoreRequestOf(input) !== undefined
+  const isRequested = isRestoring(input)
   return actions
     .filter(({ kind, host }) => kind === 'k3s.restore' && !(isRequested && host === input.resolved.seed))
     .map(({ host }) => violation(input, host, createMessage('finding.unasked-restore')))

@@ -8,7 +8,7 @@ import {
   quorumOf,
 } from '@drover/protocol'
 import { finding, violation } from '../finding.ts'
-import { deletionRequestOf, restoreRequestOf } from '../requests.ts'
+import { deletionRequestOf, isRestoring } from '../requests.ts'
 import { type Member, membersOf } from '../cluster-state/members.ts'
 import { membershipOf } from '../cluster-state/membership.ts'
 import { checkRestoreInvariants } from './restore.ts'
@@ -56,8 +56,9 @@ const checkJoins = (input: PlannerInput, actions: readonly Action[]): readonly F
 
 const stopsServer = ({ kind, params }: Action): boolean =>
   kind === 'k3s.restore' ||
+  kind === 'etcd.stop' ||
   kind === 'etcd.discard' ||
-  kind === 'host.reboot' ||
+  (kind === 'host.reboot' && params.powerOff !== true) ||
   ((kind === 'k3s.start' || kind === 'k3s.uninstall') && params.role === 'server')
 
 /**
@@ -78,7 +79,7 @@ const restartsFullMember = ({ view }: PlannerInput, { kind, host, params }: Acti
 
 /** No action may stop a member whose vote is needed for quorum, except in an approved deletion or restore. */
 const checkQuorumKept = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
-  if (deletionRequestOf(input) !== undefined || restoreRequestOf(input) !== undefined) return []
+  if (deletionRequestOf(input) !== undefined || isRestoring(input)) return []
   const members = membersIn(input)
   const voters = members.filter(({ membership }) => membership !== 'joining' && membership !== 'lost').length
   const voting = members.filter(({ membership }) => membership === 'voter').length

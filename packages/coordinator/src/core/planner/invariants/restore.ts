@@ -75,6 +75,16 @@ const checkNoSplitBrain = (input: PlannerInput, actions: readonly Action[]): rea
     )
 }
 
+/** Checks that a cluster continues from a server's log only once the planned majority has stopped for that. */
+const checkMajorityStopped = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
+  const { move, incarnation } = input.resolved
+  const isStopped =
+    move?.servers.every((id) => input.view.hosts[id]?.own.etcdStopped === incarnation) === true
+  return actions
+    .filter(({ kind, params }) => kind === 'k3s.restore' && params.fromLog === true && !isStopped)
+    .map(({ host }) => violation(input, host, createMessage('finding.unasked-restore')))
+}
+
 /** Checks the invariants that keep a restored etcd cluster from mixing with its pre-restore members. */
 export const checkRestoreInvariants = (
   input: PlannerInput,
@@ -83,4 +93,5 @@ export const checkRestoreInvariants = (
   ...checkSetAside(input, actions),
   ...checkNewClaims(input, actions),
   ...checkNoSplitBrain(input, actions),
+  ...checkMajorityStopped(input, actions),
 ]

@@ -9,6 +9,7 @@ import { isSkippedAgentWait } from '../waits/wait-skipped-agent.ts'
 import { awaitWorkloads } from './await-workloads.ts'
 import { drainHosts, uncordonHosts } from './drain-hosts.ts'
 import { rebootHosts } from './reboot-hosts.ts'
+import { shutDown } from './shut-down.ts'
 import type { MaintenanceRequest } from './request.ts'
 import { restoreVolumes } from '../restore/restore-volumes.ts'
 
@@ -16,7 +17,10 @@ type Served = MaintenanceRequest | RequestOfKind<'restore-volumes'>
 
 const serve = (input: PlannerInput, request: Served): RuleResult => {
   if (request.kind === 'restore-volumes') return restoreVolumes(input, request)
-  if (request.kind === 'reboot') return rebootHosts(input, request.params)
+  if (request.kind === 'reboot')
+    return request.params.powerOff === undefined
+      ? rebootHosts(input, request.params)
+      : shutDown(input, request)
   return request.kind === 'drain' ? drainHosts(input, request.params) : uncordonHosts(input, request.params)
 }
 
@@ -54,7 +58,9 @@ export const planMaintenanceRound = (
   // A rebooting host has a wait of its own, with the request's time limit, and must never be skipped.
   const isReplaced = ({ kind, on }: Wait): boolean =>
     ['order', 'order-offline', 'skipped-agent'].includes(kind) &&
-    waits.some((own) => (own.kind === 'reboot' || own.kind === 'rebooted') && own.on[0] === on[0])
+    waits.some(
+      (own) => ['reboot', 'rebooted', 'shutdown'].includes(own.kind) && own.on.some((id) => id === on[0]),
+    )
   return {
     actions,
     waits: [...waits.filter((wait) => !isReplaced(wait)), ...missedChangeWaits(input, specRules, rebooted)],

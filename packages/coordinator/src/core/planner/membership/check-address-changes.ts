@@ -6,6 +6,7 @@ import {
   type ResolvedConfig,
   formatNameList,
 } from '@drover/protocol'
+import { membersToMoveTogether } from './choose-cluster-move.ts'
 import { finding } from '../finding.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
@@ -21,27 +22,30 @@ export const serversWithNewAddress = (
       previous.node[id]?.ip !== node[id]?.ip,
   )
 
-/**
- * Checks servers whose IP address changes. Each must leave etcd and rejoin, so the others need quorum without
- * it. Also warns if kubeconfigs point to the old address.
- */
-export const checkAddressChanges = (
-  input: ResolveInput,
-  { node, apiEndpoint }: ResolvedConfig,
-): readonly Finding[] => {
+/** Only an operator's apply moves a whole cluster. A restore onto a host replaces its data anyway. */
+const checkQuorumStays = (input: ResolveInput, { node }: ResolvedConfig): readonly Finding[] => {
   const { previous, view, spec } = input
+  const members = previous === null ? null : membersToMoveTogether({ ...input, previous }, node)
   const moved = serversWithNewAddress(input, node)
-  if (previous === null || moved.length === 0) return []
-  const voters = Object.values(previous.roles).filter((role) => role === 'server').length
-  const [left, quorum] = [voters - moved.length, quorumOf(voters)]
-  const hosts = formatNameList(moved.map((id) => view.hosts[id]?.name ?? id))
-  const had = moved.map((id) => previous.node[id]?.ip).join(', ')
-  if (previous.etcd !== undefined && left < quorum)
-    return [
-      finding('fatal', createMessage('finding.moved-quorum', { hosts, had, left, voters, quorum }), moved),
-    ]
-  const args = { cluster: spec.cluster, had: previous.apiEndpoint, endpoint: apiEndpoint }
-  return previous.apiEndpoint === apiEndpoint
-    ? []
-    : [finding('asks', createMessage('finding.moved-endpoint', args))]
+  if (members === null || moved.length === 0 || input.etcdLogs !== undefined || input.isRestore === true)
+    return []
+  const message = createMessage('finding.moved-quorum', {
+    cluster: spec.cluster,
+    hosts: formatNameList(moved.map((id) => view.hosts[id]?.name ?? id)),
+    had: moved.map((id) => previous?.node[id]?.ip).join(', '),
+    left: members.filter((id) => !moved.includes(id)).length,
+    voters: members.length,
+    quorum: quorumOf(members.length),
+  })
+  return [finding('fatal', message, moved)]
+}
+
+/** Checks servers whose IP address changes, and warns if kubeconfigs point to the old address. */
+export const checkAddressChanges = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => {
+  const { previous, spec } = input
+  if (previous === null || serversWithNewAddress(input, resolved.node).length === 0) return []
+  const refusal = checkQuorumStays(input, resolved)
+  if (refusal.length > 0 || previous.apiEndpoint === resolved.apiEndpoint) return refusal
+  const args = { cluster: spec.cluster, had: previous.apiEndpoint, endpoint: resolved.apiEndpoint }
+  return [finding('asks', createMessage('finding.moved-endpoint', args))]
 }

@@ -12,8 +12,10 @@ import { haveSameInheritedOptions } from '@drover/protocol/spec'
 import { resolveRotationCounts } from '../encryption/change-encryption.ts'
 import { resolveNodeAddresses } from './network/node-addresses.ts'
 import { checkNodes, completeNodes, whyRemote } from './network/resolve-nodes.ts'
+import { resolveStandalone } from './network/standalone.ts'
 import { hasExternalAddressMoved } from './network/sites.ts'
 import { checkAddressChanges, serversWithNewAddress } from '../membership/check-address-changes.ts'
+import { chooseClusterMove } from '../membership/choose-cluster-move.ts'
 import { checkVpnConflicts } from './network/check-vpn.ts'
 import { checkNothingToAdopt, k3sToAdoptOn, resolveAdoptedHosts } from '../adoption/resolve-adoption.ts'
 import { byJoinOrder, hasClusterEverStarted, remainingServersOf } from '../cluster-state/servers.ts'
@@ -113,6 +115,22 @@ const chooseFirstServer = (
   return { seed: first, incarnation: incarnation + 1 }
 }
 
+/** Chooses the first server, which is the one with the newest data if the whole cluster moves. */
+const chooseDataSource = (
+  input: ResolveInput,
+  assigned: RoleAssignment,
+  node: ResolvedConfig['node'],
+): {
+  readonly fields: FirstServerChoice & Pick<ResolvedConfig, 'move'>
+  readonly findings: readonly Finding[]
+} => {
+  const { fields, findings = [] } = chooseClusterMove(input, node) ?? {}
+  return {
+    fields: fields ?? chooseFirstServer(input, assigned, serversWithNewAddress(input, node)),
+    findings,
+  }
+}
+
 /**
  * If the first server is demoted and no server with the data stays, it doesn't leave yet. It first has to
  * bring in the server that takes over from it.
@@ -198,9 +216,14 @@ const inOrder = (roles: RoleAssignment['roles']): ResolvedConfig['roles'] => {
  * Returns a counter that rises whenever agents must restart: the settings that they inherit changed, or their
  * only server has a new address.
  */
-const sharedSettingsGeneration = ({ previous, approved, spec }: ResolveInput, isMoved: boolean): number =>
-  (previous?.shared ?? 0) +
-  (!isMoved && (approved === undefined || haveSameInheritedOptions(approved, spec)) ? 0 : 1)
+const sharedSettingsGeneration = (
+  { previous, approved, spec }: ResolveInput,
+  isMoved: boolean,
+): Pick<ResolvedConfig, 'shared'> => {
+  const isSame = !isMoved && (approved === undefined || haveSameInheritedOptions(approved, spec))
+  const shared = (previous?.shared ?? 0) + (isSame ? 0 : 1)
+  return shared === 0 ? {} : { shared }
+}
 
 /** Carries over the fields that don't come from the spec: lost hosts and rotation counters. */
 const carriedOverFields = (input: ResolveInput): Pick<ResolvedConfig, 'lost' | 'rotated'> => ({
@@ -230,6 +253,23 @@ const chooseEndpoint = (
   )
 }
 
+/** Checks the resolved config against what the cluster runs now. */
+const checkAgainstCluster = (input: ResolveInput, resolved: ResolvedConfig): readonly Finding[] => [
+  ...checkNothingToAdopt(input, resolved),
+  ...checkServerSet(input, withTargetRoles(resolved)),
+  ...checkAddressChanges(input, resolved),
+  ...checkVpnConflicts(input, resolved),
+  ...checkVipUsable(input, withTargetRoles(resolved)),
+  ...checkAnnouncedAddresses(input, resolved),
+  ...checkAddonChanges(input),
+  ...checkVersionSupport(input),
+  ...checkFirewallPortChanges(input, resolved),
+  ...checkCniChange(input),
+  ...checkLeavingHosts(input, resolved),
+  ...checkRemovedAddons(input),
+  ...checkChartChanges(input),
+]
+
 /**
  * Makes every choice that depends on measurements once, before planning: roles, addresses, the first server
  * and the API endpoint. Existing members keep their address, whatever they measure now.
@@ -246,30 +286,32 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
   })
   const addresses = resolveNodeAddresses(input, { ids, adopts: adopted.adopts, leaving: assigned.leaving })
   const moved = serversWithNewAddress(input, addresses.node)
-  const { seed, incarnation } = chooseFirstServer(input, assigned, moved)
+  const firstServer = chooseDataSource(input, assigned, addresses.node)
+  const { seed } = firstServer.fields
   const node = completeNodes(input, { ...adopted, roles, seed, node: addresses.node })
   const apiEndpoint = chooseEndpoint(input, assigned, { seed, node })
   const etcd = resolveEtcdTiming(input, newRoles, k3sToAdoptOn(input, adopted.adopts, seed))
+  const standalone = resolveStandalone(input, ids)
   const shared = sharedSettingsGeneration(
     input,
-    moved.includes(seed) || hasExternalAddressMoved(input, { node, seed }),
+    moved.includes(seed) || standalone.isEnding || hasExternalAddressMoved(input, { node, seed }),
   )
   const { gpus, why: whyGpus } = resolveGpus(input, newRoles)
   const external = resolveExternalAddresses(input, { roles, node })
   const firewall = resolveFirewall(input, { roles, node, external: external.external })
   const resolved: ResolvedConfig = {
-    incarnation,
-    seed,
+    ...firstServer.fields,
     roles,
     ...carriedOverFields(input),
     ...removalFields(input, assigned),
     ...adopted,
+    ...standalone.fields,
     node,
     ...(Object.keys(external.external).length === 0 ? {} : { external: external.external }),
     apiEndpoint,
     artifacts: input.artifacts,
     ...resolveCharts(input),
-    ...(shared === 0 ? {} : { shared }),
+    ...shared,
     ...(Object.keys(gpus).length === 0 ? {} : { gpus }),
     ...(etcd === null ? {} : { etcd: etcd.timing }),
     ...(firewall === null ? {} : { firewall: firewall.firewall }),
@@ -277,6 +319,7 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
       ...previousReasons(input, node, assigned),
       ...assigned.why,
       ...addresses.why,
+      ...standalone.why,
       ...external.why,
       ...whyRemote(input, { roles, node, seed, apiEndpoint }),
       whyEndpoint(input.spec, apiEndpoint),
@@ -286,19 +329,8 @@ export const resolveConfig = (rawInput: ResolveInput): ResolveResult => {
     ]),
   }
   const findings = [
-    ...checkNothingToAdopt(input, resolved),
-    ...checkServerSet(input, withTargetRoles(resolved)),
-    ...checkAddressChanges(input, resolved),
-    ...checkVpnConflicts(input, resolved),
-    ...checkVipUsable(input, withTargetRoles(resolved)),
-    ...checkAnnouncedAddresses(input, resolved),
-    ...checkAddonChanges(input),
-    ...checkVersionSupport(input),
-    ...checkFirewallPortChanges(input, resolved),
-    ...checkCniChange(input),
-    ...checkLeavingHosts(input, resolved),
-    ...checkRemovedAddons(input),
-    ...checkChartChanges(input),
+    ...firstServer.findings,
+    ...checkAgainstCluster(input, resolved),
     ...assigned.findings,
     ...addresses.findings,
     ...external.findings,

@@ -8,7 +8,7 @@ import {
   type PlannerInput,
   type ResolvedConfig,
 } from '@drover/protocol'
-import { replaceHostInSpec } from '@drover/protocol/spec'
+import { findAddressEdits, replaceHostInSpec, withAddressEdits } from '@drover/protocol/spec'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { mayTakeRole } from '../cluster-state/role-candidate.ts'
 import { finding } from '../finding.ts'
@@ -43,6 +43,18 @@ export const hostsLostByRestore = (input: OntoInput): readonly HostId[] =>
     )
     .toSorted()
 
+/** The servers may have been lost together with their network. */
+const withNewAddresses = ({ spec, resolved, view }: OntoInput): ClusterSpec => {
+  const moves = Object.entries(resolved.node).flatMap(([id, { ip: from, iface }]) => {
+    const addresses = view.hosts[id as HostId]?.measured?.value.addresses ?? []
+    const now = addresses.find((one) => one.iface === iface && !one.ip.includes(':'))
+    return now === undefined || addresses.some(({ ip }) => ip === from)
+      ? []
+      : [{ from, to: `${now.ip}/${String(now.prefix)}` }]
+  })
+  return moves.length === 0 ? spec : withAddressEdits(spec, findAddressEdits(spec, moves))
+}
+
 const specOnto = (input: OntoInput, lost: readonly HostId[]): ClusterSpec => {
   const { accept } = input.spec.servers
   const servers = {
@@ -52,7 +64,7 @@ const specOnto = (input: OntoInput, lost: readonly HostId[]): ClusterSpec => {
   }
   const spec = [input.onto, ...lost].reduce(
     (rest, id) => replaceHostInSpec(rest, hostNameOf(input, id), undefined),
-    { ...input.spec, servers } as ClusterSpec,
+    { ...withNewAddresses(input), servers } as ClusterSpec,
   )
   // A single server defaults to SQLite, so set the datastore explicitly to keep etcd data on etcd.
   return datastoreOf(spec) === input.datastore ? spec : { ...spec, datastore: input.datastore }
@@ -71,7 +83,7 @@ export const startRestoreOnto = (
 ): { readonly spec: ClusterSpec; readonly previous: ResolvedConfig } => {
   const { resolved, onto, now } = input
   const lost = hostsLostByRestore(input)
-  const { roleChanges: _changes, leaving = [], adopts = [], ...rest } = resolved
+  const { roleChanges: _changes, move: _move, leaving = [], adopts = [], ...rest } = resolved
   const name = hostNameOf(input, onto)
   const isMember = resolved.roles[onto] !== undefined
   const previous: ResolvedConfig = {

@@ -9,6 +9,7 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { writeK3sConfigAction } from '../actions/config-action.ts'
+import { previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { firstServerOf, type Member } from '../cluster-state/members.ts'
 import { unreachableOldMembersOf } from '../cluster-state/old-members.ts'
 import { installBinaryAction } from '../host-setup/install-binary.ts'
@@ -51,13 +52,15 @@ const takeDownAgentAction = (
 
 /**
  * Returns the action that gives the first server the k3s binary or config that the snapshot needs, or null if
- * it has both. The config is written if the host is new to the cluster, has lost its files, or its token
- * can't decrypt the snapshot. It carries the previous restore generation (incarnation), because the new one
- * would mark the restore as done.
+ * it has both. The config is written if the host is new to the cluster, has lost its files or its address, or
+ * its token can't decrypt the snapshot. It carries the previous restore generation (incarnation), because the
+ * new one would mark the restore as done.
  */
 const prepare = (input: PlannerInput, firstServer: Member): Action | null => {
   const isMember =
-    firstServer.own.claim?.cluster === input.spec.cluster && firstServer.own.drift.files === undefined
+    firstServer.own.claim?.cluster === input.spec.cluster &&
+    firstServer.own.drift.files === undefined &&
+    previousEtcdAddressOf(input, firstServer) === null
   const held = credentialGenerationsFor(input, 'server', desiredCredentialGeneration)
   if (isMember && hasCredentialGenerations(held, firstServer.own.config?.held))
     return installBinaryAction(input, firstServer)

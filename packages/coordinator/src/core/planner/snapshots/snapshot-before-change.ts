@@ -13,7 +13,7 @@ import { decideForEachMember } from '../actions/rule-results.ts'
 import { isEncryptionPending } from '../desired-state/secrets-encryption.ts'
 import { PRE_ENCRYPTION_SNAPSHOT } from '../encryption/change-encryption.ts'
 import { missingPrerequisites } from '../host-setup/start-prerequisites.ts'
-import { isRequestOfKind, restoreRequestOf } from '../requests.ts'
+import { isRequestOfKind, isRestoring } from '../requests.ts'
 import { ROTATION_KINDS } from '../rotation/index.ts'
 import {
   missingSnapshot,
@@ -98,7 +98,7 @@ export const snapshotBeforeChange: Rule = {
   independent: false,
   decide: (input) => {
     // During a restore, the data already comes from a snapshot.
-    if (restoreRequestOf(input) !== undefined) return { kind: 'done' }
+    if (isRestoring(input)) return { kind: 'done' }
     const servers = isOnEtcd(input) ? serversInJoinOrder(input) : membersOf(input, 'server')
     const waitingForWindow = membersWaitingForWindow(input, servers)
     const [first] = servers.flatMap((server) => {

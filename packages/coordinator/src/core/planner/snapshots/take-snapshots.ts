@@ -16,7 +16,7 @@ import {
   hasSnapshot,
   isSnapshotRestored,
   postRestoreSnapshotName,
-  restoreRequestOf,
+  isRestoring,
 } from '../requests.ts'
 import { ruleResult } from '../actions/rule-results.ts'
 import { snapshotCapableServers, type SnapshotOptions, takeSnapshotAction } from './snapshot-actions.ts'
@@ -50,7 +50,7 @@ const afterRestore = (input: PlannerInput): readonly PendingSnapshot[] => {
   const firstServer = firstServerOf(input)
   if (
     firstServer === undefined ||
-    restoreRequestOf(input) === undefined ||
+    !isRestoring(input) ||
     !isSnapshotRestored(input) ||
     !isRunningCurrentConfig(firstServer)
   )

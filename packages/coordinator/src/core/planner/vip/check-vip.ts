@@ -38,7 +38,7 @@ const outsideNetworkMessage = (
   nodeAddress: ResolvedConfig['node'][HostId] | undefined,
 ): Message | null => {
   const own = host.measured?.value.addresses.find(({ ip }) => ip === nodeAddress?.ip)
-  if (own === undefined) return null
+  if (own === undefined || !host.online.value) return null
   const network = `${own.ip}/${String(own.prefix)}`
   const args = { host: host.name, vip, network, iface: own.iface }
   if (own.prefix === 32) return createMessage('finding.vip-alone', args)

@@ -25,9 +25,7 @@ const isOfflineWait = ({ kind }: Wait): boolean => kind === 'offline' || kind ==
 export const withSkippedAgentWaits = (input: PlannerInput, waits: readonly Wait[]): readonly Wait[] => {
   if (!waits.some(isOfflineWait)) return waits
   const skipped = new Map(
-    membersOf(input, 'agent').flatMap((agent) =>
-      isSkippableOfflineAgent(input, agent) ? [[agent.id, agent]] : [],
-    ),
+    membersOf(input).flatMap((agent) => (isSkippableOfflineAgent(input, agent) ? [[agent.id, agent]] : [])),
   )
   return waits.map((wait) => {
     const [id] = wait.on

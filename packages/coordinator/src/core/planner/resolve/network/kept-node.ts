@@ -16,7 +16,7 @@ import { isSameAddress } from './choose-address.ts'
 export type KeptNode = { readonly node: ResolvedNode; readonly why: Message | null; readonly error?: Message }
 
 const mayMove = (input: ResolveInput, host: HostView): boolean =>
-  input.followsAddresses === true && hasFreshInventory(host, input.now)
+  (input.followsAddresses ?? input.isRestore) === true && hasFreshInventory(host, input.now)
 
 const interfacesWith = ({ measured }: HostView, ip: string): readonly string[] =>
   (measured?.value.addresses ?? []).filter((address) => address.ip === ip).map(({ iface }) => iface)
@@ -57,7 +57,8 @@ const isOutsideNetwork = ({ spec }: ResolveInput, host: string, { ip }: Resolved
 
 const rechoose = (input: ResolveInput, host: HostView, before: ResolvedNode): NodeChoice => {
   const { ip } = before
-  if (isOutsideNetwork(input, host.name, before))
+  // A host that is off while its cluster moves gets its new address when it is back.
+  if (host.online.value && isOutsideNetwork(input, host.name, before))
     return { error: createMessage('finding.immutable', { field: 'network.node', was: ip }) }
   const pinned = pinnedAddressesOf(input.spec, host.name).find((one) => familyOf(one) === familyOf(ip))
   if (pinned === undefined || isSameAddress(pinned, ip)) return withCurrentSecondAddress(input, host, before)

@@ -3,10 +3,9 @@ import { lastFatalLine, lastLogMessage } from '../../core/k3s/log-lines.ts'
 import { withStartProgress } from '../../core/k3s/start-progress.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { runAsUnit } from '../../host/transient-units.ts'
-import { joinPath } from '../../host/path.ts'
+import { type AbsolutePath, joinPath } from '../../host/path.ts'
 import { DATASTORE_PATHS, K3S_SERVER_FOLDER, rollbackCopyPath } from '../../host/read/datastore.ts'
 import { HOST_PATHS, latestBinaryPath } from '../../host/read/k3s-markers.ts'
-import { snapshotFile } from '../../host/read/snapshots.ts'
 import type { StepContext } from '../shared/step.ts'
 import { poll, skipRepeatedMessages } from '../../host/poll.ts'
 import { clearDatastore, stopAndDisableServer } from './server-state.ts'
@@ -14,10 +13,14 @@ import { clearDatastore, stopAndDisableServer } from './server-state.ts'
 type Context = StepContext<'k3s.restore'>
 
 /**
- * The unit that runs `k3s server --cluster-reset` to create a one-member cluster from a snapshot. It outlives
- * the agent.
+ * The units that run `k3s server --cluster-reset`, and outlive the agent. `reset` creates a one-member
+ * cluster from a snapshot, and `replay` from an etcd log.
  */
-const clusterResetUnitName = ({ params }: Context): string => `drover-k3s-reset-${String(params.incarnation)}`
+const KINDS = ['replay', 'reset'] as const
+type Kind = (typeof KINDS)[number]
+
+const unitName = ({ params }: Context, kind: Kind): string =>
+  `drover-k3s-${kind}-${String(params.incarnation)}`
 
 /** Long enough for a few GB. k3s has no limit of its own. */
 const TIMEOUT_SECONDS = 1500
@@ -25,37 +28,41 @@ const TIMEOUT_SECONDS = 1500
 /** The status of the cluster reset. A unit that succeeded stays `exited` until it is stopped. */
 type ResetStatus = 'none' | 'running' | 'done' | 'failed'
 
-const readResetStatus = async (host: HostReader, context: Context): Promise<ResetStatus> => {
-  const { active, sub } = await host.units.state(clusterResetUnitName(context))
+const readResetStatus = async (host: HostReader, unit: string): Promise<ResetStatus> => {
+  const { active, sub } = await host.units.state(unit)
   if (active === 'failed') return 'failed'
   if (active === 'inactive') return 'none'
   return active === 'active' && sub === 'exited' ? 'done' : 'running'
 }
 
-/** Removes the cluster reset unit from systemd. Its result is in the datastore. */
-export const removeClusterResetUnit = async (host: HostWriter, context: Context): Promise<void> => {
-  const reset = await readResetStatus(host, context)
-  if (reset === 'none') return
-  if (reset !== 'failed') await host.units.stop(clusterResetUnitName(context))
-  else await host.units.resetFailed(clusterResetUnitName(context))
+/** Removes the cluster reset units from systemd. Their result is in the datastore. */
+export const removeClusterResetUnits = async (host: HostWriter, context: Context): Promise<void> => {
+  for (const unit of KINDS.map((kind) => unitName(context, kind))) {
+    const reset = await readResetStatus(host, unit)
+    if (reset === 'failed') await host.units.resetFailed(unit)
+    else if (reset !== 'none') await host.units.stop(unit)
+  }
 }
 
-/** True while systemd still knows the cluster reset unit. */
+/** True while systemd still knows the unit that has restored the snapshot. */
 export const hasClusterResetUnit = async (host: HostReader, context: Context): Promise<boolean> =>
-  (await readResetStatus(host, context)) !== 'none'
+  (await readResetStatus(host, unitName(context, 'reset'))) !== 'none'
+
+/** What a reset starts from: a snapshot's file, or the data that `placeData` puts into the empty datastore. */
+export type ResetSource = { readonly snapshot: AbsolutePath } | { readonly placeData: () => Promise<void> }
 
 /**
  * k3s refuses a reset if its settings name a server to join, so an empty `--server=` overrides them. `binary`
  * is the k3s that will run on the restored data.
  */
-const command = (binary: string, { params }: Context): readonly string[] => [
+const command = (binary: string, source: ResetSource): readonly string[] => [
   binary,
   'server',
   '--server=',
   // With `etcd-s3`, k3s would look for the snapshot in the bucket.
   '--etcd-s3=false',
   '--cluster-reset',
-  `--cluster-reset-restore-path=${snapshotFile({ name: params.snapshot, datastore: 'etcd' })}`,
+  ...('snapshot' in source ? [`--cluster-reset-restore-path=${source.snapshot}`] : []),
 ]
 
 const PROPERTIES = [
@@ -78,34 +85,37 @@ const ensureTokenFile = async (host: HostWriter): Promise<void> => {
   await host.files.write(OWN_TOKEN, (await host.files.text(HOST_PATHS.serverToken)) ?? '', 0o600)
 }
 
-const launch = async (host: HostWriter, context: Context): Promise<void> => {
+const launch = async (host: HostWriter, unit: string, source: ResetSource): Promise<void> => {
+  if ('placeData' in source) await source.placeData()
   await ensureTokenFile(host)
   await runAsUnit(host.tools, {
-    unit: clusterResetUnitName(context),
+    unit,
     properties: PROPERTIES,
-    command: command(await latestBinaryPath(host), context),
+    command: command(await latestBinaryPath(host), source),
   })
 }
 
 const POLL_INTERVAL_MS = 500
 
-const failure = (lines: readonly string[]): DroverError => {
+const failure = (from: string, lines: readonly string[]): DroverError => {
   const reason = lastFatalLine(lines.join('\n')) ?? lastLogMessage(lines)
   return new DroverError(
     'k3s.reset',
-    `k3s couldn't create a cluster from the snapshot: ${reason === '' ? 'no output' : reason}`,
+    `k3s couldn't create a cluster from ${from}: ${reason === '' ? 'no output' : reason}`,
     { evidence: lines.slice(-40).join('\n') },
   )
 }
 
-const waitForReset = async (host: HostReader, context: Context): Promise<void> => {
+const waitForReset = async (host: HostReader, context: Context, kind: Kind): Promise<void> => {
+  const unit = unitName(context, kind)
+  const from = kind === 'reset' ? 'the snapshot' : 'the etcd log'
   const report = skipRepeatedMessages(context.reportProgress)
   await poll(host, { intervalMs: POLL_INTERVAL_MS }, async () => {
-    const reset = await readResetStatus(host, context)
-    const { lines } = await host.units.log(clusterResetUnitName(context), '')
+    const reset = await readResetStatus(host, unit)
+    const { lines } = await host.units.log(unit, '')
     if (reset === 'done') return true
-    if (reset !== 'running') throw failure(lines)
-    report(withStartProgress('k3s is creating a one-member cluster from the snapshot', lines))
+    if (reset !== 'running') throw failure(from, lines)
+    report(withStartProgress(`k3s is creating a one-member cluster from ${from}`, lines))
     if (context.signal.aborted)
       throw new DroverError('step.timeout', withStartProgress("k3s hasn't finished", lines))
     return false
@@ -113,20 +123,25 @@ const waitForReset = async (host: HostReader, context: Context): Promise<void> =
 }
 
 /**
- * Replaces the datastore with a one-member etcd cluster that `k3s --cluster-reset` creates from the snapshot,
- * and keeps the old data as a rollback copy. On a retry, it waits for a reset that is still running, or
- * restarts an interrupted one.
+ * Replaces the datastore with a one-member etcd cluster that `k3s --cluster-reset` creates, and keeps the old
+ * data as a rollback copy. On a retry, it waits for a reset that is still running, or restarts an interrupted
+ * one.
  */
-export const restoreEtcdSnapshot = async (host: HostWriter, context: Context): Promise<void> => {
-  const reset = await readResetStatus(host, context)
+export const resetCluster = async (
+  host: HostWriter,
+  context: Context,
+  source: ResetSource,
+): Promise<void> => {
+  const kind = 'snapshot' in source ? 'reset' : 'replay'
+  const reset = await readResetStatus(host, unitName(context, kind))
   if (reset === 'none' || reset === 'failed') {
     context.reportProgress('stopping k3s')
     await stopAndDisableServer(host)
-    await removeClusterResetUnit(host, context)
+    await removeClusterResetUnits(host, context)
     await clearDatastore(host, rollbackCopyPath(context.params.incarnation))
-    await launch(host, context)
+    await launch(host, unitName(context, kind), source)
   }
-  await waitForReset(host, context)
+  await waitForReset(host, context, kind)
   if (!(await host.files.has(DATASTORE_PATHS.wal)))
     throw new DroverError('k3s.reset', `k3s reports that it's done, but ${DATASTORE_PATHS.wal} doesn't exist`)
 }

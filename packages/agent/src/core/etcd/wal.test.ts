@@ -1,0 +1,46 @@
+import { walEntry, walSegment, walSnapshot, walState } from '@drover/test/kit/fake-host/etcd-log.ts'
+import { expect, it } from 'vitest'
+import { encodeCommitFrame, parseWalSegment } from './wal.ts'
+
+it.each([
+  [
+    'its last entry, committed or not',
+    [walEntry(1, 1), walState(1, 1), walEntry(1, 2)],
+    { term: 1, index: 2 },
+  ],
+  [
+    "a new leader's entry that replaces later ones",
+    [walEntry(1, 1), walEntry(1, 2), walEntry(1, 3), walEntry(2, 2)],
+    { term: 2, index: 2 },
+  ],
+  ["the leader's snapshot", [walEntry(1, 1), walSnapshot(3, 90), walState(3, 90)], { term: 3, index: 90 }],
+  [
+    'its entry, if a snapshot was not committed',
+    [walEntry(1, 1), walState(1, 1), walSnapshot(3, 90)],
+    { term: 1, index: 1 },
+  ],
+  [
+    'its entry, after its own older snapshot',
+    [walEntry(1, 9), walState(1, 8), walSnapshot(1, 5)],
+    { term: 1, index: 9 },
+  ],
+  ['nothing, if it has just been begun', [walState(4, 7)], null],
+])('a segment ends at %s', (_what, records, position) => {
+  expect(
+    parseWalSegment(Uint8Array.from([...walSegment(...records), ...new Uint8Array(512)])).position,
+  ).toEqual(position)
+})
+
+it('a write that is torn at any byte is ignored', () => {
+  const [intact, full] = [walSegment(walEntry(1, 1)), walSegment(walEntry(1, 1), walEntry(1, 2))]
+  for (let length = intact.length; length <= full.findLastIndex((byte) => byte !== 0); length += 1)
+    for (const torn of [full.slice(0, length), full.slice().fill(0, length)])
+      expect(parseWalSegment(torn)).toMatchObject({ position: { index: 1 }, bytes: intact.length })
+})
+
+it("the commit frame continues the checksum, and keeps the member's later term", () => {
+  const records = [walEntry(1, 1), walEntry(1, 2), walState(5, 1)]
+  const segment = walSegment(...records)
+  const frame = encodeCommitFrame(parseWalSegment(segment), { term: 1, index: 2 })
+  expect(Uint8Array.from([...segment, ...frame])).toEqual(walSegment(...records, walState(5, 2)))
+})

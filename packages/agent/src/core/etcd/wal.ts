@@ -1,0 +1,149 @@
+// Reads etcd's write-ahead log. A segment file is a series of frames: a 64-bit length, a protobuf record, and
+// padding to 8 bytes. Each record carries the running CRC-32C of the data of all records up to it.
+import { compareRaftPositions, type RaftPosition } from '@drover/protocol'
+
+const RECORD_TYPES = { entry: 2, state: 3, crc: 4, snapshot: 5 } as const
+const LENGTH_BYTES = 8
+
+const CRC_TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
+  let crc = byte
+  for (let bit = 0; bit < 8; bit += 1) crc = (crc >>> 1) ^ (crc & 1 ? 0x82f6_3b78 : 0)
+  return crc
+})
+
+const crc32c = (previous: number, data: Uint8Array): number => {
+  let crc = ~previous
+  for (let at = 0; at < data.length; at += 1)
+    crc = (crc >>> 8) ^ (CRC_TABLE[(crc ^ (data[at] ?? 0)) & 0xff] ?? 0)
+  return ~crc >>> 0
+}
+
+/** A protobuf message's integers by field number, and its last field of bytes. */
+type Fields = { readonly numbers: readonly (number | undefined)[]; readonly data: Uint8Array }
+
+const decodeFields = (bytes: Uint8Array): Fields => {
+  const numbers: number[] = []
+  let data = bytes.subarray(0, 0)
+  let at = 0
+  const readVarint = (): number => {
+    let value = 0
+    for (let scale = 1; ; scale *= 128) {
+      const byte = bytes[at] ?? 0
+      at += 1
+      value += (byte & 0x7f) * scale
+      if (byte < 0x80) return value
+    }
+  }
+  while (at < bytes.length) {
+    const key = readVarint()
+    const value = readVarint()
+    if (key % 8 === 2) {
+      data = bytes.subarray(at, at + value)
+      at += value
+    } else if (key < 64) numbers[key >> 3] = value
+  }
+  return { numbers, data }
+}
+
+const encodeVarint = (value: number): readonly number[] =>
+  value < 0x80 ? [value] : [(value % 128) | 0x80, ...encodeVarint(Math.floor(value / 128))]
+
+const encodeField = (field: number, value: number): readonly number[] => [field << 3, ...encodeVarint(value)]
+
+const paddingOf = (bytes: number): number => -bytes & 7
+
+export type WalSegment = {
+  /** Where the log ends. Null if the segment has neither an entry nor a snapshot. */
+  readonly position: RaftPosition | null
+  /** Without one, an earlier segment may end later than this one's snapshot. */
+  readonly hasEntry: boolean
+  /** The member's current term, which may be later than that of its last entry. */
+  readonly term: number
+  /** The length and the CRC of the intact records. */
+  readonly bytes: number
+  readonly crc: number
+}
+
+type WalRecord = {
+  readonly type: number
+  readonly data: Uint8Array
+  readonly crc: number
+  readonly end: number
+}
+
+/** Ends at the preallocated zeros, or at a write that a power cut has torn, which was never acknowledged. */
+function* intactRecords(segment: Uint8Array): Generator<WalRecord> {
+  const view = new DataView(segment.buffer, segment.byteOffset, segment.length)
+  let [at, running] = [0, 0]
+  while (at + LENGTH_BYTES <= segment.length) {
+    const length = view.getUint32(at, true)
+    const start = at + LENGTH_BYTES
+    at = start + length + paddingOf(length)
+    if (length === 0 || at > segment.length) return
+    const { numbers, data } = decodeFields(segment.subarray(start, start + length))
+    const [, type = 0, crc = 0] = numbers
+    running = type === RECORD_TYPES.crc ? crc : crc32c(running, data)
+    if (running !== crc) return
+    yield { type, data, crc, end: at }
+  }
+}
+
+const positionIn = ({ type, data }: WalRecord): RaftPosition => {
+  const [, first = 0, term = 0, third = 0] = decodeFields(data).numbers
+  return { term, index: type === RECORD_TYPES.entry ? third : first }
+}
+
+const stateIn = (record: WalRecord | undefined): { readonly term: number; readonly commit: number } => {
+  const [, term = 0, , commit = 0] = record === undefined ? [] : decodeFields(record.data).numbers
+  return { term, commit }
+}
+
+/**
+ * A later entry replaces those with the same or a higher index, so the last one written ends the log. A
+ * snapshot from the leader ends it instead, once the member has recorded it as committed.
+ */
+export const parseWalSegment = (segment: Uint8Array): WalSegment => {
+  const lastOfType = new Map<number, WalRecord>()
+  let last = { end: 0, crc: 0 }
+  for (const record of intactRecords(segment)) {
+    lastOfType.set(record.type, record)
+    last = record
+  }
+  const { term, commit } = stateIn(lastOfType.get(RECORD_TYPES.state))
+  const [entry, snapshot] = [RECORD_TYPES.entry, RECORD_TYPES.snapshot].map((type) => lastOfType.get(type))
+  const positions = [
+    ...(entry === undefined ? [] : [positionIn(entry)]),
+    ...(snapshot === undefined ? [] : [positionIn(snapshot)].filter(({ index }) => index <= commit)),
+  ]
+  return {
+    position: positions.toSorted(compareRaftPositions).at(-1) ?? null,
+    hasEntry: entry !== undefined,
+    term,
+    bytes: last.end,
+    crc: last.crc,
+  }
+}
+
+/**
+ * Returns the frame that marks a log as committed up to its end, to follow the last segment's intact records.
+ * A member learns late what is committed, and `--force-new-cluster` drops the rest.
+ */
+export const encodeCommitFrame = (last: WalSegment, end: RaftPosition): Uint8Array => {
+  const state = Uint8Array.from([
+    ...encodeField(1, Math.max(last.term, end.term)),
+    ...encodeField(3, end.index),
+  ])
+  const record = [
+    ...encodeField(1, RECORD_TYPES.state),
+    ...encodeField(2, crc32c(last.crc, state)),
+    (3 << 3) | 2,
+    state.length,
+    ...state,
+  ]
+  const padding = paddingOf(record.length)
+  const frame = new Uint8Array(LENGTH_BYTES + record.length + padding)
+  frame[0] = record.length
+  frame[LENGTH_BYTES - 1] = padding === 0 ? 0 : 0x80 | padding
+  frame.set(record, LENGTH_BYTES)
+  return frame
+}

@@ -1,0 +1,133 @@
+import { formatMessage } from '@drover/protocol'
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import {
+  advanceOneSecond,
+  advanceSecondsUntil,
+  enrolThreeServersAndWorker,
+  SMALL_SPEC,
+} from '@drover/test/kit/coordinator/drive.ts'
+import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { describe, expect, it, vi } from 'vitest'
+import { runTask } from '../../fleet/task-runner.ts'
+import { readEvents } from '../../store/events.ts'
+import { FOLLOW_ADDRESSES_TASK } from './tasks.ts'
+
+const PLAIN = SMALL_SPEC.replace('{ select: { role: server } }', '{ select: { role: server }, count: 3 }')
+const SPEC = PLAIN.replace('/24 }', '/24, followAddresses: true }')
+const [FIRST, AGENT, SECOND, THIRD] = [0, 1, 2, 3]
+const POLICY = 'network.followAddresses in the spec'
+
+describe('hosts with new addresses', () => {
+  const fixture = useSite(enrolThreeServersAndWorker)
+  const state = () => fixture.coordinator.context.state
+  const hostAt = (index: number) => fixture.site.hosts[index] ?? expect.unreachable()
+  const create = async (spec = SPEC) => {
+    await fixture.approve(await fixture.forecast(spec))
+    await fixture.until('done')
+  }
+  /** Lets time pass while the connected hosts report, and runs the policy. */
+  const pass = async (seconds: number) => {
+    fixture.coordinator.clock.advance(seconds * 1000)
+    for (const host of fixture.site.hosts)
+      if (fixture.coordinator.hub.session(host.id) !== undefined)
+        await connectHost(fixture.coordinator, host, fixture.site.nodes)
+    await advanceOneSecond(fixture.coordinator, fixture.site)
+    await runTask(fixture.coordinator.context, FOLLOW_ADDRESSES_TASK)
+  }
+  const move = async (index: number, ip: string) => {
+    Object.assign(hostAt(index), { ip })
+    await pass(1)
+  }
+  const approver = () => state().runs.get('home')?.approvedBy
+  const addressOf = (index: number) => state().clusters.get('home')?.resolved.node[hostAt(index).id]?.ip
+  const lastEvent = async () =>
+    (await readEvents(fixture.coordinator.context.db, 0, 1000)).map(({ said }) => formatMessage(said)).at(-1)
+
+  it('a server is moved once its address has been the same for two minutes', async () => {
+    await create()
+    hostAt(FIRST).etcdMembers = [FIRST, THIRD].map((index) => ({
+      id: String(index + 1),
+      name: `${hostAt(index).name}-00000001`,
+      peer: `https://${hostAt(index).ip}:2380`,
+      learner: false,
+    }))
+    await move(SECOND, '10.0.0.52')
+    await pass(100)
+    await move(SECOND, '10.0.0.62')
+    await pass(100)
+    expect(approver()).not.toBe(POLICY)
+    await pass(20)
+    expect([approver(), addressOf(SECOND)]).toEqual([POLICY, '10.0.0.62'])
+    const hasRejoined = () =>
+      hostAt(SECOND).ledger.at(-1)?.kind === 'k3s.start' &&
+      hostAt(SECOND).ledger.some(({ kind }) => kind === 'etcd.leave')
+    await advanceSecondsUntil(fixture.coordinator, fixture.site, { until: hasRejoined })
+    expect(hostAt(SECOND).facts.config?.text).toContain('node-ip: "10.0.0.62"')
+  })
+
+  it("the run doesn't end while the Node has the old address", async () => {
+    await create()
+    const { name, ip } = hostAt(AGENT)
+    await move(AGENT, '10.0.0.54')
+    await pass(120)
+    const node = { ...fixture.site.nodes[name], ip }
+    Object.defineProperty(fixture.site.nodes, name, { get: () => node, set: vi.fn<() => void>() })
+    for (let second = 0; second < 20; second += 1) await advanceOneSecond(fixture.coordinator, fixture.site)
+    expect(state().runs.get('home')).toMatchObject({ approvedBy: POLICY, endedAt: null })
+    node.ip = '10.0.0.54'
+    await fixture.until('done')
+  })
+
+  it('nothing is moved without the line in the spec', async () => {
+    await create(PLAIN)
+    await move(AGENT, '10.0.0.54')
+    await pass(600)
+    expect(approver()).not.toBe(POLICY)
+  })
+
+  it('a server stays while another is down, and the status claims no lost quorum that nobody has seen', async () => {
+    await create()
+    await disconnectHost(fixture.coordinator, hostAt(SECOND))
+    await move(FIRST, '10.0.0.51')
+    await pass(600)
+    expect(approver()).not.toBe(POLICY)
+    await disconnectHost(fixture.coordinator, hostAt(THIRD))
+    const { facts } = hostAt(FIRST)
+    hostAt(FIRST).facts = { ...facts, etcd: 'none', k3s: facts.k3s && { ...facts.k3s, state: 'starting' } }
+    await pass(600)
+    const read = (path: string) =>
+      callApi(fixture.coordinator, `GET /api/v1/${path}`, { token: fixture.admin })
+    const text = `${(await read('clusters/home/conditions')).text}${(await read('clusters/home')).text}`
+    expect(text).toContain('NodeAddressMissing')
+    expect(text).not.toMatch(/QuorumLost|APIDown|finding\.no-quorum/)
+  })
+
+  it('a cancelled move is not repeated', async () => {
+    await create()
+    await move(AGENT, '10.0.0.54')
+    await pass(120)
+    const id = state().runs.get('home')?.id ?? ''
+    await callApi(fixture.coordinator, `POST /api/v1/runs/${id}/cancel`, { token: fixture.admin })
+    await move(AGENT, '10.0.0.64')
+    await pass(120)
+    expect(state().runs.get('home')?.id).toBe(id)
+    expect(await lastEvent()).toContain('which was cancelled')
+  })
+
+  it('an address outside network.node, and a fourth move in a day, are left to the operator', async () => {
+    await create()
+    await move(AGENT, '192.168.7.4')
+    await pass(120)
+    expect(await lastEvent()).toContain("the spec doesn't allow the new address")
+    for (const ip of ['10.0.0.54', '10.0.0.64', '10.0.0.74']) {
+      await move(AGENT, ip)
+      await pass(120)
+      await fixture.until('done')
+    }
+    await move(AGENT, '10.0.0.84')
+    await pass(120)
+    expect(addressOf(AGENT)).toBe('10.0.0.74')
+    expect(await lastEvent()).toContain('addresses have changed 3 times within a day')
+  })
+})

@@ -1,0 +1,97 @@
+import { createMessage, formatNameList, type HostId, type Plan, type Time } from '@drover/protocol'
+import { createPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
+import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
+import { decideAddressMove, type MoveCandidate } from '../../core/planner/membership/decide-address-move.ts'
+import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
+import { newNodeAddressesOf } from '../../fleet/state/new-addresses.ts'
+import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
+import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { readRuns } from '../../store/runs.ts'
+import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
+
+const APPROVER = 'network.followAddresses in the spec'
+/** A server's move costs its etcd member, so a network that keeps changing is the operator's to fix. */
+const MAX_MOVES_PER_DAY = 3
+const DAY_MS = 86_400_000
+
+/**
+ * Notes since when each moved host has had its new addresses. It is only in memory and on the monotonic
+ * clock, so a restart, a takeover or a restore begins the wait again, and a clock jump doesn't shorten it.
+ */
+const observeMembers = (context: PolicyDeps, cluster: ClusterRow): readonly MoveCandidate[] => {
+  const { state, now } = context
+  const { roles } = cluster.resolved
+  const voting = etcdReportsOf(state, cluster, now()).filter(isCurrentVoter)
+  return memberHostsOf(state, roles).map((host) => {
+    const addresses = (isHostOnline(state, host) && newNodeAddressesOf(cluster.resolved, host).join()) || null
+    const before = state.movedHosts.get(host.id)
+    const since: Time = before?.addresses === addresses ? before.since : now()
+    if (addresses === null) state.movedHosts.delete(host.id)
+    else state.movedHosts.set(host.id, { addresses, since })
+    return {
+      name: host.name,
+      role: roles[host.id] ?? 'agent',
+      movedForMs: addresses === null ? null : now() - since,
+      isVoting: voting.some((report) => report.host === host),
+    }
+  })
+}
+
+const hostsToMove = (context: PolicyDeps, cluster: ClusterRow): readonly string[] => {
+  if (cluster.spec.network.followAddresses !== true) return []
+  const hosts = decideAddressMove(observeMembers(context, cluster), cluster.resolved.etcd !== undefined)
+  return hasUnfinishedRun(context.state, cluster.name) ? [] : hosts
+}
+
+export const isAddressMoveDue = (context: PolicyDeps, cluster: ClusterRow): boolean =>
+  hostsToMove(context, cluster).length > 0
+
+const planMove = async (context: PolicyDeps, cluster: ClusterRow): Promise<StoredPlan | string> => {
+  const { name, spec, resolved } = cluster
+  const moves = await readRuns(context.db, {
+    cluster: name,
+    origin: 'follow-addresses',
+    limit: MAX_MOVES_PER_DAY,
+  })
+  if (moves.filter(({ startedAt }) => context.now() - startedAt < DAY_MS).length === MAX_MOVES_PER_DAY)
+    return `addresses have changed ${String(MAX_MOVES_PER_DAY)} times within a day. Reserve them in the router, then run drover apply ${name}`
+  await waitForLeftoverOrders(context, name)
+  return createPlan(context, {
+    spec,
+    by: APPROVER,
+    base: cluster,
+    among: 'members',
+    followsAddresses: true,
+    unasked: true,
+    artifacts: resolved.artifacts,
+    versionWord: resolved.versionWord,
+  })
+}
+
+const findOtherChange =
+  ({ name, resolved: before }: ClusterRow) =>
+  ({ resolved }: Plan): string | null => {
+    const ids = Object.keys({ ...before.roles, ...resolved.roles }) as HostId[]
+    if (ids.some((id) => before.roles[id] !== resolved.roles[id]))
+      return `that would also change the cluster's members: review it with drover apply ${name}`
+    return ids.every((id) => before.node[id]?.ip === resolved.node[id]?.ip)
+      ? `the spec doesn't allow the new address. Change network.node or the host's address there, and apply it`
+      : null
+  }
+
+/** Moves the hosts whose address has changed. Throws the reason if the operator has to do it. */
+export const followAddresses = async (context: PolicyDeps, cluster: ClusterRow): Promise<void> => {
+  const moved = hostsToMove(context, cluster)
+  if (moved.length === 0) return
+  const hosts = formatNameList(moved)
+  await planAndAutoApprove(context, cluster, {
+    task: 'follow-addresses',
+    kind: 'spec',
+    by: APPROVER,
+    startedMessage: createMessage('address-move.begun', { hosts, cluster: cluster.name }),
+    blockedMessage: (why) => createMessage('address-move.blocked', { hosts, why }),
+    plan: () => planMove(context, cluster),
+    precondition: findOtherChange(cluster),
+  })
+}

@@ -1,0 +1,149 @@
+import type { Order } from '@drover/protocol'
+import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
+import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { enrolThreeServersAndWorker, runStateOf, SMALL_SPEC } from '@drover/test/kit/coordinator/drive.ts'
+import { maintenanceSiteOf } from '@drover/test/kit/coordinator/maintenance-site.ts'
+import {
+  connectHost,
+  disconnectHost,
+  processOrders,
+  type ScriptedHost,
+  unstartedOrdersOf,
+} from '@drover/test/kit/coordinator/scripted-host.ts'
+import { useHealth } from '@drover/test/kit/coordinator/use-health.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { beforeEach, describe, expect, it } from 'vitest'
+import { isRepairDue } from '../../automation/policies/auto-repair.ts'
+import { expireOrders } from '../../hosts/orders/expire-orders.ts'
+
+const SPEC = `${SMALL_SPEC.replace('server } }', 'server }, count: 3 }')}repair: { after: 15m }\n`
+const OTHERS = ['node-1', 'node-2', 'node-4']
+
+describe('drover shutdown on three servers and an agent', () => {
+  const fixture = useSite(enrolThreeServersAndWorker)
+  const { host, alerts } = useHealth(fixture)
+  let ordered: Map<ScriptedHost, Order>
+  /** These hosts accept the order, but stay on. */
+  let hanging: Set<string>
+  const orderedNames = () => [...ordered.keys()].map(({ name }) => name)
+  const drover = (line: string) => maintenanceSiteOf(fixture).drover(line)
+
+  const acceptPowerOff = async (one: ScriptedHost, order: Order): Promise<void> => {
+    ordered.set(one, order)
+    one.ledger.push(order)
+    one.outbox.set(order.id, { order: order.id, attempt: order.attempt, state: 'received' })
+    await processOrders(fixture.coordinator, one, fixture.site.nodes)
+    if (!hanging.has(one.name)) await disconnectHost(fixture.coordinator, one)
+  }
+
+  const pass = async (seconds = 1, times = 1): Promise<void> => {
+    const { coordinator, site } = fixture
+    for (let time = 0; time < times; time += 1) {
+      coordinator.clock.advance(seconds * 1000)
+      for (const one of site.hosts) {
+        const order = unstartedOrdersOf(coordinator, one).find(({ kind }) => kind === 'host.reboot')
+        await (order === undefined || one.script(order) !== null
+          ? processOrders(coordinator, one, site.nodes)
+          : acceptPowerOff(one, order))
+      }
+      await expireOrders(coordinator.context)
+      await coordinator.plan()
+    }
+  }
+
+  const turnOn = async (name: string): Promise<void> => {
+    const { id, attempt } = ordered.get(host(name)) ?? expect.unreachable()
+    host(name).outbox.set(id, {
+      order: id,
+      attempt,
+      state: 'done',
+      result: {},
+      recovered: true,
+      elapsedMs: 5,
+    })
+    fixture.coordinator.events.onOpen?.(fixture.coordinator.hub.connect(host(name).id, { bootId: 'b007-1' }))
+    await fixture.coordinator.context.withLock(() => Promise.resolve())
+    await pass(1, 2)
+  }
+
+  beforeEach(async () => {
+    ordered = new Map()
+    hanging = new Set()
+    await fixture.approve(await fixture.forecast(SPEC))
+    await fixture.until('done')
+    Object.assign(fixture.coordinator.context, { location: { addresses: [host('node-3').ip], port: 8443 } })
+    await pass()
+  })
+
+  it("a snapshot comes first and the coordinator's host last; a week off raises no alert, and starts no repair", async () => {
+    expect((await drover('shutdown home --yes')).out).toContain('add shutdownGraceSeconds: 60')
+    await pass(1, 2)
+    expect(fixture.ledger().filter((step) => step.endsWith('snapshot.take'))).toHaveLength(1)
+    expect(orderedNames()).toEqual([])
+    await pass(1, 4)
+    expect(orderedNames()).toEqual([...OTHERS, 'node-3'])
+    await pass(86_400, 7)
+    fixture.admin = await fixture.coordinator.token('admin')
+    const { context } = fixture.coordinator
+    expect([...context.state.clusters.values()].map((one) => isRepairDue(context, one))).toEqual([false])
+    expect(await alerts()).toEqual([])
+    expect((await drover('status home')).out).toContain('the cluster is shut down')
+    for (const name of ['node-2', 'node-4', 'node-3', 'node-1']) {
+      await turnOn(name)
+      await pass(300)
+      expect(await alerts()).toEqual([])
+    }
+    expect(runStateOf(fixture.coordinator)).toBe('done')
+  })
+
+  it('after a restart of the coordinator, only a host that stays off for half an hour needs attention', async () => {
+    await drover('shutdown home --yes')
+    await pass(1, 5)
+    const { root, clock, stop } = fixture.coordinator
+    await stop()
+    clock.advance(86_400_000)
+    fixture.coordinator = await startTestCoordinator({ root, clock })
+    fixture.admin = await fixture.coordinator.token('admin')
+    await pass(10, 2)
+    for (const name of ['node-3', 'node-1', 'node-2']) await turnOn(name)
+    await pass(1700)
+    expect(await alerts()).toEqual([])
+    await pass(200)
+    expect(runStateOf(fixture.coordinator)).toBe('asking')
+    expect(await alerts()).toContain('asks')
+  })
+
+  it('neither a failing snapshot nor a host that hangs keeps the last host on beyond the deadline', async () => {
+    for (const one of fixture.site.hosts)
+      one.script = ({ kind }) => (kind === 'snapshot.take' ? { code: 'snapshot.exists' } : null)
+    hanging.add('node-4')
+    await drover('shutdown home --yes --deadline 3m')
+    await pass(5, 22)
+    expect(orderedNames()).toEqual(OTHERS)
+    await pass(5, 4)
+    expect(orderedNames()).toEqual([...OTHERS, 'node-3'])
+  })
+
+  it('a host that was unreachable is not powered off when it returns, and a cancellation spares the last one', async () => {
+    await disconnectHost(fixture.coordinator, host('node-2'))
+    hanging.add('node-4')
+    expect((await drover('shutdown home --yes')).out).toContain(
+      "node-2 is unreachable, so it isn't powered off",
+    )
+    await connectHost(fixture.coordinator, host('node-2'), fixture.site.nodes)
+    await pass(1, 4)
+    const id = fixture.coordinator.context.state.runs.get('home')?.id ?? ''
+    await callApi(fixture.coordinator, `POST /api/v1/runs/${id}/cancel`, { token: fixture.admin })
+    await pass(30, 20)
+    expect(orderedNames()).toEqual(['node-1', 'node-4'])
+  })
+
+  it("a host that refuses doesn't keep the others on, and the run then names it", async () => {
+    host('node-2').script = ({ kind }) =>
+      kind === 'host.reboot' ? { code: 'reboot.failed', message: 'inhibited' } : null
+    await drover('shutdown home --yes')
+    await pass(1, 10)
+    expect(orderedNames()).toEqual(['node-1', 'node-4', 'node-3'])
+    expect((await drover('status home')).out).toContain("node-2 wasn't powered off: inhibited")
+  })
+})

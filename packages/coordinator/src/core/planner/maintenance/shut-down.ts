@@ -1,0 +1,158 @@
+// Powers a cluster off within a deadline, and waits until its hosts are turned on again.
+import {
+  type Action,
+  Capability,
+  createMessage,
+  type HostId,
+  type PlannerInput,
+  POWERED_OFF_BOOT,
+  type RequestOfKind,
+  type RequestParams,
+  type RuleResult,
+  type Wait,
+} from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { ruleResult, withWaits } from '../actions/rule-results.ts'
+import { agentTooOldFinding } from '../agent-support.ts'
+import { isReachable } from '../cluster-state/freshness.ts'
+import { type Member, membersOf } from '../cluster-state/members.ts'
+import { idsOf } from '../cluster-state/names.ts'
+import { finding } from '../finding.ts'
+import { missingSnapshot, snapshotCapableServers, takeSnapshotAction } from '../snapshots/snapshot-actions.ts'
+import { hasRebootOrder, waitForReboot, waitUntilHealthy } from './reboot-waits.ts'
+import { type Choice, hostFinding, requestedMembers } from './request.ts'
+
+type Request = RequestOfKind<'reboot'>
+type Target = Member & { readonly boot: string }
+
+const DEFAULT_DEADLINE_MINUTES = 5
+/** How long after the first host the others may be turned on, and then take to become healthy. */
+const RETURN_LIMIT_MS = 1_800_000
+/** This wait lasts until the first host returns, so its age is that of the shutdown. */
+const WAIT_KEY = 'shutdown'
+
+const isOrdered = (input: PlannerInput, target: Target): boolean =>
+  target.external.boot === POWERED_OFF_BOOT || hasRebootOrder(input, target)
+
+const isOff = ({ external, online }: Target): boolean => external.boot === POWERED_OFF_BOOT || !online.value
+
+const hasReturned = ({ boot, external }: Target): boolean =>
+  ![undefined, boot, POWERED_OFF_BOOT].includes(external.boot)
+
+/** It has no limit, because a cluster may stay off for any time. */
+const waitForPower = (targets: readonly Target[], isDone: boolean): Wait => ({
+  kind: 'shutdown',
+  key: WAIT_KEY,
+  reason: createMessage(isDone ? 'wait.shutdown.off' : 'wait.shutdown'),
+  on: idsOf(targets),
+  endsWhen: createMessage('wait.shutdown.ends'),
+  limit: Number.MAX_SAFE_INTEGER,
+  assume: { hosts: Object.fromEntries(targets.map(({ id, boot }) => [id, { boot: `after ${boot}` }])) },
+})
+
+const hasFailed = ({ tried }: PlannerInput, { key }: Action): boolean => (tried?.[key]?.said ?? null) !== null
+
+/** Null once there is a snapshot, or none can be had: a failed one mustn't keep the hosts running. */
+const takeSnapshot = (input: PlannerInput, { id }: Request): RuleResult | null => {
+  const snapshot = missingSnapshot(
+    input,
+    `before-shutdown-${id.slice(-8)}`,
+    createMessage('why.snapshot.shutdown'),
+  )
+  const server = snapshotCapableServers(input).find((one) => isReachable(input, one))
+  if (snapshot === null || server === undefined) return null
+  const action = takeSnapshotAction(input, server, snapshot)
+  return hasFailed(input, action) ? null : ruleResult([action], [])
+}
+
+/** It is no change of a single server, which would take turns and keep the quorum. */
+const powerOffAction = ({ spec: { cluster } }: PlannerInput, { id, boot }: Target): Action => ({
+  ...makeAction(['host.reboot', id], { boot, powerOff: true }, createMessage('why.power-off', { cluster })),
+  change: null,
+})
+
+/** Stops the run for a host that has stayed on. */
+const reportFailure = (input: PlannerInput, target: Target): Wait => {
+  const why = input.tried?.[powerOffAction(input, target).key]?.said ?? ''
+  const reason = createMessage('finding.shutdown.failed', { host: target.name, why })
+  return { ...waitForPower([target], false), kind: 'finding', key: `stays-on@${target.id}`, reason, limit: 0 }
+}
+
+type Stages = Readonly<Record<'ordered' | 'failed' | 'pending', readonly Target[]>>
+
+const stagesOf = (input: PlannerInput, targets: readonly Target[]): Stages => {
+  const rest = targets.filter((target) => !isOrdered(input, target))
+  const failed = rest.filter((target) => hasFailed(input, powerOffAction(input, target)))
+  return {
+    ordered: targets.filter((target) => isOrdered(input, target)),
+    failed,
+    pending: rest.filter((target) => !failed.includes(target) && isReachable(input, target)),
+  }
+}
+
+const thirdsOfDeadline = ({ now, waiting }: PlannerInput, { params }: Request): number =>
+  (3 * (now - (waiting[WAIT_KEY] ?? now))) / (params.timeoutMinutes * 60_000)
+
+/** The snapshot may use a third of the deadline, and the coordinator's hosts keep the last third. */
+const powerOff = (input: PlannerInput, request: Request, targets: readonly Target[]): RuleResult => {
+  const thirds = thirdsOfDeadline(input, request)
+  const { ordered, failed, pending } = stagesOf(input, targets)
+  const snapshot = ordered.length > 0 || thirds >= 1 ? null : takeSnapshot(input, request)
+  if (snapshot !== null) return withWaits(snapshot, [waitForPower(targets, false)])
+  const isEarly = ({ id }: Target): boolean => request.params.powerOff?.last.includes(id) !== true
+  const isLastDue = !pending.some(isEarly) && (thirds >= 2 || ordered.filter(isEarly).every(isOff))
+  const actions = pending
+    .filter((target) => isLastDue || isEarly(target))
+    .map((target) => powerOffAction(input, target))
+  const isDone = isLastDue && pending.length === 0
+  const failures = isDone ? failed.map((target) => reportFailure(input, target)) : []
+  return ruleResult(actions, [waitForPower(targets, isDone && failed.length === 0), ...failures])
+}
+
+/** Once a host is back, the power is too. A host that wasn't powered off by then stays on. */
+export const shutDown = (input: PlannerInput, request: Request): RuleResult => {
+  const targets = requestedMembers(input, request.params.hosts)
+  if (targets.length > 0 && !targets.some(hasReturned)) return powerOff(input, request, targets)
+  const waits = targets.flatMap((target) =>
+    !hasReturned(target) && isOrdered(input, target)
+      ? waitForReboot(input, target, RETURN_LIMIT_MS)
+      : (waitUntilHealthy(input, target, RETURN_LIMIT_MS) ?? []),
+  )
+  return ruleResult([], waits)
+}
+
+type Selection = {
+  readonly deadlineMinutes?: number | undefined
+  readonly coordinatorHosts: readonly HostId[]
+}
+
+/** Chooses all members that can be reached, and explains what their shutdown means. */
+export const chooseShutdown = (
+  input: PlannerInput,
+  { deadlineMinutes = DEFAULT_DEADLINE_MINUTES, coordinatorHosts }: Selection,
+): Choice<RequestParams<'reboot'>> => {
+  const { cluster, shutdownGraceSeconds } = input.spec
+  const targets = membersOf(input).filter((member) => isReachable(input, member))
+  const last = targets.filter(({ id }) => coordinatorHosts.includes(id))
+  return {
+    params: {
+      hosts: targets.map(({ id, external }) => ({ id, boot: external.boot ?? '', evicts: false })),
+      voters: [],
+      timeoutMinutes: deadlineMinutes,
+      powerOff: { last: [...idsOf(last)] },
+    },
+    findings: [
+      finding('asks', createMessage('finding.shutdown', { cluster })),
+      ...(shutdownGraceSeconds === undefined
+        ? [finding('asks', createMessage('finding.shutdown.no-grace', { cluster }))]
+        : []),
+      ...membersOf(input)
+        .filter((member) => !targets.includes(member))
+        .map((member) => hostFinding(input, ['asks', 'finding.shutdown.unreachable'], member)),
+      ...targets
+        .filter(({ capability }) => capability < Capability.shutdown)
+        .map((member) => agentTooOldFinding(member, createMessage('agent-too-old.shutdown'))),
+      ...last.map((member) => hostFinding(input, ['note', 'finding.shutdown.coordinator'], member)),
+    ],
+  }
+}

@@ -1,0 +1,121 @@
+// Decides whether new addresses make a whole etcd cluster move, and which server's data it continues from.
+import {
+  compareRaftPositions,
+  createMessage,
+  type Finding,
+  formatNameList,
+  type HostId,
+  K3S_LAYOUT,
+  nodeIpFromConfig,
+  quorumOf,
+  type ResolvedConfig,
+} from '@drover/protocol'
+import { hasLostData, isDropInChanged } from '../cluster-state/host-state.ts'
+import { serverIdsOf } from '../cluster-state/members.ts'
+import { membershipOf } from '../cluster-state/membership.ts'
+import { hostNameOf } from '../cluster-state/names.ts'
+import type { ResolveInput } from '../cluster-state/resolve-input.ts'
+import { finding } from '../finding.ts'
+
+type Input = Pick<ResolveInput, 'now' | 'view' | 'open'> & { readonly previous: ResolvedConfig }
+
+/**
+ * Returns the servers that may be members of the newest etcd cluster. A learner among them does no harm: a
+ * majority of these still includes a member of each quorum.
+ */
+const etcdMembersOf = ({ previous, view }: Input): readonly HostId[] => {
+  const servers = serverIdsOf(previous.roles)
+  const incarnationOf = (id: HostId): number | undefined => view.hosts[id]?.own.claim?.incarnation
+  const newest = Math.max(...servers.map((id) => incarnationOf(id) ?? 0))
+  return servers.filter((id) => {
+    const host = view.hosts[id]
+    return host?.online.value !== true
+      ? (incarnationOf(id) ?? newest) === newest
+      : incarnationOf(id) === newest &&
+          (host.own.k3s?.datastore === 'etcd' || hasLostData({ resolved: previous }, host))
+  })
+}
+
+/** A move that was cancelled has left servers stopped, and perhaps new addresses in their settings. */
+const isMoveUnfinished = ({ previous: { move, seed, incarnation }, view }: Input): boolean =>
+  move !== undefined && (view.hosts[seed]?.own.claim?.incarnation ?? 0) < incarnation
+
+/** Returns etcd's members if those that keep their address have no quorum, and otherwise null. */
+export const membersToMoveTogether = (
+  input: Input,
+  node: ResolvedConfig['node'],
+): readonly HostId[] | null => {
+  const { previous, view } = input
+  if (previous.etcd === undefined) return null
+  const members = etcdMembersOf(input)
+  if (isMoveUnfinished(input)) return members
+  const staying = members.filter((id) => {
+    const host = view.hosts[id]
+    if (host === undefined) return true
+    // The host's own config is asked first, because the database may be from before an earlier move.
+    const configured = isDropInChanged(host) ? null : nodeIpFromConfig(host.own.config?.text ?? '')
+    return (configured ?? previous.node[id]?.ip) === node[id]?.ip
+  })
+  if (staying.length === members.length) return null
+  // A server whose Drover agent is disconnected still counts if another one votes.
+  const isVoting = staying.some((id) => membershipOf({ ...input, resolved: previous }, id) === 'voter')
+  const left = staying.filter((id) => isVoting || view.hosts[id]?.online.value === true)
+  return left.length < quorumOf(members.length) ? members : null
+}
+
+export type ClusterMove = {
+  /** Null if too few servers can take part. */
+  readonly fields: Pick<ResolvedConfig, 'seed' | 'incarnation' | 'move'> | null
+  readonly findings: readonly Finding[]
+}
+
+const refuseMinority = (
+  input: ResolveInput,
+  members: readonly HostId[],
+  known: readonly HostId[],
+): ClusterMove => {
+  const missing = members.filter((id) => !known.includes(id))
+  const reasons = missing.map((id) => {
+    const reason = input.etcdLogs?.[id]
+    return typeof reason === 'string' ? reason : `${hostNameOf(input, id)} is unreachable`
+  })
+  const message = createMessage('finding.move-minority', {
+    cluster: input.spec.cluster,
+    have: known.length,
+    servers: members.length,
+    quorum: quorumOf(members.length),
+    why: reasons.toSorted().join('; '),
+    onto: known[0] === undefined ? 'HOST' : hostNameOf(input, known[0]),
+  })
+  return { fields: null, findings: [finding('fatal', message, missing)] }
+}
+
+/** Chooses the newest log of a majority, preferably the first server's. Null if the cluster needn't move. */
+export const chooseClusterMove = (input: ResolveInput, node: ResolvedConfig['node']): ClusterMove | null => {
+  const { previous, etcdLogs } = input
+  if (previous === null || etcdLogs === undefined) return null
+  const members = membersToMoveTogether({ ...input, previous }, node)
+  if (members === null) return null
+  const logs = members.flatMap((id) => (typeof etcdLogs[id] === 'object' ? [{ id, log: etcdLogs[id] }] : []))
+  const servers = logs.map(({ id }) => id)
+  const [newest] = logs.toSorted(
+    (a, b) =>
+      compareRaftPositions(b.log, a.log) || Number(b.id === previous.seed) - Number(a.id === previous.seed),
+  )
+  if (newest === undefined || servers.length < quorumOf(members.length))
+    return refuseMinority(input, members, servers)
+  const incarnation = input.incarnation + 1
+  const summary = createMessage('finding.move', {
+    cluster: input.spec.cluster,
+    hosts: formatNameList(servers.map((id) => hostNameOf(input, id))),
+    seed: hostNameOf(input, newest.id),
+    folder: `${K3S_LAYOUT.data}/server/db.before-${String(incarnation)}`,
+  })
+  const late = members
+    .filter((id) => input.view.hosts[id]?.online.value !== true)
+    .map((id) => finding('note', createMessage('finding.move-late', { host: hostNameOf(input, id) }), [id]))
+  return {
+    fields: { seed: newest.id, incarnation, move: { servers, log: newest.log } },
+    findings: [finding('asks', summary, servers), ...late],
+  }
+}
