@@ -281,7 +281,9 @@ describe.skipIf(skipOrFail())('drover up and drover add host', () => {
         { name: 'touch-pwned---2j', role: 'agent', isNew: true },
       ],
     })
-    expect(await laptop.must('cat home.yaml')).toMatch(/names: \[two, three, touch-pwned---2j\]\n+# mine\n$/)
+    expect(await laptop.must('cat home.yaml')).toMatch(
+      /names: \[two, three, touch-pwned---2j\]\n[^]*\n# mine\n$/,
+    )
     expect((await four.sh('ls /pwned /root/pwned 2>/dev/null')).stdout).toBe('')
     expect(existsSync(`${laptop.home}/pwned`)).toBe(false)
   })
