@@ -53,7 +53,7 @@ const renumberNetwork = ({ moves }: Renumbering, text: string): string => {
 }
 
 const renumberAddress = (renumbering: Renumbering, field: string, text: string): string | null => {
-  // Nobody else's address in these ranges says where it is now.
+  // In these fields, the address of another machine stays, because its new one is unknown.
   const isNetwork = field === 'network.node' || field.startsWith('firewall.')
   const isAnnounced = field.startsWith('vip.') || field.startsWith('addons.')
   const host = renumbering.moves.find(({ from }) => text === from || text === `${from}/32`)

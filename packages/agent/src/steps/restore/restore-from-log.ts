@@ -1,5 +1,5 @@
 // Restores a cluster from all the writes in this host's stopped etcd member. A first reset applies a copy of its
-// log. A second one restores the result as a snapshot, so that the old members are strangers to the new cluster.
+// log. A second one restores the result as a snapshot, which gives the cluster an ID that old members don't have.
 import { DroverError } from '@drover/protocol'
 import { describeSpaceShortage, MIB } from '../../core/disk-space.ts'
 import { encodeCommitFrame, parseWalSegment } from '../../core/etcd/wal.ts'
@@ -53,7 +53,7 @@ const copyMember = async (host: HostWriter, from: AbsolutePath): Promise<void> =
 }
 
 /** Marks all entries of the datastore's log as committed. */
-export const commitLog = async (host: HostWriter): Promise<void> => {
+const commitLog = async (host: HostWriter): Promise<void> => {
   const end = await readLogPosition(host, DATASTORE_PATHS.wal)
   const name = (await listWalSegments(host, DATASTORE_PATHS.wal)).at(-1)
   if (end === null || name === undefined) throw new DroverError('k3s.reset', 'this server has no etcd log')

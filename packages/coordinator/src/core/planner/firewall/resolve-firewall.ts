@@ -193,7 +193,7 @@ const flannelAddressesOf = (
 
 /**
  * With `network.followAddresses`, a host whose whole local network are admins keeps it so behind a new
- * router. Otherwise nobody could reach it, nor a coordinator on it.
+ * router. Otherwise the firewall would block SSH, and a coordinator on that host.
  */
 const plannedNetworksOf = (
   { spec }: ResolveInput,

@@ -65,7 +65,7 @@ const takeSnapshot = (input: PlannerInput, { id }: Request): RuleResult | null =
   return hasFailed(input, action) ? null : ruleResult([action], [])
 }
 
-/** It is no change of a single server, which would take turns and keep the quorum. */
+/** `change` is null, so that the limits of one server at a time and of etcd's quorum don't apply. */
 const powerOffAction = ({ spec: { cluster } }: PlannerInput, { id, boot }: Target): Action => ({
   ...makeAction(['host.reboot', id], { boot, powerOff: true }, createMessage('why.power-off', { cluster })),
   change: null,
