@@ -44,3 +44,9 @@ it("the commit frame continues the checksum, and keeps the member's later term",
   const frame = encodeCommitFrame(parseWalSegment(segment), { term: 1, index: 2 })
   expect(Uint8Array.from([...segment, ...frame])).toEqual(walSegment(...records, walState(5, 2)))
 })
+
+it('a damaged record with others after it is an error, and not the end of the log', () => {
+  const segment = walSegment(walEntry(1, 1), walEntry(1, 2), walEntry(1, 3))
+  segment[walSegment(walEntry(1, 1)).length + 22] ^= 1
+  expect(() => parseWalSegment(segment)).toThrow("etcd's log is damaged")
+})

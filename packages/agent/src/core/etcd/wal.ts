@@ -71,6 +71,17 @@ type WalRecord = {
   readonly end: number
 }
 
+const SECTOR_BYTES = 512
+
+/** A torn write leaves an unwritten sector in its record, or nothing after it. Any other bad record is damage. */
+const requireTornWrite = (segment: Uint8Array, start: number, end: number): void => {
+  const isZero = (from: number, to?: number): boolean =>
+    segment.subarray(from, to).every((byte) => byte === 0)
+  for (let from = start; from < end; from += SECTOR_BYTES - (from % SECTOR_BYTES))
+    if (isZero(from, Math.min(end, from + SECTOR_BYTES - (from % SECTOR_BYTES)))) return
+  if (!isZero(end)) throw new Error(`etcd's log is damaged at byte ${String(start)} of a segment`)
+}
+
 /** Ends at the preallocated zeros, or at a write that a power cut has torn, which was never acknowledged. */
 function* intactRecords(segment: Uint8Array): Generator<WalRecord> {
   const view = new DataView(segment.buffer, segment.byteOffset, segment.length)
@@ -83,7 +94,7 @@ function* intactRecords(segment: Uint8Array): Generator<WalRecord> {
     const { numbers, data } = decodeFields(segment.subarray(start, start + length))
     const [, type = 0, crc = 0] = numbers
     running = type === RECORD_TYPES.crc ? crc : crc32c(running, data)
-    if (running !== crc) return
+    if (running !== crc) return requireTornWrite(segment, start, at)
     yield { type, data, crc, end: at }
   }
 }
