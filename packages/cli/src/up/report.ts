@@ -43,7 +43,8 @@ export const hostsJson = (hosts: readonly EnrolledHost[]) =>
   hosts.map(({ ssh, host: { name, id, labels }, isNew }) => ({ ssh: ssh.label, name, id, labels, isNew }))
 
 const readyLine = ({ name, members }: ClusterResponse): string => {
-  const ready = members.filter(({ node }) => node === 'ready').length
+  // After a move, the Node of a host that is off stays Ready for a while.
+  const ready = members.filter(({ node, online }) => node === 'ready' && online).length
   const servers = members.filter(({ role }) => role === 'server').length
   const counts = `${String(ready)}/${String(members.length)} nodes Ready, ${pluralize(servers, 'server')}`
   return `${name} is up: ${counts}${servers < 3 ? ' (no redundancy)' : ''}.`
