@@ -1,4 +1,12 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { K3S_LAYOUT } from '@drover/protocol'
 import type { UnitState } from '@drover/agent'
 import { K3S_ETCD_LOG, missingSnapshotMessage, missingTokenMessage } from '../etcd-model/k3s-log-messages.ts'
@@ -9,8 +17,8 @@ import { type SimUnit, type FakeHostState, ensureSimUnit } from './host-state.ts
 
 const DB = `${K3S_LAYOUT.data}/server/db`
 
-/** True for the transient unit in which k3s restores a snapshot into a single-member cluster. */
-export const isClusterResetUnit = (name: string): boolean => name.startsWith('drover-k3s-reset-')
+/** True for a transient unit in which k3s makes a single-member cluster of a snapshot, or of its own data. */
+export const isClusterResetUnit = (name: string): boolean => /^drover-k3s-(?:reset|replay)-/.test(name)
 
 /** Starts `k3s server --cluster-reset`. The restored data appears when the unit is next polled. */
 export const beginClusterReset = (state: FakeHostState, unit: string, command: readonly string[]): void => {
@@ -28,6 +36,14 @@ const restoreData = (root: string, state: FakeHostState, snapshot: string): void
   initSimEtcd(root, state, readFileSync(`${root}${K3S_LAYOUT.dropIn}`, 'utf8'))
   mkdirSync(`${root}${DB}/etcd/member/wal`, { recursive: true })
   writeFileSync(`${root}${DB}/etcd/member/restored`, readFileSync(`${root}${snapshot}`))
+  writeFileSync(`${root}${DB}/reset-flag`, '')
+}
+
+/** Without a snapshot, the member's log is applied, which here appends its bytes to the database. */
+const replayLog = (root: string): void => {
+  const member = `${root}${DB}/etcd/member`
+  for (const name of readdirSync(`${member}/wal`))
+    appendFileSync(`${member}/snap/db`, readFileSync(`${member}/wal/${name}`))
   writeFileSync(`${root}${DB}/reset-flag`, '')
 }
 
@@ -50,9 +66,11 @@ const finishReset = (root: string, state: FakeHostState, unit: SimUnit): void =>
   const snapshot = unit.read ?? ''
   const fault = faultOf(root, snapshot) ?? state.resetFault
   unit.exited = fault === null
-  if (fault === null) restoreData(root, state, snapshot)
-  else unit.active = 'failed'
-  if (fault !== null) unit.log.push(k3sLogLine('fatal', fault))
+  if (fault !== null) {
+    unit.active = 'failed'
+    unit.log.push(k3sLogLine('fatal', fault))
+  } else if (snapshot === '') replayLog(root)
+  else restoreData(root, state, snapshot)
 }
 
 /** Returns the reset unit's state. The unit has finished by the next poll. */

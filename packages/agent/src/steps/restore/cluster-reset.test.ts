@@ -9,6 +9,7 @@ import {
   STEP_TEST_PARAMS,
   STEP_TEST_SECRETS,
 } from '@drover/test/contracts/step/step-case.ts'
+import { walEntry, walSegment, walState } from '@drover/test/kit/fake-host/etcd-log.ts'
 import { readK3sEventLog, powerCycle } from '@drover/test/kit/fake-host/fake-host.ts'
 import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'
@@ -58,12 +59,37 @@ const unitStatus = async (root: string): Promise<string> => {
 const incarnation = (root: string): unknown =>
   (JSON.parse(readFileSync(`${root}/var/lib/drover/claim.json`, 'utf8')) as { incarnation: unknown })
     .incarnation
-const isRestored = (root: string): boolean =>
+const isRestored = (root: string, from: Buffer = COPY): boolean =>
   existsSync(`${root}${SERVER}/db/etcd/member/restored`) &&
-  readFileSync(`${root}${SERVER}/db/etcd/member/restored`).equals(COPY)
+  readFileSync(`${root}${SERVER}/db/etcd/member/restored`).equals(from)
 const hasRollbackCopy = (root: string): boolean =>
   existsSync(`${root}${SERVER}/db.before-2/etcd/member/before`)
 const resets = (root: string): number => readK3sEventLog(root).filter((line) => line === 'reset').length
+
+/** A server that was stopped for a move. Its last entry isn't marked as committed. */
+const stopped = async (): Promise<string> => {
+  const root = await models('etcd.stop')
+  mkdirSync(`${root}${SERVER}/db/etcd/member/snap`, { recursive: true })
+  writeFileSync(`${root}${SERVER}/db/etcd/member/snap/db`, COPY)
+  writeFileSync(`${root}${SERVER}/db/etcd/member/before`, 'data before')
+  await executeStepOnFakeHost({ root, order: orderForCase('etcd.stop') })
+  return root
+}
+const REPLAYED = Buffer.concat([
+  COPY,
+  walSegment(walEntry(1, 1), walEntry(2, 2), walState(2, 2), walEntry(2, 3), walState(2, 3)),
+])
+
+const SOURCES = {
+  snapshot: { prepare: fresh, restore: order(), data: COPY, maxResets: { kill: 1, power: 2 } },
+  log: {
+    prepare: stopped,
+    restore: order({ fromLog: true, snapshot: undefined, sha256: undefined, request: undefined }),
+    data: Buffer.concat([REPLAYED, Buffer.from(shaOf(REPLAYED), 'hex')]),
+    // Both resets are repeated if the step dies between removing the staged snapshot and recording its result.
+    maxResets: { kill: 4, power: 4 },
+  },
+}
 
 describe('k3s.restore on etcd', () => {
   it('creates a one-member cluster from the snapshot, keeps the old data, and leaves k3s stopped', async () => {
@@ -140,62 +166,67 @@ describe('k3s.restore on etcd', () => {
     })
     expect(await unitStatus(root)).toBe('active true')
   })
-
-  const countChanges = async (): Promise<number> => {
-    const root = await fresh()
-    let changes = 0
-    await executeStepOnFakeHost({
-      root,
-      order: order(),
-      host: interceptMutations(fakeHostAt(root), async (_name, _what, go) => {
-        changes += 1
-        return go()
-      }),
-    })
-    return changes
-  }
-
-  it.each(['before', 'after', 'power'] as const)(
-    'an etcd restore resumes to the same result when killed at any of its changes (%s)',
-    async (when) => {
-      const changes = await countChanges()
-      expect(changes).toBeGreaterThan(5)
-      for (let killAt = 1; killAt <= changes; killAt += 1) {
-        const root = await fresh()
-        let at = 0
-        let isDead = false
-        const host = interceptMutations(fakeHostAt(root), async (_name, _what, go) => {
-          at += 1
-          if (isDead || (at === killAt && when === 'before')) throw ((isDead = true), new Error('killed'))
-          const result = await go()
-          if (at === killAt) throw ((isDead = true), new Error('killed'))
-          return result
-        })
-        const run = executeStepOnFakeHost({
-          root,
-          order: order(),
-          host,
-          hook: () => {
-            if (isDead) throw new Error('killed')
-          },
-        })
-        await expect(run).rejects.toThrow('killed')
-        if (when === 'power') powerCycle(root)
-        expect(
-          await executeStepOnFakeHost({ root, order: order() }),
-          `killed at ${String(killAt)}`,
-        ).toMatchObject({
-          type: 'DONE',
-        })
-        expect([
-          isRestored(root),
-          hasRollbackCopy(root),
-          incarnation(root),
-          await unitStatus(root),
-          (await fakeHostAt(root).units.state('drover-k3s-reset-2')).load,
-        ]).toEqual([true, true, 2, 'inactive false', 'not-found'])
-        expect(resets(root)).toBeLessThanOrEqual(when === 'power' ? 2 : 1)
-      }
-    },
-  )
 })
+
+describe.each(Object.entries(SOURCES))(
+  'k3s.restore from an etcd %s',
+  (_source, { prepare, restore, data, maxResets }) => {
+    const countChanges = async (): Promise<number> => {
+      const root = await prepare()
+      let changes = 0
+      await executeStepOnFakeHost({
+        root,
+        order: restore,
+        host: interceptMutations(fakeHostAt(root), async (_name, _what, go) => {
+          changes += 1
+          return go()
+        }),
+      })
+      return changes
+    }
+
+    it.each(['before', 'after', 'power'] as const)(
+      'resumes to the same result when killed at any of its changes (%s)',
+      async (when) => {
+        const changes = await countChanges()
+        expect(changes).toBeGreaterThan(5)
+        for (let killAt = 1; killAt <= changes; killAt += 1) {
+          const root = await prepare()
+          let at = 0
+          let isDead = false
+          const host = interceptMutations(fakeHostAt(root), async (_name, _what, go) => {
+            at += 1
+            if (isDead || (at === killAt && when === 'before')) throw ((isDead = true), new Error('killed'))
+            const result = await go()
+            if (at === killAt) throw ((isDead = true), new Error('killed'))
+            return result
+          })
+          const run = executeStepOnFakeHost({
+            root,
+            order: restore,
+            host,
+            hook: () => {
+              if (isDead) throw new Error('killed')
+            },
+          })
+          await expect(run).rejects.toThrow('killed')
+          if (when === 'power') powerCycle(root)
+          expect(
+            await executeStepOnFakeHost({ root, order: restore }),
+            `killed at ${String(killAt)}`,
+          ).toMatchObject({
+            type: 'DONE',
+          })
+          expect([
+            isRestored(root, data),
+            hasRollbackCopy(root),
+            incarnation(root),
+            await unitStatus(root),
+            (await fakeHostAt(root).units.state('drover-k3s-reset-2')).load,
+          ]).toEqual([true, true, 2, 'inactive false', 'not-found'])
+          expect(resets(root)).toBeLessThanOrEqual(maxResets[when === 'power' ? 'power' : 'kill'])
+        }
+      },
+    )
+  },
+)

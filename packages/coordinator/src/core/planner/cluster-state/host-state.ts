@@ -29,7 +29,8 @@ export const hasClusterFiles = ({ own }: HostView, cluster: string): boolean =>
 export const hasDroverFirewall = ({ own: { firewall } }: HostView): boolean =>
   firewall.active !== null || firewall.staged !== null || firewall.unread?.traces === true
 
-const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0
+/** Returns the incarnation of the cluster whose data a host has, or 0. */
+export const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0
 
 /**
  * While no voter reports the member list, a server without data may still be on it, unless the first server

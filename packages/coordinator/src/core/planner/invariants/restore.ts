@@ -7,9 +7,8 @@ import {
   type PlannerInput,
 } from '@drover/protocol'
 import { hasFreshReport } from '../cluster-state/freshness.ts'
+import { incarnationOf } from '../cluster-state/host-state.ts'
 import { violation } from '../finding.ts'
-
-const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0
 
 /**
  * Checks that a server's etcd data is moved aside only if it predates the restore, only after the first

@@ -1,0 +1,87 @@
+// Checks the choice against a model of Raft, whose histories include deposed leaders with long, doomed logs.
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { convergedPlannerInput, withFacts, withHostsOffline } from '@drover/test/kit/builders/member.ts'
+import { buildPlannerInput } from '@drover/test/kit/builders/planner-input.ts'
+import { seededRandom } from '@drover/test/kit/builders/random.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { expect, it } from 'vitest'
+import { chooseClusterMove } from './choose-cluster-move.ts'
+
+const NOW = 1_000_000
+const NAMES = ['a', 'b', 'c', 'd', 'e']
+
+/** A log lists the term of each entry. */
+const positionOf = (log: readonly number[]) => ({ term: log.at(-1) ?? 0, index: log.length })
+const isAtLeastAsNew = (a: readonly number[], b: readonly number[]) =>
+  a.at(-1) === b.at(-1) ? a.length >= b.length : (a.at(-1) ?? 0) > (b.at(-1) ?? 0)
+
+/** In each term, a candidate is elected if it can be, and its entries reach a changing part of the members. */
+const runRaft = (size: number, random: () => number) => {
+  const logs = Array.from({ length: size }, () => [1])
+  let acknowledged = [1]
+  for (let term = 2; term < 10; term += 1) {
+    const leader = Math.floor(random() * size)
+    if (logs.filter((log) => isAtLeastAsNew(logs[leader], log)).length <= size / 2) continue
+    for (let writes = random() * 4; writes > 0; writes -= 1) {
+      logs[leader] = [...logs[leader], term]
+      const reached = [...logs.keys()].filter((at) => at === leader || random() < 0.25)
+      for (const at of reached) logs[at] = logs[leader]
+      if (reached.length > size / 2) acknowledged = logs[leader]
+    }
+  }
+  return { logs, acknowledged }
+}
+
+const clusterOf = (names: readonly string[]) => {
+  const hosts = names.map((name, at) => buildHost({ name, now: NOW, ip: `10.0.0.${11 + at}` }))
+  const spec = buildSpec({ datastore: 'etcd', servers: { names: [...names] } })
+  return convergedPlannerInput(buildPlannerInput({ now: NOW, hosts, spec }).input)
+}
+
+it.each([1, 2, 3, 4, 5])(
+  'a move of %i servers keeps every acknowledged write, and leaves no old quorum',
+  (size) => {
+    const ids = NAMES.slice(0, size).map(hostIdOf)
+    const healthy = clusterOf(NAMES.slice(0, size))
+    const { resolved: previous, ...rest } = withFacts(
+      healthy,
+      Object.fromEntries(ids.map((id) => [id, { etcd: 'none', listed: 'none' }])),
+    )
+    const outcomes = new Set<string>()
+    for (let seed = 1; seed <= 500; seed += 1) {
+      const random = seededRandom(seed)
+      const { logs, acknowledged } = runRaft(size, random)
+      const off = ids.filter(() => random() < 0.25)
+      const on = ids.filter((id) => !off.includes(id))
+      const readable = on.filter(() => random() < 0.9)
+      const moved = on.filter(() => random() < 0.6)
+      const choice = chooseClusterMove(
+        {
+          ...withHostsOffline({ ...rest, resolved: previous }, ...off),
+          previous,
+          incarnation: 1,
+          artifacts: previous.artifacts,
+          etcdLogs: Object.fromEntries(
+            on.map((id) => [id, readable.includes(id) ? positionOf(logs[ids.indexOf(id)]) : 'damaged']),
+          ),
+        },
+        Object.fromEntries(
+          ids.map((id, at) => [
+            id,
+            { ...previous.node[id], ip: `10.0.0.${(moved.includes(id) ? 51 : 11) + at}` },
+          ]),
+        ),
+      )
+      const isNeeded = moved.length > 0 && on.length - moved.length <= size / 2
+      const expected = isNeeded ? (readable.length > size / 2 ? 'moves' : 'refused') : 'stays'
+      const outcome = choice === null ? 'stays' : choice.fields === null ? 'refused' : 'moves'
+      outcomes.add(outcome)
+      expect(outcome, `seed ${seed}`).toBe(expected)
+      if (!choice?.fields) continue
+      const kept = logs[ids.indexOf(choice.fields.seed)].slice(0, acknowledged.length)
+      expect([kept, choice.fields.move?.servers], `seed ${seed}`).toEqual([acknowledged, readable])
+    }
+    expect(outcomes.size).toBe(3)
+  },
+)
