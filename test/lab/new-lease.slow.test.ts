@@ -53,4 +53,21 @@ describe.skipIf(skipOrFail() || !hasDnsmasq())('the quick start on hosts with DH
     expect(await tour.type('drover coordinator restore --yes 2>&1')).toContain(`root@${NEW}`)
     await expect.poll(() => tour.type('drover status'), POLL).toContain('home is healthy')
   })
+
+  test('two servers swap their addresses, and the printed command moves the cluster', LONG, async () => {
+    const swapped: Record<string, string> = { two: '10.0.0.13', three: '10.0.0.12' }
+    const hosts = Object.keys(swapped).map((name) => tour.lab.host(name))
+    const status = () => tour.type('drover status 2>&1 || true').then((text) => text.replaceAll(/\s+/g, ' '))
+    await tour.type('kubectl create namespace before-swap')
+    await Promise.all(hosts.map((host) => host.powerCut()))
+    await router.assign({ one: NEW, ...swapped })
+    await Promise.all(
+      hosts.map((host) => host.boot().then(() => waitForLease(host, swapped[host.name] ?? ''))),
+    )
+    const command = `drover up ${NEW} 10.0.0.12 10.0.0.13`
+    await expect.poll(status, POLL).toContain(command)
+    process.stdout.write(await tour.type(`${command} --yes 2>&1`))
+    await expect.poll(status, POLL).toContain('home is healthy')
+    expect(await tour.type('kubectl get namespace before-swap -o name')).toContain('namespace/before-swap')
+  })
 })
