@@ -138,6 +138,22 @@ describe('drover shutdown on three servers and an agent', () => {
     expect(orderedNames()).toEqual(['node-1', 'node-4'])
   })
 
+  it('a connected host whose last report is old is powered off too', async () => {
+    const { coordinator, site } = fixture
+    const pendingOn = (name: string) => unstartedOrdersOf(coordinator, host(name)).map(({ kind }) => kind)
+    const reportAfter = async (ms: number) => {
+      coordinator.clock.advance(ms)
+      for (const name of ['node-1', 'node-3', 'node-4'])
+        await processOrders(coordinator, host(name), site.nodes)
+      await coordinator.plan()
+    }
+    await reportAfter(60_000)
+    expect((await drover('shutdown home --yes')).out).not.toContain('is unreachable')
+    for (let second = 0; second < 10 && !pendingOn('node-1').includes('host.reboot'); second += 1)
+      await reportAfter(1000)
+    expect(pendingOn('node-2')).toEqual(['host.reboot'])
+  })
+
   it("a host that refuses doesn't keep the others on, and the run then names it", async () => {
     host('node-2').script = ({ kind }) =>
       kind === 'host.reboot' ? { code: 'reboot.failed', message: 'inhibited' } : null

@@ -49,11 +49,17 @@ const checkOneServerChange = (input: PlannerInput, actions: readonly Action[]): 
   return [finding('fatal', createMessage('finding.two-changes', names), [a, b])]
 }
 
-/** No action may go to a host that is offline, cloned or has stale facts. */
+/**
+ * No action may go to a host that is offline, cloned or has stale facts. A poweroff depends on no fact but
+ * the boot.
+ */
 const checkHostsReachable = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
-  actions.flatMap(({ kind, host: id }) => {
+  actions.flatMap(({ kind, params, host: id }) => {
     const host = input.view.hosts[id]
-    return host?.online.value === true && host.clone !== true && hasFreshReport(host, input.now)
+    const isPowerOff = kind === 'host.reboot' && params.powerOff === true
+    return host?.online.value === true &&
+      host.clone !== true &&
+      (isPowerOff || hasFreshReport(host, input.now))
       ? []
       : [violation(input, id, createMessage('finding.not-reachable', { kind }))]
   })

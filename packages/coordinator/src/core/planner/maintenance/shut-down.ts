@@ -36,6 +36,9 @@ const isOrdered = (input: PlannerInput, target: Target): boolean =>
 
 const isOff = ({ external, online }: Target): boolean => external.boot === POWERED_OFF_BOOT || !online.value
 
+/** A host that is too busy to report in time needs its poweroff all the more. */
+const isConnected = ({ online, clone }: Member): boolean => online.value && clone !== true
+
 const hasReturned = ({ boot, external }: Target): boolean =>
   ![undefined, boot, POWERED_OFF_BOOT].includes(external.boot)
 
@@ -86,7 +89,7 @@ const stagesOf = (input: PlannerInput, targets: readonly Target[]): Stages => {
   return {
     ordered: targets.filter((target) => isOrdered(input, target)),
     failed,
-    pending: rest.filter((target) => !failed.includes(target) && isReachable(input, target)),
+    pending: rest.filter((target) => !failed.includes(target) && isConnected(target)),
   }
 }
 
@@ -126,13 +129,13 @@ type Selection = {
   readonly coordinatorHosts: readonly HostId[]
 }
 
-/** Chooses all members that can be reached, and explains what their shutdown means. */
+/** Chooses all connected members, and explains what their shutdown means. */
 export const chooseShutdown = (
   input: PlannerInput,
   { deadlineMinutes = DEFAULT_DEADLINE_MINUTES, coordinatorHosts }: Selection,
 ): Choice<RequestParams<'reboot'>> => {
   const { cluster, shutdownGraceSeconds } = input.spec
-  const targets = membersOf(input).filter((member) => isReachable(input, member))
+  const targets = membersOf(input).filter(isConnected)
   const last = targets.filter(({ id }) => coordinatorHosts.includes(id))
   return {
     params: {
