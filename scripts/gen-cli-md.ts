@@ -5,7 +5,7 @@ import { buildProgram } from '../packages/cli/src/program.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { writeGenerated } from './generated.ts'
 
-type Command = ReturnType<typeof buildProgram>
+type Command = Awaited<ReturnType<typeof buildProgram>>
 
 const io = createFakeIo({ columns: 100 })
 
@@ -19,7 +19,9 @@ const sectionsOf = (commands: readonly Command[]): readonly string[] =>
   })
 
 const hidden = new Set(['__complete', ...SHORT_FORMS.map(({ short }) => short.split(' ')[0])])
-const sections = sectionsOf(buildProgram(io).commands.filter((command) => !hidden.has(command.name())))
+const sections = sectionsOf(
+  (await buildProgram(io)).commands.filter((command) => !hidden.has(command.name())),
+)
 
 const shortFormRows = SHORT_FORMS.toSorted((a, b) => (a.short < b.short ? -1 : 1)).map(
   ({ short, grouped }) =>

@@ -1,9 +1,11 @@
-import { build, type BuildOptions, type StdinOptions } from 'esbuild'
+import { build, type BuildOptions, type Plugin, type StdinOptions } from 'esbuild'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundledPackagesOf } from './bundled-packages.ts'
 import { MIN_CLI_NODE } from './cli-node.ts'
+import { directImports } from './direct-imports.ts'
 import { lazyBuiltins } from './lazy-builtins.ts'
+import { lazyTextLayout } from './lazy-text-layout.ts'
 
 /**
  * The programs that ship as one JavaScript file each. `children` is installed next to `agent`, which runs it
@@ -22,6 +24,13 @@ const ENTRY_POINTS: Programs = {
   children: 'packages/agent/src/children.ts',
   coordinator: 'packages/coordinator/src/main.ts',
   cli: 'packages/cli/src/main.ts',
+}
+
+export const PLUGINS: Readonly<Record<Program, Plugin[]>> = {
+  agent: [lazyBuiltins],
+  children: [lazyBuiltins, directImports],
+  coordinator: [],
+  cli: [directImports, lazyTextLayout],
 }
 
 /** Options for bundling one program. If `stdin` is given, it replaces the program's entry point. */
@@ -117,7 +126,7 @@ export const bundle = async ({
     // minified, because `keepNames` makes every closure slower and several times as large.
     minifyIdentifiers: program !== 'coordinator',
     keepNames: program === 'cli',
-    plugins: program === 'agent' || program === 'children' ? [lazyBuiltins] : [],
+    plugins: PLUGINS[program],
     // Keeps supports-color out of the bundle. `debug` imports it if it is present, which depends on how the
     // workspace was installed.
     external: ['supports-color'],

@@ -1,5 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import {
+  chownSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -88,4 +89,16 @@ test('DROVER_NODE comes first, and a wrong one is an error', () => {
   const { home, run } = machine('Linux', 'v26.0.0')
   expect(run([], { DROVER_NODE: fakeNode(join(home, 'other'), 'v25.0.0') }).stdout).toMatch(/^v25.0.0\|/)
   expect(run([], { DROVER_NODE: join(home, 'none') }).stderr).toContain('none) is not Node.js')
+})
+
+test("the compile cache is in the user's own cache folder, and never in another user's", () => {
+  const { home, run } = machine('Darwin', 'v26.0.0')
+  script(
+    join(home, 'bin/node'),
+    '[ "$1" = --version ] && echo v26.0.0 || printf %s "${NODE_COMPILE_CACHE:-}"',
+  )
+  expect(run([], { HOME: home }).stdout).toBe(`${home}/.cache/drover/compile-cache`)
+  const foreign = process.getuid?.() === 0 ? home : '/'
+  if (foreign === home) chownSync(home, 1234, 1234)
+  expect(run([], { HOME: foreign }).stdout).toBe('')
 })

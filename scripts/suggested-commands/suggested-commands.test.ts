@@ -15,7 +15,7 @@ const isPlaceholder = (word: string): boolean => /[A-Z]{2}/.test(word)
 
 /** Runs the CLI's parser and its preAction checks, but no action. Placeholders pass as any value. */
 const parseCli = async (args: readonly string[]): Promise<void> => {
-  const program = buildProgram(createFakeIo())
+  const program = await buildProgram(createFakeIo())
   for (const command of subcommandsOf(program)) {
     command.action(() => undefined)
     for (const input of [...command.options, ...command.registeredArguments]) {

@@ -41,7 +41,7 @@ const callsOf = (line: string): readonly (readonly string[])[] =>
 
 /** Returns the CLI's parse error for these arguments, or null if they are valid. */
 const parseErrorOf = async (args: readonly string[]): Promise<string | null> => {
-  const program = buildProgram(noopIo)
+  const program = await buildProgram(noopIo)
   for (const command of subcommandsOf(program)) command.action(() => undefined)
   try {
     await program.parseAsync([...args], { from: 'user' })
@@ -77,9 +77,9 @@ describe('drover commands in the docs', () => {
     ).toEqual([['get', 'hosts'], ['login']])
   })
 
-  it('every subcommand mentioned in the docs exists', () => {
+  it('every subcommand mentioned in the docs exists', async () => {
     const verbs = new Set(
-      buildProgram(noopIo).commands.flatMap((command) => [command.name(), ...command.aliases()]),
+      (await buildProgram(noopIo)).commands.flatMap((command) => [command.name(), ...command.aliases()]),
     )
     const named = readPages().flatMap((page) =>
       inlineCodeOf(page).flatMap((code) => /^drover ([a-z-]+)/.exec(code)?.[1] ?? []),

@@ -9,7 +9,7 @@ import { COMMANDS, SHORT_FORMS } from './commands/index.ts'
 import { buildProgram } from './program.ts'
 
 const io = createFakeIo({ columns: 200 })
-const program = buildProgram(io)
+const program = await buildProgram(io)
 const commands = subcommandsOf(program).filter((command) => !command.name().startsWith('__'))
 
 /** Returns the arguments of each `drover` command among a help page's examples. */
@@ -33,7 +33,7 @@ const shortPathOf = (command: Command): string => {
 
 /** Parses a command line without running it, and returns the command that it selects or the error. */
 const parse = async (args: readonly string[]): Promise<string> => {
-  const parser = buildProgram(createFakeIo())
+  const parser = await buildProgram(createFakeIo())
   let selected = ''
   for (const command of subcommandsOf(parser)) command.action(() => void (selected = pathOf(command)))
   return parser.parseAsync([...args], { from: 'user' }).then(
@@ -53,7 +53,7 @@ describe('every command', () => {
     expect(lacking.map(pathOf)).toEqual(['drover cache bundle', 'drover bundle'])
   })
 
-  it('prints JSON through output.ts, because io.out is standard error with -o json', () => {
+  it('prints JSON through output.ts, because io.out is standard error with -o json', async () => {
     const files = globSync('**/*.ts', { cwd: import.meta.dirname, exclude: ['**/*.test.ts'] })
     const offenders = files.filter((file) =>
       /\bio\.out\((?:[^\n]*|\n[^\n]*)(?:\bjsonText\(|\bjsonLine\(|'json')/.test(
@@ -76,7 +76,7 @@ describe('every command', () => {
     const faults: string[] = []
     const groups = Object.values(COMMANDS)
       .flatMap((entries) => Object.entries(entries))
-      .flatMap(([name, { define }]) => (define === undefined ? [`drover ${name}`] : []))
+      .flatMap(([name, { load }]) => (load === undefined ? [`drover ${name}`] : []))
     for (const command of commands.filter((one) => !groups.includes(pathOf(one)))) {
       const selected = await Promise.all(examplesOf(command).map(parse))
       faults.push(...selected.filter((one) => one.startsWith('error')))
@@ -97,4 +97,30 @@ describe('every command', () => {
     expect(out).toMatch(/Quick start:\n {2}drover up /)
     expect(groups.split('\n').filter((line) => line.startsWith(' '))).toHaveLength(32)
   })
+})
+
+it('a command that is loaded on demand has the same help as in the complete program', async () => {
+  const helpOf = (parser: Command, words: readonly string[]) => {
+    const command = [parser, ...subcommandsOf(parser)].find(
+      (one) => pathOf(one) === ['drover', ...words].join(' '),
+    )
+    return command?.helpInformation()
+  }
+  for (const command of [program, ...commands]) {
+    const words = pathOf(command).split(' ').slice(1)
+    expect(helpOf(await buildProgram(io, [...words, '--help']), words)).toBe(command.helpInformation())
+  }
+})
+
+it.each([
+  [['--help'], []],
+  [['status', 'home'], ['status']],
+  [['--context', 'up', 'drain', 'one'], ['drain']],
+  [
+    ['__complete', '--', 'get', 'ho'],
+    ['get', '__complete'],
+  ],
+])('%j loads only %j', async (argv, names) => {
+  const { commands: all } = await buildProgram(io, argv)
+  expect(all.filter((one) => one.registeredArguments.length > 0).map((one) => one.name())).toEqual(names)
 })

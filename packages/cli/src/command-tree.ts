@@ -1,8 +1,6 @@
 import { type Command, Help } from 'commander'
-import { type CommandEntry, pathOf, subcommandsOf } from './command.ts'
-import { addCompleteCommand } from './commands/completion.ts'
-import { COMMANDS, FOOTER_COMMANDS } from './commands/index.ts'
-import { addKubectlPluginCommands } from './commands/kubectl-plugin.ts'
+import { type CliCommand, type CommandEntry, pathOf, subcommandsOf } from './command.ts'
+import { COMMANDS, FOOTER_COMMANDS, INTERNAL_COMMANDS, SHORT_FORMS } from './commands/index.ts'
 import type { Io } from './io.ts'
 
 const DESCRIPTION = `Turns bare Linux hosts into highly available k3s clusters and keeps them healthy.
@@ -25,29 +23,51 @@ const addNote = (command: Command, note: string): Command =>
     .summary(command.summary() || command.description())
     .description(`${command.description()}\n\n${note}`)
 
+type Tree = {
+  readonly program: Command
+  readonly io: Io
+  /** The top-level command whose code is loaded. The others get only a name and a summary. Null loads all. */
+  readonly selected: string | null
+}
+
+const firstWordOf = (words: string): string => words.split(' ')[0] ?? ''
+
+const TOP_LEVEL_NAMES = new Set([
+  ...[...Object.values(COMMANDS), FOOTER_COMMANDS, INTERNAL_COMMANDS].flatMap(Object.keys),
+  ...SHORT_FORMS.map(({ short }) => firstWordOf(short)),
+])
+
+/** Returns null for an alias, a typo or anything else that only the loaded commands can tell apart. */
+const selectCommand = ([first, ...rest]: readonly string[]): string | null => {
+  if (first === undefined || (rest.length === 0 && ['--help', '-h', '--version', '-V'].includes(first)))
+    return ''
+  if (first === '--context' || first === '__complete') return selectCommand(rest.slice(1))
+  return TOP_LEVEL_NAMES.has(first) ? first : null
+}
+
 /** Defines a grouped command again as a hidden top-level one, and names each form in the other's help. */
 const addShortForm = (
-  program: Command,
+  { program, io }: Tree,
   grouped: Command,
-  { short, define, io }: CommandEntry & { readonly io: Io },
+  { short, define }: { readonly short: string; readonly define: CliCommand | undefined },
 ): void => {
-  if (short === undefined) return
-  const [name = ''] = short.split(' ')
-  const command = program.command(name, { hidden: true }).summary(grouped.summary())
+  const command = program.command(firstWordOf(short), { hidden: true }).summary(grouped.summary())
   define?.(command, io)
   addNote(command, `Short for: ${pathOf(grouped)}`)
   for (const one of [grouped, ...subcommandsOf(grouped)])
     addNote(one, `Short form: ${pathOf(one).replace(pathOf(grouped), `drover ${short}`)}`)
 }
 
-const defineEntry = (program: Command, command: Command, entry: CommandEntry & { readonly io: Io }): void => {
-  const { summary, define, subcommands = {}, io } = entry
+const defineEntry = async (tree: Tree, command: Command, entry: CommandEntry): Promise<void> => {
+  const { summary, load, short, subcommands = {} } = entry
+  const names = [pathOf(command).split(' ')[1], ...(short === undefined ? [] : [firstWordOf(short)])]
+  const define = tree.selected === null || names.includes(tree.selected) ? await load?.() : undefined
   command.summary(summary).description(summary)
-  define?.(command, io)
+  define?.(command, tree.io)
   for (const [name, inner] of Object.entries(subcommands))
-    defineEntry(program, command.command(name), { ...inner, io })
-  addShortForm(program, command, entry)
-  if (define !== undefined) return
+    await defineEntry(tree, command.command(name), inner)
+  if (short !== undefined) addShortForm(tree, command, { short, define })
+  if (load !== undefined) return
   // This comes last, because subcommands would inherit it.
   command
     .configureHelp({ subcommandTerm: (one) => one.name() })
@@ -64,14 +84,15 @@ const MAIN_HELP: Partial<Help> = {
   },
 }
 
-/** Adds all commands, their short forms and the main help page. */
-export const addCommands = (program: Command, io: Io): void => {
+/** Adds all commands, their short forms and the main help page. With `argv`, it loads only what those need. */
+export const addCommands = async (program: Command, io: Io, argv?: readonly string[]): Promise<void> => {
+  const tree = { program, io, selected: argv === undefined ? null : selectCommand(argv) }
   for (const [heading, entries] of Object.entries(COMMANDS))
     for (const [name, entry] of Object.entries(entries))
-      defineEntry(program, program.command(name).helpGroup(heading), { ...entry, io })
+      await defineEntry(tree, program.command(name).helpGroup(heading), entry)
   for (const [name, entry] of Object.entries(FOOTER_COMMANDS))
-    defineEntry(program, program.command(name), { ...entry, io })
-  addCompleteCommand(program, io)
-  addKubectlPluginCommands(program, io)
+    await defineEntry(tree, program.command(name), entry)
+  for (const [name, load] of Object.entries(INTERNAL_COMMANDS))
+    if (argv?.includes(name) ?? true) (await load())(program.command(name, { hidden: true }), io)
   program.description(DESCRIPTION).addHelpText('after', FOOTER).configureHelp(MAIN_HELP)
 }

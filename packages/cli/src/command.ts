@@ -7,10 +7,10 @@ import type { Io } from './io.ts'
  */
 export type CliCommand = (command: Command, io: Io) => void
 
-/** An entry of a help page. A group without `define` only holds its subcommands. */
+/** An entry of a help page. A group without `load` only holds its subcommands. */
 export type CommandEntry = {
   readonly summary: string
-  readonly define?: CliCommand
+  readonly load?: () => Promise<CliCommand>
   readonly subcommands?: Readonly<Record<string, CommandEntry>>
   /** The words of a hidden top-level command with the same definition, such as `drain` or `label host`. */
   readonly short?: string

@@ -179,7 +179,7 @@ describe('aliases', () => {
 
 describe('help', () => {
   it('every command prints its help and exits with 0', async () => {
-    for (const command of ['', ...buildProgram(createFakeIo()).commands.map((one) => one.name())]) {
+    for (const command of ['', ...(await buildProgram(createFakeIo())).commands.map((one) => one.name())]) {
       const {
         code,
         said: message,

@@ -13,8 +13,11 @@ import { outputOption } from './input/arguments.ts'
 
 const DEFAULT_HELP_COLUMNS = 100
 
-/** Builds the CLI as a commander program. It throws instead of exiting the process. */
-export const buildProgram = (io: Io): Command => {
+/**
+ * Builds the CLI as a commander program, which throws instead of exiting the process. With `argv`, it is
+ * complete only as far as those arguments need.
+ */
+export const buildProgram = async (io: Io, argv?: readonly string[]): Promise<Command> => {
   const width = (): number => (io.columns > 0 ? io.columns : DEFAULT_HELP_COLUMNS)
   const program = new Command('drover')
     .version(VERSION)
@@ -30,7 +33,7 @@ export const buildProgram = (io: Io): Command => {
       getErrHasColors: () => false,
     })
 
-  addCommands(program, io)
+  await addCommands(program, io, argv)
   addOutputOption(program)
   addContextOption(program)
   for (const command of [program, ...subcommandsOf(program)])
@@ -102,7 +105,8 @@ export const runCli = async (argv: readonly string[], io: Io): Promise<number> =
   const output = createOutput(io)
   try {
     rejectTokenArgument(argv)
-    await buildProgram(output.io)
+    const program = await buildProgram(output.io, argv)
+    await program
       .hook('preAction', (_program, command) => {
         const context = takeContext(command)
         if (context !== undefined) process.env[CONTEXT_VARIABLE] = context

@@ -76,7 +76,7 @@ it.each(SHORT_FORMS)(
   },
 )
 
-const program = buildProgram(createFakeIo())
+const program = await buildProgram(createFakeIo())
 
 /** Returns the arguments and options of a command and its subcommands, without a noun that is an argument. */
 const interfaceOf = (line: string): unknown => {

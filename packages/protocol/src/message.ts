@@ -1,14 +1,15 @@
 import * as z from 'zod'
+import { once } from './base/once.ts'
 import { MESSAGES } from './messages/catalog/all-messages.ts'
 
 /** A key of the message catalog. */
 export type MessageCode = keyof typeof MESSAGES
 
-const codes = Object.keys(MESSAGES) as [MessageCode, ...MessageCode[]]
-
 /** A structured message: a catalog code and its arguments. It is formatted as text only for display. */
 export const MessageSchema: z.ZodType<Message> = z.strictObject({
-  code: z.enum(codes).meta({ id: 'MessageCode' }),
+  code: z.lazy(
+    once(() => z.enum(Object.keys(MESSAGES) as [MessageCode, ...MessageCode[]]).meta({ id: 'MessageCode' })),
+  ),
   args: z.record(z.string(), z.union([z.string(), z.int()])),
   text: z.string().exactOptional().describe('the message for people; in every answer from API level 3 on'),
   nextStep: z.string().exactOptional().describe('of a finding, what to do about it; from API level 3 on'),

@@ -90,6 +90,8 @@ const INVALID_COMMANDS: readonly (readonly [Case['program'], string])[] = [
   ['children.cjs', 'inventory --nonsense'],
 ]
 
+const cli = await buildProgram(createFakeIo())
+
 describe('--help and invalid arguments have no side effects', () => {
   it('the data directory that the "changes no files" tests compare has more than five files', () =>
     expect(Object.keys(filesOf()).length).toBeGreaterThan(5))
@@ -113,7 +115,7 @@ describe('--help and invalid arguments have no side effects', () => {
     expect(filesOf()).toEqual(before)
   })
 
-  const commands = buildProgram(createFakeIo()).commands.filter((command) => !command.name().startsWith('__'))
+  const commands = cli.commands.filter((command) => !command.name().startsWith('__'))
   const lines = commands.flatMap((command) => {
     const [first, ...more] = command.registeredArguments.filter(({ required }) => required)
     const firsts = first === undefined ? [[]] : (first.argChoices ?? ['x']).map((word) => [word])

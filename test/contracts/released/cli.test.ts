@@ -6,7 +6,7 @@ import { buildProgram } from '../../../packages/cli/src/program.ts'
 import { createFakeIo } from '../../kit/cli/fake-io.ts'
 import { RELEASED_FIXTURES_DIR } from './unpack.ts'
 
-const program = buildProgram(createFakeIo())
+const program = await buildProgram(createFakeIo())
 type Command = typeof program
 type Input = Command['options'][number] | Command['registeredArguments'][number]
 

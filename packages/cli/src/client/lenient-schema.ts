@@ -54,7 +54,7 @@ const loosen = (schema: Schema): Schema => {
   if (schema instanceof z.ZodRecord && schema.keyType instanceof z.ZodEnum)
     return z.record(UnknownValueSchema, loosen(schema.valueType))
   const inner = loosenInner(schema._zod.def)
-  return Object.keys(inner).length === 0 ? schema : z.core.clone(schema, { ...schema._zod.def, ...inner })
+  return Object.keys(inner).length === 0 ? schema : z.clone(schema, { ...schema._zod.def, ...inner })
 }
 
 /**

@@ -1,10 +1,9 @@
-import { Argument, type Command } from 'commander'
+import { Argument } from 'commander'
 import { sanitizeLine } from '../sanitize-text.ts'
 import type { CliCommand } from '../command.ts'
 import { completeCommandLine } from '../completion/complete.ts'
 import { createNameLookup } from '../completion/names.ts'
 import { printResult } from '../output.ts'
-import type { Io } from '../io.ts'
 
 /**
  * The tab completion script for each shell. The scripts call `drover __complete` and never evaluate typed
@@ -54,12 +53,9 @@ export const completion: CliCommand = (command, io) => {
  * `drover __complete -- WORDS…`: called by the completion scripts. Prints one candidate and its description
  * per line.
  */
-export const addCompleteCommand = (program: Command, io: Io): void => {
-  program
-    .command('__complete', { hidden: true })
-    .argument('[words...]')
-    .action(async (words: readonly string[]) => {
-      const found = await completeCommandLine(program, words, createNameLookup(io))
-      io.out(found.map(({ word, description }) => `${word}\t${sanitizeLine(description)}\n`).join(''))
-    })
+export const complete: CliCommand = (command, io) => {
+  command.argument('[words...]').action(async (words: readonly string[]) => {
+    const found = await completeCommandLine(command.parent ?? command, words, createNameLookup(io))
+    io.out(found.map(({ word, description }) => `${word}\t${sanitizeLine(description)}\n`).join(''))
+  })
 }

@@ -32,8 +32,8 @@ const wordsAfter = ({ commands, registeredArguments }: Command): readonly string
 const hasJson = (command: Command): boolean =>
   command.options.some(({ long, argChoices }) => long === '--output' && argChoices?.includes('json') === true)
 
-it('every noun with subcommands has `list`, with -o json', () => {
-  const nouns = subcommandsOf(buildProgram(createFakeIo())).filter(
+it('every noun with subcommands has `list`, with -o json', async () => {
+  const nouns = subcommandsOf(await buildProgram(createFakeIo())).filter(
     (command) => wordsAfter(command).length > 0 && ![...VERBS, ...HEADINGS].includes(command.name()),
   )
   const lacking = nouns.filter(

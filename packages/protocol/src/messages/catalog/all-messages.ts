@@ -25,42 +25,45 @@ import { WAIT_MESSAGES } from './wait-messages.ts'
 import { WORKLOAD_MESSAGES } from './workload-messages.ts'
 import { VOLUME_MESSAGES } from './volume-messages.ts'
 
-const CATALOG = {
-  ...STEP_MESSAGES,
-  ...PLAN_MESSAGES,
-  ...WAIT_MESSAGES,
-  ...RUN_MESSAGES,
-  ...SPEC_MESSAGES,
-  ...MEMBERSHIP_MESSAGES,
-  ...ADDRESS_MESSAGES,
-  ...NETWORK_MESSAGES,
-  ...ADDON_MESSAGES,
-  ...ADOPTION_MESSAGES,
-  ...ETCD_MESSAGES,
-  ...UPGRADE_MESSAGES,
-  ...AUTO_PATCH_MESSAGES,
-  ...ROTATION_MESSAGES,
-  ...FIREWALL_MESSAGES,
-  ...MAINTENANCE_MESSAGES,
-  ...WORKLOAD_MESSAGES,
-  ...HOST_HEALTH_MESSAGES,
-  ...RESTORE_MESSAGES,
-  ...BACKUP_MESSAGES,
-  ...VOLUME_MESSAGES,
-  ...ROLLOUT_MESSAGES,
-  ...COORDINATOR_MESSAGES,
-  ...INVARIANT_MESSAGES,
-  ...HOST_CHECK_MESSAGES,
-}
+// A list, because spreading these into one object takes longer than loading them.
+const CATALOGS = [
+  STEP_MESSAGES,
+  PLAN_MESSAGES,
+  WAIT_MESSAGES,
+  RUN_MESSAGES,
+  SPEC_MESSAGES,
+  MEMBERSHIP_MESSAGES,
+  ADDRESS_MESSAGES,
+  NETWORK_MESSAGES,
+  ADDON_MESSAGES,
+  ADOPTION_MESSAGES,
+  ETCD_MESSAGES,
+  UPGRADE_MESSAGES,
+  AUTO_PATCH_MESSAGES,
+  ROTATION_MESSAGES,
+  FIREWALL_MESSAGES,
+  MAINTENANCE_MESSAGES,
+  WORKLOAD_MESSAGES,
+  HOST_HEALTH_MESSAGES,
+  RESTORE_MESSAGES,
+  BACKUP_MESSAGES,
+  VOLUME_MESSAGES,
+  ROLLOUT_MESSAGES,
+  COORDINATOR_MESSAGES,
+  INVARIANT_MESSAGES,
+  HOST_CHECK_MESSAGES,
+] as const
 
-const ENTRIES = Object.entries<string | FindingDefinition>(CATALOG)
+type CodeOf<Catalog> = Catalog extends unknown ? keyof Catalog : never
+
+const ENTRIES = CATALOGS.flatMap((catalog) => Object.entries<string | FindingDefinition>(catalog))
 
 // The web page's bundle replaces this file with the few entries that it needs (scripts/package/page-files.ts).
 
 /** The template of every message, by code. */
 export const MESSAGES = Object.fromEntries(
   ENTRIES.map(([code, entry]) => [code, typeof entry === 'string' ? entry : entry.text]),
-) as Readonly<Record<keyof typeof CATALOG, string>>
+) as Readonly<Record<CodeOf<(typeof CATALOGS)[number]>, string>>
 
 /** The definition of every finding, by code. */
 export const FINDINGS: ReadonlyMap<string, FindingDefinition> = new Map(
