@@ -63,10 +63,14 @@ const unlessDone = (stamp, inputs, work) => {
   writeFileSync(root + stamp, sum)
 }
 
+// A build needs no development tools. It also skips pnpm's check of the lock file against the registry, which
+// `npm test` makes for each commit. The packages' hashes are still verified.
+const forBuild = ['--prod', '--trust-lockfile']
+
 // `npm install git+…` builds in a temporary clone. Install only what the build needs there, and leave nothing
 // in the home folder.
 const isForNpm = /\/_cacache\/tmp\/[^/]+\/$/.test(root)
-const forNpm = ['--prod', '--store-dir=node_modules/.store', '--cache-dir=node_modules/.cache/pnpm']
+const forNpm = [...forBuild, '--store-dir=node_modules/.store', '--cache-dir=node_modules/.cache/pnpm']
 
 const manifests = readdirSync(`${root}packages`)
   .map((name) => `packages/${name}/package.json`)
@@ -84,13 +88,15 @@ if (process.argv[2] !== 'install') {
   // This file means that `npm install` was run here and removed pnpm's packages, so delete the stamp to force
   // a reinstall.
   if (existsSync(`${root}node_modules/.package-lock.json`)) {
-    for (const name of ['.package-lock.json', '.stamp'])
+    for (const name of ['.package-lock.json', '.stamp', '.stamp-cli'])
       rmSync(`${root}node_modules/${name}`, { force: true })
   }
   const others = ['package.json', 'scripts/package.json', 'test/package.json']
   const inputs = ['pnpm-lock.yaml', 'pnpm-workspace.yaml', ...others, ...manifests]
-  unlessDone('node_modules/.stamp', inputs, () => {
-    run(pnpm, ['install', '--frozen-lockfile', ...(isForNpm ? forNpm : [])], root)
+  // A clone that has the development tools keeps them.
+  const isForCli = process.argv[3] === 'do:install:cli' && !existsSync(`${root}node_modules/.stamp`)
+  unlessDone(`node_modules/${isForCli ? '.stamp-cli' : '.stamp'}`, inputs, () => {
+    run(pnpm, ['install', '--frozen-lockfile', ...(isForNpm ? forNpm : isForCli ? forBuild : [])], root)
     // Check that Node was installed: pnpm ignores a failed download of an optional dependency, and everything
     // would then run on the wrong Node.
     if (!existsSync(node))
