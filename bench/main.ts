@@ -9,6 +9,7 @@ import { measureAgentWithFirewall } from './agent-with-firewall.ts'
 import { measureNewRouter } from './new-router.ts'
 import { measureApplication } from './application.ts'
 import { measureBackupUpload } from './backup-upload.ts'
+import { measureCommands } from './commands.ts'
 import { measureConfigurations } from './configs.ts'
 import { measureDownloadSize } from './download-size.ts'
 import { measureFailover } from './failover.ts'
@@ -45,6 +46,7 @@ const BENCHES = [
   { name: 'agent-update', takes: '1 min', measure: measureAgentUpdate },
   { name: 'new-router', takes: '12 min', measure: measureNewRouter },
   { name: 'application', takes: '30 min', measure: measureApplication },
+  { name: 'commands', takes: '2 min', measure: measureCommands },
   { name: 'configs', takes: '1 min', measure: measureConfigurations },
   { name: 'copy', takes: '1 min', measure: measureBackupUpload },
   { name: 'download', takes: 'seconds', measure: measureDownloadSize },
@@ -68,7 +70,7 @@ const BENCHES = [
   { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
   { name: 'two-hosts', takes: '2 min', measure: measureTwoHostInstall },
   { name: 'up', takes: '3 min', measure: measureUp },
-  { name: 'upgraded', takes: '12 min', measure: measureUpgrade },
+  { name: 'upgraded', takes: '25 min', measure: measureUpgrade },
   { name: 'vip', takes: '12 min', measure: measureVipFailover },
   { name: 'volumes', takes: '9 min', measure: measureVolumeBackups },
 ] as const satisfies readonly {
@@ -81,6 +83,7 @@ const HELP = `npm run bench [-- NAME | --only NAME…]
 npm run bench -- configs [FILE]
 npm run bench -- faults [FAULT…] [--site pair|ha]
 npm run bench -- quiet|agent-in-cluster [--minutes N] [--site pair|ha]
+npm run bench -- upgraded [--script-first]
 npm run bench -- sessions [--hosts N] [--cluster-size N] [--profile FILE]
 Measures, prints one table and asserts nothing; bench/README.md says how each figure comes about and what it does not prove.
 ${BENCHES.map(({ name, takes }) => `  ${name.padEnd(16)} ${takes}\n`).join('')}Faults: ${FAULTS.map(({ name }) => name).join(' ')}
@@ -103,6 +106,7 @@ const { values, positionals } = parseArgs({
     hosts: { type: 'string', default: '10000' },
     'cluster-size': { type: 'string', default: '5' },
     profile: { type: 'string' },
+    'script-first': { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 })
@@ -117,6 +121,7 @@ const options: BenchOptions = {
   hosts: Number(values.hosts),
   clusterSize: Number(values['cluster-size']),
   profile: values.profile,
+  scriptFirst: values['script-first'],
 }
 
 const unknownOf = (what: string, given: readonly string[], known: readonly { name: string }[]): string[] =>

@@ -10,7 +10,7 @@ export type ManualInstallInputs = { readonly url: string; readonly sha256: strin
 export type ManualNode = { readonly host: Host; readonly role: 'server' | 'agent'; readonly config: string }
 
 /** Returns the URL and checksum of the k3s binary in the coordinator's cache, and a new token. */
-export const prepareManualInstall = ({ k3s, url }: Site): ManualInstallInputs => {
+export const prepareManualInstall = ({ k3s, url }: Pick<Site, 'k3s' | 'url'>): ManualInstallInputs => {
   const sha256 = createHash('sha256').update(readFileSync(k3s.path)).digest('hex')
   return { url: `${url}/artifacts/sha256/${sha256}`, sha256, token: randomBytes(16).toString('hex') }
 }
@@ -107,28 +107,40 @@ export const installClusterManually = (
   prepared: ManualInstallInputs,
 ): Promise<void> => joinNodesManually(nodes[0], nodes, prepared)
 
+const ETCD_TLS = '/var/lib/rancher/k3s/server/tls/etcd'
+const ETCD = `curl -fsm 3 --cacert ${ETCD_TLS}/server-ca.crt --cert ${ETCD_TLS}/client.crt --key ${ETCD_TLS}/client.key https://127.0.0.1:2382`
+
+/** Shell commands for a restarted server that wait until its etcd member votes and its API is ready. */
+const AWAIT_SERVER = `
+until ${ETCD}/health | grep -q '"true"' && ${ETCD}/v3/maintenance/status -d '{}' | grep -qv isLearner; do sleep 0.2; done
+until k3s kubectl get --raw /readyz >/dev/null 2>&1; do sleep 0.2; done
+`
+
+const awaitPods = (node: string): string => `
+until pods=$(k3s kubectl get pods -A --field-selector 'spec.nodeName=${node},status.phase=Running' \\
+  -o 'jsonpath={.items[*].status.containerStatuses[*].ready}') && [ "\${pods#*false}" = "$pods" ]; do sleep 0.2; done
+`
+
 /**
  * Upgrades a running cluster as the k3s docs describe: takes a snapshot, then upgrades one host at a time and
- * waits until its Node is Ready at the new version. Returns the milliseconds spent on restarts alone. To
- * isolate that time, k3s is made to unpack itself before each restart.
+ * waits until its Node is Ready at the new version. With `isChecked`, it also waits for what Drover does.
  */
 export const upgradeClusterManually = async (
-  nodes: readonly [Pick<ManualNode, 'host' | 'role'>, ...Pick<ManualNode, 'host' | 'role'>[]],
+  nodes: readonly Pick<ManualNode, 'host' | 'role'>[],
   prepared: ManualInstallInputs,
-  version: string,
-): Promise<number> => {
-  const [{ host: first }] = nodes
-  let restartsMs = 0
-  await first.must('k3s etcd-snapshot save --name by-hand', { timeoutMs: 600_000 })
+  { version, isChecked }: { readonly version: string; readonly isChecked: boolean },
+): Promise<void> => {
+  const first = nodes[0]?.host
+  if (first === undefined) throw new Error('there are no servers')
+  const limit = { timeoutMs: 600_000 }
+  await first.must('k3s etcd-snapshot save --name by-hand', limit)
   for (const { host, role } of nodes) {
-    await host.must(`${install(prepared)}k3s kubectl version --client`, { timeoutMs: 600_000 })
-    const startedAt = performance.now()
-    await host.must(`systemctl restart ${unit(role)}`, { timeoutMs: 600_000 })
+    await host.must(`${install(prepared)}systemctl restart ${unit(role)}`, limit)
+    if (isChecked && role === 'server') await host.must(AWAIT_SERVER, limit)
     await first.must(
-      `until k3s kubectl get node '${host.name}' --no-headers 2>/dev/null | grep -w Ready | grep -qF '${version}'; do sleep 0.2; done`,
-      { timeoutMs: 600_000 },
+      `until k3s kubectl get node '${host.name}' --no-headers 2>/dev/null | grep -w Ready | grep -qF '${version}'; do sleep 0.2; done
+      ${isChecked ? awaitPods(host.name) : ''}`,
+      limit,
     )
-    restartsMs += performance.now() - startedAt
   }
-  return restartsMs
 }

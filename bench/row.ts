@@ -7,6 +7,8 @@ export type BenchOptions = {
   readonly file: string | undefined
   readonly site: FaultSiteName | undefined
   readonly minutes: number | undefined
+  /** The script that Drover is compared with goes first. */
+  readonly scriptFirst?: boolean
   /**
    * The size of the simulated fleet and of each of its clusters, and the path that the names of profiles
    * start with.

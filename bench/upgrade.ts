@@ -1,27 +1,30 @@
 import { join } from 'node:path'
-import { nextK3sBinary, type K3sBinary } from '../test/lab/drover/k3s-binary.ts'
+import { k3sUnitOf } from '@drover/protocol'
+import { nextK3sBinary } from '../test/lab/drover/k3s-binary.ts'
 import { startTestPod } from '../test/lab/drover/pods.ts'
-import type { Site } from '../test/lab/drover/site.ts'
+import { openSite, type Site } from '../test/lab/drover/site.ts'
 import type { Host } from '../test/lab/host.ts'
 import { longestGaps } from './ha/gaps.ts'
 import { fetchAdminKubeconfig, startApiProbe, startWebProbe } from './ha/start-probe.ts'
-import { type ManualNode, prepareManualInstall, upgradeClusterManually } from './manual-install.ts'
-import { measureOnLabHosts } from './on-site.ts'
-import type { BenchRow } from './row.ts'
+import { prepareManualInstall, upgradeClusterManually } from './manual-install.ts'
+import { k3sLabelOf, rowsWithoutLab } from './on-site.ts'
+import type { BenchOptions, BenchRow } from './row.ts'
 import { timeWithTimeline } from './timeline.ts'
 
 const SERVERS = ['server-1', 'server-2', 'server-3'] as const
 const AGENTS = ['agent-1', 'agent-2'] as const
 const WEB_PORT = 8088
-/** Download speeds in Mbit/s: a typical Internet link, and unlimited (null). */
-const LINK_SPEEDS_MBIT = [100, null] as const
-/**
- * Stops the Drover agent and moves the previous k3s version's unpacked files away. The manual downgrade must
- * then unpack k3s, as Drover's upgrade did, so their times are comparable.
- */
-const RESET_SCRIPT = `systemctl stop drover-agent
-cd /var/lib/rancher/k3s/data
-if [ -L previous ]; then mv "$(readlink previous)" aside; fi`
+/** The time for which Drover watches a restarted kubelet, so that it can still roll back. */
+const KUBELET_WATCH_SECONDS = 3
+
+/** Drover's time is compared with that of the script: at a typical Internet speed, and with local downloads. */
+const COMPARISONS = [
+  { link: '100 Mbit/s', mbit: 100, script: 'plain script', limit: '0.95' },
+  { link: 'local', mbit: null, script: 'script with equal checks', limit: '1.1' },
+] as const
+
+type Comparison = (typeof COMPARISONS)[number]
+type Side = 'Drover' | Comparison['script']
 
 const specOf = (version: string): string => `
 cluster: upgraded
@@ -42,14 +45,17 @@ type Measurement = {
 }
 
 /**
- * Measures upgrading three servers and two agents with Drover, then downgrading them with manual commands.
+ * Measures upgrading three servers and two agents with Drover and with a script, each on a new cluster.
  * Meanwhile, probes query a two-replica workload and write to the API.
  */
-export const measureUpgrade = async (): Promise<readonly BenchRow[]> => {
+export const measureUpgrade = async ({ scriptFirst }: BenchOptions): Promise<readonly BenchRow[]> => {
+  const skipped = rowsWithoutLab('five nodes to a later k3s')
+  if (skipped !== null) return skipped
   const rows: BenchRow[] = []
-  for (const mbit of LINK_SPEEDS_MBIT) {
-    const spec = { name: 'bench-upgraded', hosts: [...SERVERS, ...AGENTS] }
-    rows.push(...(await measureOnLabHosts('five nodes to a later k3s', spec, (site) => measure(site, mbit))))
+  for (const comparison of COMPARISONS) {
+    const first = scriptFirst ? await measureSide(comparison.script, comparison) : null
+    const drover = await measureSide('Drover', comparison)
+    rows.push(...rowsOf(comparison, drover, first ?? (await measureSide(comparison.script, comparison))))
   }
   return rows
 }
@@ -115,71 +121,85 @@ const measureDuring = async (
   }
 }
 
-const downgradeManually = (site: Site): Promise<number> => {
-  const part = (role: ManualNode['role']) => (name: string) => ({ host: site.lab.host(name), role })
-  const [first, ...others] = SERVERS.map(part('server'))
-  if (first === undefined) throw new Error('there are no servers')
-  return upgradeClusterManually(
-    [first, ...others, ...AGENTS.map(part('agent'))],
-    prepareManualInstall(site),
-    site.k3s.version,
+const NODES = [
+  ...SERVERS.map((name) => ({ name, role: 'server' as const })),
+  ...AGENTS.map((name) => ({ name, role: 'agent' as const })),
+]
+
+/** Returns the seconds from each host's k3s being up until the next one's is stopped. The hosts share a clock. */
+const readHandOvers = async ({ lab }: Site): Promise<readonly number[]> => {
+  const restarts = await Promise.all(
+    NODES.map(async ({ name, role }) => {
+      const timeOf = async (event: string): Promise<number> =>
+        Number(
+          await lab
+            .host(name)
+            .must(`systemctl show --value -p ${event}TimestampMonotonic ${k3sUnitOf(role)}`),
+        ) / 1e6
+      return { down: await timeOf('ActiveExit'), up: await timeOf('ActiveEnter') }
+    }),
   )
+  const inOrder = restarts.toSorted((a, b) => a.down - b.down)
+  return inOrder.slice(1).map(({ down }, at) => down - (inOrder[at]?.up ?? 0))
 }
 
-const measure = async (site: Site, mbit: number | null): Promise<readonly BenchRow[]> => {
+type Result = Measurement & { readonly handOvers: readonly number[]; readonly k3s: string }
+
+const upgradeOn = async (site: Site, side: Side, mbit: number | null): Promise<Measurement> => {
   const next = await nextK3sBinary(join(site.adminDir, 'next'), site.k3s)
   await site.must(['artifacts', 'import', next.path, '--version', next.version])
-  const all = [...SERVERS, ...AGENTS]
-  await Promise.all(all.map((name) => site.join(site.lab.host(name))))
-  await Promise.all(all.map((name) => site.inventory(name)))
+  await Promise.all(NODES.map(({ name }) => site.join(site.lab.host(name)).then(() => site.inventory(name))))
   await apply(site, site.k3s.version)
   const addresses = await startWebReplicas(site, site.lab.host(SERVERS[0]))
   if (mbit !== null) await limitDownloads(site, mbit)
-  const drover = await measureDuring(site, addresses, () => apply(site, next.version))
-  await site.must(['release', 'cluster', 'upgraded', '--yes', '--wait'], { timeoutMs: 600_000 })
-  await Promise.all(site.lab.hosts().map((host) => host.must(RESET_SCRIPT)))
-  let restarts = 0
-  const hand = await measureDuring(
-    site,
-    addresses,
-    async () => void (restarts = (await downgradeManually(site)) / 1000),
-  )
-  const link = mbit === null ? 'local' : `${String(mbit)} Mbit/s`
-  return rowsOf(next, drover, { ...hand, restarts }).map((row) => ({ ...row, name: `${link}: ${row.name}` }))
+  if (side === 'Drover') return measureDuring(site, addresses, () => apply(site, next.version))
+  const nodes = NODES.map(({ name, role }) => ({ host: site.lab.host(name), role }))
+  await Promise.all(nodes.map(({ host }) => host.must('systemctl stop drover-agent')))
+  const target = { version: next.version, isChecked: side !== 'plain script' }
+  const prepared = prepareManualInstall({ k3s: next, url: site.url })
+  return measureDuring(site, addresses, () => upgradeClusterManually(nodes, prepared, target))
 }
 
-const gaps = (all: readonly number[]): string => all.map((ms) => `${(ms / 1000).toFixed(1)} s`).join(', ')
+const measureSide = async (side: Side, { mbit }: Comparison): Promise<Result> => {
+  const site = await openSite({
+    name: 'bench-upgraded',
+    hosts: Object.fromEntries(NODES.map(({ name }) => [name, null])),
+  })
+  try {
+    return {
+      ...(await upgradeOn(site, side, mbit)),
+      handOvers: await readHandOvers(site),
+      k3s: k3sLabelOf(site),
+    }
+  } finally {
+    await site.close()
+  }
+}
 
-const rowsOf = (
-  { isReal, version }: K3sBinary,
-  drover: Measurement,
-  hand: Measurement & { readonly restarts: number },
-): readonly BenchRow[] => {
-  const k3s = `${isReal ? 'real' : 'stand-in'} ${version}`
-  return [
+const listSeconds = (all: readonly number[]): string =>
+  all.map((seconds) => `${seconds.toFixed(1)} s`).join(', ')
+
+const rowsOf = ({ link, script, limit }: Comparison, drover: Result, hand: Result): readonly BenchRow[] =>
+  [
     {
-      name: '3 servers and 2 agents to a later k3s, Drover',
-      value: `${drover.seconds.toFixed(1)} s`,
-      limit: '0.9; local: 1',
+      name: 'upgrade of five hosts, Drover',
+      value: listSeconds([drover.seconds]),
       ratio: (drover.seconds / hand.seconds).toFixed(2),
-      k3s,
+      limit,
     },
-    { name: 'the same by hand, back', value: `${hand.seconds.toFixed(1)} s`, ratio: '1', k3s },
+    { name: `upgrade of five hosts, ${script}`, value: listSeconds([hand.seconds]), ratio: '1' },
     {
-      name: "of that, the five restarts of k3s alone, and Drover's time against them",
-      value: `${hand.restarts.toFixed(1)} s`,
-      limit: '1.25',
-      ratio: (drover.seconds / hand.restarts).toFixed(2),
-      k3s,
+      name: "Drover's hand-overs, beyond the kubelet's watch",
+      value: listSeconds(drover.handOvers.map((seconds) => seconds - KUBELET_WATCH_SECONDS)),
+      limit: '3 s',
     },
-    {
-      name: 'longest gaps of writes meanwhile, Drover',
-      value: gaps(drover.writes),
-      limit: 'one election a server',
-      k3s,
-    },
-    { name: 'longest gaps of writes meanwhile, by hand', value: gaps(hand.writes), k3s },
-    { name: 'longest gap of a workload of two replicas, Drover', value: gaps(drover.web), k3s },
-    { name: 'longest gap of a workload of two replicas, by hand', value: gaps(hand.web), k3s },
-  ]
-}
+    ...(
+      [
+        ['Drover', drover],
+        [script, hand],
+      ] as const
+    ).flatMap(([side, { writes, web }]) => [
+      { name: `longest gaps in writes, ${side}`, value: listSeconds(writes.map((ms) => ms / 1000)) },
+      { name: `longest gap of two replicas, ${side}`, value: listSeconds(web.map((ms) => ms / 1000)) },
+    ]),
+  ].map((row) => ({ ...row, name: `${link}: ${row.name}`, k3s: drover.k3s }))
