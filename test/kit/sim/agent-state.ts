@@ -47,6 +47,9 @@ export type SimAgentProcess = {
   hasReachedCoordinator: boolean
   everyMs: number
   until: number
+  watchedUntil: number
+  /** The next report is sent even if nothing has changed. */
+  isOwed: boolean
   lastRead: { readonly hostState: string; readonly reading: HostPollResult } | null
   lastReport: { text: string; nodes: string; reading: number; at: number; timer: () => void }
   sent: number

@@ -204,6 +204,8 @@ export const startSimAgentProcess = (agent: SimAgent): void => {
     hasReachedCoordinator: false,
     everyMs: 0,
     until: 0,
+    watchedUntil: 0,
+    isOwed: false,
     sent: 0,
     lastRead: null,
     lastReport: { text: '', nodes: '', reading: 0, at: 0, timer: () => undefined },
@@ -305,7 +307,8 @@ const handleFrame = async (
   }
   if (t === 'inventory.refresh') return sendInventory(agent, resident)
   if (t !== 'observe') return
-  const { everyMs, forMs } = body as ToAgentBody<'observe'>
-  Object.assign(resident, { everyMs, until: agent.state.timeline.now() + forMs })
-  scheduleFactsReport(agent, resident, { ms: everyMs, isOwed: false })
+  const { everyMs, forMs, watch } = body as ToAgentBody<'observe'>
+  const until = agent.state.timeline.now() + forMs
+  Object.assign(resident, watch === undefined ? { everyMs, until } : { watchedUntil: until })
+  scheduleFactsReport(agent, resident, { ms: 20, isOwed: watch === undefined })
 }

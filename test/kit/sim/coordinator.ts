@@ -18,7 +18,7 @@ import { buildAuthenticatedHello } from '../wire/greeting.ts'
 import type { SimAgent } from './agent-state.ts'
 import { type SimFrame, hangUp, type SimLink, createLinkEndpoint, sendFrame } from './link.ts'
 import { helloFactsOf } from './report-facts.ts'
-import type { Simulation } from './simulation.ts'
+import { countCall, type Simulation } from './simulation.ts'
 
 type Session = { readonly session: HubSession; readonly link: SimLink }
 
@@ -193,6 +193,7 @@ const planSoon = (inner: Inner, runIfAlive: RunIfAlive, ms: number): void => {
     inner.isPlanned = false
     const context = contextOf(inner)
     for (const name of context.state.clusters.keys()) {
+      countCall(inner.state, 'planner.round')
       await runIfAlive(() => context.withLock(() => reconcileCluster(context, name)))
       if (!inner.isDead) inner.options.onPlan(context)
     }

@@ -35,7 +35,7 @@ import { createSimUploads } from './net.ts'
 import { startResetUnit, serializeSnapshot } from './reset.ts'
 import { daemonReload, showUnit, runSystemctl } from './systemd.ts'
 import type { SimTask } from './timeline.ts'
-import { randomBetween, type SimMachine, type Simulation } from './simulation.ts'
+import { countCall, randomBetween, type SimMachine, type Simulation } from './simulation.ts'
 
 /**
  * The process that accesses a simulated host. Its calls only complete while `work` is alive, and `by` is the
@@ -130,7 +130,7 @@ type Call = (...args: readonly unknown[]) => Promise<unknown>
 
 /** Wraps the host so that calls from a killed process never resolve and change nothing. */
 const whileAlive = (
-  { stepCalls }: Simulation,
+  sim: Simulation,
   parts: BaseHostWriter,
   { work, by }: HostCallerProcess,
 ): BaseHostWriter => {
@@ -138,7 +138,7 @@ const whileAlive = (
     (call: Call, name: string): Call =>
     async (...args) => {
       if (isDead(work)) return never()
-      if (by !== null) stepCalls.set(name, (stepCalls.get(name) ?? 0) + 1)
+      if (by !== null) countCall(sim, name)
       const result = await call(...args)
       return isDead(work) ? never() : result
     }

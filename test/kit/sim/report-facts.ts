@@ -3,6 +3,7 @@ import type { HelloFacts } from '@drover/protocol/wire'
 import { type SimAgentProcess, type SimAgent, sendToCoordinator } from './agent-state.ts'
 import { readLocalMembership } from './datastore.ts'
 import { createSimHost, serializeObservableState, readSimClusterApi } from './host.ts'
+import { countCall } from './simulation.ts'
 
 /**
  * The minimum intervals between a host's state reports, in ms. Reading the state costs real CPU time, so the
@@ -18,10 +19,11 @@ export const scheduleFactsReport = (
 ): void => {
   const { state: sim } = agent
   resident.lastReport.timer()
+  resident.isOwed ||= isOwed
   resident.lastReport.timer = sim.timeline.after(ms, async () => {
     if (resident.work.dead) return
-    await reportFacts(agent, resident, isOwed)
-    const isObserved = sim.timeline.now() < resident.until
+    await reportFacts(agent, resident)
+    const isObserved = sim.timeline.now() < Math.max(resident.until, resident.watchedUntil)
     scheduleFactsReport(agent, resident, {
       ms: isObserved ? Math.max(REPORT_INTERVAL_MS.observed, resident.everyMs) : REPORT_INTERVAL_MS.rest,
       isOwed: false,
@@ -61,8 +63,10 @@ const readFactsIfChanged = async (
   return reading
 }
 
-const reportFacts = async (agent: SimAgent, resident: SimAgentProcess, isOwed: boolean): Promise<void> => {
+const reportFacts = async (agent: SimAgent, resident: SimAgentProcess): Promise<void> => {
   const { state: sim } = agent
+  const { isOwed } = resident
+  resident.isOwed = false
   if (resident.link === null) return
   const reading = await readFactsIfChanged(agent, resident)
   const text = JSON.stringify(reading)
@@ -76,6 +80,7 @@ const reportFacts = async (agent: SimAgent, resident: SimAgentProcess, isOwed: b
   )
     return
   Object.assign(lastReport, { text, at: now })
+  countCall(sim, 'agent.report')
   const cluster = await reportNodes(agent, resident, reading.cluster)
   await sendToCoordinator(agent, resident, {
     frame: { t: 'facts', body: { ageMs: 0, facts: reading.facts, cluster } },

@@ -21,7 +21,7 @@ export type SimScenarioResult = {
   readonly trace: readonly string[]
   readonly seconds: number
   readonly pendingCrashes: readonly string[]
-  readonly stepCalls: Readonly<Record<string, number>>
+  readonly calls: Readonly<Record<string, number>>
 }
 
 /** A set of faults to inject into a simulation, and their maximum duration in simulated ms. */
@@ -231,7 +231,7 @@ export const runSimScenario = async ({
       trace: site.trace,
       seconds,
       pendingCrashes: site.pendingCrashes(),
-      stepCalls: Object.fromEntries(site.state.stepCalls),
+      calls: Object.fromEntries(site.state.calls),
     }
     const late = isOver
       ? []

@@ -43,16 +43,18 @@ it('a fault-free simulation gives the same trace for the same seed and needs no 
   expect(one.trace).toEqual(two.trace)
 })
 
-it('the steps of a bring-up stay within their budgets', async () => {
-  const calls = Object.entries((await runNamed('three', 3)).stepCalls)
+it('the steps, planner rounds and reports of a bring-up stay within their budgets', async () => {
+  const calls = Object.entries((await runNamed('three', 3)).calls)
   const count = (pattern: RegExp) =>
     calls.reduce((sum, [name, times]) => sum + (pattern.test(name) ? times : 0), 0)
   const used = {
+    rounds: count(/^planner\.round/),
+    reports: count(/^agent\.report/),
     processes: count(/^(?:units\.|tools\.(?:read|change|runVersion)|kube\.kubectl)/),
     hashedFiles: count(/^files\.sha256/),
     fileCalls: count(/^files\./),
   }
-  const budgets = { processes: 130, hashedFiles: 62, fileCalls: 2_300 }
+  const budgets = { processes: 130, hashedFiles: 62, fileCalls: 2_300, rounds: 50, reports: 60 }
   expect(Object.entries(used).filter(([name, times]) => times === 0 || times > budgets[name])).toEqual([])
 })
 

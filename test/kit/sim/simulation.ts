@@ -140,8 +140,11 @@ export type Simulation = {
   readonly cuts: Set<string>
   readonly conditions: SimConditions
   readonly clock: SimClock
-  /** How often steps have made each call to their host, such as `units.state`. */
-  readonly stepCalls: Map<string, number>
+  /**
+   * How often steps have made each call to their host, such as `units.state`, and the planner and agents have
+   * worked.
+   */
+  readonly calls: Map<string, number>
   readonly recordEvent: (event: Omit<SimEvent, 'at'>) => void
   readonly note: (text: string) => void
   /** Runs work inside the coordinator. Returns null if it is down or dies meanwhile. */
@@ -167,3 +170,6 @@ export const machineByName = ({ machines }: Simulation, name: string): SimMachin
 /** Returns a seeded random integer from `min` to `max`, inclusive. */
 export const randomBetween = ({ random }: Pick<Simulation, 'random'>, min: number, max: number): number =>
   Math.round(min + random() * (max - min))
+
+export const countCall = ({ calls }: Pick<Simulation, 'calls'>, name: string): void =>
+  void calls.set(name, (calls.get(name) ?? 0) + 1)

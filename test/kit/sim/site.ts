@@ -123,7 +123,7 @@ export const createSimEnvironment = async (options: SimSiteOptions): Promise<Sim
     cuts: new Set(),
     conditions: { delay: 20, twice: 0, late: 0, slow: 1 },
     clock: { ahead: 0, served: 0 },
-    stepCalls: new Map(),
+    calls: new Map(),
     recordEvent: (event) => checker.onEvent({ at: timeline.now(), ...event }),
     atCoordinator: async (work) => {
       const { coordinator } = siteState

@@ -241,6 +241,10 @@ describe('readFacts', () => {
     expect(await states(true)).toEqual([2, 3, 2])
     now = 6_000
     expect(await states()).toEqual([2, 4, 3])
+    unit = { ...unit, restarts: 3 }
+    now = 60_000
+    for (const _ of [1, 2]) expect((await poll(false, ['cluster'])).facts.k3s?.restarts).toBe(2)
+    expect([apiCalls, firewalls]).toEqual([6, 3])
   })
 
   it('queries the API of a starting server but not of a stopped one', async () => {

@@ -1,4 +1,5 @@
 import { isK3sRunning, OWN_FACT_NAMES, type ReportedFacts, type SelfReportedFactName } from '@drover/protocol'
+import type { Watchable } from '@drover/protocol/wire'
 import type { HostReader } from '../host/host.ts'
 import { readSecretMask } from '../host/read/secret-mask.ts'
 import { FACT_READERS, type FactReaders } from './readers/index.ts'
@@ -39,17 +40,20 @@ export type ReadFactsOptions = {
   readonly monotonic?: () => number
 }
 
-/** Reads this host's facts. `refresh` bypasses the cache. */
-export type ReadFacts = (refresh: boolean) => Promise<HostPollResult>
+/**
+ * Reads this host's facts. `refresh` bypasses the cache. With `only`, all others are those of the last
+ * reading.
+ */
+export type ReadFacts = (refresh: boolean, only?: readonly Watchable[]) => Promise<HostPollResult>
 
 /**
- * How long each host fact is cached while a host reports every second. Most change only through a step, whose
- * end bypasses the cache. The etcd member and the cluster CA are never cached, because joining servers depend
- * on them.
+ * How long each host fact is cached while a host is read often. Most change only through a step, whose end
+ * bypasses the cache. The etcd member and the cluster CA are never cached, because joining servers depend on
+ * them.
  */
 const DEFAULT_CACHE_MS = 10_000
-const CLUSTER_CACHE_MS = 1_000
-const CACHE_MS_BY_FACT: Partial<Record<SelfReportedFactName, number>> = {
+const CACHE_MS_BY_FACT: Partial<Record<SelfReportedFactName | Watchable, number>> = {
+  cluster: 1_000,
   etcd: 0,
   trust: 0,
   k3s: 1_000,
@@ -60,6 +64,14 @@ const CACHE_MS_BY_FACT: Partial<Record<SelfReportedFactName, number>> = {
   manifests: 2_000,
   vip: 2_000,
   installable: 60_000,
+}
+
+/** A watch reads its facts anew each time, except those that are cached longer because they start a process. */
+const maxAgeOf = (name: SelfReportedFactName | Watchable, only: readonly string[] | undefined): number => {
+  const cacheMs = CACHE_MS_BY_FACT[name] ?? DEFAULT_CACHE_MS
+  if (only === undefined) return cacheMs
+  if (!only.includes(name)) return Infinity
+  return cacheMs > 1_000 ? cacheMs : 0
 }
 
 /** The facts with messages of k3s, Helm or Kubernetes, which may quote a named secret. */
@@ -93,18 +105,17 @@ export const createHostFactsReader = ({
     const fact = await allReaders[name](host)
     return fact !== null && QUOTING_FACTS.includes(name) ? maskFact(fact, await readSecretMask(host)) : fact
   }
-  return async (refresh) => {
+  return async (refresh, only) => {
     if (refresh) for (const one of [cache, unitStates]) one.clear()
     const pending = new Map(
-      OWN_FACT_NAMES.map((name) => [
-        name,
-        cached(name, CACHE_MS_BY_FACT[name] ?? DEFAULT_CACHE_MS, () => readFact(name)),
-      ]),
+      OWN_FACT_NAMES.map((name) => [name, cached(name, maxAgeOf(name, only), () => readFact(name))]),
     )
     // The API is asked while etcd is, so that their delays don't add up.
     const readCluster = async (): Promise<KubeApiStatus | null> =>
       isApiExpected((await pending.get('k3s')) as ReportedFacts['k3s'])
-        ? ((await cached('cluster', CLUSTER_CACHE_MS, () => cluster(refresh))) as KubeApiStatus | null)
+        ? ((await cached('cluster', maxAgeOf('cluster', only), () =>
+            cluster(refresh),
+          )) as KubeApiStatus | null)
         : null
     const [read, status] = await Promise.all([
       Promise.all([...pending].map(async ([name, value]) => [name, await value] as const)),

@@ -150,9 +150,9 @@ const assemble = (options: AgentDaemonOptions) => {
   const source = options.facts(() => linkRef.link !== null && orders.open() === 0)
   const health = options.health({ monotonic, onChange: () => facts.poll(), onError })
   const facts = startFactsReporter({
-    read: async (bypassCache) => {
-      for (const watch of watches) watch.poll()
-      const read = await source.read(bypassCache)
+    read: async (bypassCache, only) => {
+      if (only === undefined) for (const watch of watches) watch.poll()
+      const read = await source.read(bypassCache, only)
       return { ...read, facts: { ...read.facts, health: await health.read() } }
     },
     send: (body) => send('facts', body),

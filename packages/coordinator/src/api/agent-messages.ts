@@ -16,6 +16,7 @@ import type { HostRow, StoredFacts } from '../store/hosts.ts'
 import { bufferHostReport } from '../fleet/host-reports.ts'
 import { evictOrders, notifyHostWatchers, patchState } from '../fleet/state/patch-state.ts'
 import { clusterOfHost, isHostOnline } from '../fleet/state/queries.ts'
+import { noteFactsReport } from '../hosts/queries/observe-hosts.ts'
 import { handleQueryResponse } from '../hosts/queries/query-host.ts'
 import { createNodeListAssembler, type NodeListAssembler } from '../hosts/sessions/node-list-assembler.ts'
 import { handleOrderReport } from '../hosts/orders/handle-order-report.ts'
@@ -147,7 +148,8 @@ const handleFacts = async (
   else patchState(context.state, { hosts: [row] })
   if (body.checkedNow === true) context.state.awaitedChecks.delete(row.id)
   const member = clusterOfHost(context.state, row.id)
-  if (member !== null && (changed || wasStale || hasEndedOrder(context, row.id))) context.wake(member.name)
+  const wasAwaited = noteFactsReport(context, host)
+  if (member !== null && (changed || wasStale || wasAwaited)) context.wake(member.name)
   evictEndedOrders(context, row)
 }
 
@@ -174,9 +176,6 @@ const isSame = (a: StoredFacts['value'], b: StoredFacts['value']): boolean => {
     (nodes === others || JSON.stringify(nodes) === JSON.stringify(others))
   )
 }
-
-const hasEndedOrder = (context: Deps, host: HostId): boolean =>
-  context.state.orders.where('host', host).some(({ endedAt }) => endedAt !== null)
 
 /** Drops a host's finished step orders from memory once it has reported newer facts and their run is over. */
 const evictEndedOrders = (context: Deps, host: HostRow): void => {

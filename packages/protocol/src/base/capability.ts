@@ -141,6 +141,9 @@ export const Capability = {
   standalone: 15,
   /** From level 15, the Drover agent powers its host off, and lets pods stop before any shutdown. */
   shutdown: 15,
+
+  /** From level 16 (0.20.0), the Drover agent watches the facts that a run waits for. */
+  watch: 16,
 } as const
 
 /** The capability level of this build's Drover agent. */

@@ -35,6 +35,6 @@ export const etcdStaleAfterMs = (readMs = 0): number => STALE_AFTER_MS.etcd + 2 
 
 /**
  * The ages in ms at which reported state counts as stale. `etcd` applies to a server's etcd status during a
- * membership change, when servers report every second.
+ * membership change.
  */
 export const STALE_AFTER_MS = { host: 45_000, inventory: 900_000, etcd: 5_000 } as const

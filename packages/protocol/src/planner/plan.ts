@@ -338,8 +338,8 @@ export type PlannerInput = {
   /** When each wait started, by wait key. */
   readonly waiting: Readonly<Record<string, Time>>
   /**
-   * Set while Drover is changing etcd membership. Servers then report their etcd status every second, and
-   * those reports count as stale sooner.
+   * Set if the servers were just asked for reports, because etcd's membership is about to change. Their etcd
+   * status then counts as stale sooner.
    */
   readonly isPaced?: true
   /** Set only during a run. */

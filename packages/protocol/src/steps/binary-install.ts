@@ -28,7 +28,6 @@ export const binaryInstallStep = defineStep({
     }),
   result: () => z.strictObject({ bytes: z.int(), from: z.enum(['release', 'cache', 'file', 'present']) }),
   class: () => 'prepare',
-  filesOnly: true,
   describe: (params) =>
     createMessage('step.binary.install', { version: params.version, origin: params.origin }),
   touches: (params) => [

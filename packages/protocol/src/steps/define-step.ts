@@ -40,8 +40,6 @@ export type StepDefinition<K extends string, P, R> = {
   readonly consent: RequiredHostConsent
   /** No plan contains the step. It needs no approval, and the planner doesn't wait for it. */
   readonly background?: true
-  /** The step only writes files, so the report at its end shows all that it changes. */
-  readonly filesOnly?: true
   /**
    * The step needs no cluster, so its orders may be for `NO_CLUSTER`. A host runs those whatever its claim,
    * beside its other steps.

@@ -90,7 +90,6 @@ export const k3sConfigStep = defineStep({
     }),
   result: () => z.strictObject({ changed: z.array(z.string()) }),
   class: () => 'prepare',
-  filesOnly: true,
   // The `server` URL may differ from the approved plan, because it depends on which servers are etcd voters
   // when the step runs.
   approvalIdentity: ({ config: { server: _url, ...config }, ...params }, host) => [host, params, config],

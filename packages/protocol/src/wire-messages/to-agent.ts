@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { WATCHABLE } from '../wire/watchable.ts'
 import { JsonSchema } from '../base/json.ts'
 import { takeoverInfoSchema } from '../wire/takeover.ts'
 import { AuditCheckpointSchema } from './audit-heads.ts'
@@ -15,8 +16,16 @@ export const MAX_WATCHED_CHANNELS = 4
 export const TO_AGENT_SCHEMAS = {
   /** A step for the host to run (an order): its exact bytes, and the coordinator's signature over them. */
   order: z.strictObject({ order: base64url.max(62_000), signature: base64url.length(86) }),
-  /** Tells the agent to report its host's state every `everyMs` for the next `forMs`. */
-  observe: z.strictObject({ everyMs: z.int().min(250).max(60_000), forMs: z.int().min(0).max(3_600_000) }),
+  /**
+   * Tells the agent to report its facts now, and every `everyMs` for the next `forMs`. With `watch`, which
+   * needs `Capability.watch`, it reads only those at that pace, and reports only a change. Each kind replaces
+   * its own last one.
+   */
+  observe: z.strictObject({
+    everyMs: z.int().min(250).max(60_000),
+    forMs: z.int().min(0).max(3_600_000),
+    watch: z.array(z.enum(WATCHABLE)).max(WATCHABLE.length).optional(),
+  }),
   /** Tells an agent with `Capability.healthChecks` to run them all now. It answers with `facts`. */
   'check-health': z.strictObject({}),
   'inventory.refresh': z.strictObject({}),

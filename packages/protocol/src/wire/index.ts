@@ -46,3 +46,4 @@ export {
 } from './takeover.ts'
 export { type SignedOrderText } from './signed-bytes.ts'
 export { createTokenBucket, type TokenBucketRate, type TokenBucket } from './token-bucket.ts'
+export { WATCHABLE, type Watchable } from './watchable.ts'

@@ -33,11 +33,12 @@ describe('startFactsReporter', () => {
   let reporter: FactsReporter
   let confirmEveryMs: number | null
   let heartbeats: object[]
+  let watched: (readonly string[])[]
   const advance = (ms: number): Promise<unknown> => vi.advanceTimersByTimeAsync(ms)
 
   beforeEach(async () => {
     vi.useFakeTimers()
-    ;[bypassedCache, confirmEveryMs, heartbeats] = [[], null, []]
+    ;[bypassedCache, confirmEveryMs, heartbeats, watched] = [[], null, [], []]
     ;[finishedReads, facts, isOpen, reads, sent, errors, parts, failAfterParts, hangs] = [
       0,
       none,
@@ -50,7 +51,8 @@ describe('startFactsReporter', () => {
       false,
     ]
     reporter = startFactsReporter({
-      read: async (bypassCache) => {
+      read: async (bypassCache, only) => {
+        if (only !== undefined) return (watched.push(only), facts)
         reads += 1
         bypassedCache.push(bypassCache)
         return hangs ? new Promise(() => undefined) : facts
@@ -78,6 +80,25 @@ describe('startFactsReporter', () => {
   afterEach(() => {
     reporter.stop()
     vi.useRealTimers()
+  })
+
+  it('a watch reads only its facts, reports a change at once, and leaves full readings their pace', async () => {
+    reporter.observe({ everyMs: 1000, forMs: 20_000, watch: ['cluster'] })
+    await advance(9500)
+    expect([reads, sent.length, heartbeats, watched.length, watched[0]]).toEqual([1, 1, [], 10, ['cluster']])
+    facts = ready
+    await advance(500)
+    expect([reads, sent.at(-1)?.cluster?.ready]).toEqual([2, true])
+    await advance(60_000)
+    expect([reads, watched.length]).toEqual([6, 20])
+  })
+
+  it("a request for one report is answered although nothing has changed, and doesn't end a watch", async () => {
+    confirmEveryMs = 30_000
+    reporter.observe({ everyMs: 1000, forMs: 20_000, watch: ['etcd'] })
+    reporter.observe({ everyMs: 1000, forMs: 0 })
+    await advance(5500)
+    expect([reads, heartbeats.length, watched.length]).toEqual([2, 1, 6])
   })
 
   it("doesn't count a higher raft index as a change", async () => {

@@ -5,25 +5,29 @@ import {
   TIME_LIMITS_MS,
   type ToAgentBody,
 } from '@drover/protocol'
-import type { HostPollResult } from '../../facts/read-facts.ts'
+import type { HostPollResult, ReadFacts } from '../../facts/read-facts.ts'
 import { createNodesReporter, type NodesReporter } from './nodes-reporter.ts'
 import { withTimeout } from '../../host/poll.ts'
 import type { Link } from '../../link/index.ts'
 
 /**
- * In ms: the idle polling interval, the age at which unchanged facts are sent again, and the timeout of one
- * read. The first two count from the start of a read, as the coordinator does, which calls facts stale after
- * 45 s. So reads of up to 20 s keep them fresh.
+ * In ms: the idle polling interval, the age at which unchanged facts are sent again, and the timeouts of a
+ * full read and a watch's. The first two count from the start of a read, as the coordinator does, which calls
+ * facts stale after 45 s. So reads of up to 20 s keep them fresh.
  */
-const FACTS_TIMING = { restMs: 15_000, resendMs: 20_000, readMs: TIME_LIMITS_MS.program } as const
+const FACTS_TIMING = {
+  restMs: 15_000,
+  resendMs: 20_000,
+  readMs: TIME_LIMITS_MS.program,
+  watchMs: 5_000,
+} as const
 
 /** Unchanged facts are sent in full this often, in case the coordinator has dropped the Nodes. */
 const FULL_REPORT_EVERY_MS = 600_000
 
 /** Dependencies of the facts reporter. `send` resolves once written and rejects if there is no session. */
 export type FactsReporterOptions = {
-  /** Reads the host's facts. With `bypassCache`, everything is read again even if it was read recently. */
-  readonly read: (bypassCache: boolean) => Promise<HostPollResult>
+  readonly read: ReadFacts
   readonly send: (message: HostFactsMessage) => Promise<void>
   /** Sends one chunk of a server's node list, before the facts that refer to the list. */
   readonly sendNodes: (message: NodeListReport) => Promise<void>
@@ -45,15 +49,20 @@ export type FactsReporter = {
   readonly poll: () => void
   /** Like `now`, and marks the report as the answer to `check-health`. */
   readonly healthChecked: () => void
-  /** Reports facts every `everyMs` for the next `forMs`. A duration of 0 returns to the normal interval. */
   readonly observe: (request: ToAgentBody<'observe'>) => void
   readonly stop: () => void
 }
 
+type Pace = Omit<ToAgentBody<'observe'>, 'forMs'> & { readonly until: number }
+
 type ReporterState = {
   readonly reportNodes: NodesReporter
-  everyMs: number
-  until: number
+  /** The pace of full readings that the coordinator has asked for, and that of its watch. */
+  observed: Pace
+  watched: Pace
+  nextReadingAt: number
+  /** The next reading is confirmed, even if nothing has changed. */
+  isOwed: boolean
   /** When the read began whose facts were last sent or confirmed, and the one whose facts were last sent. */
   sentAt: number
   fullAt: number
@@ -76,8 +85,10 @@ export const startFactsReporter = (options: FactsReporterOptions): FactsReporter
   })
   const state: ReporterState = {
     reportNodes,
-    everyMs: 0,
-    until: 0,
+    observed: { everyMs: 0, until: 0 },
+    watched: { everyMs: 0, until: 0 },
+    nextReadingAt: 0,
+    isOwed: false,
     sentAt: Number.NEGATIVE_INFINITY,
     fullAt: Number.NEGATIVE_INFINITY,
     sent: '',
@@ -93,11 +104,10 @@ export const startFactsReporter = (options: FactsReporterOptions): FactsReporter
     clearTimeout(state.timer)
     if (state.stopped || state.reading) return
     state.reading = true
-    const startedAt = options.monotonic()
-    void report(options, state).finally(() => {
+    void pollOnce(options, state).then((restMs) => {
       state.reading = false
       options.onRead()
-      if (!state.stopped) state.timer = setTimeout(poll, waitMs(options, state, startedAt))
+      if (!state.stopped) state.timer = setTimeout(poll, waitMs(options, state, restMs))
     })
   }
   poll()
@@ -116,10 +126,17 @@ export const startFactsReporter = (options: FactsReporterOptions): FactsReporter
       state.checkedNow = true
       poll()
     },
-    observe: ({ everyMs, forMs }) => {
-      state.everyMs = everyMs
-      state.until = options.monotonic() + forMs
-      state.skipsCache = true
+    observe: ({ forMs, ...request }) => {
+      const pace = { ...request, until: options.monotonic() + forMs }
+      if (request.watch !== undefined) state.watched = pace
+      else
+        Object.assign(state, {
+          observed: pace,
+          nextReadingAt: 0,
+          due: state.due || forMs === 0,
+          isOwed: true,
+          skipsCache: state.skipsCache || forMs > 0,
+        })
       poll()
     },
     stop: () => {
@@ -130,18 +147,53 @@ export const startFactsReporter = (options: FactsReporterOptions): FactsReporter
 }
 
 const isObserved = (options: FactsReporterOptions, state: ReporterState): boolean =>
-  options.monotonic() < state.until
+  options.monotonic() < state.observed.until
+
+/** Returns the pause after a full reading. */
+const pauseAfterReading = (options: FactsReporterOptions, state: ReporterState, readMs: number): number => {
+  const { restMs = FACTS_TIMING.restMs } = options
+  const idleMs = Math.max(restMs / 5, restMs - readMs)
+  return isObserved(options, state)
+    ? Math.max(state.observed.everyMs, Math.min(pacedMs(0, readMs), idleMs))
+    : idleMs
+}
+
+/** A watch that fails or hangs counts as a change, so that the full reading reports why. */
+const hasWatchedChange = async (
+  { read, monotonic }: FactsReporterOptions,
+  state: ReporterState,
+): Promise<boolean> =>
+  monotonic() < state.watched.until &&
+  withTimeout('watching', FACTS_TIMING.watchMs, () => read(false, state.watched.watch)).then(
+    (result) => textOf(result) !== state.sent,
+    () => true,
+  )
 
 /**
- * Returns the delay before the next read: 0 if a report was requested during the last read, otherwise the
- * polling interval.
+ * Makes a full reading if one is due, or if a watched fact has changed. Returns the least pause of a watch
+ * after that.
  */
-const waitMs = (options: FactsReporterOptions, state: ReporterState, startedAt: number): number => {
-  if (state.forced || state.due) return 0
-  const { restMs = FACTS_TIMING.restMs } = options
-  const readMs = options.monotonic() - startedAt
-  const idleMs = Math.max(restMs / 5, restMs - readMs)
-  return isObserved(options, state) ? Math.max(state.everyMs, Math.min(pacedMs(0, readMs), idleMs)) : idleMs
+const pollOnce = async (options: FactsReporterOptions, state: ReporterState): Promise<number> => {
+  const { monotonic } = options
+  const [startedAt, cpu] = [monotonic(), process.cpuUsage()]
+  if (
+    state.forced ||
+    state.due ||
+    startedAt >= state.nextReadingAt ||
+    (await hasWatchedChange(options, state))
+  ) {
+    await report(options, state)
+    state.nextReadingAt = monotonic() + pauseAfterReading(options, state, monotonic() - startedAt)
+  }
+  // Time spent waiting for a busy k3s counts only once, or a hand-over would be slowest just when k3s starts.
+  const { user, system } = process.cpuUsage(cpu)
+  return pacedMs(monotonic() - startedAt, (user + system) / 1000)
+}
+
+const waitMs = ({ monotonic }: FactsReporterOptions, state: ReporterState, restMs: number): number => {
+  const { everyMs, until } = state.watched
+  const untilReading = state.forced || state.due ? 0 : Math.max(0, state.nextReadingAt - monotonic())
+  return monotonic() < until ? Math.min(untilReading, Math.max(everyMs, restMs)) : untilReading
 }
 
 /** etcd's raft index rises all the time, so it doesn't count as a change. */
@@ -152,18 +204,19 @@ const textOf = ({ facts, cluster }: HostPollResult): string =>
 const choiceForUnchanged = (
   options: FactsReporterOptions,
   state: ReporterState,
+  isOwed: boolean,
 ): 'nothing' | 'heartbeat' | 'facts' => {
   const [now, everyMs] = [options.monotonic(), options.link?.()?.confirmEveryMs() ?? null]
   const resendMs =
     everyMs === null ? FACTS_TIMING.resendMs : Math.min(FACTS_TIMING.resendMs, (everyMs * 2) / 3)
-  if (now - state.sentAt < resendMs && !isObserved(options, state)) return 'nothing'
+  if (now - state.sentAt < resendMs && !isOwed && !isObserved(options, state)) return 'nothing'
   return everyMs === null || now - state.fullAt >= FULL_REPORT_EVERY_MS ? 'facts' : 'heartbeat'
 }
 
 const report = async (options: FactsReporterOptions, state: ReporterState): Promise<void> => {
-  const { forced, skipsCache } = state
+  const { forced, skipsCache, isOwed } = state
   const mark = state.checkedNow ? { checkedNow: true as const } : {}
-  Object.assign(state, { forced: false, due: false, skipsCache: false, checkedNow: false })
+  Object.assign(state, { forced: false, due: false, skipsCache: false, checkedNow: false, isOwed: false })
   const startedAt = options.monotonic()
   const ageMs = (): number => Math.round(options.monotonic() - startedAt)
   try {
@@ -171,7 +224,7 @@ const report = async (options: FactsReporterOptions, state: ReporterState): Prom
       options.read(forced || skipsCache),
     )
     const text = textOf(read)
-    const choice = forced || text !== state.sent ? 'facts' : choiceForUnchanged(options, state)
+    const choice = forced || text !== state.sent ? 'facts' : choiceForUnchanged(options, state, isOwed)
     if (choice === 'nothing') return
     if (choice === 'heartbeat') await options.link?.()?.heartbeat({ factsAgeMs: ageMs() })
     else {

@@ -17,7 +17,6 @@ import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.t
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 import { readEvents } from '../../store/events.ts'
-import { isFastReporting } from '../../hosts/orders/fast-reporting.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
 import { REPAIR_TASK } from './tasks.ts'
 import { runTask } from '../../fleet/task-runner.ts'
@@ -184,8 +183,8 @@ describe('automatic repair of a dead server', () => {
     const spare = fixture.site.hosts.find(({ name }) => name === 'node-5')
     expect(spare?.ledger.map(({ kind }) => kind)).toContain('k3s.start')
     expect(context.state.plans.get('home')?.waits.map(({ key }) => key)).toEqual(['window@upgrade'])
-    // The wait may last days, so no server should be reporting at the faster rate.
-    expect(servers().filter(({ id }) => isFastReporting(context, id))).toEqual([])
+    // The wait may last days, so no server should be watching anything.
+    expect(servers().filter(({ id }) => context.state.live.get(id)?.watch !== undefined)).toEqual([])
   })
 
   it("doesn't replace a server when that would continue a cancelled run", async () => {

@@ -7,7 +7,7 @@ import { type HostScope, previewNewMembers, previewResolvedConfig } from './crea
 import { waitUntil } from '../../fleet/wait-until.ts'
 import { memberIdsIn, serverIdsIn } from '../../fleet/state/queries.ts'
 import { requestFacts, requestInventoryRefresh } from '../../hosts/queries/request-reports.ts'
-import { hasStaleEtcdFacts } from '../../hosts/orders/fast-reporting.ts'
+import { hasStaleEtcdFacts } from '../../hosts/queries/observe-hosts.ts'
 
 /**
  * Requests fresh facts from a cluster's connected members where their age matters, and waits a few seconds at

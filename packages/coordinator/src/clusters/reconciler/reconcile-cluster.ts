@@ -1,11 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ActionHistory, Plan, PlannerInput } from '@drover/protocol'
 import type { ChangeDeps, CommitDeps, Context, OrderDeps, PlanningDeps } from '../../fleet/context.ts'
-import { decideRound, type RoundDecision } from '../../core/reconciler/decide-round.ts'
-import { planRound } from '../../core/planner/plan-round.ts'
-import { isWindowWait } from '../../core/planner/upgrade/maintenance-window.ts'
-import { membersOf } from '../../core/planner/cluster-state/members.ts'
-import { waitForFreshFacts } from '../../core/planner/waits/wait.ts'
+import type { RoundDecision } from '../../core/reconciler/decide-round.ts'
 import {
   approvedRequests,
   isSnapshotRestored,
@@ -13,7 +9,7 @@ import {
   restoreRequestOf,
 } from '../../core/planner/requests.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { isRunStalled, isWaitingForUpgradeWindow } from '../../fleet/state/run-progress.ts'
+import { isRunStalled } from '../../fleet/state/run-progress.ts'
 import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { activeRunOf, openRequests } from '../../fleet/state/queries.ts'
@@ -24,7 +20,7 @@ import { executePlanningRound } from './execute-round.ts'
 import { reconcileBackups } from './reconcile-backups.ts'
 import { recordWorkloads, withWorkloads } from '../workloads/watch.ts'
 import { buildPlannerInput } from '../planner-input.ts'
-import { changesEtcdMembers, requestFastReporting } from '../../hosts/orders/fast-reporting.ts'
+import { decideOnFreshFacts, watchAwaitedFacts } from './await-facts.ts'
 import { restrictStepsAfterDbRestore } from './restrict-round.ts'
 import { findSuperseded, isSuperseded } from '../../fleet/state/recovery.ts'
 import { awaitedServersOf } from '../../failover/takeover/await-servers.ts'
@@ -143,15 +139,19 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   const run = activeRunOf(context.state, name)
   if (run === null) context.state.cache.approved.delete(name)
   const plan = run === null ? null : await approvedPlanOf(context, run)
-  const isPaced = plan !== null && needsFastReporting(context, cluster, plan)
-  // Don't plan on stale etcd status. The servers' next reports wake the loop again.
-  if (isPaced && awaitsServers(context, cluster, plan)) return
-  const observed = await withStaleNodes(context, inputOf(context, cluster, { plan, isPaced }))
-  const input = await withWorkloads(context, observed, { cluster, run })
-  const decision = await restrictStepsAfterDbRestore(context, cluster, decideRound(input, run, plan))
+  const observed = await withStaleNodes(context, inputOf(context, cluster, plan))
+  const decided = decideOnFreshFacts(context, await withWorkloads(context, observed, { cluster, run }), {
+    run,
+    plan,
+  })
+  // The servers' reports wake the loop again.
+  if (decided === null) return
+  const { input } = decided
+  const decision = await restrictStepsAfterDbRestore(context, cluster, decided.decision)
   recordRound(context, name, decision)
   await recordWorkloads(context, input, decision)
   await executePlanningRound(context, { cluster, run, decision })
+  watchAwaitedFacts(context, input, decision)
   checkHealthAfterRun(context, name, decision)
   // Start backup uploads only while no run is making progress, because an upload keeps its host busy.
   if (run === null || isStandingStill(context, name)) await reconcileBackups(context, cluster)
@@ -173,34 +173,6 @@ const checkHealthAfterRun = (context: Deps, name: string, { end, run }: RoundDec
     requestHealthChecks(context, cluster)
 }
 
-/**
- * Whether the servers should report at the faster rate, which they do while a plan changes etcd members. It
- * is false while the run has nothing to do but wait for its upgrade window, which can take days.
- */
-const needsFastReporting = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
-  if (!changesEtcdMembers(plan)) return false
-  if (!isWaitingForUpgradeWindow(context.state, cluster.name)) return true
-  const { actions, waits } = planRound(inputOf(context, cluster, { plan, isPaced: false }))
-  return actions.length > 0 || !waits.some(isWindowWait)
-}
-
-/**
- * Asks the servers to report faster, and returns whether a report is still awaited. If the planner hasn't run
- * for this cluster since startup, it also records the wait so that the status shows it.
- */
-const awaitsServers = (context: Deps, cluster: ClusterRow, plan: Plan): boolean => {
-  const awaited = requestFastReporting(context, cluster.resolved.roles)
-  const { plans } = context.state
-  if (awaited.length > 0 && !plans.has(cluster.name)) {
-    const input = inputOf(context, cluster, { plan, isPaced: true })
-    const waits = membersOf(input).flatMap((one) =>
-      awaited.includes(one.id) ? [waitForFreshFacts(one, input.now)] : [],
-    )
-    plans.set(cluster.name, { actions: [], waits, findings: [] })
-  }
-  return awaited.length > 0
-}
-
 /** Returns a run's approved plan. It is cached for the whole run, because it may be large and never changes. */
 const approvedPlanOf = async ({ db, state: { cache } }: Deps, run: RunRow): Promise<Plan> => {
   const cached = cache.approved.get(run.cluster)
@@ -212,22 +184,13 @@ const approvedPlanOf = async ({ db, state: { cache } }: Deps, run: RunRow): Prom
   return content
 }
 
-/**
- * Builds the planner's input. `isPaced` means that the servers report every second for an etcd membership
- * change.
- */
-const inputOf = (
-  context: Deps,
-  cluster: ClusterRow,
-  { plan, isPaced }: { readonly plan: Plan | null; readonly isPaced: boolean },
-): PlannerInput => {
+const inputOf = (context: Deps, cluster: ClusterRow, plan: Plan | null): PlannerInput => {
   const { name, spec, resolved } = cluster
   const requests = approvedRequests(openRequests(context.state, name), plan)
   const input = buildPlannerInput(context, name, { spec, resolved, requests })
   return {
     ...input,
     tried: recentAttemptsOf(context.state, name),
-    ...(isPaced ? { isPaced } : {}),
     ...(plan === null ? { isIdle: true } : {}),
   }
 }

@@ -57,8 +57,10 @@ export type HostConnection = {
    * same host key.
    */
   readonly boot?: string
-  /** The period for which the host has been asked to report at the faster rate for etcd membership changes. */
-  readonly fastReporting?: { readonly since: Time; readonly until: Time }
+  /** What the host was last asked to watch, as JSON, and when. */
+  readonly watch?: { readonly request: string; readonly at: Time } | undefined
+  /** Since when an etcd membership change has waited for the host's report. */
+  readonly factsAskedAt?: Time | undefined
 }
 
 /** The result of probing the network paths between a cluster's hosts. */

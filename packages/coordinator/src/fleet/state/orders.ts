@@ -5,9 +5,6 @@ import type { OrderRow, OrderSummary } from '../../store/orders.ts'
 export const isBackgroundOrder = ({ kind }: Pick<OrderRow, 'kind'>): boolean =>
   isStepKind(kind) && STEPS[kind].background === true
 
-export const writesOnlyFiles = ({ kind }: Pick<OrderRow, 'kind'>): boolean =>
-  isStepKind(kind) && STEPS[kind].filesOnly === true
-
 /** An order that concerns no cluster has no events, and isn't shown as its host's current step. */
 export const isClusterOrder = ({ cluster }: Pick<OrderRow, 'cluster'>): boolean => cluster !== NO_CLUSTER
 

@@ -1,15 +1,14 @@
-import { createMessage, type ToAgentBody } from '@drover/protocol'
+import { createMessage } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import { isOrderStarted, transitionOrder } from '../../core/run/order.ts'
 import type { HubSession } from '../../fleet/hub/index.ts'
 import type { OrderRow } from '../../store/orders.ts'
-import { isClusterOrder, writesOnlyFiles } from '../../fleet/state/orders.ts'
+import { isClusterOrder } from '../../fleet/state/orders.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
 import { isCloned } from '../../fleet/state/queries.ts'
 import { isSuperseded } from '../../fleet/state/recovery.ts'
 import { encodeOrder } from './create-order.ts'
-import { isFastReporting } from './fast-reporting.ts'
 import type { Context, OrderDeps } from '../../fleet/context.ts'
 import type { RunRow } from '../../store/runs.ts'
 
@@ -34,12 +33,6 @@ export const supersedeQueuedOrders = (
     .map((order) => supersedeOrder(order, by, context.now()))
 
 /**
- * How often, and for how long, a host reports its facts after it gets an order. Hosts report faster during
- * etcd membership changes.
- */
-const OBSERVE_PACE: ToAgentBody<'observe'> = { everyMs: 1000, forMs: 120_000 }
-
-/**
  * Sends a step order if its host is connected; otherwise it is sent when the host reconnects. It is stored as
  * sent before sending, so an order that is still queued has never left and is safe to withdraw. Nothing is
  * sent while two machines share the host's key, or after another coordinator has taken over.
@@ -58,20 +51,13 @@ export const sendOrder = async (context: OrderDeps, order: OrderRow): Promise<vo
   }
   if (order.state.kind === 'queued') await commitOrderState(context, sent, 'order.sent')
   else patchState(context.state, { orders: [sent] })
-  const written = session.send('order', encodeOrder(order))
-  Promise.all([
-    written,
-    needsFreshFacts(context, order) ? session.send('observe', OBSERVE_PACE) : null,
-  ]).catch((error: unknown) => {
+  session.send('order', encodeOrder(order)).catch((error: unknown) => {
     context.log.warn(
       { host: order.host, order: order.id, error },
       'order not sent: it goes out when the host reconnects',
     )
   })
 }
-
-const needsFreshFacts = (context: OrderDeps, order: OrderRow): boolean =>
-  isClusterOrder(order) && !writesOnlyFiles(order) && !isFastReporting(context, order.host)
 
 /**
  * Returns an id that is unique to a boot of the host. The kernel's boot id alone is the same for two

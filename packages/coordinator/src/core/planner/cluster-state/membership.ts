@@ -41,7 +41,7 @@ export const isOfflinePastGrace = (
   { online }: HostView,
 ): boolean => !online.value && now - online.seenAt >= OFFLINE_GRACE_MS
 
-/** While membership is being changed, each member reports every second, and the age limit is tighter. */
+/** Before a change of membership, each member is asked for a report, and the age limit is tighter. */
 const isVoteReportLate = ({ now, isPaced }: MembershipObservation, { seenAt, readMs }: HostView): boolean =>
   isPaced === true && now - (seenAt ?? 0) > etcdStaleAfterMs(readMs)
 
