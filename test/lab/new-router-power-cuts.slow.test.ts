@@ -65,7 +65,7 @@ describe.skipIf(skipOrFail() || !hasDnsmasq())(
           await cutPower()
           process.stdout.write(`cut the power during ${stage}\n`)
           await boot()
-          if (isStopped) expect(await countHosts(`${HAS_OLD_DATA} && ${IS_K3S_RUNNING}`)).toBe(0)
+          expect(isStopped ? await countHosts(`${HAS_OLD_DATA} && ${IS_K3S_RUNNING}`) : 0).toBe(0)
         }
         process.stdout.write(await following)
         await expect.poll(status, POLL).toMatch(/home is healthy: 3\/3/)

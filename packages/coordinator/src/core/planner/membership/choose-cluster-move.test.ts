@@ -18,13 +18,13 @@ const isAtLeastAsNew = (a: readonly number[], b: readonly number[]) =>
 
 /** In each term, a candidate is elected if it can be, and its entries reach a changing part of the members. */
 const runRaft = (size: number, random: () => number) => {
-  const logs = Array.from({ length: size }, () => [1])
+  const logs: number[][] = Array.from({ length: size }, () => [1])
   let acknowledged = [1]
   for (let term = 2; term < 10; term += 1) {
     const leader = Math.floor(random() * size)
     if (logs.filter((log) => isAtLeastAsNew(logs[leader], log)).length <= size / 2) continue
     for (let writes = random() * 4; writes > 0; writes -= 1) {
-      logs[leader] = [...logs[leader], term]
+      logs[leader] = logs[leader].concat(term)
       const reached = [...logs.keys()].filter((at) => at === leader || random() < 0.25)
       for (const at of reached) logs[at] = logs[leader]
       if (reached.length > size / 2) acknowledged = logs[leader]
