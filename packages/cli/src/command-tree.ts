@@ -26,7 +26,10 @@ const addNote = (command: Command, note: string): Command =>
 type Tree = {
   readonly program: Command
   readonly io: Io
-  /** The top-level command whose code is loaded. The others get only a name and a summary. Null loads all. */
+  /**
+   * The top-level command whose code is loaded. The others get only a name and a summary. Null loads all, and
+   * an empty name none.
+   */
   readonly selected: string | null
 }
 

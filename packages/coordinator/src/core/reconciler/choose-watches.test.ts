@@ -43,3 +43,11 @@ it('a watch slows down after ten seconds, and ends after five minutes', () => {
   expect([0, 10_000].map((ageMs) => watchesOf(input, ageMs).everyMs)).toEqual([250, 1000])
   expect(watchesOf(input, 300_000).hosts).toEqual([])
 })
+
+it("a SQLite cluster's only server watches the Nodes", () => {
+  const small = buildSpec({ datastore: 'sqlite', servers: { names: ['one'] }, agents: { names: ['w1'] } })
+  const input = convergedPlannerInput(buildPlannerInput({ now: NOW, hosts, spec: small }).input)
+  expect(watchesOf(withFacts(input, { [hostIdOf('w1')]: { node: 'notReady' } })).hosts).toEqual([
+    'one: cluster',
+  ])
+})

@@ -16,12 +16,12 @@ const MAX_WATCH_MS = 300_000
 const HAND_OVER = { everyMs: 250, forMs: 10_000 } as const
 const EVERY_MS = 1000
 
-/** For a wait that assumes nothing about its host. */
-const STARTING: readonly Watchable[] = ['k3s', 'etcd', 'trust']
+/** The facts that change while k3s starts. They are watched for a wait that assumes nothing about its host. */
+const STARTUP_FACTS: readonly Watchable[] = ['k3s', 'etcd', 'trust']
 
 const ownFactsAwaited = ({ kind, assume }: Wait, id: HostId): readonly Watchable[] => {
   const assumed = assume.hosts?.[id]
-  const facts = assumed === undefined ? STARTING : WATCHABLE.filter((name) => name in assumed)
+  const facts = assumed === undefined ? STARTUP_FACTS : WATCHABLE.filter((name) => name in assumed)
   return kind === 'api' ? [...facts, 'cluster'] : facts
 }
 
