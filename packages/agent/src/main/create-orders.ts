@@ -1,4 +1,3 @@
-import process from 'node:process'
 import {
   type HostId,
   type OrderReport,
@@ -11,7 +10,7 @@ import * as z from 'zod'
 import type { HostWriter } from '../host/host.ts'
 import type { CoordinatorSigningKeys } from '../runner/accept-order.ts'
 import { createExecutor, type Executor, type OrderService } from '../runner/executor.ts'
-import { createUnitLauncher } from '../runner/launcher.ts'
+import { childInvocation, createUnitLauncher } from '../runner/launcher.ts'
 import { createScheduler, type Scheduler } from '../schedule/scheduler.ts'
 import type { DueJobs } from '../core/schedule/due.ts'
 import { runProgram } from '../host/real/exec.ts'
@@ -28,11 +27,9 @@ const DueSchema = z.strictObject({
  * don't stay in the agent's memory.
  */
 const createDueJobsQuery = (program: string, hostId: HostId) => async (): Promise<DueJobs> => {
-  const result = await runProgram({
-    file: process.execPath,
-    args: [program, 'due', hostId],
-    timeoutMs: TIME_LIMITS_MS.program,
-  })
+  const { command, env } = childInvocation(program, ['due', hostId])
+  const [file, ...args] = command
+  const result = await runProgram({ file, args, env, timeoutMs: TIME_LIMITS_MS.program })
   if (result.code !== 0)
     throw new Error(`couldn't find out what is due: ${result.stderr.trim().slice(0, 400)}`)
   return DueSchema.parse(JSON.parse(result.stdout))

@@ -48,6 +48,15 @@ describe('createUnitLauncher', () => {
   })
 
   it.each([
+    ['binary.install', true],
+    ['k3s.start', false],
+  ] as const)('whether %s yields the CPU to k3s is %s', async (kind, yields) => {
+    const ran: string[][] = []
+    await createUnitLauncher(hostWith(ran, UNIT), '/children.cjs').start(ID, 1, kind)
+    expect(ran[0]?.includes('--property=CPUWeight=20')).toBe(yields)
+  })
+
+  it.each([
     ['systemd 239 (239-82.el8)', false],
     ['systemd 243', true],
     ['something else', true],

@@ -1,3 +1,4 @@
+import type { StepKind } from '@drover/protocol'
 import { YIELD_TO_K3S } from '../core/linux/unit-properties.ts'
 import { runAsUnit } from '../host/transient-units.ts'
 import type { ToolsWriter } from '../host/tools.ts'
@@ -30,7 +31,7 @@ export const childInvocation = (
  * the agent.
  */
 export type Launcher = {
-  readonly start: (id: AttemptId, limitMs: number) => Promise<void>
+  readonly start: (id: AttemptId, limitMs: number, kind?: StepKind) => Promise<void>
   readonly isRunning: (id: AttemptId) => Promise<boolean>
   /** Watches the folder that the children write to. Without it, a running child is polled. */
   readonly watch?: (folder: string) => FolderWatch
@@ -45,7 +46,6 @@ const UNIT_PROPERTIES = [
   'UMask=0077',
   'LimitCORE=0',
   'OOMPolicy=stop',
-  YIELD_TO_K3S,
 ] as const
 
 /**
@@ -67,7 +67,7 @@ export const createUnitLauncher = (
   host: { readonly tools: Pick<ToolsWriter, 'read' | 'change'>; readonly units: Pick<UnitsReader, 'state'> },
   program: string,
 ): Launcher => ({
-  start: (id, limitMs) => {
+  start: (id, limitMs, kind) => {
     const { command, env } = childInvocation(program, ['run-step', id.order, String(id.attempt)])
     return runAsUnit(host.tools, {
       unit: stepUnitName(id),
@@ -77,6 +77,8 @@ export const createUnitLauncher = (
       ],
       properties: [
         ...UNIT_PROPERTIES,
+        // A start of k3s mostly waits, and each of its delays holds up the next host.
+        ...(kind === 'k3s.start' ? [] : ([YIELD_TO_K3S] as const)),
         ...HARDENING_PROPERTIES,
         `RuntimeMaxSec=${String(Math.ceil(limitMs / 1000))}`,
       ],

@@ -4,6 +4,7 @@ import {
   maxDurationMs,
   type OrderReport,
   pacedMs,
+  type StepKind,
   STEPS,
   TIME_LIMITS_MS,
 } from '@drover/protocol'
@@ -108,7 +109,8 @@ export const superviseAttempt = async (supervisor: Supervisor, id: AttemptId): P
 const startIfNotRunning = async (supervisor: Supervisor, entry: JournaledAttempt): Promise<string | null> => {
   const { launcher } = supervisor.options
   if (await launcher.isRunning(entry.id)) return null
-  return launcher.start(entry.id, unitTimeoutMs(supervisor, entry)).then(() => null, faultText)
+  const kind = kindOf(supervisor, entry)
+  return launcher.start(entry.id, unitTimeoutMs(kind), kind).then(() => null, faultText)
 }
 
 const faultText = (error: unknown): string => {
@@ -119,12 +121,11 @@ const faultText = (error: unknown): string => {
     .slice(0, 1000)
 }
 
-const stepTimeoutMs = (supervisor: Supervisor, entry: JournaledAttempt): number => {
+const kindOf = (supervisor: Supervisor, entry: JournaledAttempt): StepKind | undefined => {
   try {
-    return STEPS[readJournaledOrder(entry.id, entry.records[0], supervisor.options.coordinatorKey()).kind]
-      .timeout
+    return readJournaledOrder(entry.id, entry.records[0], supervisor.options.coordinatorKey()).kind
   } catch {
-    return 0
+    return undefined
   }
 }
 
@@ -133,8 +134,10 @@ const stepTimeoutMs = (supervisor: Supervisor, entry: JournaledAttempt): number 
  * the order's signature no longer verifies, the process is still started, so that it fails the step with the
  * reason.
  */
-const unitTimeoutMs = (supervisor: Supervisor, entry: JournaledAttempt): number =>
-  maxDurationMs(stepTimeoutMs(supervisor, entry)) + maxDurationMs(UNDO_TIMEOUT_MS) + TIME_LIMITS_MS.program
+const unitTimeoutMs = (kind: StepKind | undefined): number =>
+  maxDurationMs(kind === undefined ? 0 : STEPS[kind].timeout) +
+  maxDurationMs(UNDO_TIMEOUT_MS) +
+  TIME_LIMITS_MS.program
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 

@@ -66,6 +66,8 @@ export type ProgramInvocation = {
   readonly file: string
   readonly args: readonly string[]
   readonly stdin?: string | undefined
+  /** Added to the clean environment. */
+  readonly env?: Readonly<Record<string, string>>
   readonly timeoutMs: number
   /** The number of bytes to keep from each end of standard output. */
   readonly keepBytes?: number | undefined
@@ -83,7 +85,7 @@ export const runProgram = (run: ProgramInvocation): Promise<RunResult> =>
     let timedOut = false
     const child = spawn(run.file, [...run.args], {
       cwd: '/',
-      env: envOf(run.file),
+      env: { ...envOf(run.file), ...run.env },
       shell: false,
       detached: true,
       stdio: 'pipe',
