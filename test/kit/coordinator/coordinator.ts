@@ -153,7 +153,7 @@ export const startTestCoordinator = async (
     lines,
     stop,
     decide: createHostAdmission(context),
-    handlers: createMessageHandlers(context),
+    handlers: createMessageHandlers(context, new WeakMap()),
     events: createConnectionHandlers(context),
     token: async (role, more = {}) => {
       const token = generateToken('api')

@@ -8,7 +8,6 @@ import {
   type Executor,
   type JournalRecord,
   journalFileName,
-  isFinalReport,
   runJournaledOrder,
 } from '@drover/agent'
 import type { ToAgentBody, OrderReport } from '@drover/protocol'
@@ -173,7 +172,6 @@ const onOrderReport = (agent: SimAgent, work: SimTask, report: OrderReport): voi
   const { resident } = agent
   if (resident === null || resident.work !== work) return
   resident.outbox.deliver(report)
-  if (isFinalReport(report)) scheduleFactsReport(agent, resident, { ms: 20, isOwed: true })
 }
 
 /**
@@ -194,6 +192,7 @@ export const startSimAgentProcess = (agent: SimAgent): void => {
       agent.resident === null
         ? Promise.reject(new Error('not connected'))
         : sendToCoordinator(agent, agent.resident, { frame: { t: 'report', body }, ack }),
+    onStored: () => work.dead || scheduleFactsReport(agent, resident, { ms: 20, isOwed: true }),
   })
   const resident: SimAgentProcess = {
     work,

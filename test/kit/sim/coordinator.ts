@@ -244,7 +244,7 @@ const accept = async (inner: Inner, { agent, link, runIfAlive }: IncomingConnect
     },
   }
   sessions.get(machine.id)?.session.close(1001)
-  const handlers = createMessageHandlers(context)
+  const handlers = createMessageHandlers(context, new WeakMap())
   link.ends.coordinator = createLinkEndpoint(sim, {
     closed: () => shut(1006),
     take: async (frame) =>

@@ -3,9 +3,11 @@ import {
   AGENT_CAPABILITY,
   DEFAULT_REPORTED_FACTS,
   encodeCapabilityLevel,
+  type Inventory,
   TO_AGENT_SCHEMAS,
 } from '@drover/protocol'
 import { readAgentConfig } from '../../../packages/agent/src/config.ts'
+import type { HostPollResult } from '../../../packages/agent/src/facts/read-facts.ts'
 import type { LinkState, LinkTimeouts } from '../../../packages/agent/src/link/index.ts'
 import { createPathProber } from '../../../packages/agent/src/resident/probing/path-prober.ts'
 import { startAgentDaemon } from '../../../packages/agent/src/resident/run-resident.ts'
@@ -30,6 +32,8 @@ export type ResidentAgentOptions = {
   readonly isReleased?: boolean
   readonly claimedEpoch?: number
   readonly lan?: Readonly<Record<string, string>>
+  /** What the host reports, instead of the defaults. */
+  readonly host?: { bootId: string; reading: HostPollResult; inventory: Inventory }
 }
 
 const ignore = (): undefined => undefined
@@ -49,10 +53,10 @@ const NO_LOGS = {
   keepsJournal: () => true,
 }
 
-/** Starts the real resident agent, without steps or facts, on the `agent.json` and state files in a folder. */
+/** Starts the real resident agent, without steps, on the `agent.json` and state files in a folder. */
 export const startResidentAgent = async (
   folder: string,
-  { times, isReleased = false, claimedEpoch = 0, lan = {} }: ResidentAgentOptions = {},
+  { times, isReleased = false, claimedEpoch = 0, lan = {}, host }: ResidentAgentOptions = {},
 ): Promise<ResidentAgent> => {
   const { urls, pin, coordinator: key } = readAgentConfig(join(folder, 'agent.json'))
   const keys = openNodeKeys(join(folder, 'keys'))
@@ -75,6 +79,7 @@ export const startResidentAgent = async (
     },
     hello: async () => ({
       ...DEFAULT_HELLO_FACTS,
+      bootId: host?.bootId ?? DEFAULT_HELLO_FACTS.bootId,
       takes,
       maxEpochSeen: Math.max(claimedEpoch, store.epoch()),
     }),
@@ -87,9 +92,12 @@ export const startResidentAgent = async (
       heads: openAuditHashStore(join(folder, 'audit-heads.json'), ignore),
     },
     orders: () => NO_STEPS,
-    facts: () => ({ read: async () => ({ facts: DEFAULT_REPORTED_FACTS, cluster: null }), stop: ignore }),
+    facts: () => ({
+      read: async () => host?.reading ?? { facts: DEFAULT_REPORTED_FACTS, cluster: null },
+      stop: ignore,
+    }),
     health: () => NO_HEALTH_CHECKS,
-    collect: async () => ({ sections: {}, failed: {} }),
+    collect: async () => ({ sections: host?.inventory ?? {}, failed: {} }),
     output: { onLink: (state) => states.push(state), log: ignore },
   })
   const connectedTo = (): string | null => {

@@ -186,7 +186,7 @@ const runUntilClosed = async <M extends LinkMessageSchemas>(
   result: HandshakeResult & { ok: true },
 ): Promise<AttemptOutcome> => {
   const { options, times, clock } = running
-  const { nodeId, state, enrolment, endpoints, epoch, serverTime } = result.accept
+  const { nodeId, state, enrolment, endpoints, epoch, serverTime, digests } = result.accept
   clock.set(serverTime, result.acceptedAt)
   const skewMs = Date.now() - (clock.at(performance.now()) ?? 0)
   await persistOrDisconnect(result, async () =>
@@ -202,7 +202,7 @@ const runUntilClosed = async <M extends LinkMessageSchemas>(
     times,
     onOverdue: () => void leaveForStandby(running, url, result).catch(() => undefined),
   })
-  options.onState({ kind: 'open', url, nodeId, state, epoch, skewMs })
+  options.onState({ kind: 'open', url, nodeId, state, epoch, skewMs, digests })
   const close = await running.session.ended
   const hasTimedOut = running.session.hasTimedOut()
   running.session = null

@@ -1,5 +1,6 @@
 import type { ProxySettings } from '@drover/protocol'
 import type {
+  AcceptMessage,
   HelloFacts,
   HostAdmissionState,
   RefuseCode,
@@ -110,7 +111,15 @@ export type DisconnectCause =
 /** The state of the connection; `skewMs` is this host's wall clock minus the coordinator's. */
 export type LinkState =
   | { kind: 'connecting'; url: string }
-  | { kind: 'open'; url: string; nodeId: string; state: HostAdmissionState; epoch: number; skewMs: number }
+  | {
+      kind: 'open'
+      url: string
+      nodeId: string
+      state: HostAdmissionState
+      epoch: number
+      skewMs: number
+      digests?: AcceptMessage['digests']
+    }
   | { kind: 'waiting'; cause: DisconnectCause; retryInMs: number }
   | { kind: 'closed' }
 

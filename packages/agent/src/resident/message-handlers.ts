@@ -7,7 +7,7 @@ import type { AuditHashStore } from './state/audit-heads.ts'
 import type { CoordinatorWatch } from './coordinator-watch.ts'
 import { runMinorGc } from './minor-gc.ts'
 import type { startFactsReporter } from './reporting/facts-reporter.ts'
-import type { startInventoryReporter } from './reporting/inventory-reporter.ts'
+import type { InventoryReporter } from './reporting/inventory-reporter.ts'
 import type { UsageReader } from './reporting/usage-reader.ts'
 import type { PathProber } from './probing/path-prober.ts'
 import { probeTcpTargets } from './probing/tcp-probe.ts'
@@ -33,7 +33,7 @@ type HandlerDependencies = {
   readonly orders: OrderService
   readonly facts: ReturnType<typeof startFactsReporter>
   readonly health: HealthMonitor
-  readonly inventory: ReturnType<typeof startInventoryReporter>
+  readonly inventory: Pick<InventoryReporter, 'collect'> & { readonly collectPending: () => void }
   readonly send: <T extends ToCoordinatorName>(t: T, body: ToCoordinatorBody<T>) => Promise<void>
   readonly onError: (error: unknown) => void
 }
@@ -73,7 +73,11 @@ export const createMessageHandlers = ({
       if (orders.open() > 0) paths.close()
     },
     observe: async (body) => facts.observe(body),
-    'check-health': async () => void health.checkNow().then(facts.healthChecked),
+    // The coordinator also sends this when a run has ended.
+    'check-health': async () => {
+      inventory.collectPending()
+      void health.checkNow().then(facts.healthChecked)
+    },
     'inventory.refresh': async () => inventory.collect([], true),
     'logs.read': (body) =>
       respond(

@@ -229,9 +229,24 @@ describe('the agent daemon against a minimal coordinator', () => {
       'facts',
       coordinator.received.findIndex((one) => one.t === 'report'),
     )
-    await eventually('another look at the state', () =>
-      collectRequests.some(({ sections }) => sections.includes('state')),
-    )
+  })
+
+  it('the agent collects one inventory for all the steps of a run, when the run has ended', async () => {
+    await start()
+    await waitForMessage('inventory')
+    const checkHealth = async (): Promise<void> => {
+      const from = coordinator.received.length
+      await coordinator.send('check-health', {})
+      await eventually('the answer', () =>
+        coordinator.received.slice(from).some((one) => one.t === 'facts' && one.body.checkedNow === true),
+      )
+    }
+    await checkHealth()
+    for (const attempt of [1, 2]) executor.kept.parts?.onReport({ ...done, attempt })
+    expect(collectRequests).toHaveLength(1)
+    await checkHealth()
+    await checkHealth()
+    expect(collectRequests.slice(1)).toEqual([{ sections: ['state'], fresh: false }])
   })
 
   it('check-health runs the checks, and only the next report is marked as its answer', async () => {

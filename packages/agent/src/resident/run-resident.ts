@@ -7,7 +7,7 @@ import {
   TO_AGENT_SCHEMAS,
   type ToCoordinatorName,
 } from '@drover/protocol'
-import type { HelloFacts } from '@drover/protocol/wire'
+import type { AcceptMessage, HelloFacts } from '@drover/protocol/wire'
 import { isFinalReport } from '../core/step-machine.ts'
 import type { ReadFacts } from '../facts/read-facts.ts'
 import type { HealthMonitor, HealthMonitorOptions } from '../health/health-monitor.ts'
@@ -27,7 +27,7 @@ import { runMinorGc } from './minor-gc.ts'
 import { startFactsReporter } from './reporting/facts-reporter.ts'
 import { type ClusterInspector, type MessageHandlers, createMessageHandlers } from './message-handlers.ts'
 import { startInventoryReporter } from './reporting/inventory-reporter.ts'
-import { createInventoryWatch, readCertificateTimes, readNetwork } from './reporting/inventory-watch.ts'
+import { createInventoryTriggers } from './reporting/inventory-triggers.ts'
 import type { PathProber } from './probing/path-prober.ts'
 import { createReportOutbox } from './reporting/report-outbox.ts'
 import type { UsageReader } from './reporting/usage-reader.ts'
@@ -79,22 +79,6 @@ export type AgentDaemon = {
 }
 
 /**
- * Debounce delays for collecting the inventory again: ports, disk and certificates after a step or a changed
- * certificate, addresses after a network change. These events come in bursts, and each collection starts a
- * process.
- */
-const [STATE_DEBOUNCE_MS, NETWORK_DEBOUNCE_MS] = [10_000, 2_000]
-
-/** Runs `work` once there has been no call for `ms`. */
-const debounce = (ms: number, work: () => void): (() => void) => {
-  let timer: NodeJS.Timeout | undefined
-  return () => {
-    clearTimeout(timer)
-    timer = setTimeout(work, ms).unref()
-  }
-}
-
-/**
  * Runs the agent: stays connected to the coordinator, reports facts and inventory, and accepts steps to run.
  * Losing the connection changes nothing on the host.
  */
@@ -140,18 +124,12 @@ const assemble = (options: AgentDaemonOptions) => {
     monotonic,
     onError,
   })
-  // The end of a running step calls this again.
-  const collectSoon = debounce(STATE_DEBOUNCE_MS, () => orders.open() > 0 || inventory.collect(['state']))
-  const collectNetwork = debounce(NETWORK_DEBOUNCE_MS, () => inventory.collect(['network']))
-  const watches = [
-    createInventoryWatch(collectNetwork, readNetwork),
-    createInventoryWatch(collectSoon, readCertificateTimes),
-  ]
+  const triggers = createInventoryTriggers({ inventory, monotonic, isStepOpen: () => orders.open() > 0 })
   const source = options.facts(() => linkRef.link !== null && orders.open() === 0)
   const health = options.health({ monotonic, onChange: () => facts.poll(), onError })
   const facts = startFactsReporter({
     read: async (bypassCache, only) => {
-      if (only === undefined) for (const watch of watches) watch.poll()
+      if (only === undefined) triggers.poll()
       const read = await source.read(bypassCache, only)
       return { ...read, facts: { ...read.facts, health: await health.read() } }
     },
@@ -166,15 +144,19 @@ const assemble = (options: AgentDaemonOptions) => {
     outbox.deliver(report)
     if (!isFinalReport(report)) return
     health.onStepEnd()
-    facts.now()
-    collectSoon()
+    triggers.onStepEnd()
   }
   const orders = options.orders({ onReport, serverNow: () => linkRef.link?.serverNow() ?? null })
-  const outbox = createReportOutbox({ orders, send: (report, ack) => send('report', report, ack) })
-  const onSessionOpen = (): void => {
+  const outbox = createReportOutbox({
+    orders,
+    send: (report, ack) => send('report', report, ack),
+    // The coordinator counts a step as ended only after a reading that began once its result was stored.
+    onStored: facts.now,
+  })
+  const onSessionOpen = (digests: AcceptMessage['digests'] = {}): void => {
     outbox.resend()
-    facts.now()
-    inventory.resend()
+    facts.resend(digests['facts'])
+    inventory.resend(digests)
   }
   const handlers = createMessageHandlers({
     ...options.queries,
@@ -182,7 +164,7 @@ const assemble = (options: AgentDaemonOptions) => {
     orders,
     facts,
     health,
-    inventory,
+    inventory: { ...inventory, collectPending: triggers.flush },
     send,
     onError,
   })
@@ -204,7 +186,7 @@ type LinkWiring = {
   readonly options: AgentDaemonOptions
   readonly orders: OrderService
   readonly handlers: MessageHandlers
-  readonly opened: () => void
+  readonly opened: (digests: AcceptMessage['digests']) => void
 }
 
 const linkPartsOf = ({
@@ -233,6 +215,6 @@ const linkPartsOf = ({
   onState: (state) => {
     options.output.onLink(state)
     options.queries.watch.onLink(state)
-    if (state.kind === 'open') onSessionOpen()
+    if (state.kind === 'open') onSessionOpen(state.digests)
   },
 })

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import {
   type ToCoordinatorBody,
   type HostId,
+  type InventorySectionName,
   type NodeListReport,
   STALE_AFTER_MS,
   type Time,
@@ -21,6 +22,7 @@ import { handleQueryResponse } from '../hosts/queries/query-host.ts'
 import { createNodeListAssembler, type NodeListAssembler } from '../hosts/sessions/node-list-assembler.ts'
 import { handleOrderReport } from '../hosts/orders/handle-order-report.ts'
 import { isSameFacts } from '../hosts/sessions/facts-decoder.ts'
+import type { ConfirmableFacts } from '../hosts/sessions/offer-digests.ts'
 import type { QueryResponseType } from '../fleet/pending-queries.ts'
 import { recheckIntervalOf } from '../fleet/state/cache-entry.ts'
 
@@ -35,17 +37,13 @@ type NodeListsBySession = WeakMap<HubSession, NodeListAssembler>
  * Creates one handler per agent message. The host's identity always comes from the session, never from the
  * message body.
  */
-export const createMessageHandlers = (context: Deps): HubHandlers<typeof TO_COORDINATOR_SCHEMAS> => {
+export const createMessageHandlers = (
+  context: Deps,
+  confirmable: ConfirmableFacts,
+): HubHandlers<typeof TO_COORDINATOR_SCHEMAS> => {
   const nodeLists: NodeListsBySession = new WeakMap()
-  const lastFacts = new WeakMap<HubSession, Omit<ToCoordinatorBody<'facts'>, 'ageMs'>>()
-  const takeFacts = (
-    session: HubSession,
-    body: ToCoordinatorBody<'facts'>,
-    arrival: MessageArrival,
-  ): Promise<void> =>
-    context.withLock(() =>
-      handleFacts(context, session, { body, arrival, nodes: nodesOf(nodeLists, session, body) }),
-    )
+  const takeFacts = (session: HubSession, report: FactsReport): Promise<void> =>
+    context.withLock(() => handleFacts(context, session, report))
   const responseHandler =
     <T extends QueryResponseType>(t: T) =>
     async (session: HubSession, part: ToCoordinatorBody<T>): Promise<void> =>
@@ -53,13 +51,18 @@ export const createMessageHandlers = (context: Deps): HubHandlers<typeof TO_COOR
   return {
     heartbeat: async (session, body, arrival) => {
       handleHeartbeat(context, session, { body, arrival })
-      const [last, ageMs] = [lastFacts.get(session), body.factsAgeMs]
-      if (last !== undefined && ageMs !== undefined) await takeFacts(session, { ...last, ageMs }, arrival)
+      const [value, ageMs] = [confirmable.get(session.hello), body.factsAgeMs]
+      if (value !== undefined && ageMs !== undefined) await takeFacts(session, { value, ageMs, arrival })
     },
     nodes: async (session, body) => handleNodes(context, nodeLists, { session, body }),
     facts: (session, body, arrival) => {
-      lastFacts.set(session, { facts: body.facts, cluster: body.cluster })
-      return takeFacts(session, body, arrival)
+      const { facts, cluster, ...rest } = body
+      const value = {
+        facts,
+        cluster: cluster && { ready: cluster.ready, nodes: nodesOf(nodeLists, session, body) },
+      }
+      confirmable.set(session.hello, value)
+      return takeFacts(session, { ...rest, value, arrival })
     },
     inventory: (session, body, arrival) =>
       context.withLock(() => handleInventory(context, session, { body, arrival })),
@@ -124,29 +127,31 @@ const handleHeartbeat = (
 
 const arrivedAt = (context: Deps, { waitedMs }: MessageArrival): Time => context.now() - Math.round(waitedMs)
 
-type ReceivedFacts = Received<'facts'> & { readonly nodes: ReturnType<NodeListAssembler['complete']> }
+type FactsReport = Omit<ToCoordinatorBody<'facts'>, 'facts' | 'cluster'> & {
+  readonly value: StoredFacts['value']
+  readonly arrival: MessageArrival
+}
 
 const handleFacts = async (
   context: Deps,
   session: HubSession,
-  { body, arrival, nodes }: ReceivedFacts,
+  { value: reported, ageMs, checkedNow, arrival }: FactsReport,
 ): Promise<void> => {
   const host = context.state.hosts.get(session.nodeId as HostId)
   if (host === undefined) return
-  const cluster = body.cluster === null ? null : { ready: body.cluster.ready, nodes }
-  const value = reuseIfUnchanged(host, { facts: body.facts, cluster })
+  const value = reuseIfUnchanged(host, reported)
   const changed = value !== host.facts?.value
   const facts: StoredFacts = {
     value,
-    seenAt: arrivedAt(context, arrival) - body.ageMs,
-    readMs: body.ageMs,
+    seenAt: arrivedAt(context, arrival) - ageMs,
+    readMs: ageMs,
     boot: hostBootIdOf(session),
   }
   const wasStale = isStale(context, host)
   const row: HostRow = { ...host, facts, lastSeen: context.now() }
   if (changed) bufferHostReport(context, row)
   else patchState(context.state, { hosts: [row] })
-  if (body.checkedNow === true) context.state.awaitedChecks.delete(row.id)
+  if (checkedNow === true) context.state.awaitedChecks.delete(row.id)
   const member = clusterOfHost(context.state, row.id)
   const wasAwaited = noteFactsReport(context, host)
   if (member !== null && (changed || wasStale || wasAwaited)) context.wake(member.name)
@@ -202,7 +207,9 @@ const handleInventory = async (
     arrivedAt(context, arrival) - Number(age),
   ])
   const { sections } = host.inventory
-  const changed = JSON.stringify(sections) !== JSON.stringify({ ...sections, ...body.sections })
+  const changed = Object.entries(body.sections).some(
+    ([name, section]) => JSON.stringify(section) !== JSON.stringify(sections[name as InventorySectionName]),
+  )
   const row: HostRow = {
     ...host,
     lastSeen: now,

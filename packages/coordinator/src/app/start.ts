@@ -24,6 +24,7 @@ import { createWebListener, createWebTlsTask } from '../api/web-tls/listener.ts'
 import { startTasks } from '../fleet/task-runner.ts'
 import { createFactsDecoder } from '../hosts/sessions/facts-decoder.ts'
 import { createNodesDecoder } from '../hosts/sessions/node-list-assembler.ts'
+import { type ConfirmableFacts, offerDigests } from '../hosts/sessions/offer-digests.ts'
 import { rateLimitKeyOfIp } from '../fleet/hub/address-key.ts'
 
 /** A running coordinator. `port` is the port that it actually listens on. */
@@ -106,8 +107,9 @@ const hostAddressTest = ({ state }: Context): HubLimits['isKnownAddress'] => {
   return (key) => known.has(key)
 }
 
-const buildHub = (context: Context, policy: Partial<HubLimits>): Hub =>
-  createHub({
+const buildHub = (context: Context, policy: Partial<HubLimits>): Hub => {
+  const confirmable: ConfirmableFacts = new WeakMap()
+  return createHub({
     identity: {
       key: context.keys.signing,
       tlsPins: [context.keys.pin],
@@ -117,14 +119,15 @@ const buildHub = (context: Context, policy: Partial<HubLimits>): Hub =>
     monotonic: () => performance.now(),
     handshake: {
       decide: createHostAdmission(context),
-      offer: (hello) => ({
-        endpoints: hello === undefined ? [] : endpointsFor(context, hello),
+      offer: (host) => ({
+        endpoints: host === undefined ? [] : endpointsFor(context, host.hello),
+        ...(host && offerDigests(context.state, confirmable, host)),
         epoch: context.epoch,
         serverTime: context.now(),
       }),
     },
     messages: TO_COORDINATOR_SCHEMAS,
-    handlers: createMessageHandlers(context),
+    handlers: createMessageHandlers(context, confirmable),
     decoders: { facts: createFactsDecoder(context.state), nodes: createNodesDecoder() },
     events: createConnectionHandlers(context),
     policy: {
@@ -135,3 +138,4 @@ const buildHub = (context: Context, policy: Partial<HubLimits>): Hub =>
       lazyAckTypes: new Set(['facts', 'nodes', 'inventory']),
     },
   })
+}

@@ -144,6 +144,9 @@ export const Capability = {
 
   /** From level 16 (0.20.0), the Drover agent watches the facts that a run waits for. */
   watch: 16,
+
+  /** From level 17 (0.21.0), a reconnecting Drover agent sends only the reports that have changed. */
+  reportDigests: 17,
 } as const
 
 /** The capability level of this build's Drover agent. */

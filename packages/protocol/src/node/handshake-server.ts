@@ -30,7 +30,7 @@ export type CoordinatorHandshakeIdentity = {
  * The session parameters that the coordinator sends to every agent in its ACCEPT reply. `serverTime` and
  * `epoch` (the coordinator's start counter) are read when the reply is built.
  */
-export type SessionOffer = Pick<AcceptMessage, 'endpoints' | 'epoch' | 'limits' | 'serverTime'>
+export type SessionOffer = Pick<AcceptMessage, 'endpoints' | 'epoch' | 'limits' | 'serverTime' | 'digests'>
 
 /**
  * The inputs of the coordinator's side of a handshake. `budget` is a rate limiter, called once before
@@ -41,7 +41,7 @@ export type ServerHandshakeOptions = {
   bootId: string
   nonceC: Uint8Array
   remoteAddress: string
-  offer: (hello?: HelloBody) => SessionOffer
+  offer: (host?: Pick<AdmittedHost, 'nodeId' | 'hello'>) => SessionOffer
   budget: () => boolean
   decide: AdmissionPolicy
 }
@@ -189,7 +189,7 @@ const accept = (
   const sessionId = sessionIdOf(transcript)
   const nodePub = toBase64Url(proved.hello.nodePub)
   const message: AcceptMessage = {
-    ...options.offer(proved.body),
+    ...options.offer({ nodeId, hello: proved.body }),
     sessionId: toBase64Url(sessionId),
     nodeId,
     state,

@@ -1,6 +1,7 @@
 export { decodeText, decodeUnicodeText } from './decode-text.ts'
 export { concatBytes, equalBytes, fromBase64Url, fromUtf8, toBase64Url, utf8 } from './bytes.ts'
 export { encodeJsonBytes, type JsonResult, parseJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
+export { factsDigest, reportDigest, withoutRaftIndex } from './report-digest.ts'
 export { toBase32 } from './base32.ts'
 export { privateKeyObject, rawPublicKey, validateEncryptionKey } from './points.ts'
 export {

@@ -127,6 +127,11 @@ export const acceptSchema = z.strictObject({
     /** Allows `factsAgeMs` in heartbeats. */
     confirmsFacts: z.literal(true).exactOptional(),
   }),
+  /**
+   * The digests of the stored `facts` and of each inventory section, if they are from the host's current
+   * boot.
+   */
+  digests: z.record(idText, base64UrlOfLength(32)).exactOptional(),
   serverTime: natural,
   succession: z.array(base64UrlUpTo(1_024)).max(64),
   transcriptHash: base64UrlOfLength(32),

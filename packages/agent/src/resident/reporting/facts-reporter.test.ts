@@ -5,6 +5,7 @@ import {
   type HostFactsMessage,
   type NodeListReport,
 } from '@drover/protocol'
+import { factsDigest } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { HostPollResult } from '../../facts/read-facts.ts'
 import { type FactsReporter, startFactsReporter } from './facts-reporter.ts'
@@ -99,6 +100,51 @@ describe('startFactsReporter', () => {
     reporter.observe({ everyMs: 1000, forMs: 0 })
     await advance(5500)
     expect([reads, heartbeats.length, watched.length]).toEqual([2, 1, 6])
+  })
+
+  describe('in a new session', () => {
+    const nodes = { a: readingWithNodes('a').cluster?.nodes?.[0] }
+    const digest = factsDigest({ facts: none.facts, cluster: { ready: true, nodes } })
+    const reopen = async (storedDigest?: string) => {
+      ;[confirmEveryMs, facts] = [30_000, readingWithNodes('a')]
+      reporter.now()
+      await advance(0)
+      ;[sent, parts] = [[], []]
+      reporter.resend(storedDigest)
+      await advance(0)
+    }
+
+    it('confirms the stored facts with a heartbeat, and sends the Nodes with the first change', async () => {
+      await reopen(digest)
+      await advance(30_000)
+      expect([sent, parts, heartbeats.length]).toEqual([[], [], 2])
+      await reopen(digest)
+      facts = { ...facts, facts: { ...none.facts, images: { a: 'a' } } }
+      await advance(15_000)
+      expect([sent.length, parts.length]).toEqual([1, 1])
+    })
+
+    it.each([undefined, 'other'])('sends everything if the stored digest is %s', async (stored) => {
+      await reopen(stored)
+      expect([sent.length, parts.length, heartbeats]).toEqual([1, 1, []])
+    })
+
+    it("doesn't rely on the digest once the session has had other facts", async () => {
+      const other = factsDigest(none)
+      await reopen(other)
+      facts = none
+      await advance(15_000)
+      expect([sent.length, heartbeats]).toEqual([2, []])
+    })
+  })
+
+  it('a change whose report is lost is sent by the next full reading', async () => {
+    reporter.observe({ everyMs: 1000, forMs: 1500, watch: ['cluster'] })
+    ;[facts, isOpen] = [ready, false]
+    await advance(2000)
+    isOpen = true
+    await advance(15_000)
+    expect(sent.at(-1)?.cluster?.ready).toBe(true)
   })
 
   it("doesn't count a higher raft index as a change", async () => {

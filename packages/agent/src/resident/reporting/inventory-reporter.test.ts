@@ -1,4 +1,5 @@
 import { errorMessageOf, type ToCoordinatorBody, type InventorySectionName } from '@drover/protocol'
+import { reportDigest } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { InventoryOutput } from '../../inventory/collect.ts'
 import { type InventoryReporter, startInventoryReporter } from './inventory-reporter.ts'
@@ -47,6 +48,17 @@ describe('startInventoryReporter', () => {
     expect(sent).toEqual([{ ageMs: { hardware: 0, network: 0, state: 0 }, sections: line([]).sections }])
     await advance(600_000)
     expect(requests.length).toBe(2)
+  })
+
+  it('sends a new session only the age of a stored section, and only once', async () => {
+    reporter.resend({ hardware: reportDigest({ of: 'hardware' }), network: 'other' })
+    expect(sent.at(-1)).toEqual({
+      ageMs: { hardware: 0, network: 0, state: 0 },
+      sections: line(['network', 'state']).sections,
+    })
+    reporter.collect(['hardware'])
+    await advance(0)
+    expect(sent.at(-1)?.sections).toEqual(line(['hardware']).sections)
   })
 
   it('answers every refresh request, even after unsolicited reports have used up the rate limit', async () => {

@@ -4,6 +4,7 @@ import {
   type InventorySectionName,
   TIME_LIMITS_MS,
 } from '@drover/protocol'
+import { reportDigest } from '@drover/protocol/node'
 import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
 import type { InventoryOutput } from '../../inventory/collect.ts'
 import { withTimeout } from '../../host/poll.ts'
@@ -25,8 +26,8 @@ export type InventoryReporterOptions = {
 export type InventoryReporter = {
   /** Queues a collection of these sections (all if empty). */
   readonly collect: (sections: readonly InventorySectionName[], fresh?: boolean) => void
-  /** Sends every cached section with its age. Called when a session opens. */
-  readonly resend: () => void
+  /** Sends every cached section to a new session: only its age, if it has the digest of the stored one. */
+  readonly resend: (storedDigests?: Readonly<Record<string, string>>) => void
   readonly stop: () => void
 }
 
@@ -51,6 +52,8 @@ type CollectRequest = {
 type ReporterState = {
   readonly cached: Map<InventorySectionName, CachedSection>
   readonly unsent: Set<InventorySectionName>
+  /** What the coordinator had when the session opened. A section's digest holds until it is first sent. */
+  storedDigests: Map<string, string>
   wanted: CollectRequest | null
   busy: boolean
   stopped: boolean
@@ -68,6 +71,7 @@ export const startInventoryReporter = (options: InventoryReporterOptions): Inven
   const state: ReporterState = {
     cached: new Map(),
     unsent: new Set(),
+    storedDigests: new Map(),
     wanted: null,
     busy: false,
     stopped: false,
@@ -92,7 +96,8 @@ export const startInventoryReporter = (options: InventoryReporterOptions): Inven
   requestCollect([])
   return {
     collect: requestCollect,
-    resend: () => {
+    resend: (storedDigests = {}) => {
+      state.storedDigests = new Map(Object.entries(storedDigests))
       for (const name of state.cached.keys()) state.unsent.add(name)
       sender()
     },
@@ -226,7 +231,9 @@ const messageOf = (
     const cached = state.cached.get(name)
     if (cached === undefined) continue
     ages[name] = Math.max(0, Math.round(now - cached.at))
-    sections[name] = cached.section
+    const stored = state.storedDigests.get(name)
+    state.storedDigests.delete(name)
+    if (stored === undefined || stored !== reportDigest(cached.section)) sections[name] = cached.section
   }
   return { ageMs: ages, sections: sections as Inventory }
 }

@@ -10,6 +10,7 @@ const flushPromises = (): Promise<void> => new Promise((resolve) => setImmediate
 const makeOutbox = () => {
   const acknowledged: OrderReport[] = []
   const sent: { report: OrderReport; ack: boolean; answer: PromiseWithResolvers<void> }[] = []
+  const stored = { count: 0 }
   const outbox = createReportOutbox({
     orders: {
       acknowledge: (ended) => void acknowledged.push(ended as OrderReport),
@@ -20,22 +21,26 @@ const makeOutbox = () => {
       sent.push({ report, ack, answer })
       return answer.promise
     },
+    onStored: () => void (stored.count += 1),
   })
-  return { acknowledged, sent, outbox }
+  return { acknowledged, sent, stored, outbox }
 }
 
 describe('createReportOutbox', () => {
   it("the outbox waits for acknowledgement of a step's final result, but not of its progress reports", async () => {
-    const { acknowledged, sent, outbox } = makeOutbox()
+    const { acknowledged, sent, stored, outbox } = makeOutbox()
     outbox.deliver(progress)
     outbox.deliver(done)
     expect(sent.map(({ report, ack }) => [report.state, ack])).toEqual([
       ['progress', false],
       ['done', true],
     ])
+    await flushPromises()
+    expect(stored.count).toBe(0)
     for (const { answer } of sent) answer.resolve()
     await flushPromises()
     expect(acknowledged).toEqual([done])
+    expect(stored.count).toBe(1)
   })
 
   it('the outbox resends a step result after a reconnect, but never twice on one connection', async () => {

@@ -9,6 +9,8 @@ import type { OrderService } from '../../runner/executor.ts'
 export type ReportOutboxOptions = {
   readonly orders: Pick<OrderService, 'acknowledge' | 'pending'>
   readonly send: (report: OrderReport, ack: boolean) => Promise<void>
+  /** Called when the coordinator has stored a result. */
+  readonly onStored: () => void
 }
 
 /**
@@ -25,14 +27,18 @@ export type ReportOutbox = {
  * Creates an outbox that reads pending reports from the journal, so that none are lost when the process
  * exits.
  */
-export const createReportOutbox = ({ orders, send }: ReportOutboxOptions): ReportOutbox => {
+export const createReportOutbox = ({ orders, send, onStored }: ReportOutboxOptions): ReportOutbox => {
   const inFlight = new Set<string>()
   const deliver = (report: OrderReport): void => {
     const isFinal = isFinalReport(report)
     const key = `${report.order} ${String(report.attempt)}`
     if (isFinal && inFlight.has(key)) return
     if (isFinal) inFlight.add(key)
-    const sent = send(report, isFinal).then(() => (isFinal ? orders.acknowledge(report) : undefined))
+    const sent = send(report, isFinal).then(() => {
+      if (!isFinal) return
+      onStored()
+      orders.acknowledge(report)
+    })
     // An unacknowledged result is resent in the next session.
     sent
       .catch(() => undefined)

@@ -6,7 +6,6 @@ import {
   AGENT_WEBSOCKET_PATH,
   type CloseCode,
   HELLO_OFFSETS,
-  type HelloBody,
   MESSAGE_BODY_LIMITS,
   SIGNATURE_LENGTH,
   SUBPROTOCOL,
@@ -203,11 +202,11 @@ const connectionContext = <M extends HubMessageSchemas>(
     identity,
     bootId: identity.bootId,
     remoteAddress: origin.address,
-    offer: (hello?: HelloBody) => ({
-      ...options.handshake.offer(hello),
+    offer: (host?: Pick<HubSession, 'nodeId' | 'hello'>) => ({
+      ...options.handshake.offer(host),
       limits: {
         ...offeredLimits(policy, roster.size()),
-        ...(readCapabilityLevel(hello ?? {}) >= Capability.confirmedFacts
+        ...(readCapabilityLevel(host?.hello ?? {}) >= Capability.confirmedFacts
           ? { confirmsFacts: true as const }
           : {}),
       },

@@ -70,7 +70,10 @@ export type HubOptions<M extends HubMessageSchemas> = {
   identity: CoordinatorHandshakeIdentity & { bootId: string }
   monotonic: () => number
   /** Who is admitted, and what they are offered. */
-  handshake: { decide: AdmissionPolicy; offer: (hello?: HelloBody) => Omit<SessionOffer, 'limits'> }
+  handshake: {
+    decide: AdmissionPolicy
+    offer: (host?: Pick<HubSession, 'nodeId' | 'hello'>) => Omit<SessionOffer, 'limits'>
+  }
   messages: M
   handlers: HubHandlers<M>
   /** Faster replacements for the schemas of some messages. */

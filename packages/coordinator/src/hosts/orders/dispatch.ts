@@ -63,7 +63,8 @@ export const sendOrder = async (context: OrderDeps, order: OrderRow): Promise<vo
  * Returns an id that is unique to a boot of the host. The kernel's boot id alone is the same for two
  * containers on one machine.
  */
-export const hostBootIdOf = ({ hello }: HubSession): string => `${hello.bootId} ${String(hello.bootCount)}`
+export const hostBootIdOf = ({ hello }: Pick<HubSession, 'hello'>): string =>
+  `${hello.bootId} ${String(hello.bootCount)}`
 
 /** Commits an order's state, together with an event if it concerns a cluster. */
 const commitOrderState = (

@@ -1,16 +1,14 @@
 import { hash } from 'node:crypto'
 import { type HostFactsMessage, type HostId, TO_COORDINATOR_SCHEMAS } from '@drover/protocol'
-import { fromUtf8, parseJsonBytesAs } from '@drover/protocol/node'
+import { fromUtf8, parseJsonBytesAs, withoutRaftIndex } from '@drover/protocol/node'
 import type { HubDecoder, HubSession } from '../../fleet/hub/index.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { StoredFacts } from '../../store/hosts.ts'
 
 type Facts = StoredFacts['value']['facts']
 
-const textOf = (facts: Facts): string =>
-  JSON.stringify({ ...facts, etcd: facts.etcd && { ...facts.etcd, raftIndex: 0 } })
+const textOf = (facts: Facts): string => JSON.stringify(withoutRaftIndex(facts))
 
-/** Compares two reports of a host. etcd's raft index rises all the time and decides nothing, so it is ignored. */
 export const isSameFacts = (a: Facts, b: Facts): boolean => a === b || textOf(a) === textOf(b)
 
 const AGE = /^\{"ageMs":(0|[1-9]\d{0,14}),/
