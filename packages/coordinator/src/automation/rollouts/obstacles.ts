@@ -6,14 +6,15 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isOffline, serverIdsIn } from '../../fleet/state/queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { workingRunOf } from '../../fleet/state/run-progress.ts'
+import { isFleetReconnecting } from '../../fleet/state/reconnecting.ts'
 
 type Deps = Pick<Context, 'state' | 'now' | 'startedAt'>
 
-/** After the coordinator has started, the hosts of a large fleet need this long to reconnect. */
+/** After the coordinator has started, hosts have at least this long to reconnect. */
 const RECONNECT_MS = 180_000
 
-export const isReconnectingAfterStart = ({ now, startedAt }: Deps): boolean =>
-  now() - startedAt < RECONNECT_MS
+export const isReconnectingAfterStart = (context: Deps): boolean =>
+  context.now() - context.startedAt < RECONNECT_MS || isFleetReconnecting(context)
 
 /** The hosts without which an item can't start: its cluster's servers, or else its own hosts. */
 export const requiredHostsOf = (

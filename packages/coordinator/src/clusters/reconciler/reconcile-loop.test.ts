@@ -20,7 +20,11 @@ it('polls idle clusters every 15 s and busy ones every 5 s, spread over the inte
   }
   const loop = createReconcileLoop(
     () =>
-      ({ state: { clusters, runs, requests, hosts: new Map() }, withLock, ...STARTED }) as unknown as Context,
+      ({
+        state: { clusters, runs, requests, hosts: new Map(), arrivals: { lastAt: 0 } },
+        withLock,
+        ...STARTED,
+      }) as unknown as Context,
   )
   await vi.advanceTimersByTimeAsync(30_100)
   await loop.stop()
@@ -56,6 +60,7 @@ it("in a large fleet, few idle clusters wait for the lock, a run doesn't queue b
     requests: new Map(),
     plans,
     hosts: new Map(),
+    arrivals: { lastAt: 0 },
   }
   const lock = Promise.withResolvers<void>()
   const withLock = vi.fn<() => Promise<void>>(() => lock.promise)
@@ -93,6 +98,7 @@ it.each([
       runs,
       requests: new Map(),
       hosts: new Map([['host', {}]]),
+      arrivals: { lastAt: 0 },
       live: new Map([['host', { onlineAt }]]),
     }
     const withLock = vi.fn<() => Promise<void>>(() => Promise.resolve())

@@ -77,6 +77,8 @@ export type FleetState = {
   /** Without removed hosts. */
   readonly hosts: ReadonlyIndexedMap<HostId, HostRow, 'name'>
   readonly live: Map<HostId, HostConnection>
+  /** When a host last connected for the first time since the coordinator's start. */
+  readonly arrivals: { lastAt: Time }
   readonly clusters: ReadonlyIndexedMap<string, ClusterRow, 'host'>
   /** The open run of a cluster, or its last one. */
   readonly runs: ReadonlyMap<string, RunRow>
@@ -211,6 +213,7 @@ export type MutableFleetState = {
 export const emptyFleetState = (): MutableFleetState => ({
   hosts: new IndexedMap<HostId, HostRow, 'name'>({ name: ({ name }) => [name] }),
   live: new Map(),
+  arrivals: { lastAt: 0 },
   clusters: new IndexedMap<string, ClusterRow, 'host'>({
     host: ({ resolved }) => Object.keys(resolved.roles),
   }),

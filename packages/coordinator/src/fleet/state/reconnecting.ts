@@ -1,19 +1,23 @@
-import type { Ms, Time } from '@drover/protocol'
+import type { HostId, Time } from '@drover/protocol'
+import { isInReconnectWindow } from '../../core/health/reconnect-window.ts'
 import { recheckIntervalOf } from './cache-entry.ts'
 import type { FleetState } from './fleet-state.ts'
 import { memberIdsIn } from './queries.ts'
 
 type Deps = { readonly state: FleetState; readonly startedAt: Time; readonly now: () => Time }
 
-const RECONNECT_MS_PER_HOST = 18
+/** Whether the fleet's hosts are still expected back after the coordinator's start. */
+export const isFleetReconnecting = ({ state, startedAt, now }: Deps): boolean =>
+  isInReconnectWindow({ hosts: state.hosts.size, startedAt, lastArrivalAt: state.arrivals.lastAt }, now())
 
-/** After a restart, 10,000 hosts have three minutes to reconnect. */
-export const reconnectWindowOf = ({ hosts }: FleetState): Ms => hosts.size * RECONNECT_MS_PER_HOST
+/** Whether a host hasn't connected since the coordinator's start. */
+export const isAwaitedBack = ({ state, startedAt }: Omit<Deps, 'now'>, id: HostId): boolean =>
+  (state.live.get(id)?.onlineAt ?? Infinity) <= startedAt
 
 /** Whether a cluster of a large fleet has a member that is still expected back after the coordinator's start. */
-export const isReconnecting = ({ state, startedAt, now }: Deps, cluster: string): boolean =>
-  recheckIntervalOf(state) > 0 &&
-  now() - startedAt < reconnectWindowOf(state) &&
-  memberIdsIn(state.clusters.get(cluster)?.resolved.roles ?? {}).some(
-    (id) => (state.live.get(id)?.onlineAt ?? Infinity) <= startedAt,
+export const isReconnecting = (context: Deps, cluster: string): boolean =>
+  recheckIntervalOf(context.state) > 0 &&
+  isFleetReconnecting(context) &&
+  memberIdsIn(context.state.clusters.get(cluster)?.resolved.roles ?? {}).some((id) =>
+    isAwaitedBack(context, id),
   )

@@ -167,6 +167,8 @@ it('after a restart with 10,000 hosts, one that needs two minutes to reconnect c
   await connectHost(fixture.coordinator, fixture.site.hosts[0], fixture.site.nodes)
   await pass(150)
   await connectAllHosts(fixture.coordinator, fixture.site)
+  const { arrivals } = fixture.coordinator.context.state
+  expect(arrivals.lastAt).toBe(clock.now())
   await pass(120)
   expect(got).toEqual([])
 })

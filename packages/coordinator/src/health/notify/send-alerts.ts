@@ -45,7 +45,7 @@ import { supersededAlertCauses } from '../../fleet/leadership/supersede.ts'
 import { deliverAlert } from './deliver.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { COPY_GRACE_MS } from '../findings/missing-copies.ts'
-import { reconnectWindowOf } from '../../fleet/state/reconnecting.ts'
+import { isFleetReconnecting } from '../../fleet/state/reconnecting.ts'
 
 /**
  * Turns the coordinator's own warnings into causes of alerts. Warnings with the same subject count as one
@@ -205,8 +205,7 @@ const sendDueAlertsTo = async (
  * open alerts would wrongly be resolved and a large fleet's last hosts reported as unreachable.
  */
 export const sendDueAlerts = async (context: Context): Promise<void> => {
-  const reconnectMs = Math.max(UNREACHABLE_AFTER_MS, reconnectWindowOf(context.state))
-  if (context.now() - context.startedAt < reconnectMs) return
+  if (context.now() - context.startedAt < UNREACHABLE_AFTER_MS || isFleetReconnecting(context)) return
   const channels = (await readNotificationChannels(context.db)).filter(
     ({ shown }) => shown.form !== 'heartbeat',
   )

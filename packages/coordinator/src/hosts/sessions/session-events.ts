@@ -12,12 +12,13 @@ import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
 import { isUpdatingAgent } from '../../fleet/state/agent-updates.ts'
 import { recordDisconnect } from '../../fleet/state/flapping.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
+import { isAwaitedBack } from '../../fleet/state/reconnecting.ts'
 import { shouldRedirectHost, sendTakeoverInfo } from './coordinator-addresses.ts'
 import { recordBootAndDetectClone } from './detect-clone.ts'
 import type { Changes } from '../../store/changes.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
 
-type Deps = ChangeDeps & OrderDeps & Pick<Context, 'wallTime' | 'settings'>
+type Deps = ChangeDeps & OrderDeps & Pick<Context, 'wallTime' | 'settings' | 'startedAt'>
 
 /** Applies a connect or disconnect to the state, and returns what remains to be stored. */
 type SessionEvent = () => Promise<Pick<Changes, 'hosts' | 'events'> | undefined>
@@ -83,6 +84,7 @@ const handleOpen = async (context: Deps, session: HubSession): ReturnType<Sessio
   await recordNewerEpoch(context, host, session.hello.maxEpochSeen)
   if (shouldRedirectHost(context, session.hello)) return turnAway(session, 1001)
   await recordBootAndDetectClone(context, host, boot)
+  if (isAwaitedBack(context, id)) context.state.arrivals.lastAt = now
   context.state.live.set(id, {
     online: false,
     onlineAt: now,
