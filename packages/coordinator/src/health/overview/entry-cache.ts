@@ -24,6 +24,8 @@ export type RefreshScope = 'all' | 'changed'
 export type EntryCache = {
   /** Whether a host's health, or a cluster's spec, run or pending plan, differs from the entries. */
   readonly hasChanges: () => Promise<boolean>
+  /** Makes the next refresh include a cluster, whatever its scope. */
+  readonly markChanged: (cluster: string) => void
   /** Refreshes of different scopes may overlap. */
   readonly refresh: (scope: RefreshScope) => Promise<OverviewEntries>
   readonly healthOf: (cluster: string) => ClusterHealth | undefined
@@ -67,6 +69,7 @@ export const createEntryCache = (context: Deps): EntryCache => {
   const { state } = context
   const [hostsWith, { reported, changed }] = [createHostEntryCache(state), watchHosts(state)]
   const clusters = new Map<string, CachedCluster & { readonly sources: readonly unknown[] }>()
+  const marked = new Set<string>()
   const memberships = {
     get: (id: HostId) => clusters.get(clusterOfHost(state, id)?.name ?? '')?.memberships.get(id),
   }
@@ -91,13 +94,15 @@ export const createEntryCache = (context: Deps): EntryCache => {
   const canWait = (name: string): boolean =>
     clusters.has(name) && isReconnecting(context, name) && activeRunOf(state, name) === null
   return {
-    hasChanges: async () => changed.size > 0 || changedClusters(await pendingPlansOf(context)).length > 0,
+    hasChanges: async () =>
+      changed.size + marked.size > 0 || changedClusters(await pendingPlansOf(context)).length > 0,
+    markChanged: (cluster) => void marked.add(cluster),
     refresh: async (scope) => {
       const [plans, yieldIfDue] = [await pendingPlansOf(context), createYielder()]
       const others =
         scope === 'all'
           ? [...state.clusters.keys()]
-          : takeAll(changed).flatMap((id) => clusterOfHost(state, id)?.name ?? [])
+          : [...takeAll(marked), ...takeAll(changed).flatMap((id) => clusterOfHost(state, id)?.name ?? [])]
       for (const name of new Set([...changedClusters(plans), ...others.filter((one) => !canWait(one))])) {
         await update(name, plans)
         await yieldIfDue()

@@ -109,6 +109,7 @@ const createOverview = (
       return { ...overview, at: context.now(), clusters: [...clusters], hosts: [...hosts] }
     },
     refresh: (scope: RefreshScope) => locks[scope](() => refresh(scope)),
+    markChanged: cache.markChanged,
     seq: () => overview.seq,
   }
 }
@@ -117,7 +118,7 @@ const createOverview = (
 export const overviewFeedOf = memoizeByIdentity((context: OverviewDeps): OverviewFeed => {
   const subscribers = new Set<OverviewSubscriber>()
   const changes: { readonly change: OverviewChange; readonly left: ReadonlySet<string> }[] = []
-  const { refresh, seq, ...readers } = createOverview(context, (change, overview, left) => {
+  const { refresh, markChanged, seq, ...readers } = createOverview(context, (change, overview, left) => {
     if (changes.push({ change, left }) > MAX_RETAINED_CHANGES) changes.shift()
     for (const subscriber of subscribers) subscriber(change, overview)
   })
@@ -133,7 +134,7 @@ export const overviewFeedOf = memoizeByIdentity((context: OverviewDeps): Overvie
         : missed.map(({ change }) => change)
     },
     follow: (subscriber) => {
-      if (subscribers.add(subscriber).size === 1) stop = startRefreshLoop(context, refresh)
+      if (subscribers.add(subscriber).size === 1) stop = startRefreshLoop(context, refresh, markChanged)
       return () => {
         if (subscribers.delete(subscriber) && subscribers.size === 0) stop()
       }

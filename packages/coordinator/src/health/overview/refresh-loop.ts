@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Context } from '../../fleet/context.ts'
-import type { RefreshScope } from './entry-cache.ts'
+import type { EntryCache, RefreshScope } from './entry-cache.ts'
 
 /** Returns the overview's sequence number. */
 type Refresh = (scope: RefreshScope) => Promise<{ readonly seq: number }>
@@ -20,18 +20,19 @@ const pauseAfter = (tookMs: number): number =>
   Math.min(FULL_REFRESH.max, Math.max(FULL_REFRESH.min, tookMs / FULL_REFRESH.share))
 
 /**
- * Refreshes a host's overview entry when its record changes, and everything after an event or periodically.
- * Returns a function that stops the loop.
+ * Refreshes a host's overview entry when its record changes, a cluster's after one of its events, and
+ * everything after other events or periodically. Returns a function that stops the loop.
  */
 export const startRefreshLoop = (
   { state: fleet, listen, log }: Pick<Context, 'state' | 'listen' | 'log'>,
   refresh: Refresh,
+  markChanged: EntryCache['markChanged'],
 ): (() => void) => {
-  const due = { isFull: true, hasReports: false }
+  const due = { isFull: true, hasChanges: false }
   const state = { isOn: true, isBusy: false, seq: 0, timer: undefined as NodeJS.Timeout | undefined }
   const refreshOnce = async (): Promise<number> => {
     const [{ isFull }, began, before] = [due, performance.now(), state.seq]
-    Object.assign(due, { isFull: false, hasReports: false })
+    Object.assign(due, { isFull: false, hasChanges: false })
     try {
       state.seq = (await refresh(isFull ? 'all' : 'changed')).seq
     } catch (error) {
@@ -48,7 +49,7 @@ export const startRefreshLoop = (
   const work = async (): Promise<void> => {
     if (state.isBusy) return
     state.isBusy = true
-    while (state.isOn && (due.isFull || due.hasReports)) {
+    while (state.isOn && (due.isFull || due.hasChanges)) {
       const cooldownMs = await refreshOnce()
       if (cooldownMs > 0) await wait(cooldownMs, null, { ref: false })
     }
@@ -61,17 +62,21 @@ export const startRefreshLoop = (
     due.isFull = true
     wake()
   }
-  const onHost = (): void => {
-    if (!due.hasReports) wake()
-    due.hasReports = true
+  const onChange = (): void => {
+    if (!due.hasChanges) wake()
+    due.hasChanges = true
   }
-  const stopListening = listen(requestFullRefresh)
-  fleet.hostWatchers.add(onHost)
+  const stopListening = listen(({ cluster, host }) => {
+    if (cluster === null && host === null) return requestFullRefresh()
+    if (cluster !== null) markChanged(cluster)
+    onChange()
+  })
+  fleet.hostWatchers.add(onChange)
   wake()
   return () => {
     state.isOn = false
     clearTimeout(state.timer)
     stopListening()
-    fleet.hostWatchers.delete(onHost)
+    fleet.hostWatchers.delete(onChange)
   }
 }
