@@ -123,4 +123,5 @@ fi
 find_node
 check_selinux
 use_compile_cache
-exec "$NODE" "$FOLDER/drover.cjs" "$@"
+# A larger young generation saves most of a short command's garbage collections.
+exec "$NODE" --min-semi-space-size=16 "$FOLDER/drover.cjs" "$@"

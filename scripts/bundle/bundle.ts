@@ -1,6 +1,8 @@
 import { build, type BuildOptions, type Plugin, type StdinOptions } from 'esbuild'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { toAsciiOnly } from './ascii-only.ts'
 import { bundledPackagesOf } from './bundled-packages.ts'
 import { MIN_CLI_NODE } from './cli-node.ts'
 import { directImports } from './direct-imports.ts'
@@ -122,10 +124,8 @@ export const bundle = async ({
     metafile: true,
     minifyWhitespace: true,
     minifySyntax: true,
-    // Class names appear in error messages, but the agent must stay small, and its children start fast. The coordinator's names aren't
-    // minified, because `keepNames` makes every closure slower and several times as large.
+    // The coordinator's stack traces keep their names. The other programs must stay small and start fast.
     minifyIdentifiers: program !== 'coordinator',
-    keepNames: program === 'cli',
     plugins: PLUGINS[program],
     // Keeps supports-color out of the bundle. `debug` imports it if it is present, which depends on how the
     // workspace was installed.
@@ -141,6 +141,7 @@ export const bundle = async ({
       'process.env.WS_NO_UTF_8_VALIDATE': '"1"',
     },
   })
+  writeFileSync(outFile, toAsciiOnly(readFileSync(outFile, 'utf8')))
   return [...bundledPackagesOf(metafile), ...workers.flatMap(({ packages }) => packages)]
 }
 

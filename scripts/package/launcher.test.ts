@@ -50,7 +50,9 @@ const machine = (system: 'Linux' | 'Darwin', ownNode: string) => {
 
 test("through two symlinks, the launcher runs the user's Node and passes the arguments unchanged", () => {
   const { release, run } = machine('Darwin', `v${MIN_CLI_NODE}`)
-  expect(run(['a b', '', '$HOME*']).stdout).toBe(`v${MIN_CLI_NODE}|${release}/drover.cjs|a b||$HOME*|`)
+  expect(run(['a b', '', '$HOME*']).stdout).toBe(
+    `v${MIN_CLI_NODE}|--min-semi-space-size=16|${release}/drover.cjs|a b||$HOME*|`,
+  )
 })
 
 test.each(['v8.17.0', 'v20.19.0', 'v22.9.0', 'v22.11.99'])(

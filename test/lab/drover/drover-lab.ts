@@ -99,9 +99,9 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
   const node = join(folder, 'node')
   let running: ChildProcess | null = null
   const drover: DroverLab['drover'] = (args, options = {}) =>
-    lab.admin.exec([node, join(folder, 'drover.cjs'), ...args], {
+    lab.admin.exec([join(folder, 'drover'), ...args], {
       ...options,
-      env: { ...env, ...options.env },
+      env: { ...env, NODE_COMPILE_CACHE: join(adminDir, 'compile-cache'), ...options.env },
     })
   const must: DroverLab['must'] = async (args, options) => {
     const done = await drover(args, options)

@@ -195,7 +195,9 @@ const readBody = async (profile: Profile, response: IncomingMessage): Promise<st
 
 const parseResponse = <K extends JsonRoute>(name: K, response: RawResponse): RouteResponse<K> => {
   if (response.status < 200 || response.status > 299) throw toCliError(response)
-  const parsed = toLenientSchema<unknown>(ROUTES[name].response).safeParse(tryParseJson(response.text))
+  const parsed = toLenientSchema<unknown>(ROUTES[name].response).safeParse(tryParseJson(response.text), {
+    jitless: true,
+  })
   if (!parsed.success)
     throw new CliError(
       1,

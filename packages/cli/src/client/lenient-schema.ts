@@ -36,16 +36,31 @@ const loosenInner = (def: object): object =>
     }),
   )
 
+/** Uses getters, so that the parts of a schema that no response has cost nothing. */
+const loosenShape = ({ shape }: z.ZodObject): z.ZodRawShape =>
+  Object.defineProperties(
+    {},
+    Object.fromEntries(
+      Object.keys(shape).map((name) => [
+        name,
+        { enumerable: true, get: () => loosen(shape[name] as Schema) },
+      ]),
+    ),
+  )
+
+const loosened = new WeakMap<Schema, Schema>()
+
 const loosen = (schema: Schema): Schema => {
+  const result = loosened.get(schema) ?? buildLoosened(schema)
+  loosened.set(schema, result)
+  return result
+}
+
+const buildLoosened = (schema: Schema): Schema => {
   if (schema === MessageSchema) return LenientMessageSchema
   if (schema instanceof z.ZodEnum) return z.union([schema, UnknownValueSchema])
   if (schema instanceof z.ZodLazy) return z.lazy(() => loosen(schema.unwrap()))
-  if (schema instanceof z.ZodObject)
-    return z.looseObject(
-      Object.fromEntries(
-        Object.entries(schema.shape as z.ZodRawShape).map(([name, field]) => [name, loosen(field)]),
-      ),
-    )
+  if (schema instanceof z.ZodObject) return z.looseObject(loosenShape(schema))
   if (schema instanceof z.ZodDiscriminatedUnion)
     return z.union([
       ...schema.options.map(loosen),
