@@ -55,17 +55,15 @@ const EXTERNAL_FACT_NAMES = [
   'pinned',
 ] as const satisfies readonly (keyof ExternalFacts)[]
 
-const isExternalFact = (name: string): boolean => EXTERNAL_FACT_NAMES.some((one) => one === name)
+const EXTERNAL_FACTS: ReadonlySet<string> = new Set(EXTERNAL_FACT_NAMES)
 
 /** Splits a host's facts into those that it reports itself and those that come from other sources. */
 export const splitFactsBySource = (
   facts: Partial<HostFacts>,
 ): { readonly own: Partial<SelfReportedFacts>; readonly external: Partial<ExternalFacts> } => {
-  const all = Object.entries(facts)
-  return {
-    own: Object.fromEntries(all.filter(([name]) => !isExternalFact(name))),
-    external: Object.fromEntries(all.filter(([name]) => isExternalFact(name))),
-  }
+  const [own, external]: [Record<string, unknown>, Record<string, unknown>] = [{}, {}]
+  for (const [name, fact] of Object.entries(facts)) (EXTERNAL_FACTS.has(name) ? external : own)[name] = fact
+  return { own, external }
 }
 
 /** All of the cluster-wide state that the planner can predict changes to. */

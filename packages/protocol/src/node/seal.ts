@@ -4,6 +4,7 @@ import { base64UrlUpTo } from '../wire/encoded-schemas.ts'
 import { MAX_SEALED_SECRET_BYTES, type SealContext, sealContextSchema } from '../wire/signed-bytes.ts'
 import { concatBytes, dataViewOf, equalBytes, fromBase64Url, toBase64Url, utf8 } from './bytes.ts'
 import { encodeJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
+import { generateEncryptionKeyPair } from './keys.ts'
 import { validateEncryptionKey } from './points.ts'
 
 const BLOCK_BYTES = 256
@@ -53,15 +54,11 @@ export const sealSecret = async (
   if (secret.length > MAX_SEALED_SECRET_BYTES) throw new RangeError('secret too long to seal')
   if (validateEncryptionKey(recipient) !== null) throw new RangeError('not a key to seal to')
   const { box } = await loadNacl()
-  const ephemeral = box.keyPair()
+  const ephemeral = generateEncryptionKeyPair()
   const nonce = new Uint8Array(randomBytes(NONCE_BYTES))
   const payload = pad(encodeJsonBytes({ ctx: orderedContext(ctx), secret: toBase64Url(secret) }))
-  const sealed = concatBytes([
-    ephemeral.publicKey,
-    nonce,
-    box(payload, nonce, recipient, ephemeral.secretKey),
-  ])
-  ephemeral.secretKey.fill(0)
+  const sealed = concatBytes([ephemeral.publicKey, nonce, box(payload, nonce, recipient, ephemeral.secret)])
+  ephemeral.secret.fill(0)
   return sealed
 }
 
