@@ -35,7 +35,7 @@ import { formatBenchTable } from './table.ts'
 import { measureThreeServerInstall } from './three-servers.ts'
 import { measureTwoHostInstall } from './two-hosts.ts'
 import { measureUp } from './up.ts'
-import { measureUpgrade } from './upgrade.ts'
+import { COMPARISONS, measureUpgrade } from './upgrade.ts'
 import { measureVipFailover } from './vip.ts'
 
 const BENCHES = [
@@ -70,7 +70,12 @@ const BENCHES = [
   { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
   { name: 'two-hosts', takes: '2 min', measure: measureTwoHostInstall },
   { name: 'up', takes: '3 min', measure: measureUp },
-  { name: 'upgraded', takes: '25 min', measure: measureUpgrade },
+  { name: 'upgraded', takes: '10 min', measure: (options) => measureUpgrade(COMPARISONS.internet, options) },
+  {
+    name: 'upgraded-local',
+    takes: '10 min',
+    measure: (options) => measureUpgrade(COMPARISONS.local, options),
+  },
   { name: 'vip', takes: '12 min', measure: measureVipFailover },
   { name: 'volumes', takes: '9 min', measure: measureVolumeBackups },
 ] as const satisfies readonly {
@@ -83,7 +88,7 @@ const HELP = `npm run bench [-- NAME | --only NAME…]
 npm run bench -- configs [FILE]
 npm run bench -- faults [FAULT…] [--site pair|ha]
 npm run bench -- quiet|agent-in-cluster [--minutes N] [--site pair|ha]
-npm run bench -- upgraded [--script-first]
+npm run bench -- upgraded|upgraded-local [--script-first]
 npm run bench -- sessions [--hosts N] [--cluster-size N] [--profile FILE]
 Measures, prints one table and asserts nothing; bench/README.md says how each figure comes about and what it does not prove.
 ${BENCHES.map(({ name, takes }) => `  ${name.padEnd(16)} ${takes}\n`).join('')}Faults: ${FAULTS.map(({ name }) => name).join(' ')}

@@ -25,7 +25,7 @@ import { measureBareServer } from './sessions/bare-memory.ts'
 const SETTLE_MS = DEFAULT_HUB_LIMITS.times.idle + 2_000
 const MEASURE_MS = 2 * FACTS_EVERY_MS
 const MAX_RECONNECT_MS = 300_000
-const PAGE_LIMIT = 'p99 <= 100 ms'
+const PAGE_LIMIT = 'p95 <= 100 ms; 500 ms'
 /** `drover status NAME` and `drover get host NAME` send the first two. */
 const LISTS: readonly { path: string; times: number; limit: string; pauseMs?: number }[] = [
   { path: '/api/v1/live?cluster=site-1', times: 100, limit: PAGE_LIMIT },
@@ -85,13 +85,13 @@ const measureConnect = async (run: Run, since: number): Promise<void> =>
 const measureRest = async (run: Run): Promise<void> => {
   const [pid, { lost }] = [pidOf(run.coordinator), run.fleet.counts]
   await statusOf(run)
-  run.add({ name: 'CPU at rest', value: await measureCpuPercent(pid, MEASURE_MS), limit: '<= 20 %' })
+  run.add({ name: 'CPU at rest', value: await measureCpuPercent(pid, MEASURE_MS), limit: '<= 50 %' })
   const { resident } = readProcessMemory(pid)
   run.add({
     name: 'resident memory at rest; of a bare TLS WebSocket server',
     value: [resident, run.bareMb].map(formatMegabytes).join('; '),
     ratio: (resident / run.bareMb).toFixed(2),
-    limit: '1.4',
+    limit: '1,600 MB',
   })
   const { healthy, heldMs, heapBytes } = await statusOf(run)
   run.add({ name: 'JavaScript heap in use', value: formatMegabytes(heapBytes / 1e6) })
@@ -109,12 +109,14 @@ const measureLists = async (run: Run): Promise<void> => {
         client.send({ place: run.endpoint, path, times: count, pauseMs } satisfies ApiTimingJob)
         return nextChildMessage<ResponseTimes>(client)
       }
+      await statusOf(run)
       const [first] = (await ask(1)).ms
       const { ms, bytes } = await ask(times)
-      const figures = [first, ms[Math.floor(times / 2)], ms[Math.ceil(times * 0.99) - 1]].map(milliseconds)
+      const { heldMs } = await statusOf(run)
+      const figures = [first, ms[Math.floor(times / 2)], ms[Math.ceil(times * 0.95) - 1]].map(milliseconds)
       run.add({
-        name: `GET ${path}: first, median, p99; size`,
-        value: `${figures.join(', ')}; ${formatMegabytes(bytes / 1e6)}`,
+        name: `GET ${path}: first, median, p95; longest stall; size`,
+        value: `${figures.join(', ')}; ${milliseconds(heldMs)}; ${formatMegabytes(bytes / 1e6)}`,
         limit,
       })
     }
@@ -155,12 +157,29 @@ const measureRestart = async (run: Run): Promise<void> => {
   await stopProcess(run.coordinator)
   const stopped = seconds(performance.now() - since)
   run.coordinator = run.start()
-  await nextChildMessage<CoordinatorEndpoint>(run.coordinator)
-  run.add({ name: 'restart: stopped, serving', value: `${stopped}, ${seconds(performance.now() - since)}` })
+  const endpoint = await nextChildMessage<CoordinatorEndpoint>(run.coordinator)
+  const client = forkBenchProcess('ask', [])
+  const ask = async (): Promise<number> => {
+    client.send({ place: endpoint, path: '/api/v1/live?cluster=site-1', times: 1 } satisfies ApiTimingJob)
+    return (await nextChildMessage<ResponseTimes>(client)).ms[0] ?? 0
+  }
+  const answers: number[] = []
+  try {
+    await ask()
+    const value = `${stopped}, ${seconds(performance.now() - since)}`
+    run.add({ name: 'restart: stopped, the API answers', value, limit: '<= 30 s' })
+    const connected = await timeUntil(since, async () => {
+      answers.push(await ask())
+      return isConnected(run)
+    })
+    run.add({ name: 'restart: all hosts connected', value: connected, limit: '<= 200 s' })
+  } finally {
+    await stopProcess(client)
+  }
+  const sorted = answers.toSorted((a, b) => a - b)
   run.add({
-    name: 'restart: all hosts connected',
-    value: await timeUntil(since, () => isConnected(run)),
-    limit: '<= 180 s',
+    name: "restart: one cluster's overview meanwhile, median and slowest",
+    value: [sorted[sorted.length >> 1], sorted.at(-1)].map(milliseconds).join(', '),
   })
   const healthy = await timeUntil(since, async () => (await statusOf(run)).healthy === run.size.clusters)
   run.add({

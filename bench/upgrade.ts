@@ -18,12 +18,12 @@ const WEB_PORT = 8088
 const KUBELET_WATCH_SECONDS = 3
 
 /** Drover's time is compared with that of the script: at a typical Internet speed, and with local downloads. */
-const COMPARISONS = [
-  { link: '100 Mbit/s', mbit: 100, script: 'plain script', limit: '0.95' },
-  { link: 'local', mbit: null, script: 'script with equal checks', limit: '1.1' },
-] as const
+export const COMPARISONS = {
+  internet: { link: '100 Mbit/s', mbit: 100, script: 'plain script', limit: '0.95' },
+  local: { link: 'local', mbit: null, script: 'script with equal checks', limit: '1.1' },
+} as const
 
-type Comparison = (typeof COMPARISONS)[number]
+type Comparison = (typeof COMPARISONS)[keyof typeof COMPARISONS]
 type Side = 'Drover' | Comparison['script']
 
 const specOf = (version: string): string => `
@@ -48,16 +48,15 @@ type Measurement = {
  * Measures upgrading three servers and two agents with Drover and with a script, each on a new cluster.
  * Meanwhile, probes query a two-replica workload and write to the API.
  */
-export const measureUpgrade = async ({ scriptFirst }: BenchOptions): Promise<readonly BenchRow[]> => {
+export const measureUpgrade = async (
+  comparison: Comparison,
+  { scriptFirst }: BenchOptions,
+): Promise<readonly BenchRow[]> => {
   const skipped = rowsWithoutLab('five nodes to a later k3s')
   if (skipped !== null) return skipped
-  const rows: BenchRow[] = []
-  for (const comparison of COMPARISONS) {
-    const first = scriptFirst ? await measureSide(comparison.script, comparison) : null
-    const drover = await measureSide('Drover', comparison)
-    rows.push(...rowsOf(comparison, drover, first ?? (await measureSide(comparison.script, comparison))))
-  }
-  return rows
+  const first = scriptFirst ? await measureSide(comparison.script, comparison) : null
+  const drover = await measureSide('Drover', comparison)
+  return rowsOf(comparison, drover, first ?? (await measureSide(comparison.script, comparison)))
 }
 
 /** Limits traffic from the coordinator to each host, and so each k3s download, to this rate. */

@@ -4,6 +4,7 @@ import crypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
 import { setTimeout as wait } from 'node:timers/promises'
 import { TO_AGENT_SCHEMAS } from '@drover/protocol'
+import type { AcceptMessage } from '@drover/protocol/wire'
 import {
   type AcceptedEnrolment,
   connectToCoordinator,
@@ -13,15 +14,14 @@ import { ignoreLinkClosed, parseCredentials } from './connect-hosts.ts'
 import type { CoordinatorEndpoint } from './messages.ts'
 import type { HostReports } from './reports.ts'
 import type { SeededHost } from './seed-fleet.ts'
-import {
-  type FactsReporter,
-  startFactsReporter,
-} from '../../packages/agent/src/resident/reporting/facts-reporter.ts'
+import { startFactsReporter } from '../../packages/agent/src/resident/reporting/facts-reporter.ts'
+import { startInventoryReporter } from '../../packages/agent/src/resident/reporting/inventory-reporter.ts'
 
 /** The Drover agent's intervals. */
 export const FACTS_EVERY_MS = 30_000
 const INVENTORY_EVERY_MS = 600_000
-const SILENT = { heartbeat: 3_600_000, dead: 3_600_000, retry: () => 3_600_000 }
+const NEVER_MS = 3_600_000
+const SILENT = { heartbeat: NEVER_MS, dead: NEVER_MS, retry: () => NEVER_MS }
 
 export type SimulatedHosts = {
   /** How many sessions are open, and how many attempts or sessions have ended so far. */
@@ -31,37 +31,51 @@ export type SimulatedHosts = {
   readonly stop: () => Promise<void>
 }
 
-/** Repeats at a random phase. Returns a function that stops it. */
-const repeat = (everyMs: number, work: () => Promise<void>): (() => void) => {
-  const run = (): void => {
-    timer = setTimeout(run, everyMs)
-    work().catch(ignoreLinkClosed)
-  }
-  let timer = setTimeout(run, Math.random() * everyMs)
-  return () => clearTimeout(timer)
-}
-
 /** As on a real host, the free disk space differs in each new inventory. */
-const collectInventory = ({ inventory }: HostReports): object => {
+const collectInventory = ({ inventory }: HostReports): HostReports['inventory'] => {
   const { state } = inventory
-  const data = state && { ...state.data, freeMb: state.data.freeMb + Math.floor(Math.random() * 1_000) }
-  return { ...inventory, state: { ...state, data } }
+  if (state === undefined) return inventory
+  const freeMb = state.data.freeMb + Math.floor(Math.random() * 1_000)
+  return { ...inventory, state: { ...state, data: { ...state.data, freeMb } } }
 }
 
-const sendInventory = (link: Link, sections: object): Promise<void> =>
-  link.send('inventory', { ageMs: { hardware: 0, network: 0, state: 0 }, sections })
+type Reporters = { readonly resend: (digests: AcceptMessage['digests']) => void; readonly stop: () => void }
 
-/** Runs the Drover agent's reporter on facts that never change. */
-const startReporter = (link: Link, { facts: { facts }, nodes }: HostReports): FactsReporter =>
-  startFactsReporter({
+/** Runs the Drover agent's reporters on facts that never change. They collect the inventory at a random phase. */
+const startReporters = (link: Link, reports: HostReports): Reporters => {
+  const [{ facts }, { nodes }] = [reports.facts, reports]
+  const shared = { monotonic: () => performance.now(), onError: ignoreLinkClosed }
+  const reporter = startFactsReporter({
+    ...shared,
     read: async () => ({ facts, cluster: nodes && { ready: true, nodes: nodes.nodes } }),
     send: (body) => link.send('facts', body),
     sendNodes: (body) => link.send('nodes', body),
     link: () => link,
-    monotonic: () => performance.now(),
-    onError: ignoreLinkClosed,
     onRead: () => undefined,
   })
+  const inventory = startInventoryReporter({
+    ...shared,
+    collect: async () => ({ sections: collectInventory(reports), failed: {} }),
+    send: (body) => link.send('inventory', body),
+    everyMs: NEVER_MS,
+  })
+  const collect = (): void => {
+    timer = setTimeout(collect, INVENTORY_EVERY_MS)
+    inventory.collect([])
+  }
+  let timer = setTimeout(collect, Math.random() * INVENTORY_EVERY_MS)
+  return {
+    resend: (digests) => {
+      reporter.resend(digests?.['facts'])
+      inventory.resend(digests)
+    },
+    stop: () => {
+      clearTimeout(timer)
+      reporter.stop()
+      inventory.stop()
+    },
+  }
+}
 
 /** One process can't keep up with the handshakes of thousands of machines, and would time out all of them. */
 const MAX_HANDSHAKES = 100
@@ -87,8 +101,6 @@ const simulateHost = (
 ): (() => Promise<void>) => {
   let [accepted, isOpen]: [AcceptedEnrolment | null, boolean] = [null, false]
   let endHandshake: (() => void) | undefined
-  let inventory: object = reports.inventory
-  let reporter: FactsReporter | undefined
   const link: Link = connectToCoordinator({
     ...options,
     keys: { node: keys.node, sealPub: keys.sealPub },
@@ -106,24 +118,18 @@ const simulateHost = (
     },
     messages: TO_AGENT_SCHEMAS,
     onMessage: async () => undefined,
-    onState: ({ kind }) => {
+    onState: (state) => {
       endHandshake?.()
       endHandshake = undefined
-      counts.open += Number(kind === 'open') - Number(isOpen)
-      counts.lost += Number(kind === 'waiting')
-      isOpen = kind === 'open'
-      reporter?.stop()
-      if (!isOpen || options.times === SILENT) return
-      sendInventory(link, inventory).catch(ignoreLinkClosed)
-      reporter = startReporter(link, reports)
+      counts.open += Number(state.kind === 'open') - Number(isOpen)
+      counts.lost += Number(state.kind === 'waiting')
+      isOpen = state.kind === 'open'
+      if (state.kind === 'open') reporters?.resend(state.digests)
     },
   })
-  const stop = repeat(INVENTORY_EVERY_MS, async () => {
-    inventory = collectInventory(reports)
-    if (options.times !== SILENT) await sendInventory(link, inventory)
-  })
+  const reporters = options.times === SILENT ? null : startReporters(link, reports)
   return () => {
-    stop()
+    reporters?.stop()
     return link.close()
   }
 }
