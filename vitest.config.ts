@@ -1,15 +1,12 @@
 import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { TotalsReporter } from './scripts/closing-line.ts'
+import { CpuReporter } from './scripts/test/cpu-reporter.ts'
 import { LongestFirstSequencer } from './scripts/test/longest-first.ts'
 import { TEST_FILES_RUN_ALONE } from './scripts/test/slow-parts.ts'
 
 const built = ['**/node_modules/**', '**/dist/**']
 const notQuick = [...built, '**/*.slow.test.ts']
-const unitTests = (name: string, folders: string) => ({
-  extends: true as const,
-  test: { name: `unit-${name}`, include: [`${folders}/**/*.test.ts`], exclude: notQuick },
-})
 
 // Settings for tests on lab hosts (systemd containers), which need root. Each file has its own process and
 // its own networks.
@@ -31,22 +28,28 @@ export default defineConfig({
     // DROVER_TEST_DATABASE=postgres runs the store and the test coordinator on a throw-away PostgreSQL.
     globalSetup:
       process.env['DROVER_TEST_DATABASE'] === 'postgres' ? ['test/kit/postgres/global-setup.ts'] : [],
-    setupFiles: ['scripts/test/restore-globals.ts'],
+    setupFiles: ['scripts/test/record-cpu.ts', 'scripts/test/restore-globals.ts'],
     env: { NODE_COMPILE_CACHE: `${import.meta.dirname}/node_modules/.cache/node-compile` },
     testTimeout: 120_000, // generous, so that a busy machine doesn't fail tests
     hookTimeout: 120_000,
     expect: { poll: { timeout: 30_000 } },
     maxWorkers: availableParallelism() + 1, // many tests wait for servers and timers
     sequence: { sequencer: LongestFirstSequencer },
-    reporters: ['default', new TotalsReporter()],
+    reporters: ['default', new CpuReporter(), new TotalsReporter()],
     coverage: {
       include: ['packages/*/src/**/*.ts'],
       thresholds: { lines: 90, '**/core/**': { lines: 100 } },
     },
     projects: [
-      // Few projects, because each starts its own workers, which load and compile the sources again.
-      unitTests('packages', 'packages'),
-      unitTests('kit', '{test/kit,test/contracts,test/scenarios,test/docs,test/page,scripts,deploy,bench}'),
+      // One project, because each starts its own workers, which load and compile the sources again.
+      {
+        extends: true,
+        test: {
+          name: 'unit',
+          include: ['{packages,test/{kit,contracts,scenarios,docs,page},scripts,deploy,bench}/**/*.test.ts'],
+          exclude: notQuick,
+        },
+      },
       {
         extends: true,
         test: {

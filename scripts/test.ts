@@ -11,7 +11,7 @@ const isOk = await runCommandStages(
     {
       verify,
       shell: [process.execPath, 'scripts/verify.ts', 'shell'],
-      unit: ['env', `TMPDIR=${createMemoryTmpdir()}`, 'vitest', 'run', '--project=unit-*'],
+      unit: ['env', `TMPDIR=${createMemoryTmpdir()}`, 'vitest', 'run', '--project=unit'],
       image: [process.execPath, 'test/lab/build-image.ts'],
     },
     { lab: ['vitest', 'run', '--project=lab'] },

@@ -92,7 +92,11 @@ export const buildPage = async () => {
 export const buildPageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>> => (await buildPage()).files
 
 /** Writes the web page's files into a coordinator's assets folder. */
-export const writePageFiles = async (assets: string): Promise<void> => {
+export const writePageFiles = async (
+  assets: string,
+  files?: ReadonlyMap<string, Uint8Array>,
+): Promise<void> => {
   mkdirSync(join(assets, 'page'), { recursive: true })
-  for (const [name, bytes] of await buildPageFiles()) writeFileSync(join(assets, 'page', name), bytes)
+  for (const [name, bytes] of files ?? (await buildPageFiles()))
+    writeFileSync(join(assets, 'page', name), bytes)
 }

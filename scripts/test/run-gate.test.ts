@@ -3,13 +3,19 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { readCleanCommit, requireGatePass } from '../release/gate-record.ts'
+import { readCleanCommit, recordPass, requireGatePass } from '../release/gate-record.ts'
 import { runGate } from './run-gate.ts'
 import { runLane } from './run-lanes.ts'
 import { RELEASE_GATE } from './slow-parts.ts'
 
-const FILES = RELEASE_GATE.flatMap(({ files }) => files)
-const LAB_FILE = 'test/lab/ha-restore.slow.test.ts'
+const ALL_FILES = RELEASE_GATE.flatMap(({ files }) => files)
+/** Each file costs several git commands, so only five run, and the others count as passed. */
+const FILES = ALL_FILES.slice(0, 5)
+const [, , , LAB_FILE = ''] = FILES
+const STAGES = [
+  { parallel: 2, files: FILES.slice(0, 3) },
+  { parallel: 1, files: FILES.slice(3) },
+]
 const PASS = 'echo 2 passed, 0 failed, 0 skipped'
 const COMMIT = 'git -c user.name=Test -c user.email=test@example.com commit -q --allow-empty -m Change'
 const REFUSAL = /hasn't passed the release gate[^]*\n {2}npm run test:release\n/
@@ -27,7 +33,8 @@ const openClone = () => {
       return runLane(file, ['sh', '-c', `cd "$0"; ${scripts[file] ?? PASS}`, root], () => undefined)
     }
     const run = { root, commit: readCleanCommit(root), k3s }
-    const isOk = await runGate(run, { stages: RELEASE_GATE, runFile, print: (line) => lines.push(line) })
+    for (const file of ALL_FILES.slice(FILES.length)) recordPass(run, file)
+    const isOk = await runGate(run, { stages: STAGES, runFile, print: (line) => lines.push(line) })
     return { isOk, ran, output: lines.join('\n') }
   }
   return { root, sh, gate }

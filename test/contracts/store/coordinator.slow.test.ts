@@ -1,5 +1,5 @@
 // The coordinator's tests that use the most of the store, again on PostgreSQL. To run all of them that way:
-// DROVER_TEST_DATABASE=postgres vitest run packages/coordinator --project unit-packages
+// DROVER_TEST_DATABASE=postgres vitest run packages/coordinator --project unit
 import { describe } from 'vitest'
 import { hasPostgres } from '../../kit/postgres/index.ts'
 import { NEEDS_POSTGRES, repeatTestFiles, usePostgres } from '../../kit/postgres/repeat-on-postgres.ts'

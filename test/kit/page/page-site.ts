@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { SnapshotFact } from '@drover/protocol'
 import type { BrowserContext, Page } from 'puppeteer-core'
-import { writePageFiles } from '../../../scripts/package/page-files.ts'
+import { buildPageFiles, writePageFiles } from '../../../scripts/package/page-files.ts'
 import { callApi, type TestResponse } from '../coordinator/call-api.ts'
 import { createTestClock } from '../coordinator/clock.ts'
 import { startTestCoordinator, type TestCoordinator } from '../coordinator/coordinator.ts'
@@ -45,6 +45,9 @@ ${webPageClusterSpec('node-1', 'node-2', 'node-3').replace(/^k3s: .*/m, 'k3s:\n 
 /** The newest release of each channel. Tests never contact upstream. */
 const CHANNELS: Readonly<Record<string, string>> = { 'v1.36': 'v1.36.4+k3s1', 'v1.37': 'v1.37.1+k3s1' }
 
+/** The page is built once for all tests of a process. */
+const built: { files?: ReturnType<typeof buildPageFiles> } = {}
+
 /** A local coordinator that serves the web page, with scripted hosts and a manually advanced clock. */
 export class WebPageFixture {
   readonly hosts: ScriptedHost[] = []
@@ -65,7 +68,7 @@ export class WebPageFixture {
   /** Starts a coordinator with no hosts and an admin named anna. */
   static async open(now?: number): Promise<WebPageFixture> {
     const assetsFolder = mkdtempSync(join(tmpdir(), 'drover-page-'))
-    await writePageFiles(assetsFolder)
+    await writePageFiles(assetsFolder, await (built.files ??= buildPageFiles()))
     const site = new WebPageFixture(
       await startTestCoordinator({ assetsFolder, clock: createTestClock(now) }),
       assetsFolder,

@@ -37,14 +37,11 @@ const runNamed = async (name: string, seed: number, disturb?: FaultInjection): P
 const replayCommand = (name: string, seed: number): string =>
   `replay with: node test/kit/sim/main.ts ${name} ${String(seed)}`
 
-it('a fault-free simulation gives the same trace for the same seed and needs no operator attention', async () => {
+it('a fault-free bring-up repeats for its seed, needs no operator, and stays within its budgets', async () => {
   const [one, two] = [await runNamed('three', 3), await runNamed('three', 3)]
   expect([one.faults, one.asked]).toEqual([[], []])
   expect(one.trace).toEqual(two.trace)
-})
-
-it('the steps, planner rounds and reports of a bring-up stay within their budgets', async () => {
-  const calls = Object.entries((await runNamed('three', 3)).calls)
+  const calls = Object.entries(one.calls)
   const count = (pattern: RegExp) =>
     calls.reduce((sum, [name, times]) => sum + (pattern.test(name) ? times : 0), 0)
   const used = {
