@@ -15,7 +15,7 @@ import { isSkippableOfflineAgent, type Member } from '../cluster-state/members.t
 import { certificateRotation, desiredCertificateGeneration } from '../desired-state/rotation.ts'
 import { quorumMembersOf, startedServers } from '../cluster-state/servers.ts'
 import { joinUrl } from '../desired-state/host-config.ts'
-import { hasLostData } from '../cluster-state/host-state.ts'
+import { hasLostData, hasPendingUpgrade } from '../cluster-state/host-state.ts'
 import { needsRepair, restartReasonOf } from '../cluster-state/restart-reason.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 
@@ -145,9 +145,16 @@ export const startK3sAction = (input: PlannerInput, member: Member, restart: boo
 }
 
 /**
+ * A k3s agent may exit when its server restarts. Starting it at once would upgrade all such agents together,
+ * without a canary or batches.
+ */
+const awaitsTurnWhileStarting = (input: PlannerInput, member: Member): boolean =>
+  isSkippableOfflineAgent(input, member) || (member.role === 'agent' && hasPendingUpgrade(member))
+
+/**
  * True if k3s has run on the host since the last restore and needs a repair, or has outdated settings or
- * certificates. Those don't count while k3s is still starting, unless the host is an offline agent that may
- * be skipped.
+ * certificates. Those don't count while k3s is still starting, except on an agent that is offline or about to
+ * be upgraded.
  */
 export const needsRestart = (input: PlannerInput, member: Member): boolean => {
   const { k3s } = member.own
@@ -155,6 +162,6 @@ export const needsRestart = (input: PlannerInput, member: Member): boolean => {
     return false
   return (
     needsRepair(input, member) ||
-    (isOutdated(input, member) && (k3s.state !== 'starting' || isSkippableOfflineAgent(input, member)))
+    (isOutdated(input, member) && (k3s.state !== 'starting' || awaitsTurnWhileStarting(input, member)))
   )
 }

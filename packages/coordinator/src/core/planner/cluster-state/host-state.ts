@@ -1,4 +1,11 @@
-import { type HostId, type HostView, K3S_LAYOUT, nodeIpFromConfig, type PlannerInput } from '@drover/protocol'
+import {
+  compareK3sVersions,
+  type HostId,
+  type HostView,
+  K3S_LAYOUT,
+  nodeIpFromConfig,
+  type PlannerInput,
+} from '@drover/protocol'
 import type { Member } from './members.ts'
 
 /**
@@ -70,3 +77,6 @@ export const previousEtcdAddressOf = (
 /** True if the host's next k3s start will use a different version than it last ran. */
 export const hasPendingVersionChange = ({ own: { k3s, binary } }: Pick<Member, 'own'>): boolean =>
   k3s?.runs !== undefined && binary !== null && k3s.runs !== binary.version
+
+export const hasPendingUpgrade = ({ own: { k3s, binary } }: Member): boolean =>
+  compareK3sVersions(binary?.version ?? '', k3s?.runs ?? binary?.version ?? '') > 0

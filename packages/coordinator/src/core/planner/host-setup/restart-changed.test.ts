@@ -90,6 +90,19 @@ describe('k3s upgrade', () => {
     expect(plannedActions(withFacts(upgrading({}), {}, 'down'))).toEqual(['k3s.start one'])
   })
 
+  it('agents whose k3s has exited with its server still wait for their batch, unless they go back', () => {
+    const exited = (upgraded: readonly string[], runs: string): PlannerInput => {
+      const input = upgrading({}, upgraded)
+      const facts = AGENTS.map((name) => [hostIdOf(name), k3sOf(input, name, { state: 'starting', runs })])
+      return withFacts(input, Object.fromEntries(facts) as Record<HostId, Partial<HostFacts>>)
+    }
+    expect(plannedActions(exited(SERVERS, OLD))).toEqual(['k3s.start w10', 'k3s.start w11'])
+    const late = withFacts(exited(SERVERS, OLD), { [hostIdOf('three')]: { kubelet: OLD } })
+    expect([plannedActions(late), plannedWaits(late)]).toEqual([[], ['upgraded three']])
+    expect(order(exited(['one'], OLD))).toEqual(['two', 'three', ...AGENTS])
+    expect(plannedActions(exited(SERVERS, 'v1.36.3+k3s1'))).toHaveLength(AGENTS.length)
+  })
+
   it.each([[['shop/web-1 (CrashLoopBackOff)']], [null]])(
     'an upgrade pauses while an upgraded host reports its unrecovered pods as %j',
     (latePods) => {

@@ -1,5 +1,4 @@
 import {
-  compareK3sVersions,
   createMessage,
   nextWindowOpening,
   type PlannerInput,
@@ -9,6 +8,7 @@ import {
 } from '@drover/protocol'
 import { hasOutdatedSharedSettings } from '../actions/start-action.ts'
 import { certificateRotation } from '../desired-state/rotation.ts'
+import { hasPendingUpgrade } from '../cluster-state/host-state.ts'
 import type { Member } from '../cluster-state/members.ts'
 import { idsOf } from '../cluster-state/names.ts'
 
@@ -46,9 +46,6 @@ const opensAt = ({ spec, view, now }: PlannerInput): Time | null =>
 export const formatWindowTime = (timeZone: string, at: Time): string =>
   new Date(wallClockOf(timeZone)?.(at) ?? at).toISOString().slice(0, 16).replace('T', ' at ')
 
-const isNewer = ({ own: { k3s, binary } }: Member): boolean =>
-  compareK3sVersions(binary?.version ?? '', k3s?.runs ?? binary?.version ?? '') > 0
-
 /** True if a host needs a restart only to renew its certificates, and no user requested an immediate rotation. */
 const isRenewal = (input: PlannerInput, member: Member): boolean =>
   member.own.k3s?.current === true &&
@@ -65,7 +62,7 @@ const isRenewal = (input: PlannerInput, member: Member): boolean =>
 const mayWait = (input: PlannerInput, member: Member): boolean =>
   member.own.k3s?.state === 'active' &&
   member.external.drained !== true &&
-  (isNewer(member) || isRenewal(input, member))
+  (hasPendingUpgrade(member) || isRenewal(input, member))
 
 /** Returns the members whose restart must wait for the maintenance window. Empty while it is open. */
 export const membersWaitingForWindow = (
@@ -84,7 +81,7 @@ export const waitForMaintenanceWindow = (input: PlannerInput, waiting: readonly 
   return {
     kind: 'window',
     key: WINDOW_WAIT_KEY,
-    reason: waiting.some(isNewer)
+    reason: waiting.some(hasPendingUpgrade)
       ? createMessage('wait.window', { version: input.spec.k3s.version, window, timeZone })
       : createMessage('wait.window.renew', { window, timeZone }),
     on: idsOf(waiting),
