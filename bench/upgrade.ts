@@ -150,6 +150,9 @@ const upgradeOn = async (site: Site, side: Side, mbit: number | null): Promise<M
   await Promise.all(NODES.map(({ name }) => site.join(site.lab.host(name)).then(() => site.inventory(name))))
   await apply(site, site.k3s.version)
   const addresses = await startWebReplicas(site, site.lab.host(SERVERS[0]))
+  // A new k3s agent's unit may take five minutes to become active, and has no time of its stop until then.
+  for (const name of AGENTS)
+    await site.lab.host(name).must('systemctl start k3s-agent', { timeoutMs: 600_000 })
   if (mbit !== null) await limitDownloads(site, mbit)
   if (side === 'Drover') return measureDuring(site, addresses, () => apply(site, next.version))
   const nodes = NODES.map(({ name, role }) => ({ host: site.lab.host(name), role }))
