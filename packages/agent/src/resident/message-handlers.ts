@@ -73,7 +73,7 @@ export const createMessageHandlers = ({
       if (orders.open() > 0) paths.close()
     },
     observe: async (body) => facts.observe(body),
-    // The coordinator also sends this when a run has ended.
+    // The coordinator also sends this when a run is done, which is when its steps' inventory is due.
     'check-health': async () => {
       inventory.collectPending()
       void health.checkNow().then(facts.healthChecked)

@@ -195,6 +195,7 @@ const readBody = async (profile: Profile, response: IncomingMessage): Promise<st
 
 const parseResponse = <K extends JsonRoute>(name: K, response: RawResponse): RouteResponse<K> => {
   if (response.status < 200 || response.status > 299) throw toCliError(response)
+  // A command parses few responses, so compiling their parsers would cost more than it saves.
   const parsed = toLenientSchema<unknown>(ROUTES[name].response).safeParse(tryParseJson(response.text), {
     jitless: true,
   })

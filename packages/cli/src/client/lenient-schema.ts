@@ -36,7 +36,7 @@ const loosenInner = (def: object): object =>
     }),
   )
 
-/** Uses getters, so that the parts of a schema that no response has cost nothing. */
+/** Uses getters, so that a nested schema is loosened only if the response contains that object. */
 const loosenShape = ({ shape }: z.ZodObject): z.ZodRawShape =>
   Object.defineProperties(
     {},

@@ -1,4 +1,4 @@
-export type Debounced = {
+type Debounced = {
   /** Runs the work after `ms`, unless it is already due later or another call postpones it. */
   readonly after: (ms: number) => void
   /** Runs the work now if it is pending. */

@@ -3,7 +3,7 @@ import type { Time } from '@drover/protocol'
 
 /** 10,000 hosts have at least three minutes, and at most nine. */
 const MS_PER_HOST = { min: 18, max: 54 } as const
-/** The fleet is back once no host has returned for this long. */
+/** Between those limits, the window is open for this long after each host's return, also after a gap. */
 const QUIET_MS = 10_000
 
 /** `lastArrivalAt` is when a host last connected for the first time since the start. */

@@ -78,5 +78,6 @@ export const previousEtcdAddressOf = (
 export const hasPendingVersionChange = ({ own: { k3s, binary } }: Pick<Member, 'own'>): boolean =>
   k3s?.runs !== undefined && binary !== null && k3s.runs !== binary.version
 
+/** Like `hasPendingVersionChange`, but false for a downgrade. */
 export const hasPendingUpgrade = ({ own: { k3s, binary } }: Member): boolean =>
   compareK3sVersions(binary?.version ?? '', k3s?.runs ?? binary?.version ?? '') > 0
