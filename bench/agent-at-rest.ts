@@ -10,7 +10,7 @@ import { bundle, entryPointOf } from '../scripts/bundle/bundle.ts'
 import { nativeArch, nodeRuntimeFor } from '../scripts/package/runtime.ts'
 import { type TestHubServer, startTestHubServer } from '../test/kit/resident/hub-server.ts'
 import { cpuTimeMsOf, stopProcess, type ProcessMemory, readProcessMemory, pidOf } from './process-stats.ts'
-import { readUnitSettings, type SystemdUnitSettings } from './read-unit.ts'
+import { readUnitSettings, type SystemdUnitSettings } from '../test/kit/read-unit.ts'
 import { median, formatMegabytes, type BenchRow } from './row.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))

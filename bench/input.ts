@@ -1,6 +1,6 @@
 import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { readUnitSettings } from './read-unit.ts'
+import { readUnitSettings } from '../test/kit/read-unit.ts'
 import type { BenchRow } from './row.ts'
 import { nextChildMessage } from './sessions/child-process.ts'
 

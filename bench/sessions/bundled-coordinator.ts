@@ -3,7 +3,7 @@ import { copyFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundle } from '../../scripts/bundle/bundle.ts'
-import { readUnitSettings } from '../read-unit.ts'
+import { readUnitSettings } from '../../test/kit/read-unit.ts'
 import type { CoordinatorOptions } from './messages.ts'
 
 const here = fileURLToPath(new URL('.', import.meta.url))

@@ -3,6 +3,7 @@ import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } fro
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Arch } from '../../../scripts/package/runtime.ts'
+import { readUnitSettings } from '../../kit/read-unit.ts'
 import type { ExecOptions, ExecResult } from '../command.ts'
 import { HOST_KINDS, type HostKind, type HostKindName } from '../host-kinds.ts'
 import { openLab, type Lab, type LabSpec } from '../lab.ts'
@@ -59,6 +60,8 @@ const BRIDGES = [
   { name: 'br2', address: '10.20.0.1/24' },
 ] as const
 
+const NODE_OPTIONS = readUnitSettings('drover-coordinator').options
+
 const labOf = (spec: DroverLabSpec): LabSpec => {
   const kind: HostKind = HOST_KINDS[spec.kind ?? 'debian-12']
   const bridges = spec.nics === undefined ? null : BRIDGES.slice(0, spec.nics)
@@ -111,7 +114,7 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
   const startCoordinator = async (): Promise<void> => {
     const log = join(adminDir, 'coordinator.log')
     const file = openSync(log, 'a')
-    running = lab.spawnAdmin([node, join(folder, 'coordinator.mjs'), 'serve'], {
+    running = lab.spawnAdmin([node, ...NODE_OPTIONS, join(folder, 'coordinator.mjs'), 'serve'], {
       env: { ...process.env, ...env },
       stdio: ['ignore', file, file],
       detached: true,

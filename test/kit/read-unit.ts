@@ -8,7 +8,7 @@ export type SystemdUnitSettings = {
 
 /** Reads a Drover systemd unit, so that a benchmark can start the program with the same settings. */
 export const readUnitSettings = (name: 'drover-agent' | 'drover-coordinator'): SystemdUnitSettings => {
-  const unit = readFileSync(new URL(`../deploy/systemd/${name}.service`, import.meta.url), 'utf8')
+  const unit = readFileSync(new URL(`../../deploy/systemd/${name}.service`, import.meta.url), 'utf8')
   const assignments = [...unit.matchAll(/^Environment=(.*)$/gm)].flatMap(([, line = '']) => line.split(' '))
   const [, command = ''] = /^ExecStart=\S+\/node (.*)$/m.exec(unit) ?? []
   const args = command.split(' ')
