@@ -34,10 +34,10 @@ function runCredentialPlugin(exec: ReturnType<typeof objectAt>): { cert: string;
 }
 
 /**
- * Reads the current context of a kubeconfig, whose user must have a client certificate, embedded or from a
- * plugin.
+ * Reads a context of a kubeconfig, by default the current one. Its user must have a client certificate,
+ * embedded or from a plugin.
  */
-export function readKubeconfigAccess(file: string): ServerAccess {
+export function readKubeconfigAccess(file: string, contextName?: string): ServerAccess {
   const text = readText(file)
   if (text === undefined)
     throw new KubectlError(
@@ -51,7 +51,7 @@ export function readKubeconfigAccess(file: string): ServerAccess {
       objectListAt(document, `${kind}s`).find((one) => one['name'] === name),
       kind,
     )
-  const context = entry('context', document['current-context'])
+  const context = entry('context', contextName ?? document['current-context'])
   const at = entry('cluster', context['cluster'])
   const who = entry('user', context['user'])
   return {

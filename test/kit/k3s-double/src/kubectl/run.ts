@@ -66,7 +66,8 @@ export async function runKubectl(
     if (run === undefined) throw new KubectlError(`error: unknown command "${verb}" for "kubectl"`)
     const paths = buildK3sPaths(invocation.env['K3S_DOUBLE_ROOT'] ?? '', DATA_DIR)
     const file = args.flags.get('kubeconfig') ?? (invocation.env['KUBECONFIG'] || paths.kubeconfig)
-    await run({ access: readKubeconfigAccess(file), version: invocation.version, out: invocation.out }, args)
+    const access = readKubeconfigAccess(file, args.flags.get('context'))
+    await run({ access, version: invocation.version, out: invocation.out }, args)
     return 0
   } catch (error) {
     if (!(error instanceof KubectlError)) throw error
