@@ -418,6 +418,9 @@ importers:
       tweetnacl:
         specifier: 'catalog:'
         version: 1.0.3
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -434,6 +437,9 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 24.19.2
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
       vitest:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(@vitest/coverage-v8@5.1.0)(vite@8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(yaml@2.9.1))

@@ -1,5 +1,12 @@
 // Generates docs/reference/access.md, which lists the routes that each role may use, from the route table.
-import { API_ROLES, hasPermission, type Route, ROUTES, type RouteSubject } from '@drover/protocol'
+import {
+  API_ROLES,
+  type ApiRole,
+  hasPermission,
+  type Route,
+  ROUTES,
+  type RouteSubject,
+} from '@drover/protocol'
 import { writeGenerated } from './generated.ts'
 
 /** What a token scoped to one cluster can access, for each route subject. */
@@ -26,9 +33,13 @@ const routes: readonly Route[] = Object.values(ROUTES)
 const userRoutes = routes.flatMap((route) => (route.about === undefined ? [] : [route]))
 const others = routes.filter(({ about }) => about === undefined)
 const lineOf = ({ method, path }: Route): string => `\`${method} ${path}\``
+const cellOf = (role: ApiRole, { right }: Route): string => {
+  if (right === 'ssh') return 'with `--ssh`'
+  return hasPermission(role, right) ? 'yes' : '–'
+}
 const rows = userRoutes.map(
   (route) =>
-    `| ${lineOf(route)} | ${route.summary} | ${API_ROLES.map((role) => (hasPermission(role, route.right) ? 'yes' : '–')).join(' | ')} | ${CLUSTER_TOKEN_SCOPE[route.about]} |`,
+    `| ${lineOf(route)} | ${route.summary} | ${API_ROLES.map((role) => cellOf(role, route)).join(' | ')} | ${CLUSTER_TOKEN_SCOPE[route.about]} |`,
 )
 const open = others.map(
   (route) =>

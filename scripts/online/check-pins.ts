@@ -16,6 +16,7 @@ const ARCHES = ['amd64', 'arm64'] as const
 const FILES_WITH_RELEASES = [
   'README.md',
   'deploy/examples/*.yaml',
+  'deploy/templates/*.yaml',
   'packages/coordinator/src/core/planner/upgrade/check-version-change.ts',
 ]
 

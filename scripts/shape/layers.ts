@@ -6,12 +6,12 @@ export const LAYERS: Readonly<Record<string, string>> = {
   'packages/coordinator/src':
     'system core store fleet hosts backups failover clusters health automation api app',
   'packages/coordinator/src/core':
-    'adoption backups volumes planner logs notify paths etcd diff run reconciler health rollouts',
+    'adoption backups volumes planner logs notify paths etcd diff run reconciler health rollouts templates',
   'packages/coordinator/src/core/planner': `cluster-state waits desired-state actions vip upgrade drift encryption firewall failover addons
     cni host-setup adoption invariants rotation snapshots restore os-updates preflight membership resolve maintenance etcd`,
   'packages/protocol/src': `base errors api wire text secrets schedule net backups volumes firewall k3s failover inventory facts
     wire-messages inspections etcd requests resources messages systems kubeconfig health rollouts agent-update maintenance steps
-    planner files spec options routes summary alerts node`,
+    planner files spec options templates routes summary alerts node`,
   'packages/agent/src':
     'core host schedule facts drift-repair health inventory steps failover runner link resident main',
   'packages/cli/src': `input client queries render bundle lists completion kubeconfig follow actions maintenance agent-updates ssh

@@ -392,6 +392,22 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     expect((await site.request(`GET /api/v1/rollouts/${rollout.id}`)).json['state']).toBe('cancelled')
   })
 
+  it('a user finds a template, and why a host has no cluster yet', async () => {
+    const template = `template: shops\nselect: { role: shop }\nk3s: { version: v1.36.2+k3s1 }\n`
+    await site.request('POST /api/v1/hosts/node-6/labels', { set: { role: 'shop' } })
+    const { json } = await site.request('POST /api/v1/templates/shops/rollouts', {
+      template,
+      file: 'shops.yaml',
+    })
+    const rollout = `/api/v1/rollouts/${String(json['id'])}`
+    const { hash } = (await site.request(`GET ${rollout}/plan`)).json
+    expect(await site.request(`POST ${rollout}/approve`, { hash })).toMatchObject({ status: 200 })
+    await tabToAndPress(page, /^Templates$/)
+    await waitForText(page, /shops\s*1\s*role=shop\s*1 waiting/, 'table')
+    await tabToAndPress(page, /^shops$/)
+    await waitForText(page, /node-6\s*nobody has admitted it: drover approve host node-6/, 'table')
+  })
+
   it('the page points to the CLI when JavaScript is disabled', async () => {
     await page.setJavaScriptEnabled(false)
     await page.goto(`${site.url}/c/home`)

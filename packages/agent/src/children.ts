@@ -11,6 +11,7 @@ const HELP = `drover-agent ${VERSION}, the tasks that the Drover agent runs as s
   inspect TOPIC PARAMS       print a report about this server's cluster as one line of JSON
   due HOST-ID                print what the schedules of this host have due now as one line of JSON
   send-alert                 send the alert about the coordinator that standard input describes
+  relay                      connect the streams that standard input describes to the coordinator's relay
   open-port PORT             open the port of a coordinator on this host in Drover's firewall
   end-trial FROM TO MARKER   roll an update of the Drover agent back, unless it is connected
   --version                  print the version
@@ -24,6 +25,7 @@ dispatchCommand(
     inspect: async (args) => (await import('./main/inspect.ts')).runInspectCommand(args),
     due: async (args) => (await import('./main/due.ts')).runDueJobsCommand(args),
     'send-alert': async () => (await import('./main/send-alert.ts')).runSendAlertCommand(),
+    relay: async () => (await import('./main/relay.ts')).runRelayCommand(),
     'open-port': async (args) => (await import('./main/open-port.ts')).runOpenPortCommand(args),
     'end-trial': async (args) => (await import('./main/end-trial.ts')).runEndTrialCommand(args),
     inventory: async (args) => (await import('./main/inventory.ts')).runInventoryCommand(args),

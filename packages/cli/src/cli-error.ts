@@ -25,6 +25,16 @@ export class CliError extends Error {
   }
 }
 
+/** Ends a command with the exit code of a program that it ran, which has printed its own errors. */
+export class ExitStatus extends Error {
+  override readonly name = 'ExitStatus'
+  readonly code: number
+  constructor(code: number) {
+    super(`exit code ${String(code)}`)
+    this.code = code
+  }
+}
+
 /** Describes a failed file operation in words, such as "no such file or directory" for ENOENT. */
 export const fileErrorText = (error: unknown): string => {
   const { errno } = error as NodeJS.ErrnoException

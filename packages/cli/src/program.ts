@@ -1,6 +1,6 @@
 import { Command, CommanderError, Option } from 'commander'
 import type { FieldError } from '@drover/protocol'
-import { asCliError, CliError } from './cli-error.ts'
+import { asCliError, CliError, ExitStatus } from './cli-error.ts'
 import { CONTEXT_VARIABLE, parseContextName } from './client/profile.ts'
 import type { Io } from './io.ts'
 import { createOutput } from './output.ts'
@@ -118,6 +118,7 @@ export const runCli = async (argv: readonly string[], io: Io): Promise<number> =
     return 0
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2
+    if (error instanceof ExitStatus) return error.code
     const failure = await withKnownNames(io, asCliError(error))
     io.err(renderError(failure))
     return failure.exitCode

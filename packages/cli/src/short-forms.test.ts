@@ -13,7 +13,9 @@ afterEach(() => void vi.unstubAllEnvs())
 /** For each short form: its arguments, and the exit code with the responses below. */
 const CASES: Readonly<Record<string, readonly [args: string, code: number]>> = {
   validate: ['-f /nowhere/home.yaml', 1],
+  render: ['-f /nowhere/shops.yaml', 2],
   schema: ['', 0],
+  ssh: ['--stdio node-1', 2],
   'add host': ['bad;host', 2],
   'join-command': ['--count 2', 1],
   'label host': ['node-1 site=cellar', 0],
@@ -45,6 +47,7 @@ const CASES: Readonly<Record<string, readonly [args: string, code: number]>> = {
 
 const RESPONSES: readonly (readonly [RegExp, unknown])[] = [
   [/^GET .*\/hosts(?:\?.*)?$/, [SAMPLE_HOST]],
+  [/^GET .*\/hosts\/node-1$/, { ...SAMPLE_HOST, cluster: null }],
   [/^GET .*\/artifacts$/, []],
   [/\/runs\//, SAMPLE_RUN],
   [/\/labels$/, { host: 'node-1', labels: { site: 'cellar' }, changed: ['site'], clusters: [] }],

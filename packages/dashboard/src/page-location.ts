@@ -19,6 +19,8 @@ const SCREEN_PATHS = {
   hosts: /^\/hosts$/,
   rollouts: /^\/rollouts$/,
   rollout: /^\/rollouts\/(?<name>ro-[a-z2-7]{16})$/,
+  templates: /^\/templates$/,
+  template: /^\/templates\/(?<name>[a-z0-9-]+)$/,
   log: /^\/log$/,
   add: /^\/add$/,
   new: /^\/new$/,

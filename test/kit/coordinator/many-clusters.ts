@@ -8,6 +8,8 @@ import type { Rollout } from '../../../packages/coordinator/src/core/rollouts/ro
 import { reconcileCluster } from '../../../packages/coordinator/src/clusters/reconciler/reconcile-cluster.ts'
 import { advanceRollouts } from '../../../packages/coordinator/src/automation/rollouts/advance-rollouts.ts'
 import { requireRollout } from '../../../packages/coordinator/src/automation/rollouts/save-rollout.ts'
+import { TEMPLATE_TASK } from '../../../packages/coordinator/src/automation/templates/create-clusters.ts'
+import { runTask } from '../../../packages/coordinator/src/fleet/task-runner.ts'
 import { createFakeIo } from '../cli/fake-io.ts'
 import { callApi } from './call-api.ts'
 import { startTestCoordinator, type TestCoordinator, type TestCoordinatorOptions } from './coordinator.ts'
@@ -136,6 +138,7 @@ export class ManyClusters {
     for (const name of context.state.clusters.keys())
       await context.withLock(() => reconcileCluster(context, name))
     await advanceRollouts(context, new AbortController().signal)
+    await runTask(context, TEMPLATE_TASK)
   }
 
   read(id: string): Promise<Rollout> {
@@ -162,8 +165,8 @@ export class ManyClusters {
     return this.cli(['apply', '-f', this.folder, '--yes', ...flags])
   }
 
-  async cli(argv: readonly string[], token = this.admin): Promise<CliResult> {
-    const io = createFakeIo()
+  async cli(argv: readonly string[], token = this.admin, input = ''): Promise<CliResult> {
+    const io = createFakeIo({ input })
     const call = async (name: RouteName, request: RouteInput<RouteName> = {}): Promise<unknown> => {
       const body = 'body' in request ? request.body : undefined
       const line = `${ROUTES[name].method} ${routeUrl(name, request)}` as const

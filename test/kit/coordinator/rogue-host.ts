@@ -160,6 +160,11 @@ const answerForOthers: Forgery = async (coordinator, rogue) => {
     await coordinator.handlers['audit.heads'](sessionOf(coordinator, rogue), { re: id, heads: [] }, arrival)
     const lie = { re: id, report: null, error: 'a lie' }
     await coordinator.handlers['cluster.inspected'](sessionOf(coordinator, rogue), lie, arrival)
+    await coordinator.handlers['relay.opened'](
+      sessionOf(coordinator, rogue),
+      { re: id, failure: null },
+      arrival,
+    )
     await coordinator.handlers['usage.report'](
       sessionOf(coordinator, rogue),
       { re: id, usage: null },
@@ -207,4 +212,5 @@ export const FORGED_MESSAGES: Readonly<Record<ToCoordinatorName, Forgery>> = {
   'audit.heads': answerForOthers,
   'usage.report': answerForOthers,
   'cluster.inspected': answerForOthers,
+  'relay.opened': answerForOthers,
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { evaluatePolicy, type PolicyFile, parseHostPolicy } from './policy.ts'
+import { evaluatePolicy, type PolicyFile, parseHostPolicy, relayPortOf } from './policy.ts'
 
 const NONE: PolicyFile = { is: 'none' }
 const start = { kind: 'k3s.start', class: 'disrupt', veto: false } as const
@@ -68,4 +68,16 @@ describe('evaluatePolicy', () => {
     })
     expect(evaluatePolicy({ ...read, file })).toBeNull()
   })
+})
+
+it.each([
+  [{ version: 1 }, 6443, null],
+  [{ version: 1, relay: { ssh: true } }, 6443, 22],
+  [{ version: 1, relay: { api: false, ssh: true, ssh_port: 2222 } }, null, 2222],
+  [{ version: 1, relay: { ssh: 'yes' } }, null, null],
+])('the policy %j gives the relay the API port %s and the ssh port %s', (policy, api, ssh) => {
+  const ports = (['api', 'ssh'] as const).map((target) =>
+    relayPortOf(target, { file: parseHostPolicy(policy), veto: false }),
+  )
+  expect(ports.map((one) => ('port' in one ? one.port : null))).toEqual([api, ssh])
 })

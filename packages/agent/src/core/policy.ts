@@ -1,5 +1,6 @@
 import { type ErrorCode, isStepKind, type StepClass } from '@drover/protocol'
 import { deniedOptionsIn, isDeniableName, type StepSettings } from '@drover/protocol/options'
+import type { RelayTarget } from '@drover/protocol/wire'
 import * as z from 'zod'
 
 const CLASSES: readonly StepClass[] = ['observe', 'prepare', 'disrupt', 'membership', 'destroy']
@@ -10,8 +11,15 @@ const PolicySchema = z.strictObject({
   allow_types: z.array(z.string()).optional(),
   deny_types: z.array(z.string()).optional(),
   deny_options: z.array(z.string().max(200)).max(256).optional(),
+  relay: z
+    .strictObject({
+      api: z.boolean().optional(),
+      ssh: z.boolean().optional(),
+      ssh_port: z.int().min(1).max(65_535).optional(),
+    })
+    .optional(),
 })
-/** The host's local policy, which limits the steps that the coordinator may run there. */
+/** The host's local policy, which limits the steps that the coordinator may run there, and what it may reach. */
 export type HostPolicy = z.infer<typeof PolicySchema>
 
 /** The result of reading the policy file. A `broken` file blocks every step that changes the host. */
@@ -92,4 +100,27 @@ export const evaluatePolicy = (request: PolicyRequest): PolicyDenial | null => {
   }
   const why = denialReason(request, request.file.policy) ?? deniedOptionsReason(request, request.file.policy)
   return why === null ? null : { code: 'order.policy', message: `/etc/drover/policy.json: ${why}` }
+}
+
+const API_PORT = 6443
+const SSH_PORT = 22
+
+/**
+ * Returns the loopback port of a relay's target, or why the host denies it. The API is allowed unless the
+ * policy turns it off, and sshd only if the policy turns it on.
+ */
+export const relayPortOf = (
+  target: RelayTarget,
+  { file, veto }: Pick<PolicyRequest, 'file' | 'veto'>,
+): { readonly port: number } | { readonly denial: string } => {
+  if (veto) return { denial: 'the file /etc/drover/VETO exists' }
+  if (file.is === 'broken') return { denial: `/etc/drover/policy.json can't be trusted: ${file.why}` }
+  const relay = (file.is === 'policy' ? file.policy.relay : undefined) ?? {}
+  if (target === 'api')
+    return relay.api === false
+      ? { denial: '/etc/drover/policy.json sets relay.api to false' }
+      : { port: API_PORT }
+  return relay.ssh === true
+    ? { port: relay.ssh_port ?? SSH_PORT }
+    : { denial: "/etc/drover/policy.json doesn't set relay.ssh to true" }
 }

@@ -41,6 +41,7 @@ import { startCoordinatorWatch } from '../resident/coordinator-watch.ts'
 import { createAlertSender } from './spawn-alert.ts'
 import { createClusterInspector } from './spawn-inspection.ts'
 import { createInventoryCollector } from './spawn-inventory.ts'
+import { createRelay } from './spawn-relay.ts'
 import { createOrderService } from './create-orders.ts'
 import { AGENT_PATHS, type AgentPaths } from './paths.ts'
 
@@ -100,6 +101,15 @@ const withRecoveryHint = <T>(read: () => T, hint: string): T => {
   }
 }
 
+const createStatusWriter =
+  (file: string, identity: Parameters<typeof writeStatusFile>[2]) =>
+  (state: Parameters<typeof toAgentStatus>[0]): void => {
+    const status = toAgentStatus(state, readHostProxies)
+    if (status === null) return
+    writeStatusFile(file, status, identity)
+    log(`${status.state}: ${status.message}`)
+  }
+
 type ServeOptions = LoadedState & { readonly version: string; readonly paths: AgentPaths }
 
 const serve = async ({ version, paths, config, keys, store, identities }: ServeOptions): Promise<void> => {
@@ -117,6 +127,7 @@ const serve = async ({ version, paths, config, keys, store, identities }: ServeO
   await repairClaimFile(host, repairInput)
   const takeover = openTakeoverStore(`${paths.state}/coordinator.json`, { epoch: store.epoch, log })
   const failover = startFailoverOn(host)
+  const relay = createRelay(children)
   const resident = await startAgentDaemon({
     link: {
       coordinator: {
@@ -148,6 +159,8 @@ const serve = async ({ version, paths, config, keys, store, identities }: ServeO
       heads: openAuditHashStore(`${paths.state}/audit-heads.json`, log),
       usage: createUsageReader(host.files),
       inspect: createClusterInspector(host.units, children),
+      openStream: (body) =>
+        relay.open({ ...body, url: takeover.read().url ?? '', pin: identities.current().pin }),
       watch: startCoordinatorWatch({
         file: `${paths.state}/coordinator-watch.json`,
         send: createAlertSender(host.units, children),
@@ -167,18 +180,11 @@ const serve = async ({ version, paths, config, keys, store, identities }: ServeO
       }),
     ...factSourcesOf(host, failover),
     collect: createInventoryCollector(host.units, children),
-    output: {
-      onLink: (state) => {
-        const status = toAgentStatus(state, readHostProxies)
-        if (status === null) return
-        writeStatusFile(paths.statusFile, status, identity)
-        log(`${status.state}: ${status.message}`)
-      },
-      log,
-    },
+    output: { onLink: createStatusWriter(paths.statusFile, identity), log },
   })
   await waitForStopSignal()
   failover.stop()
+  relay.stop()
   await resident.stop()
 }
 

@@ -22,12 +22,16 @@ export type ClusterInspector = (
   params: Json,
 ) => Promise<Omit<ToCoordinatorBody<'cluster.inspected'>, 're'>>
 
+/** Connects a target to the coordinator's relay. It reports a failure instead of throwing. */
+export type StreamOpener = (body: ToAgentBody<'relay.open'>) => Promise<ToCoordinatorBody<'relay.opened'>>
+
 type HandlerDependencies = {
   readonly logs: LogSources
   readonly paths: PathProber
   readonly heads: AuditHashStore
   readonly usage: UsageReader
   readonly inspect: ClusterInspector
+  readonly openStream: StreamOpener
   readonly watch: CoordinatorWatch
   readonly takeover: TakeoverStore | undefined
   readonly orders: OrderService
@@ -44,6 +48,7 @@ export const createMessageHandlers = ({
   heads,
   usage,
   inspect,
+  openStream,
   watch,
   takeover,
   orders,
@@ -104,6 +109,7 @@ export const createMessageHandlers = ({
         'cluster.inspected',
         inspect(topic, params).then((result) => [{ re: id, ...result }]),
       ),
+    'relay.open': (body) => respond('relay.opened', asSingleChunk(openStream(body))),
     'usage.read': ({ id }) =>
       respond(
         'usage.report',

@@ -25,7 +25,12 @@ import type { AuditHashStore } from './state/audit-heads.ts'
 import type { CoordinatorWatch } from './coordinator-watch.ts'
 import { runMinorGc } from './minor-gc.ts'
 import { startFactsReporter } from './reporting/facts-reporter.ts'
-import { type ClusterInspector, type MessageHandlers, createMessageHandlers } from './message-handlers.ts'
+import {
+  type ClusterInspector,
+  type MessageHandlers,
+  type StreamOpener,
+  createMessageHandlers,
+} from './message-handlers.ts'
 import { startInventoryReporter } from './reporting/inventory-reporter.ts'
 import { createInventoryTriggers } from './reporting/inventory-triggers.ts'
 import type { PathProber } from './probing/path-prober.ts'
@@ -46,6 +51,7 @@ export type AgentDaemonOptions = {
     readonly heads: AuditHashStore
     readonly usage: UsageReader
     readonly inspect: ClusterInspector
+    readonly openStream: StreamOpener
     readonly watch: CoordinatorWatch
   }
   /**

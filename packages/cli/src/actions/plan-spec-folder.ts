@@ -1,4 +1,5 @@
 import { basename, resolve } from 'node:path'
+import { shellQuote } from '@drover/protocol'
 import { type RolloutPlan, type RolloutSpec, SPEC_BATCH } from '@drover/protocol/rollouts'
 import { pluralize } from '@drover/protocol/summary'
 import { CliError } from '../cli-error.ts'
@@ -29,6 +30,15 @@ const readValidSpecs = async (io: Io, folder: string): Promise<readonly RolloutS
       remedy: 'Correct the files, then run the command again.',
     })
   }
+  const template = results.find((result) => result.template !== undefined)
+  if (template !== undefined)
+    throw new CliError(
+      2,
+      `${template.file} is a template, which has a rollout of its own; nothing was changed`,
+      {
+        remedy: `Move it out of the folder, and apply it by itself: drover apply -f ${shellQuote(template.file)}`,
+      },
+    )
   const specs: RolloutSpec[] = []
   for (const { file } of results) {
     const { text, cluster, folder: own } = await readSpec(io, file)
@@ -57,7 +67,7 @@ const inBatches = (specs: readonly RolloutSpec[]): readonly RolloutSpec[][] => {
 }
 
 /** Progress goes to standard error, so that standard output has only the summary. */
-const createProgress = (io: Io, total: number): ((done: number) => void) => {
+export const createProgress = (io: Io, total: number): ((done: number) => void) => {
   const screen = io.isTerminal ? createLiveScreen({ ...io, out: io.err }) : null
   return (done) => {
     const line = `Planning: ${String(done)} of ${pluralize(total, 'cluster')}`

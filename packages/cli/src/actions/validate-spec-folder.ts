@@ -85,7 +85,7 @@ export const validateSpecFolder = async (
   for (const file of specs) {
     const result = await validateSpecFile(io, file, options)
     const { text = '' } = (await readSpec(io, file).catch(nullOnCliError)) ?? {}
-    const errors = [...result.errors, ...findConflicts(file, text)]
+    const errors = [...result.errors, ...(result.template === undefined ? findConflicts(file, text) : [])]
     results.push({ ...result, errors, valid: errors.length === 0 })
   }
   return results

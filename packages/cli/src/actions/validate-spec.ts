@@ -1,12 +1,15 @@
 import type { FieldError } from '@drover/protocol'
-import type { OfflineCheckOptions, OfflineSpecCheck } from '@drover/protocol/spec'
+import type { OfflineCheckOptions, OfflineSpecCheck, SpecFiles } from '@drover/protocol/spec'
 import { filesNamedIn, readManifestFiles, readNamedFile } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 import { asProblem } from '../cli-error.ts'
 
+/** Only a template has `template`: its name, or null if it is invalid. */
+type FileCheck = OfflineSpecCheck & { readonly template?: string | null }
+
 /** The result of checking one spec file. `file` is `-` for standard input. */
-export type SpecValidation = { readonly file: string; readonly valid: boolean } & OfflineSpecCheck
+export type SpecValidation = { readonly file: string; readonly valid: boolean } & FileCheck
 
 /** Reads each file by itself, so that one unreadable file hides no other error. */
 const readManifests = (text: string, folder: string) => {
@@ -21,14 +24,20 @@ const readManifests = (text: string, folder: string) => {
   return { files: Object.fromEntries(files), failures }
 }
 
-const checkFile = async (io: Io, file: string, options: OfflineCheckOptions): Promise<OfflineSpecCheck> => {
+const checkTemplate = async (text: string, files: SpecFiles): Promise<FileCheck> => {
+  const { parseTemplate } = await import('@drover/protocol/templates')
+  const { template, errors, remarks } = parseTemplate({ text, files })
+  return { cluster: null, template: template?.name ?? null, errors, remarks }
+}
+
+const checkFile = async (io: Io, file: string, options: OfflineCheckOptions): Promise<FileCheck> => {
   // Loaded on demand, so that other commands start without the spec's parser.
   const { checkSpecOffline } = await import('@drover/protocol/spec')
-  const { text, folder } = await readSpec(io, file)
+  const { text, folder, isTemplate } = await readSpec(io, file)
   const { files, failures } = readManifests(text, folder)
   // This applies the limit for the spec and its manifests together.
   if (failures.size === 0) readManifestFiles(text, folder)
-  const checked = checkSpecOffline(text, files, options)
+  const checked = isTemplate ? await checkTemplate(text, files) : checkSpecOffline(text, files, options)
   const withReadFailure = (error: FieldError): FieldError => {
     const reason = /\.(?:manifest|from)$/.test(error.path) ? failures.get(error.value) : undefined
     return reason === undefined ? error : { ...error, reason, value: null }

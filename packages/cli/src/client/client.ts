@@ -15,10 +15,12 @@ import {
   ROUTES,
   routeUrl,
 } from '@drover/protocol'
+import type { RelaySocket } from '@drover/protocol/relay'
+import type { RelayTarget } from '@drover/protocol/wire'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import { unreachableError } from './connect.ts'
-import { createFailover, type Exchange, type FailoverHooks } from './failover.ts'
+import { createFailover, type Exchange, type Failover, type FailoverHooks } from './failover.ts'
 import { toLenientSchema } from './lenient-schema.ts'
 import type { Profile } from './profile.ts'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
@@ -50,6 +52,8 @@ export type Client = {
     name: K,
     ...given: RouteArgs<K>
   ) => Promise<IncomingMessage>
+  /** Opens a stream to a host through the coordinator. The caller must bridge or close it. */
+  readonly relay: (host: string, target: RelayTarget) => Promise<RelaySocket>
 }
 
 /**
@@ -87,7 +91,38 @@ export const createClient = (given: Profile, hooks: FailoverHooks): Client => {
       exchange(buildRequest(name, input), async (profile, response) =>
         response.statusCode === 200 ? response : toCliError(await readResponse(profile, response)),
       ).then((opened) => (opened instanceof CliError ? Promise.reject(opened) : opened)),
+    relay: async (name, target) =>
+      attachTicket(coordinators, (await call(`relay.${target}`, { params: { name } })).ticket),
   }
+}
+
+const attachTicket = async (coordinators: Failover, ticket: string): Promise<RelaySocket> => {
+  // Loaded on demand, so that other commands start without the WebSocket library.
+  const { attachToRelay } = await import('@drover/protocol/relay')
+  let attached: RelaySocket | null = null
+  return coordinators.exchange({
+    repeats: 'never',
+    send: async (socket, profile) => {
+      const { response, ws } = await attachToRelay(socket, { url: profile.url, ticket }).catch(
+        (error: Error) => {
+          throw unreachableError(profile, error)
+        },
+      )
+      attached = ws
+      return response
+    },
+    read: async (_profile, response) => {
+      if (attached !== null) return attached
+      response.destroy()
+      throw new CliError(
+        1,
+        `the relay refused the stream's ticket with status ${String(response.statusCode)}`,
+        {
+          remedy: 'Run the command again. A proxy in front of the coordinator has to pass TLS through.',
+        },
+      )
+    },
+  })
 }
 
 const buildRequest = (name: RouteName, [input = {}]: readonly RouteInput<RouteName>[]): OutgoingRequest => ({

@@ -46,9 +46,9 @@ export const mainProfilePath = (): string =>
   envValue('DROVER_PROFILE') ??
   join(envValue('XDG_CONFIG_HOME') ?? join(homeDir(), '.config'), 'drover', 'profile.json')
 
-const contextsFolder = (): string => `${mainProfilePath().replace(/\.json$/, '')}.contexts`
+const contextsFolder = (main = mainProfilePath()): string => `${main.replace(/\.json$/, '')}.contexts`
 
-export const contextPath = (name: string): string => join(contextsFolder(), `${name}.json`)
+export const contextPath = (name: string, main?: string): string => join(contextsFolder(main), `${name}.json`)
 
 /** Returns `base`, or `base-2` and so on if that is taken. */
 export const unusedName = (base: string, taken: readonly string[]): string => {
@@ -58,19 +58,19 @@ export const unusedName = (base: string, taken: readonly string[]): string => {
   }
 }
 
-const savedNames = (): readonly string[] =>
-  (existsSync(contextsFolder()) ? readdirSync(contextsFolder()) : [])
+const savedNames = (main: string): readonly string[] =>
+  (existsSync(contextsFolder(main)) ? readdirSync(contextsFolder(main)) : [])
     .filter((file) => file.endsWith('.json'))
     .map((file) => basename(file, '.json'))
     .filter(isContextName)
     .toSorted()
 
-export const listContexts = (): readonly Context[] => {
-  const [main, names] = [mainProfilePath(), savedNames()]
+export const listContexts = (main = mainProfilePath()): readonly Context[] => {
+  const names = savedNames(main)
   const hasMain = existsSync(main)
   const target = hasMain && lstatSync(main).isSymbolicLink() ? resolve(dirname(main), readlinkSync(main)) : ''
   const saved = names.map((name) => {
-    const path = contextPath(name)
+    const path = contextPath(name, main)
     return { name, path, isCurrent: resolve(path) === target }
   })
   if (!hasMain || saved.some(({ isCurrent }) => isCurrent)) return saved

@@ -1,6 +1,6 @@
-import { existsSync } from 'node:fs'
 import type { Command } from 'commander'
 import { ClusterNameSchema, type PlanResponse } from '@drover/protocol'
+import type { RolloutPlan } from '@drover/protocol/rollouts'
 import {
   type ApprovalOptions,
   executePlan,
@@ -13,14 +13,15 @@ import {
   YES_OPTION,
 } from '../actions/execute-plan.ts'
 import { executeRollout, showRolloutPlan } from '../actions/approve-rollout.ts'
-import { type FolderOptions, planSpecFolder } from '../actions/plan-spec-folder.ts'
+import { planSpecFolder } from '../actions/plan-spec-folder.ts'
+import { planTemplate } from '../actions/plan-template.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { readManifestFiles, specBodyOf } from '../input/read-manifests.ts'
 import { addRolloutOptions, hasRolloutOptions, type RolloutOptions } from '../input/rollout-options.ts'
 import { isFolder } from '../input/spec-folder.ts'
 import type { Io } from '../io.ts'
-import { readSpec } from '../input/read-spec.ts'
+import { readSpec, type SpecFile } from '../input/read-spec.ts'
 import { printResult } from '../output.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 
@@ -38,7 +39,7 @@ const UPGRADE_OPTION = [
 const CLUSTER_ARGUMENT = ['[cluster]', "use this cluster's approved spec again, to repair its hosts"] as const
 const FILE_OPTION = [
   '-f, --file <file>',
-  'the spec file, a folder of specs, or - for standard input',
+  'the spec file, a template, a folder of specs, or - for standard input',
 ] as const
 
 const usageError = (message: string, remedy: string): CliError => new CliError(2, message, { remedy })
@@ -76,40 +77,46 @@ const checkSpecSource = (
 
 type PlanOptions = PlanDetailOptions & SpecOptions & RolloutOptions & { readonly output: string }
 
-const namesFolder = <T extends PlanOptions>(options: T): options is T & FolderOptions =>
-  options.file !== undefined && isFolder(options.file)
+const checkOptions = (command: Command): void =>
+  checkSpecSource(command.name(), command.args[0], command.opts<PlanOptions>())
 
-const checkOptions = (command: Command): void => {
-  const [name, options] = [command.name(), command.opts<PlanOptions>()]
-  checkSpecSource(name, command.args[0], options)
-  const isRollout = namesFolder(options)
-  // A path that doesn't exist gets its own error when it is read.
-  const isMissing = options.file !== undefined && options.file !== '-' && !existsSync(options.file)
-  if (!isRollout && !isMissing && hasRolloutOptions(options))
-    throw usageError(
-      '--canary, --wave-size and --wave-wait need a folder of specs',
-      `Leave them out, or run drover ${name} -f DIR`,
-    )
-  if (isRollout && options.steps === true)
-    throw usageError(
-      '--steps shows one cluster, not a folder',
-      'For one of its specs: drover plan -f FILE --steps',
-    )
+/** A folder or a template becomes a rollout, and anything else one cluster's plan. */
+type Source = { readonly planRollout: () => Promise<RolloutPlan> } | { readonly spec: SpecFile | null }
+
+const readSource = async (io: Io, options: PlanOptions): Promise<Source> => {
+  const { file } = options
+  if (file === undefined) return { spec: null }
+  if (isFolder(file)) return { planRollout: () => planSpecFolder(io, { ...options, file }) }
+  const spec = await readSpec(io, file)
+  return spec.isTemplate ? { planRollout: () => planTemplate(io, spec, { ...options, file }) } : { spec }
 }
 
-const planFolder = async (io: Io, options: FolderOptions & PlanOptions): Promise<void> => {
-  const summary = await planSpecFolder(io, options)
+const checkedSource = async (io: Io, command: Command): Promise<Source> => {
+  const options = command.opts<PlanOptions>()
+  const source = await readSource(io, options)
+  if ('spec' in source && hasRolloutOptions(options))
+    throw usageError(
+      '--canary, --wave-size and --wave-wait need a folder of specs, or a template',
+      `Leave them out, or run drover ${command.name()} -f DIR`,
+    )
+  if ('planRollout' in source && options.steps === true)
+    throw usageError(
+      '--steps shows one cluster, not a folder or template',
+      'For one of its specs: drover plan -f FILE --steps',
+    )
+  return source
+}
+
+const printRolloutPlan = (io: Io, summary: RolloutPlan, { output }: PlanOptions): void => {
   showRolloutPlan(io, summary, summary)
-  if (!summary.quiet && options.output !== 'json')
-    io.out(`\nApprove it with: drover rollout approve ${summary.id}\n`)
+  if (!summary.quiet && output !== 'json') io.out(`\nApprove it with: drover rollout approve ${summary.id}\n`)
 }
 
 const DRY_RUN_NOTICE = '\nThis was a dry run: nothing was changed.\n'
 
 type ApplyOptions = PlanOptions & ApprovalOptions & { readonly dryRun?: true }
 
-const applyFolder = async (io: Io, options: FolderOptions & ApplyOptions): Promise<void> => {
-  const summary = await planSpecFolder(io, options)
+const applyRollout = async (io: Io, summary: RolloutPlan, options: ApplyOptions): Promise<void> => {
   if (options.dryRun !== true) return executeRollout(io, summary, options)
   showRolloutPlan(io, summary)
   io.out(DRY_RUN_NOTICE)
@@ -121,18 +128,18 @@ type PlanCall = {
 }
 
 /** Without a spec in the body, the coordinator plans the cluster's approved one. */
-const planCallOf = async (io: Io, { cluster: name = '', file }: SpecOptions): Promise<PlanCall> => {
-  if (file === undefined) return { params: { name }, body: {} }
-  const { text, cluster, folder } = await readSpec(io, file)
+const planCallOf = (spec: SpecFile | null, name = ''): PlanCall => {
+  if (spec === null) return { params: { name }, body: {} }
+  const { text, cluster, folder } = spec
   return { params: { name: cluster }, body: specBodyOf(text, readManifestFiles(text, folder)) }
 }
 
 const requestPlan = async (
   io: Io,
-  { upgrade, ...source }: SpecOptions,
+  { upgrade, cluster, spec }: SpecOptions & { readonly spec: SpecFile | null },
   isDryRun = false,
 ): Promise<PlanResponse> => {
-  const call = await planCallOf(io, source)
+  const call = planCallOf(spec, cluster)
   return io.client().call('cluster.forecast', {
     ...call,
     query: { ...(upgrade === undefined ? {} : { upgrade: 'yes' }), ...(isDryRun ? { dryRun: 'yes' } : {}) },
@@ -151,8 +158,9 @@ export const plan: CliCommand = (command, io) => {
     .addHelpText('after', '\nExample: drover plan -f home.yaml')
     .hook('preAction', checkOptions)
     .action(async (cluster: string | undefined, options: PlanOptions) => {
-      if (namesFolder(options)) return planFolder(io, options)
-      const response = await requestPlan(io, { ...options, cluster }, true)
+      const source = await checkedSource(io, command)
+      if ('planRollout' in source) return printRolloutPlan(io, await source.planRollout(), options)
+      const response = await requestPlan(io, { ...options, ...source, cluster }, true)
       printResult(io, response, renderPlan(response, { ...options, columns: io.columns }))
       throwOnPlanErrors(response)
       if (!response.quiet && options.output !== 'json')
@@ -179,8 +187,9 @@ export const apply: CliCommand = (command, io) => {
     )
     .hook('preAction', checkOptions)
     .action(async (cluster: string | undefined, options: ApplyOptions) => {
-      if (namesFolder(options)) return applyFolder(io, options)
-      const response = await requestPlan(io, { ...options, cluster }, options.dryRun)
+      const source = await checkedSource(io, command)
+      if ('planRollout' in source) return applyRollout(io, await source.planRollout(), options)
+      const response = await requestPlan(io, { ...options, ...source, cluster }, options.dryRun)
       if (options.dryRun !== true) return executePlan(io, response, options)
       showPlan(io, response, options)
       throwOnPlanErrors(response)

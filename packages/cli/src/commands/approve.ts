@@ -1,9 +1,12 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { PlanResponse } from '@drover/protocol'
+import type { LabelSelector } from '@drover/protocol/summary'
+import { admitHosts } from '../actions/admit-hosts.ts'
 import { approvePlan, printPlan } from '../actions/execute-plan.ts'
 import { CliError, nullIfNotFound } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, parsePlanId } from '../input/arguments.ts'
+import { selectorArgument } from '../input/labels.ts'
 import { printResult } from '../output.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
 import { readManifestFiles } from '../input/read-manifests.ts'
@@ -44,7 +47,26 @@ const fetchReviewedPlan = async (io: Io, id: string, file: string | undefined): 
   return plan
 }
 
-/** `drover approve PLAN` and `drover approve host NAME` */
+type Options = {
+  readonly wait?: boolean
+  readonly file?: string
+  readonly selector?: LabelSelector
+  readonly yes?: boolean
+}
+
+const approveHost = async (io: Io, name: string | undefined, options: Options): Promise<void> => {
+  const { wait, selector } = options
+  if (wait === true)
+    throw new CliError(2, "--wait only works with plans: approving a host doesn't start a run")
+  if (selector !== undefined && name !== undefined)
+    throw new CliError(2, 'name either a host or a selector, not both')
+  if (selector !== undefined) return admitHosts(io, selector, options)
+  if (name === undefined) throw new CliError(2, 'which host? drover approve host NAME')
+  const host = await io.client().call('host.approve', { params: { name: nameArgument(name) } })
+  printResult(io, host, `${host.name} is now ${host.state}\n`)
+}
+
+/** `drover approve PLAN` and `drover approve host NAME|-l SELECTOR` */
 export const approve: CliCommand = (command, io) => {
   command
     .description(
@@ -53,21 +75,22 @@ export const approve: CliCommand = (command, io) => {
     .argument('<plan>', 'ID of the plan, or the word host')
     .argument('[name]', 'name of the host')
     .option(...PLAN_SOURCE_OPTION)
+    .option(
+      '-l, --selector <selector>',
+      'admit all free hosts with these labels, such as role=shop',
+      selectorArgument,
+    )
+    .option('-y, --yes', 'admit the selected hosts without asking')
     .option('--wait', 'follow the run until it ends')
     .option(...VERBOSE_OPTION)
     .addHelpText(
       'after',
-      '\nExample: drover approve fc-abcdefghijklmnop --wait\n         drover approve host node-4',
+      '\nExample: drover approve fc-abcdefghijklmnop --wait\n         drover approve host node-4\n         drover approve host -l role=shop',
     )
-    .action(async (target: string, name: string | undefined, options: { wait?: boolean; file?: string }) => {
-      if (target === 'host') {
-        if (options.wait === true)
-          throw new CliError(2, "--wait only works with plans: approving a host doesn't start a run")
-        if (name === undefined) throw new CliError(2, 'which host? drover approve host NAME')
-        const host = await io.client().call('host.approve', { params: { name: nameArgument(name) } })
-        printResult(io, host, `${host.name} is now ${host.state}\n`)
-        return
-      }
+    .action(async (target: string, name: string | undefined, options: Options) => {
+      if (target === 'host' || target === 'hosts') return approveHost(io, name, options)
+      if (options.selector !== undefined)
+        throw new CliError(2, '--selector only works with hosts: drover approve host -l role=shop')
       parsePlanId(target)
       if (name !== undefined)
         throw new CliError(2, `unexpected argument ${JSON.stringify(name)}; use: drover approve ${target}`)

@@ -1,3 +1,4 @@
+import { pluralize } from '@drover/protocol/summary'
 import { approvePlan, printPlan, WAIT_OPTION } from '../actions/execute-plan.ts'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
@@ -43,6 +44,7 @@ const HELP = `
 What happens to each:
   cluster      k3s is uninstalled from all its hosts, and its data is deleted
   host         Drover forgets it; it must not be in a cluster
+  template     it creates no more clusters; those that it has created stay as they are
   token        it is revoked
   secret       its value is deleted; the cluster's spec must not use it
   artifact     it is removed from the coordinator's cache
@@ -51,37 +53,50 @@ What happens to each:
 Example: drover delete host node-4
          drover delete cluster home --confirm home`
 
-/** `drover delete cluster|host|token|secret|artifact|coordinator NAME` */
+/** `drover delete cluster|host|template|token|secret|artifact|coordinator NAME` */
 export const deleteResource: CliCommand = (command, io) => {
   command
     .alias('remove')
-    .description('delete a cluster, a host, a token, a secret, a cached file or a standby')
+    .description('delete a cluster, a host, a template, a token, a secret, a cached file or a standby')
     .addArgument(
-      nounArgument('what to delete', ['cluster', 'host', 'token', 'artifact', 'secret', 'coordinator']),
+      nounArgument('what to delete', [
+        'cluster',
+        'host',
+        'template',
+        'token',
+        'artifact',
+        'secret',
+        'coordinator',
+      ]),
     )
     .argument(
       '<name>',
-      'name of the cluster, host, secret or coordinator, ID of the token (drover get tokens), or name or SHA-256 of the file (drover get artifacts)',
+      'name of the cluster, host, template, secret or coordinator, ID of the token (drover get tokens), or name or SHA-256 of the file (drover get artifacts)',
     )
     .option('--confirm <name>', 'the name again, instead of typing it when asked')
-    .option('-y, --yes', 'delete a host without asking; a cluster needs --confirm')
+    .option('-y, --yes', 'delete a host or template without asking; a cluster needs --confirm')
     .option('--without <host...>', "a cluster's permanently lost hosts: nothing is changed on them", [])
     .option('--cluster <name>', "a secret's cluster, if several have one of this name", nameArgument)
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
     .addHelpText('after', HELP)
     .action(async (what: string, argument: string, options: Options) => {
-      if (what !== 'secret' && options.cluster !== undefined)
-        throw new CliError(2, '--cluster is only for a secret', { remedy: 'Leave it out.' })
+      checkOptions(what, options)
       if (what === 'cluster') return deleteCluster(io, nameArgument(argument), options)
-      if (options.without.length > 0 || options.wait === true)
-        throw new CliError(2, '--without and --wait are only for a cluster', { remedy: 'Leave them out.' })
       if (what === 'secret') return deleteSecret(io, argument, options)
       if (what === 'artifact') return removeArtifact(io, argument)
       if (what === 'coordinator') return forgetCoordinator(io, argument)
       const name = nameArgument(argument)
+      if (what === 'template') return deleteTemplate(io, name, options)
       return what === 'token' ? revokeToken(io, parseTokenId(name)) : removeHost(io, name, options)
     })
+}
+
+const checkOptions = (what: string, { cluster, without, wait }: Options): void => {
+  if (what !== 'secret' && cluster !== undefined)
+    throw new CliError(2, '--cluster is only for a secret', { remedy: 'Leave it out.' })
+  if (what !== 'cluster' && (without.length > 0 || wait === true))
+    throw new CliError(2, '--without and --wait are only for a cluster', { remedy: 'Leave them out.' })
 }
 
 const deleteCluster = async (io: Io, name: string, options: Options): Promise<void> => {
@@ -103,6 +118,17 @@ const removeHost = async (io: Io, name: string, { confirm, yes }: Options): Prom
     { name },
     `${name} has been removed. To remove the Drover agent as well, run this on the host: sudo sh /opt/drover/current/install.sh --uninstall\n`,
   )
+}
+
+const deleteTemplate = async (io: Io, name: string, { confirm, yes }: Options): Promise<void> => {
+  await confirmByTypingName(io, {
+    name,
+    warning: 'Its clusters stay as they are.',
+    given: confirm ?? (yes && name),
+  })
+  const template = await io.client().call('template.delete', { params: { name } })
+  const clusters = pluralize(template.counts.current + template.counts.behind, 'cluster')
+  printResult(io, template, `Deleted template ${name}. Its shared secrets stay, and so do ${clusters}.\n`)
 }
 
 /** Revokes a token. Hosts that already enrolled with it are unaffected. */

@@ -14,6 +14,7 @@ import { yamlText } from '../render/text/json-yaml.ts'
 import { fetchCluster, fetchClusterRun, fetchHostChecks, fetchPlan, fetchRun } from '../queries/resources.ts'
 import { describeRun } from '../render/runs/describe-run.ts'
 import { renderClusterStatus } from '../render/resources/status.ts'
+import { describeTemplate } from '../render/resources/templates.ts'
 import { type PlanDetailOptions, renderPlan, STEPS_OPTION } from '../actions/execute-plan.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
@@ -70,6 +71,10 @@ const KINDS = {
     const cluster = await fetchCluster(io, name)
     return { resource: cluster, text: () => clusterText(io, cluster) }
   },
+  template: async (io: Io, name: string) => {
+    const template = await io.client().call('template.read', { params: { name } })
+    return { resource: template, text: () => describeTemplate(template, io.now()) }
+  },
   plan: async (io: Io, id: string, { steps }: PlanDetailOptions) => {
     const plan = await fetchPlan(io, id)
     return { resource: plan, text: () => renderPlan(plan, { columns: io.columns, steps }) }
@@ -111,12 +116,14 @@ const clusterText = async (io: Io, cluster: ClusterResponse): Promise<string> =>
   ].join('')
 }
 
-/** `drover describe host|cluster|plan|run NAME` */
+/** `drover describe host|cluster|template|plan|run NAME` */
 export const describe: CliCommand = (command, io) => {
   command
-    .description('show everything Drover knows about a host, cluster, plan or run, and how old each fact is')
-    .addArgument(nounArgument('host, cluster, plan or run', Object.keys(KINDS)))
-    .argument('<name>', 'name of the host or cluster, or ID of the plan or run', nameArgument)
+    .description(
+      'show everything Drover knows about a host, cluster, template, plan or run, and how old each fact is',
+    )
+    .addArgument(nounArgument('host, cluster, template, plan or run', Object.keys(KINDS)))
+    .argument('<name>', 'name of the host, cluster or template, or ID of the plan or run', nameArgument)
     .option(...STEPS_OPTION)
     .addOption(
       new Option('-o, --output <format>', 'output format').choices(['text', 'json', 'yaml']).default('text'),

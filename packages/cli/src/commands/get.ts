@@ -1,15 +1,11 @@
 import { HEALTH_FILTERS } from '@drover/protocol'
-import {
-  formatList,
-  LABEL_SELECTOR_SYNTAX,
-  type LabelSelector,
-  parseLabelSelector,
-} from '@drover/protocol/summary'
+import { formatList } from '@drover/protocol/summary'
 import { type Command, Option } from 'commander'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument, snapshotArgument } from '../input/arguments.ts'
 import { nounArgument } from '../input/nouns.ts'
+import { selectorArgument } from '../input/labels.ts'
 import type { Io } from '../io.ts'
 import { fetchTopology, LISTS, printList } from '../lists/index.ts'
 import type { ListDefinition, ListQuery } from '../lists/list-definition.ts'
@@ -27,14 +23,6 @@ type Options = Pick<ListQuery, 'cluster' | 'selector' | 'health' | 'from' | 'sin
 }
 
 const KINDS = Object.keys(LISTS) as readonly Kind[]
-
-const selectorArgument = (text: string): LabelSelector => {
-  const selector = parseLabelSelector(text)
-  if ('matches' in selector) return selector
-  throw new CliError(2, `${JSON.stringify(selector.invalid)} isn't a label selector`, {
-    remedy: `Use ${LABEL_SELECTOR_SYNTAX}.`,
-  })
-}
 
 const printProbedPorts = async (io: Io, { cluster: name = '', from, output }: ListQuery): Promise<void> => {
   if (from === undefined)
@@ -127,6 +115,7 @@ Lists, also in the singular:
   events        what Drover did and noticed: the last 100, or all --since a time
   plans         the last 100 plans, including those that wait for approval
   runs          the executions of approved plans
+  templates     the templates, and how many of their clusters are behind
   addons        the add-ons, and whether they are ready
   tokens        API tokens and join tokens
   artifacts     the files in the coordinator's cache

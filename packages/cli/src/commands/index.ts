@@ -7,12 +7,17 @@ const list = (name: keyof typeof LISTS) => async (): Promise<CliCommand> => {
 }
 
 const SPEC: CommandEntry = {
-  summary: 'validate a spec, or print its JSON Schema',
+  summary: 'validate a spec, render a template, or print the JSON Schema',
   subcommands: {
     validate: {
       load: async () => (await import('./validate.ts')).validate,
       short: 'validate',
       summary: 'check a spec without a coordinator',
+    },
+    render: {
+      load: async () => (await import('./render.ts')).renderCommand,
+      short: 'render',
+      summary: 'print the specs that a template gives its hosts',
     },
     schema: {
       load: async () => (await import('./validate.ts')).schema,
@@ -23,7 +28,7 @@ const SPEC: CommandEntry = {
 }
 
 const HOST: CommandEntry = {
-  summary: 'add, label, drain, uncordon, reboot or replace hosts',
+  summary: 'add, label, drain, reboot, replace or ssh to hosts',
   subcommands: {
     list: { load: list('hosts'), summary: 'list the hosts' },
     add: {
@@ -65,6 +70,11 @@ const HOST: CommandEntry = {
       load: async () => (await import('./declare-off.ts')).declareOff,
       short: 'declare-off',
       summary: 'free the StatefulSet pods of a host that is off',
+    },
+    ssh: {
+      load: async () => (await import('./ssh.ts')).ssh,
+      short: 'ssh',
+      summary: 'log in to a host through the coordinator',
     },
     replace: {
       load: async () => (await import('./replace.ts')).replace,
@@ -220,7 +230,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
     },
     describe: {
       load: async () => (await import('./describe.ts')).describe,
-      summary: 'show one host, cluster, plan or run in detail',
+      summary: 'show one host, cluster, template, plan or run in detail',
     },
     logs: {
       load: async () => (await import('./logs.ts')).logs,
@@ -250,12 +260,12 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
     },
     approve: {
       load: async () => (await import('./approve.ts')).approve,
-      summary: 'approve a waiting plan or host',
+      summary: 'approve a waiting plan, or hosts',
     },
     discard: { load: async () => (await import('./discard.ts')).discard, summary: 'discard a waiting plan' },
     delete: {
       load: async () => (await import('./delete.ts')).deleteResource,
-      summary: 'delete a cluster, host, token, secret or cached file',
+      summary: 'delete a cluster, host, template, token, secret or file',
     },
     secret: {
       load: async () => (await import('./secret.ts')).secret,

@@ -5,6 +5,7 @@ import { createKeyPinner } from '../agent-updates/pin-release-key.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { parseDurationMinutes } from '../input/arguments.ts'
+import { parseLabels } from '../input/labels.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
 
@@ -41,15 +42,6 @@ const flagErrorText = (
   }
   return messages[String(flag)] ?? `--${String(flag)}: ${String(issue?.message)}`
 }
-
-const parseLabels = (pairs: readonly string[]): Record<string, string> =>
-  Object.fromEntries(
-    pairs.map((pair) => {
-      const at = pair.indexOf('=')
-      if (at < 1) throw new CliError(2, `${JSON.stringify(pair)} isn't a label: use key=value`)
-      return [pair.slice(0, at), pair.slice(at + 1)]
-    }),
-  )
 
 type HostOptions = {
   role: string

@@ -9,7 +9,7 @@ import {
   type KubernetesRole,
 } from '@drover/protocol/kubeconfig'
 import { formatDuration, isApiEndpoint } from '@drover/protocol/summary'
-import { CliError } from '../cli-error.ts'
+import { CliError, nullOnCliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { describeCheck, localNetworkLines } from '../direct/server-link.ts'
 import { failoverLines, mergeWithFailover, usesFailover } from '../direct/set-up-failover.ts'
@@ -141,11 +141,17 @@ const fetchPersonal = async (io: Io, cluster: string, options: Options): Promise
 }
 
 /**
- * Warns if the kubeconfig's only address is that of an offline server. A failed lookup is ignored, because
- * the kubeconfig is still valid.
+ * Warns if a plain kubeconfig's only address may not work: it is that of an offline server, or the cluster
+ * needs the relay. A failed lookup is ignored, because the kubeconfig is still valid.
  */
-const warnIfServerOffline = async (io: Io, name: string, options: Options): Promise<void> => {
+const warnAboutAddress = async (io: Io, name: string, options: Options): Promise<void> => {
   const cluster = await fetchCluster(io, name).catch(() => null)
+  if (cluster?.spec?.relay === true)
+    io.err(
+      sanitizeText(
+        `this kubeconfig doesn't use the relay; for one that does, run ${renewCommand(name, options)}\n`,
+      ),
+    )
   const servers = cluster?.members.filter((member) => member.role === 'server') ?? []
   const offline = servers.find(
     (server) => !server.online && cluster !== null && isApiEndpoint(cluster, server),
@@ -182,15 +188,28 @@ const storeWithFailover = async (
     {
       remedy: [
         ...localNetworkLines(servers),
-        `Open TCP port 6443 to it, or give Drover an ssh login for each server with drover add host root@HOST. For a plain kubeconfig: drover kubeconfig ${name} --merge --no-failover`,
+        `Open TCP port 6443 to it, or give Drover an ssh login for each server with drover add host root@HOST. For a cluster behind NAT, add relay: true to its spec. For a plain kubeconfig: drover kubeconfig ${name} --merge --no-failover`,
       ].join('\n'),
     },
   )
 }
 
-/** A merge keeps the failover that a kubeconfig has, because its contexts share one address. */
-const wantsFailover = (io: Io, cluster: string, { failover, merge, server, to }: Options): boolean =>
-  failover ?? (merge === true && server === undefined && usesFailover(io.profile(), cluster, to))
+const allowsRelay = async (io: Io, name: string): Promise<boolean> =>
+  (await fetchCluster(io, name).catch(nullOnCliError))?.spec?.relay === true
+
+/**
+ * A merge keeps the failover that a kubeconfig has, because its contexts share one address. A cluster with
+ * the relay gets it too, because only the forwarder can use that.
+ */
+const wantsFailover = async (
+  io: Io,
+  cluster: string,
+  { failover, merge, server, to }: Options,
+): Promise<boolean> =>
+  failover ??
+  (merge === true &&
+    server === undefined &&
+    (usesFailover(io.profile(), cluster, to) || (await allowsRelay(io, cluster))))
 
 /** Merges or saves the kubeconfig as the options say. Returns null if it is to be printed. */
 const store = async (
@@ -199,7 +218,7 @@ const store = async (
   options: Options,
 ): Promise<Stored | null> => {
   const [{ name, text }, { merge, to }] = [kubeconfig, options]
-  if (wantsFailover(io, name, options)) return storeWithFailover(io, kubeconfig, options)
+  if (await wantsFailover(io, name, options)) return storeWithFailover(io, kubeconfig, options)
   if (merge === true) return mergeKubeconfig(text, to === undefined ? {} : { path: to })
   return to === undefined ? null : saveKubeconfig(text, to)
 }
@@ -225,7 +244,7 @@ const getKubeconfig = async (io: Io, cluster: string, options: Options): Promise
   }
   const { lines = [] } = stored ?? {}
   for (const note of [...lines, ...notes]) io.err(sanitizeText(`${note}\n`))
-  if (options.server === undefined && lines.length === 0) await warnIfServerOffline(io, cluster, options)
+  if (options.server === undefined && lines.length === 0) await warnAboutAddress(io, cluster, options)
 }
 
 const run = async (io: Io, cluster: string, options: Options & ListOptions): Promise<void> => {
@@ -256,7 +275,7 @@ export const kubeconfig: CliCommand = (command, io) => {
     .addOption(
       new Option(
         '--failover',
-        'merge a context that switches to another server if one fails; it needs drover',
+        'merge a context that switches to another server if one fails, and can use the relay; it needs drover',
       ).conflicts('server'),
     )
     .option('--no-failover', 'with --merge, replace such a context with a plain one')

@@ -1,4 +1,5 @@
-import { addApprovalOptions, type ApprovalOptions } from '../actions/execute-plan.ts'
+import { addApprovalOptions } from '../actions/execute-plan.ts'
+import type { BoxOptions } from '../actions/replace-box.ts'
 import { nounArgument } from '../input/nouns.ts'
 import { type CliCommand, isTopLevel } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
@@ -17,11 +18,13 @@ export const replace: CliCommand = (command, io) => {
       'the host that takes its place, or the ssh login of a new machine',
       parseReplacement,
     )
+    .option('--no-restore', "for a template's box: start with an empty cluster instead of its newest backup")
+    .option('--confirm <name>', "with --no-restore, the cluster's name, instead of typing it when asked")
   addApprovalOptions(addSshOptions(command))
     .addHelpText('after', '\nExample: drover replace host node-2 --with root@10.0.0.14')
     .action(async () => {
       const name = command.processedArgs.at(-1) as string
-      const options = command.opts<ApprovalOptions & SshOptions & { readonly with?: string }>()
+      const options = command.opts<BoxOptions & SshOptions & { readonly with?: string }>()
       const commandLine = commandLineOf(command, ['replace', 'host', name])
       const enrol = (login: string): Promise<string> =>
         withSession(io, { options, commandLine }, (session) =>

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander'
 import { formatNameList } from '@drover/protocol'
 import { SecretNameSchema, secretReference, type SetSecretResponse } from '@drover/protocol/secrets'
-import { setNamedSecret } from '../actions/set-named-secret.ts'
+import { requireSecretValue, setNamedSecret } from '../actions/set-named-secret.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
@@ -17,9 +17,10 @@ A spec refers to it as "\${secret:NAME}".
 
 Examples:
   drover secret set registry-password
-  drover secret set tls-key --cluster home --from-file tls.key`
+  drover secret set tls-key --cluster home --from-file tls.key
+  drover secret set registry-password --template shops`
 
-type ClusterOption = { readonly cluster?: string }
+type ClusterOption = { readonly cluster?: string; readonly template?: string }
 
 /** The error doesn't repeat the argument, which may be a value. */
 const checkName = (name: string, extra: readonly string[]): void => {
@@ -60,6 +61,29 @@ const nextStepOf = (secret: SetSecretResponse): string => {
   return `${note}Refer to the secret as "${secretReference(name)}" in the spec, and apply that.\n`
 }
 
+const templateOption = (): Option =>
+  new Option('--template <name>', "the template whose clusters share it; a cluster's own value comes first")
+    .argParser(nameArgument)
+    .conflicts('cluster')
+
+const setSharedSecret = async (
+  io: Io,
+  { template, name, value }: Record<'template' | 'name' | 'value', string>,
+): Promise<void> => {
+  requireSecretValue(name, value)
+  const secret = await io
+    .client()
+    .call('template.set-secret', { params: { name: template, secret: name }, body: { value } })
+  const outcome = secret.changed
+    ? `Stored the secret ${name} of template ${template} as revision ${String(secret.revision)}.`
+    : `The secret ${name} of template ${template} already has this value.`
+  const next =
+    secret.approvedRevision === null
+      ? `Refer to it as "${secretReference(name)}" in the template, and apply that.\n`
+      : 'Its clusters still have the earlier value. To roll out the new one, apply the template again.\n'
+  printResult(io, secret, `${outcome}\n${secret.approvedRevision === secret.revision ? '' : next}`)
+}
+
 const clusterOption = (): Option =>
   new Option('--cluster <name>', "the secret's cluster; optional if there is only one").argParser(
     nameArgument,
@@ -72,11 +96,15 @@ const setCommand = (group: Command, io: Io): void =>
     .argument('<name>', 'name of the secret')
     .allowExcessArguments()
     .addOption(clusterOption())
+    .addOption(templateOption())
     .option('--from-file <file>', 'read the value from this file')
     .option('--keep-newline', 'keep the line break at the end of a one-line value')
     .addHelpText('after', SET_HELP)
     .action(async (name: string, options: ClusterOption & ValueOptions, { args }: Command) => {
       checkName(name, args.slice(1))
+      const { template } = options
+      if (template !== undefined)
+        return setSharedSecret(io, { template, name, value: await readSecretValue(io, name, options) })
       const cluster = options.cluster ?? (await chooseClusterToSet(io, name))
       const secret = await setNamedSecret(io, {
         cluster,
@@ -95,6 +123,18 @@ export const deleteSecret = async (io: Io, name: string, options: ClusterOption)
   const owners = (await io.client().call('secret.list')).filter((one) => one.name === name)
   if (owners.length === 0)
     throw new CliError(1, `there is no secret called ${name}`, { remedy: 'To list them: drover get secrets' })
+  const isOnlyOwner = owners.length === 1 && options.cluster === undefined
+  const template = options.template ?? (isOnlyOwner ? owners[0]?.template : undefined)
+  if (template !== undefined) {
+    const shared = await io
+      .client()
+      .call('template.delete-secret', { params: { name: template, secret: name } })
+    return printResult(io, shared, `Deleted the secret ${name} of template ${template}.\n`)
+  }
+  if (options.cluster === undefined && owners.some((one) => one.template !== undefined))
+    throw new CliError(2, `several clusters or templates have a secret called ${name}`, {
+      remedy: `Run drover secret delete ${name} with --cluster NAME or --template NAME`,
+    })
   const clusters = owners.map((one) => one.cluster)
   const cluster = options.cluster ?? onlyCluster(clusters, `drover secret delete ${name}`)
   const secret = await io.client().call('secret.delete', { params: { name: cluster, secret: name } })
@@ -119,6 +159,7 @@ export const secret: CliCommand = (group, io) => {
     .description("delete a secret that its cluster's spec doesn't use")
     .argument('<name>', 'name of the secret')
     .addOption(clusterOption())
+    .addOption(templateOption())
     .addHelpText('after', '\nExample: drover secret delete registry-password')
     .action((name: string, options: ClusterOption) => deleteSecret(io, name, options))
 }

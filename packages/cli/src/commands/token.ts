@@ -19,6 +19,7 @@ type TokenOptions = {
   readonly name?: string
   readonly for?: string
   readonly cluster?: string
+  readonly ssh?: true
 }
 type Options = TokenOptions & { readonly output: 'text' | 'json' }
 
@@ -33,6 +34,7 @@ export const token: CliCommand = (command, io) => {
     .option('--name <name>', 'its owner, shown in lists and events (default: yours)')
     .option('--for <time>', 'how long it works: 12h, 30d, up to 365d (default: 30d, or as long as your own)')
     .option('--cluster <name>', 'only for this cluster and its hosts', nameArgument)
+    .option('--ssh', 'it may also reach hosts with ssh through the relay, which no role allows')
     .addHelpText(
       'after',
       '\nExample: drover token create --role viewer --name anna --for 30d\nRevoke a token with drover delete token ID.',
@@ -62,12 +64,13 @@ const createToken = async (io: Io, requested: TokenOptions, output: Options['out
   )
 }
 
-const bodyOf = ({ role, name, cluster, ...requested }: TokenOptions): ApiTokenBody => {
+const bodyOf = ({ role, name, cluster, ssh, ...requested }: TokenOptions): ApiTokenBody => {
   if (role === undefined) throw new CliError(2, `which role? Add --role ${API_ROLES.join(', ')}`)
   const body = ApiTokenBodySchema.safeParse({
     role,
     ...(name === undefined ? {} : { name }),
     ...(cluster === undefined ? {} : { cluster }),
+    ssh,
     ...(requested.for === undefined ? {} : { forMinutes: parseDurationMinutes(requested.for) }),
   })
   if (body.success) return body.data

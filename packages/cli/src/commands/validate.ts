@@ -8,12 +8,20 @@ import { isFolder } from '../input/spec-folder.ts'
 import { printFormatted, printResult } from '../output.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
 
-const resultLines = ({ file, valid, cluster, errors, remarks }: SpecValidation): readonly string[] => {
+const resultLines = ({
+  file,
+  valid,
+  cluster,
+  template,
+  errors,
+  remarks,
+}: SpecValidation): readonly string[] => {
   const name = file === '-' ? '<stdin>' : file
+  const subject = template ? `template ${template}` : `the spec of cluster ${cluster ?? ''}`
   return [
     ...errors.map((error) => specErrorLine(name, error)),
     ...remarks.map(({ level, message }) => `${name}: ${level}: ${message}`),
-    ...(valid ? [`${name}: the spec of cluster ${cluster ?? ''} is valid`] : []),
+    ...(valid ? [`${name}: ${subject} is valid`] : []),
   ]
 }
 
@@ -49,7 +57,7 @@ type Options = { readonly file: readonly string[] }
 /** `drover validate -f FILE…` */
 export const validate: CliCommand = (command, io) => {
   command
-    .description('check specs and their manifest files, without a coordinator')
+    .description('check specs, templates and their manifest files, without a coordinator')
     .argument('[files...]', 'the same as --file')
     .option('-f, --file <files...>', 'the spec files or folders of specs, or - for standard input', [])
     .addHelpText('after', '\nExample: drover validate -f home.yaml')

@@ -42,6 +42,7 @@ describe('completion', () => {
       'plans',
       'runs',
       'rollouts',
+      'templates',
       'addons',
       'secrets',
       'tokens',

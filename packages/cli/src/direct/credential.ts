@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import { basename } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { shellLine } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { addressOf, urlOf } from '../client/urls.ts'
@@ -14,6 +15,7 @@ import {
   ownCommand,
   readAccess,
 } from './kubectl-access.ts'
+import { refreshFromCoordinator } from './relay-route.ts'
 import {
   checkServers,
   createServerLink,
@@ -31,6 +33,16 @@ const NOTICE_AFTER_MS = 3_000
 export const checkThroughPort = (port: number, trust: Trust): Promise<ServerCheck> => {
   const link = createServerLink({ name: '', urls: [urlOf('127.0.0.1', port)] }, trust, FORWARDER_TIMEOUT_MS)
   return link.check().finally(link.close)
+}
+
+/** If the relay fails, another box may have taken the server's place, so the coordinator is asked. */
+const checkForwarder = async (folder: string, port: number, trust: Trust): Promise<ServerCheck> => {
+  const check = await checkThroughPort(port, trust)
+  const servers = readKnownServers(folder)
+  if (check.is !== 'unreachable' || servers.every(({ relayFolder }) => relayFolder === undefined))
+    return check
+  await refreshFromCoordinator(folder)
+  return isDeepStrictEqual(readKnownServers(folder), servers) ? check : checkThroughPort(port, trust)
 }
 
 /** Returns false if nothing listens on the port in time. */
@@ -102,7 +114,7 @@ export const printCredential = async (io: Io, folder: string, name: string): Pro
     throw new CliError(1, `Drover's forwarder for ${cluster} didn't start`, {
       remedy: `If this machine is busy, run the command again. To see why it fails: ${shellLine(['drover', '__forward', folder])}`,
     })
-  const check = await checkThroughPort(access.port, { ca: access.ca, cert: user.cert, key: user.key })
+  const check = await checkForwarder(folder, access.port, { ca: access.ca, cert: user.cert, key: user.key })
   if (check.is === 'unreachable') throw await explainFailure(folder, access, user)
   clearTimeout(notice)
   if (check.is === 'unauthorized')

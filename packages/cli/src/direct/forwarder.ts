@@ -5,6 +5,7 @@ import { urlOf } from '../client/urls.ts'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
 import { API_PORT, ignoringFileErrors, readKnownServers, readMembers, saveMembers } from './known-fleet.ts'
 import { readAccess, removeLeases, trustOf, writeLeases } from './kubectl-access.ts'
+import { refreshFromCoordinator } from './relay-route.ts'
 import { createServerLink, type ServerLink } from './server-link.ts'
 import { createServerPool } from './server-pool.ts'
 
@@ -26,6 +27,8 @@ const NodeListSchema = z.object({
 
 /** Learns the servers from the cluster itself, so that a replaced one is found without the coordinator. */
 const refreshServers = async (folder: string, link: ServerLink): Promise<void> => {
+  // The relay takes the names of hosts, which only the coordinator knows.
+  if (link.via() === 'relay') return refreshFromCoordinator(folder)
   const response = await link.get(`/api/v1/nodes?labelSelector=${SERVER_LABEL}`).catch(() => null)
   const { items = [] } = NodeListSchema.safeParse(tryParseJson(response?.body ?? '')).data ?? {}
   const known = readMembers(folder)
@@ -37,7 +40,7 @@ const refreshServers = async (folder: string, link: ServerLink): Promise<void> =
         .map(({ address }) => urlOf(address, API_PORT))
         .filter((url) => URL.canParse(url))
       const same = known.find((one) => one.isServer && urls.includes(one.urls[0] ?? ''))
-      return same ?? (urls.length === 0 ? [] : { name, isServer: true, urls })
+      return same ?? (urls.length === 0 ? [] : { name, isServer: true, urls, relay: known[0]?.relay })
     })
   if (servers.length > 0) saveMembers(folder, [...servers, ...known.filter(({ isServer }) => !isServer)])
 }

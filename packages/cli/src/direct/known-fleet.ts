@@ -30,11 +30,21 @@ const KnownHostsSchema = z.array(
 export type KnownHost = z.infer<typeof KnownHostsSchema>[number]
 
 const MembersSchema = z.array(
-  z.object({ name: z.string(), isServer: z.boolean(), urls: z.array(z.url()).min(1) }),
+  z.object({
+    name: z.string(),
+    isServer: z.boolean(),
+    urls: z.array(z.url()).min(1),
+    /** Set if the cluster's spec allows the relay. */
+    relay: z.literal(true).optional(),
+  }),
 )
 /** `urls` are those at which the member has, or would have, the Kubernetes API. */
 export type KnownMember = z.infer<typeof MembersSchema>[number]
-export type KnownServer = Pick<KnownMember, 'name' | 'urls'> & { readonly ssh?: KnownHost['ssh'] | undefined }
+export type KnownServer = Pick<KnownMember, 'name' | 'urls'> & {
+  readonly ssh?: KnownHost['ssh'] | undefined
+  /** The cluster's folder, if the server may be reached through the relay. */
+  readonly relayFolder?: string
+}
 
 export const knownRoot = (): string => resolve(dirname(mainProfilePath()), 'known')
 
@@ -137,11 +147,12 @@ const followMovedHosts = (
     )
 }
 
-export const rememberCluster = (fleet: string, { name, members }: ClusterResponse): void => {
+export const rememberCluster = (fleet: string, { name, members, spec }: ClusterResponse): void => {
   const all = members.map(({ host, role, ip, externalIps = [] }) => ({
     name: host,
     isServer: role === 'server',
     urls: [ip, ...externalIps].map((address) => urlOf(address, API_PORT)),
+    ...(spec?.relay === true ? { relay: true as const } : {}),
   }))
   const agents = all.filter(({ isServer }) => !isServer).slice(0, MAX_AGENTS)
   const folder = clusterFolderOf(fleet, name)
@@ -157,7 +168,7 @@ export const readKnownServers = (folder: string): readonly KnownServer[] => {
   const hosts = readKnownHosts(dirname(dirname(folder)))
   return readMembers(folder)
     .filter(({ isServer }) => isServer)
-    .map(({ name, urls }) => {
+    .map(({ name, urls, relay }) => {
       const host =
         hosts.find((one) => one.name === name) ??
         hosts.findLast(({ addresses }) => addresses.some((ip) => urlOf(ip, API_PORT) === urls[0]))
@@ -166,6 +177,7 @@ export const readKnownServers = (folder: string): readonly KnownServer[] => {
         name,
         urls: [...new Set([...urls, ...viaSsh])].filter((url) => URL.canParse(url)),
         ssh: host?.ssh,
+        ...(relay && { relayFolder: folder }),
       }
     })
 }

@@ -3,23 +3,31 @@ import { connect, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createTcpDialer } from '@drover/protocol/node'
+import { CliError } from '../cli-error.ts'
 import { addressOf, urlOf } from '../client/urls.ts'
 import { LOCAL_NETWORK_ADVICE, mayLackLocalNetwork } from '../local-network.ts'
 import { createSshClient } from '../ssh/ssh-client.ts'
 import { ForwardingRefusedError } from '../ssh/ssh-errors.ts'
 import { API_PORT, type KnownServer } from './known-fleet.ts'
+import { listenAndRelay } from './relay-route.ts'
 
 /** The cluster's CA and a client certificate with its key, as PEM. */
 export type Trust = { readonly ca: string; readonly cert: string; readonly key: string }
 
+/** `url` is a loopback port unless the route is direct. */
+type Route = { readonly url: string; readonly via: 'direct' | 'ssh' | 'relay' }
+
 /** `unauthorized`: the API answers, and doesn't accept the certificate, so its readiness is unknown. */
 export type ServerCheck =
-  | { readonly is: 'ready' | 'not-ready' | 'unauthorized'; readonly url: string; readonly isTunnel: boolean }
+  | ({ readonly is: 'ready' | 'not-ready' | 'unauthorized' } & Route)
   | { readonly is: 'unreachable'; readonly reason: string }
 
 type Response = { readonly status: number; readonly body: string }
 
-/** The way to one server's API, directly or through ssh. It is searched again after each failure. */
+/**
+ * The way to one server's API, directly, through ssh or through the relay. It is searched again after each
+ * failure.
+ */
 export type ServerLink = {
   readonly name: string
   /** Asks `/readyz`. Concurrent calls share one request. */
@@ -27,7 +35,8 @@ export type ServerLink = {
   /** How long a check may take before it counts as late. */
   readonly patienceMs: () => number
   readonly get: (path: string) => Promise<Response>
-  readonly hasRoute: () => boolean
+  /** The kind of route that worked last, if there is one. */
+  readonly via: () => Route['via'] | null
   /** Opens a TCP connection on the route that worked last, if there is one. */
   readonly open: () => Socket | null
   /** A kernel accepts connections however busy its machine is, so false means that the server is gone. */
@@ -39,6 +48,10 @@ const TIMEOUT_MS = 5_000
 const SSH_TIMEOUT_MS = 12_000
 /** Direct addresses get this long before ssh is tried too. */
 const SSH_AFTER_MS = 700
+/** The relay needs the coordinator, so ssh gets this long too. */
+const RELAY_AFTER_SSH_MS = 2_000
+/** The host has to connect to the coordinator before a request through the relay can begin. */
+const RELAY_TIMEOUT_MS = 12_000
 /** Just over the time after which a lost SYN is repeated. */
 const dialBriefly = createTcpDialer({ from: null, withinMs: 1_200 })
 
@@ -52,7 +65,11 @@ export const hedge = <T>(first: Promise<T>, fallback: () => Promise<T>, delayMs:
   return Promise.any([first, isNeeded.then((yes) => (yes ? fallback() : first))])
 }
 
+/** Every route has failed. The cause is the failure of those before the relay. */
+class RelayError extends Error {}
+
 const reasonOf = (error: unknown): string => {
+  if (error instanceof RelayError) return `${reasonOf(error.cause)}; through the relay: ${error.message}`
   if (error instanceof AggregateError) {
     const isRefused = error.errors.some((one) => one instanceof ForwardingRefusedError)
     return `${reasonOf(error.errors[0])}${isRefused ? ', and sshd refuses a tunnel (AllowTcpForwarding)' : ''}`
@@ -64,10 +81,13 @@ const reasonOf = (error: unknown): string => {
   return { ECONNREFUSED: 'connection refused', EHOSTUNREACH: 'no route to host' }[code] ?? message
 }
 
-type Route = { readonly url: string; readonly isTunnel: boolean }
+const throwRelayError = ({ errors: [cause, error] }: AggregateError): never => {
+  const remedy = error instanceof CliError && error.remedy !== '' ? `. ${error.remedy}` : ''
+  throw new RelayError(`${reasonOf(error)}${remedy}`, { cause })
+}
 
 /** One search for a route, and the connections on it. */
-const openRoute = ({ urls, ssh }: KnownServer, trust: Trust | null, timeoutMs: number) => {
+const openRoute = ({ name, urls, ssh, relayFolder }: KnownServer, trust: Trust | null, timeoutMs: number) => {
   // Every k3s server's certificate has the name `kubernetes`, whichever address leads to it.
   const tls = {
     ...trust,
@@ -77,17 +97,19 @@ const openRoute = ({ urls, ssh }: KnownServer, trust: Trust | null, timeoutMs: n
   }
   const agent = new Agent({ ...tls, keepAlive: true, timeout: 30_000 })
   const tunnel = new AbortController()
-  const get = (url: string): Promise<Response> =>
+  const relay = new AbortController()
+  const get = ({ url, via }: Route, path: string): Promise<Response> =>
     new Promise((resolve, reject) => {
-      request(url, { agent, signal: AbortSignal.timeout(timeoutMs) }, (response) => {
+      const signal = AbortSignal.timeout(via === 'relay' ? RELAY_TIMEOUT_MS : timeoutMs)
+      request(`${url}${path}`, { agent, signal }, (response) => {
         text(response).then((body) => resolve({ status: response.statusCode ?? 0, body }), reject)
       })
         .on('error', reject)
         .end()
     })
   // Unlike `/readyz`, `/ping` doesn't wait for etcd.
-  const verify = (url: string, isTunnel = false): Promise<Route> =>
-    get(`${url}/ping`).then(() => ({ url, isTunnel }))
+  const verify = (url: string, via: Route['via']): Promise<Route> =>
+    get({ url, via }, '/ping').then(() => ({ url, via }))
   const throughSsh = async (): Promise<Route> => {
     if (ssh === undefined || tunnel.signal.aborted) throw new Error('there is no ssh login')
     const client = createSshClient(['-o', 'BatchMode=yes', '-o', 'ConnectTimeout=5'], false)
@@ -95,15 +117,29 @@ const openRoute = ({ urls, ssh }: KnownServer, trust: Trust | null, timeoutMs: n
     const timer = setTimeout(client.close, SSH_TIMEOUT_MS).unref()
     const connection = await client.connect(ssh, () => undefined).finally(() => clearTimeout(timer))
     return connection.forward(`127.0.0.1:${String(API_PORT)}`, (port) =>
-      verify(urlOf('127.0.0.1', port), true),
+      verify(urlOf('127.0.0.1', port), 'ssh'),
     )
   }
-  const found = hedge(Promise.any(urls.map((url) => verify(url))), throughSsh, SSH_AFTER_MS).then((route) => {
-    if (!route.isTunnel) tunnel.abort()
+  const throughRelay = async (folder: string): Promise<Route> => {
+    const { port, lastError } = await listenAndRelay(folder, name, relay.signal)
+    return verify(urlOf('127.0.0.1', port), 'relay').catch((error: unknown) => {
+      throw lastError() ?? error
+    })
+  }
+  const direct = hedge(Promise.any(urls.map((url) => verify(url, 'direct'))), throughSsh, SSH_AFTER_MS)
+  const relayAfterMs = SSH_AFTER_MS + (ssh === undefined ? 0 : RELAY_AFTER_SSH_MS)
+  const any =
+    relayFolder === undefined || trust === null
+      ? direct
+      : hedge(direct, () => throughRelay(relayFolder), relayAfterMs).catch(throwRelayError)
+  const found = any.then((route) => {
+    if (route.via !== 'ssh') tunnel.abort()
+    if (route.via !== 'relay') relay.abort()
     return route
   })
   const close = (): void => {
     tunnel.abort()
+    relay.abort()
     agent.destroy()
   }
   return { found, get, close }
@@ -132,13 +168,13 @@ export const createServerLink = (
     const current = (opened ??= openRoute(server, trust, timeoutMs))
     const found = await current.found
     const began = performance.now()
-    const response = await current.get(`${found.url}${path}`)
+    const response = await current.get(found, path)
     ;[route, lastMs] = [found, performance.now() - began]
     return { ...response, ...found }
   }
   const check = (): Promise<ServerCheck> =>
     get('/readyz').then(
-      ({ status, url, isTunnel }) => ({ is: stateOf(status), url, isTunnel }),
+      ({ status, url, via }) => ({ is: stateOf(status), url, via }),
       (error: unknown) => {
         close()
         return { is: 'unreachable', reason: reasonOf(error) }
@@ -149,7 +185,7 @@ export const createServerLink = (
     check: () => (checking ??= check().finally(() => (checking = null))),
     patienceMs: () => 300 + Math.min(2 * lastMs, 700),
     get,
-    hasRoute: () => route !== null,
+    via: () => route?.via ?? null,
     open: () => {
       if (route === null) return null
       const { ip: host, port } = addressOf(route.url)
@@ -178,7 +214,7 @@ export const checkServers = (
 export const describeCheck = (check: ServerCheck): string => {
   if (check.is === 'unreachable') return `unreachable: ${check.reason}`
   const state = { ready: 'ready', 'not-ready': 'not ready', unauthorized: 'answers' }[check.is]
-  return `${state}${check.isTunnel ? ', through ssh' : ''}`
+  return `${state}${{ direct: '', ssh: ', through ssh', relay: ', through the relay' }[check.via]}`
 }
 
 /** Returns the line about macOS's Local Network permission, if it can be why a server is unreachable. */

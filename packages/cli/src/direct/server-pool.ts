@@ -12,6 +12,8 @@ export type ServerPool = {
 }
 
 const CHECK_INTERVAL_MS = 500
+/** The server's link may be metered. */
+const RELAY_CHECK_INTERVAL_MS = 5_000
 /** A server that accepts connections may just be busy, and closing them ends `exec` and `port-forward`. */
 const MAX_UNREADY_MS = 5_000
 
@@ -31,7 +33,7 @@ const chooseServer = async (
   try {
     return await hedge(firstUsable(first), () => firstUsable(others), last?.patienceMs() ?? 0)
   } catch {
-    return links.find((link) => link.hasRoute()) ?? null
+    return links.find((link) => link.via() !== null) ?? null
   }
 }
 
@@ -54,7 +56,10 @@ const watchServer = async (
   const check = async (): Promise<void> => {
     if (isUsable(await link.check())) readyAt = performance.now()
   }
-  for (await delay(CHECK_INTERVAL_MS); sockets.size > 0; await delay(CHECK_INTERVAL_MS)) {
+  const pause = (): Promise<void> =>
+    delay(link.via() === 'relay' ? RELAY_CHECK_INTERVAL_MS : CHECK_INTERVAL_MS)
+  for (await pause(); sockets.size > 0; await pause()) {
+    if (others().length === 0) continue
     const before = readyAt
     await Promise.race([check(), delay(link.patienceMs())])
     // If no other server answers either, the fault is probably in this machine's own network.

@@ -18,6 +18,7 @@ import {
   rememberCluster,
 } from './known-fleet.ts'
 import { EXEC_API_VERSION, type KubectlAccess, ownCommand, readAccess, saveAccess } from './kubectl-access.ts'
+import { saveRelayLogin } from './relay-route.ts'
 import {
   type CheckedServer,
   checkServers,
@@ -88,13 +89,15 @@ const saveUser = async (
   return isUsable ? saved : save(await choosePort())
 }
 
+const isRelayed = ({ check }: CheckedServer): boolean => check.is !== 'unreachable' && check.via === 'relay'
+
 /** These contexts need neither Drover nor the coordinator. */
 const serverKubeconfigOf = (
   { clusters, users }: NewEntries,
   name: string,
   { check, urls }: CheckedServer,
 ) => {
-  const server = check.is === 'unreachable' || check.isTunnel ? urls[0] : check.url
+  const server = check.is === 'unreachable' || check.via !== 'direct' ? urls[0] : check.url
   const cluster = { ...clusters.settings, server, 'tls-server-name': 'kubernetes' }
   return kubeconfigOf({ cluster: name, user: name }, cluster, users.settings)
 }
@@ -122,6 +125,7 @@ export const mergeWithFailover = async ({
     key: decode(users.settings['client-key-data']),
   }
   rememberCluster(fleet, cluster)
+  saveRelayLogin(folder)
   const servers = await checkServers(readKnownServers(folder), trust)
   if (servers.every(({ check }) => check.is === 'unreachable')) return { servers, merged: null }
   const { port, plugin } = await saveUser(folder, fileNameOf(users.name), { ...trust, renew })
@@ -134,7 +138,7 @@ export const mergeWithFailover = async ({
   }
   const names = { cluster: clusters.name, user: users.name }
   const merged = mergeKubeconfig(kubeconfigOf(names, { ...clusters.settings, server }, { exec }), target)
-  for (const one of servers)
+  for (const one of servers.filter((server) => !isRelayed(server)))
     mergeKubeconfig(serverKubeconfigOf(entries, `${merged.context}/${one.name}`, one), {
       ...target,
       useContext: false,
@@ -150,7 +154,9 @@ export const usesFailover = (profile: Profile, cluster: string, path: string | u
 
 /** Says which servers the context can use, and why not the others. */
 export const failoverLines = (context: string, servers: readonly CheckedServer[]): readonly string[] => [
-  `That context switches to another server if one fails. Each server also has its own, such as ${context}/${servers.at(-1)?.name ?? ''}.`,
+  servers.some(isRelayed)
+    ? "That context goes through the coordinator's relay while this machine has no direct route. It needs your Drover login."
+    : `That context switches to another server if one fails. Each server also has its own, such as ${context}/${servers.at(-1)?.name ?? ''}.`,
   ...servers
     .filter(({ check }) => check.is === 'unreachable')
     .map(({ name, check }) => `It can't use ${name} now, which is ${describeCheck(check)}.`),

@@ -2,20 +2,31 @@ import { readFileSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { ClusterNameSchema, normalizePastedYaml } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
-import { isScalar, parseDocument } from 'yaml'
+import { isMap, isScalar, parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
 const MAX_SPEC_CHARS = 262_144
 
+/** A file that the user has given as a spec. It is a template if it has that key, even if it is invalid. */
+export type SpecFile = {
+  readonly text: string
+  readonly cluster: string
+  readonly folder: string
+  readonly isTemplate: boolean
+}
+
+const hasTemplateKey = (text: string): boolean => {
+  if (!text.includes('template')) return false
+  const { contents } = parseDocument(normalizePastedYaml(text), { uniqueKeys: false, logLevel: 'silent' })
+  return isMap(contents) && contents.has('template')
+}
+
 /**
  * Reads a spec and returns its text, cluster name and folder. `-` reads standard input. The coordinator
  * validates the content, including a missing or invalid name.
  */
-export const readSpec = async (
-  io: Io,
-  file: string,
-): Promise<{ readonly text: string; readonly cluster: string; readonly folder: string }> => {
+export const readSpec = async (io: Io, file: string): Promise<SpecFile> => {
   const text = file === '-' ? await io.readInput() : readFile(file)
   if (text.trim() === '') throw new CliError(2, `${file === '-' ? 'standard input' : file} is empty`)
   if (text.length > MAX_SPEC_CHARS)
@@ -25,6 +36,7 @@ export const readSpec = async (
     text,
     cluster: clusterNameIn(text) ?? clusterNameIn(normalizePastedYaml(text)) ?? 'unnamed',
     folder,
+    isTemplate: hasTemplateKey(text),
   }
 }
 

@@ -27,6 +27,7 @@ import { renderList } from '../render/text/list-output.ts'
 import { osUpdateListing, toOsUpdateRow } from '../render/resources/os-updates.ts'
 import { renderPorts } from '../render/resources/ports.ts'
 import { rolloutListing } from '../render/resources/rollouts.ts'
+import { templateListing } from '../render/resources/templates.ts'
 import { renderTopology } from '../render/resources/topology.ts'
 import { versionListing } from '../render/resources/versions.ts'
 import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
@@ -171,6 +172,13 @@ export const LISTS = {
         : Promise.all(ids.map((id) => io.client().call('rollout.read', { params: { id } })))
     },
     listing: rolloutListing,
+  }),
+  templates: itemList({
+    noun: 'template',
+    takesNames: true,
+    hasUniqueNames: true,
+    fetch: (io) => io.client().call('template.list'),
+    listing: templateListing,
   }),
   addons: itemList({
     noun: 'add-on',

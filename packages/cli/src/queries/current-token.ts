@@ -13,9 +13,12 @@ export const fetchCurrentTokenInfo = (client: ReturnType<Io['client']>): Promise
   client.call('access.own').catch(nullIfNotFound)
 
 /** Formats a token's permissions, e.g. `role viewer, only for cluster home, for the next 30 d`. */
-export const formatTokenPermissions = ({ role, cluster, expiresAt }: ApiTokenResponse, now: number): string =>
+export const formatTokenPermissions = (
+  { role, cluster, ssh, expiresAt }: ApiTokenResponse,
+  now: number,
+): string =>
   [
-    `role ${role}`,
+    `role ${role}${ssh ? ' and the ssh right' : ''}`,
     ...(cluster === null ? [] : [`only for cluster ${cluster}`]),
     `for the next ${formatDuration(expiresAt - now)}`,
   ].join(', ')

@@ -1,6 +1,8 @@
 import { isIP } from 'node:net'
 import type { PlanResponse } from '@drover/protocol'
-import { type ApprovalOptions, executePlan } from '../actions/execute-plan.ts'
+import { executePlan } from '../actions/execute-plan.ts'
+import { type BoxOptions, findBoxCluster, replaceBox } from '../actions/replace-box.ts'
+import { CliError } from '../cli-error.ts'
 import { nameArgument } from '../input/arguments.ts'
 import type { Io } from '../io.ts'
 import { parseDestination } from '../ssh/destination.ts'
@@ -25,7 +27,7 @@ export const enrolOverSsh = async (session: Session, login: string, io: Io): Pro
   return enrolled?.host.name ?? login
 }
 
-type Options = ApprovalOptions & {
+type Options = BoxOptions & {
   readonly with?: string | undefined
   readonly enrol: (login: string) => Promise<string>
 }
@@ -41,8 +43,8 @@ const askForReplacement = async (io: Io, name: string): Promise<string> => {
   return answer?.trim() ?? ''
 }
 
-/** Plans and runs the replacement. If the spec names its hosts and none was given, it asks for one. */
-export const replaceHost = async (io: Io, name: string, options: Options): Promise<void> => {
+/** If the spec names its hosts and none was given, it asks for one. */
+const replaceMember = async (io: Io, name: string, options: Options): Promise<void> => {
   const planWith = (body: { with?: string }): Promise<PlanResponse> =>
     io.client().call('host.replace', { params: { name }, body })
   const given = options.with
@@ -57,4 +59,21 @@ export const replaceHost = async (io: Io, name: string, options: Options): Promi
   else if (other !== '' && given === undefined) plan = await planWith({ with: nameArgument(other) })
   await executePlan(io, plan, options)
   await offerVolumeRestore(io, plan, options)
+}
+
+/** Plans and runs the replacement of a lost host. */
+export const replaceHost = async (io: Io, name: string, options: Options): Promise<void> => {
+  const box = await findBoxCluster(io, name)
+  if (box === null && (options.restore === false || options.confirm !== undefined))
+    throw new CliError(2, "--no-restore and --confirm are only for the box of a template's cluster", {
+      remedy: 'Leave them out.',
+    })
+  if (box === null) return replaceMember(io, name, options)
+  const given = options.with
+  if (given === undefined)
+    throw new CliError(2, `which box takes the place of ${name}?`, {
+      remedy: `Find it with drover get hosts, then run: drover replace host ${name} --with NAME`,
+    })
+  const successor = isLogin(given) ? await options.enrol(given) : given
+  return replaceBox(io, { dead: name, successor, cluster: box.name }, options)
 }

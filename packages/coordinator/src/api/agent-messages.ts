@@ -77,6 +77,7 @@ export const createMessageHandlers = (
     'audit.heads': responseHandler('audit.heads'),
     'usage.report': responseHandler('usage.report'),
     'cluster.inspected': responseHandler('cluster.inspected'),
+    'relay.opened': responseHandler('relay.opened'),
     'logs.found': responseHandler('logs.found'),
   }
 }

@@ -27,12 +27,14 @@ import { maintenanceHandlers } from './routes/maintenance.ts'
 import { metricsHandlers } from './routes/metrics.ts'
 import { notificationChannelHandlers } from './routes/notification-channels.ts'
 import { recoveryHandlers } from './routes/recovery.ts'
+import { relayHandlers } from './routes/relay.ts'
 import { rolloutHandlers } from './routes/rollouts.ts'
 import { runHandlers } from './routes/runs.ts'
 import { secretHandlers } from './routes/secrets.ts'
 import { webSessionHandlers } from './routes/web-sessions.ts'
 import { snapshotHandlers } from './routes/snapshots.ts'
 import { standbyHandlers } from './routes/standbys.ts'
+import { templateHandlers } from './routes/templates.ts'
 import { tokenHandlers } from './routes/tokens.ts'
 import { specHandlers } from './routes/specs.ts'
 import { usageHandlers } from './routes/usage.ts'
@@ -51,12 +53,14 @@ export const HANDLERS: Handlers<string> = {
   ...clusterHandlers,
   ...maintenanceHandlers,
   ...kubeconfigHandlers,
+  ...relayHandlers,
   ...osUpdateHandlers,
   ...secretHandlers,
   ...conditionHandlers,
   ...whatIfHandlers,
   ...planHandlers,
   ...rolloutHandlers,
+  ...templateHandlers,
   ...runHandlers,
   ...tokenHandlers,
   ...apiTokenHandlers,

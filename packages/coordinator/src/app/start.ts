@@ -5,6 +5,7 @@ import {
   MESSAGE_LIMIT_CATEGORIES,
   TO_COORDINATOR_SCHEMAS,
 } from '@drover/protocol'
+import { RELAY_WEBSOCKET_PATH } from '@drover/protocol/wire'
 import { limitConnections } from '../api/middleware/connection-limits.ts'
 import { API_LIMITS, type ApiLimits } from '../api/middleware/limits.ts'
 import type { Api } from '../api/types.ts'
@@ -61,7 +62,9 @@ export const start = async ({
   const hub = buildHub(context, policy)
   setHub(hub)
   const app = await buildApp(context, limits)
-  hub.attach(app.server)
+  app.server.on('upgrade', (request, socket, head) =>
+    (request.url === RELAY_WEBSOCKET_PATH ? context.relay : hub).handleUpgrade(request, socket, head),
+  )
   await (listen?.(app) ?? app.listen({ ...settings.listen }))
   const web = createWebListener(context, {
     api: app.server,
@@ -81,6 +84,7 @@ export const start = async ({
     await stopTasks()
     web.close()
     hub.stop()
+    context.relay.stop()
     await loop.stop()
     await flushHostReports(context).catch((error: unknown) =>
       log.error({ error }, "host reports can't be stored"),

@@ -26,6 +26,7 @@ import { BACKUP_TASKS } from '../backups/snapshots/tasks.ts'
 import { AUTO_APPROVING_TASKS } from '../automation/policies/tasks.ts'
 import { TAKEOVER_TASKS } from '../failover/takeover/tasks.ts'
 import { ROLLOUT_TASK } from '../automation/rollouts/advance-rollouts.ts'
+import { TEMPLATE_TASK } from '../automation/templates/create-clusters.ts'
 import type { Task } from '../fleet/task.ts'
 import { createVolumeTask } from '../backups/volumes/volume-task.ts'
 import { updateMetrics } from '../health/metrics/metrics-text.ts'
@@ -54,6 +55,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
   KUBECONFIG_TASK,
   REINSTATE_TASK,
   ROLLOUT_TASK,
+  TEMPLATE_TASK,
   READ_WORKLOADS_TASK,
   {
     name: 'end-orders',

@@ -17,7 +17,8 @@ import { clusterOfHost } from '../fleet/state/queries.ts'
 import { hostNameOf } from '../fleet/state/host-name.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { type HostScope, previewResolvedConfig } from './plans/create-plan.ts'
+import { previewResolvedConfig } from './plans/create-plan.ts'
+import type { HostScope } from '../fleet/state/planner-view.ts'
 
 type Deps = CommitDeps & PlanningDeps
 type LabelChange = HostLabelsBody & { readonly by: string; readonly among: HostScope }

@@ -11,12 +11,16 @@ import {
   readClusterSecrets,
   replaceClusterSecrets,
   type StoredSecret,
+  templateOfOwner,
 } from '../store/cluster-secrets.ts'
 import { encryptSecret, readSecret } from '../store/secrets.ts'
 import { RECORD_NAMES } from '../fleet/revocations.ts'
+import { sharedSecretUsesOf } from '../fleet/state/templates.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
 
-type Clusters = Pick<FleetState, 'clusters'>
+/** `cluster` may be a `sharedSecretOwner`. */
+type SecretKey = { readonly cluster: string; readonly name: string }
+type Clusters = Pick<FleetState, 'clusters' | 'templates' | 'rollouts'>
 
 /** The parts of a cluster's approved spec that refer to a secret. */
 const approvedUsesOf = (
@@ -27,14 +31,38 @@ const approvedUsesOf = (
   return spec === undefined ? [] : secretUsesOf(spec).filter((use) => use.name === name)
 }
 
+/** Returns the revisions of a secret that approvals name, the one that new hosts would get first. */
+const approvedRevisionsOf = (state: Clusters, { cluster, name }: SecretKey): readonly number[] => {
+  const template = templateOfOwner(cluster)
+  const uses =
+    template === null
+      ? [state.clusters.get(cluster)?.resolved.secrets ?? {}]
+      : sharedSecretUsesOf(state, template)
+  return uses.flatMap((secrets) => (Object.hasOwn(secrets, name) ? (secrets[name] ?? []) : []))
+}
+
 const secretView = (state: Clusters, secret: Omit<StoredSecret, 'bytes'>): SecretResponse => {
   const { cluster, name, revision, setAt } = secret
-  const approved = new Map(Object.entries(state.clusters.get(cluster)?.resolved.secrets ?? {}))
+  const [approvedRevision = null] = approvedRevisionsOf(state, secret)
+  const template = templateOfOwner(cluster)
+  if (template !== null) {
+    const usedBy = approvedRevision === null ? [] : [`template ${template}`]
+    return {
+      cluster: '',
+      template,
+      name,
+      revision,
+      approvedRevision,
+      setAt,
+      usedBy,
+      clusterExists: state.templates.has(template),
+    }
+  }
   return {
     cluster,
     name,
     revision,
-    approvedRevision: approved.get(name) ?? null,
+    approvedRevision,
     setAt,
     usedBy: approvedUsesOf(state, secret).map(({ by }) => by),
     clusterExists: state.clusters.has(cluster),
@@ -48,7 +76,6 @@ export const secretListView = (state: Clusters, stored: readonly StoredSecret[])
     .map(([, secret]) => secretView(state, secret))
 
 type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'now' | 'withLock' | 'removals'>
-type SecretKey = { readonly cluster: string; readonly name: string }
 
 /** Newest first. */
 const revisionsOf = async ({ db }: Deps, { cluster, name }: SecretKey): Promise<readonly StoredSecret[]> =>
@@ -65,8 +92,8 @@ const assertMaySet = ({ state }: Deps, key: SecretKey, role: ApiRole): void => {
 }
 
 /**
- * Stores a value as a secret's next revision, unless the secret has it already. The approved revision is
- * retained beside it, because hosts get that one until a plan with the new one is approved.
+ * Stores a value as a secret's next revision, unless the secret has it already. The approved revisions are
+ * retained beside it, because hosts get those until a plan with the new one is approved.
  */
 export const setNamedSecret = (
   context: Deps,
@@ -81,12 +108,14 @@ export const setNamedSecret = (
       return { ...secretView(state, newest), changed: false }
     // A revision is never used twice, because plans and approvals name a value by it.
     const deleted = context.removals.removedUpTo(RECORD_NAMES.secret(key))
-    const revision = Math.max(newest?.revision ?? 0, deleted, highestReportedRevision(state, key)) + 1
+    const approved = new Set(approvedRevisionsOf(state, key))
+    const revision =
+      Math.max(newest?.revision ?? 0, deleted, highestReportedRevision(state, key), ...approved) + 1
     const next = { ...key, revision, setAt: context.now() }
     const view = secretView(state, next)
     const id = clusterSecretId(next)
     const row = await encryptSecret({ id, value: utf8(value), kek: keys.kek, now: next.setAt })
-    const unused = stored.filter((one) => one.revision !== view.approvedRevision)
+    const unused = stored.filter((one) => !approved.has(one.revision))
     await trackDiskFull(state, () => replaceClusterSecrets(db, unused, row))
     return { ...view, changed: true }
   })
@@ -95,13 +124,15 @@ export const deleteNamedSecret = (context: Deps, key: SecretKey): Promise<Secret
   context.withLock(async () => {
     const stored = await revisionsOf(context, key)
     const [newest] = stored
+    const template = templateOfOwner(key.cluster)
+    const owner = template === null ? `cluster ${key.cluster}` : `template ${template}`
     if (newest === undefined)
-      throw new DroverError('resource.unknown', `cluster ${key.cluster} has no secret called ${key.name}`)
+      throw new DroverError('resource.unknown', `${owner} has no secret called ${key.name}`)
     const view = secretView(context.state, newest)
     if (view.approvedRevision !== null)
       throw new DroverError(
         'resource.conflict',
-        `the secret ${key.name} is used by ${formatNameList(view.usedBy)}: remove the reference from the spec of ${key.cluster} and apply it first`,
+        `the secret ${key.name} is used by ${formatNameList(view.usedBy)}: remove the reference from ${template === null ? `the spec of ${key.cluster}` : 'the template'} and apply it first`,
       )
     context.removals.addRecord(RECORD_NAMES.secret(key), newest.revision)
     await deleteClusterSecrets(context.db, stored)

@@ -3,7 +3,7 @@ import { maintenanceRequestOf } from '../core/planner/maintenance/request.ts'
 import { awaitedOrders } from '../core/planner/requests.ts'
 import { openOrders } from '../fleet/state/open-orders.ts'
 import { withMaintenanceFacts } from '../fleet/state/maintenance-facts.ts'
-import { buildPlannerView } from '../fleet/state/planner-view.ts'
+import { buildPlannerView, type HostScope } from '../fleet/state/planner-view.ts'
 import type { Context } from '../fleet/context.ts'
 import { volumeRestoreRequestOf } from '../core/planner/restore/restore-volumes.ts'
 import { restoreProgressKeyOf } from '@drover/protocol/volumes'
@@ -12,7 +12,7 @@ import { stringFieldOf } from '../system/string-field.ts'
 import type { RunRow } from '../store/runs.ts'
 
 type InputOptions = Pick<PlannerInput, 'spec' | 'resolved'> & {
-  readonly hosts?: 'all' | 'members'
+  readonly hosts?: HostScope
   readonly requests?: readonly Request[]
 }
 

@@ -2,6 +2,7 @@ import type { Event, ProxySettings, Time } from '@drover/protocol'
 import type { Dial } from '@drover/protocol/node'
 import type { Assets } from '../system/assets.ts'
 import type { Hub } from './hub/hub.ts'
+import type { Relay } from './hub/relay.ts'
 import type { CoordinatorKeys, DataDir, Settings } from '../system/data-dir.ts'
 import type { PendingQueries } from './pending-queries.ts'
 import type { Log } from '../system/log.ts'
@@ -65,6 +66,8 @@ export type Context = {
   readonly wallTime: () => Time
   /** The hub that holds the host sessions. It is set once, when the server starts. */
   readonly hub: () => Hub
+  /** The streams from users to hosts. */
+  readonly relay: Relay
   /**
    * The global lock. Each state change holds it from reading the state until its commit is done, so changes
    * never interleave.

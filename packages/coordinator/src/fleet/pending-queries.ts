@@ -9,6 +9,7 @@ export const QUERY_RESPONSE_TYPES = {
   'audit.read': 'audit.heads',
   'usage.read': 'usage.report',
   'cluster.inspect': 'cluster.inspected',
+  'relay.open': 'relay.opened',
   probe: 'probed',
 } as const
 export type HostQueryType = keyof typeof QUERY_RESPONSE_TYPES

@@ -30,6 +30,7 @@ export const RECORD_NAMES = {
   recoveryKey: (recipient: string) => nameOf('recovery-key', recipient),
   releaseKey: (key: string) => nameOf('release-key', key),
   target: (name: string) => nameOf('target', name),
+  template: (name: string) => nameOf('template', name),
   channel: (encryptedAddress: Buffer) => nameOf('channel', encryptedAddress),
   secret: ({ cluster, name }: { readonly cluster: string; readonly name: string }) =>
     nameOf('secret', `${cluster}/${name}`),

@@ -49,7 +49,7 @@ const jobsOf = function* (context: Context, task: Task): Generator<Job> {
       }
 }
 
-const nextFailure = (before: TaskFailure | undefined, message: string, now: number): TaskFailure => {
+export const nextFailure = (before: TaskFailure | undefined, message: string, now: number): TaskFailure => {
   const since = before?.since ?? now
   const delay = Math.min(BACKOFF.maxMs, Math.max(BACKOFF.minMs, now - since))
   return { message, since, count: (before?.count ?? 0) + 1, retryAt: now + delay }

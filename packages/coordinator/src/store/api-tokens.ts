@@ -6,11 +6,11 @@ import type { Schema } from './schema.ts'
 /**
  * A stored API token: the SHA-256 of its secret, its role and its owner. `cluster` restricts it to one
  * cluster, `created_by` is null if root created it on the coordinator, `api_level` is its own default level,
- * and `rotated_from` is the token that it was rotated from.
+ * `rotated_from` is the token that it was rotated from, and `ssh` its right to reach sshd through the relay.
  */
 export type ApiTokenRow = Schema['api_token']
 
-type Optional = 'cluster' | 'created_by' | 'api_level' | 'rotated_from'
+type Optional = 'cluster' | 'created_by' | 'api_level' | 'rotated_from' | 'ssh'
 
 /** An API token to insert. It is valid for all clusters unless `cluster` is set. */
 export type NewApiToken = Omit<ApiTokenRow, Optional> & Partial<Pick<ApiTokenRow, Optional>>
@@ -20,7 +20,10 @@ export const isValidToken = (row: ApiTokenRow, now: Time): boolean =>
   row.revoked_at === null && row.expires_at > now
 
 export const insertApiToken = async (db: Db, row: NewApiToken): Promise<void> => {
-  await db.insertInto('api_token').values(row).execute()
+  await db
+    .insertInto('api_token')
+    .values({ ssh: 0, ...row })
+    .execute()
 }
 
 /** Inserts an API token, or updates its revocation time and API level. */

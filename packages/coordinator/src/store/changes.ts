@@ -22,6 +22,7 @@ import { type RolloutChange, writeRollout } from './rollouts.ts'
 import { type RunRow, writeRun } from './runs.ts'
 import { replaceSecret, type SecretRow, writeSecret } from './secrets.ts'
 import { type Fence, type Setting, writeFence, writeSetting } from './settings.ts'
+import { type TemplateChange, writeTemplate } from './templates.ts'
 import { type ClusterWaits, writeWaits } from './waits.ts'
 import { transact } from './transact.ts'
 
@@ -46,6 +47,7 @@ export type ChangeRows = {
   readonly scheduledJobs: OrderRow
   readonly requests: RequestRow
   readonly rollouts: RolloutChange
+  readonly templates: TemplateChange
   readonly waits: ClusterWaits
   /** Complete snapshot backups. */
   readonly backups: CachedBackup
@@ -77,6 +79,7 @@ const WRITERS: { readonly [N in keyof ChangeRows]: (trx: Db, row: ChangeRows[N])
   scheduledJobs: insertScheduledJob,
   requests: writeRequest,
   rollouts: writeRollout,
+  templates: writeTemplate,
   waits: writeWaits,
   backups: writeBackupRow,
   deletedCopies: deleteBackupRow,

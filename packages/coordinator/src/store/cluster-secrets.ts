@@ -1,6 +1,6 @@
 // The named secrets of clusters. Each revision is a row of the secret table, among the cluster's other
 // secrets, so it is deleted with the cluster.
-import type { Time } from '@drover/protocol'
+import type { ResolvedConfig, Time } from '@drover/protocol'
 import { sql } from 'kysely'
 import type { Db } from './db.ts'
 import { secretId, type SecretRow, writeSecret } from './secrets.ts'
@@ -32,6 +32,26 @@ export const readClusterSecrets = async (db: Db, only?: string): Promise<readonl
       return { cluster, name, revision: Number(revision), setAt, bytes: size - id.length - OVERHEAD_BYTES }
     })
     .toSorted((a, b) => b.revision - a.revision)
+}
+
+const SHARED_PREFIX = 'template:'
+
+/** A template's secrets are stored like those of a cluster, under a name that no cluster can have. */
+export const sharedSecretOwner = (template: string): string => `${SHARED_PREFIX}${template}`
+
+export const templateOfOwner = (owner: string): string | null =>
+  owner.startsWith(SHARED_PREFIX) ? owner.slice(SHARED_PREFIX.length) : null
+
+/** Lists a cluster's own secrets, newest first, and then the shared ones that its template has given it. */
+export const readAvailableSecrets = async (
+  db: Db,
+  cluster: string,
+  { template }: Pick<ResolvedConfig, 'template'>,
+): Promise<readonly StoredSecret[]> => {
+  const own = await readClusterSecrets(db, cluster)
+  if (template === undefined) return own
+  const shared = await readClusterSecrets(db, sharedSecretOwner(template.name))
+  return [...own, ...shared.filter(({ name, revision }) => template.secrets[name] === revision)]
 }
 
 export const deleteClusterSecrets = async (db: Db, revisions: readonly SecretRevision[]): Promise<void> => {

@@ -30,6 +30,8 @@ export type HostRow = {
   readonly role: Schema['host']['role']
   readonly clusterLimit: string | null
   readonly tokenId: string | null
+  /** Who has approved the free host, which lets a template create a cluster on it. Joining a cluster ends it. */
+  readonly admittedBy?: string | undefined
   readonly address: string | null
   readonly hostname: string
   readonly agentVersion: string
@@ -84,6 +86,7 @@ const toColumns = (row: HostRow): Schema['host'] => ({
   role: row.role,
   cluster_limit: row.clusterLimit,
   token_id: row.tokenId,
+  admitted_by: row.admittedBy ?? null,
   address: row.address,
   hostname: row.hostname,
   agent_version: row.agentVersion,
@@ -116,6 +119,7 @@ const fromColumns = (row: Schema['host']): HostRow => ({
   role: row.role,
   clusterLimit: row.cluster_limit,
   tokenId: row.token_id,
+  ...(row.admitted_by === null ? {} : { admittedBy: row.admitted_by }),
   address: row.address,
   hostname: row.hostname,
   agentVersion: row.agent_version,

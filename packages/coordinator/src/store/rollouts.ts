@@ -64,9 +64,14 @@ const withItems = async (db: Db, header: RolloutHeader): Promise<Rollout> => {
   return { ...header, items: items.toSorted((a, b) => compareNames(a.name, b.name)) }
 }
 
-export const readRollout = async (db: Db, id: string): Promise<Rollout | null> => {
+export const readRolloutHeader = async (db: Db, id: string): Promise<RolloutHeader | null> => {
   const row = await db.selectFrom('rollout').selectAll().where('id', '=', id).executeTakeFirst()
-  return row === undefined ? null : withItems(db, headerOf(row))
+  return row === undefined ? null : headerOf(row)
+}
+
+export const readRollout = async (db: Db, id: string): Promise<Rollout | null> => {
+  const header = await readRolloutHeader(db, id)
+  return header === null ? null : withItems(db, header)
 }
 
 /** Reads the rollouts that are approved and haven't ended, oldest first. */

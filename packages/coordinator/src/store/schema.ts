@@ -21,6 +21,7 @@ type Hosts = Versioned & {
   role: 'server' | 'agent' | 'any'
   cluster_limit: string | null
   token_id: string | null
+  admitted_by: string | null
   address: string | null
   hostname: string
   agent_version: string
@@ -62,6 +63,7 @@ type ApiTokens = {
   created_by: string | null
   api_level: number | null
   rotated_from: string | null
+  ssh: 0 | 1
 }
 type Orders = Versioned & {
   id: string

@@ -5,6 +5,7 @@ import { BackupTargetSchema, DrillResultSchema, type RecoveryKeyResponse } from 
 import type { Defrag } from '../core/etcd/defrag.ts'
 import { lenientSchemaOf } from './json/lenient-schema.ts'
 import { storedMapSchema, storedObjectSchema, StringListSchema } from './json/schema-helpers.ts'
+import { STORED_TEMPLATE } from './json/template-schemas.ts'
 import type {
   DatabaseRestoreRecord,
   DrillRecord,
@@ -71,6 +72,8 @@ export const SETTINGS = {
     }),
   ),
   'backup-targets': defineSetting('report', listOf(lenientSchemaOf(BackupTargetSchema, 'filled'))),
+  /** For each template name. The file `removed` lists the deleted ones. */
+  template: defineSetting('report', STORED_TEMPLATE),
   mutes: defineSetting(
     'report',
     storedMapSchema(

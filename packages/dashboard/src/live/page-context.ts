@@ -82,3 +82,6 @@ export const useQuery = <K extends CallableRoute>(
   }
   return loaded.key === key ? { ...loaded, again } : { value: null, refusal: null, again }
 }
+
+/** A `cause` for `useQuery` that changes every few seconds, for what isn't in the live overview. */
+export const usePollingRound = (): number => Math.floor(usePage().now / 3000)

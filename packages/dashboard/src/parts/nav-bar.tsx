@@ -49,6 +49,7 @@ type Breadcrumb = readonly [string, string] | null
 
 const fleetLinks = (isScoped: boolean, mayOperate: boolean): readonly Breadcrumb[] => [
   ['/rollouts', 'Rollouts'],
+  ...(isScoped ? [] : ([['/templates', 'Templates']] as const)),
   ['/log', 'Audit log'],
   ...(isScoped ? [] : ([['/alerts', 'Alerts']] as const)),
   ['/tokens', 'API tokens'],

@@ -1,7 +1,7 @@
 import type { RolloutResponse, RolloutState, RolloutSummary } from '@drover/protocol/rollouts'
 import type { StatusIconKind } from '@drover/protocol/summary'
 import { capitalize } from '../format.ts'
-import { usePage, useQuery } from '../live/page-context.ts'
+import { usePage, usePollingRound, useQuery } from '../live/page-context.ts'
 import { ActionButton, ConfirmButton, useHasPermission } from '../parts/action-button.tsx'
 import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
@@ -9,9 +9,6 @@ import { Table } from '../parts/table.tsx'
 import { Time } from '../parts/text.tsx'
 
 const MARKS: Partial<Record<RolloutState, StatusIconKind>> = { running: 'work', stopped: 'ask', done: 'done' }
-
-/** Rollouts aren't in the live overview, so their screens ask again this often. */
-const usePollingRound = (): number => Math.floor(usePage().now / 3000)
 
 const progressOf = ({ counts }: RolloutSummary): string =>
   Object.entries(counts)

@@ -17,6 +17,7 @@ import { PortsScreen } from './ports.tsx'
 import { RolloutListScreen, RolloutScreen } from './rollouts.tsx'
 import { SnapshotsScreen } from './snapshots.tsx'
 import { SpecScreen } from './spec.tsx'
+import { TemplateListScreen, TemplateScreen } from './templates.tsx'
 import { TokensScreen } from './tokens.tsx'
 import { UpgradeScreen } from './upgrade.tsx'
 
@@ -30,6 +31,8 @@ const GLOBAL_SCREENS = {
   plan: PlanScreen,
   rollouts: RolloutListScreen,
   rollout: RolloutScreen,
+  templates: TemplateListScreen,
+  template: TemplateScreen,
   tokens: TokensScreen,
   alerts: AlertsScreen,
   phone: PhoneScreen,

@@ -1,8 +1,8 @@
 /**
  * The permission that an API route requires. `public` needs no token. `ticket` needs the credential that a
- * host receives with a step, instead of an API token.
+ * host receives with a step, instead of an API token. No role has `ssh`: it is granted to single tokens.
  */
-export type Permission = 'public' | 'ticket' | 'read' | 'plan' | 'operate' | 'secret' | 'admin'
+export type Permission = 'public' | 'ticket' | 'read' | 'plan' | 'operate' | 'secret' | 'admin' | 'ssh'
 
 /** The permissions of each role. Public routes are open to all roles. */
 const ROLE_RIGHTS = {

@@ -147,6 +147,9 @@ export const Capability = {
 
   /** From level 17 (0.21.0), a reconnecting Drover agent sends only the reports that have changed. */
   reportDigests: 17,
+
+  /** From level 18 (0.22.0), the Drover agent relays connections to its host's Kubernetes API and sshd. */
+  relay: 18,
 } as const
 
 /** The capability level of this build's Drover agent. */

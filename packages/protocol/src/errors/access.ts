@@ -1,6 +1,6 @@
 import type { ErrorEntry } from './entry.ts'
 
-/** Firewall and kubeconfig errors. */
+/** Firewall, kubeconfig and relay errors. */
 export const ACCESS_ERRORS = {
   'firewall.backend': {
     status: 409,
@@ -72,5 +72,38 @@ export const ACCESS_ERRORS = {
     retryable: true,
     cause: 'The revocation is stored, but no server has removed the binding yet.',
     remedy: 'Drover keeps trying. To see when it is done: `drover kubeconfig CLUSTER --list`.',
+  },
+
+  // The relay.
+  'relay.off': {
+    status: 409,
+    retryable: false,
+    cause: "The cluster's spec doesn't allow the relay.",
+    remedy: 'Add `relay: true` to its spec or template, and apply that.',
+  },
+  'relay.denied': {
+    status: 409,
+    retryable: false,
+    cause: "The host's local policy doesn't allow this stream.",
+    remedy:
+      'Ask whoever runs the host to change the file that the message names. For ssh, /etc/drover/policy.json needs {"version": 1, "relay": {"ssh": true}}.',
+  },
+  'relay.old-agent': {
+    status: 409,
+    retryable: false,
+    cause: 'The relay needs version 0.22.0 or later of the Drover agent.',
+    remedy: 'Run `drover upgrade agents`.',
+  },
+  'relay.limit': {
+    status: 409,
+    retryable: true,
+    cause: 'The token, the host or the coordinator has as many open streams as it may.',
+    remedy: 'Close some kubectl or ssh connections, then try again.',
+  },
+  'relay.unreachable': {
+    status: 502,
+    retryable: true,
+    cause: "The host couldn't connect the stream.",
+    remedy: 'Check that k3s or sshd runs there, and listens on 127.0.0.1: `drover logs NAME`.',
   },
 } as const satisfies Record<string, ErrorEntry>

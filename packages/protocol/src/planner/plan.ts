@@ -8,6 +8,7 @@ import type { StepKind, StepParams } from '../steps/index.ts'
 import type { HostChange, StepClass } from '../steps/define-step.ts'
 import type { ClusterViewPatch, View } from '../facts/view.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
+import type { TemplateRef } from './template-ref.ts'
 import type { RunWorkloads } from './workloads.ts'
 import type { PlanDiffs } from '../resources/plan.ts'
 
@@ -265,6 +266,8 @@ export type ResolvedConfig = {
    * until this value changes. Omitted for an exact release tag.
    */
   readonly versionWord?: string
+  /** Set if a template has created the cluster. */
+  readonly template?: TemplateRef
   /** The GPU vendor of each host that has a GPU, if the spec asks for GPU support. Omitted when empty. */
   readonly gpus?: Readonly<Record<HostId, string>>
   /** How each add-on's chart is installed. Omitted if there is none, and by releases before 0.7.0. */

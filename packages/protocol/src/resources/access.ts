@@ -32,6 +32,10 @@ export const ApiTokenBodySchema = z
     cluster: NameSchema.optional().describe(
       'the cluster that it is scoped to; default: that of your own token',
     ),
+    ssh: z
+      .boolean()
+      .optional()
+      .describe('true: it may reach sshd through the relay; you need that right, or the role admin'),
   })
   .meta({ id: 'AccessBody' })
 export type ApiTokenBody = z.infer<typeof ApiTokenBodySchema>
@@ -43,6 +47,7 @@ export const ApiTokenResponseSchema = z
     name: z.string(),
     role: RoleSchema,
     cluster: z.string().nullable().describe('the cluster that it is scoped to; null: all clusters'),
+    ssh: z.literal(true).optional().describe("it may reach sshd through the relay; absent: it can't"),
     createdBy: z.string().nullable().describe('null: root on the coordinator'),
     createdAt: TimeSchema,
     expiresAt: TimeSchema,

@@ -291,6 +291,19 @@ export const ClusterSpecSchema = z
       .union([z.literal(false), DrillsSpecSchema])
       .optional()
       .describe('scheduled restore drills; default: one every 7 days; false: only on request'),
+    storesBackups: z
+      .boolean()
+      .optional()
+      .describe(
+        "false: its hosts store no copies of other clusters' or the coordinator's backups; default: true, and false in a template",
+      ),
+    offlineAlertAfter: z
+      .string()
+      .regex(/^[1-9][0-9]{0,3}[mhd]$/, 'must be a time such as 30m, 16h or 3d')
+      .optional()
+      .describe(
+        'how long all its hosts may be offline before that alerts, such as 16h or 3d; default: about a minute',
+      ),
     servers: hostGroup
       .extend({
         count: z
@@ -327,6 +340,12 @@ export const ClusterSpecSchema = z
     firewall: FirewallSpecSchema.optional().describe(
       "blocks inbound traffic that the cluster and this section don't need; default: no firewall",
     ),
+    relay: z
+      .boolean()
+      .optional()
+      .describe(
+        'true: kubectl and drover ssh may reach the hosts through the coordinator, which bypasses firewall.admins; default: false',
+      ),
     addons: z
       .array(AddonSpecSchema)
       .max(32)

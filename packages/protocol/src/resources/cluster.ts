@@ -23,6 +23,10 @@ export const ClusterResponseSchema = z
     spec: ClusterSpecSchema.nullable().describe('the approved spec; null until the first approval'),
     revision: z.int(),
     incarnation: z.int(),
+    template: z
+      .strictObject({ name: z.string(), revision: z.int() })
+      .optional()
+      .describe('the template that created it, and the revision that it was last given'),
     apiEndpoint: z.string().nullable(),
     api: z.enum(['up', 'down', 'unknown']),
     vip: z

@@ -40,6 +40,10 @@ export const HostResponseSchema = z
     node: z.enum(['absent', 'notReady', 'ready', 'cordoned']).nullable(),
     enrolledAt: TimeSchema,
     fingerprint: z.string(),
+    admittedBy: z
+      .string()
+      .optional()
+      .describe('who has approved the free host, which lets a template create a cluster on it'),
     inventory: InventorySchema,
     clockOffsetMs: z.int().nullable(),
     seenAt: timestamps,

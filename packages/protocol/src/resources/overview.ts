@@ -14,6 +14,10 @@ const ClusterOverviewSchema = z
     createdAt: TimeSchema,
     version: z.string().optional().describe('the k3s version of its approved spec'),
     apiEndpoint: z.string().nullable().optional().describe('the URL of its Kubernetes API'),
+    offlineAlertAfterMs: z
+      .int()
+      .optional()
+      .describe('how long all its hosts may be offline without an alert'),
     votes: z
       .strictObject({ of: z.int(), up: z.int(), needed: z.int() })
       .describe('a server that a run is working on counts as up; of 0: none has started yet'),

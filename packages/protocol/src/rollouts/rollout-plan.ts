@@ -81,6 +81,18 @@ export const RolloutPlanSchema = z
         z.strictObject({ id: RolloutIdSchema, state: RolloutStateSchema, clusters: z.array(NameSchema) }),
       )
       .describe('earlier rollouts that will no longer change these clusters'),
+    template: z
+      .strictObject({
+        name: z.string(),
+        revision: z.int(),
+        isNew: z.boolean().describe('approving it stores this revision'),
+        select: z.record(z.string(), z.string()),
+        leftOut: z
+          .array(z.strictObject({ host: z.string(), text: z.string() }))
+          .describe("hosts that it doesn't change"),
+      })
+      .optional()
+      .describe('set if the specs were rendered from a template'),
     errors: z
       .array(z.strictObject({ file: z.string().nullable(), line: z.int().nullable(), text: z.string() }))
       .describe("it can't be approved while there are any"),

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { NameSchema } from '../base/ids.ts'
+import { HostIdSchema, NameSchema } from '../base/ids.ts'
 import {
   ComponentLogsQuerySchema,
   ComponentLogsSchema,
@@ -52,6 +52,25 @@ export const HOST_ROUTES = {
     response: HostResponseSchema,
     returns: 'The updated host',
     errors: ['resource.conflict', 'host.offline', 'host.clone'],
+  },
+  'host.admit': {
+    method: 'POST',
+    path: '/api/v1/admissions',
+    right: 'operate',
+    about: 'site',
+    summary: 'Approve many free hosts at once, which also lets templates create clusters on them',
+    body: z.strictObject({
+      hosts: z
+        .array(HostIdSchema)
+        .min(1)
+        .max(10_000)
+        .describe('IDs, which are derived from the keys of the hosts'),
+    }),
+    response: z.strictObject({
+      admitted: z.array(z.string()).describe("the hosts that weren't admitted before"),
+    }),
+    returns: 'The names of the hosts',
+    errors: ['resource.unknown', 'resource.conflict'],
   },
   'host.remove': {
     method: 'DELETE',

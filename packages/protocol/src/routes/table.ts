@@ -14,12 +14,14 @@ import { KUBECONFIG_ROUTES } from './kubeconfig-routes.ts'
 import { MAINTENANCE_ROUTES, OS_UPDATE_ROUTES } from './maintenance-routes.ts'
 import { MONITORING_ROUTES } from './monitoring-routes.ts'
 import { PLAN_ROUTES } from './plan-routes.ts'
+import { RELAY_ROUTES } from './relay-routes.ts'
 import { RETENTION_ROUTES } from './retention-routes.ts'
 import { ROLLOUT_ROUTES } from './rollout-routes.ts'
 import { RUN_ROUTES } from './run-routes.ts'
 import { SECRET_ROUTES } from './secret-routes.ts'
 import { SNAPSHOT_ROUTES } from './snapshot-routes.ts'
 import { TARGET_ROUTES } from './target-routes.ts'
+import { TEMPLATE_ROUTES } from './template-routes.ts'
 import { WEB_PAGE_ROUTES } from './web-page-routes.ts'
 import { VOLUME_ROUTES } from './volume-routes.ts'
 
@@ -32,12 +34,14 @@ const TABLE = {
   ...CLUSTER_ROUTES,
   ...MAINTENANCE_ROUTES,
   ...KUBECONFIG_ROUTES,
+  ...RELAY_ROUTES,
   ...OS_UPDATE_ROUTES,
   ...SECRET_ROUTES,
   ...CONDITION_ROUTES,
   ...HOST_LOSS_ROUTES,
   ...PLAN_ROUTES,
   ...ROLLOUT_ROUTES,
+  ...TEMPLATE_ROUTES,
   ...RUN_ROUTES,
   ...SNAPSHOT_ROUTES,
   ...RETENTION_ROUTES,

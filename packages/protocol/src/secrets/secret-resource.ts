@@ -21,7 +21,8 @@ export const SecretBodySchema = z.strictObject({
 })
 
 export const SecretResponseSchema = z.strictObject({
-  cluster: z.string(),
+  cluster: z.string().describe('empty for a secret of a template'),
+  template: z.string().optional().describe('the template whose clusters share it'),
   name: z.string(),
   revision: z.int().describe('rises with each new value'),
   approvedRevision: z

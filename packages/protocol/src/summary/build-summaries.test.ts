@@ -217,3 +217,19 @@ it('a muted outage is still shown, but after everything that is not muted', () =
     ['no-spare', true],
   ])
 })
+
+it.each([
+  [480_001, SILENT, true],
+  [480_000, SILENT, false],
+  [480_001, {}, false],
+])(
+  'with offlineAlertAfter %i ms and a host that is %j, alerts are held: %s',
+  (offlineAlertAfterMs, host, isHeld) => {
+    const overview = buildTestOverview(
+      { offlineAlertAfterMs, conditions: [NO_RESTORE_POINT] },
+      servers(host, 's1', 's2', 's3'),
+    )
+    const summaries = buildSummaries(overview, { clock: utcTimeFormatter(0) }, TEST_OVERVIEW_TIMESTAMP)
+    expect(new Set(summaries.map(({ isMuted }) => isMuted === true))).toEqual(new Set([isHeld]))
+  },
+)

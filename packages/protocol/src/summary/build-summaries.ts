@@ -98,6 +98,23 @@ const withOutageMute = (
     : { ...summary, isMuted: true, lines: [...summary.lines, `Muted by ${mute.by}: ${mute.reason}`] }
 }
 
+/** While a cluster may be offline, nothing about it alerts: its other problems follow from that. */
+const withOfflineAllowance = (
+  { cluster: { offlineAlertAfterMs }, hosts, now, clock }: StatusCheckContext,
+  summary: Summary,
+): Summary => {
+  if (offlineAlertAfterMs === undefined || hosts.some(({ silentSince }) => silentSince === null))
+    return summary
+  const until = Math.max(0, ...hosts.map(({ silentSince }) => silentSince ?? 0)) + offlineAlertAfterMs
+  return now >= until
+    ? summary
+    : {
+        ...summary,
+        isMuted: true,
+        lines: [...summary.lines, `No alert before ${clock(until)} (offlineAlertAfter).`],
+      }
+}
+
 const summarizeCluster = (context: StatusCheckContext): readonly Summary[] => {
   const mentioned = new Set<string>()
   const isNew = ({ name }: HostOverview): boolean => !mentioned.has(name)
@@ -107,7 +124,7 @@ const summarizeCluster = (context: StatusCheckContext): readonly Summary[] => {
     return found.map((one) => withOutageMute(context, one))
   })
   return [...ofHosts, ...OTHER_CONCERNS.flatMap((concern) => concern(context))].map((one) =>
-    withDamage(context, { ...one, cluster: context.cluster.name }),
+    withOfflineAllowance(context, withDamage(context, { ...one, cluster: context.cluster.name })),
   )
 }
 

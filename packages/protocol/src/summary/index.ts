@@ -40,5 +40,10 @@ export { type PlanStepGroup, buildPlanStepGroups, planRiskWarnings } from './ste
 export { countDoneSteps, countTotalSteps, isStepUnsuccessful } from './step-states.ts'
 export { formatWaitLimit, withoutRunningStepWaits, formatWait } from '../messages/format-wait.ts'
 export { SPEC_SCHEMA_COMMENT } from '../resources/spec-schema-file.ts'
-export { LABEL_SELECTOR_SYNTAX, type LabelSelector, parseLabelSelector } from './label-selector.ts'
+export {
+  formatLabels,
+  LABEL_SELECTOR_SYNTAX,
+  type LabelSelector,
+  parseLabelSelector,
+} from './label-selector.ts'
 export { awaitRunCommand, type Prerequisite, withPrerequisite } from '../messages/prerequisite.ts'

@@ -58,3 +58,9 @@ export const parseLabelSelector = (text: string): LabelSelector | { readonly inv
     ? { text, matches: (labels) => requirements.every((isMet) => isMet?.(labels)) }
     : { invalid: invalid.slice(0, 100) }
 }
+
+/** Formats the selector that matches all these labels. */
+export const formatLabels = (labels: Labels): string =>
+  Object.entries(labels)
+    .map(([key, value]) => `${key}=${value}`)
+    .join(',')

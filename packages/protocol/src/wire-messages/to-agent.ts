@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { RELAY_TARGETS } from '../wire/relay.ts'
 import { WATCHABLE } from '../wire/watchable.ts'
 import { JsonSchema } from '../base/json.ts'
 import { takeoverInfoSchema } from '../wire/takeover.ts'
@@ -52,6 +53,10 @@ export const TO_AGENT_SCHEMAS = {
         .array(z.strictObject({ name: z.string().max(64), sealed: base64url.max(12_000) }))
         .max(MAX_WATCHED_CHANNELS),
     }),
+  ),
+  /** Tells an agent with `Capability.relay` to connect a target to the relay, with a single-use ticket. */
+  'relay.open': z.lazy(() =>
+    z.strictObject({ id: z.string().max(64), target: z.enum(RELAY_TARGETS), ticket: base64url.max(64) }),
   ),
   /** Asks a server about its cluster; see `INSPECTIONS`. */
   'cluster.inspect': z.lazy(() =>

@@ -73,6 +73,15 @@ export const TO_COORDINATOR_SCHEMAS = {
   'usage.report': z.lazy(() =>
     z.strictObject({ re: z.string().max(64), usage: ResourceUsageSchema.nullable() }),
   ),
+  /** `denied`: by the host's policy. `closed`: the target accepts no connection. */
+  'relay.opened': z.lazy(() =>
+    z.strictObject({
+      re: z.string().max(64),
+      failure: z
+        .strictObject({ kind: z.enum(['denied', 'closed', 'failed']), message: z.string().max(400) })
+        .nullable(),
+    }),
+  ),
   /** The report is null if there is an error. */
   'cluster.inspected': z.lazy(() =>
     z.strictObject({ re: z.string().max(64), report: JsonSchema, error: z.string().max(400).nullable() }),

@@ -238,10 +238,19 @@ export const snapshotListing = (now: number): ResourceListing<SnapshotResponse> 
   ],
 })
 
-const statusOf = ({ cluster, revision, approvedRevision, clusterExists }: SecretResponse): string => {
-  if (!clusterExists) return 'no such cluster yet'
+const statusOf = ({
+  cluster,
+  template,
+  revision,
+  approvedRevision,
+  clusterExists,
+}: SecretResponse): string => {
+  if (!clusterExists) return `no such ${template === undefined ? 'cluster' : 'template'} yet`
   if (approvedRevision === null) return 'unused'
-  return approvedRevision === revision ? 'in use' : `changed; run: drover apply ${cluster}`
+  if (approvedRevision === revision) return 'in use'
+  return template === undefined
+    ? `changed; run: drover apply ${cluster}`
+    : 'changed; apply the template again'
 }
 
 /** Columns of `get secrets`. Ages are measured from `now` (ms). */
@@ -250,7 +259,7 @@ export const secretListing = (now: number): ResourceListing<SecretResponse> => (
   none: 'No secrets. Store one with: drover secret set NAME',
   columns: [
     ['NAME', ({ name }) => name],
-    ['CLUSTER', ({ cluster }) => cluster],
+    ['CLUSTER', ({ cluster, template }) => (template === undefined ? cluster : `template ${template}`)],
     ['REVISION', ({ revision }) => String(revision)],
     ['SET', ({ setAt }) => formatAge(now, setAt)],
     ['USED BY', ({ usedBy }) => usedBy.join(', ') || '-'],

@@ -33,7 +33,10 @@ const groupLines = ({ clusters, does, diff, steps, disruptedHosts }: ChangeGroup
   ])
   return [
     `${pluralize(clusters.length, 'cluster')}: ${allNames(clusters)}`,
-    ...indent([`${text.join('; ')} (${pluralize(steps, 'step')}${restarts})`, ...diffs]),
+    ...indent([
+      `${text.join('; ') || 'changes no setting'} (${pluralize(steps, 'step')}${restarts})`,
+      ...diffs,
+    ]),
   ]
 }
 
@@ -76,14 +79,32 @@ const errorLines = ({ errors }: RolloutPlan): readonly string[] =>
     [[file ?? [], line ?? []].flat().join(':') || [], 'error', text].flat().join(': '),
   )
 
+const templateLines = ({ template }: RolloutPlan): readonly string[] => {
+  if (template === undefined) return []
+  const selector = Object.entries(template.select).map(([key, value]) => `${key}=${value}`)
+  return [
+    `Template ${template.name}, revision ${String(template.revision)}. Each host with ${selector.join(',')} that is admitted later gets its own cluster, without another approval.`,
+  ]
+}
+
+/** Hosts whose reasons differ only in their own name share a line. */
+const leftOutLines = ({ template }: RolloutPlan): readonly string[] => {
+  const similar = Map.groupBy(template?.leftOut ?? [], ({ host, text }) => text.replaceAll(host, ''))
+  const lines = [...similar.values()].flatMap(([first, ...rest]) => [
+    `${first?.host ?? ''}: ${first?.text ?? ''}`,
+    ...(rest.length === 0 ? [] : [`  and the like for ${allNames(rest.map(({ host }) => host))}`]),
+  ])
+  return section('Left as they are:', lines)
+}
+
 /** Renders the one summary of a rollout of specs. `columns` is the terminal width, or 0 without a terminal. */
 export const renderRolloutPlan = (plan: RolloutPlan, columns: number): string => {
   const { id, groups, clusters, unchanged } = plan
   const changed = groups.reduce((sum, group) => sum + group.clusters.length, 0)
   const total = pluralize(clusters.length, 'cluster')
-  if (plan.quiet) return `Nothing to change: ${total} checked.\n`
+  if (plan.quiet) return renderParts([[`Nothing to change: ${total} checked.`], leftOutLines(plan)], columns)
   const parts = [
-    [`Rollout ${id}: ${String(changed)} of ${total} to change`],
+    [`Rollout ${id}: ${String(changed)} of ${total} to change`, ...templateLines(plan)],
     ...groups.map((group) => groupLines(group)),
     unchanged.length === 0 ? [] : [`Unchanged: ${formatNameList(unchanged)}`],
     section(
@@ -95,12 +116,17 @@ export const renderRolloutPlan = (plan: RolloutPlan, columns: number): string =>
       remarkLines(plan.unhealthy),
     ),
     section("Can't start yet:", remarkLines(plan.waiting)),
+    leftOutLines(plan),
     section('Warnings:', warningLines(plan.warnings)),
     section('Removes hosts or deletes data:', remarkLines(plan.destructive)),
     section('Only an admin can:', remarkLines(plan.adminOnly)),
     plan.errors.length > 0 ? errorLines(plan) : orderLines(plan),
   ]
-  return parts
+  return renderParts(parts, columns)
+}
+
+const renderParts = (parts: readonly (readonly string[])[], columns: number): string =>
+  parts
     .filter((lines) => lines.length > 0)
     .map(
       (lines) =>
@@ -110,4 +136,3 @@ export const renderRolloutPlan = (plan: RolloutPlan, columns: number): string =>
         ).join('\n')}\n`,
     )
     .join('\n')
-}

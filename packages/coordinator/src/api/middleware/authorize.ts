@@ -141,6 +141,17 @@ export const useAuthorization = (app: Api, context: Context, limits: ApiLimits =
   })
 }
 
+const requirePermission = ({ name, role, cluster, token }: Principal, right: Permission): void => {
+  if (right === 'ssh' ? token?.ssh === 1 : hasPermission(role, right)) return
+  const scope = cluster === null ? '' : ` --cluster ${cluster}`
+  throw new DroverError(
+    'auth.forbidden',
+    right === 'ssh'
+      ? `this needs a token with the ssh right, which no role includes. An admin can create one: drover token create --name ${name} --role ${role}${scope} --ssh`
+      : `this needs the ${right} permission, and your token has the role ${role}`,
+  )
+}
+
 /**
  * Authorises a user's request by the token's role and cluster scope. Long-lived responses are closed when the
  * token is revoked or expires.
@@ -150,12 +161,8 @@ const createAuthorizer = (
 ): ((request: FastifyRequest, reply: FastifyReply, right: Permission) => Promise<void>) => {
   const bindToToken = createTokenLifetimeGuard(context)
   return async (request, reply, right) => {
-    const { role, token } = request.principal
-    if (!hasPermission(role, right))
-      throw new DroverError(
-        'auth.forbidden',
-        `this needs the ${right} permission, and your token has the role ${role}`,
-      )
+    const { token } = request.principal
+    requirePermission(request.principal, right)
     await enforceClusterScope(context, request)
     const { gives, takes }: Partial<Route> = request.routeOptions.config.route ?? {}
     if (token !== null && (gives ?? takes) !== undefined) bindToToken(token, reply.raw)

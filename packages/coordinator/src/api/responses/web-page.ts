@@ -23,7 +23,9 @@ const MEDIA_TYPES: Readonly<Record<string, string>> = {
 export const isPageNavigation = ({ method, url, headers }: FastifyRequest): boolean =>
   method === 'GET' &&
   headers.accept?.includes('text/html') === true &&
-  /^\/(?:[ch]\/[^?]*|rollouts(?:\/[^?]*)?|hosts|log|add|new|tokens|alerts|phone|sign-in)?(?:\?|$)/.test(url)
+  /^\/(?:[ch]\/[^?]*|(?:rollouts|templates)(?:\/[^?]*)?|hosts|log|add|new|tokens|alerts|phone|sign-in)?(?:\?|$)/.test(
+    url,
+  )
 
 /**
  * Sends a file of the web page. All files except index.html have a hash in their name, so they can be cached

@@ -174,6 +174,12 @@ describe('an open event stream', () => {
 })
 
 describe("rotating the caller's own token", () => {
+  it.each([true, undefined])('neither adds nor removes the ssh right: %s', async (ssh) => {
+    const { token } = await createToken({ role: 'admin', ssh })
+    const { json } = await callApi(fixture.coordinator, 'POST /api/v1/access/own/rotation', { token })
+    expect((json['access'] as { ssh?: true }).ssh).toBe(ssh)
+  })
+
   it('a rotated API token keeps its role and expiry, and the old one works until it is revoked', async () => {
     const { token, access } = await createToken({ role: 'viewer', name: 'anna', forMinutes: 60 })
     fixture.coordinator.clock.advance(60_000)

@@ -14,7 +14,7 @@ import type { CommitDeps, Context } from '../../fleet/context.ts'
 import { loginDetailsOf } from '../../system/login-details.ts'
 import { type ApiTokenRow, type Principal, readApiToken, readApiTokens } from '../../store/api-tokens.ts'
 import { tokenDigest } from '../middleware/authenticate.ts'
-import { requireCluster } from './helpers/lookups.ts'
+import { ownToken, requireCluster } from './helpers/lookups.ts'
 import { revokeOwnToken } from './helpers/revoke-token.ts'
 import type { Handlers } from '../types.ts'
 
@@ -61,6 +61,7 @@ export const apiTokenHandlers: Handlers<'access'> = {
       revoked_at: null,
       api_level: null,
       rotated_from: null,
+      ssh: validatedSshRight(body, principal),
     }
     await context.withLock(() => storeApiToken(context, row, principal))
     return toLoginResponse(context, token, row)
@@ -114,6 +115,19 @@ const validatedRole = ({ role }: ApiTokenBody, principal: Principal): ApiRole =>
   )
 }
 
+/** An admin can grant the right without having it. The web page can't, for the same reason as an admin token. */
+const validatedSshRight = (
+  { ssh }: ApiTokenBody,
+  { role, token, session }: Principal,
+): ApiTokenRow['ssh'] => {
+  if (ssh !== true) return 0
+  if (session === undefined && (role === 'admin' || token?.ssh === 1)) return 1
+  throw new DroverError(
+    'auth.forbidden',
+    'only an admin, or a token with the ssh right, can grant that right, and not on the web page',
+  )
+}
+
 const validatedCluster = (context: Deps, body: ApiTokenBody, principal: Principal): string | null => {
   const cluster = body.cluster ?? principal.cluster
   if (principal.cluster !== null && cluster !== principal.cluster)
@@ -135,16 +149,12 @@ const validatedExpiry = (
   )
 }
 
-const ownToken = ({ token }: Principal): ApiTokenRow => {
-  if (token === null) throw new DroverError('auth.missing', 'this needs an API token')
-  return token
-}
-
 const toAccessResponse = (row: ApiTokenRow): ApiTokenResponse => ({
   id: row.id,
   name: row.owner,
   role: row.role,
   cluster: row.cluster,
+  ...(row.ssh === 1 ? { ssh: true as const } : {}),
   createdBy: row.created_by,
   createdAt: row.created_at,
   expiresAt: row.expires_at,

@@ -1,6 +1,7 @@
 import { createMessage, DroverError } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
+import { approveHosts } from '../../hosts/enrolment/approve-hosts.ts'
 import { asRemovedHost, disconnectRemovedHost } from '../../hosts/enrolment/remove-host.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { clearCloneFlag } from '../../hosts/sessions/detect-clone.ts'
@@ -47,6 +48,12 @@ export const hostHandlers: Handlers<'host'> = {
     return hostView(context.state, active, context.now())
   },
 
+  'host.admit': (context, { body, principal }) =>
+    context.withLock(async () => {
+      const hosts = [...new Set(body.hosts)].map((id) => requireHost(context.state, id))
+      return { admitted: (await approveHosts(context, hosts, principal.name)).map(({ name }) => name) }
+    }),
+
   'host.remove': async (context, { params }) => {
     const removed = await context.withLock(() => removeHost(context, requireHost(context.state, params.name)))
     return hostView(context.state, removed, context.now())
@@ -84,14 +91,16 @@ export const hostHandlers: Handlers<'host'> = {
 
 /**
  * Approves everything that awaits the operator for a host: clears the warnings that it was cloned or rolled
- * back to an earlier state, and activates it if its enrolment is pending.
+ * back to an earlier state, and admits it.
  */
-const approveHost = async (context: Deps, host: HostRow, by: string): Promise<HostRow> =>
-  activatePendingHost(
+const approveHost = async (context: Deps, host: HostRow, by: string): Promise<HostRow> => {
+  await approveHosts(
     context,
-    await acknowledgeRollback(context, await clearCloneFlag(context, host, by)),
+    [await acknowledgeRollback(context, await clearCloneFlag(context, host, by))],
     by,
   )
+  return requireHost(context.state, host.id)
+}
 
 /**
  * Clears the warning that the host was rolled back to an earlier state, because the operator has now
@@ -103,17 +112,6 @@ const acknowledgeRollback = async (context: Deps, host: HostRow): Promise<HostRo
   const row: HostRow = { ...host, findings }
   await commit(context, { hosts: [row] })
   return row
-}
-
-const activatePendingHost = async (context: Deps, host: HostRow, by: string): Promise<HostRow> => {
-  if (host.state === 'active') return host
-  if (host.state !== 'pending') throw new DroverError('resource.conflict', `${host.name} is ${host.state}`)
-  const active: HostRow = { ...host, state: 'active' }
-  const message = createMessage('host.approved', { host: host.name, who: by })
-  await commit(context, { hosts: [active], events: [{ at: context.now(), host: host.name, said: message }] })
-  context.hub().close(active.id, 4409)
-  context.wake(null)
-  return active
 }
 
 const removeHost = async (context: Deps, host: HostRow): Promise<HostRow> => {

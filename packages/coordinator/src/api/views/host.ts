@@ -77,6 +77,7 @@ const baseView = (
     labels: { ...host.labels },
     enrolledAt: host.enrolledAt,
     fingerprint: fingerprintOf(host.publicKey),
+    ...(host.admittedBy === undefined ? {} : { admittedBy: host.admittedBy }),
     inventory: host.inventory.sections,
     clockOffsetMs: live.clockOffsetMs,
     seenAt: seenAtOf(host),

@@ -79,6 +79,12 @@ const REPORTS: Readonly<Record<ListedKind, (context: RestoredRecordsDeps) => Pro
       (await readNotificationChannels(db)).map(({ shown }) => shown.name),
       'drover notify list',
     ),
+  template: async ({ state }) =>
+    listed(
+      'templates',
+      [...state.templates].map(([name, { current }]) => `${name} (revision ${String(current.revision)})`),
+      'drover get templates',
+    ),
   mutes: async ({ state }) =>
     listed(
       'muted conditions in',

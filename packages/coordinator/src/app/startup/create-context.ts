@@ -13,6 +13,7 @@ import { freeDiskBytes } from '../../system/free-space.ts'
 import { type DataDir, readKeyEncryptionKey, readKeys, readSettings } from '../../system/data-dir.ts'
 import { asRemovedHost } from '../../hosts/enrolment/remove-host.ts'
 import type { Hub } from '../../fleet/hub/index.ts'
+import { createRelay } from '../../fleet/hub/relay.ts'
 import type { Log } from '../../system/log.ts'
 import { createReconcileLoop, type ReconcileLoop } from '../../clusters/reconciler/reconcile-loop.ts'
 import { channelServerUrlOf, createReleaseChannels } from '../../system/releases/release-channels.ts'
@@ -143,6 +144,7 @@ const loadContext = async (
     channels: createReleaseChannels({ base: channelServerUrlOf(settings), proxies }),
     specThread: createSpecThread(),
     pendingQueries: new Map(),
+    relay: createRelay(now),
     uploads: createUploadTracker(),
     withLock: createLock(),
     wake: loop.wake,

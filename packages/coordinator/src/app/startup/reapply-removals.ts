@@ -1,10 +1,11 @@
 import { deleteBackupTarget, readBackupTargets } from '../../store/backup-targets.ts'
-import { deleteClusterSecrets, readClusterSecrets } from '../../store/cluster-secrets.ts'
+import { deleteClusterSecrets, readClusterSecrets, sharedSecretOwner } from '../../store/cluster-secrets.ts'
 import { readClusters } from '../../store/clusters.ts'
 import type { Db } from '../../store/db.ts'
 import { deleteNotificationChannel, readNotificationChannels } from '../../store/notification-channels.ts'
 import { readRecoveryKeys } from '../../store/recovery-keys.ts'
 import { readSettingOrDefault, writeSetting } from '../../store/settings.ts'
+import { readTemplates, writeTemplate } from '../../store/templates.ts'
 import { RECORD_NAMES, type Revocations } from '../../fleet/revocations.ts'
 
 const removeKeys = async (db: Db, removals: Revocations): Promise<void> => {
@@ -24,17 +25,30 @@ const removeSecrets = async (db: Db, removals: Revocations): Promise<void> => {
     (secret) => secret.revision <= removals.removedUpTo(RECORD_NAMES.secret(secret)),
   )
   if (removed.length === 0) return
-  const approved = new Map((await readClusters(db)).map(({ name, resolved }) => [name, resolved.secrets]))
+  const used = new Set(
+    (await readClusters(db)).flatMap(({ name, resolved: { secrets = {}, template } }) => [
+      ...Object.keys(secrets).map((secret) => `${name} ${secret}`),
+      ...Object.keys(template?.secrets ?? {}).map(
+        (secret) => `${sharedSecretOwner(template?.name ?? '')} ${secret}`,
+      ),
+    ]),
+  )
   await deleteClusterSecrets(
     db,
-    removed.filter(({ cluster, name }) => approved.get(cluster)?.[name] === undefined),
+    removed.filter(({ cluster, name }) => !used.has(`${cluster} ${name}`)),
   )
 }
 
-/** Removes again the keys, backup targets, notification channels and secrets that an older database still has. */
+/**
+ * Removes again the keys, backup targets, notification channels, secrets and templates that an older database
+ * still has.
+ */
 export const reapplyRemovals = async (db: Db, removals: Revocations): Promise<void> => {
   await removeKeys(db, removals)
   await removeSecrets(db, removals)
+  for (const [name, { current }] of await readTemplates(db))
+    if (current.revision <= removals.removedUpTo(RECORD_NAMES.template(name)))
+      await writeTemplate(db, { name, record: null })
   for (const { name, updatedAt } of await readBackupTargets(db))
     if (updatedAt <= removals.removedUpTo(RECORD_NAMES.target(name))) await deleteBackupTarget(db, name)
   for (const { shown, boxed } of await readNotificationChannels(db))

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
-import { DroverError } from '@drover/protocol'
+import { DroverError, type Time } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
 import { eventsBetween, type RolloutEvent } from '../../core/rollouts/events.ts'
 import type { Rollout } from '../../core/rollouts/rollout.ts'
+import type { Changes } from '../../store/changes.ts'
 import { readRollout } from '../../store/rollouts.ts'
 
 /** `before` is null for a new rollout. */
@@ -19,12 +20,12 @@ export const requireRollout = async (
   return rollout
 }
 
-/** Commits what has changed in rollouts, with the events that describe it. Call it while holding the lock. */
-export const saveRollouts = async (
-  context: CommitDeps,
+/** Returns what has changed in rollouts, with the events that describe it. */
+export const rolloutChangesOf = (
+  at: Time,
   updates: readonly RolloutUpdate[],
   firstEvents: readonly RolloutEvent[] = [],
-): Promise<void> => {
+): Required<Pick<Changes, 'rollouts' | 'events'>> => {
   const changed = updates.filter(({ before, after }) => !isDeepStrictEqual(before, after))
   const rollouts = changed.map(({ before, after }) => {
     const known = new Map(before?.items.map((item) => [item.name, item]))
@@ -36,9 +37,15 @@ export const saveRollouts = async (
   const events = changed.flatMap(({ before, after }) =>
     before === null || before.approvedAt === null ? [] : eventsBetween(before, after),
   )
-  const at = context.now()
-  await commit(context, { rollouts, events: [...firstEvents, ...events].map((event) => ({ ...event, at })) })
+  return { rollouts, events: [...firstEvents, ...events].map((event) => ({ ...event, at })) }
 }
+
+/** Commits {@link rolloutChangesOf}. Call it while holding the lock. */
+export const saveRollouts = (
+  context: CommitDeps,
+  updates: readonly RolloutUpdate[],
+  firstEvents: readonly RolloutEvent[] = [],
+): Promise<void> => commit(context, rolloutChangesOf(context.now(), updates, firstEvents))
 
 /** Changes a rollout's current value under the lock, and returns the result. */
 export const updateRollout = (

@@ -8,8 +8,9 @@ import {
   type PlacementHost,
   type SeriesPlacement,
 } from '../../core/backups/place-copies.ts'
+import { hasLabels } from '../../core/templates/assign-boxes.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { isCloned } from '../../fleet/state/queries.ts'
+import { clusterOfHost, isCloned } from '../../fleet/state/queries.ts'
 import { isHolderFailing } from '../../fleet/state/host-copies.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -63,6 +64,11 @@ const placementHostsOf = (
   })
 }
 
+/** A free host that a template selects would only have to give its copies up again. */
+const isFutureBox = (state: FleetState, { id, labels }: HostRow): boolean =>
+  clusterOfHost(state, id) === null &&
+  [...state.templates.values()].some(({ current }) => hasLabels(labels, current.select))
+
 const previousHolders = async ({ db, state }: Deps): Promise<ReadonlyMap<string, readonly HostId[]>> => {
   const { placements } = state.hostCopies
   return placements === null
@@ -83,8 +89,10 @@ export const updatePlacement = async (
   const holding = new Set([...previous.values()].flat())
   // Until a new host has sent its addresses, it may be the coordinator's machine.
   const known = [...state.hosts.values()].filter(
-    ({ id, state, inventory }) =>
-      state === 'active' && (inventory.sections.network !== undefined || holding.has(id)),
+    (host) =>
+      host.state === 'active' &&
+      (host.inventory.sections.network !== undefined || holding.has(host.id)) &&
+      !isFutureBox(state, host),
   )
   const others = known.filter(({ id }) => !local.has(id))
   const now = context.now()
@@ -95,6 +103,7 @@ export const updatePlacement = async (
       series: seriesOfCluster(cluster),
       roles: cluster.resolved.roles,
       spread: cluster.spec.servers.spread,
+      storesBackups: cluster.spec.storesBackups,
     })),
     isChosenByAdmin: settings.only.length > 0,
     previous: (series) => previous.get(series) ?? [],

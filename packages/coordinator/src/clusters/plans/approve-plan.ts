@@ -10,6 +10,7 @@ import { compactRun } from '../../core/run/run.ts'
 import { newClusterUid, newId } from '../../system/ids.ts'
 import type { Changes } from '../../store/changes.ts'
 import { type ClusterRow, planBaseVersionOf } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
 import { readPlanMetadata } from '../../store/plan-notes.ts'
 import { countPlanSteps, parsePlanRow, type PlanRow, readRunIdOfPlan } from '../../store/plans.ts'
 import { type RequestRow, withdrawRequest } from '../../store/requests.ts'
@@ -133,6 +134,13 @@ const withdrawOtherRequests = ({ state }: Deps, plan: Plan): readonly RequestRow
     .filter((request) => needsApproval(request) && !plan.requests.includes(request.id))
     .map((request) => withdrawRequest(request, 'another plan has been approved'))
 
+/** An admission is good for one cluster. Otherwise a template would create a deleted cluster again. */
+const withoutAdmissions = ({ hosts }: FleetState, plan: Plan): readonly HostRow[] =>
+  hostsInPlan(plan).flatMap((id) => {
+    const host = hosts.get(id)
+    return host?.admittedBy === undefined ? [] : [{ ...host, admittedBy: undefined }]
+  })
+
 const changesOf = async (context: Deps, options: ApprovedPlan): Promise<ApprovalResult> => {
   const { row, content: plan, by, kind, origin } = options
   const { cluster } = plan
@@ -161,6 +169,7 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
   const changes: Changes = {
     approvals: [{ id: row.id, by, at: now }],
     secrets: await Promise.all(secrets),
+    hosts: withoutAdmissions(context.state, plan),
     clusters: [{ ...approvedCluster(context, plan), ...specRun }],
     runs: [...(replaced === null ? [] : [replaced]), run],
     orders: open === undefined ? [] : supersedeQueuedOrders(context, open, run.id),
@@ -230,11 +239,11 @@ const assertSameActions = (context: Deps, plan: Plan): void => {
   const requests = openRequests(context.state, plan.cluster).filter((request) =>
     plan.requests.includes(request.id),
   )
-  const input = buildPlannerInput(context, plan.cluster, { ...plan, hosts: 'all', requests })
   if (requests.length < plan.requests.length)
     throw new DroverError('forecast.stale', 'the request behind this plan is no longer open')
   // Include hosts that were declared lost: they have no role, but the plan cleans up any that have come back.
   const involved = [...hostsInPlan(plan), ...(Object.keys(plan.resolved.lost ?? {}) as HostId[])]
+  const input = buildPlannerInput(context, plan.cluster, { ...plan, hosts: involved, requests })
   const members: Record<string, unknown> = {}
   for (const id of involved) if (input.view.hosts[id] !== undefined) members[id] = input.view.hosts[id]
   const replanned = buildPlan({

@@ -34,7 +34,7 @@ import { DRY_RUN, encodePlan, insertPlan, type PlanRow } from '../../store/plans
 import { memberIdsIn } from '../../fleet/state/queries.ts'
 import { openOrders } from '../../fleet/state/open-orders.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
-import { buildPlannerView } from '../../fleet/state/planner-view.ts'
+import { buildPlannerView, type HostScope } from '../../fleet/state/planner-view.ts'
 import { withHostReportedCounters, withTokenFindings } from './check-plan-tokens.ts'
 import { withSecretFindings, withSecretRevisions } from './plan-secrets.ts'
 import {
@@ -51,9 +51,6 @@ import { noteBackupAges, noteEndingBackups } from '../volumes/backup-notes.ts'
 
 /** A plan's database row and its parsed content. */
 export type StoredPlan = { readonly row: PlanRow; readonly plan: Plan }
-
-/** Which hosts a plan may use: the cluster's members and all free hosts, or only its members. */
-export type HostScope = 'all' | 'members'
 
 /** The spec to plan, who requested the plan and from which address, and which hosts it may use. */
 export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
@@ -84,6 +81,8 @@ export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
   readonly review?: PlanReview
   /** The channel or alias by which the spec names its k3s release. Null or omitted if it names an exact tag. */
   readonly versionWord?: string | null | undefined
+  /** Set if the spec is rendered from a template. Otherwise the cluster keeps what it has. */
+  readonly template?: ResolvedConfig['template']
 }
 
 /**
@@ -104,7 +103,7 @@ export const resolveSpec = async (
   const result = resolveConfig({
     ...input,
     coordinator: context.location,
-    callers: callersOf(context),
+    callers: options.spec.firewall === undefined ? [] : callersOf(context),
     ...(options.from === undefined ? {} : { operator: unmapIpv4(options.from) }),
     ...startingPoint(context, cluster, previous),
     ...(cluster === undefined ? {} : { approved: cluster.spec }),
@@ -114,7 +113,7 @@ export const resolveSpec = async (
     etcdLogs: options.etcdLogs,
     isRestore: options.isRestore,
   })
-  const resolved = await withSecretRevisions(context, result.resolved, {
+  const resolved = await withSecretRevisions(context, withTemplate(result.resolved, options, cluster), {
     spec: options.spec,
     takesNewValues: options.followsAddresses === true && options.unasked !== true,
   })
@@ -132,6 +131,15 @@ export const resolveSpec = async (
       ...(options.notes ?? []),
     ],
   }
+}
+
+const withTemplate = (
+  resolved: ResolvedConfig,
+  options: PlanRequest,
+  cluster: ClusterRow | undefined,
+): ResolvedConfig => {
+  const template = options.template ?? cluster?.resolved.template
+  return template === undefined ? resolved : { ...resolved, template }
 }
 
 /**
@@ -278,8 +286,8 @@ const inputFor = async (
 }
 
 const candidates = ({ state, now }: PlanningDeps, cluster: string, scope: HostScope): View => {
-  const view = buildPlannerView(state, { cluster, hosts: 'all', now: now() })
-  if (scope === 'all') return view
+  const view = buildPlannerView(state, { cluster, hosts: scope === 'members' ? [] : scope, now: now() })
+  if (scope !== 'members') return view
   const members = Object.entries(view.hosts).filter(([, host]) => host.cluster === cluster)
   return { ...view, hosts: Object.fromEntries(members) }
 }

@@ -6,6 +6,7 @@ import {
   type Finding,
   formatNameList,
   type Json,
+  type Message,
   type Plan,
   type ResolvedConfig,
 } from '@drover/protocol'
@@ -15,7 +16,7 @@ import type { Context } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { stepDefinitionOf } from '../../core/planner/step-of.ts'
 import { secretsToAdopt } from '../../hosts/orders/secrets/adopted-secrets.ts'
-import { readClusterSecrets, type StoredSecret } from '../../store/cluster-secrets.ts'
+import { readAvailableSecrets, type StoredSecret } from '../../store/cluster-secrets.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 
 type Deps = Pick<Context, 'db' | 'state'>
@@ -40,7 +41,7 @@ export const withSecretRevisions = async (
 ): Promise<ResolvedConfig> => {
   const uses = secretUsesOf(spec)
   if (uses.length === 0) return resolved
-  const stored = await readClusterSecrets(context.db, spec.cluster)
+  const stored = await readAvailableSecrets(context.db, spec.cluster, resolved)
   const approved = approvedRevisions(context, spec.cluster)
   const adopted = secretsToAdopt(context.state, resolved)
   const entries = uses.flatMap(({ name }) => {
@@ -57,6 +58,14 @@ const textOf = (addons: ClusterSpec['addons'] = []): string => canonicalJson(add
 const hasApprovedAddons = ({ state }: Deps, { cluster, spec }: Plan): boolean =>
   textOf(state.clusters.get(cluster)?.spec.addons) === textOf(spec.addons)
 
+const missingSecretMessage = (
+  { cluster, resolved: { template } }: Plan,
+  use: { name: string; users: string },
+): Message =>
+  template === undefined || template.isEdited === true
+    ? createMessage('finding.secret-missing', { cluster, ...use })
+    : createMessage('finding.shared-secret-missing', { template: template.name, ...use })
+
 const findMissingAndChanged = (context: Deps, plan: Plan): readonly Finding[] => {
   const { cluster } = plan
   const planned = new Map(Object.entries(plan.resolved.secrets ?? {}))
@@ -68,7 +77,7 @@ const findMissingAndChanged = (context: Deps, plan: Plan): readonly Finding[] =>
     if (revision === undefined)
       return uses.every(({ isHostFile }) => !isHostFile) && hasApprovedAddons(context, plan)
         ? []
-        : [finding('fatal', createMessage('finding.secret-missing', { cluster, name, users }))]
+        : [finding('fatal', missingSecretMessage(plan, { name, users }))]
     return revision === (approved.get(name) ?? revision)
       ? []
       : [finding('note', createMessage('finding.secret-changed', { name, revision, users }))]
@@ -78,7 +87,9 @@ const findMissingAndChanged = (context: Deps, plan: Plan): readonly Finding[] =>
 const plannedSecrets = async ({ db }: Deps, { cluster, resolved }: Plan): Promise<readonly StoredSecret[]> =>
   resolved.secrets === undefined
     ? []
-    : (await readClusterSecrets(db, cluster)).filter((one) => resolved.secrets?.[one.name] === one.revision)
+    : (await readAvailableSecrets(db, cluster, resolved)).filter(
+        (one) => resolved.secrets?.[one.name] === one.revision,
+      )
 
 const findOversizedStep = ({ state }: Deps, plan: Plan, secrets: readonly StoredSecret[]): Finding[] => {
   for (const { action } of secrets.length === 0 ? [] : plan.phases.flatMap(({ lines }) => lines)) {

@@ -58,6 +58,15 @@ const startingPointOf = ({ state, now }: OperationDeps, submitted: ClusterSpec):
   return { spec, previous, notes }
 }
 
+/** A cluster stays in its template when a user gives it another spec, and is then shown as behind. */
+const editedTemplateOf = ({ clusters }: FleetState, spec: ClusterSpec): ResolvedConfig['template'] => {
+  const cluster = clusters.get(spec.cluster)
+  const template = cluster?.resolved.template
+  return template === undefined || isDeepStrictEqual(cluster?.spec, spec)
+    ? template
+    : { ...template, isEdited: true }
+}
+
 /** Plans a spec that a user applies, after asking its hosts for fresh reports. `written` is the user's text. */
 export const planSpec = async (
   context: OperationDeps,
@@ -87,6 +96,7 @@ export const planSpec = async (
       review,
       followsAddresses: true,
       etcdLogs,
+      template: request.template ?? editedTemplateOf(context.state, spec),
     },
     start.previous,
   )

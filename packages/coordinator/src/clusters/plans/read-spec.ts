@@ -29,7 +29,11 @@ export const parseAndPinSpec = async (
   const parsed =
     asked === undefined
       ? first
-      : await context.specThread.parse(text, await findRelease(context, asked, upgrade), files)
+      : await context.specThread.parse(
+          text,
+          await findRelease(context, asked, { approved: approvedReleaseOf(context, asked), upgrade }),
+          files,
+        )
   if (parsed.spec === null) return parsed
   // A new alias such as `1.36.3` asks for that release.
   const isChannel =
@@ -39,13 +43,17 @@ export const parseAndPinSpec = async (
   return { ...parsed, ...keepPatchRelease(context.state, parsed, isChannel && !upgrade) }
 }
 
-const findRelease = async (
+const approvedReleaseOf = ({ state }: Deps, wanted: VersionAliasQuery): string | null => {
+  const cluster = state.clusters.get(wanted.cluster)
+  return cluster?.resolved.versionWord === wanted.word ? cluster.spec.k3s.version : null
+}
+
+/** Resolves an alias. `approved` is the release that it has stood for so far, which only `upgrade` changes. */
+export const findRelease = async (
   context: Deps,
   wanted: VersionAliasQuery,
-  upgrade: boolean,
+  { approved, upgrade }: { readonly approved: string | null; readonly upgrade: boolean },
 ): Promise<ReleaseChoice> => {
-  const cluster = context.state.clusters.get(wanted.cluster)
-  const approved = cluster?.resolved.versionWord === wanted.word ? cluster.spec.k3s.version : null
   const artifacts = await readArtifacts(context.db)
   const cached = artifacts.filter(({ kind }) => kind === 'k3s').map(({ version }) => version)
   const upstream = needsUpstreamLookup(wanted, { approved, upgrade })

@@ -105,3 +105,10 @@ it.each([
   const { network } = scriptedInventoryOf({ name: 'one', ip })
   expect(isSameMachine({ machineId: 'own', addresses: ['10.0.0.1'] }, { ...rest, network })).toBe(isSame)
 })
+
+it("boxes with storesBackups: false get nobody else's copies, unless an admin has chosen them", () => {
+  const clusters = ['a', 'b', 'c'].map((id) => ({ ...cluster(`shop-${id}`, [id]), storesBackups: false }))
+  const placed = place({ hosts, clusters }, { 'shop-a': ['b'], coordinator: ['c'] })
+  expect(Object.values(placed)).toEqual([['d'], ['d'], ['d'], ['d']])
+  expect(place({ hosts, clusters, isChosenByAdmin: true })['shop-a']).toHaveLength(2)
+})

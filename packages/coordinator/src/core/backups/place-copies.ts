@@ -26,6 +26,8 @@ export type PlacementCluster = {
   readonly series: string
   readonly roles: Readonly<Record<string, string>>
   readonly spread: string | undefined
+  /** False if its hosts store only its own backups, unless an admin has chosen them. */
+  readonly storesBackups?: boolean | undefined
 }
 
 export type PlacementInput = {
@@ -151,6 +153,13 @@ const createSampler = (hosts: readonly PlacementHost[]): ((series: string) => re
 const domainLabelsOf = (cluster: PlacementCluster | undefined): readonly string[] =>
   cluster?.spread === undefined ? DOMAIN_LABELS : [cluster.spread, ...DOMAIN_LABELS]
 
+const reservedHostsOf = ({ clusters, isChosenByAdmin }: PlacementInput): ReadonlySet<string> =>
+  new Set(
+    clusters.flatMap(({ storesBackups, roles }) =>
+      storesBackups === false && !isChosenByAdmin ? Object.keys(roles) : [],
+    ),
+  )
+
 /**
  * Chooses the hosts that store each cluster's backups and the coordinator's, by series. Given its own result
  * as `previous`, it returns the same again. A cluster on the coordinator's machine would be lost with it, so
@@ -160,7 +169,9 @@ export const placeCopies = (input: PlacementInput): ReadonlyMap<string, SeriesPl
   const { hosts, clusters, localHosts, previous } = input
   const byId = new Map<string, PlacementHost>(hosts.map((host) => [host.id, host]))
   const hostsOf = (ids: readonly string[]): PlacementHost[] => ids.flatMap((id) => byId.get(id) ?? [])
-  const sample = createSampler(hosts)
+  const reserved = reservedHostsOf(input)
+  const shared = hosts.filter(({ id }) => !reserved.has(id))
+  const sample = createSampler(shared)
   const local = clusters.find(({ roles }) => localHosts.some(({ id }) => Object.hasOwn(roles, id)))
   const placements = new Map<string, SeriesPlacement>()
   for (const cluster of clusters) {
@@ -171,13 +182,13 @@ export const placeCopies = (input: PlacementInput): ReadonlyMap<string, SeriesPl
     const candidates = staysHome
       ? hostsOf(members)
       : [...new Set([...hostsOf([...previous(series), ...companions]), ...sample(series)])].filter(
-          ({ id }) => members.length > 1 || !members.includes(id),
+          ({ id }) => !reserved.has(id) && (members.length > 1 || !members.includes(id)),
         )
     const domainLabels = domainLabelsOf(cluster)
     placements.set(series, choose(input, { series, candidates, roles, domainLabels, companions }))
   }
   const companions = placements.get(local?.series ?? '')?.holders ?? []
-  const choice = { candidates: hosts, roles: {}, domainLabels: domainLabelsOf(local), companions }
+  const choice = { candidates: shared, roles: {}, domainLabels: domainLabelsOf(local), companions }
   return placements.set(COORDINATOR_SERIES, choose(input, { ...choice, series: COORDINATOR_SERIES }))
 }
 

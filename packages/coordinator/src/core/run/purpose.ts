@@ -14,8 +14,8 @@ export const POLICY_TASKS = [
 ] as const
 export type PolicyTask = (typeof POLICY_TASKS)[number]
 
-/** Who started a run: a person or script, a policy of the spec, or the rollout with this ID. */
-export type RunOrigin = 'user' | PolicyTask | `${'rollout' | 'auto-patch'}/${string}`
+/** Who started a run: a person or script, a policy of the spec, the rollout with this ID, or this template. */
+export type RunOrigin = 'user' | PolicyTask | `${'rollout' | 'auto-patch' | 'template'}/${string}`
 
 /** Whether `upgrade.autoPatch` started a run. Before 0.18.0, the origin had no rollout's ID. */
 export const isAutoPatchRun = ({ origin }: { readonly origin: RunOrigin }): boolean =>

@@ -17,6 +17,7 @@ import type { BackupAttempts, BackupFailure } from '../../core/backups/backoff.t
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import type { PlanChange } from '../../core/planner/outline.ts'
 import type { Rollout } from '../../core/rollouts/rollout.ts'
+import type { TemplateRecord } from '../../core/templates/template.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { EarlierClusterBackup } from '../../store/backups.ts'
 import type { HostRow, StoredInventory } from '../../store/hosts.ts'
@@ -37,7 +38,7 @@ import type { KnownCoordinator } from './coordinators.ts'
 import type { OutageReading } from './outages.ts'
 import { emptyPatchReleases, type PatchReleases } from './patch-releases.ts'
 import { emptyRecoveryState, type RecoveryState } from './recovery.ts'
-import type { TaskStatus } from './tasks.ts'
+import type { TaskFailure, TaskStatus } from './tasks.ts'
 import type { WebTlsState } from './web-tls.ts'
 import type { WorkloadWatch } from './workload-watches.ts'
 import type { FirewallTrials } from './firewall-trial.ts'
@@ -92,6 +93,9 @@ export type FleetState = {
   readonly rollouts: ReadonlyMap<string, Rollout>
   /** The IDs of the rollouts that a task is advancing right now. */
   readonly advancingRollouts: Set<string>
+  readonly templates: ReadonlyMap<string, TemplateRecord>
+  /** Why a template has last failed to create a cluster on a host. */
+  readonly templateFailures: Map<HostId, TaskFailure & { readonly input: string }>
   /** Since when each cluster's run has been waiting for each condition, by cluster name and wait key. */
   readonly waiting: ReadonlyMap<string, ReadonlyMap<string, Time>>
   /** Each host's latest scheduled snapshot results, by scheduled time and then by attempt, newest first. */
@@ -226,6 +230,8 @@ export const emptyFleetState = (): MutableFleetState => ({
   requests: new Map(),
   rollouts: new Map(),
   advancingRollouts: new Set(),
+  templates: new Map(),
+  templateFailures: new Map(),
   waiting: new Map(),
   scheduledJobs: new Map(),
   trials: new Map(),

@@ -7,6 +7,7 @@ import { type OrderRow, readRecentOrders } from '../../store/orders.ts'
 import { readOpenRequests } from '../../store/requests.ts'
 import { readOpenRollouts } from '../../store/rollouts.ts'
 import { readLastRuns, readSpecRuns } from '../../store/runs.ts'
+import { readTemplates } from '../../store/templates.ts'
 import { readWaits } from '../../store/waits.ts'
 import { recordK3sChange } from './condition-memory.ts'
 import { emptyFleetState, type FleetState, type MutableFleetState } from './fleet-state.ts'
@@ -98,6 +99,7 @@ const loadClusterSettings = async (db: Db, state: MutableFleetState): Promise<vo
   const fill = <T>(map: Map<string, T>, stored: Readonly<Record<string, T>>): void => {
     for (const [uid, value] of Object.entries(stored)) map.set(uid, value)
   }
+  for (const [name, record] of await readTemplates(db)) state.templates.set(name, record)
   fill(state.mutes, await readSettingOrDefault(db, 'mutes'))
   fill(state.kubeconfigs, await readSettingOrDefault(db, 'kubeconfigs'))
   fill(state.patchReleases.offers, await readSettingOrDefault(db, 'k3s-releases'))

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { canonicalJson, type Plan, type Json, type Run } from '@drover/protocol'
 import { haveSameRevisions } from '@drover/protocol/secrets'
 import { isRunActive } from '../../core/run/run.ts'
@@ -18,6 +19,7 @@ export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
   // Both executing a deletion and withdrawing a pending one need approval.
   if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
   if (!haveSameRevisions(cluster.resolved.secrets, plan.resolved.secrets)) return false
+  if (!isDeepStrictEqual(cluster.resolved.template, plan.resolved.template)) return false
   // A changed version alias needs approval even for the same release, because an approved alias keeps that
   // release pinned.
   return (

@@ -82,6 +82,10 @@ const PATCHES: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, ro
       if (rollout.approvedAt !== null && rollout.endedAt === null) rollouts.set(rollout.id, rollout)
       else rollouts.delete(rollout.id)
     },
+    templates: ({ templates }, { name, record }) => {
+      if (record === null) templates.delete(name)
+      else templates.set(name, record)
+    },
     waits: ({ waiting }, { cluster, since }) => void waiting.set(cluster, since),
     backups: ({ backups }, backup) =>
       void backups.set(backupKey(backup.snapshot.cluster, backup.snapshot.name), backup),

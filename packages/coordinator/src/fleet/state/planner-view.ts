@@ -34,13 +34,21 @@ type ClusterObservation = {
   readonly labelled: Nodes | null
 } | null
 
+/** The hosts besides its members that a cluster's view or plan covers: all, none, or these. */
+export type HostScope = 'all' | 'members' | readonly HostId[]
+
+const hostsIn = ({ hosts }: FleetState, scope: HostScope): readonly HostRow[] => {
+  if (typeof scope === 'string') return scope === 'all' ? [...hosts.values()] : []
+  return scope.flatMap((id) => hosts.get(id) ?? [])
+}
+
 /**
- * Builds the planner's compact view of a cluster. It covers either the members only or, for a new plan, all
- * hosts whose join token allows this cluster.
+ * Builds the planner's compact view of a cluster. For a new plan, it also covers the other hosts in the scope
+ * whose join token allows this cluster.
  */
 export const buildPlannerView = (
   state: FleetState,
-  options: { readonly cluster: string; readonly hosts: 'all' | 'members'; readonly now: Time },
+  options: { readonly cluster: string; readonly hosts: HostScope; readonly now: Time },
 ): View => {
   const { roles, node, incarnation, seed } = state.clusters.get(options.cluster)?.resolved ?? {
     seed: '' as HostId,
@@ -53,7 +61,7 @@ export const buildPlannerView = (
   const ca = clusterCaOf(state, { roles, incarnation })
   const hosts: Record<string, HostView> = {}
   const members = new Set([...memberHostsOf(state, roles), ...lostHostsOf(state, options.cluster)])
-  const others = options.hosts === 'all' ? [...state.hosts.values()].filter((host) => !members.has(host)) : []
+  const others = hostsIn(state, options.hosts).filter((host) => !members.has(host))
   for (const host of [...members, ...others.filter((other) => mayJoin(other, options.cluster))]) {
     const member = members.has(host)
     hosts[host.id] = hostView({

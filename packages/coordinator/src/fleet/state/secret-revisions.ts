@@ -1,4 +1,6 @@
 import type { HostFacts, Plan } from '@drover/protocol'
+import { templateOfOwner } from '../../store/cluster-secrets.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
 import { clusterOfHost, memberHostsOf } from './queries.ts'
 import type { FleetState } from './fleet-state.ts'
 
@@ -10,6 +12,9 @@ export const revisionsIn = ({
     Object.entries(secrets),
   )
 
+const mayHaveSecretsOf = (cluster: ClusterRow | null, owner: string): boolean =>
+  cluster === null || cluster.name === owner || cluster.resolved.template?.name === templateOfOwner(owner)
+
 /**
  * The highest revision of a secret that a host of the cluster, or a free one, has in its files; 0 if none.
  * After a restore of the coordinator, hosts can be ahead of it. A new value with their revision would never
@@ -20,7 +25,7 @@ export const highestReportedRevision = (
   { cluster, name }: { readonly cluster: string; readonly name: string },
 ): number =>
   [...state.hosts.values()]
-    .filter(({ id }) => (clusterOfHost(state, id)?.name ?? cluster) === cluster)
+    .filter(({ id }) => mayHaveSecretsOf(clusterOfHost(state, id), cluster))
     .flatMap(({ facts }) => (facts === null ? [] : revisionsIn(facts.value.facts)))
     .reduce((highest, [other, revision]) => (other === name ? Math.max(highest, revision) : highest), 0)
 

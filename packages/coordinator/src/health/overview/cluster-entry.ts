@@ -1,4 +1,4 @@
-import type { ClusterOverview } from '@drover/protocol'
+import type { ClusterOverview, ClusterSpec } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { restorePointOf } from '../../backups/snapshots/choose-snapshot.ts'
 import { currentDatastoreOf } from '../../backups/snapshots/restore-candidates.ts'
@@ -46,6 +46,13 @@ export const pendingPlanEntry = async (context: Deps, plan: string): Promise<Clu
   return isFatal ? null : { forecast: plan, does, since: row.created_at }
 }
 
+const UNIT_MS: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 }
+
+const offlineAllowanceOf = ({
+  offlineAlertAfter: time,
+}: ClusterSpec): Pick<ClusterOverview, 'offlineAlertAfterMs'> =>
+  time === undefined ? {} : { offlineAlertAfterMs: Number.parseInt(time) * (UNIT_MS[time.slice(-1)] ?? 0) }
+
 /** Builds a cluster's entry in the live overview, without its conditions. */
 export const buildClusterEntry = async (
   context: Deps,
@@ -59,6 +66,7 @@ export const buildClusterEntry = async (
     createdAt: row.createdAt,
     version: row.spec.k3s.version,
     apiEndpoint: view.apiEndpoint,
+    ...offlineAllowanceOf(row.spec),
     votes: votingStatusOf(observed),
     restorePoint: (await restorePointOf(context, row))?.snapshot.at ?? null,
     backupAt: newestBackupAt(context.state, row, observed.now),

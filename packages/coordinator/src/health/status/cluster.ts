@@ -162,6 +162,7 @@ export const clusterView = (
     spec: cluster.spec,
     revision: cluster.revision,
     incarnation: cluster.resolved.incarnation,
+    ...templateOf(cluster),
     apiEndpoint: apiUrl(cluster.resolved.apiEndpoint),
     api: apiStateOf(api, now),
     ...vipView(state, cluster, now),
@@ -186,3 +187,6 @@ export const clusterView = (
     createdAt: cluster.createdAt,
   }
 }
+
+const templateOf = ({ resolved: { template } }: ClusterRow): Pick<ClusterResponse, 'template'> =>
+  template === undefined ? {} : { template: { name: template.name, revision: template.revision } }

@@ -65,6 +65,14 @@ export const STORED_RESOLVED_CONFIG: z.ZodType<ResolvedConfig> = storedObjectSch
   rotated: storedMapSchema(number).optional(),
   secrets: storedMapSchema(number).optional(),
   versionWord: text.optional(),
+  template: z
+    .looseObject({
+      name: text,
+      revision: number,
+      values: storedMapSchema(text),
+      secrets: storedMapSchema(number),
+    })
+    .optional(),
   gpus: storedMapSchema(text).optional(),
   charts: storedMapSchema(z.looseObject({ revision: number })).optional(),
   etcd: z.looseObject({ heartbeatMs: number, electionMs: number }).optional(),

@@ -20,6 +20,7 @@ import { ROTATION_MESSAGES } from './rotation-messages.ts'
 import { RUN_MESSAGES } from './run-messages.ts'
 import { SPEC_MESSAGES } from './spec-messages.ts'
 import { STEP_MESSAGES } from './step-messages.ts'
+import { TEMPLATE_MESSAGES } from './template-messages.ts'
 import { UPGRADE_MESSAGES } from './upgrade-messages.ts'
 import { WAIT_MESSAGES } from './wait-messages.ts'
 import { WORKLOAD_MESSAGES } from './workload-messages.ts'
@@ -49,6 +50,7 @@ const CATALOGS = [
   BACKUP_MESSAGES,
   VOLUME_MESSAGES,
   ROLLOUT_MESSAGES,
+  TEMPLATE_MESSAGES,
   COORDINATOR_MESSAGES,
   INVARIANT_MESSAGES,
   HOST_CHECK_MESSAGES,

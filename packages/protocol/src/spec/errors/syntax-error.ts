@@ -20,6 +20,10 @@ const KEY = String.raw`(?:- +)?[A-Za-z][\w.-]*`
 /** Common mistakes that can be recognized from one line, each with the corrected line. */
 const LINE_MISTAKES: readonly (readonly [RegExp, (found: readonly string[]) => string])[] = [
   [
+    /(?:(?<!\$)[{[,])[^{}[\],"']*(\$\{(?:host|label):[^{}]+\})/,
+    ([, placeholder]) => `inside brackets, a value with ${placeholder} needs quotes around it`,
+  ],
+  [
     /(?:(?<!\$)[{[,])[^{}[\],"']*(\$\{secret:[\w.-]+\})/,
     ([, reference]) => `inside brackets, a reference to a secret needs quotes: type "${reference}"`,
   ],

@@ -1,4 +1,5 @@
 import { DroverError, type PlanResponse } from '@drover/protocol'
+import type { ApiTokenRow, Principal } from '../../../store/api-tokens.ts'
 import type { Context } from '../../../fleet/context.ts'
 import type { StoredPlan } from '../../../clusters/plans/create-plan.ts'
 import { planView } from '../../../clusters/plans/plan-view.ts'
@@ -16,3 +17,8 @@ export const requireCluster = (context: Deps, name: string): ClusterRow => {
 /** Builds the API response for a plan that was just created. */
 export const newPlanResponse = (context: Deps, stored: StoredPlan): PlanResponse =>
   planView(context.state, stored.row, { content: stored.plan, run: null })
+
+export const ownToken = ({ token }: Principal): ApiTokenRow => {
+  if (token === null) throw new DroverError('auth.missing', 'this needs an API token')
+  return token
+}

@@ -67,6 +67,8 @@ const accessOf = ({ right }: Route): { readonly description: string; readonly se
   if (right === 'public') return { description: 'Needs no token.', security: [] }
   if (right === 'ticket')
     return { description: 'Only for the host that has an order for it.', security: [{ ticket: [] }] }
+  if (right === 'ssh')
+    return { description: 'Needs a token with the ssh right.', security: [{ token: ['ssh'] }] }
   const roles = API_ROLES.filter((role) => hasPermission(role, right))
   return {
     description: `Roles: ${roles.map((role) => `\`${role}\``).join(', ')}.`,

@@ -2,6 +2,7 @@ import {
   createMessage,
   DroverError,
   type HostId,
+  type Message,
   nextWindowOpening,
   type Plan,
   wallClockOf,
@@ -17,11 +18,13 @@ import {
 } from '../../../core/rollouts/compare-plans.ts'
 import { commonFolderOf } from '../../../core/rollouts/common-folder.ts'
 import type { ItemProgress, Obstacle, RolloutItem } from '../../../core/rollouts/rollout.ts'
+import { hasLabels, notSelected } from '../../../core/templates/assign-boxes.ts'
 import type { StoredPlan } from '../../../clusters/plans/create-plan.ts'
 import { planSpec } from '../../../clusters/plans/plan-spec.ts'
 import { findUndoneManualChange } from '../../policies/auto-approve.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
 import { isNoOpPlan } from '../../../fleet/state/no-op-plan.ts'
+import { templateDraftOf } from '../../../fleet/state/templates.ts'
 import { readPlanMetadata } from '../../../store/plan-notes.ts'
 import { parsePlanRow, readPlanRow } from '../../../store/plans.ts'
 import {
@@ -66,7 +69,8 @@ const notApproved = (
   const message = createMessage('rollout.item.not-approved', {
     why: changes.length === 0 ? excess : `${excess}. Changed since the approval: ${changed}`,
     file: specParamsOf(item).file,
-    folder: commonFolderOf(rollout.items.map((one) => specParamsOf(one).file)),
+    folder:
+      templateDraftOf(rollout)?.file ?? commonFolderOf(rollout.items.map((one) => specParamsOf(one).file)),
     ...(applyParamsOf(rollout).upgrade ? { upgrade: 'yes' } : {}),
     ...(changes.length === 0 ? {} : { changed }),
   })
@@ -100,10 +104,15 @@ const planAgain = async (context: Context, subject: ItemInRollout): Promise<Stor
   const approved = await readApprovedPlan(context, item)
   const {
     spec,
-    resolved: { versionWord, artifacts },
+    resolved: { versionWord, artifacts, template },
   } = approved.plan
   const { written } = await readPlanMetadata(db, approved.row.id)
-  const fresh = await planSpec(context, { ...planOptionsOf(rollout), spec, versionWord, artifacts }, written)
+  const rendered = templateDraftOf(rollout) === null ? {} : { template, among: item.hosts }
+  const fresh = await planSpec(
+    context,
+    { ...planOptionsOf(rollout), ...rendered, spec, versionWord, artifacts },
+    written,
+  )
   // Checked after planning, because the approval refuses the plan if the cluster changes from here on.
   if (hasNewerSpec(state, item)) return NEWER_SPEC
   if (hasErrors(fresh.plan)) return fresh
@@ -122,15 +131,30 @@ const planAgain = async (context: Context, subject: ItemInRollout): Promise<Stor
   return (await runApprovedPlan(context, subject, approved)) ?? notApproved(subject, excess, changes)
 }
 
+/** A template leaves a host alone that has lost its labels since the approval, or has been replaced. */
+const findUnselectedHost = ({ state }: Context, { rollout, item }: ItemInRollout): Message | null => {
+  const select = templateDraftOf(rollout)?.revision.select
+  const [id] = item.hosts
+  if (select === undefined || id === undefined) return null
+  const host = state.hosts.get(id)
+  if (host === undefined) return createMessage('host.removed', { host: hostNameOf(state, id) })
+  return hasLabels(host.labels, select) ? null : notSelected(host, select)
+}
+
+const skipReasonOf = (context: Context, subject: ItemInRollout): (Obstacle & ItemProgress) | null => {
+  if (hasNewerSpec(context.state, subject.item)) return NEWER_SPEC
+  const message = findUnselectedHost(context, subject)
+  return message && { state: 'skipped', message }
+}
+
 /** Applies a spec to each cluster. */
 export const APPLY_KIND: RolloutKind = {
-  obstacle: (context, _rollout, item) =>
-    hasNewerSpec(context.state, item) ? NEWER_SPEC : windowObstacleOf(context, item),
+  obstacle: (context, rollout, item) =>
+    skipReasonOf(context, { rollout, item }) ?? windowObstacleOf(context, item),
 
   start: async (context, rollout, item) =>
-    hasNewerSpec(context.state, item)
-      ? NEWER_SPEC
-      : startItemRun(context, { rollout, item }, () => planAgain(context, { rollout, item })),
+    skipReasonOf(context, { rollout, item }) ??
+    startItemRun(context, { rollout, item }, () => planAgain(context, { rollout, item })),
 
   progress: async (context, rollout, item) => {
     const { state } = context

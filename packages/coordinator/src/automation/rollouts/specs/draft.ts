@@ -1,6 +1,14 @@
-import { type ClusterSpec, createMessage, DroverError, type Finding, type HostId } from '@drover/protocol'
+import {
+  type ClusterSpec,
+  createMessage,
+  DroverError,
+  type Finding,
+  type HostId,
+  type Json,
+} from '@drover/protocol'
 import type { NewRollout, RolloutPlan, RolloutSpec } from '@drover/protocol/rollouts'
 import { formatNameList, pluralize } from '@drover/protocol/summary'
+import { commit } from '../../../fleet/commit.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { replacedBy } from '../../../core/rollouts/control.ts'
 import { isWaitingForTurn, type Rollout, type RolloutItem } from '../../../core/rollouts/rollout.ts'
@@ -8,7 +16,7 @@ import { clusterOfHost } from '../../../fleet/state/queries.ts'
 import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import { assertNotSuperseded } from '../../../fleet/leadership/supersede.ts'
 import { canaryErrorOf, emptyRollout, sortItems, startedRollout } from '../create-rollout.ts'
-import { requireRollout, saveRollouts, updateRollout } from '../save-rollout.ts'
+import { requireRollout, rolloutChangesOf, saveRollouts, updateRollout } from '../save-rollout.ts'
 import {
   type ApplyParams,
   applyParamsOf,
@@ -18,6 +26,8 @@ import {
   specParamsOf,
 } from './params.ts'
 import { planSpecs } from './plan-specs.ts'
+import { templateApprovalOf, templateErrorsOf } from './template-approval.ts'
+import { type TemplateDraft, templateDraftOf } from '../../../fleet/state/templates.ts'
 import { finding } from '../../../core/planner/finding.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
 
@@ -37,6 +47,9 @@ const findSharedHosts = (state: FleetState, { items }: Rollout): Errors => {
   )
 }
 
+const specErrorsOf = ({ items }: Rollout): Errors =>
+  items.map(specParamsOf).flatMap(({ file, errors }) => errors.map((error) => ({ file, ...error })))
+
 /** Returns everything that keeps a rollout of specs from being approved. */
 export const findPlanErrors = (state: FleetState, rollout: Rollout): Errors => {
   const [expected, { length }] = [applyParamsOf(rollout).specs, rollout.items]
@@ -45,23 +58,36 @@ export const findPlanErrors = (state: FleetState, rollout: Rollout): Errors => {
       ? `only ${String(length)} of its ${String(expected)} specs were planned: plan the folder again`
       : canaryErrorOf(rollout)
   return [
-    ...rollout.items
-      .map(specParamsOf)
-      .flatMap(({ file, errors }) => errors.map((error) => ({ file, ...error }))),
+    ...(templateDraftOf(rollout) === null ? specErrorsOf(rollout) : templateErrorsOf(rollout)),
     ...findSharedHosts(state, rollout),
     ...(general === null ? [] : [{ file: null, line: null, text: general }]),
   ]
 }
 
-type Creator = { readonly by: string; readonly from: string; readonly scope: string | null }
+/** An approved template goes on creating clusters, from plans that nobody sees. */
+const TEMPLATE_APPROVAL = 'approve or resume the rollout of a template'
+
+export type Creator = { readonly by: string; readonly from: string; readonly scope: string | null }
 
 /** Stores an empty rollout, to which specs are added until it can be approved. */
-export const createDraft = (context: Context, request: NewRollout, creator: Creator): Promise<Rollout> =>
+export const createDraft = (
+  context: Context,
+  request: NewRollout & { readonly template?: TemplateDraft },
+  creator: Creator,
+): Promise<Rollout> =>
   context.withLock(async () => {
-    const { source, specs, upgrade, strategy } = request
-    const params: ApplyParams = { specs, upgrade, from: creator.from }
+    const { source, specs, upgrade, strategy, template } = request
+    const own: ApplyParams = { specs, upgrade, from: creator.from }
+    const params = { ...own, ...(template && { template }) } as Json
     const draft = emptyRollout(
-      { kind: 'apply', title: `apply ${source}`, params, strategy, by: creator.by },
+      {
+        kind: 'apply',
+        title: `apply ${source}`,
+        params,
+        strategy,
+        by: creator.by,
+        ...(template && { adminOnly: TEMPLATE_APPROVAL }),
+      },
       context.now(),
     )
     const after = { ...draft, scope: creator.scope }
@@ -69,7 +95,7 @@ export const createDraft = (context: Context, request: NewRollout, creator: Crea
     return after
   })
 
-const assertDraft = ({ id, state }: Rollout): void => {
+export const assertDraft = ({ id, state }: Rollout): void => {
   if (state !== 'planned')
     throw new DroverError(
       'resource.conflict',
@@ -81,7 +107,7 @@ const assertDraft = ({ id, state }: Rollout): void => {
  * A client can repeat a request whose answer was lost. The first spec for a cluster stays, because someone
  * may have reviewed it and then approve the rollout by its ID.
  */
-const withItems = (rollout: Rollout, added: readonly RolloutItem[]): Rollout => {
+export const withItems = (rollout: Rollout, added: readonly RolloutItem[]): Rollout => {
   assertDraft(rollout)
   const items = new Map(rollout.items.map((item) => [item.name, item]))
   for (const item of added) {
@@ -100,7 +126,7 @@ const withItems = (rollout: Rollout, added: readonly RolloutItem[]): Rollout => 
   const adminOnly = all
     .map((item) => specParamsOf(item).outline?.adminOnly ?? null)
     .find((one) => one !== null)
-  return { ...rollout, items: all, adminOnly: adminOnly ?? null }
+  return { ...rollout, items: all, adminOnly: rollout.adminOnly ?? adminOnly ?? null }
 }
 
 export const addSpecs = async (
@@ -109,10 +135,13 @@ export const addSpecs = async (
   specs: readonly RolloutSpec[],
 ): Promise<Rollout> => {
   assertDraft(draft)
+  if (templateDraftOf(draft) !== null)
+    throw new DroverError('request.invalid', `rollout ${draft.id} gets its specs from a template`)
   const items = await planSpecs(context, draft, specs)
   return updateRollout(context, draft.id, (current) => withItems(current, items))
 }
 
+/** A template needs no part in it, because a rollout's ID is bound to one. */
 export const hashOfDraft = ({ id, strategy, items }: Rollout): string =>
   digestOf([id, strategy, items.map((item) => [item.name, specParamsOf(item).outline?.hash ?? null])])
 
@@ -148,12 +177,14 @@ export const approveDraft = (context: Context, { id, hash, by, check }: Approval
     const { length } = findPlanErrors(state, before)
     if (length > 0) throw new DroverError('forecast.fatal', `the rollout has ${pluralize(length, 'error')}`)
     assertCurrent(state, before)
-    const { after, event } = startedRollout(before, by, now)
+    const template = await templateApprovalOf(context, before, by)
+    const { after, event } = startedRollout(template.rollout, by, now)
     const replaced = openSpecRollouts(state).map((older) => ({
       before: older,
       after: replacedBy(older, after, now),
     }))
-    await saveRollouts(context, [...replaced, { before, after }], [event])
+    const changes = rolloutChangesOf(now, [...replaced, { before, after }], [...template.events, event])
+    await commit(context, { ...changes, templates: template.changes })
     return after
   })
 

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import {
+  type ClusterSpec,
   compareK3sVersions,
   DroverError,
   type FieldError,
@@ -10,6 +11,9 @@ import {
   remedyFor,
 } from '@drover/protocol'
 import type { RolloutSpec } from '@drover/protocol/rollouts'
+import { pickRevisions } from '@drover/protocol/secrets'
+import { secretUsesOf } from '@drover/protocol/spec'
+import type { TemplateRef } from '@drover/protocol/templates'
 import { buildPlanStepGroups, planRiskWarnings } from '@drover/protocol/summary'
 import type { Context } from '../../../fleet/context.ts'
 import { adminOnlyActionOf } from '../../../core/planner/admin-only.ts'
@@ -44,7 +48,7 @@ const specErrorOf = ({ line, path, reason }: FieldError): Errors[number] => ({
   text: path === '' ? reason : `${path}: ${reason}`,
 })
 
-const planErrorsOf = (plan: Plan): Errors => {
+export const planErrorsOf = (plan: Plan): Errors => {
   const fatal = plan.findings.filter(({ level }) => level === 'fatal')
   const needsOperator =
     plan.resolved.firewall?.witnesses.includes('operator') === true &&
@@ -127,27 +131,66 @@ const plannedItem = async (
   })
 }
 
-const planOne = async (context: Context, rollout: Rollout, request: RolloutSpec): Promise<RolloutItem> => {
-  const { cluster, file, spec: text, files = {} } = request
-  const before = context.state.clusters.get(cluster)
-  const invalid = (errors: Errors): RolloutItem =>
-    withParams(newItem({ name: cluster, cluster, uid: before?.uid ?? null }), { ...NO_PLAN, file, errors })
+/** A spec to plan. `rendered` is set if it comes from a template. */
+export type SpecToPlan = Omit<RolloutSpec, 'cluster'> & {
+  readonly cluster: string
+  readonly rendered?: { readonly host: HostId; readonly template: Omit<TemplateRef, 'isEdited'> }
+}
+
+/** A cluster gets only those of the shared secrets that its spec uses. */
+const templateOptionsOf = (
+  { rendered }: SpecToPlan,
+  spec: ClusterSpec,
+): Pick<PlanRequest, 'among' | 'template'> => {
+  if (rendered === undefined) return {}
+  const used = secretUsesOf(spec).map(({ name }) => name)
+  const template = { ...rendered.template, secrets: pickRevisions(rendered.template.secrets, used) }
+  return { among: [rendered.host], template }
+}
+
+/** Parses and plans a spec. Returns its errors if it has no plan. */
+export const planSpecText = async (
+  context: Context,
+  request: SpecToPlan,
+  { upgrade, ...options }: Omit<PlanRequest, 'spec'> & { readonly upgrade: boolean },
+): Promise<StoredPlan | Errors> => {
+  const { cluster, spec: text, files = {} } = request
   try {
-    const parsed = await parseAndPinSpec(context, text, { upgrade: applyParamsOf(rollout).upgrade, files })
-    if (parsed.spec === null) return invalid(parsed.faults.map((fault) => specErrorOf(fault)))
+    const parsed = await parseAndPinSpec(context, text, { upgrade, files })
+    if (parsed.spec === null) return parsed.faults.map((fault) => specErrorOf(fault))
     const { spec, notes, versionWord } = parsed
     if (spec.cluster !== cluster)
-      return invalid([{ line: null, text: `the spec is for cluster ${spec.cluster}, not for ${cluster}` }])
-    const stored = await planSpec(
+      return [{ line: null, text: `the spec is for cluster ${spec.cluster}, not for ${cluster}` }]
+    return await planSpec(
       context,
-      { ...planOptionsOf(rollout), spec, notes, versionWord },
+      { ...options, ...templateOptionsOf(request, spec), spec, notes, versionWord },
       { text, files },
     )
-    return await plannedItem(context, stored, { file, before })
   } catch (error) {
     if (!(error instanceof DroverError) || error.code === 'storage.full') throw error
-    return invalid([{ line: null, text: error.message }])
+    return [{ line: null, text: error.message }]
   }
+}
+
+/** Returns the item of a spec that has no plan. */
+export const unplannedItem = (
+  { state }: Context,
+  { cluster, file }: Pick<SpecToPlan, 'cluster' | 'file'>,
+  errors: Errors,
+): RolloutItem =>
+  withParams(newItem({ name: cluster, cluster, uid: state.clusters.get(cluster)?.uid ?? null }), {
+    ...NO_PLAN,
+    file,
+    errors,
+  })
+
+const planOne = async (context: Context, rollout: Rollout, request: SpecToPlan): Promise<RolloutItem> => {
+  const before = context.state.clusters.get(request.cluster)
+  const { upgrade } = applyParamsOf(rollout)
+  const planned = await planSpecText(context, request, { ...planOptionsOf(rollout), upgrade })
+  return Array.isArray(planned)
+    ? unplannedItem(context, request, planned)
+    : plannedItem(context, planned, { file: request.file, before })
 }
 
 /**
@@ -157,7 +200,7 @@ const planOne = async (context: Context, rollout: Rollout, request: RolloutSpec)
 export const planSpecs = async (
   context: Context,
   rollout: Rollout,
-  specs: readonly RolloutSpec[],
+  specs: readonly SpecToPlan[],
 ): Promise<readonly RolloutItem[]> => {
   let previous: Promise<void> = Promise.resolve()
   return Promise.all(

@@ -13,6 +13,7 @@ import {
 import { obstacleOf } from '../kinds/index.ts'
 import { findPlanErrors, hashOfDraft, openSpecRollouts } from './draft.ts'
 import { type SpecOutline, specParamsOf } from './params.ts'
+import { templatePlanOf } from './template-approval.ts'
 import { parsePlanRow, readPlanRow } from '../../../store/plans.ts'
 import { mapYielding } from '../../../system/map-yielding.ts'
 import type { TokenScope } from '../rollout-view.ts'
@@ -104,11 +105,13 @@ export const rolloutPlanView = async (
   const replaces = replacedRollouts(context, rollout)
   const isComplete = items.length === all.items.length
   const errors = state === 'planned' && isComplete ? findPlanErrors(context.state, rollout) : []
+  const rendered = scope === null ? templatePlanOf(context, rollout) : {}
   return {
+    ...rendered,
     id,
     hash: hashOfDraft(rollout),
     state,
-    quiet: changes.length + replaces.length + errors.length === 0,
+    quiet: changes.length + replaces.length + errors.length === 0 && rendered.template?.isNew !== true,
     strategy: visibleStrategyOf(rollout.strategy, scope?.name ?? null),
     groups: await groupsOf(context, changes),
     clusters: items.map((item) => ({

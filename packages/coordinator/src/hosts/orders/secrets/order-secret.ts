@@ -6,7 +6,7 @@ import type { Context } from '../../../fleet/context.ts'
 import { deriveBackupKey } from './backup-keys.ts'
 import { createTransferTicket } from './transfer-ticket.ts'
 import { drillTokenOf } from '../../../fleet/state/drills.ts'
-import { clusterSecretId } from '../../../store/cluster-secrets.ts'
+import { clusterSecretId, readAvailableSecrets } from '../../../store/cluster-secrets.ts'
 import { encryptSecret, readSecret, secretId, type SecretRow } from '../../../store/secrets.ts'
 import { repositoryPasswordOf } from './repository-keys.ts'
 
@@ -27,10 +27,8 @@ export const resolveOrderSecret = async (
   { cluster, order, action, name }: OrderSecretRef,
 ): Promise<Uint8Array> => {
   const named = namedSecretOf(name)
-  if (named !== null) {
-    const revision = (action.params as { readonly secrets?: SecretRevisions }).secrets?.[named] ?? 0
-    return readSecret(db, clusterSecretId({ cluster, name: named, revision }), keys.kek)
-  }
+  if (named !== null)
+    return readSecret(db, await namedSecretIdOf({ db, state }, { cluster, action, name: named }), keys.kek)
   if (name === 'ticket') return utf8(createTransferTicket(keys.kek, order))
   if (name === 'backup-token') return utf8(drillTokenOf(state.drills, cluster))
   if (name === 'repository-password')
@@ -38,6 +36,17 @@ export const resolveOrderSecret = async (
   if (action.kind === 'snapshot.copy')
     return utf8(toBase64Url(deriveBackupKey(keys.kek, action.params.snapshot)))
   return readSecret(db, secretId(cluster, tokenSecretName(name, tokenRevisionOf(action, name))), keys.kek)
+}
+
+/** The value is the cluster's own, or one that its template shares. */
+const namedSecretIdOf = async (
+  { db, state }: Pick<Context, 'db' | 'state'>,
+  { cluster, action, name }: Omit<OrderSecretRef, 'order'>,
+): Promise<string> => {
+  const revision = (action.params as { readonly secrets?: SecretRevisions }).secrets?.[name] ?? 0
+  const available = await readAvailableSecrets(db, cluster, state.clusters.get(cluster)?.resolved ?? {})
+  const stored = available.find((one) => one.name === name && one.revision === revision)
+  return clusterSecretId(stored ?? { cluster, name, revision })
 }
 
 /** Returns the name under which a revision of a token is stored. Revision 0 is the initial token. */

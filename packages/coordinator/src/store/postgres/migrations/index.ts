@@ -1,4 +1,5 @@
 import { runPurposeSql } from '../../run-purpose-sql.ts'
+import { templatesSql } from '../../templates-sql.ts'
 import { FIRST_MIGRATION } from './0009-first.ts'
 
 /**
@@ -8,6 +9,7 @@ import { FIRST_MIGRATION } from './0009-first.ts'
 export const POSTGRES_MIGRATIONS: readonly { readonly version: number; readonly sql: string }[] = [
   { version: 9, sql: FIRST_MIGRATION },
   { version: 10, sql: runPurposeSql('text COLLATE "C"') },
+  { version: 11, sql: templatesSql({ text: 'text COLLATE "C"', integer: 'bigint' }) },
 ]
 
 export const POSTGRES_SCHEMA_VERSION = Math.max(...POSTGRES_MIGRATIONS.map(({ version }) => version))

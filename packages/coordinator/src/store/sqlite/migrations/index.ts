@@ -1,4 +1,5 @@
 import { runPurposeSql } from '../../run-purpose-sql.ts'
+import { templatesSql } from '../../templates-sql.ts'
 import { INIT_MIGRATION } from './0001-init.ts'
 import { API_TOKEN_SCOPE_MIGRATION } from './0002-tokens-of-people.ts'
 import { BACKUP_PROVENANCE_MIGRATION } from './0003-words-for-copies.ts'
@@ -21,4 +22,5 @@ export const MIGRATIONS: readonly string[] = [
   COMPATIBILITY_MIGRATION,
   ROLLOUTS_MIGRATION,
   runPurposeSql('TEXT'),
+  templatesSql({ text: 'TEXT', integer: 'INTEGER' }),
 ]

@@ -1,0 +1,52 @@
+import type { RolloutPlan } from '@drover/protocol/rollouts'
+import { pluralize } from '@drover/protocol/summary'
+import type { Template } from '@drover/protocol/templates'
+import { CliError } from '../cli-error.ts'
+import { retryThroughOutage } from '../client/retry-through-outage.ts'
+import { readManifestFiles } from '../input/read-manifests.ts'
+import type { SpecFile } from '../input/read-spec.ts'
+import { strategyOf } from '../input/rollout-options.ts'
+import type { Io } from '../io.ts'
+import { explainMissingRoute } from '../queries/resources.ts'
+import { createProgress, type FolderOptions } from './plan-spec-folder.ts'
+
+/** Parses a template with the files that it names. Throws with its errors if it is invalid. */
+export const requireTemplate = async ({ text, folder }: SpecFile): Promise<Template> => {
+  // Loaded on demand, so that other commands start without the spec's parser.
+  const { parseTemplate } = await import('@drover/protocol/templates')
+  const { template, errors: faults } = parseTemplate({ text, files: readManifestFiles(text, folder) })
+  if (template !== null) return template
+  throw new CliError(1, `the template has ${pluralize(faults.length, 'error')}; nothing was changed`, {
+    faults,
+    remedy: 'Correct the file, then run the command again.',
+  })
+}
+
+/** Plans a template for all its hosts, as a rollout that waits for approval. */
+export const planTemplate = async (io: Io, file: SpecFile, options: FolderOptions): Promise<RolloutPlan> => {
+  const { name, text, files } = await requireTemplate(file)
+  const client = io.client()
+  const body = {
+    template: text,
+    files,
+    file: options.file,
+    upgrade: options.upgrade === true,
+    strategy: strategyOf(options),
+  }
+  const tooOld = new CliError(1, 'this coordinator is older than 0.22.0, so it has no templates', {
+    remedy: 'Upgrade it: drover upgrade coordinator',
+  })
+  let progress = await client
+    .call('template.plan', { params: { name }, body })
+    .catch(explainMissingRoute(io, tooOld))
+  const { id, total } = progress
+  const showProgress = createProgress(io, total)
+  if (total > 0) showProgress(0)
+  while (progress.planned < total) {
+    progress = await retryThroughOutage(io, () =>
+      client.call('template.plan-clusters', { params: { name, id } }),
+    )
+    showProgress(progress.planned)
+  }
+  return retryThroughOutage(io, () => client.call('rollout.plan', { params: { id } }))
+}

@@ -1,0 +1,79 @@
+// What differs when the specs of a rollout are rendered from a template.
+import { createMessage, DroverError, type Json } from '@drover/protocol'
+import type { RolloutPlan } from '@drover/protocol/rollouts'
+import type { RolloutEvent } from '../../../core/rollouts/events.ts'
+import type { Rollout } from '../../../core/rollouts/rollout.ts'
+import type { Context } from '../../../fleet/context.ts'
+import { RECORD_NAMES } from '../../../fleet/revocations.ts'
+import { hostNameOf } from '../../../fleet/state/host-name.ts'
+import { type TemplateDraft, templateDraftOf } from '../../../fleet/state/templates.ts'
+import { readClusterSecrets, sharedSecretOwner } from '../../../store/cluster-secrets.ts'
+import type { TemplateChange } from '../../../store/templates.ts'
+import { specParamsOf } from './params.ts'
+
+/** One box's error fails only that box. If all of them fail, the fault is probably the template's. */
+export const templateErrorsOf = (rollout: Rollout): RolloutPlan['errors'] => {
+  const all = rollout.items.map(specParamsOf)
+  if (all.some(({ errors }) => errors.length === 0)) return []
+  return all.slice(0, 1).flatMap(({ file, errors }) => errors.map(({ text }) => ({ file, line: null, text })))
+}
+
+export const templatePlanOf = ({ state }: Context, rollout: Rollout): Pick<RolloutPlan, 'template'> => {
+  const draft = templateDraftOf(rollout)
+  if (draft === null) return {}
+  const hosts = new Map(draft.boxes.map(({ cluster, host }) => [cluster, host]))
+  const failed = rollout.items.flatMap((item) => {
+    const [error] = specParamsOf(item).errors
+    const host = hosts.get(item.name)
+    return error === undefined || host === undefined
+      ? []
+      : { host: hostNameOf(state, host), text: error.text }
+  })
+  const { name, revision, select } = draft.revision
+  return { template: { name, revision, select, isNew: draft.isNew, leftOut: [...draft.leftOut, ...failed] } }
+}
+
+const assertCurrent = async (
+  { db, state, removals }: Context,
+  { revision, after }: TemplateDraft,
+): Promise<void> => {
+  const { name } = revision
+  const wasDeleted = revision.revision <= removals.removedUpTo(RECORD_NAMES.template(name))
+  if (wasDeleted || (state.templates.get(name)?.rollout ?? null) !== after)
+    throw new DroverError('forecast.stale', `template ${name} has changed since this rollout was planned`)
+  const stored = await readClusterSecrets(db, sharedSecretOwner(name))
+  const [lost] =
+    Object.entries(revision.secrets).find(
+      ([secret, wanted]) => !stored.some((one) => one.name === secret && one.revision === wanted),
+    ) ?? []
+  if (lost !== undefined)
+    throw new DroverError('forecast.stale', `the secret ${lost} has changed since this rollout was planned`)
+}
+
+type TemplateApproval = {
+  readonly rollout: Rollout
+  readonly changes: readonly TemplateChange[]
+  readonly events: readonly RolloutEvent[]
+}
+
+/** Returns what approving a rollout does to its template, if it has one. Throws if the draft is out of date. */
+export const templateApprovalOf = async (
+  context: Context,
+  rollout: Rollout,
+  by: string,
+): Promise<TemplateApproval> => {
+  const draft = templateDraftOf(rollout)
+  if (draft === null) return { rollout, changes: [], events: [] }
+  await assertCurrent(context, draft)
+  const current = draft.revision
+  const { name, revision } = current
+  const proven = context.state.templates.get(name)?.proven ?? null
+  const record = { current, proven, rollout: rollout.id, approvedBy: by, approvedAt: context.now() }
+  // A running rollout is stored again with each change, so it must be small.
+  const template = { ...draft, revision: { ...current, text: '', files: {} }, boxes: [], leftOut: [] }
+  return {
+    rollout: { ...rollout, params: { ...(rollout.params as object), template } as Json },
+    changes: [{ name, record }],
+    events: [{ cluster: null, said: createMessage('template.approved', { name, revision, who: by }) }],
+  }
+}

@@ -1,0 +1,60 @@
+import { Capability, type ErrorCode, type Role } from '@drover/protocol'
+import type { RelayTarget } from '@drover/protocol/wire'
+
+export type RelayRefusal = { readonly code: ErrorCode; readonly message: string }
+
+/** What decides whether a stream may be open. The host checks its own policy as well. */
+export type RelayInput = {
+  readonly target: RelayTarget
+  readonly host: {
+    readonly name: string
+    readonly state: string
+    readonly capability: number
+    readonly isCloned: boolean
+  }
+  /** Null for a free host, on which Drover has no firewall to bypass. */
+  readonly cluster: { readonly name: string; readonly role: Role; readonly allowsRelay: boolean } | null
+  /** The coordinator's specs may be out of date: its database is from a backup, or it was replaced. */
+  readonly isHeld: boolean
+}
+
+const hostRefusalOf = ({ name, state, capability, isCloned }: RelayInput['host']): RelayRefusal | null => {
+  if (state !== 'active')
+    return { code: 'resource.conflict', message: `${name} is ${state}: run drover approve host ${name}` }
+  if (isCloned) return { code: 'host.clone', message: `two machines have the key of ${name}` }
+  return capability < Capability.relay
+    ? { code: 'relay.old-agent', message: `the Drover agent on ${name} is too old for the relay` }
+    : null
+}
+
+/** Returns why a stream may not be opened or stay open, or null. */
+export const relayRefusalOf = ({ target, host, cluster, isHeld }: RelayInput): RelayRefusal | null => {
+  if (isHeld)
+    return {
+      code: 'resource.conflict',
+      message: "the relay is off while this coordinator's data may be out of date: see drover recovery",
+    }
+  if (cluster?.allowsRelay === false)
+    return { code: 'relay.off', message: `the spec of ${cluster.name} doesn't allow the relay` }
+  if (target === 'api' && cluster?.role !== 'server')
+    return { code: 'resource.conflict', message: `${host.name} isn't a server, so it has no Kubernetes API` }
+  return hostRefusalOf(host)
+}
+
+export const STREAM_LIMITS = { perToken: 512, perHost: 64, all: 4096 } as const
+
+/** Returns the limit that one more stream would exceed, or null. */
+export const streamLimitRefusalOf = (
+  open: readonly { readonly token: string; readonly host: string }[],
+  { token, host }: { readonly token: string; readonly host: string },
+): RelayRefusal | null => {
+  const counts = [
+    [host, open.filter((one) => one.host === host).length, STREAM_LIMITS.perHost],
+    ['your token', open.filter((one) => one.token === token).length, STREAM_LIMITS.perToken],
+    ['the coordinator', open.length, STREAM_LIMITS.all],
+  ] as const
+  const [owner, , limit] = counts.find(([, count, max]) => count >= max) ?? []
+  return owner === undefined
+    ? null
+    : { code: 'relay.limit', message: `${owner} has reached its limit of ${String(limit)} open streams` }
+}

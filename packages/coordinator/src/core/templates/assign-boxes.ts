@@ -1,0 +1,115 @@
+import { ClusterNameSchema, createMessage, type HostId, type Message } from '@drover/protocol'
+import {
+  fillPlaceholders,
+  missingLabelsOf,
+  type Template,
+  type TemplateHost,
+} from '@drover/protocol/templates'
+
+type Labels = TemplateHost['labels']
+
+export type BoxHost = TemplateHost & {
+  readonly id: HostId
+  readonly isAdmitted: boolean
+  /** Null for a free host. */
+  readonly cluster: {
+    readonly name: string
+    readonly template: string | null
+    /** Its first server, which stands for it. */
+    readonly server: HostId
+    readonly hostCount: number
+  } | null
+}
+
+export type AssignInput = {
+  readonly template: Pick<Template, 'name' | 'select' | 'cluster' | 'placeholders'>
+  readonly hosts: readonly BoxHost[]
+  /** The selectors of all templates. */
+  readonly selectors: readonly Pick<Template, 'name' | 'select'>[]
+  /** Returns the name of a server of the cluster with this name, or null if there is no such cluster. */
+  readonly serverOf: (cluster: string) => string | null
+}
+
+/** A host that has one of the template's clusters, or is free and has its labels. */
+export type Box = {
+  readonly host: BoxHost
+  /** The cluster that it has or would get. Null if a label for the name is missing. */
+  readonly cluster: string | null
+  /** Why the template must leave it as it is, or null. */
+  readonly obstacle: Message | null
+}
+
+export const hasLabels = (labels: Labels, select: Labels): boolean =>
+  Object.entries(select).every(([key, value]) => Object.hasOwn(labels, key) && labels[key] === value)
+
+const missingLabelOf = (placeholders: readonly string[], host: BoxHost): Message | null => {
+  const [key] = missingLabelsOf(placeholders, host)
+  return key === undefined ? null : createMessage('template.box.no-label', { host: host.name, key })
+}
+
+export const notSelected = ({ name }: TemplateHost, select: Labels): Message => {
+  const selector = Object.entries(select).map(([key, value]) => `${key}=${value}`)
+  return createMessage('template.box.not-selected', { host: name, selector: selector.join(' ') })
+}
+
+/** A cluster keeps its name and its template, whatever its labels become. */
+const memberObstacleOf = ({ template }: AssignInput, host: BoxHost): Message | null => {
+  if (host.cluster?.hostCount !== 1) return createMessage('template.box.several-hosts')
+  if (!hasLabels(host.labels, template.select)) return notSelected(host, template.select)
+  return missingLabelOf(template.placeholders, host)
+}
+
+const nameObstacleOf = ({ serverOf }: AssignInput, host: BoxHost, cluster: string): Message | null => {
+  if (!ClusterNameSchema.safeParse(cluster).success)
+    return createMessage('template.box.bad-name', { cluster })
+  const other = serverOf(cluster)
+  return other === null ? null : createMessage('template.box.name-taken', { cluster, other, host: host.name })
+}
+
+const freeBoxOf = (input: AssignInput, host: BoxHost): Box => {
+  const { template, selectors } = input
+  const hasName = missingLabelsOf([template.cluster], host).length === 0
+  const cluster = hasName ? fillPlaceholders(template.cluster, host) : null
+  const other = selectors.find(({ name, select }) => name !== template.name && hasLabels(host.labels, select))
+  const obstacle =
+    other === undefined
+      ? (missingLabelOf([template.cluster, ...template.placeholders], host) ??
+        nameObstacleOf(input, host, cluster ?? '') ??
+        (host.isAdmitted ? null : createMessage('template.box.not-admitted', { host: host.name })))
+      : createMessage('template.box.two-templates', { other: other.name })
+  return { host, cluster, obstacle }
+}
+
+/** Neither of two hosts gets a name that both would have, because the order of arrival is chance. */
+const withoutSharedNames = (boxes: readonly Box[]): readonly Box[] => {
+  const byName = Map.groupBy(
+    boxes.filter(({ obstacle }) => obstacle === null),
+    ({ cluster }) => cluster,
+  )
+  return boxes.map((box) => {
+    const other = box.obstacle === null ? byName.get(box.cluster)?.find((one) => one !== box) : undefined
+    if (other === undefined) return box
+    const args = { other: other.host.name, cluster: box.cluster ?? '' }
+    return { ...box, obstacle: createMessage('template.box.same-name', args) }
+  })
+}
+
+/**
+ * Decides what a template may do with each host. It may change only clusters that it has created, and create
+ * one only on a free, admitted host that no other template selects. It never deletes one.
+ */
+export const assignBoxes = (input: AssignInput): readonly Box[] => {
+  const { template, hosts } = input
+  const members = hosts.filter(
+    ({ id, cluster }) => cluster?.template === template.name && cluster.server === id,
+  )
+  const free = hosts.filter(({ cluster, labels }) => cluster === null && hasLabels(labels, template.select))
+  return [
+    ...members.map((host) => ({
+      host,
+      cluster: host.cluster?.name ?? null,
+      obstacle: memberObstacleOf(input, host),
+    })),
+    ...withoutSharedNames(free.map((host) => freeBoxOf(input, host))),
+  ]
+}

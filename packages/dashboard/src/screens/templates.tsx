@@ -1,0 +1,85 @@
+import { formatLabels } from '@drover/protocol/summary'
+import type { TemplateBox, TemplateSummary } from '@drover/protocol/templates'
+import { usePage, usePollingRound, useQuery } from '../live/page-context.ts'
+import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
+import { Section } from '../parts/section.tsx'
+import { Table } from '../parts/table.tsx'
+
+const countsOf = ({ counts }: TemplateSummary): string =>
+  Object.entries(counts)
+    .flatMap(([state, count]) => (count === 0 ? [] : `${String(count)} ${state}`))
+    .join(', ') || 'no hosts yet'
+
+/** The screen that lists templates. */
+export const TemplateListScreen = () => {
+  const { value, refusal } = useQuery('template.list', {}, usePollingRound())
+  if (value === null) return <LoadingOrError refusal={refusal} />
+  const rows = value.map((template) => ({
+    key: template.name,
+    cells: () => [
+      <a href={`/templates/${template.name}`}>{template.name}</a>,
+      template.revision,
+      formatLabels(template.select),
+      countsOf(template),
+    ],
+  }))
+  return (
+    <>
+      <StatusHeadline
+        sentence={rows.length === 0 ? 'There are no templates.' : 'Templates'}
+        lines={[
+          'A template gives each admitted host its own cluster. To add or change one: `drover apply -f FILE`',
+        ]}
+      />
+      {rows.length > 0 && (
+        <Section title="By name">
+          <Table columns={[['Template'], ['Revision'], ['Selects', 2], ['Clusters', 2]]} rows={rows} />
+        </Section>
+      )}
+    </>
+  )
+}
+
+const boxRowOf = ({ host, cluster, state, revision, health, reason }: TemplateBox) => ({
+  key: host,
+  cells: () => [
+    state === 'waiting' ? 'none yet' : <a href={`/c/${cluster ?? ''}`}>{cluster}</a>,
+    <a href={`/h/${host}`}>{host}</a>,
+    revision,
+    health,
+    reason?.text,
+  ],
+})
+
+/** The screen of one template. The clusters that are behind or unhealthy come first. */
+export const TemplateScreen = () => {
+  const params = { name: usePage().place.name }
+  const { value, refusal } = useQuery('template.read', { params }, usePollingRound())
+  if (value === null) return <LoadingOrError refusal={refusal} />
+  const { name, revision, revisionForNewHosts, boxes, counts } = value
+  const isFine = ({ state, health }: TemplateBox): number =>
+    Number(state === 'current' && health === 'healthy')
+  const given =
+    revisionForNewHosts === null
+      ? 'wait for the first rollout'
+      : `get revision ${String(revisionForNewHosts)}`
+  return (
+    <>
+      <StatusHeadline
+        mark={counts.behind + counts.waiting + counts.unhealthy === 0 ? 'well' : 'wait'}
+        sentence={`Template ${name}, revision ${String(revision)}: ${countsOf(value)}.`}
+        lines={[`Admitted hosts with ${formatLabels(value.select)} ${given}.`]}
+      >
+        <p>
+          <a href={`/rollouts/${value.rollout}`}>See its last rollout</a>
+        </p>
+      </StatusHeadline>
+      <Section title="Clusters and hosts">
+        <Table
+          columns={[['Cluster'], ['Host'], ['Revision'], ['Health'], ['Why it is behind', 2]]}
+          rows={boxes.toSorted((a, b) => isFine(a) - isFine(b)).map(boxRowOf)}
+        />
+      </Section>
+    </>
+  )
+}

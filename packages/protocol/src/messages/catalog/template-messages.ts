@@ -1,0 +1,42 @@
+import type { Catalog } from './definition.ts'
+
+/** Messages about templates. */
+export const TEMPLATE_MESSAGES = {
+  'template.approved': '{who} approved revision {revision} of template {name}',
+  'template.deleted': '{who} deleted template {name}',
+  'template.created': 'template {name} is creating cluster {cluster} on {host}, with revision {revision}',
+  'template.blocked': "template {name} can't create a cluster on {host}: {why}",
+  'finding.shared-secret-missing': {
+    text: "the secret {name}, which {users} needs, wasn't set when template {template} was planned",
+    fix: 'run drover secret set {name} --template {template}, and apply the template again',
+  },
+
+  // These explain why one host has no cluster, or its cluster is behind.
+  'template.box.not-admitted': 'nobody has admitted it: drover approve host {host}',
+  'template.box.two-templates': 'template {other} selects it too: change its labels, or one of the selectors',
+  'template.box.no-label': 'it has no label {key}: drover label host {host} {key}=VALUE',
+  'template.box.bad-name':
+    "{cluster} isn't a valid cluster name: use lower-case letters, digits and dashes in its labels",
+  'template.box.name-taken':
+    'cluster {cluster} exists on {other}. If this host replaces that one: drover replace host {other} --with {host}. If it was replaced: drover delete host {host}',
+  'template.box.same-name': '{other} would become cluster {cluster} too: change the labels of one of them',
+  'template.box.not-selected':
+    "its host no longer has the template's labels: drover label host {host} {selector} --overwrite",
+  'template.box.several-hosts': 'it has more than one host, so apply its spec by itself',
+  'template.box.has-k3s':
+    'it already runs k3s. To review what the template would do there, apply the template again',
+  'template.box.cloned': 'two machines have its key: see drover describe host {host}',
+  'template.box.offline': 'it gets its cluster when it connects',
+  'template.box.no-revision':
+    "the template's first rollout hasn't passed its canary: drover rollout status {id}",
+  'template.box.creating': 'its cluster is about to be created',
+  'template.box.plan-error': '{why}',
+  'template.box.in-rollout': 'it waits for its turn in rollout {id}',
+  'template.box.changing': 'run {run} is changing it',
+  'template.box.run-stopped': "its run hasn't finished: drover status {cluster}",
+  'template.box.rollout-held': 'rollout {id} is {state}: drover rollout status {id}',
+  'template.box.missed': "it wasn't changed by rollout {id} ({why}): apply the template again",
+  'template.box.edited': 'its spec was changed by hand. To undo that, apply the template again',
+  'template.box.new-values': 'its labels or its host have changed: apply the template again',
+  'template.box.new-secret': 'the shared secret {secret} has a new value: apply the template again',
+} satisfies Catalog

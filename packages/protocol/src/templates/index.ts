@@ -1,0 +1,13 @@
+// Parses and renders templates. Like the entry point for specs, it loads YAML parsers.
+export type { TemplateRef } from '../planner/template-ref.ts'
+export { parseTemplate, type Template } from './parse-template.ts'
+export { fillPlaceholders, missingLabelsOf, type TemplateHost } from './placeholders.ts'
+export { secretNamesIn, versionQueryOf } from './references.ts'
+export { renderTemplate, type SpecSource } from './render.ts'
+export type {
+  TemplateBody,
+  TemplateBox,
+  TemplateProgress,
+  TemplateResponse,
+  TemplateSummary,
+} from './resources.ts'

@@ -1,0 +1,64 @@
+import { type Document, isMap, parseDocument, Scalar } from 'yaml'
+import type { SpecFiles } from '../spec/parse/inline-files.ts'
+import { isYamlKeyInManifest, mapYamlStrings, type StringMapper } from '../text/map-yaml-strings.ts'
+import { fillPlaceholders, hasPlaceholderSyntax, type TemplateHost } from './placeholders.ts'
+
+/** The text of a template or spec, and the contents of the files that it names. */
+export type SpecSource = { readonly text: string; readonly files: SpecFiles }
+
+const isYamlFile = (name: unknown): boolean => typeof name === 'string' && /\.(?:ya?ml|json)$/i.test(name)
+
+const nestsYaml: StringMapper['nestsYaml'] = (key, sibling) =>
+  key === 'content'
+    ? isYamlFile(sibling('path'))
+    : key === 'manifest' || key === 'values' || isYamlKeyInManifest(key)
+
+/**
+ * Applies `replace` to each string that may have a placeholder. A YAML file that can't be parsed is passed to
+ * `onInvalid`, and stays as it is.
+ */
+export const mapTemplateStrings = (
+  { text, files }: SpecSource,
+  replace: (text: string) => string,
+  onInvalid: (file: string) => void = () => undefined,
+): SpecSource => {
+  const mapper = { mayChange: hasPlaceholderSyntax, replace, nestsYaml }
+  const mapFile = (name: string, content: string): string => {
+    const mapped = isYamlFile(name) ? mapYamlStrings(content, mapper) : replace(content)
+    if (mapped === null) onInvalid(name)
+    return mapped ?? content
+  }
+  return {
+    text: mapYamlStrings(text, mapper) ?? text,
+    files: Object.fromEntries(Object.entries(files).map(([name, content]) => [name, mapFile(name, content)])),
+  }
+}
+
+const quoted = (text: string): Scalar => Object.assign(new Scalar(text), { type: Scalar.QUOTE_DOUBLE })
+
+/** What a template leaves to Drover. `version` replaces a channel such as `stable`. */
+export type RenderTarget = {
+  readonly host: TemplateHost
+  readonly cluster: string
+  readonly version?: string
+}
+
+const setOwnFields = (document: Document, { host, cluster, version }: RenderTarget): void => {
+  const { contents } = document
+  if (!isMap(contents)) return
+  for (const key of ['template', 'select', 'cluster']) contents.delete(key)
+  contents.items.unshift(document.createPair('cluster', quoted(cluster)))
+  if (!isMap(contents.get('servers'))) contents.set('servers', document.createNode({}))
+  contents.setIn(['servers', 'names'], document.createNode([quoted(host.name)], { flow: true }))
+  if (!contents.has('storesBackups')) contents.set('storesBackups', 'false')
+  if (version !== undefined) contents.setIn(['k3s', 'version'], version)
+}
+
+/** Renders a valid template into the ordinary spec of one host's cluster. */
+export const renderTemplate = (template: SpecSource, target: RenderTarget): SpecSource => {
+  const { text, files } = mapTemplateStrings(template, (part) => fillPlaceholders(part, target.host))
+  // Without types, words such as `0644` and `yes` are written back as they were read.
+  const document = parseDocument(text, { schema: 'failsafe', logLevel: 'silent' })
+  setOwnFields(document, target)
+  return { text: document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: 40 }), files }
+}

@@ -1,0 +1,76 @@
+import { isCollection, isMap, isPair, isScalar, parseDocument, type Range, visit } from 'yaml'
+
+/** How the strings of a YAML text are rewritten. */
+export type StringMapper = {
+  /** A cheap test that is true for every text that `replace` may change. */
+  readonly mayChange: (text: string) => boolean
+  readonly replace: (text: string) => string
+  /** Whether the string under this key is YAML itself. `sibling` reads another key of the same map. */
+  readonly nestsYaml: (key: string, sibling: (key: string) => unknown) => boolean
+}
+
+type Edit = { readonly range: Range; readonly text: string }
+
+/** The reference stands for the complete file then, and not for a string in it. */
+const ONLY_REFERENCE = /^\$\{\w+:[^{}]+\}\s*$/
+
+/** JSON allows these characters in a string, but YAML 1.1 refuses them or reads them as line breaks. */
+const UNSAFE_IN_YAML = /[\u007F-\u009F\u2028\u2029\uFEFF\uFFFE\uFFFF]/g
+
+const quote = (text: string): string =>
+  JSON.stringify(text).replaceAll(
+    UNSAFE_IN_YAML,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
+
+const isNested = (ancestors: readonly unknown[], { nestsYaml }: StringMapper): boolean => {
+  const [map, pair] = ancestors.slice(-2)
+  return (
+    isPair(pair) &&
+    isScalar(pair.key) &&
+    nestsYaml(String(pair.key.value), (key) => (isMap(map) ? map.get(key) : undefined))
+  )
+}
+
+/** Returns null unless the text is one map or list. */
+const editsOf = (text: string, mapper: StringMapper): readonly Edit[] | null => {
+  const document = parseDocument(text, { schema: 'failsafe', uniqueKeys: false, logLevel: 'silent' })
+  if (document.errors.length > 0) return null
+  if (!isCollection(document.contents)) return document.contents === null ? [] : null
+  const edits: Edit[] = []
+  visit(document, {
+    Scalar: (_key, { value, range, type }, ancestors) => {
+      if (typeof value !== 'string' || !mapper.mayChange(value) || !range) return
+      const replaced =
+        (isNested(ancestors, mapper) ? mapYamlStrings(value, mapper) : null) ?? mapper.replace(value)
+      // A block scalar's range includes its last line break.
+      const end = type?.startsWith('BLOCK') === true ? '\n' : ''
+      if (replaced !== value) edits.push({ range, text: `${quote(replaced)}${end}` })
+    },
+  })
+  return edits
+}
+
+const applyEdits = (text: string, edits: readonly Edit[]): string =>
+  edits.reduceRight(
+    (rest, { range: [start, end], text: quoted }) => `${rest.slice(0, start)}${quoted}${rest.slice(end)}`,
+    text,
+  )
+
+/**
+ * Rewrites strings, as quoted strings. All other bytes stay, because k3s and Helm read YAML 1.1, where `0644`
+ * or `yes` would change their meaning if they were written anew. Returns null if a document that may change
+ * isn't valid.
+ */
+export const mapYamlStrings = (text: string, mapper: StringMapper): string | null => {
+  if (ONLY_REFERENCE.test(text) && mapper.mayChange(text)) return mapper.replace(text)
+  const documents = text.split(/^(?=---(?:\s|$))/m).map((document) => {
+    const edits = mapper.mayChange(document) ? editsOf(document, mapper) : []
+    return edits === null ? null : applyEdits(document, edits)
+  })
+  return documents.includes(null) ? null : documents.join('')
+}
+
+/** Keys whose strings are YAML or JSON themselves, such as a HelmChart's values or a config file in a Secret. */
+export const isYamlKeyInManifest = (key: string): boolean =>
+  /^valuesContent$|\.(?:ya?ml|json|dockerconfigjson)$/.test(key)
