@@ -6,7 +6,7 @@ const GUESTS = 'test/lab/guest-*'
 
 /** The named groups of slow tests. Each is a list of glob patterns, without the suffix `.slow.test.ts`. */
 export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
-  simulation: ['test/kit/sim/**/*'],
+  simulation: ['test/kit/sim/**/*', 'test/contracts/templates/*'],
   model: ['test/kit/{model,volume-model}/*'],
   crash: ['packages/**/crash', 'test/contracts/step/*'],
   tools: ['test/contracts/*', 'test/docs/*', 'test/page/*', 'scripts/{package,release}/*'],
@@ -30,7 +30,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
   ],
   firewall: ['test/lab/{firewall*,front-ends,port-matrix,up-firewall}', 'test/lab/steps/firewall*'],
   network: [
-    'test/lab/{cloud-networks,cni,flannel,network-check,no-route,segregated,three-nics,two-sites,wireguard-native,*vip*}',
+    'test/lab/{cloud-networks,cni,flannel,network-check,no-route,segregated,shops,three-nics,two-sites,wireguard-native,*vip*}',
     'test/lab/steps/route',
   ],
   addons: [

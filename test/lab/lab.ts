@@ -137,7 +137,10 @@ function createLabHandle(name: string, bridges: readonly Bridge[]): Lab {
       const state = resolveHostSpec(spec, number, { lab: name, bridges, others: readHostStates(name) })
       const needs = {
         state,
-        gateway: spec.defaultRoute === false ? null : gateway,
+        gateway:
+          spec.defaultRoute === false
+            ? null
+            : (bridges.find((bridge) => bridge.name === state.nics[0]?.bridge)?.address ?? gateway),
         node: spec.node === true,
         k3sReal: spec.k3sReal === true,
         images: spec.k3sReal === true && spec.images !== false,

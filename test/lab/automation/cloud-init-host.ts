@@ -17,7 +17,7 @@ export const CLOUD_INIT_HOST = {
 export const bootWithUserData = async (host: Host, userData: string): Promise<void> => {
   await host.writeFile(
     '/etc/cloud/cloud.cfg.d/99-lab.cfg',
-    'datasource_list: [NoCloud]\nnetwork: { config: disabled }\npreserve_hostname: true\napt: { preserve_sources_list: true }\n',
+    'datasource_list: [NoCloud]\nnetwork: { config: disabled }\npreserve_hostname: true\nssh_deletekeys: false\napt: { preserve_sources_list: true }\n',
   )
   await host.writeFile('/var/lib/cloud/seed/nocloud/meta-data', `instance-id: ${host.name}\n`)
   await host.writeFile('/var/lib/cloud/seed/nocloud/user-data', userData, 0o600)
