@@ -27,11 +27,13 @@ import { measurePathProbes } from './paths.ts'
 import { measurePlanner } from './planner.ts'
 import { measureQuietCluster } from './quiet-cluster.ts'
 import { measureRecovery } from './recovery.ts'
+import { measureRelay } from './relay.ts'
 import { measureHostReplacement } from './replace-host.ts'
 import type { BenchOptions, BenchRow } from './row.ts'
 import { measureS3Upload } from './s3-upload.ts'
 import { measureAgentSessions } from './sessions.ts'
 import { formatBenchTable } from './table.ts'
+import { measureTemplatePlans } from './templates.ts'
 import { measureThreeServerInstall } from './three-servers.ts'
 import { measureTwoHostInstall } from './two-hosts.ts'
 import { measureUp } from './up.ts'
@@ -64,9 +66,11 @@ const BENCHES = [
   { name: 'planner', takes: 'seconds', measure: measurePlanner },
   { name: 'quiet', takes: '1 hour', measure: measureQuietCluster },
   { name: 'recovery', takes: '5 min', measure: measureRecovery },
+  { name: 'relay', takes: '5 min', measure: measureRelay },
   { name: 'replaced', takes: '9 min', measure: measureHostReplacement },
   { name: 's3', takes: '3 min', measure: () => measureS3Upload(1000) },
   { name: 'sessions', takes: '17 min', measure: measureAgentSessions },
+  { name: 'templates', takes: '2 min', measure: measureTemplatePlans },
   { name: 'three-servers', takes: '4 min', measure: measureThreeServerInstall },
   { name: 'two-hosts', takes: '2 min', measure: measureTwoHostInstall },
   { name: 'up', takes: '3 min', measure: measureUp },
