@@ -55,10 +55,8 @@ export const measureBackupUpload = async (): Promise<readonly BenchRow[]> => {
     const host = makeScriptedHost({ name: 'node-1', ip: '127.0.0.1' })
     await enrolHost(coordinator, host)
     const url = await listenOnLoopback(coordinator)
-    const [one, two] = [
-      putSnapshot(root, 'manual-aaaaaaaaaaaaaaaa'),
-      putSnapshot(root, 'manual-bbbbbbbbbbbbbbbb'),
-    ]
+    const one = putSnapshot(root, 'manual-aaaaaaaaaaaaaaaa')
+    const two = putSnapshot(root, 'manual-bbbbbbbbbbbbbbbb')
     const jobOf = (snapshot: Snapshot, order: BackupUploadOrder): UploadJob => ({
       root,
       url,

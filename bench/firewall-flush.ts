@@ -18,7 +18,8 @@ import { until } from '../test/lab/until.ts'
 import { median, type BenchRow } from './row.ts'
 
 const NAME = 'firewall: back after somebody flushes all rules'
-const [FLUSHES, EVERY_MS] = [11, 5_000]
+const FLUSHES = 11
+const EVERY_MS = 5_000
 
 /** Measures how long a lab host is without its firewall rules after the ruleset is flushed. */
 export const measureFirewallFlush = async (): Promise<readonly BenchRow[]> => {

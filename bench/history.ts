@@ -76,7 +76,8 @@ const rowOf = async (parts: Processes, path: string): Promise<BenchRow> => {
   await timesOf(parts, path, 1)
   await longestEventLoopDelay(parts.coordinator)
   const times = await timesOf(parts, path, REQUEST_COUNT)
-  const [median, p99] = [times[REQUEST_COUNT / 2], times[Math.floor(REQUEST_COUNT * 0.99)]]
+  const median = times[REQUEST_COUNT / 2]
+  const p99 = times[Math.floor(REQUEST_COUNT * 0.99)]
   const held = await longestEventLoopDelay(parts.coordinator)
   return {
     name: `GET ${path.replace('/api/v1', '')} after a year: median, p99, event loop held at most`,

@@ -59,7 +59,8 @@ const measureDuring = async (site: Site, name: string, work: () => Promise<unkno
   const isSteady = (): true | null => [...new Set(lines.slice(-20))].toSorted().join() === '2,served' || null
   try {
     await until('two serving replicas', isSteady, { limitMs: 600_000 })
-    const [from, startedAt] = [lines.length, performance.now()]
+    const from = lines.length
+    const startedAt = performance.now()
     await work()
     const seconds = Math.round((performance.now() - startedAt) / 1000)
     await until('two serving replicas', isSteady, { limitMs: 600_000 })

@@ -11,7 +11,9 @@ import { nextChildMessage, forkBenchProcess } from './sessions/child-process.ts'
 
 type Page = Awaited<ReturnType<WebPageFixture['tab']>>
 
-const [HOSTS, PAGES, TIMES] = [1_000, 100, 7]
+const HOSTS = 1_000
+const PAGES = 100
+const TIMES = 7
 /** The number of changes in one day, at one change every ten seconds. */
 const CHANGES = 8_640
 
@@ -80,7 +82,8 @@ const measureFirstSummary = async (
 }
 
 const changeToScreen = async (page: Page, site: WebPageFixture, path: string): Promise<BenchRow> => {
-  const [took, host] = [[] as number[], site.hosts[500]]
+  const took: number[] = []
+  const host = site.hosts[500]
   await page.goto(site.url + path)
   for (let time = 0; host !== undefined && time < TIMES; time += 1) {
     await wait(1_300)
@@ -133,7 +136,8 @@ const memoryAfterADay = async (page: Page, site: WebPageFixture): Promise<BenchR
  * second.
  */
 const shareOfCore = async (site: WebPageFixture): Promise<number> => {
-  const [before, startedAt] = [process.cpuUsage(), performance.now()]
+  const before = process.cpuUsage()
+  const startedAt = performance.now()
   for (const [at, host] of site.hosts.entries()) {
     if (at % 33 === 32) Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: String(startedAt) })
     await reportFacts(site.coordinator, host, host.facts.k3s?.role === 'server' ? site.nodes : {})
@@ -145,7 +149,8 @@ const shareOfCore = async (site: WebPageFixture): Promise<number> => {
 
 const costOfPages = async (site: WebPageFixture): Promise<BenchRow> => {
   const without = await shareOfCore(site)
-  const [token, { json }] = [await site.coordinator.token('viewer'), await site.request('GET /api/v1/live')]
+  const token = await site.coordinator.token('viewer')
+  const { json } = await site.request('GET /api/v1/live')
   const sessions = []
   for (let count = 0; count < PAGES; count += 1)
     sessions.push((await signIn(site.coordinator, token)).headers)

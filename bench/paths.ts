@@ -10,10 +10,12 @@ import type { BenchRow } from './row.ts'
 const SERVERS = 3
 
 const matrixOf = async (count: number, limitS: number): Promise<BenchRow> => {
-  const [coordinator, spec] = [await startTestCoordinator(), buildSpec()]
+  const coordinator = await startTestCoordinator()
+  const spec = buildSpec()
   const endpoints: ProbeEndpoint[] = []
   for (let at = 0; at < count; at += 1) {
-    const [name, ip] = [`node-${String(at + 1)}`, `127.0.73.${String(at + 1)}`]
+    const name = `node-${String(at + 1)}`
+    const ip = `127.0.73.${String(at + 1)}`
     const host = makeScriptedHost({ name, ip, labels: {} })
     await enrolHost(coordinator, host)
     endpoints.push({ id: host.id, name, ip, iface: 'eth0', role: at < SERVERS ? 'server' : 'agent' })

@@ -16,7 +16,8 @@ export type Profile = {
 }
 
 export const startProfile = (label: string): Profile => {
-  const [phases, startedAt] = [[] as Phase[], performance.now()]
+  const phases: Phase[] = []
+  const startedAt = performance.now()
   const elapsed = (): number => (performance.now() - startedAt) / 1000
   const log = (line: string): void =>
     void process.stdout.write(`${label} ${elapsed().toFixed(1).padStart(6)} s  ${line}\n`)

@@ -36,7 +36,8 @@ type Attempt = { readonly site: RecoveryLab; readonly saved: Saved; readonly hos
 type Procedure = (attempt: Attempt, profile: Profile) => Promise<void>
 
 const createAndLoseSite = async (site: RecoveryLab): Promise<Saved> => {
-  const [one, two] = [site.lab.host('one'), site.lab.host('two')]
+  const one = site.lab.host('one')
+  const two = site.lab.host('two')
   const key = await createHomeCluster(site)
   await writeObjects(one, 25)
   const objects = await readObjects(one)
@@ -123,7 +124,8 @@ export const measureRecovery = async (): Promise<readonly BenchRow[]> => {
       saved,
       host: await site.addHost('three'),
     })
-    const [k3s, ratio] = [k3sLabelOf(site), (totalOf(drover) / totalOf(hand)).toFixed(2)]
+    const k3s = k3sLabelOf(site)
+    const ratio = (totalOf(drover) / totalOf(hand)).toFixed(2)
     return [...rowsOf('Drover', drover, { ratio, k3s }), ...rowsOf('by hand', hand, { ratio: '1', k3s })]
   } finally {
     await site.close()

@@ -83,7 +83,8 @@ const measureConnect = async (run: Run, since: number): Promise<void> =>
   })
 
 const measureRest = async (run: Run): Promise<void> => {
-  const [pid, { lost }] = [pidOf(run.coordinator), run.fleet.counts]
+  const pid = pidOf(run.coordinator)
+  const { lost } = run.fleet.counts
   await statusOf(run)
   run.add({ name: 'CPU at rest', value: await measureCpuPercent(pid, MEASURE_MS), limit: '<= 50 %' })
   const { resident } = readProcessMemory(pid)
@@ -102,7 +103,8 @@ const measureRest = async (run: Run): Promise<void> => {
 }
 
 const measureLists = async (run: Run): Promise<void> => {
-  const [client, pid] = [forkBenchProcess('ask', []), pidOf(run.coordinator)]
+  const client = forkBenchProcess('ask', [])
+  const pid = pidOf(run.coordinator)
   try {
     for (const { path, times, limit, pauseMs = 50 } of LISTS) {
       const ask = (count: number): Promise<ResponseTimes> => {
@@ -134,7 +136,8 @@ const STALLED_PATHS = ['/api/v1/hosts', '/api/v1/clusters', '/metrics']
 
 /** Requests large responses and never reads them, while one host falls silent. */
 const measureFaults = async (run: Run): Promise<void> => {
-  const [{ url, api }, { counts }] = [run.endpoint, run.fleet]
+  const { url, api } = run.endpoint
+  const { counts } = run.fleet
   const options = { headers: { authorization: `Bearer ${api}` }, rejectUnauthorized: false }
   const readers = STALLED_PATHS.map((path) =>
     get(url + path, options, () => undefined).on('error', () => undefined),
@@ -194,14 +197,16 @@ export const measureAgentSessions = async ({
   clusterSize = 5,
   profile,
 }: BenchOptions): Promise<readonly BenchRow[]> => {
-  const [began, rows] = [performance.now(), [] as BenchRow[]]
+  const began = performance.now()
+  const rows: BenchRow[] = []
   const print = (line: string): void =>
     void process.stdout.write(`${seconds(performance.now() - began).padStart(8)}  ${line}\n`)
   const add = (row: BenchRow): void => {
     rows.push(row)
     print(`${row.name}: ${row.value}`)
   }
-  const [clusters, servers] = [Math.ceil(hosts / clusterSize), clusterSize < 3 ? 1 : 3]
+  const clusters = Math.ceil(hosts / clusterSize)
+  const servers = clusterSize < 3 ? 1 : 3
   const seeded = await seedFleet(clusters, { servers, agents: clusterSize - servers })
   add({
     name: 'fleet',
@@ -209,7 +214,8 @@ export const measureAgentSessions = async ({
   })
   const bareMb = await measureBareServer(seeded.root, seeded.hosts.length)
   const shipped = mkdtempSync(join(tmpdir(), 'drover-bench-'))
-  const [startBundle, port] = [await bundleCoordinator(shipped), await freePort()]
+  const startBundle = await bundleCoordinator(shipped)
+  const port = await freePort()
   const options = {
     root: seeded.root,
     uses: 1,

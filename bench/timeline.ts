@@ -83,7 +83,7 @@ const sampleCpu = (): { readonly stop: () => string } => {
  */
 const awaitCalm = async (): Promise<void> => {
   const limit = TICKS_PER_SECOND * availableParallelism()
-  for (let [calm, tries] = [0, 0]; calm < 3 && tries < 30; tries += 1) {
+  for (let calm = 0, tries = 0; calm < 3 && tries < 30; tries += 1) {
     const before = busyTicks()
     await wait(2_000)
     calm = busyTicks() - before < limit ? calm + 1 : 0

@@ -27,7 +27,8 @@ export const measureTwoHostInstall = (): Promise<readonly BenchRow[]> =>
   )
 
 const measure = async (site: Site): Promise<readonly BenchRow[]> => {
-  const [one, two] = [site.lab.host('drover-1'), site.lab.host('drover-2')]
+  const one = site.lab.host('drover-1')
+  const two = site.lab.host('drover-2')
   const enrolling = await seconds(async () => {
     await Promise.all([site.join(one, '--label', 'role=server'), site.join(two, '--label', 'role=worker')])
     await Promise.all([site.inventory(one.name), site.inventory(two.name)])
@@ -60,7 +61,8 @@ const handScript = async (
   site: Site,
   [serverSettings, agentSettings]: readonly [string, string],
 ): Promise<void> => {
-  const [one, two] = [site.lab.host('hand-1'), site.lab.host('hand-2')]
+  const one = site.lab.host('hand-1')
+  const two = site.lab.host('hand-2')
   const prepared = prepareManualInstall(site)
   const config = (text: string): string =>
     toManualInstallConfig(

@@ -74,7 +74,8 @@ const measureProvider = (provider: string, without: number): Promise<readonly Be
     async (site) => {
       const seconds = await createCluster(site, { vip: { address: ADDRESS, by: provider } })
       const { holder, leader } = await loseServers(site, provider)
-      const [k3s, ratio] = [k3sOf(site), (seconds / without).toFixed(2)]
+      const k3s = k3sOf(site)
+      const ratio = (seconds / without).toFixed(2)
       return [
         { name: `3 servers with ${provider}`, value: `${seconds.toFixed(1)} s`, limit: '1.1', ratio, k3s },
         {

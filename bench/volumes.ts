@@ -52,7 +52,8 @@ const compare = (name: string, drover: number, plain: number): BenchRow => ({
 })
 
 const setUp = async (site: RecoveryLab, restic: string): Promise<void> => {
-  const [one, two] = [site.lab.host('one'), site.lab.host('two')]
+  const one = site.lab.host('one')
+  const two = site.lab.host('two')
   await installDrover(site, one)
   await runOn(one, `drover init --advertise https://${one.address}:8443 --recovery-key-file recovery.key`)
   await Promise.all([importK3s(site, one), importRestic(one, restic), enrolHosts(one, [one, two])])
@@ -80,11 +81,11 @@ const measureClaim = async (
   { lab }: RecoveryLab,
   [name, files]: readonly [string, number],
 ): Promise<readonly BenchRow[]> => {
-  const [one, two, claim] = [lab.host('one'), lab.host('two'), `shop/${name}`]
-  const [folder, size] = [
-    `${STORAGE}/*_shop_${name}`,
-    `${String((files * FILE_BYTES) / 1e6)} MB in ${String(files)} files`,
-  ]
+  const one = lab.host('one')
+  const two = lab.host('two')
+  const claim = `shop/${name}`
+  const folder = `${STORAGE}/*_shop_${name}`
+  const size = `${String((files * FILE_BYTES) / 1e6)} MB in ${String(files)} files`
   const awaitCopy = () => awaitOutput(one, 'drover get volumes', /on the coordinator and two\./)
   await runOn(
     two,
@@ -125,14 +126,16 @@ const measureClaim = async (
 
 /** Compares volume backups with plain restic, which sends the same files to the same host over SFTP. */
 export const measureVolumeBackups = async (): Promise<readonly BenchRow[]> => {
-  const [skipped, restic] = [rowsWithoutLab(TITLE), findRestic()]
+  const skipped = rowsWithoutLab(TITLE)
+  const restic = findRestic()
   if (skipped !== null) return skipped
   if (restic === null || (process.env['K3S_BIN'] ?? '') === '' || process.env['K3S_IMAGES'] === undefined)
     return [{ name: TITLE, value: 'needs restic, K3S_BIN and K3S_IMAGES' }]
   const site = await openRecoveryLab('bench-volumes', ['one', 'two'])
   try {
     await setUp(site, restic)
-    const [rows, two] = [[] as BenchRow[], site.lab.host('two')]
+    const rows: BenchRow[] = []
+    const two = site.lab.host('two')
     const before = await residentOf(two, 'drover-agent')
     for (const claim of Object.entries(CLAIMS)) rows.push(...(await measureClaim(site, claim)))
     const peak = await takePeak(two, 'drover-agent')

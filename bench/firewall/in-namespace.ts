@@ -20,7 +20,8 @@ import { firewallStateOf } from '../../packages/agent/src/core/firewall/state.ts
 import { parseNftTable } from '../../packages/agent/src/core/firewall/table.ts'
 import { median } from '../row.ts'
 
-const [MEMBERS, ROUNDS] = [1_000, 11]
+const MEMBERS = 1_000
+const ROUNDS = 11
 const folder = mkdtempSync(join(tmpdir(), 'drover-bench-'))
 const file = join(folder, 'transaction.json')
 

@@ -23,7 +23,8 @@ const timeCheck = (manifest: string, isValid: boolean): ElapsedTime => {
 const rowsOf = (shapes: typeof LARGE_MANIFESTS, isValid: boolean): readonly BenchRow[] =>
   Object.entries(shapes).map(([shape, make]) => {
     const size = MAX_MANIFEST_CHARS - 8
-    const [full, tenth] = [timeCheck(make(size), isValid), timeCheck(make(size / 10), isValid)]
+    const full = timeCheck(make(size), isValid)
+    const tenth = timeCheck(make(size / 10), isValid)
     return {
       name: `${isValid ? 'accept' : 'refuse'} 512 KiB with ${shape}`,
       value: formatElapsed(full),

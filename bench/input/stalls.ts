@@ -75,7 +75,8 @@ const readRoutes = (plan: string): readonly string[] => [
  */
 export const measureEventLoopStalls = async (): Promise<readonly BenchRow[]> => {
   const coordinator = await startTestCoordinator()
-  const [site, token] = [await enrolServerAndWorker(coordinator), await coordinator.token('admin')]
+  const site = await enrolServerAndWorker(coordinator)
+  const token = await coordinator.token('admin')
   const stalls: (ElapsedTime & { readonly phase: string; readonly input: string })[] = []
   const request = async (
     line: Parameters<typeof callApi>[1],
@@ -95,7 +96,8 @@ export const measureEventLoopStalls = async (): Promise<readonly BenchRow[]> => 
       plan = (await request('POST /api/v1/clusters/home/forecast', isValid ? 201 : 422, raw)).json
     })
     if (!isValid) return
-    const [id, hash] = [String(plan['id']), Buffer.from(JSON.stringify({ hash: plan['hash'] }))]
+    const id = String(plan['id'])
+    const hash = Buffer.from(JSON.stringify({ hash: plan['hash'] }))
     await measure('approve', () => request(`POST /api/v1/forecasts/${id}/approve`, 201, hash))
     for (let round = 0; runStateOf(coordinator) !== 'done'; round += 1) {
       if (round === 60) throw new Error(`the run with ${input} doesn't end`)

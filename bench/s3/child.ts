@@ -13,12 +13,14 @@ export type S3UploadResult = {
 }
 
 const { snapshot, folder, options } = JSON.parse(readFileSync(0, 'utf8')) as S3UploadJob
-const [keys, { signal }] = [newManifestKeys(), new AbortController()]
+const keys = newManifestKeys()
+const { signal } = new AbortController()
 const backups = openOwnBackups(createS3Store(options), keys)
 // A small backup loads the code first, so that this isn't counted as memory of the upload.
 await backups.upload(await writeTestArchive(folder, keys), signal)
 const memory = (): number => readProcessMemory(process.pid).anonymous
-const [before, startedAt] = [memory(), performance.now()]
+const before = memory()
+const startedAt = performance.now()
 const samples = [before]
 const sampler = setInterval(() => samples.push(memory()), 20)
 const files = [{ path: 'state.db', size: statSync(snapshot).size, data: streamFile(snapshot) }]

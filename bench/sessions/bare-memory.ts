@@ -14,7 +14,8 @@ const PARALLEL = 8
 export const measureBareServer = async (root: string, connections: number): Promise<number> => {
   const { tlsKey, tlsCertificate } = dataDirAt(root)
   const server = forkBenchProcess('bare-server', [tlsKey, tlsCertificate])
-  const [sockets, secureContext] = [[] as TLSSocket[], createSecureContext({ ca: [] })]
+  const sockets: TLSSocket[] = []
+  const secureContext = createSecureContext({ ca: [] })
   try {
     const port = await nextChildMessage<number>(server)
     const openAll = async (): Promise<void> => {

@@ -122,7 +122,8 @@ export const connectHosts = async (
   hosts: readonly BenchHost[],
   endpoint: CoordinatorEndpoint,
 ): Promise<{ readonly connected: readonly ConnectedHost[]; readonly lost: number }> => {
-  const [credentials, counts] = [parseCredentials(endpoint), { lost: 0 }]
+  const credentials = parseCredentials(endpoint)
+  const counts = { lost: 0 }
   const connected: ConnectedHost[] = []
   const waiting = [...hosts]
   const worker = async (): Promise<void> => {

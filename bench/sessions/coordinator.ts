@@ -33,8 +33,10 @@ const makeTokens = async (
   { db }: Context,
   uses: number,
 ): Promise<Pick<CoordinatorEndpoint, 'token' | 'api'>> => {
-  const [api, join] = [generateToken('api'), generateToken('join')]
-  const [created_at, expires_at] = [Date.now(), Date.now() + DAY_MS]
+  const api = generateToken('api')
+  const join = generateToken('join')
+  const created_at = Date.now()
+  const expires_at = Date.now() + DAY_MS
   await insertApiToken(db, {
     id: api.id,
     digest: tokenDigest(api.secret),

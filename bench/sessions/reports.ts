@@ -18,7 +18,8 @@ type Place = {
   readonly now: number
 }
 
-const [HOUR_MS, YEAR_MS] = [3_600_000, 365 * 86_400_000]
+const HOUR_MS = 3_600_000
+const YEAR_MS = 365 * 86_400_000
 /** The spec's default. */
 const SNAPSHOTS_KEPT = 8
 
@@ -29,7 +30,8 @@ const serversOf = ({ members }: Place): readonly Member[] => members.filter(({ r
 
 const snapshotsOf = (place: Place): SnapshotFact[] => {
   const { cluster, host, now } = place
-  const [servers, leader] = [serversOf(place), etcdIdOf(place.members[0] ?? host)]
+  const servers = serversOf(place)
+  const leader = etcdIdOf(place.members[0] ?? host)
   return Array.from({ length: SNAPSHOTS_KEPT }, (_, index) => {
     const at = now - (1 + 6 * index) * HOUR_MS
     const revision = { before: 9_000_000 - index, after: 9_000_010 - index }
@@ -58,7 +60,8 @@ const snapshotsOf = (place: Place): SnapshotFact[] => {
 }
 
 const etcdFactsOf = (place: Place): Pick<ReportedFacts, 'etcd' | 'peers'> => {
-  const [servers, { host }] = [serversOf(place), place]
+  const servers = serversOf(place)
+  const { host } = place
   if (servers.length === 1) return { etcd: null, peers: null }
   const members = servers.map((one) => ({
     id: etcdIdOf(one),

@@ -34,7 +34,8 @@ const makeTemplate = async (shape: ClusterShape): Promise<Template> => {
     const [cluster] = state.clusters.values()
     if (made === undefined || cluster === undefined) throw new Error('the first cluster was not created')
     const hosts = made.hosts.map((host) => {
-      const [row, role] = [state.hosts.get(host.id), cluster.resolved.roles[host.id]]
+      const row = state.hosts.get(host.id)
+      const role = cluster.resolved.roles[host.id]
       if (row === undefined || role === undefined) throw new Error(`${host.name} did not join`)
       const nodes = role === 'server' ? buildNodeListMessage(made.nodes) : null
       const reports = { facts: factsMessageOf(host), nodes, inventory: scriptedInventoryOf(host) }
@@ -89,7 +90,8 @@ const addCluster = async (
   template: Template,
   index: number,
 ): Promise<readonly SeededHost[]> => {
-  const [now, size] = [context.now(), template.hosts.length]
+  const now = context.now()
+  const size = template.hosts.length
   const keys = template.hosts.map((_, at) =>
     createTestHost({ hostname: `host-${String(index * size + at)}` }),
   )
@@ -100,7 +102,8 @@ const addCluster = async (
   }
   const members = rename(template.hosts.map(({ member }) => member))
   const hosts = template.hosts.flatMap(({ row, reports }, at) => {
-    const [own, host] = [keys[at], members[at]]
+    const own = keys[at]
+    const host = members[at]
     if (own === undefined || host === undefined) return []
     const seeded = {
       keys: own,

@@ -43,7 +43,8 @@ type Reporters = { readonly resend: (digests: AcceptMessage['digests']) => void;
 
 /** Runs the Drover agent's reporters on facts that never change. They collect the inventory at a random phase. */
 const startReporters = (link: Link, reports: HostReports): Reporters => {
-  const [{ facts }, { nodes }] = [reports.facts, reports]
+  const { facts } = reports.facts
+  const { nodes } = reports
   const shared = { monotonic: () => performance.now(), onError: ignoreLinkClosed }
   const reporter = startFactsReporter({
     ...shared,
@@ -99,7 +100,8 @@ const simulateHost = (
   options: Pick<Parameters<typeof connectToCoordinator>[0], 'coordinator' | 'times'>,
   counts: SimulatedHosts['counts'],
 ): (() => Promise<void>) => {
-  let [accepted, isOpen]: [AcceptedEnrolment | null, boolean] = [null, false]
+  let accepted: AcceptedEnrolment | null = null
+  let isOpen: boolean = false
   let endHandshake: (() => void) | undefined
   const link: Link = connectToCoordinator({
     ...options,
@@ -155,7 +157,8 @@ export const simulateHosts = async (
   onThousand: (count: number) => void,
 ): Promise<SimulatedHosts> => {
   const coordinator = { urls: [endpoint.url], pin: endpoint.pin, key: parseCredentials(endpoint).coordinator }
-  const [counts, stops] = [{ open: 0, lost: 0 }, [] as (() => Promise<void>)[]]
+  const counts = { open: 0, lost: 0 }
+  const stops: (() => Promise<void>)[] = []
   const restore = skipSignatureChecks()
   const stop = async (): Promise<void> => void (await Promise.all(stops.map((one) => one())).finally(restore))
   const deadline = performance.now() + MAX_FIRST_CONNECTION_MS

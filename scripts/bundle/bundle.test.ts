@@ -51,7 +51,8 @@ describe('an agent bundle', () => {
   })
 
   test('the agent bundle excludes the code that only its child processes run', async () => {
-    const [agent, children] = [join(folder, 'whole-agent.cjs'), join(folder, 'children.cjs')]
+    const agent = join(folder, 'whole-agent.cjs')
+    const children = join(folder, 'children.cjs')
     await bundle({ program: 'agent', outFile: agent, version: '9.8.7' })
     await bundle({ program: 'children', outFile: children, version: '9.8.7' })
     for (const text of ['usage: run-step', 'crypto_secretbox', 'dmidecode']) {

@@ -31,7 +31,8 @@ const fakeNode = (path: string, version: string): string =>
 /** A release whose agent archive has a Node, and a PATH with the user's Node in front of the system's. */
 const machine = (system: 'Linux' | 'Darwin', ownNode: string) => {
   const home = mkdtempSync(join(work, 'a user '))
-  const [release, bin] = [join(home, 'release'), join(home, 'bin')]
+  const release = join(home, 'release')
+  const bin = join(home, 'bin')
   cpSync(new URL('../../deploy/launcher.sh', import.meta.url), join(release, 'drover'))
   writeFileSync(join(release, 'drover.cjs'), '')
   mkdirSync(join(release, 'assets'))

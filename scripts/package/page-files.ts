@@ -75,7 +75,8 @@ export const buildPage = async () => {
     logLevel: 'error',
   })
   const loaded = outputFiles.map(({ path, contents }) => {
-    const [name, hash] = [basename(path), createHash('sha256').update(contents).digest('hex').slice(0, 12)]
+    const name = basename(path)
+    const hash = createHash('sha256').update(contents).digest('hex').slice(0, 12)
     return { name, hashed: isLoadedOnDemand(name) ? name : name.replace('.', `-${hash}.`), contents }
   })
   const document = loaded.reduce(

@@ -40,7 +40,8 @@ describe('nodeFromLockfile', () => {
 
 describe('nodeRuntimeFor', () => {
   test('nodeRuntimeFor keeps the Node binary that a concurrent process cached first', () => {
-    const [bin, cache] = [join(folder, 'bin'), join(folder, 'shared-cache')]
+    const bin = join(folder, 'bin')
+    const cache = join(folder, 'shared-cache')
     const { version } = nodeFromLockfile(readFileSync(join(root, 'pnpm-lock.yaml'), 'utf8'), nativeArch())
     const name = `node-${version}-${nativeArch()}`
     // A fake `strip` fills the cache, which simulates another process finishing while this one is still

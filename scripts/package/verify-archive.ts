@@ -34,7 +34,7 @@ export const verifyAgentArchive = (archive: string, arch: Arch): string => {
     if (runner === undefined)
       return `${arch}: an ELF file of the right machine; not started (qemu-user-static or its cross libraries are not here)`
     const start = (...argv: readonly string[]): string => {
-      const [command, ...args] = [...runner, node, ...argv] as [string, ...string[]]
+      const [command = node, ...args] = [...runner, node, ...argv]
       const { status, stdout, stderr } = spawnSync(command, args, { encoding: 'utf8' })
       if (status !== 0)
         throw new Error(`${archive}: node ${argv.join(' ')} ended with ${String(status)}: ${stderr}`)

@@ -20,7 +20,8 @@ export const writeAptRepository = (
   }
   mkdirSync(join(folder, POOL), { recursive: true })
   const indexes = debs.map(({ file, arch, control }) => {
-    const [bytes, inPool] = [readFileSync(file), `${POOL}/${basename(file)}`]
+    const bytes = readFileSync(file)
+    const inPool = `${POOL}/${basename(file)}`
     linkSync(file, join(folder, inPool))
     const path = `main/binary-${arch}/Packages`
     const text = `${control}Filename: ${inPool}\nSize: ${String(bytes.byteLength)}\nSHA256: ${hash('sha256', bytes)}\n`

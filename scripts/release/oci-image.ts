@@ -82,7 +82,8 @@ const runtimeConfigOf = ({ places, version }: OciImageOptions) => ({
  */
 export const writeOciImage = async (options: OciImageOptions): Promise<string> => {
   const { places, version, arch, folder, out, fast } = options
-  const [layers, diffIds] = [[] as ReturnType<typeof blobOf>[], [] as string[]]
+  const layers: ReturnType<typeof blobOf>[] = []
+  const diffIds: string[] = []
   for (const entries of imageLayers(places.root, arch, folder)) {
     const packed = entries.map((entry) => packReleaseEntry(entry, fast ? 1 : 9))
     layers.push(blobOf('layer.v1.tar+gzip', await buildCompressedTar(packed, places.cache)))

@@ -13,9 +13,12 @@ const sh = (script: string, cwd: string): string =>
 
 describe.skipIf(lacksReleaseTools())('npm run release', () => {
   const work = mkdtempSync(join(tmpdir(), 'drover-release-'))
-  const [first, second, scratch] = [join(work, 'first'), join(work, 'a second clone'), join(work, 'tmp')]
+  const first = join(work, 'first')
+  const second = join(work, 'a second clone')
+  const scratch = join(work, 'tmp')
   const keyring = openTestKeyring(work)
-  const [keyFile, passphraseFile] = [join(work, 'Signer.asc'), join(work, 'pass phrase')]
+  const keyFile = join(work, 'Signer.asc')
+  const passphraseFile = join(work, 'pass phrase')
 
   /** Copies the sources and their packages, without build output or caches, and commits them. */
   const copyRepository = (to: string): void => {

@@ -27,7 +27,8 @@ const openClone = () => {
   const sh = (script: string): void => void execFileSync('sh', ['-ec', script], { cwd: root, stdio: 'pipe' })
   sh(`git init -q; echo node_modules >.gitignore; git add -A; ${COMMIT}`)
   const gate = async (scripts: Readonly<Record<string, string>> = {}, k3s = 'the stand-in') => {
-    const [ran, lines]: [string[], string[]] = [[], []]
+    const ran: string[] = []
+    const lines: string[] = []
     const runFile = (file: string) => {
       ran.push(file)
       return runLane(file, ['sh', '-c', `cd "$0"; ${scripts[file] ?? PASS}`, root], () => undefined)

@@ -31,7 +31,8 @@ describe('what an approval covers', () => {
     ['no checksum lists it', false, 403],
     ["the release's checksums list it", true, 201],
   ])("an operator's approval of an imported binary, if %s", async (_, isListed, status) => {
-    const [operator, file] = [await fleet.coordinator.token('operator'), Buffer.from('#!/bin/sh\n')]
+    const operator = await fleet.coordinator.token('operator')
+    const file = Buffer.from('#!/bin/sh\n')
     const sha256 = createHash('sha256').update(file).digest('hex')
     const text = isListed ? `${sha256}  k3s\n` : ''
     Object.assign(fleet.coordinator.context.releases, {

@@ -110,7 +110,8 @@ it.each([
 })
 
 it("a host other than the coordinator's gets the channel sealed, can alert with it, and loses it with the channel", async () => {
-  const [task, pair] = [createWatchTask(), generateEncryptionKeyPair()]
+  const task = createWatchTask()
+  const pair = generateEncryptionKeyPair()
   runCoordinatorOnServer()
   Object.assign(rowOf(1) ?? {}, { sealKey: pair.publicKey })
   await drover(`notify add private --to ${service.base}/other`)

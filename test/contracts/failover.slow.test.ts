@@ -27,16 +27,15 @@ describe.skipIf(!hasPostgres)(
   { timeout: 600_000 },
   () => {
     let site: FailoverSite
-    let [first, second] = [] as unknown as [CoordinatorMachine, CoordinatorMachine]
+    let first: CoordinatorMachine
+    let second: CoordinatorMachine
     let agents: readonly ResidentAgent[] = []
     const migrate = (file = site.urlFile) => first.run(['migrate', '--database-url-file', file])
     const agentsAreAt = ({ url }: CoordinatorMachine) =>
       holds(`the agents at ${url}`, () => agents.every((agent) => agent.connectedTo() === url))
     const importFile = async (version: string): Promise<string> => {
-      const [file, data] = [
-        join(site.folder, `images-${version.replace('+', '-')}.tar.gz`),
-        gzipSync(randomBytes(700_000)),
-      ]
+      const file = join(site.folder, `images-${version.replace('+', '-')}.tar.gz`)
+      const data = gzipSync(randomBytes(700_000))
       writeFileSync(file, data)
       await site.must(
         'artifacts',
@@ -78,7 +77,8 @@ describe.skipIf(!hasPostgres)(
     })
 
     test('migrate refuses the database of another installation, and a failed move leaves SQLite in use', async () => {
-      const [other, file] = [await site.addMachine(), join(site.folder, 'other-url')]
+      const other = await site.addMachine()
+      const file = join(site.folder, 'other-url')
       writeFileSync(file, await site.postgres.createDatabase())
       await other.run(['init', ...other.address, '--database-url-file', file])
       expect((await migrate(file)).stderr).toContain("already has a coordinator's data")
@@ -202,7 +202,8 @@ describe.skipIf(!hasPostgres)(
     })
 
     test('keys rotated and settings edited on one coordinator are used by its successor', async () => {
-      const [signing, tls] = [read(first, 'keys/coordinator.key'), read(first, 'keys/tls.key')]
+      const signing = read(first, 'keys/coordinator.key')
+      const tls = read(first, 'keys/tls.key')
       const settings = {
         ...(JSON.parse(read(second, 'config.json')) as object),
         metricsFrom: ['10.9.0.0/24'],

@@ -17,7 +17,8 @@ const request = async (line: Parameters<typeof callApi>[1], body?: object) =>
 
 /** Starts an ntfy that admits only one user. Returns its address and that user's token. */
 const startNtfy = async (root: string) => {
-  const [address, config] = [`127.0.0.1:${String(await freePort())}`, `${root}/ntfy.yml`]
+  const address = `127.0.0.1:${String(await freePort())}`
+  const config = `${root}/ntfy.yml`
   const settings = {
     'listen-http': address,
     'auth-file': `${root}/ntfy.db`,

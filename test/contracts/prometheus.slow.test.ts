@@ -9,10 +9,8 @@ import { hasApt, unpackDebianPackage } from '../kit/unpack-package.ts'
 import { freePort } from '../kit/free-port.ts'
 
 const deployPathOf = (name: string): string => fileURLToPath(new URL(`../../deploy/${name}`, import.meta.url))
-const [RULES, DASHBOARD] = [
-  deployPathOf('prometheus/rules.yaml'),
-  readFileSync(deployPathOf('grafana/drover.json'), 'utf8'),
-]
+const RULES = deployPathOf('prometheus/rules.yaml')
+const DASHBOARD = readFileSync(deployPathOf('grafana/drover.json'), 'utf8')
 const { panels } = JSON.parse(DASHBOARD) as {
   panels: readonly { title: string; targets: readonly [{ expr: string }] }[]
 }
@@ -24,7 +22,8 @@ const programOf = (name: string): string => `${unpackDebianPackage('prometheus')
  * a query function.
  */
 const startPrometheus = async (site: WebPageFixture) => {
-  const [{ root }, address] = [site.coordinator, `127.0.0.1:${String(await freePort())}`]
+  const { root } = site.coordinator
+  const address = `127.0.0.1:${String(await freePort())}`
   const job = {
     job_name: 'drover',
     scheme: 'https',

@@ -103,7 +103,8 @@ describe('a stream', () => {
       onTestFinished(() => void socket.destroy())
       return (await attachToRelay(socket, { url: site.url, ticket })).response.statusCode
     }
-    const [used, late] = [await ticketOf(), await ticketOf()]
+    const used = await ticketOf()
+    const late = await ticketOf()
     expect([await statusOf(used), await statusOf(used), await statusOf(site.login.token)]).toEqual([
       101, 401, 401,
     ])

@@ -53,7 +53,8 @@ const unpack = (archive: string, into = mkdtempSync(join(work, 'unpacked-'))): s
 
 /** Unpacks an image by the manifest that `docker load` reads, and checks the layers' hashes as Docker does. */
 const unpackImage = (image: string): string => {
-  const [layout, files] = [unpack(image), mkdtempSync(join(work, 'files-'))]
+  const layout = unpack(image)
+  const files = mkdtempSync(join(work, 'files-'))
   const [{ Config, Layers }] = z
     .tuple([z.object({ Config: z.string(), Layers: z.array(z.string()) })])
     .parse(readJson(join(layout, 'manifest.json')))
@@ -75,7 +76,8 @@ const freePort = async (): Promise<string> => {
 
 /** Returns a folder with the oldest Node that the CLI supports, and a `uname` that claims to be macOS. */
 const oldestNodePath = (): string => {
-  const [folder, name] = [join(work, 'oldest-node'), `node-linux-${process.arch}`]
+  const folder = join(work, 'oldest-node')
+  const name = `node-linux-${process.arch}`
   mkdirSync(folder)
   const env = { NODE_EXTRA_CA_CERTS: '/etc/ssl/certs/ca-certificates.crt', ...process.env }
   execFileSync('npm', ['pack', `${name}@${MIN_CLI_NODE}`, '--prefer-offline', '--silent'], {

@@ -32,7 +32,8 @@ const testUploads = (s3: S3Fixture): void => {
   it.each([1000, TWO_PARTS])(
     '%i bytes arrive although each request first fails, and read back',
     async (bytes) => {
-      const [archive, backups] = [await archiveOf(s3, bytes), openOwnBackups(s3.store(), keys)]
+      const archive = await archiveOf(s3, bytes)
+      const backups = openOwnBackups(s3.store(), keys)
       const isFirst = (line: string) => s3.proxy.requests.filter((one) => one === line).length === 1
       s3.proxy.faultOf = (line) =>
         isFirst(line) ? s3ErrorFault(line.startsWith('POST') ? 200 : 503, 'InternalError') : null
@@ -54,7 +55,8 @@ const testUploads = (s3: S3Fixture): void => {
   ])(
     'a server that accepts an archive and keeps %s gets no manifest until it is sent again',
     async (_, spoil) => {
-      const [archive, backups] = [await archiveOf(s3, 1000), openOwnBackups(s3.store(), keys)]
+      const archive = await archiveOf(s3, 1000)
+      const backups = openOwnBackups(s3.store(), keys)
       const direct = s3.store({ endpoint: s3.server.endpoint })
       s3.proxy.faultOf = async (line, body) => {
         if (!line.startsWith('PUT')) return null
@@ -83,7 +85,8 @@ const testUploads = (s3: S3Fixture): void => {
   })
 
   it('a damaged local archive leaves nothing in the bucket, and costs no second transfer', async () => {
-    const [archive, backups] = [await archiveOf(s3, TWO_PARTS), openOwnBackups(s3.store(), keys)]
+    const archive = await archiveOf(s3, TWO_PARTS)
+    const backups = openOwnBackups(s3.store(), keys)
     writeFileSync(archive.path, 'junk', { flag: 'r+' })
     await expect(backups.upload(archive, signal)).rejects.toMatchObject({ code: 'copy.damaged' })
     expect([await s3.store().list('', signal), await unfinished(s3)]).toEqual([[], []])
@@ -93,7 +96,8 @@ const testUploads = (s3: S3Fixture): void => {
   })
 
   it('the parts of an interrupted upload are freed once its backup is no longer wanted', async () => {
-    const [archive, backups] = [await archiveOf(s3, TWO_PARTS), openOwnBackups(s3.store(), keys)]
+    const archive = await archiveOf(s3, TWO_PARTS)
+    const backups = openOwnBackups(s3.store(), keys)
     s3.proxy.faultOf = (line) => (line.includes('partNumber=2') ? { status: 502 } : null)
     await expect(backups.upload(archive, signal)).rejects.toThrow('502')
     await backups.discardPartial([archive], signal)

@@ -30,7 +30,10 @@ const read = ({ root }: DataDir, path: string): Buffer | null =>
   existsSync(join(root, path)) ? readFileSync(join(root, path)) : null
 
 describe.skipIf(!hasPostgres)('files that coordinators share', () => {
-  let [postgres, db, a, b] = [] as unknown as [TestPostgres, Db, DataDir, DataDir]
+  let postgres: TestPostgres
+  let db: Db
+  let a: DataDir
+  let b: DataDir
   let url = ''
   const query = (sql: string) => postgres.admin(sql, url)
   const follow = async () => {
@@ -47,7 +50,8 @@ describe.skipIf(!hasPostgres)('files that coordinators share', () => {
   afterAll(() => postgres.stop())
   beforeEach(async () => {
     url = await postgres.createDatabase()
-    const [opened, folder] = [await openPostgres(url), mkdtempSync(join(tmpdir(), 'drover-shared-'))]
+    const opened = await openPostgres(url)
+    const folder = mkdtempSync(join(tmpdir(), 'drover-shared-'))
     onTestFinished(() => opened.close().finally(() => rmSync(folder, { recursive: true })))
     ;[db, a, b] = [opened.db, dataDirAt(join(folder, 'a')), dataDirAt(join(folder, 'b'))]
     await initDataDir(a, SETTINGS)

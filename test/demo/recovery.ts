@@ -106,7 +106,8 @@ export const demoRecovery: DemoAct = async (run) => {
       return { lab: lab.name, command: `npm run lab -- --lab ${lab.name} exec two drover status` }
     },
     play: async () => {
-      const [one, two] = [lab.host('one'), lab.host('two')]
+      const one = lab.host('one')
+      const two = lab.host('two')
       print("Setting up as in the README's quick start. `drover init` creates the recovery key.")
       const key = await run.clock.time('from installing Drover to a cluster', () => createHomeCluster(site))
       await runAndPrint(one, 'kubectl get nodes')

@@ -9,7 +9,8 @@ const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta
 /** Takes a screenshot of the web page from the lab's admin machine. */
 export const demoWebPage = async ({ drover }: DemoContext): Promise<void> => {
   printTitle('drover open')
-  const [link, screenshot] = [await drover.must(['open']), pathOf('../../dist/demo.png')]
+  const link = await drover.must(['open'])
+  const screenshot = pathOf('../../dist/demo.png')
   print(`The web page is at ${new URL(link).origin}/, inside the lab's own network.`)
   mkdirSync(dirname(screenshot), { recursive: true })
   const { code, stdout, stderr } = await drover.lab.admin.exec(

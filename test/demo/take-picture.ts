@@ -3,7 +3,8 @@
 import { text } from 'node:stream/consumers'
 import { openBrowser, waitForText, pageTextOf } from '../kit/page/browser.ts'
 
-const [link, browser] = [await text(process.stdin), await openBrowser()]
+const link = await text(process.stdin)
+const browser = await openBrowser()
 try {
   const page = await browser.newPage()
   await page.goto(link.trim())

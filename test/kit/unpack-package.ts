@@ -13,7 +13,8 @@ export const hasApt: boolean = existsSync('/usr/bin/apt-get')
  * that would start its service on this machine.
  */
 export const unpackDebianPackage = (name: string): string => {
-  const [folder, work] = [join(CACHE, name), join(CACHE, `${name}.part`)]
+  const folder = join(CACHE, name)
+  const work = join(CACHE, `${name}.part`)
   if (existsSync(folder)) return folder
   rmSync(work, { recursive: true, force: true })
   mkdirSync(work, { recursive: true })

@@ -109,11 +109,13 @@ describe.skipIf(skipOrFail())('adopting a server with unusual settings', () => {
   }
 
   test('the spec gets every setting and file, so a new server runs like the old one', async () => {
-    const [one, two] = [site.lab.host('one'), site.lab.host('two')]
+    const one = site.lab.host('one')
+    const two = site.lab.host('two')
     await install(one)
     await Promise.all([one, two].map((host) => site.join(host)))
     await Promise.all(['one', 'two'].map((name) => site.inventory(name)))
-    const [started, original] = [await unitInvocationOf(one, 'k3s'), await flagsOf('one')]
+    const started = await unitInvocationOf(one, 'k3s')
+    const original = await flagsOf('one')
 
     const file = join(site.adminDir, 'home.yaml')
     const output = await site.must(['adopt', 'home', '--from', 'one', '-f', file, '--yes', '--wait'], {

@@ -88,7 +88,9 @@ describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s 
 
   test('Drover adopts a cluster without a restart, then snapshots, repairs, grows and releases it', async () => {
     const { lab, k3s } = site
-    const [one, two, three] = [lab.host('one'), lab.host('two'), lab.host('three')]
+    const one = lab.host('one')
+    const two = lab.host('two')
+    const three = lab.host('three')
     await installUpstreamK3s(one, k3s, {
       role: 'server',
       flags: [...DISABLE_FLAGS, '--write-kubeconfig-mode', '644', '--kubelet-arg=--max-pods=77'],

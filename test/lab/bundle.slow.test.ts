@@ -33,10 +33,8 @@ type Origins = {
 
 /** Builds the files to serve: a k3s release that is identical for both architectures, and the Traefik chart. */
 const filesOf = ({ k3s }: Site): ReadonlyMap<string, Buffer> => {
-  const [binary, images] = [
-    readFileSync(k3s.path),
-    zstdCompressSync(readFileSync(addonFiles('', '.tar')[0] ?? '')),
-  ]
+  const binary = readFileSync(k3s.path)
+  const images = zstdCompressSync(readFileSync(addonFiles('', '.tar')[0] ?? ''))
   const files = new Map<string, Buffer>([
     ['k3s', binary],
     ['k3s-arm64', binary],
@@ -53,8 +51,10 @@ const filesOf = ({ k3s }: Site): ReadonlyMap<string, Buffer> => {
 }
 
 const openOrigins = async (site: Site): Promise<Origins> => {
-  const [pair, files] = [await certificatePair(), filesOf(site)]
-  const [certificate, key] = [join(site.adminDir, 'origin.crt'), join(site.adminDir, 'origin.key')]
+  const pair = await certificatePair()
+  const files = filesOf(site)
+  const certificate = join(site.adminDir, 'origin.crt')
+  const key = join(site.adminDir, 'origin.key')
   writeFileSync(certificate, pair.cert)
   writeFileSync(key, pair.key)
   const server = createServer(pair, ({ url = '' }, response) => {
@@ -108,10 +108,8 @@ describe.skipIf(skipOrFail() || !canRunAddon('traefik') || !hasTools)(
     beforeAll(async () => {
       site = await openSite({ name: 'bundle', hosts: { master: 'master', worker: 'worker' } })
       origins = await openOrigins(site)
-      const [from, to] = [
-        `docker-archive:${addonFiles('traefik', '.tar')[0] ?? ''}`,
-        `docker://${origins.registry}/traefik:v3.7.1`,
-      ]
+      const from = `docker-archive:${addonFiles('traefik', '.tar')[0] ?? ''}`
+      const to = `docker://${origins.registry}/traefik:v3.7.1`
       const { code, stderr } = await runCommand(['skopeo', 'copy', from, to], {
         ...LONG_TIMEOUT,
         env: origins.env,
@@ -124,7 +122,8 @@ describe.skipIf(skipOrFail() || !canRunAddon('traefik') || !hasTools)(
     })
 
     test('drover bundle reports a missing chart and an image for the wrong architecture', async () => {
-      const [none, other] = [await bundle('traefik-9.9.9.tgz'), await bundle('traefik.tgz', 'arm64')]
+      const none = await bundle('traefik-9.9.9.tgz')
+      const other = await bundle('traefik.tgz', 'arm64')
       expect([none.code, none.stderr]).toEqual([1, expect.stringMatching(/traefik-9\.9\.9\.tgz.*404/s)])
       expect([other.code, other.stderr]).toEqual([1, expect.stringContaining('is for amd64 alone')])
     })
@@ -141,7 +140,8 @@ describe.skipIf(skipOrFail() || !canRunAddon('traefik') || !hasTools)(
       await site.must(['artifacts', 'import', folder()], LONG_TIMEOUT)
       await site.must(['apply', '-f', join(folder(), 'two-vps.yaml'), '--yes', '--wait'], LONG_TIMEOUT)
       const { stranger } = site.lab
-      const [master, worker] = [site.lab.host('master'), site.lab.host('worker')]
+      const master = site.lab.host('master')
+      const worker = site.lab.host('worker')
       for (const scheme of ['http', 'https'])
         expect(await httpStatusAt(stranger, `${scheme}://${worker.address}/`)).toBe(404)
       expect(await reachablePortsFrom(stranger, master.address, [22, 80, 443, 6443])).toEqual([])

@@ -50,10 +50,12 @@ firewall: { admins: [10.0.0.2] }
   const withAgent = (labels: string): string =>
     `${COMMON}agents: { names: [two] }\nnodes: { two: { nodeName: two.example.org, labels: ${labels} } }\n`
   let site: Site
-  let [one, two] = [] as unknown as [Host, Host]
+  let one: Host
+  let two: Host
   beforeAll(async () => {
     site = await openSite({ name: 'dual', hosts: { one: null, two: null } })
-    ;[one, two] = [site.lab.host('one'), site.lab.host('two')]
+    one = site.lab.host('one')
+    two = site.lab.host('two')
     for (const host of [one, two]) {
       await host.must(
         `ip addr add ${host.address.replace('10.0.0.', 'fd0a::')}/64 dev eth0 nodad; ip -6 route add default via fd0a::1`,
@@ -94,10 +96,12 @@ nodes:
   two: { options: { node-external-ip: 10.0.0.12 } }
 `
   let site: Site
-  let [one, two] = [] as unknown as [Host, Host]
+  let one: Host
+  let two: Host
   beforeAll(async () => {
     site = await openSite({ name: 'nat', hosts: { one: null, two: null } })
-    ;[one, two] = [site.lab.host('one'), site.lab.host('two')]
+    one = site.lab.host('one')
+    two = site.lab.host('two')
     // A namespace in the server plays its NAT router. The agent has no route to the private address.
     await one.must(`
       echo 1 >/proc/sys/net/ipv4/ip_forward

@@ -53,10 +53,12 @@ const OWN = [
 
 describe.skipIf(skipOrFail())('a cluster without flannel', () => {
   let site: Site
-  let [one, two] = [] as unknown as [Host, Host]
+  let one: Host
+  let two: Host
   beforeAll(async () => {
     site = await openSite({ name: 'cni', hosts: { one: 'server', two: 'worker' } })
-    ;[one, two] = [site.lab.host('one'), site.lab.host('two')]
+    one = site.lab.host('one')
+    two = site.lab.host('two')
   })
   afterAll(() => site.close())
 
@@ -88,7 +90,8 @@ describe.skipIf(skipOrFail())('a cluster without flannel', () => {
     await site.must(['apply', '-f', site.spec('by-hand', JSON.stringify(spec())), '--yes'])
     const status = await untilStatus(/one, two[^;]*can't be Ready without a CNI/)
     expect(status).toContain('drover kubeconfig net already works')
-    const [kubeconfig, file] = [join(site.adminDir, 'kubeconfig'), join(site.adminDir, 'cni.json')]
+    const kubeconfig = join(site.adminDir, 'kubeconfig')
+    const file = join(site.adminDir, 'cni.json')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'net']))
     writeFileSync(file, manifest())
     await site.kubectl(kubeconfig, 'apply', '-f', file)
@@ -120,10 +123,8 @@ describe.skipIf(skipOrFail())('a cluster without flannel', () => {
         addons: [{ name: 'bridge', bootstrap: true, manifest: manifest() }],
       })
       expect(await applySpec(site, wanted)).toContain('net is ready')
-      const [near, far] = [
-        await startTestPod({ on: one, server: one, isReal: true, index: 0, hostPorts: [] }),
-        await startTestPod({ on: two, server: one, isReal: true, index: 1, hostPorts: [] }),
-      ]
+      const near = await startTestPod({ on: one, server: one, isReal: true, index: 0, hostPorts: [] })
+      const far = await startTestPod({ on: two, server: one, isReal: true, index: 1, hostPorts: [] })
       expect([await dialTcp(far, near.ip, POD_PORT), await dialTcp(two, near.ip, POD_PORT)]).toEqual([
         'open',
         'open',

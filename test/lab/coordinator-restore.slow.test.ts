@@ -73,7 +73,8 @@ describe.skipIf(skipOrFail())('a coordinator whose database is older than its cl
   }, 900_000)
 
   test("the coordinator detects from a host's report that its data directory was restored by hand", async () => {
-    const [dataDir, copy] = [file('coordinator'), file('copy')]
+    const dataDir = file('coordinator')
+    const copy = file('copy')
     cpSync(dataDir, copy, { recursive: true, filter: (path) => !path.includes('/artifacts/') })
     await site.must(['snapshot', 'now', 'home'], LONG_TIMEOUT)
     const report = await restartWith(() => {

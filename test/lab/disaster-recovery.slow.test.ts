@@ -186,7 +186,8 @@ describe.skipIf(skipOrFail() || weed === null)('a whole site with etcd and an S3
   })
 
   test('the coordinator moves to another machine through a folder, and its host is told the address', async () => {
-    const [three, four] = [story.site.lab.host('three'), await story.site.addHost('four')]
+    const three = story.site.lab.host('three')
+    const four = await story.site.addHost('four')
     await runOn(three, `${guideCommand('drover-coordinator export')}\ntar cf move.tar drover-move`)
     await installDrover(story.site, four)
     await four.writeFile('/root/move.tar', readFileSync(join(three.root, 'root/move.tar')))

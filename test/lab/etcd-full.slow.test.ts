@@ -60,7 +60,8 @@ describe.skipIf(skipOrFail()).each([[['one', 'two', 'three']], [['one']]])('a fu
 
   /** Restarts k3s on all servers under the alarm, and waits until it has failed to start on one of them. */
   const restartAll = async (): Promise<void> => {
-    const [hosts, since] = [servers.map((name) => site.lab.host(name)), Math.floor(Date.now() / 1000)]
+    const hosts = servers.map((name) => site.lab.host(name))
+    const since = Math.floor(Date.now() / 1000)
     await Promise.all(hosts.map((host) => host.must('systemctl restart --no-block k3s')))
     const grep = [
       'sh',

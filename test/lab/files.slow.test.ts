@@ -20,7 +20,8 @@ if (!canRun)
 
 const POLICY = '/etc/rancher/k3s/audit.yaml'
 const LOG = '/var/log/k3s-audit.log'
-const [PASSWORD, NEXT_PASSWORD] = ['first: "#pass" $word', 'second-password']
+const PASSWORD = 'first: "#pass" $word'
+const NEXT_PASSWORD = 'second-password'
 const LONG = { timeoutMs: 900_000 }
 
 const policyOf = (level: string): string => `apiVersion: audit.k8s.io/v1

@@ -25,7 +25,8 @@ describe.skipIf(skipOrFail())(
   'a dual-stack firewall, beside ufw on one host and firewalld on the other',
   () => {
     let site: Site
-    let [one, two] = [] as unknown as [Host, Host]
+    let one: Host
+    let two: Host
     const spec = (network: object = {}) =>
       specOf(site, {
         network: { pods: '10.42.0.0/16,fd00:42::/56', services: '10.43.0.0/16,fd00:43::/112', ...network },
@@ -35,7 +36,8 @@ describe.skipIf(skipOrFail())(
     beforeAll(async () => {
       const installed = ['ufw', 'firewalld', 'libpam-systemd']
       site = await openSite({ name: 'firewall6', hosts: { one: null, two: null }, installed })
-      ;[one, two] = [site.lab.host('one'), site.lab.host('two')]
+      one = site.lab.host('one')
+      two = site.lab.host('two')
       await site.lab.router.exec(['ip', 'address', 'add', 'fd0a::1/64', 'dev', 'br0', 'nodad'])
       await site.lab.admin.exec(['ip', 'address', 'add', 'fd0a::2/64', 'dev', 'eth0', 'nodad'])
       for (const host of [one, two])
@@ -89,7 +91,8 @@ describe.skipIf(skipOrFail())(
 
 describe.skipIf(skipOrFail())('the firewall of two hosts that see each other only through NAT', () => {
   let site: Site
-  let [one, two] = [] as unknown as [Host, Host]
+  let one: Host
+  let two: Host
   /** The host translates its external address itself, and nobody has a route to its private one. */
   const hideBehindNat = (host: Host, own: string, [external, peer]: readonly string[]): Promise<string> =>
     host.must(`ip link add private type bridge; ip address add ${own}/24 dev private; ip link set private up
@@ -99,7 +102,8 @@ describe.skipIf(skipOrFail())('the firewall of two hosts that see each other onl
 
   beforeAll(async () => {
     site = await openSite({ name: 'firewall-nat', hosts: { one: null, two: null } })
-    ;[one, two] = [site.lab.host('one'), site.lab.host('two')]
+    one = site.lab.host('one')
+    two = site.lab.host('two')
     await hideBehindNat(one, '172.31.0.11', ['10.0.0.111', '10.0.0.112'])
     await hideBehindNat(two, '192.168.7.12', ['10.0.0.112', '10.0.0.111'])
     await site.lab.admin.exec(['ip', 'route', 'add', '10.0.0.111', 'via', one.address])

@@ -30,7 +30,9 @@ const UNEXPOSED_PORT = 8081
 
 describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
   let site: Site
-  let [one, two, three] = [] as unknown as [Host, Host, Host]
+  let one: Host
+  let two: Host
+  let three: Host
 
   /** Returns the ports of a host that each source can connect to. */
   const reachablePorts = async (
@@ -55,7 +57,9 @@ describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
 
   beforeAll(async () => {
     site = await openSite({ name: 'firewall', hosts: { one: 'master', two: 'worker', three: null } })
-    ;[one, two, three] = [site.lab.host('one'), site.lab.host('two'), site.lab.host('three')]
+    one = site.lab.host('one')
+    two = site.lab.host('two')
+    three = site.lab.host('three')
   })
   afterAll(() => site.close())
 

@@ -64,7 +64,8 @@ describe.skipIf(skipOrFail()).each([
       'pods on different hosts lose their network until k3s has restarted on all of them',
     )
     const { isReal } = site.k3s
-    const [one, two] = [site.lab.host('one'), site.lab.host('two')]
+    const one = site.lab.host('one')
+    const two = site.lab.host('two')
     const pod = isReal ? await startTestPod({ on: two, server: one, isReal, index: 1, hostPorts: [] }) : null
     await apply('host-gw')
     const after = await starts()

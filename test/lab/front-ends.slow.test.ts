@@ -37,7 +37,8 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
   'hosts with %s',
   (name, { installed, setUp, on, off, isOn, reload }) => {
     let site: Site
-    let [server, worker] = [] as unknown as [Host, Host]
+    let server: Host
+    let worker: Host
     let before = ''
     const files = (host: Host): Promise<string> =>
       host.must(`find /etc/${name} -type f | sort | xargs sha256sum`)
@@ -65,7 +66,8 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
 
     beforeAll(async () => {
       site = await openSite({ name, hosts: { server: null, worker: null, later: null }, installed })
-      ;[server, worker] = [site.lab.host('server'), site.lab.host('worker')]
+      server = site.lab.host('server')
+      worker = site.lab.host('worker')
       for (const host of site.lab.hosts()) await host.must(setUp)
       await Promise.all(
         site.lab.hosts().map(async (host) => (await site.join(host), site.inventory(host.name))),

@@ -173,7 +173,8 @@ describe.skipIf(skipOrFail())(`three servers behind a virtual IP (${VIP_PROVIDER
   test('servers, agents, admins and outsiders each reach only the ports that the firewall allows them', async () => {
     const { admin, stranger } = site.lab
     const server = await waitForVipHolder(site, ADDRESS)
-    const [peer, agent] = [host(server.name === 'polynode-1' ? 'polynode-2' : 'polynode-1'), host('rtx')]
+    const peer = host(server.name === 'polynode-1' ? 'polynode-2' : 'polynode-1')
+    const agent = host('rtx')
     const at = (address: string): Promise<unknown> =>
       Promise.all([peer, agent, admin, stranger].map((from) => reachablePortsFrom(from, address, PORTS)))
     const ofServer = [

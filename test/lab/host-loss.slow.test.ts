@@ -13,7 +13,8 @@ import { until } from './until.ts'
 
 const pathOf = (tool: string): string =>
   spawnSync('sh', ['-c', `command -v ${tool}`], { encoding: 'utf8' }).stdout.trim()
-const [ntfy, helm] = [pathOf('ntfy'), pathOf('helm')]
+const ntfy = pathOf('ntfy')
+const helm = pathOf('helm')
 if (ntfy === '') console.log("host-loss: skipped, because it needs conda-forge's ntfy on the PATH")
 
 const SERVERS = ['one', 'two', 'three']
@@ -34,7 +35,8 @@ curl -s --retry 6 --retry-delay 1 --retry-connrefused http://127.0.0.1:18080/; w
 const openCluster = async (name: string) => {
   const tour = await openQuickStart({ name, hosts: [...SERVERS, 'four'].map((host) => ({ name: host })) })
   const { lab, laptop } = tour
-  const [recorder, topic] = [startRequestRecorder(lab), `http://${lab.admin.address}:9001/drover`]
+  const recorder = startRequestRecorder(lab)
+  const topic = `http://${lab.admin.address}:9001/drover`
   lab.spawnAdmin([ntfy, 'serve', '--listen-http', ':9001'], { stdio: 'ignore' })
   await tour.type(tour.blocks.install)
   const options = `--alert-url ${topic} --alert-format ntfy --heartbeat-url ${recorder.url}/ping/uuid`
@@ -134,7 +136,8 @@ describe.skipIf(skipOrFail() || ntfy === '')("after the quick start, the coordin
   })
 
   test('one command restores the coordinator, and replaces the dead server', async () => {
-    const [terminal, pings] = [tour.typeOnTerminal('drover coordinator restore'), cluster.pings()]
+    const terminal = tour.typeOnTerminal('drover coordinator restore')
+    const pings = cluster.pings()
     await terminal.answer(/Paste the recovery key/, `${cluster.recoveryKey}\n`)
     await terminal.answer(/Restore the coordinator on \S+\? \[y\/N\]/, 'y\n')
     await terminal.answer(/back on\? \[y\/N\]/, 'y\n')

@@ -45,7 +45,8 @@ describe.skipIf(skipOrFail() || IMAGES === '')(
     beforeAll(async () => {
       site = await openSite({ name: 'behind', hosts: { one: 'server' } })
       const { keyPem, certificatePem } = await makeTestCertificate()
-      const [key, certificate] = [join(site.adminDir, 'registry.key'), join(site.adminDir, 'registry.crt')]
+      const key = join(site.adminDir, 'registry.key')
+      const certificate = join(site.adminDir, 'registry.crt')
       writeFileSync(key, keyPem, { mode: 0o600 })
       writeFileSync(certificate, certificatePem)
       const argv = [process.execPath, PROGRAM, join(IMAGES, 'busybox.tar'), key, certificate, PORT]

@@ -18,7 +18,11 @@ net.createServer({ noDelay: true }, (client) => require('node:stream').pipeline(
 
 describe.skipIf(skipOrFail())('two installed coordinators on PostgreSQL', () => {
   const work = mkdtempSync(join(tmpdir(), 'drover-standby-'))
-  let [lab, postgres, relay, one, two] = [] as unknown as [Lab, TestPostgres, ChildProcess, Host, Host]
+  let lab: Lab
+  let postgres: TestPostgres
+  let relay: ChildProcess
+  let one: Host
+  let two: Host
   const prints = (host: Host, command: string, text: string | RegExp) => {
     const output = async (): Promise<string> => Object.values(await host.sh(command)).join(' ')
     return until(`${command} to print ${String(text)}`, async () => (await output()).match(text), {
@@ -33,7 +37,8 @@ describe.skipIf(skipOrFail())('two installed coordinators on PostgreSQL', () => 
     chmodSync(work, 0o1777)
     postgres = await startPostgres({ settings: { unix_socket_directories: work } })
     lab = await openLab({ name: `standby-${String(process.pid)}`, hosts: [{ name: 'one' }, { name: 'two' }] })
-    ;[one, two] = [lab.host('one'), lab.host('two')]
+    one = lab.host('one')
+    two = lab.host('two')
     const port = String(postgres.port)
     relay = lab.spawnAdmin([process.execPath, '-e', RELAY, join(work, `.s.PGSQL.${port}`), port])
     const archive = execFileSync('tar', ['cC', release, '.'], { maxBuffer: 2 ** 30 })

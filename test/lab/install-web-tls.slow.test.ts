@@ -80,7 +80,9 @@ describe.skipIf(skipOrFail())(
     })
 
     test('curl trusts the certificate, a join command and its agent keep the pin, and a renewal needs no restart', async () => {
-      const [before, first, renewed] = [await pid(), await ca.issue(NAME), await ca.issue(NAME)]
+      const before = await pid()
+      const first = await ca.issue(NAME)
+      const renewed = await ca.issue(NAME)
       await deploy(first)
       expect((await setUpWith(TLS)).code).toBe(0)
       await isServed(first)

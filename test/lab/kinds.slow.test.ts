@@ -46,7 +46,8 @@ describe.skipIf(skipOrFail()).each(NAMES)('hosts of type %s', (kind) => {
     const nodes = await site.kubectl(kubeconfig, 'get', 'nodes', '-o', 'wide')
     for (const host of lab.hosts())
       expect(nodes).toMatch(new RegExp(`^${host.name} +Ready .* ${host.address} `, 'm'))
-    const [one, two] = [lab.host('one'), lab.host('two')]
+    const one = lab.host('one')
+    const two = lab.host('two')
     expect(await reachablePortsFrom(lab.admin, one.address, [22, 6443])).toEqual([22, 6443])
     expect(await reachablePortsFrom(lab.stranger, one.address, [22, 6443, 10250])).toEqual([])
     expect(await site.must(['status', 'kind'])).toContain(`API up   https://${toUrlHost(one.address)}:6443`)

@@ -34,7 +34,8 @@ describe.skipIf(skipOrFail() || !hasDnsmasq())('the quick start on hosts with DH
   })
 
   test("the coordinator's server boots with a new lease, and is back without a command", LONG, async () => {
-    const [one, two] = [tour.lab.host('one'), tour.lab.host('two')]
+    const one = tour.lab.host('one')
+    const two = tour.lab.host('two')
     await tour.type('kubectl create namespace before')
     await one.powerCut()
     await router.assign({ one: NEW })

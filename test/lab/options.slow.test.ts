@@ -35,7 +35,8 @@ const isReal = process.env['K3S_BIN'] !== undefined
 
 describe.skipIf(skipOrFail() || !isReal)('k3s options on a real k3s (needs K3S_BIN)', () => {
   let site: Site
-  let [one, two] = [] as unknown as [Host, Host]
+  let one: Host
+  let two: Host
   const apply = (spec: string) =>
     site.drover(['apply', '-f', site.spec('home', spec), '--yes', '--wait'], LONG_TIMEOUT)
   const maxPodsOf = (node: string) =>
@@ -43,7 +44,8 @@ describe.skipIf(skipOrFail() || !isReal)('k3s options on a real k3s (needs K3S_B
 
   beforeAll(async () => {
     site = await openSite({ name: 'options', hosts: { one: 'server', two: 'node' } })
-    ;[one, two] = [site.lab.host('one'), site.lab.host('two')]
+    one = site.lab.host('one')
+    two = site.lab.host('two')
     await one.writeFile('/srv/audit.yaml', AUDIT_POLICY)
   }, 900_000)
   afterAll(() => site.close())

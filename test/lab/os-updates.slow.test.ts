@@ -22,7 +22,8 @@ describe.skipIf(skipOrFail())('OS updates of a cluster, with real apt', () => {
 
   beforeAll(async () => {
     site = await openRecoveryLab('os-window', ['one', 'two'])
-    ;[one, two] = [site.lab.host('one'), site.lab.host('two')]
+    one = site.lab.host('one')
+    two = site.lab.host('two')
     for (const host of [one, two]) {
       await useLocalAptSuites(host, ['lab', 'lab-security'])
       await publishDebs(host, [{ name: 'tool', version: 1 }])
@@ -46,7 +47,8 @@ describe.skipIf(skipOrFail())('OS updates of a cluster, with real apt', () => {
   })
 
   test('in the window, Drover installs security updates and reboots only the host that needs it', async () => {
-    const [boots, pid] = [readBootCount(two), await k3sPid()]
+    const boots = readBootCount(two)
+    const pid = await k3sPid()
     const update = { name: 'tool', version: 3, suite: 'lab-security' } as const
     await publishDebs(one, [update])
     await publishDebs(two, [{ ...update, postinst: 'touch /run/reboot-required' }])

@@ -29,7 +29,8 @@ const openPortsFrom = (place: CommandRunner, address: string): Promise<readonly 
 
 describe.skipIf(skipOrFail())('hosts with separate internal and external networks', () => {
   let site: Site
-  let [server, worker] = [] as unknown as [Host, Host]
+  let server: Host
+  let worker: Host
   const inside = (host: Host): string => host.address.replace('10.0.0.', '10.10.0.')
 
   beforeAll(async () => {
@@ -38,7 +39,8 @@ describe.skipIf(skipOrFail())('hosts with separate internal and external network
       hosts: { server: 'server', worker: 'worker' },
       nics: 2,
     })
-    ;[server, worker] = [site.lab.host('server'), site.lab.host('worker')]
+    server = site.lab.host('server')
+    worker = site.lab.host('worker')
     const spec = exampleOf('segregated', { '198.51.100.0/24': '10.0.0.0/24' })
     await site.must(['apply', '-f', site.spec('segregated', spec), '--yes', '--wait'], { timeoutMs: 280_000 })
   })
@@ -121,7 +123,9 @@ describe.skipIf(skipOrFail())('hosts with one NIC', () => {
   ])(
     'nodes, admins and outsiders each reach only their allowed ports on the %s',
     async (name, other, forAdmins) => {
-      const [host, node, { admin, stranger }] = [site.lab.host(name), site.lab.host(other), site.lab]
+      const host = site.lab.host(name)
+      const node = site.lab.host(other)
+      const { admin, stranger } = site.lab
       expect(await openPortsFrom(node, host.address)).toEqual(FOR_NODES)
       expect(await openPortsFrom(admin, host.address)).toEqual(forAdmins)
       expect(await openPortsFrom(stranger, host.address)).toEqual(FOR_ANYONE)

@@ -21,7 +21,8 @@ describe.skipIf(skipOrFail())('rebooting a cluster whose only server also runs t
   afterAll(() => site.close())
 
   test("the run continues after the coordinator's own reboot, and each host reboots once", async () => {
-    const [one, two] = [site.lab.host('one'), site.lab.host('two')]
+    const one = site.lab.host('one')
+    const two = site.lab.host('two')
     const before = [one, two].map(readBootCount)
     // The reboot may end the command that started it, so its output is read from a file.
     await one.sh('drover reboot home --yes >/root/reboot.txt 2>&1')
@@ -47,7 +48,8 @@ describe.skipIf(skipOrFail())('rebooting a cluster whose only server also runs t
   })
 
   test('a host in no cluster reboots, and the command waits until it is back', async () => {
-    const [one, free] = [site.lab.host('one'), site.lab.host('free')]
+    const one = site.lab.host('one')
+    const free = site.lab.host('free')
     await enrolHosts(one, [free])
     const before = readBootCount(free)
     expect(await runOn(one, 'drover reboot free --yes --wait')).toContain('Done: free is back')

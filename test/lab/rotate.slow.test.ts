@@ -120,7 +120,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     })
     const cas = await authorities()
     const since = Date.now()
-    const [two] = [site.lab.host('two')]
+    const two = site.lab.host('two')
     const killed = (async () => {
       await waitForJournalRecord({
         host: two,

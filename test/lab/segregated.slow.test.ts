@@ -132,7 +132,8 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads('segregated.yaml'))(
         defaultRoute: false,
         installed: ['firewalld', 'libpam-systemd', 'ufw'],
       })
-      ;[hosts, server] = [site.lab.hosts(), site.lab.host('one')]
+      hosts = site.lab.hosts()
+      server = site.lab.host('one')
       await nft(WATCH_POD_TRAFFIC)
       for (const host of hosts) {
         const toClients = `[Route]\nDestination=${site.lab.stranger.address}/32\nGateway=${site.lab.gateway}\n`

@@ -25,7 +25,8 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
 
   beforeAll(async () => {
     lab = await openLab({ name: `state-${String(process.pid)}`, hosts: [{ name: 'main' }, { name: 'one' }] })
-    ;[main, one] = [lab.host('main'), lab.host('one')]
+    main = lab.host('main')
+    one = lab.host('one')
     const { archives } = await makePackages({
       places: { root, cache: join(root, 'node_modules/.cache/drover-package') },
       out: folder,
@@ -91,7 +92,8 @@ describe.skipIf(skipOrFail())('recovery from damaged state files on systemd host
     await main.must('drover install-line')
     const tokens = async (): Promise<number> =>
       (JSON.parse(await main.must('drover get tokens -o json')) as unknown[]).length
-    const [before, had] = [await pid(), await tokens()]
+    const before = await pid()
+    const had = await tokens()
     const output = await main.must(`drover-coordinator restore ${BACKUP} --yes`)
     expect(output).toMatch(
       /hosts +1\n[^]*The previous one is now \/[^]*The coordinator is running again\.\n[^]*drover recovery\n$/,

@@ -45,7 +45,9 @@ const joinByWireguard = async (hosts: readonly Host[]): Promise<void> => {
 describe.skipIf(skipOrFail())('two-sites.yaml on WireGuard, grown from one server to three', () => {
   let site: Site
   let example: ExampleSpec
-  let [one, two, three] = [] as unknown as [Host, Host, Host]
+  let one: Host
+  let two: Host
+  let three: Host
   const applyWithServers = (count: number): Promise<string> =>
     applySpec(site, {
       ...example,
@@ -83,7 +85,9 @@ describe.skipIf(skipOrFail())('two-sites.yaml on WireGuard, grown from one serve
       hosts: { one: null, two: null, three: null },
       installed: ['wireguard-tools', 'wireguard-go'],
     })
-    ;[one, two, three] = [site.lab.host('one'), site.lab.host('two'), site.lab.host('three')]
+    one = site.lab.host('one')
+    two = site.lab.host('two')
+    three = site.lab.host('three')
     await joinByWireguard(site.lab.hosts())
     for (const host of site.lab.hosts())
       await site.join(host, '--label', `role=${host === one ? 'server' : 'worker'}`)

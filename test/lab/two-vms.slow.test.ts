@@ -44,7 +44,8 @@ describe.skipIf(skipOrFail())('the two-vms example with MetalLB and Longhorn', (
 
   beforeAll(async () => {
     site = await openSite({ name: 'two-vms', hosts: { master: 'server', worker: 'worker' } })
-    ;[master, worker] = [site.lab.host('master'), site.lab.host('worker')]
+    master = site.lab.host('master')
+    worker = site.lab.host('worker')
     spec = withLonghornLabValues(
       await loadExampleSpec(site, 'two-vms', ['metallb', ...(hasLonghorn ? ['longhorn'] : [])]),
     )

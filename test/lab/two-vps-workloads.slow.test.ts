@@ -123,7 +123,8 @@ describe.skipIf(skipOrFail() || skipWithoutWorkloads(SCENARIO, CHARTS) || skipWi
 
     beforeAll(async () => {
       site = await openSite({ name: SCENARIO, hosts: { master: 'master', worker: 'worker' }, nics: 2 })
-      ;[master, worker] = [site.lab.host('master'), site.lab.host('worker')]
+      master = site.lab.host('master')
+      worker = site.lab.host('worker')
       internet = await startLabInternet(site.lab, {
         folder: join(site.adminDir, 'internet'),
         records: { [DOMAIN]: worker.address },

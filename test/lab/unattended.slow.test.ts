@@ -30,7 +30,9 @@ test.skipIf(lacks('actionlint'))('actionlint accepts the example workflow', () =
 
 describe.skipIf(skipOrFail())('unattended enrolment and CI', SLOW, () => {
   let site: Site
-  let [cloud, plain, tofu] = [] as unknown as [Host, Host, Host]
+  let cloud: Host
+  let plain: Host
+  let tofu: Host
   let path = ''
 
   const joinCommand = async (...more: string[]): Promise<string> =>
@@ -55,10 +57,8 @@ describe.skipIf(skipOrFail())('unattended enrolment and CI', SLOW, () => {
     const runtime = { node: !site.k3s.isReal, k3sReal: site.k3s.isReal }
     cloud = await site.lab.addHost({ name: 'cloud', ...CLOUD_INIT_HOST, ...runtime })
     tofu = await site.lab.addHost({ name: 'tofu', ...CLOUD_INIT_HOST, ...runtime })
-    const [release, bin] = [
-      await ensureSharedReleaseBuild(join(site.adminDir, 'out')),
-      join(site.adminDir, 'bin'),
-    ]
+    const release = await ensureSharedReleaseBuild(join(site.adminDir, 'out'))
+    const bin = join(site.adminDir, 'bin')
     mkdirSync(bin)
     writeFileSync(join(bin, 'drover'), `#!/bin/sh\nexec ${release}/node ${release}/drover.cjs "$@"\n`, {
       mode: 0o755,
@@ -151,7 +151,8 @@ describe.skipIf(skipOrFail())('unattended enrolment and CI', SLOW, () => {
   test.skipIf(lacks('tofu', 'jq'))(
     'OpenTofu renders user data, waits for its host and applies a spec',
     async () => {
-      const [cwd, line] = [join(site.adminDir, 'module'), await joinCommand()]
+      const cwd = join(site.adminDir, 'module')
+      const line = await joinCommand()
       cpSync(deploy('opentofu'), join(cwd, 'drover'), { recursive: true })
       writeFileSync(
         join(cwd, 'main.tf'),

@@ -10,7 +10,8 @@ import { type Lab, openLab } from './lab.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
-const [ONE, BOARD] = ['root@10.0.0.11', 'root@10.0.0.12']
+const ONE = 'root@10.0.0.11'
+const BOARD = 'root@10.0.0.12'
 
 /** A change to a host, and the command that undoes it. */
 type Change = readonly [change: string, undo: string]
@@ -157,7 +158,8 @@ describe.skipIf(skipOrFail())("systems that can't run Drover or k3s", () => {
   })
 
   test('a Node that was joined by hand leaves the cluster healthy, and an apply leaves it alone', async () => {
-    const [one, board] = [lab.host('one'), lab.host('board')]
+    const one = lab.host('one')
+    const board = lab.host('board')
     const token = (await one.must('cat /var/lib/rancher/k3s/server/agent-token')).trim()
     await installUpstreamK3s(board, k3s, {
       role: 'agent',

@@ -243,7 +243,8 @@ describe.skipIf(skipOrFail())('drover up on hosts whose saved iptables rules rej
   })
 
   test('after a reboot, the same rules are loaded and the nodes reach each other', async () => {
-    const [one, two] = [site.lab.host('one'), site.lab.host('two')]
+    const one = site.lab.host('one')
+    const two = site.lab.host('two')
     await one.powerCut()
     await one.boot()
     for (const port of [6443, 8443])

@@ -38,8 +38,11 @@ options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik]
 `
 
 describe.skipIf(skipOrFail())('a server and an agent whose coordinator has a standby', () => {
-  let [site, postgres, next] = [] as unknown as [Site, TestPostgres, K3sBinary]
-  let [sockets, release] = ['', '']
+  let site: Site
+  let postgres: TestPostgres
+  let next: K3sBinary
+  let sockets = ''
+  let release = ''
   let second: ChildProcess | undefined
   const secondRoot = (): string => join(site.adminDir, 'standby')
   const coordinator = (root: string, args: readonly string[], stdin: string) =>

@@ -111,7 +111,9 @@ describe.skipIf(skipOrFail())('upgrading three servers and an agent with drainin
   test("an upgrade survives a coordinator crash, restarts followers, leader and agent in turn, and keeps etcd and a user's cordon", async () => {
     await kubectl('cordon', 'four')
     await kubectl('create', 'configmap', 'kept', '-n', 'default')
-    const [led, members, since] = [await leader(), await memberIds(), Date.now()]
+    const led = await leader()
+    const members = await memberIds()
+    const since = Date.now()
     await apply(next.version)
     await waitForDrainedNodes()
     await site.killCoordinator()

@@ -18,7 +18,8 @@ const minorIn = (variable: string): number => {
   return Number(/ version v1\.(\d+)\./.exec(output)?.[1])
 }
 
-const [FROM, TO] = [minorIn('K3S_BIN'), minorIn('K3S_NEXT_BIN')]
+const FROM = minorIn('K3S_BIN')
+const TO = minorIn('K3S_NEXT_BIN')
 
 const skipWithout = (has: boolean, what: string): boolean => {
   if (!has) process.stdout.write(`upgrade-minor: skipped some tests, because they need ${what}\n`)
@@ -110,7 +111,8 @@ describe.skipIf(lacksBinaries || skipOrFail())('upgrading k3s by one minor versi
   })
 
   test.skipIf(lacksHelm)('the plan names a Helm release with an object of a removed API', async () => {
-    const [chart, kubeconfig] = [join(site.adminDir, 'chart'), join(site.adminDir, 'admin.yaml')]
+    const chart = join(site.adminDir, 'chart')
+    const kubeconfig = join(site.adminDir, 'admin.yaml')
     mkdirSync(join(chart, 'templates'), { recursive: true })
     writeFileSync(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: batch\nversion: 1.0.0\n')
     writeFileSync(join(chart, 'templates/workload.yaml'), WORKLOAD)

@@ -137,7 +137,8 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
 
   test('a k3s agent that crashes mid-upgrade restarts on the old version, never ahead of the API server', async () => {
     const { k3s, lab } = site
-    const [one, two] = [lab.host('one'), lab.host('two')]
+    const one = lab.host('one')
+    const two = lab.host('two')
     const apply = (name: string, version: string): Promise<string> =>
       site.must(['apply', '-f', site.spec(name, specOf(version)), '--yes', '--wait'], { timeoutMs: 600_000 })
     await apply('before', k3s.version)
@@ -187,7 +188,8 @@ describe.skipIf(skipOrFail())('upgrading k3s', () => {
   test.runIf(process.env['K3S_BIN'])(
     'a pod that fails after its host is upgraded blocks the next host, and `drover status` names it',
     async () => {
-      const [one, two] = [site.lab.host('one'), site.lab.host('two')]
+      const one = site.lab.host('one')
+      const two = site.lab.host('two')
       await kubectl('apply', '-f', site.spec('frail', FAILING_POD))
       await kubectl('wait', '--for=condition=Ready', 'pod/frail', '--timeout=120s')
       await site.must(['apply', '-f', site.spec('back', specOf(site.k3s.version)), '--yes'])

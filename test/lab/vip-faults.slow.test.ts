@@ -49,7 +49,8 @@ describe.skipIf(skipOrFail())(`the virtual IP's holder (${VIP_PROVIDER}) loses p
     kind: StepKind,
     meanwhile?: () => Promise<unknown>,
   ): Promise<void> => {
-    const [holder, since] = [await waitForVipHolder(site, ADDRESS), Date.now()]
+    const holder = await waitForVipHolder(site, ADDRESS)
+    const since = Date.now()
     await site.must(command)
     const hasBegun = (): true | null =>
       site.lab.hosts().some((host) => readStepJournals(host, since).some((one) => one.kind === kind)) || null

@@ -34,7 +34,8 @@ import {
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
-const [restic, weed] = [findRestic(), findS3Tool('weed')]
+const restic = findRestic()
+const weed = findS3Tool('weed')
 const STORAGE = '/var/lib/rancher/k3s/storage'
 const REPOSITORY = '/var/lib/drover-coordinator/volumes/home.*'
 const FILES = 'shop/deploy/files'
@@ -83,7 +84,10 @@ const forgedVolume = (name: string, path: string) => [
 describe.skipIf(skipOrFail() || skipWithoutWorkloads('volumes') || restic === null || weed === null)(
   'backups of volumes with PostgreSQL and files',
   () => {
-    let [site, image, key, fingerprint] = [{} as RecoveryLab, Buffer.alloc(0) as Buffer, '', '']
+    let site = {} as RecoveryLab
+    let image = Buffer.alloc(0) as Buffer
+    let key = ''
+    let fingerprint = ''
     let one: Host
     const drover = (args: string) => runOn(one, `drover ${args}`)
     const failing = (args: string) => runOn(one, `drover ${args} || echo exit $?`)

@@ -17,7 +17,8 @@ describe.skipIf(skipOrFail() || process.env['K3S_BIN'] === undefined)(
     }) => {
       const site = await openSite({ name: 'native', hosts: { server: 'server', worker: 'worker' } })
       onTestFinished(async () => void (await site.close()))
-      const [server, worker] = [site.lab.host('server'), site.lab.host('worker')]
+      const server = site.lab.host('server')
+      const worker = site.lab.host('worker')
       skip((await server.sh(HAS_WIREGUARD)).code !== 0, 'this kernel has no WireGuard')
       await applySpec(site, {
         cluster: 'native',

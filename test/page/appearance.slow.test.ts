@@ -34,7 +34,8 @@ const rawMessageCodesOn = async (page: Page): Promise<string[]> => {
 }
 
 const problemsOn = async (page: Page): Promise<readonly string[]> => {
-  const [faults, session] = [await rawMessageCodesOn(page), await page.createCDPSession()]
+  const faults = await rawMessageCodesOn(page)
+  const session = await page.createCDPSession()
   if (await evaluateInPage<boolean>(page, "typeof axe === 'undefined'")) await page.evaluate(AXE)
   for (const [width, scheme, forced] of VIEWS) {
     await page.setViewport({ width, height: 720 })
@@ -68,7 +69,8 @@ it.skipIf(hasNoBrowser())(
   async () => {
     const [site, browser] = await Promise.all([WebPageFixture.open(), openBrowser()])
     onTestFinished(() => browser.close().then(() => site.close()))
-    const [page, faults] = [await site.signIn(browser), [] as string[]]
+    const page = await site.signIn(browser)
+    const faults: string[] = []
     await visitScreens(
       site,
       page,

@@ -209,7 +209,8 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
   })
 
   it("the page renders HTML from a host as text, and computes ages from the coordinator's clock", async () => {
-    const [markup, host] = ['<img src=x onerror=alert(1)><b>`</code>`', site.hosts[3]]
+    const markup = '<img src=x onerror=alert(1)><b>`</code>`'
+    const host = site.hosts[3]
     if (host === undefined) throw new Error('there is a node-4')
     Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: markup })
     await reportFacts(site.coordinator, host, site.nodes)

@@ -68,7 +68,8 @@ const addContextOption = (program: Command): void => {
 const takeContext = (command: Command | null): string | undefined => {
   if (command === null) return undefined
   const options = command.opts<{ context?: string }>()
-  const [own, outer] = [options.context, takeContext(command.parent)]
+  const own = options.context
+  const outer = takeContext(command.parent)
   delete options.context
   if (own !== undefined && outer !== undefined && own !== outer)
     throw new CliError(2, '--context was given twice, with different values')

@@ -71,7 +71,8 @@ it.each(SHORT_FORMS)(
   async ({ grouped, short }) => {
     vi.stubEnv('DROVER_RELEASE_KEY_FILE', '/nowhere/release-key')
     const [args, code] = CASES[short] ?? []
-    const [long, brief] = [await run(`${grouped} ${args} -o json`), await run(`${short} ${args} -o json`)]
+    const long = await run(`${grouped} ${args} -o json`)
+    const brief = await run(`${short} ${args} -o json`)
     expect(long).toEqual(brief)
     expect(long).toMatchObject({ code })
     expect(long.err).not.toContain('see --help')
@@ -83,7 +84,8 @@ const program = await buildProgram(createFakeIo())
 
 /** Returns the arguments and options of a command and its subcommands, without a noun that is an argument. */
 const interfaceOf = (line: string): unknown => {
-  let [command, skipped]: [Command, number] = [program, 0]
+  let command: Command = program
+  let skipped: number = 0
   for (const word of line.split(' ')) {
     const inner = command.commands.find((one) => one.name() === word)
     if (inner === undefined) skipped += 1

@@ -15,7 +15,8 @@ const useStore = (store: Store): AppState => {
   const [, setCount] = useState(0)
   useLayoutEffect(() => {
     const rerender = (): void => setCount((count) => count + 1)
-    const [timer, stop] = [setInterval(() => document.hidden || rerender(), 1_000), store.watch(rerender)]
+    const timer = setInterval(() => document.hidden || rerender(), 1_000)
+    const stop = store.watch(rerender)
     return () => (clearInterval(timer), stop())
   }, [])
   return store.get()

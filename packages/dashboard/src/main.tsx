@@ -12,7 +12,8 @@ if (link !== '') history.replaceState(null, '', currentUrl())
 
 document.documentElement.dataset['theme'] = localStorage.getItem(THEME_STORAGE_KEY) ?? ''
 const [root = document.body, liveRegion = document.body] = document.querySelectorAll('#page, #voice')
-const [store, onNewScreen] = [createStore(currentUrl()), announceHeadline(root, liveRegion)]
+const store = createStore(currentUrl())
+const onNewScreen = announceHeadline(root, liveRegion)
 
 const syncUrl = (): void => {
   if (store.get().url.split('?')[0] !== location.pathname) onNewScreen()

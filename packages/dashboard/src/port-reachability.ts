@@ -19,7 +19,8 @@ export const checkReachability = (
   portInput: string,
 ): readonly [boolean, string] | null => {
   const [, digits, kind] = /^(\d{1,5})(?:\/(tcp|udp))?$/.exec(portInput) ?? []
-  const [port, proto] = [Number(digits), kind === 'udp' ? 'udp' : 'tcp'] as const
+  const port = Number(digits)
+  const proto = kind === 'udp' ? 'udp' : 'tcp'
   const isAddress = parseCidr(`${from}/${from.includes(':') ? '128' : '32'}`) !== null
   if (!isAddress || !(port >= 1 && port <= 65_535)) return null
   const opening = ruleset.admit.filter((one) =>

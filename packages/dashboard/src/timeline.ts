@@ -26,7 +26,8 @@ const activityScore = ({ bars }: TimelineLane): number =>
 
 /** Appends a bar for what the host is waiting for now. Earlier waits aren't recorded, so they get no bar. */
 const withWait = (lane: TimelineLane, waits: RunResponse['waits'], now: number): TimelineLane => {
-  const [wait, last] = [waits.find(({ on }) => on.includes(lane.host)), lane.bars.at(-1)]
+  const wait = waits.find(({ on }) => on.includes(lane.host))
+  const last = lane.bars.at(-1)
   if (wait === undefined || last === undefined || last.is === 'now') return lane
   const from = Math.max(wait.since ?? 0, last.to)
   const text = formatMessage(wait.reason)

@@ -89,8 +89,10 @@ const placeValue = (random: Random, sources: Sources, setting: Setting): void =>
   const place = pick(random, ['command', 'main', 'dropIn', variable === undefined ? 'main' : 'env'] as const)
   if (variable !== undefined) sources.env[variable] = place === 'env' ? value : overridden
   if (place === 'env') return
-  if (place !== 'main' && random() < 0.5)
-    [sources.main[name], sources.merged[name]] = [overridden, [overridden]]
+  if (place !== 'main' && random() < 0.5) {
+    sources.main[name] = overridden
+    sources.merged[name] = [overridden]
+  }
   if (place === 'command') return void sources.command.push(...commandArgs(random, setting, value))
   sources[place][name] = written
   sources.merged[name] = [value]

@@ -144,10 +144,8 @@ const silentLosses = (
 it('adopting a cluster with random k3s settings keeps each one, or the plan warns that it is lost', async () => {
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const random = seededRandom(seed)
-    const [server, agent] = [
-      generateK3sInstallation(random, 'server'),
-      generateK3sInstallation(random, 'agent'),
-    ]
+    const server = generateK3sInstallation(random, 'server')
+    const agent = generateK3sInstallation(random, 'agent')
     const one = await report({ ...unmanagedK3sServer, datastore: 'etcd' }, server)
     const two = await report(unmanagedK3sAgent, agent)
     const input = inputOf([one, two])

@@ -35,7 +35,8 @@ import {
   writeTestAssets,
 } from '../../kit/release/agent-release.ts'
 
-const [OLD, NEXT] = [buildTestRelease('0.8.0'), buildTestRelease('0.8.1')]
+const OLD = buildTestRelease('0.8.0')
+const NEXT = buildTestRelease('0.8.1')
 const OTHER_KEY = formatReleaseKey(testReleaseKey(9))
 const signal = new AbortController().signal
 

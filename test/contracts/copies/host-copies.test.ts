@@ -77,7 +77,8 @@ it('two hosts store the newest two backups, without events, and a restart moves 
   const events: unknown[] = []
   site.coordinator.context.listen((event) => events.push(event))
   await addAndSync(site)
-  const [second, third] = [await addAndSync(site), await addAndSync(site)]
+  const second = await addAndSync(site)
+  const third = await addAndSync(site)
   expect(site.hosts.map(copiesOn)).toEqual([idsOf(second, third), idsOf(second, third), []])
   expect(readFileSync(fileOn(one, third))).toEqual(readFileSync(third.path))
   expect([countedOn(site, third), events]).toEqual([['node-1', 'node-2'], []])
@@ -261,7 +262,8 @@ it('the settings need an admin of all clusters and known hosts, and a ticket ope
     await set(site, { only: ['node-1'], exclude: ['node-1'] }),
   ].map(({ status }) => status)
   expect(statuses).toEqual([403, 404, 400])
-  const [other, ordered] = [await addCoordinatorBackup(site), await addCoordinatorBackup(site)]
+  const other = await addCoordinatorBackup(site)
+  const ordered = await addCoordinatorBackup(site)
   const [task] = site.tasks
   if (task !== undefined && 'run' in task) await task.run(coordinator.context, new AbortController().signal)
   const order = [...coordinator.context.state.orders.values()].find(({ host }) => host === one.id)

@@ -97,7 +97,8 @@ describe('drover label host', () => {
     for (const host of spares) await enrolHost(coordinator, host)
     fixture.site = { ...site, hosts: [...site.hosts, ...spares] }
     for (const line of ['node-5 role=server', 'node-6 role=worker', 'node-2 node-3 role-']) await label(line)
-    const [dead, alive] = [site.hosts[3] ?? site.hosts[0], fixture.site.hosts.toSpliced(3, 1)]
+    const dead = site.hosts[3] ?? site.hosts[0]
+    const alive = fixture.site.hosts.toSpliced(3, 1)
     await disconnectHost(coordinator, dead)
     delete site.nodes[dead.name]
     coordinator.clock.advance(16 * 60_000)

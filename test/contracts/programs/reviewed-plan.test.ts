@@ -34,11 +34,10 @@ const passDays = async (days: number): Promise<void> => {
 it('a dry run survives 29 days, later plans and a restart, and is approved only with its own spec file', async () => {
   await fixture.startRun()
   await fixture.until('done')
-  const [reviewed, other] = [
-    writeSpec('a.yaml', 'options: { disable: [traefik] }'),
-    writeSpec('b.yaml', '# other'),
-  ]
-  const [id, otherId] = [await plan(reviewed), await plan(other)]
+  const reviewed = writeSpec('a.yaml', 'options: { disable: [traefik] }')
+  const other = writeSpec('b.yaml', '# other')
+  const id = await plan(reviewed)
+  const otherId = await plan(other)
   await passDays(1)
   expect(
     (await drover('apply', '-f', writeSpec('c.yaml', 'options: { disable: [servicelb] }'))).err,

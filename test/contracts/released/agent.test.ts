@@ -59,11 +59,9 @@ describe.each(HOSTS)(
 
     it("the current Drover agent reads an older release's fencing counters, journal head and schedules", async () => {
       const host = fakeHostAt(root)
-      const [fences, head, file] = [
-        await readFences(host),
-        await readJournalHead(host),
-        await readSchedules(host),
-      ]
+      const fences = await readFences(host)
+      const head = await readJournalHead(host)
+      const file = await readSchedules(host)
       expect(fences.epoch).toBeGreaterThan(0)
       expect(head).not.toBeNull()
       expect(file === 'damaged' ? file : (file?.schedules.length ?? 0)).toBe(schedules)

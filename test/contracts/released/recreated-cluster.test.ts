@@ -87,7 +87,8 @@ it('the backup migration completes on the next start after failing midway', asyn
 })
 
 it('repeating the upgrade from the old database assigns the backups to the same cluster UIDs', async () => {
-  const [database, before] = [join(fixture.root, 'drover.db'), join(fixture.folder, 'before.db')]
+  const database = join(fixture.root, 'drover.db')
+  const before = join(fixture.folder, 'before.db')
   cpSync(database, before)
   await withCoordinator(backupsByCluster)
   renameSync(before, database)

@@ -20,7 +20,8 @@ describe('released specs', () => {
     'every spec that %s accepted is still planned',
     async (release) => {
       const file = new URL(`../../fixtures/released-specs/${release}.jsonl`, import.meta.url)
-      const [lines, token] = [readFileSync(file, 'utf8').trim().split('\n'), await coordinator.token('admin')]
+      const lines = readFileSync(file, 'utf8').trim().split('\n')
+      const token = await coordinator.token('admin')
       const refused = []
       for (const body of lines.map((line) => JSON.parse(line) as { spec: string; files?: SpecFiles })) {
         const parsed = parseSpec(body.spec, null, body.files)

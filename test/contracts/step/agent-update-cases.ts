@@ -4,7 +4,8 @@ import { formatReleaseKey, signKeyRotation } from '@drover/protocol/node'
 import { simSystemctl } from '../../kit/fake-host/sim-systemd.ts'
 import { buildTestRelease, testReleaseKey, updateParamsOf } from '../../kit/release/agent-release.ts'
 
-export const [INSTALLED_RELEASE, NEXT_RELEASE] = [buildTestRelease('0.8.0'), buildTestRelease('0.8.1')]
+export const INSTALLED_RELEASE = buildTestRelease('0.8.0')
+export const NEXT_RELEASE = buildTestRelease('0.8.1')
 const NEXT_KEY = formatReleaseKey(testReleaseKey(2))
 
 export const AGENT_STEP_PARAMS = {

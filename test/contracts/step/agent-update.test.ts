@@ -110,10 +110,8 @@ it.each([
 })
 
 it("another build of the same version is installed only if it was signed later, so a signature can't be replayed", async () => {
-  const [a, b] = [
-    buildTestRelease('0.8.0', { 'agent.cjs': 'a' }),
-    buildTestRelease('0.8.0', { 'agent.cjs': 'b' }),
-  ]
+  const a = buildTestRelease('0.8.0', { 'agent.cjs': 'a' })
+  const b = buildTestRelease('0.8.0', { 'agent.cjs': 'b' })
   await updateTo(a, { signedAt: 1 })
   await updateTo(b, { signedAt: 2 })
   expect([await updateTo(a, { signedAt: 1 }), current()]).toMatchObject([{ code: 'update.release' }, b.id])

@@ -68,7 +68,9 @@ describe('volume.backup', () => {
   })
 
   it('passes a dump command as one argument, to the container that mounts the claim', async () => {
-    const [root, command, seen] = [await fresh('volume.backup'), `echo "$(id)" 'x'`, [] as string[]]
+    const root = await fresh('volume.backup')
+    const command = `echo "$(id)" 'x'`
+    const seen: string[] = []
     const restic: Options['restic'] = async ({ from }) => void seen.push(...from.kubectl)
     await run(root, 'volume.backup', { params: { source: { command, container: null } }, restic })
     expect([seen.slice(0, 5), seen.at(-1)]).toEqual([

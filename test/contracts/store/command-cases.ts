@@ -119,7 +119,8 @@ export const testSharing = (): void => {
   })
 
   it("a standby that can't copy a backup's archive leaves out its manifest", async () => {
-    const [{ root, dataDir }, standby] = [newMachine(), newMachine()]
+    const { root, dataDir } = newMachine()
+    const standby = newMachine()
     writeDatabaseUrl(dataDir, await createTestDatabase())
     const { db, close } = await openDatabase(dataDir, { now: 1 })
     onTestFinished(close)

@@ -57,7 +57,9 @@ const startPooler = async (
   settings: string,
   { folder: data }: TestPostgres,
 ): Promise<string> => {
-  const [folder, port, { password, port: serverPort }] = [newFolder(), await freePort(), new URL(url)]
+  const folder = newFolder()
+  const port = await freePort()
+  const { password, port: serverPort } = new URL(url)
   chmodSync(folder, 0o755)
   writeFileSync(join(folder, 'users'), `"drover" "${password}"\n`)
   const own = `listen_addr = 127.0.0.1\nlisten_port = ${String(port)}\nunix_socket_dir =\nauth_file = users`
@@ -175,7 +177,9 @@ describe.skipIf(!hasPostgres)(`kinds of PostgreSQL servers${NEEDS_POSTGRES}`, ()
   })
 
   it('verifies a certificate as sslmode asks', async () => {
-    const [server, ca, caFile] = [await startPostgres(), await createTestCa(), join(newFolder(), 'ca.crt')]
+    const server = await startPostgres()
+    const ca = await createTestCa()
+    const caFile = join(newFolder(), 'ca.crt')
     onTestFinished(server.stop)
     writeFileSync(caFile, ca.pem)
     const { cert, key } = await ca.issue('db.example')

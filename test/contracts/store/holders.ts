@@ -13,7 +13,9 @@ export type Contender = {
 
 /** Begins to wait for the lock in this process, until the test ends. */
 export const contend = (url: string, options: PostgresOptions = {}): Contender => {
-  const [seen, lost, ended] = [[] as string[], [] as Error[], new AbortController()]
+  const seen: string[] = []
+  const lost: Error[] = []
+  const ended = new AbortController()
   const opening = openPostgres(url, {
     onWaiting: ({ kind }) => void seen.push(kind),
     onLost: (error) => void lost.push(error),

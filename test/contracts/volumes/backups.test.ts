@@ -223,7 +223,8 @@ describe('the repository', () => {
   it('lets a host add files during its backup, but not change or delete one, or record a backup', async () => {
     await apply('volumeBackups: true')
     await backUp()
-    const [codes, orders] = [[] as unknown[], [] as Order[]]
+    const codes: unknown[] = []
+    const orders: Order[] = []
     site.before = async (order) => {
       if (order.kind !== 'volume.backup') return
       orders.push(order)

@@ -117,7 +117,8 @@ it.each([[['tls']], [['signing', 'tls']]])(
   'after the coordinator rotates its keys (%j), connected hosts, offline hosts and the CLI all reconnect',
   async (keyKinds) => {
     const made = await initAndStart()
-    const [stays, away] = [hostOf('stays', made.pin), hostOf('away', made.pin)]
+    const stays = hostOf('stays', made.pin)
+    const away = hostOf('away', made.pin)
     const first = await stays(await newToken())
     await (await away(await newToken())).link.close()
 

@@ -212,7 +212,9 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
 
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'drover-nodes-'))
-    ;[residents, session, notReady] = [[], null, new Set()]
+    residents = []
+    session = null
+    notReady = new Set()
     await startApi()
     half = await startTestHubServer()
     writeFileSync(join(folder, 'agent.json'), half.agentJson)

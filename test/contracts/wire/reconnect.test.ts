@@ -45,7 +45,8 @@ describe('a host that reconnects to a restarted coordinator', () => {
     await agent.stop()
     await coordinator.stop()
     await startCoordinator()
-    const [before, time] = [stored(), Date.now()]
+    const before = stored()
+    const time = Date.now()
     agent = await startResidentAgent(root, { host, ...options })
     await reportedSince(time)
     return { before, after: stored() }

@@ -97,7 +97,8 @@ const storedBy = (name: string, file = 'coordinator.json'): string => {
 }
 const enrol = async (name: string, options: ResidentAgentOptions = {}): Promise<ResidentAgent> => {
   const { line } = await clientAt('old').call('token.make', { body: {} })
-  const [folder, { url, key, pin }] = [join(fixture.root, name), fixture.login]
+  const folder = join(fixture.root, name)
+  const { url, key, pin } = fixture.login
   mkdirSync(folder)
   writeFileSync(join(folder, 'agent.json'), JSON.stringify({ urls: [url], key, pin }))
   writeFileSync(join(folder, 'join-token'), /drvj1_\S+/.exec(line)?.[0] ?? '', { mode: 0o600 })
@@ -253,7 +254,8 @@ it('an agent that knows the recovered coordinator stops the old one, and returns
       !storedBy('one').includes((JSON.parse(before) as { signed: { statement: string } }).signed.statement),
   )
   await stopAt('own')
-  const [enrolment, seen] = [storedBy('one', 'enrolment.json'), agent.states.length]
+  const enrolment = storedBy('one', 'enrolment.json')
+  const seen = agent.states.length
   const { context } = await startAt('old')
   await eventually('the old one is told', () => context.state.recovery.superseded)
   expect(await clientAt('old').call('recovery.read')).toMatchObject({

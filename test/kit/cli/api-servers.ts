@@ -50,12 +50,11 @@ export const useEmptyConfig = (): void => {
  */
 export const startKnownCluster = async (name = 'home', expiresAt = Date.now() + 3_600_000) => {
   const ca = await createTestCa()
-  const [tls, user] = [await ca.issue('kubernetes'), await ca.issue('admin')]
-  const [one, two, three] = [
-    await startApiServer('one', tls),
-    await startApiServer('two', tls),
-    await startApiServer('three', tls),
-  ]
+  const tls = await ca.issue('kubernetes')
+  const user = await ca.issue('admin')
+  const one = await startApiServer('one', tls)
+  const two = await startApiServer('two', tls)
+  const three = await startApiServer('three', tls)
   const folder = clusterFolderOf(fleetFolderOf(createFakeIo().profile()), name)
   saveMembers(
     folder,

@@ -19,7 +19,8 @@ export const repairCommand: ScenarioCommand = {
     const answer = approveCommand.run(harness, { words: [], body: '' })
     if (!answer.startsWith('approved')) return `${plan}${answer}`
     advanceHarness(harness, MAX_RUN_MS)
-    const [log, state] = [drainHarnessLog(harness), cluster.run?.state.kind]
+    const log = drainHarnessLog(harness)
+    const state = cluster.run?.state.kind
     draftPlan(harness, cluster, { spec: cluster.spec })
     const left = cluster.draft?.plan.phases.flatMap(({ lines }) => lines).length
     return `${plan}${state === 'done' ? '' : log}run ${String(state)}; steps in a new plan: ${String(left)}\n`

@@ -59,7 +59,8 @@ const withPlainNames = (written: Settings = {}): Settings => {
 }
 
 const hostOf = ({ nic, v6, ...written }: Configuration, role: Role): CorpusHost => {
-  const [s, a] = [withPlainNames(written.s), withPlainNames(written.a)]
+  const s = withPlainNames(written.s)
+  const a = withPlainNames(written.a)
   const [name, last, settings] = role === 'server' ? ['one', '11', s] : ['two', '12', a]
   const ranges = commaListOf(s['cluster-cidr'] ?? (v6 === true ? '::' : '0.0.0.0'))
   const usual = ranges.map((range) => onEth0(range.includes(':') ? `fd0a::${last}` : `10.0.0.${last}`))

@@ -11,11 +11,9 @@ export const enableAuditHashStorage = (
   id: HostId,
   path: string,
 ): { readonly heads: AuditHashStore; readonly told: readonly AuditCheckpoint[] } => {
-  const [session, heads, told] = [
-    hub.session(id),
-    openAuditHashStore(path, () => undefined),
-    [] as AuditCheckpoint[],
-  ]
+  const session = hub.session(id)
+  const heads = openAuditHashStore(path, () => undefined)
+  const told: AuditCheckpoint[] = []
   if (session === undefined) throw new Error(`${id} isn't connected`)
   const { send: originalSend, hello } = session
   const send: typeof originalSend = async (t, body) => {

@@ -94,7 +94,8 @@ export const backupSeederOf = (fixture: SiteFixture) => {
       )
     },
     drill: async (outcome: DrillResult['outcome'], fields: Partial<DrillResult> = {}): Promise<void> => {
-      const [{ context, clock }, home] = [fixture.coordinator, state().clusters.get('home')]
+      const { context, clock } = fixture.coordinator
+      const home = state().clusters.get('home')
       if (home === undefined) throw new Error('there is no cluster home')
       const subject = {
         id: 'd',

@@ -60,10 +60,8 @@ export class ManyClusters {
     this.#options = options
     this.folder = join(coordinator.root, 'specs')
     this.sites = Array.from({ length: count }, (_, index) => {
-      const [name, ip] = [
-        `edge-${String(index + 1)}`,
-        `10.0.${String(1 + (index >> 7))}.${String(1 + (index % 128))}`,
-      ]
+      const name = `edge-${String(index + 1)}`
+      const ip = `10.0.${String(1 + (index >> 7))}.${String(1 + (index % 128))}`
       return { name, host: makeScriptedHost({ name: `${name}-host`, ip }), nodes: {} }
     })
   }

@@ -18,7 +18,8 @@ export const enablePathProbes = (
   { id, ip }: { readonly id: HostId; readonly ip: string },
   change: Partial<HostNetworkInfo> = {},
 ): PathProber => {
-  const [session, prober] = [hub.session(id), createPathProber(loopbackHost(ip, change))]
+  const session = hub.session(id)
+  const prober = createPathProber(loopbackHost(ip, change))
   if (session === undefined) throw new Error(`${id} isn't connected`)
   const { send: originalSend, hello } = session
   const send: typeof originalSend = async (t, body) => {

@@ -81,7 +81,8 @@ export const startRelaySite = async (
     }
   const login = await createToken('--role', 'viewer', '--ssh', '--for', '1h')
   const open = async (token = login.token, host = 'edge-1-host') => {
-    const [input, output] = [new PassThrough(), new PassThrough()]
+    const input = new PassThrough()
+    const output = new PassThrough()
     const ended = bridge(await served.clientOf(token).relay(host, 'ssh'), { input, output })
     return { input, output, ended }
   }

@@ -65,7 +65,8 @@ export const restoreDatabaseBackup = async (fixture: Fixture, file: string): Pro
 }
 
 const overwritePostgres = async (url: string, file: string): Promise<void> => {
-  const [from, to] = [await openSqlite(file, { now: 0 }), await connectPostgres(url)]
+  const from = await openSqlite(file, { now: 0 })
+  const to = await connectPostgres(url)
   await copyDatabase(from.db, to.db, { replace: true })
   await Promise.all([from.close(), to.close()])
 }

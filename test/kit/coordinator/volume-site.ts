@@ -90,7 +90,8 @@ const runOrders = async (site: Site, host: ScriptedHost): Promise<void> => {
 
 /** Runs the coordinator and the hosts until the condition holds. The clock advances 10 ms in each round. */
 const runUntil = async (site: Site, condition: () => unknown): Promise<void> => {
-  const [reconcileCopies, deadline] = [createCopyReconciler(), Date.now() + 60_000]
+  const reconcileCopies = createCopyReconciler()
+  const deadline = Date.now() + 60_000
   for (; !(await condition()); await delay(10)) {
     if (Date.now() > deadline) throw new Error(`never ${String(condition)}`)
     const { context, clock, plan } = site.fixture.coordinator

@@ -13,7 +13,8 @@ const decoded = (base64: string): string => Buffer.from(base64, 'base64').toStri
 /** Evaluates a range request. `keys` are in creation order, and each one accounts for one revision. */
 export const evaluateRange = (keys: readonly string[], request: RangeRequest): object => {
   const { range_end: end, revision = '0', count_only: isCount = false } = request
-  const [from, to] = [decoded(request.key), end === undefined ? null : decoded(end)]
+  const from = decoded(request.key)
+  const to = end === undefined ? null : decoded(end)
   const found = keys
     .map((key, index) => ({ key, revision: index + 1 }))
     .slice(0, revision === '0' ? undefined : Number(revision))

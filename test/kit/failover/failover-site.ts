@@ -86,13 +86,12 @@ const readHealth: (url: string) => ReturnType<CoordinatorMachine['health']> = as
 
 const createMachine = async (folder: string): Promise<CoordinatorMachine> => {
   const listen = `127.0.0.1:${String(await freePort())}`
-  const [root, url, program] = [
-    mkdtempSync(join(folder, 'machine-')),
-    `https://${listen}`,
-    join(folder, 'coordinator.mjs'),
-  ]
+  const root = mkdtempSync(join(folder, 'machine-'))
+  const url = `https://${listen}`
+  const program = join(folder, 'coordinator.mjs')
   const env = { DROVER_HOME: root }
-  let [child, log]: [ChildProcess | null, string] = [null, '']
+  let child: ChildProcess | null = null
+  let log: string = ''
   const isRunning = (): boolean => child?.exitCode === null && child.signalCode === null
   const becomes: CoordinatorMachine['becomes'] = (status) =>
     until(`${url} to be ${status}`, async () => ((await readHealth(url))?.status === status ? true : null), {
@@ -139,9 +138,11 @@ export const openFailoverSite = async (): Promise<FailoverSite> => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-failover-'))
   await buildPrograms(folder)
   const postgres = await startPostgres()
-  const [urlFile, profile] = [join(folder, 'database-url'), join(folder, 'profile.json')]
+  const urlFile = join(folder, 'database-url')
+  const profile = join(folder, 'profile.json')
   writeFileSync(urlFile, `${postgres.url}\n`)
-  const [machines, agents]: [CoordinatorMachine[], ResidentAgent[]] = [[], []]
+  const machines: CoordinatorMachine[] = []
+  const agents: ResidentAgent[] = []
   const cli = (args: readonly string[], stdin?: string) =>
     runNode([join(folder, 'drover.cjs'), ...args], { DROVER_PROFILE: profile }, stdin)
   const must: FailoverSite['must'] = async (...args) => succeeded(await cli(args))

@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 
-const [SETTINGS, RULES] = ['/etc/ufw/ufw.conf', '/etc/ufw/user.rules']
+const SETTINGS = '/etc/ufw/ufw.conf'
+const RULES = '/etc/ufw/user.rules'
 
 /** Installs an enabled ufw with one admin rule and no IPv6. */
 export const installSimUfw = (root: string): void => {

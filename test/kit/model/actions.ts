@@ -39,7 +39,8 @@ type Turn = {
 }
 
 const plan = async ({ site, memory, cluster }: Turn): Promise<void> => {
-  const [change, secret] = [(memory.counter += 1), memory.secrets.get(cluster) ?? null]
+  const change = (memory.counter += 1)
+  const secret = memory.secrets.get(cluster) ?? null
   const { json, status } = await site.api(`POST /api/v1/clusters/${cluster}/forecast`, {
     spec: specOf(cluster, change, secret !== null),
   })
@@ -115,8 +116,10 @@ const controlRollout =
 
 const reportExpiry = async ({ site, cluster }: Turn): Promise<void> => {
   const { handlers, hub, clock } = site.coordinator
-  const [host, at] = [site.membersOf(cluster)[0], clock.now() + 60 * 86_400_000]
-  const [session, state] = [hub.session(host?.id ?? ''), host && scriptedInventoryOf(host).state]
+  const host = site.membersOf(cluster)[0]
+  const at = clock.now() + 60 * 86_400_000
+  const session = hub.session(host?.id ?? '')
+  const state = host && scriptedInventoryOf(host).state
   if (session === undefined || state === undefined) return
   const certificates = { leaves: { 'agent/client-kubelet.crt': at }, authorities: {}, served: at }
   await handlers.inventory(

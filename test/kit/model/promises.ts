@@ -113,7 +113,8 @@ const checkCanaries = (site: ModelSite, seen: Set<string>): string | null => {
 
 /** Returns a function that describes the first broken promise since its last call, or returns null. */
 export const createPromiseCheck = (site: ModelSite, decisions: Decisions): (() => Promise<string | null>) => {
-  const [checked, seen] = [new Set<string>(), new Set<string>()]
+  const checked = new Set<string>()
+  const seen = new Set<string>()
   return async () =>
     (await checkOrders(site, decisions, checked)) ??
     (await checkRemovals(site, decisions)) ??

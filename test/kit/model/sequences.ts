@@ -36,7 +36,9 @@ export const runSequence = async (
   steps: readonly Step[],
   inspect?: (site: ModelSite) => Promise<void>,
 ): Promise<string | null> => {
-  const [site, decisions, memory] = [await template.copy(), noDecisions(), emptyMemory()]
+  const site = await template.copy()
+  const decisions = noDecisions()
+  const memory = emptyMemory()
   const check = createPromiseCheck(site, decisions)
   const tick = site.tick.bind(site)
   let broken: string | null = null

@@ -74,7 +74,8 @@ const shutDown = async (server: ChildProcess, signal: 'SIGINT' | 'SIGQUIT'): Pro
 
 const initFolder = async (password: string): Promise<string> => {
   if (BIN === undefined) throw new Error("PostgreSQL isn't installed: apt-get install postgresql")
-  const [folder, user] = [mkdtempSync(join(tmpdir(), 'drover-pg-')), serverUser()]
+  const folder = mkdtempSync(join(tmpdir(), 'drover-pg-'))
+  const user = serverUser()
   if (user.uid !== undefined) chownSync(folder, user.uid, user.gid ?? 0)
   const initdb = `exec ${BIN}/initdb -D . -U postgres -E UTF8 -A scram-sha-256 --no-sync --pwfile=<(echo "$PASSWORD")`
   await promisify(execFile)('bash', ['-c', initdb], {

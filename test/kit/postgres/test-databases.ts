@@ -13,7 +13,8 @@ export const hasTestServer = (): boolean => templateUrl() !== ''
 
 /** Starts a server, on which this process and its children create their test databases until it is stopped. */
 export const startTestServer = async (): Promise<TestPostgres> => {
-  const [server, before] = [await startPostgres(), templateUrl()]
+  const server = await startPostgres()
+  const before = templateUrl()
   const template = await server.createDatabase()
   await (await connectPostgres(template)).close()
   process.env[TEMPLATE_VARIABLE] = template

@@ -39,7 +39,8 @@ export const buildTestRelease = (
     gzipSync(Buffer.concat([Buffer.from(text), tarPadding(text.length)])),
   )
   const files = Object.entries(contents).map(([name, text], at) => {
-    const [offset, part = Buffer.alloc(0)] = [Buffer.concat(parts.slice(0, at)).length, parts[at]]
+    const offset = Buffer.concat(parts.slice(0, at)).length
+    const part = parts[at] ?? Buffer.alloc(0)
     return {
       name,
       bytes: text.length,

@@ -28,7 +28,8 @@ export const openTestKeyring = (folder: string) => {
     gpg,
     /** Creates a signing key, and returns the path of a file with the exported secret key. */
     createKey: (name: string, { algorithm = 'rsa2048', passphrase = '', isExpired = false } = {}): string => {
-      const [file, secret] = [join(folder, `${name}.asc`), `--passphrase=${passphrase}`]
+      const file = join(folder, `${name}.asc`)
+      const secret = `--passphrase=${passphrase}`
       const clock = isExpired ? ['--faked-system-time=20200101T000000'] : []
       gpg(secret, ...clock, '--quick-generate-key', name, algorithm, 'sign', '1y')
       writeFileSync(file, gpg(secret, '--armor', '--export-secret-keys', `=${name}`), { mode: 0o600 })

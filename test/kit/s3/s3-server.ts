@@ -73,7 +73,8 @@ export const startS3Server = async (tool: S3Tool): Promise<S3Server> => {
   const program = findS3Tool(tool)
   if (program === null)
     throw new Error(`${tool} isn't installed: run node scripts/set-up.ts with micromamba on the PATH`)
-  const [root, port] = [mkdtempSync(join(tmpdir(), 'drover-s3-')), await freePort()]
+  const root = mkdtempSync(join(tmpdir(), 'drover-s3-'))
+  const port = await freePort()
   mkdirSync(join(root, 'data'))
   const args = tool === 'weed' ? await weedArguments(root, port) : rcloneArguments(root, port)
   const child = spawn(program, args, {

@@ -285,7 +285,8 @@ const enrol = async (
   labels: Readonly<Record<string, string>>,
 ): Promise<void> => {
   const now = context.now()
-  const [token, api] = [generateToken('join'), generateToken('api')]
+  const token = generateToken('join')
+  const api = generateToken('api')
   await insertApiToken(context.db, {
     id: api.id,
     digest: new Uint8Array(32) as never,

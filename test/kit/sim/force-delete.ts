@@ -18,7 +18,8 @@ const approveDeletion = async (
   coordinator: SimCoordinator,
 ): Promise<boolean> => {
   const { context } = coordinator
-  const [cluster, run] = [context.state.clusters.get('home'), context.state.runs.get('home')]
+  const cluster = context.state.clusters.get('home')
+  const run = context.state.runs.get('home')
   if (cluster === undefined) return true
   if (run !== undefined && (isRunActive(run) || canRetryRun(run)))
     await coordinator.runIfAlive(() => cancelRun(context, run, 'somebody'))

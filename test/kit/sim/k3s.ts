@@ -238,7 +238,8 @@ const requireServer = async (run: SimK3sProcess, join: string): Promise<SimMachi
     throw new SimK3sFatal(`${dial}: i/o timeout`)
   }
   if (!isApiReady(run.state, target)) throw new SimK3sFatal(`${dial}: connect: connection refused`)
-  const [token, ca] = [readK3sToken(run.machine), caHashOfServer(target)]
+  const token = readK3sToken(run.machine)
+  const ca = caHashOfServer(target)
   if ((tokenCaHash(token) ?? ca) !== ca)
     throw new SimK3sFatal(
       bootstrapFailedMessage('token CA hash does not match the Cluster CA certificate hash'),

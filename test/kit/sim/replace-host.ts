@@ -13,7 +13,8 @@ import type { SimEnvironment } from './site.ts'
 import { randomBetween } from './simulation.ts'
 
 /** The server that dies in this scenario, and its replacement. */
-const [DEAD, REPLACEMENT] = ['s2', 's4']
+const DEAD = 's2'
+const REPLACEMENT = 's4'
 
 const hostIn = ({ hosts }: FleetState, named: string): HostRow | undefined =>
   [...hosts.values()].find(({ name }) => name === named)

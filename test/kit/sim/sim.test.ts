@@ -38,7 +38,8 @@ const replayCommand = (name: string, seed: number): string =>
   `replay with: node test/kit/sim/main.ts ${name} ${String(seed)}`
 
 it('a fault-free bring-up repeats for its seed, needs no operator, and stays within its budgets', async () => {
-  const [one, two] = [await runNamed('three', 3), await runNamed('three', 3)]
+  const one = await runNamed('three', 3)
+  const two = await runNamed('three', 3)
   expect([one.faults, one.asked]).toEqual([[], []])
   expect(one.trace).toEqual(two.trace)
   const calls = Object.entries(one.calls)

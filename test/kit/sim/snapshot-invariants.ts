@@ -24,7 +24,8 @@ export const missingSnapshotsBeforeRestart = (
   { certificates = 0 }: { readonly certificates?: number },
 ): readonly string[] => {
   const machine = machineByName(sim, name)
-  const [has, next] = [store?.nodes.get(name)?.version, marksOf(machine, DROVER_LAYOUT.installed).version]
+  const has = store?.nodes.get(name)?.version
+  const next = marksOf(machine, DROVER_LAYOUT.installed).version
   const isRenewed = (marksOf(machine, DROVER_LAYOUT.started).certificates ?? 0) < certificates
   return [
     ...(has === undefined || next === undefined || has === next

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto'
 
 /** The k3s version that simulated hosts start with, and the one that they upgrade to. */
-export const [INITIAL_K3S_VERSION, UPGRADED_K3S_VERSION] = ['v1.36.2+k3s1', 'v1.36.4+k3s1']
+export const INITIAL_K3S_VERSION = 'v1.36.2+k3s1'
+export const UPGRADED_K3S_VERSION = 'v1.36.4+k3s1'
 const binaryOf = (version: string): string => `k3s ${version}\n`
 /** The content of the fake k3s binaries that hosts install from, keyed by file name. */
 export const FAKE_BINARIES: Readonly<Record<string, string>> = {

@@ -86,7 +86,8 @@ export const captureHostFingerprint = async (
 
 /** Lists the differences between two fingerprints, with `-` for removed lines and `+` for added ones. */
 export const diffFingerprints = (before: HostFingerprint, after: HostFingerprint): string[] => {
-  const [was, is] = [new Set(before), new Set(after)]
+  const was = new Set(before)
+  const is = new Set(after)
   return [
     ...before.filter((line) => !is.has(line)).map((line) => `- ${line}`),
     ...after.filter((line) => !was.has(line)).map((line) => `+ ${line}`),

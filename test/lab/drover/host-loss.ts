@@ -62,7 +62,8 @@ export type CommandLoop = { readonly successes: () => readonly number[]; readonl
 
 /** Runs a command again and again, and records when it succeeds. */
 export const startCommandLoop = ({ sh }: Laptop, command: string): CommandLoop => {
-  const [successes, state] = [[] as number[], { isStopped: false }]
+  const successes: number[] = []
+  const state = { isStopped: false }
   const run = async (): Promise<void> => {
     for (; !state.isStopped; await delay(200))
       if ((await sh(command)).code === 0) successes.push(performance.now())

@@ -30,7 +30,8 @@ export const createLocalAptRepo = async (
   for (const [at, name] of readdirSync(folder)
     .filter((one) => one.endsWith('.deb'))
     .entries()) {
-    const [bytes, file] = [readFileSync(join(folder, name)), `${String(at)}.deb`]
+    const bytes = readFileSync(join(folder, name))
+    const file = `${String(at)}.deb`
     const { stdout } = await runCommand(['dpkg-deb', '--field', join(folder, name)])
     await host.writeFile(`/srv/debs/${file}`, bytes)
     entries.push(

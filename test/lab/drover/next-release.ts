@@ -47,7 +47,8 @@ export const createReleaseBuilder = async (
     const misbehaviour = onRun === undefined ? '' : `if (process.argv[2] === 'run') { ${onRun}; return }\n`
     writeFileSync(programs.agent, misbehaviour + sourceOf(built.agent))
     writeFileSync(programs.children, sourceOf(built.children))
-    const [arch, runtime] = [nativeArch(), nodeRuntimeFor(nativeArch(), places)]
+    const arch = nativeArch()
+    const runtime = nodeRuntimeFor(nativeArch(), places)
     const { bundle, bytes } = await buildAgentArchive({ arch, version, runtime, programs, places }, 'fast')
     if (bundle.release === undefined) throw new Error('a gzip archive lists its files')
     writeFileSync(join(folder, 'assets', bundle.file), bytes)

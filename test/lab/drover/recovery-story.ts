@@ -89,7 +89,8 @@ export const enrolHosts = async (coordinator: Host, hosts: readonly Host[]): Pro
  * is added to the spec. Returns the recovery key.
  */
 export const createHomeCluster = async (site: RecoveryLab, more = ''): Promise<string> => {
-  const [one, two] = [site.lab.host('one'), site.lab.host('two')]
+  const one = site.lab.host('one')
+  const two = site.lab.host('two')
   await installDrover(site, one)
   await runOn(one, `drover init --advertise https://${one.address}:8443 --recovery-key-file recovery.key`)
   await Promise.all([importK3s(site, one), enrolHosts(one, [one, two])])

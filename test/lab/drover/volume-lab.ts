@@ -12,7 +12,8 @@ const POSTGRES_IMAGE = 'docker.io/library/postgres:lab'
 /** Packs this machine's PostgreSQL, with its libraries and a shell, as an image archive. */
 export const buildPostgresImage = async (work: string): Promise<Buffer> => {
   const [version = ''] = readdirSync('/usr/lib/postgresql')
-  const [home, folder] = [`/usr/lib/postgresql/${version}`, join(work, 'postgres-image')]
+  const home = `/usr/lib/postgresql/${version}`
+  const folder = join(work, 'postgres-image')
   mkdirSync(join(folder, 'etc'), { recursive: true })
   writeFileSync(join(folder, 'etc/passwd'), 'postgres:x:999:999::/data:/bin/sh\n')
   const script = `programs="$(echo ${home}/bin/*) /bin/sh /bin/sleep"

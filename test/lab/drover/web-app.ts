@@ -106,7 +106,8 @@ export const waitForAllReplicas = async (server: Host, hosts: readonly Host[]): 
   await until(
     'every client to reach every replica',
     async () => {
-      const [replicas, all] = [await listPods(server, 'web'), await results()]
+      const replicas = await listPods(server, 'web')
+      const all = await results()
       return all.every((own) => replicas.every(({ name }) => own.includes(name))) || null
     },
     {

@@ -138,10 +138,8 @@ describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', (
   it("the agent's nft monitor process uses less than 12 MB", async () => {
     const rss = async (name: string): Promise<number> =>
       Number(await on.host.must(`awk '/^Rss:/ { print $2 }' /proc/$(${name})/smaps_rollup`))
-    const [agent, monitor] = [
-      await rss('systemctl show -p MainPID --value drover-agent'),
-      await rss('pgrep -x nft'),
-    ]
+    const agent = await rss('systemctl show -p MainPID --value drover-agent')
+    const monitor = await rss('pgrep -x nft')
     process.stdout.write(`agent ${String(agent)} KiB, nft monitor ${String(monitor)} KiB\n`)
     expect(monitor).toBeLessThan(12_000)
   })

@@ -159,7 +159,10 @@ describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
   it('the firewall filters IPv6 the same way as IPv4', async () => {
     const rules = testRulesetFor(lab)
     const two = lab.host('two')
-    const [one6, two6, admin6, other6] = ['fd00:1::11', 'fd00:1::12', 'fd00:1::2', 'fd00:1::1']
+    const one6 = 'fd00:1::11'
+    const two6 = 'fd00:1::12'
+    const admin6 = 'fd00:1::2'
+    const other6 = 'fd00:1::1'
     const add = (ip6: string, dev: string): string[] => [
       'ip',
       '-6',

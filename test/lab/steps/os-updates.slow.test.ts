@@ -76,7 +76,8 @@ beforeAll(async () => {
       { name: 'dnf', node: true, installed: ['dnf', 'rpm', 'createrepo-c'], without: ['/usr/bin/apt-get'] },
     ],
   })
-  const [site, runner] = [createClusterCredentials(), await bundleStepRunner()]
+  const site = createClusterCredentials()
+  const runner = await bundleStepRunner()
   state.apt = await prepareStepTestHost(state.lab.host('apt'), site, runner)
   state.dnf = await prepareStepTestHost(state.lab.host('dnf'), site, runner)
 }, 900_000)
@@ -157,7 +158,8 @@ describe.skipIf(isSkipped)('packages.upgrade with real apt', { timeout: 300_000 
   })
 
   it('once the lock is free, all updates install without questions, and keep config, holds and k3s', async () => {
-    const [pid, order] = [await k3sPid(), await start(on, { install: 'all' })]
+    const pid = await k3sPid()
+    const order = await start(on, { install: 'all' })
     await awaitProgress(on, order, '(apt-get), which holds')
     await host.must('systemctl stop holder')
     expect(await resultOf(on, order)).toMatchObject({
@@ -255,7 +257,8 @@ describe.skipIf(isSkipped)("packages.upgrade with Debian's dnf", { timeout: 300_
   const names = ['plain', 'linux-firmware', 'excluded', 'drover']
 
   it('the step installs security updates, then waits for a lock and installs the rest, keeping config and excludes', async () => {
-    const [on, { host }] = [state.dnf, state.dnf]
+    const on = state.dnf
+    const { host } = state.dnf
     await useLocalDnfRepository(host)
     await publishRpms(host, '1', { names })
     await host.must(`dnf -y install ${names.join(' ')}

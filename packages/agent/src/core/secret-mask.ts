@@ -54,7 +54,8 @@ export const createSecretMask = (values: readonly string[]): SecretMask => {
   if (values.length === 0) return (text) => text
   let pieces: ReturnType<typeof piecesOf> | undefined
   return (text) => {
-    let [masked, end] = ['', -1]
+    let masked = ''
+    let end = -1
     for (let at = 0; at < text.length; at += 1) {
       const wasMasking = at <= end
       for (const [length, known] of (pieces ??= piecesOf(values)))

@@ -53,7 +53,8 @@ const findExternalFault = async (
 const observe = async (host: HostReader): Promise<ObservedFirewall> => {
   const backend = await host.firewall.backend()
   if (backend === null) return null
-  const [committed, state] = [await host.firewall.saved(), await host.firewall.state()]
+  const committed = await host.firewall.saved()
+  const state = await host.firewall.state()
   const external = await findExternalFault(host, effectiveRulesets(state, committed))
   return { backend, committed: committed === null ? null : committedDigests(committed), state, external }
 }

@@ -21,7 +21,8 @@ it('restores hostPort rules only for running pods that are missing from the chai
     six: [{ ...WEB, HostIP: 'fd00::1' }],
   }
   for (const [id, portMappings] of Object.entries(pods)) {
-    const [netns, config] = [`/run/netns/${id}`, Buffer.from(JSON.stringify(NETWORK)).toString('base64')]
+    const netns = `/run/netns/${id}`
+    const config = Buffer.from(JSON.stringify(NETWORK)).toString('base64')
     const cached = {
       containerId: id,
       ifName: 'eth0',

@@ -11,7 +11,8 @@ const CNI_RESULTS_DIR = absolutePath('/var/lib/cni/results')
 const MAPPING_CACHE = new WeakMap<HostReader, ReadonlyMap<string, PortMapping | null>>()
 
 const readMappings = async (host: HostReader): Promise<readonly PortMapping[]> => {
-  const [before, now] = [MAPPING_CACHE.get(host), new Map<string, PortMapping | null>()]
+  const before = MAPPING_CACHE.get(host)
+  const now = new Map<string, PortMapping | null>()
   for (const name of (await host.files.list(CNI_RESULTS_DIR)) ?? []) {
     const cached = before?.get(name)
     const text = cached === undefined ? await host.files.text(joinPath(CNI_RESULTS_DIR, name)) : null
@@ -31,7 +32,8 @@ const readMappings = async (host: HostReader): Promise<readonly PortMapping[]> =
  * flushed.
  */
 export const findMissingHostPorts = async (host: HostReader): Promise<readonly PortMapping[]> => {
-  const [all, unmapped] = [await readMappings(host), [] as PortMapping[]]
+  const all = await readMappings(host)
+  const unmapped: PortMapping[] = []
   for (const [family, pods] of Map.groupBy(all, (one) => one.family)) {
     const chain = await readNatChain(host, family, 'CNI-HOSTPORT-DNAT')
     for (const pod of pods)

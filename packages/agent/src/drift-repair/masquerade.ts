@@ -28,10 +28,12 @@ export const findMissingMasquerading = async (host: HostReader): Promise<readonl
     LAST_SEEN.delete(host)
     return []
   }
-  const [seen, missing] = [LAST_SEEN.get(host) ?? new Map<4 | 6, NatChain>(), [] as NatChain[]]
+  const seen = LAST_SEEN.get(host) ?? new Map<4 | 6, NatChain>()
+  const missing: NatChain[] = []
   LAST_SEEN.set(host, seen)
   for (const family of families) {
-    const [before, now] = [seen.get(family), await readNatChain(host, family, CHAIN)]
+    const before = seen.get(family)
+    const now = await readNatChain(host, family, CHAIN)
     if (now?.rules.includes('MASQUERADE') === true) seen.set(family, now)
     else if (now?.rules === '' && before !== undefined) missing.push(before)
   }

@@ -76,7 +76,9 @@ describe('readFacts', () => {
 
   beforeEach(() => {
     root = join(mkdtempSync(join(tmpdir(), 'drover-facts-')), 'host')
-    ;[unit, log, apiCalls] = [stopped, [], 0]
+    unit = stopped
+    log = []
+    apiCalls = 0
     host = withHostOverrides(createFakeHost({ root }), {
       units: { state: async () => unit, log: async () => ({ lines: log, cursor: '' }) },
     })
@@ -209,7 +211,8 @@ describe('readFacts', () => {
   })
 
   it('caches facts for one second and the firewall for five, unless a refresh is forced', async () => {
-    let [now, firewalls] = [0, 0]
+    let now = 0
+    let firewalls = 0
     configure('server')
     unit = { ...stopped, active: 'active' }
     const poll = createHostFactsReader({

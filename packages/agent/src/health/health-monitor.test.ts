@@ -13,7 +13,8 @@ const start = (role: Role | null, diagnoseK3s: () => Promise<HealthResult>) => {
     fixture.write(DROVER_LAYOUT.claim, CLAIM)
     fixture.write(k3sUnitFileOf(role), '[Service]')
   }
-  const [clock, log] = [{ now: 0 }, [] as string[]]
+  const clock = { now: 0 }
+  const log: string[] = []
   const monitor = startHealthMonitor({
     ...fixture,
     host: withHostOverrides(fixture.host, {

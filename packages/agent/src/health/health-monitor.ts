@@ -38,7 +38,8 @@ const READ_INTERVAL_MS = 300_000
 type ErrorWatch = (context: HostContext) => Promise<readonly string[]>
 
 const createErrorWatch = (monotonic: () => number): ErrorWatch => {
-  let [cursor, readAt] = ['', monotonic()]
+  let cursor = ''
+  let readAt = monotonic()
   const track = createRepeatedErrorTracker(WHILE_UP)
   let errors: readonly string[] = []
   return async ({ host, role }) => {
@@ -208,7 +209,8 @@ const readStartTime = async (host: HostReader): Promise<number | undefined> =>
 /** Starts the health checks. Outside a cluster it only polls whether the host has joined one. */
 export const startHealthMonitor = (options: HealthMonitorOptions): HealthMonitor => {
   const { host, monotonic } = options
-  let [lastRoundAt, watchUntil] = [Number.NEGATIVE_INFINITY, 0]
+  let lastRoundAt = Number.NEGATIVE_INFINITY
+  let watchUntil = 0
   let notifyTimer: NodeJS.Timeout | undefined
   const onMiss = (): void => {
     watchUntil = monotonic() + TIMING.watch

@@ -20,7 +20,8 @@ export type ProgressTimer = {
 
 /** Starts a timer whose signal aborts after `stallMs` without progress, or after `maxDurationMs` in all. */
 export const startProgressTimer = (stallMs: number, clock = REAL_CLOCK): ProgressTimer => {
-  const [controller, seen] = [new AbortController(), new Set<string>()]
+  const controller = new AbortController()
+  const seen = new Set<string>()
   const startedAt = clock.monotonic()
   let progressAt = startedAt
   const waitFrom = (from: number, ms: number): void => {

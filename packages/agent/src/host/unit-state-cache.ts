@@ -23,7 +23,8 @@ export const createUnitStateCache = (
 ): UnitStateCache => {
   const entries = new Map<string, Entry>()
   const state = async (unit: string): Promise<UnitState> => {
-    const [at, marker] = [monotonic(), (await files.stat(HOST_PATHS.wasActive))?.modifiedMs]
+    const at = monotonic()
+    const marker = (await files.stat(HOST_PATHS.wasActive))?.modifiedMs
     for (const [name, entry] of entries)
       if (at >= entry.until || entry.marker !== marker) entries.delete(name)
     const known = entries.get(unit)?.state

@@ -16,7 +16,8 @@ const CLOSED_PORT = 1
 describe('readK3sCertificates', () => {
   let folder: string
   let server: Server
-  let [authority, leaf] = ['', '']
+  let authority = ''
+  let leaf = ''
   const expiryOf = (pem: string): number => new X509Certificate(pem).validToDate.getTime()
   const put = (file: string, text: string): void => {
     mkdirSync(dirname(join(folder, file)), { recursive: true })

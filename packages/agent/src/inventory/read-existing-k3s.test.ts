@@ -24,7 +24,8 @@ const PLANS = JSON.stringify({ items: [{ metadata: { name: 'server-plan', namesp
 
 describe('reading an unmanaged k3s', () => {
   let folder: string
-  let [authority, leaf] = ['', '']
+  let authority = ''
+  let leaf = ''
   const put = (file: string, text: string): void => {
     mkdirSync(dirname(join(folder, file)), { recursive: true })
     writeFileSync(join(folder, file), text)

@@ -113,7 +113,9 @@ export const createCoordinatorSearch = (
     stop: () => {
       running?.abort()
       waiter?.abort.abort()
-      ;[running, waiter, found] = [null, null, null]
+      running = null
+      waiter = null
+      found = null
     },
   }
 }

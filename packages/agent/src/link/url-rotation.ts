@@ -34,7 +34,9 @@ const isUnanswered = ({ openMs, cause: { code } }: AttemptOutcome): boolean =>
  * starts again after a session that lasted `stableMs`, or was at another URL than the one before.
  */
 export const createUrlRotation = (stableMs: number): UrlRotation => {
-  let [index, failures, sessionUrl] = [0, 0, '']
+  let index = 0
+  let failures = 0
+  let sessionUrl = ''
   return {
     pick: (urls) => urls[index % urls.length] ?? '',
     delayAfter: (outcome, { url, count }) => {

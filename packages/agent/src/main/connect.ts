@@ -22,7 +22,8 @@ const THIS_HOST: Environment = {
 /** Throws unless the peer has the certificate from the join command, or a signed successor of it. */
 const assertSameCoordinator = async (url: URL, { config }: AgentPaths): Promise<void> => {
   const { coordinator: key, pin: installed } = readAgentConfig(config)
-  const [proxies, timeoutMs] = [readHostProxies(), SESSION_TIMEOUTS_MS.connect]
+  const proxies = readHostProxies()
+  const timeoutMs = SESSION_TIMEOUTS_MS.connect
   const records = await fetchKeyRotationRecords(url, { proxies, signal: AbortSignal.timeout(timeoutMs) })
   const { pin = installed } =
     listCoordinatorIdentities({ key, pin: installed, serial: 0 }, records).at(-1) ?? {}

@@ -73,7 +73,8 @@ const raise = async (options: Options, store: Store, { channels, ...about }: Wat
 const resolve = async (options: Options, store: Store): Promise<boolean> => {
   const { alert } = store.read()
   if (alert === undefined) return true
-  const [{ channels, ...about }, left] = [alert.watch, [] as Watch['channels']]
+  const { channels, ...about } = alert.watch
+  const left: Watch['channels'] = []
   for (const channel of channels)
     if (!(await deliver(options, { ...about, type: 'over', cause: alert.cause, channel }))) left.push(channel)
   store.update({ alert: left.length === 0 ? undefined : { ...alert, watch: { ...about, channels: left } } })

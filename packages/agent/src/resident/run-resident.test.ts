@@ -135,7 +135,9 @@ describe('the agent daemon against a minimal coordinator', () => {
 
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'drover-resident-'))
-    ;[residents, states, collectRequests] = [[], [], []]
+    residents = []
+    states = []
+    collectRequests = []
     executor = makeOrders()
     coordinator = await startTestHubServer()
     writeFileSync(join(folder, 'agent.json'), coordinator.agentJson)

@@ -120,7 +120,8 @@ describe('createExecutor', () => {
   })
 
   it("a restore drill that is still running doesn't delay other orders", async () => {
-    const [drill, others] = [orderForCase('backup.drill'), launcher([])]
+    const drill = orderForCase('backup.drill')
+    const others = launcher([])
     const executor = executorOf({
       start: others.start,
       isRunning: async (id) => id.order === drill.id || others.isRunning(id),
@@ -132,7 +133,8 @@ describe('createExecutor', () => {
   })
 
   it("the rescue of a full etcd doesn't wait behind a drill or a step", async () => {
-    const [stuck, others] = [[orderForCase('backup.drill'), install], launcher([])]
+    const stuck = [orderForCase('backup.drill'), install]
+    const others = launcher([])
     const rescue = orderForCase('etcd.disarm')
     const executor = executorOf({
       start: async (id, limitMs) => (id.order === rescue.id ? others.start(id, limitMs) : undefined),
@@ -145,7 +147,8 @@ describe('createExecutor', () => {
   })
 
   it("an uncordon doesn't wait behind a drain, whose pods may need that Node", async () => {
-    const [drain, others] = [orderForCase('node.drain'), launcher([])]
+    const drain = orderForCase('node.drain')
+    const others = launcher([])
     const uncordon = orderForCase('node.uncordon')
     const executor = executorOf({
       start: others.start,

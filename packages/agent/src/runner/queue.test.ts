@@ -7,7 +7,8 @@ const id = (name: string, attempt = 1): AttemptId => ({
   order: OrderIdSchema.parse(`ord-${name.repeat(16)}`),
   attempt,
 })
-const [A, B] = [id('a'), id('b')]
+const A = id('a')
+const B = id('b')
 
 /** A queue whose attempts finish only when the test calls `endOne`. */
 const createManualQueue = (fails = 0) => {

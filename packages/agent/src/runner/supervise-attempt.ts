@@ -85,7 +85,9 @@ export const reportAndBackOff = async (
  * against MAX_FAILED_STARTS instead.
  */
 export const superviseAttempt = async (supervisor: Supervisor, id: AttemptId): Promise<void> => {
-  let [launches, refused, lastError] = [0, 0, '']
+  let launches = 0
+  let refused = 0
+  let lastError = ''
   while (!supervisor.isStopped()) {
     const entry = supervisor.store.find(id)
     if (entry === null || !isAttemptUnfinished(entry)) return reportResult(supervisor, id)
@@ -99,7 +101,8 @@ export const superviseAttempt = async (supervisor: Supervisor, id: AttemptId): P
       await pause(supervisor, launches * 1000)
       launches += 1
     } else {
-      ;[refused, lastError] = [refused + 1, fault]
+      refused = refused + 1
+      lastError = fault
       await reportAndBackOff(supervisor, id, { error: fault, failures: refused })
     }
   }

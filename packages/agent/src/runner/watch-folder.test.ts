@@ -8,7 +8,8 @@ const HOUR_MS = 3_600_000
 
 it("a write ends the wait, also one from before it, and a folder that can't be watched is polled", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-watch-'))
-  const [writes, unwatched] = [watchFolder(folder), watchFolder(join(folder, 'missing'))]
+  const writes = watchFolder(folder)
+  const unwatched = watchFolder(join(folder, 'missing'))
   onTestFinished(() => {
     writes.close()
     rmSync(folder, { recursive: true })

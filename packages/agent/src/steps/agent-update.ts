@@ -31,7 +31,8 @@ const trialFailure = async (host: HostReader, to: string, fault: string): Promis
 }
 
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
-  const [{ id }, current] = [targetOf(context.params), await readCurrentRelease(host)]
+  const { id } = targetOf(context.params)
+  const current = await readCurrentRelease(host)
   const fault = await host.files.text(markerOf(context))
   if (fault !== null) throw await trialFailure(host, id, fault)
   if (current === null) return blocked('update.release', `${AGENT_LAYOUT.current} isn't a link to a release`)
@@ -62,7 +63,8 @@ const awaitOtherSteps = async (
 }
 
 const apply = async (host: HostWriter, context: Context, notes: Json): Promise<Json> => {
-  const [trial, target] = [trialOf(context, notes), targetOf(context.params)]
+  const trial = trialOf(context, notes)
+  const target = targetOf(context.params)
   let downloadedBytes = 0
   if ((await readCurrentRelease(host)) !== trial.to) {
     await disarmTimer(host)
@@ -84,7 +86,8 @@ export const agentUpdateStep: StepModule<'agent.update'> = {
   note: async (host) => ({ from: await readCurrentRelease(host) }),
   apply,
   verify: async (host, { params }, receipt) => {
-    const [{ id }, current] = [targetOf(params), await readCurrentRelease(host)]
+    const { id } = targetOf(params)
+    const current = await readCurrentRelease(host)
     if (current === id) return { release: id, downloadedBytes: Number(receipt) }
     throw await trialFailure(host, id, "didn't connect in time")
   },

@@ -15,7 +15,8 @@ const fresh = createPreparedHostFactory()
 type Changes = { readonly files?: Partial<HostWriter['files']>; readonly etcd?: Partial<HostWriter['etcd']> }
 
 const run = (root: string, { files, etcd }: Changes, full = false) => {
-  const [host, order] = [fakeHostAt(root), orderForCase('etcd.defrag')]
+  const host = fakeHostAt(root)
+  const order = orderForCase('etcd.defrag')
   return executeStepOnFakeHost({
     root,
     order: { ...order, params: { ...order.params, full } } as typeof order,
@@ -51,7 +52,8 @@ it('requests that a restarting k3s cuts off are repeated', async () => {
 
 it("a full member is reported while etcd doesn't respond, and may restart beside other full ones only for a larger quota", async () => {
   const root = await fresh('etcd.defrag')
-  const [host, down] = [fakeHostAt(root), fakeHostAt(root, () => null)]
+  const host = fakeHostAt(root)
+  const down = fakeHostAt(root, () => null)
   writeFileSync(`${root}${K3S_LAYOUT.data}/server/db/etcd/config`, 'quota-backend-bytes: 8388608\n')
   expect(await readFullEtcd(down)).toBeNull()
   truncateSync(`${root}${ETCD_DATABASE}`, 9 * 2 ** 20)

@@ -53,7 +53,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 /** k3s also defragments when it starts, so each attempt looks again whether there is anything to gain. */
 const apply = async (host: HostWriter, context: Context): Promise<z.infer<typeof ReceiptSchema>> => {
   const { compacted } = context.params
-  let [sizeBeforeMb, isCompacted] = [0, compacted === undefined]
+  let sizeBeforeMb = 0
+  let isCompacted = compacted === undefined
   await whenEtcdResponds(host, context, async (status) => {
     sizeBeforeMb = Math.max(sizeBeforeMb, (await sizesOf(host, status)).sizeMb)
     const need = await assess(host, context, status)

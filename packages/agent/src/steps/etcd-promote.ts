@@ -87,7 +87,8 @@ const apply = async (host: HostWriter, context: Context): Promise<{ id: string; 
   const checkReachable = createReachabilityCheck(host, context)
   let promoted = false
   const report = skipRepeatedMessages(context.reportProgress)
-  let [id, isLearner] = ['', false]
+  let id = ''
+  let isLearner = false
   await poll(host, { intervalMs: () => POLL_INTERVAL_MS[isLearner ? 'learner' : 'absent'] }, async () => {
     const found = await lookUpMember(host, context)
     isLearner = found.is === 'learner'

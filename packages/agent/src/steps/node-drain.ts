@@ -57,7 +57,8 @@ type DrainBlockers = {
 /** Finds what keeps pods on the Node. Throws if retrying won't help. */
 const findBlockers = async (host: HostWriter, node: string, ran: RunResult): Promise<DrainBlockers> => {
   const { withoutController, blocked } = parseDrainOutput(ran.stderr)
-  const [pods, lastReplicas] = [await podsOn(host, node), await readLastReplicaVolumes(host, node)]
+  const pods = await podsOn(host, node)
+  const lastReplicas = await readLastReplicaVolumes(host, node)
   const forced = describeForcedDrain(pods, lastReplicas)
   const [bare] = withoutController
   if (bare !== undefined)
@@ -99,7 +100,9 @@ const FORCE_FLAGS = ['--force', '--disable-eviction', '--skip-wait-for-delete-ti
 const evictPods = async (host: HostWriter, context: Context, began: number): Promise<number> => {
   const { node, force, keepReady } = context.params
   await moveReplicasFirst(host, context)
-  let [ms, fewest, progressAt] = [0, Infinity, keepReady === undefined ? 0 : context.elapsed() - began]
+  let ms = 0
+  let fewest = Infinity
+  let progressAt = keepReady === undefined ? 0 : context.elapsed() - began
   await poll(host, { intervalMs: 1000 }, async (attempt) => {
     const ran = await host.kube.kubectl([
       'drain',

@@ -8,7 +8,8 @@ import { expect, it } from 'vitest'
 import { readFacts } from '../facts/read-facts.ts'
 
 const fresh = createPreparedHostFactory()
-const [CA, OTHER] = ['a'.repeat(64), 'b'.repeat(64)]
+const CA = 'a'.repeat(64)
+const OTHER = 'b'.repeat(64)
 const order = (kind: StepKind, more: object, place = 1): TypedOrder =>
   ({ ...orderForCase(kind, place), params: { ...STEP_TEST_PARAMS[kind], ...more } }) as TypedOrder
 const tokens = (root: string): readonly string[] =>
@@ -40,7 +41,8 @@ it("when k3s.config changes the tokens' CA hash, k3s isn't restarted and snapsho
   const root = await fresh('snapshot.delete')
   mkdirSync(`${root}${K3S_LAYOUT.data}/server`, { recursive: true })
   writeFileSync(`${root}${K3S_LAYOUT.data}/server/token`, pinnedTokens(CA)[0] ?? '')
-  const [before, started] = [await factsOf(root), readHostState(root).ledger.length]
+  const before = await factsOf(root)
+  const started = readHostState(root).ledger.length
   expect(before).toMatchObject({ k3s: { current: true }, trust: { ca: CA, pinned: null } })
   expect(before.snapshots.map(({ opens }) => opens)).toContain(true)
   for (const ca of [CA, OTHER]) {

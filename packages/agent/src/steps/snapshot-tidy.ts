@@ -77,10 +77,8 @@ const note = async (host: HostReader, context: Context): Promise<Notes> => {
  * the live datastore uses the same target, only the link is removed.
  */
 const removeRollbackCopy = async (host: HostWriter, folder: AbsolutePath): Promise<void> => {
-  const [live, target] = [
-    await host.files.realPath(DATASTORE_PATHS.folder),
-    await host.files.realPath(folder),
-  ]
+  const live = await host.files.realPath(DATASTORE_PATHS.folder)
+  const target = await host.files.realPath(folder)
   const isInUse = live !== null && target !== null && (live === target || isInsideFolder(live, target))
   await (isInUse ? host.files.remove(folder) : removeK3sFiles(host, [folder]))
 }

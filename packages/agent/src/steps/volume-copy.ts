@@ -17,7 +17,8 @@ export const volumeCopyStep: StepModule<'volume.copy'> = {
       updates: copy === 'update',
       onProgress: context.reportProgress,
       checkSpace: async ({ total, growth, isBrief }) => {
-        const [free, disk] = [await host.files.freeBytes(folder), await host.files.diskBytes(folder)]
+        const free = await host.files.freeBytes(folder)
+        const disk = await host.files.diskBytes(folder)
         const space = { used: total - growth, free, disk, budget: budgetBytes ?? Infinity }
         const shortage = describeCopySpaceShortage(
           space,

@@ -16,7 +16,8 @@ const PLAIN_PATH = /^(?:\/[\w+@=,-][\w.+@=,-]*)+$/
 /** Picks random files that fit the sample's size, and at least one. */
 const chooseSample = async (host: HostWriter, context: StepContext<'volume.drill'>) => {
   const picked: ResticLine[] = []
-  let [seen, bytes] = [0, 0]
+  let seen = 0
+  let bytes = 0
   const to = readOutput(context, (node) => {
     if (node.type !== 'file' || !PLAIN_PATH.test(node.path)) return
     const at = seen < SAMPLE.files ? seen : randomInt(seen + 1)

@@ -32,7 +32,8 @@ const waitForStablePod = async (
   host: HostReader,
   { params, signal, reportProgress }: Context,
 ): Promise<ClaimPod> => {
-  let [container, seconds]: [string | undefined, number] = [undefined, 0]
+  let container: string | undefined = undefined
+  let seconds: number = 0
   reportProgress(`waiting for a ready pod that mounts ${claimNameOf(params.claim)}`)
   const stable = await poll(host, { intervalMs: 1000, retries: MAX_WAIT_SECONDS, signal }, async () => {
     const pod = await findReadyPod(host, params.claim)

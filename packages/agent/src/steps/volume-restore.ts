@@ -30,7 +30,8 @@ const fill = async (host: HostWriter, context: Context, into: AbsolutePath): Pro
 
 /** The folder gets its name only once it is complete and flushed. */
 const restore = async (host: HostWriter, context: Context): Promise<void> => {
-  const [storage, staging] = [absolutePath(context.params.storage), stagingOf(context)]
+  const storage = absolutePath(context.params.storage)
+  const staging = stagingOf(context)
   if (!(await host.files.has(storage))) await host.files.makeFolder(storage, 0o700)
   await host.files.makeFolder(staging, 0o700)
   const folder = await fill(host, context, (await host.files.realPath(staging)) ?? staging)

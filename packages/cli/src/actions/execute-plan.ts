@@ -38,10 +38,8 @@ export const printPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions 
 export type ApprovalOptions = PlanDetailOptions & { readonly yes?: boolean; readonly wait?: boolean }
 
 /** The `--yes` and `--wait` flags, shared by all commands that approve a plan. */
-export const [YES_OPTION, WAIT_OPTION] = [
-  ['-y, --yes', 'approve without asking'],
-  ['--wait', 'follow the run until it ends (the default on a terminal)'],
-] as const
+export const YES_OPTION = ['-y, --yes', 'approve without asking'] as const
+export const WAIT_OPTION = ['--wait', 'follow the run until it ends (the default on a terminal)'] as const
 
 /** Adds the flags of `ApprovalOptions`, and `--verbose`. */
 export const addApprovalOptions = (command: Command): Command =>

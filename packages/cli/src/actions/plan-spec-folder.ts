@@ -56,7 +56,8 @@ const inBatches = (specs: readonly RolloutSpec[]): readonly RolloutSpec[][] => {
   const batches: RolloutSpec[][] = []
   let bytes = 0
   for (const spec of specs) {
-    const [size, last] = [Buffer.byteLength(JSON.stringify({ specs: [spec] })), batches.at(-1)]
+    const size = Buffer.byteLength(JSON.stringify({ specs: [spec] }))
+    const last = batches.at(-1)
     const fits =
       last !== undefined && last.length < SPEC_BATCH.maxSpecs && bytes + size <= SPEC_BATCH.maxBytes
     if (fits) last.push(spec)
@@ -79,7 +80,8 @@ export const createProgress = (io: Io, total: number): ((done: number) => void) 
 /** Checks and plans all specs of a folder, as a rollout that waits for approval. */
 export const planSpecFolder = async (io: Io, options: FolderOptions): Promise<RolloutPlan> => {
   const specs = await readValidSpecs(io, options.file)
-  const [client, showProgress] = [io.client(), createProgress(io, specs.length)]
+  const client = io.client()
+  const showProgress = createProgress(io, specs.length)
   const source = `${basename(resolve(options.file)).slice(0, 100)}/`
   const body = {
     source,

@@ -47,7 +47,8 @@ const errorAt = ({ name: _name, ...place }: Claim, reason: string): FieldError =
 
 /** Returns a function that checks each spec against those that it has already seen. */
 const createConflictCheck = (): ((file: string, text: string) => readonly FieldError[]) => {
-  const [clusters, owners] = [new Map<string, string>(), new Map<string, string>()]
+  const clusters = new Map<string, string>()
+  const owners = new Map<string, string>()
   return (file, text) => {
     const { cluster, hosts } = claimsIn(text)
     const placeOf = ({ line }: Claim): string => `${file}:${String(line)}`

@@ -8,7 +8,9 @@ import { writeTar } from './pack-images.ts'
 it("packs a folder into a tar whose bytes don't depend on the files' times", async () => {
   const work = mkdtempSync(join(tmpdir(), 'drover-write-tar-'))
   onTestFinished(() => rmSync(work, { recursive: true }))
-  const [folder, first, second] = [join(work, 'layout'), join(work, '1.tar'), join(work, '2.tar')]
+  const folder = join(work, 'layout')
+  const first = join(work, '1.tar')
+  const second = join(work, '2.tar')
   mkdirSync(join(folder, 'blobs'), { recursive: true })
   writeFileSync(join(folder, 'index.json'), '{}')
   writeFileSync(join(folder, 'blobs/a'), 'x'.repeat(100_001))

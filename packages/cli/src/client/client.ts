@@ -75,7 +75,8 @@ export const createClient = (given: Profile, hooks: FailoverHooks): Client => {
     const response = await withRateLimitRetry(hooks, () =>
       exchange(buildRequest(name, [input]), readResponse),
     )
-    const [page, { cursor }] = [parseResponse(name, response), response]
+    const page = parseResponse(name, response)
+    const { cursor } = response
     if (cursor === undefined) return page
     const rest = await call(name, { ...input, query: { ...(input as { query?: object }).query, cursor } })
     return [page, rest].flat() as RouteResponse<K>

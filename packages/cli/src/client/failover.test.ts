@@ -37,7 +37,8 @@ const serveStandby = (...listed: readonly string[]): Promise<string> =>
   )
 
 const clientOf = (url: string, urls?: readonly string[]) => {
-  const [saved, notices]: [Profile[], string[]] = [[], []]
+  const saved: Profile[] = []
+  const notices: string[] = []
   const profile: Profile = {
     version: 1,
     url,
@@ -66,7 +67,8 @@ it('follows a standby to the active coordinator, and saves all addresses', async
 })
 
 it('repeats a read that was cut off, but not a change', async () => {
-  const [active, dying] = [await serveActive(), await serve((request) => request.socket.destroy())]
+  const active = await serveActive()
+  const dying = await serve((request) => request.socket.destroy())
   await expect(
     clientOf(dying, [dying, active.url]).client.call('token.revoke', REVOKE),
   ).rejects.toMatchObject({
@@ -77,7 +79,8 @@ it('repeats a read that was cut off, but not a change', async () => {
 })
 
 it('sends a file only to the active coordinator', async () => {
-  const [active, standby] = [await serveActive(), await serveStandby()]
+  const active = await serveActive()
+  const standby = await serveStandby()
   const ask = {
     params: { sha256: 'a'.repeat(64) },
     query: { name: 'k3s', kind: 'k3s', version: 'v1', arch: 'amd64' },

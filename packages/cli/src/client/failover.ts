@@ -58,7 +58,8 @@ const listedUrls = ({ headers }: IncomingMessage, header = COORDINATORS_HEADER):
 
 /** Remembers the coordinators that the active one lists, after the URL at which it has answered. */
 const rememberUrls = (session: Session, url: string, response: IncomingMessage): void => {
-  const [{ urls: before, ...rest }, listed] = [session.profile, listedUrls(response)]
+  const { urls: before, ...rest } = session.profile
+  const listed = listedUrls(response)
   const urls = listed.length === 0 ? undefined : [...new Set([url, ...listed])].slice(0, MAX_URLS)
   if (isDeepStrictEqual(urls, before)) return
   session.profile = urls === undefined ? { ...rest, url } : { ...rest, urls }

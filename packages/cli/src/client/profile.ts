@@ -102,7 +102,8 @@ const holds = ({ path }: Context, { key }: Profile): boolean =>
 
 /** Chooses the context for a coordinator that isn't the selected one: its existing context, or a new one. */
 const otherContextName = (profile: Profile): string => {
-  const [all, requested] = [listContexts(), requestedName()]
+  const all = listContexts()
+  const requested = requestedName()
   const names = all.map(({ name }) => name)
   if (requested !== null && !names.includes(requested)) return requested
   return all.find((one) => holds(one, profile))?.name ?? unusedName(nameForUrl(profile.url), names)

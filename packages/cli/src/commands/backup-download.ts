@@ -26,7 +26,8 @@ export const backupDownload: CliCommand = (command, io) => {
       const { id, bytes, sha256, recipients, text } = await withFetchedBackup(io, cluster, () =>
         io.client().call('archive.manifest', { params }),
       )
-      const [archive, manifest] = [join(to, id + ARCHIVE_SUFFIX), join(to, id + MANIFEST_SUFFIX)]
+      const archive = join(to, id + ARCHIVE_SUFFIX)
+      const manifest = join(to, id + MANIFEST_SUFFIX)
       await mkdir(to, { recursive: true }).catch(cannotWrite(to))
       for (const file of [archive, manifest]) await refuseExistingFile(file)
       await saveDownload(() => io.client().open('archive.download', { params }), archive, {

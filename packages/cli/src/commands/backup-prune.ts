@@ -87,10 +87,8 @@ const pruneNow = (io: Io, cluster: string | undefined, body: { readonly target?:
 }
 
 const run = async (io: Io, cluster: string | undefined, options: Options): Promise<void> => {
-  const [preview, where] = [
-    previewOf(options),
-    options.target === undefined ? {} : { target: options.target },
-  ]
+  const preview = previewOf(options)
+  const where = options.target === undefined ? {} : { target: options.target }
   const isDryRun = options.dryRun === true || Object.keys(preview).length > 0
   const query = { ...preview, ...where, ...(cluster === undefined ? {} : { cluster }) }
   const entries = await (isDryRun

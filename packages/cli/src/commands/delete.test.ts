@@ -67,7 +67,8 @@ describe('remove artifact', () => {
     size: 1,
     addedAt: 1,
   })
-  const [one, other] = [artifact('aaaaaaaa1'), artifact('aaaaaaaa2')]
+  const one = artifact('aaaaaaaa1')
+  const other = artifact('aaaaaaaa2')
 
   it('`drover remove artifact` finds the file by name or hash and lists the clusters that use it', async () => {
     const answers = {

@@ -102,7 +102,8 @@ describe('conditions in other commands', () => {
   })
 
   it("`drover describe` shows a host's own conditions, and all for a cluster", async () => {
-    const [host, cluster] = [await outputOf('describe host node-1'), await outputOf('describe cluster home')]
+    const host = await outputOf('describe host node-1')
+    const cluster = await outputOf('describe cluster home')
     for (const text of [host, cluster])
       expect(text).toContain(
         '\nConditions\n  k3s is stopped on node-1. To fix it, run `drover apply home`.\n',

@@ -55,7 +55,9 @@ const pollDefrag = async (io: Io, name: string): Promise<EtcdDefrag> => {
 
 /** Prints the progress and each member's sizes until the defragmentation ends. */
 const follow = async (io: Io, name: string, started: EtcdDefrag): Promise<EtcdDefrag> => {
-  let [printed, shown, shownAt] = [0, '', io.now()]
+  let printed = 0
+  let shown = ''
+  let shownAt = io.now()
   for (let defrag = started; ; defrag = await pollDefrag(io, name)) {
     const finished = defrag.members.filter(({ state }) => state !== 'pending')
     for (const member of finished.slice(printed)) io.out(sanitizeText(`${describeMemberResult(member)}\n`))

@@ -15,11 +15,10 @@ const snapshot = (name: string, minutes: number) => ({
   version: 'v1.36.2+k3s1',
   token: 'aaaaaaaaaaaa',
 })
-const [NEW, OLD] = [snapshot('new', 5), snapshot('old', 60)]
-const [HERE, S3] = [
-  { kind: 'coordinator', name: 'coordinator' },
-  { kind: 's3', name: 'offsite' },
-]
+const NEW = snapshot('new', 5)
+const OLD = snapshot('old', 60)
+const HERE = { kind: 'coordinator', name: 'coordinator' }
+const S3 = { kind: 's3', name: 'offsite' }
 const LOSS = { loses: 'nothing', restoresTo: null, byHand: false, lacksKey: false }
 const status = (cluster: string | null, backups: readonly object[]) => ({
   cluster,

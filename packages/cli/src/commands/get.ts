@@ -80,7 +80,8 @@ const splitArguments = (
 
 /** Builds the query from the command line. Throws if the list doesn't support it. */
 const queryOf = (command: Command): Omit<ListQuery, 'output'> => {
-  const [[kind], options] = [command.processedArgs as [Kind], command.opts<Options>()]
+  const [kind] = command.processedArgs as [Kind]
+  const options = command.opts<Options>()
   const list: ListDefinition = LISTS[kind]
   rejectUnsupportedFlags(kind, options)
   const query = { ...options, ...splitArguments(kind, command.args, options.cluster) }

@@ -37,7 +37,8 @@ describe('install-line', () => {
   })
 
   it("`drover join-command` says when its creator's API token ends it sooner, and supports -o json", async () => {
-    const [now, day] = [FAKE_CLOCK_START, 86_400_000]
+    const now = FAKE_CLOCK_START
+    const day = 86_400_000
     const times = { createdAt: now, expiresAt: now + 90 * day, usableUntil: now + 30 * day, revokedAt: null }
     const token = {
       id: 'aaaaaaaaaa',

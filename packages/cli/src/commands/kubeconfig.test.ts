@@ -141,7 +141,8 @@ it('`drover kubeconfig --list` and `--revoke` print a table, or JSON', async () 
     'GET /api/v1/clusters/home/kubeconfigs': [ANNA],
     'DELETE /api/v1/clusters/home/kubeconfigs/anna': [{ ...ANNA, state: 'revoked' }],
   }
-  const [list, revoke] = [createFakeIo({ answers }), createFakeIo({ answers })]
+  const list = createFakeIo({ answers })
+  const revoke = createFakeIo({ answers })
   await runCli(['kubeconfig', 'home', '--list', '-o', 'json'], list)
   await runCli(['kubeconfig', 'home', '--revoke', 'anna'], revoke)
   expect(JSON.parse(list.said.out)).toEqual([ANNA])

@@ -217,7 +217,8 @@ const store = async (
   kubeconfig: { name: string; text: string },
   options: Options,
 ): Promise<Stored | null> => {
-  const [{ name, text }, { merge, to }] = [kubeconfig, options]
+  const { name, text } = kubeconfig
+  const { merge, to } = options
   if (await wantsFailover(io, name, options)) return storeWithFailover(io, kubeconfig, options)
   if (merge === true) return mergeKubeconfig(text, to === undefined ? {} : { path: to })
   return to === undefined ? null : saveKubeconfig(text, to)

@@ -58,10 +58,8 @@ it.each([
 ])('`drover %s list` prints what `drover get %s` does', async (noun, kind) => {
   const answers = new Proxy({}, { get: () => [] })
   for (const format of [[], ['-o', 'json']]) {
-    const [list, get] = [
-      await runCliCommand([noun, 'list', ...format], { answers }),
-      await runCliCommand(['get', kind, ...format], { answers }),
-    ]
+    const list = await runCliCommand([noun, 'list', ...format], { answers })
+    const get = await runCliCommand(['get', kind, ...format], { answers })
     expect([list.code, list.sent, list.said]).toEqual([0, get.sent, get.said])
   }
 })

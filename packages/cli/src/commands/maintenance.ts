@@ -21,7 +21,8 @@ const addSharedOptions = (command: Command): Command =>
 
 const requireOneCluster = async (io: Io, verb: string, names: readonly string[]): Promise<ClusterTarget> => {
   const { clusters, free } = await resolveTargets(io, verb, names)
-  const [[cluster, other], [host]] = [clusters, free]
+  const [cluster, other] = clusters
+  const [host] = free
   if (host !== undefined || cluster === undefined)
     throw new CliError(1, `${String(host?.name)} is in no cluster, so it has no Node to ${verb}`, {
       remedy: 'To see which cluster each host is in: drover get hosts',
@@ -121,7 +122,8 @@ const runReboot = async (io: Io, names: readonly string[], flags: RebootFlags): 
   const options: RebootOptions = { ifNeeded, drain: drains, inWindow, timeoutMinutes }
   const isRollout = flags.all === true || targets.clusters.length + targets.free.length > 1
   assertFlagsApply(targets, isRollout, flags)
-  const [[cluster], [host]] = [targets.clusters, targets.free]
+  const [cluster] = targets.clusters
+  const [host] = targets.free
   if (isRollout) return rebootMany(io, targets, { ...flags, options })
   if (cluster === undefined) return rebootFreeHost(io, host?.name ?? '', flags)
   const body = { ...hostsField(cluster), ...options, dryRun }

@@ -2,7 +2,8 @@ import type { CoordinatorRecovery } from '@drover/protocol'
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
 
-const [READ, CONFIRM] = ['GET /api/v1/recovery', 'POST /api/v1/recovery/confirmation']
+const READ = 'GET /api/v1/recovery'
+const CONFIRM = 'POST /api/v1/recovery/confirmation'
 const UNCONFIRMED: CoordinatorRecovery = {
   held: true,
   since: 0,

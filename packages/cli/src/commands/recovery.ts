@@ -44,7 +44,8 @@ const connect = async (io: Io, args: readonly string[]): Promise<void> => {
 const HOSTS_TIMEOUT_MS = 30_000
 
 const awaitHosts = async (io: Io): Promise<void> => {
-  const [client, began] = [io.client(), io.now()]
+  const client = io.client()
+  const began = io.now()
   for (let shown = 0; io.now() - began < HOSTS_TIMEOUT_MS; await io.sleep(1000)) {
     const { unreported } = await client.call('recovery.read')
     if (unreported.length === 0) return

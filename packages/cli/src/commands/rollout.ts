@@ -58,7 +58,8 @@ const addPlanCommands = (group: Command, io: Io): void => {
     .argument('[cluster]', 'name of the cluster', nameArgument)
     .option(...STEPS_OPTION)
     .action(async (id: string, cluster: string | undefined, { steps }: PlanDetailOptions) => {
-      const [client, params] = [io.client(), { id }]
+      const client = io.client()
+      const params = { id }
       if (cluster === undefined) {
         const summary = await client.call('rollout.plan', { params })
         return showRolloutPlan(io, summary, summary)

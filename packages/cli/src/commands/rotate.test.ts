@@ -24,7 +24,8 @@ const LOGIN = {
   token: 'drvp1_new',
   access: FAKE_ADMIN_TOKEN,
 }
-const [ROTATE, REVOKE] = ['POST /api/v1/access/own/rotation', 'DELETE /api/v1/access/own']
+const ROTATE = 'POST /api/v1/access/own/rotation'
+const REVOKE = 'DELETE /api/v1/access/own'
 const written = (): unknown => JSON.parse(readFileSync(join(fixture.folder, 'profile.json'), 'utf8'))
 
 it('`drover rotate token` saves the new token before revoking the old one', async () => {

@@ -78,7 +78,8 @@ const buildStatusText = async (io: Io, name: string | undefined): Promise<string
 
 /** Fetches the clusters and adds the health summary to each. */
 const fetchClustersWithSummary = async (io: Io, name: string | undefined): Promise<readonly object[]> => {
-  const [clusters, overview] = [await fetchClusters(io, name), await fetchOverview(io, name)]
+  const clusters = await fetchClusters(io, name)
+  const overview = await fetchOverview(io, name)
   return clusters.map((cluster) => ({
     ...cluster,
     ...(overview && { answer: healthSummaryOf(overview, cluster.name) }),
@@ -107,7 +108,8 @@ const printStatus = async (io: Io, name: string | undefined): Promise<void> => {
     printResult(io, await fetchClustersWithSummary(io, name))
     return warnIfTokenExpiresSoon(io)
   }
-  const [clusters, coordinators] = [await buildStatusText(io, name), await buildCoordinatorsLine(io, name)]
+  const clusters = await buildStatusText(io, name)
+  const coordinators = await buildCoordinatorsLine(io, name)
   const findings = name === undefined ? await fetchCoordinatorFindings(io) : []
   io.out(`${clusters}${coordinators}${renderCoordinatorFindings(findings, io.columns)}`)
   await warnIfTokenExpiresSoon(

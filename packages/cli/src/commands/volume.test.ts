@@ -56,7 +56,8 @@ it.each([
 })
 
 it('after a replacement with --yes, the lost volumes are named with their command, and not restored', async () => {
-  const [fetching, lost] = [listOf({ backups: [] }, true), listOf({ state: 'lost' })]
+  const fetching = listOf({ backups: [] }, true)
+  const lost = listOf({ state: 'lost' })
   const io = createFakeIo({
     isTerminal: true,
     typed: 'y',

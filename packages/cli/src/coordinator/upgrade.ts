@@ -28,7 +28,8 @@ const findPlace = async (
   profile: Profile,
   name: string | undefined,
 ): Promise<CoordinatorPlace> => {
-  const [known, { ip }] = [knownHostsOf(profile), addressOf(profile.url)]
+  const known = knownHostsOf(profile)
+  const { ip } = addressOf(profile.url)
   const likely = known.filter(({ hostname, addresses }) => [hostname, ...addresses].includes(ip))
   const guesses = (likely.length > 0 ? likely : known).map(({ ssh }) => ssh)
   const hosts = await reachSurvivors(session, name === undefined ? guesses : [parseDestination(name)])

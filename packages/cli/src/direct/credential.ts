@@ -68,7 +68,8 @@ const explainFailure = async (
     cert: user.cert,
     key: user.key,
   })
-  const [cluster, port] = [basename(folder), String(access.port)]
+  const cluster = basename(folder)
+  const port = String(access.port)
   const answering = servers.filter(({ check }) => check.is !== 'unreachable')
   const move = `To move to a free port: ${user.renew}\nUntil then, use one of the contexts for a single server: kubectl config get-contexts`
   // The forwarder has the permission of the app that started it, which may not be this one.
@@ -96,7 +97,8 @@ const explainFailure = async (
 
 /** Answers kubectl's plugin when no lease does: starts the forwarder, or explains why kubectl can't work. */
 export const printCredential = async (io: Io, folder: string, name: string): Promise<void> => {
-  const [cluster, access] = [basename(folder), readAccess(folder)]
+  const cluster = basename(folder)
+  const access = readAccess(folder)
   const user = access?.users[name]
   if (access === null || user === undefined)
     throw new CliError(1, `the certificate of ${name} is missing from ${folder}`, {

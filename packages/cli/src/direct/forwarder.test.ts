@@ -71,7 +71,8 @@ it('if no server is ready, kubectl gets the answer of one that runs', async () =
 })
 
 it("a server with another cluster's certificate is never used, and two forwarders keep their clusters apart", async () => {
-  const [home, other] = [await start(), await start('other')]
+  const home = await start()
+  const other = await start('other')
   saveMembers(home.folder, [{ name: 'one', isServer: true, urls: [other.servers[0].url] }])
   await expect(home.whoAnswers()).rejects.toMatchObject({ code: 'ECONNRESET' })
   expect((await credential(home.folder)).err).toMatch(
@@ -167,7 +168,8 @@ it('on a Mac, a forwarder that reaches no server while the plugin does is explai
 })
 
 it('an expired, a rejected and a missing certificate each name the command that gets a new one', async () => {
-  const [expired, { folder, servers }] = [await startKnownCluster('old', 1_000), await start()]
+  const expired = await startKnownCluster('old', 1_000)
+  const { folder, servers } = await start()
   for (const { state } of servers) state.status = 401
   expect([
     await credential(expired.folder, 'old'),

@@ -52,7 +52,8 @@ const refreshServers = async (folder: string, link: ServerLink): Promise<void> =
 const createLinkList = (folder: string): (() => readonly ServerLink[]) => {
   let links = new Map<string, ServerLink>()
   return () => {
-    const [trust, before] = [trustOf(readAccess(folder)), links]
+    const trust = trustOf(readAccess(folder))
+    const before = links
     const servers = trust === null ? [] : readKnownServers(folder)
     links = new Map(
       servers.map((server) => {

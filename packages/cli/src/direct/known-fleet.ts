@@ -133,7 +133,8 @@ const followMovedHosts = (
 ): void => {
   const known = readKnownHosts(fleet)
   const moved = known.flatMap((host) => {
-    const [from, to] = [nodeAddressOf(before, host.name), nodeAddressOf(now, host.name)]
+    const from = nodeAddressOf(before, host.name)
+    const to = nodeAddressOf(now, host.name)
     if (from === undefined || to === undefined || from === to) return []
     const ssh = withNewAddress(host.ssh, { from, to })
     const addresses = host.addresses.map((ip) => (ip === from ? to : ip))

@@ -162,14 +162,16 @@ export const createServerLink = (
   let lastMs = 0
   const close = (): void => {
     opened?.close()
-    ;[opened, route] = [null, null]
+    opened = null
+    route = null
   }
   const get = async (path: string): Promise<Response & Route> => {
     const current = (opened ??= openRoute(server, trust, timeoutMs))
     const found = await current.found
     const began = performance.now()
     const response = await current.get(found, path)
-    ;[route, lastMs] = [found, performance.now() - began]
+    route = found
+    lastMs = performance.now() - began
     return { ...response, ...found }
   }
   const check = (): Promise<ServerCheck> =>

@@ -29,7 +29,8 @@ const chooseServer = async (
   links: readonly ServerLink[],
   last: ServerLink | null,
 ): Promise<ServerLink | null> => {
-  const [first, others] = [links.filter((link) => link === last), links.filter((link) => link !== last)]
+  const first = links.filter((link) => link === last)
+  const others = links.filter((link) => link !== last)
   try {
     return await hedge(firstUsable(first), () => firstUsable(others), last?.patienceMs() ?? 0)
   } catch {

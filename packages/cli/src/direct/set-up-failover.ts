@@ -117,7 +117,8 @@ export const mergeWithFailover = async ({
   path,
 }: Request): Promise<FailoverKubeconfig> => {
   const fleet = fleetFolderOf(profile)
-  const [folder, entries] = [clusterFolderOf(fleet, cluster.name), entriesOf(text)]
+  const folder = clusterFolderOf(fleet, cluster.name)
+  const entries = entriesOf(text)
   const { clusters, users } = entries
   const trust = {
     ca: decode(clusters.settings['certificate-authority-data']),
@@ -129,7 +130,8 @@ export const mergeWithFailover = async ({
   const servers = await checkServers(readKnownServers(folder), trust)
   if (servers.every(({ check }) => check.is === 'unreachable')) return { servers, merged: null }
   const { port, plugin } = await saveUser(folder, fileNameOf(users.name), { ...trust, renew })
-  const [server, target] = [urlOf('127.0.0.1', port), path === undefined ? {} : { path }]
+  const server = urlOf('127.0.0.1', port)
+  const target = path === undefined ? {} : { path }
   const exec = {
     apiVersion: EXEC_API_VERSION,
     command: plugin,

@@ -28,7 +28,8 @@ const createLogDeduplicator = (...before: readonly LogEntries[]): LogDeduplicato
   return (response) => {
     const left = new Map([...seen].map(([host, counts]) => [host, new Map(counts)]))
     const isNew = (entry: Entry): boolean => {
-      const [counts, key] = [left.get(entry.host), JSON.stringify(entry)]
+      const counts = left.get(entry.host)
+      const key = JSON.stringify(entry)
       const count = counts?.get(key) ?? 0
       counts?.set(key, count - 1)
       return count <= 0

@@ -37,7 +37,8 @@ const newsOf = ({ state, message, wave, isCanary }: RolloutItemResponse): News |
 /** Returns a function that gives one line for each thing that has happened since its last call. */
 const createNewsLines = (): ((rollout: RolloutResponse, now: number) => readonly string[]) => {
   const known = new Map<string, string>()
-  let [waitEndsAt, printedAt]: [number | null, number] = [null, 0]
+  let waitEndsAt: number | null = null
+  let printedAt: number = 0
   return (rollout, now) => {
     const fresh = rollout.items.flatMap((item) => {
       const news = newsOf(item)

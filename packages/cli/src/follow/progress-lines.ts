@@ -48,7 +48,8 @@ const waitIdentity = ({ on, reason }: WaitResponse): string =>
 
 const currentWorkOf = ({ orders, waits }: RunResponse): string => {
   const open = orders.filter(({ endedAt }) => endedAt === null)
-  const [order, wait] = [open[0], waits[0]]
+  const order = open[0]
+  const wait = waits[0]
   if (order !== undefined) {
     const hosts = open.filter(({ kind }) => kind === order.kind).map(({ host }) => host)
     return `; ${formatNameList(hosts)}: ${formatMessage(order.does)}${order.detail === '' ? '' : `: ${order.detail}`}`

@@ -1,6 +1,8 @@
 import { CliError } from '../cli-error.ts'
 
-const [CTRL_C, CTRL_D, CTRL_U] = ['\u0003', '\u0004', '\u0015']
+const CTRL_C = '\u0003'
+const CTRL_D = '\u0004'
+const CTRL_U = '\u0015'
 const BACKSPACES = ['\u007F', '\b']
 /** A paste arrives in pieces, so the prompt ends only once nothing has followed a line break for this long. */
 const PASTE_GAP_MS = 100

@@ -67,7 +67,8 @@ it("a chart's values and CA are read from files, and give the same spec once the
   writeFileSync(join(folder, 'values.yaml'), 'a: off\n')
   writeFileSync(join(folder, 'ca.pem'), pem)
   const text = `cluster: a\nk3s: { version: v1.36.2+k3s1 }\nservers: { names: [a] }\naddons:\n  - name: metallb\n    values: values.yaml\n    ca: ca.pem\n`
-  const [files, document] = [readManifestFiles(text, folder), parseDocument(text)]
+  const files = readManifestFiles(text, folder)
+  const document = parseDocument(text)
   inlineFiles(document, files)
   const addons = [{ name: 'metallb', values: { a: false }, ca: pem }]
   expect(parseSpec(text, null, files).spec?.addons).toEqual(addons)

@@ -11,7 +11,8 @@ const readStart = (path: string): Buffer => {
   const file = openSync(path, 'r')
   try {
     const buffer = Buffer.alloc(MAX_READ_BYTES)
-    let [size, count] = [0, -1]
+    let size = 0
+    let count = -1
     while (count !== 0 && size < buffer.length) {
       count = readSync(file, buffer, size, buffer.length - size, null)
       size += count

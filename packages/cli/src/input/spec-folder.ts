@@ -48,7 +48,9 @@ const tooLargeError = (folder: string): CliError =>
 /** Links to folders aren't followed, because they can form a loop. */
 const listFiles = (top: string): { readonly files: readonly string[]; readonly links: readonly string[] } => {
   if (realPathOf(top) === parse(resolve(top)).root) throw tooLargeError(top)
-  const [folders, files, links]: [string[], string[], string[]] = [[top], [], []]
+  const folders: string[] = [top]
+  const files: string[] = []
+  const links: string[] = []
   let count = 0
   for (const folder of folders) {
     const entries = readFolder(folder).filter(({ name }) => !name.startsWith('.') && name !== 'node_modules')

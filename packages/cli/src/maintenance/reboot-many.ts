@@ -27,7 +27,8 @@ const losesApi = ({ servers, hosts }: ClusterTarget): boolean =>
 
 const summaryLines = ({ clusters, free }: Targets): readonly string[] => {
   const members = clusters.flatMap(({ hosts }) => hosts)
-  const [small, offline] = [clusters.filter(losesApi), [...members, ...free].filter(({ online }) => !online)]
+  const small = clusters.filter(losesApi)
+  const offline = [...members, ...free].filter(({ online }) => !online)
   const line = (text: string, all: readonly { readonly name: string }[]): readonly string[] =>
     all.length === 0 ? [] : [`${text}: ${formatNameList(namesOf(all))}`]
   return [

@@ -3,7 +3,8 @@ import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
 
-const [host, cluster] = [SAMPLE_HOST.name, SAMPLE_CLUSTER.name]
+const host = SAMPLE_HOST.name
+const cluster = SAMPLE_CLUSTER.name
 const answers = {
   'GET /api/v1/hosts': [SAMPLE_HOST],
   'GET /api/v1/clusters': [SAMPLE_CLUSTER],

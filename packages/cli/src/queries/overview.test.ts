@@ -19,7 +19,8 @@ const answers = {
 const HEALTHY_SUMMARY = 'home is healthy: 3/3 nodes Ready, 3 servers (tolerates 1 failure).'
 
 it('status prints the health summary first and includes it in JSON', async () => {
-  const [text, json] = [createFakeIo({ answers }), createFakeIo({ answers })]
+  const text = createFakeIo({ answers })
+  const json = createFakeIo({ answers })
   await runCli(['status', 'home'], text)
   await runCli(['status', 'home', '-o', 'json'], json)
   expect(text.said.out.split('\n')[0]).toBe(HEALTHY_SUMMARY)
@@ -29,7 +30,8 @@ it('status prints the health summary first and includes it in JSON', async () =>
 })
 
 it('status --watch refetches cluster details only after the event stream reports a change', async () => {
-  const [io, stream] = [createFakeIo({ answers }), new PassThrough()]
+  const io = createFakeIo({ answers })
+  const stream = new PassThrough()
   const client = { ...io.client(), open: async () => stream as unknown as IncomingMessage }
   let seconds = 0
   const sleep = async (): Promise<void> => {

@@ -63,7 +63,8 @@ const readPlans = async (client: Client, cluster: string): Promise<readonly obje
   )
 
 const clusterSources = (client: Client, { spec, ...cluster }: ClusterResponse): readonly Source[] => {
-  const [{ name }, folder] = [cluster, `clusters/${cluster.name}`]
+  const { name } = cluster
+  const folder = `clusters/${cluster.name}`
   return [
     [`${folder}/cluster.json`, async () => cluster],
     [`${folder}/spec.json`, async () => spec && maskSpec(spec)],
@@ -113,7 +114,8 @@ const generalSources = (client: Client, { clusters, isAll }: BundleScope): reado
 }
 
 const readSources = async (sources: readonly Source[]): Promise<CollectedFiles> => {
-  const [files, missing] = [new Map<string, unknown>(), [] as string[]]
+  const files = new Map<string, unknown>()
+  const missing: string[] = []
   await mapLimited(sources, PARALLEL_REQUESTS, async ([path, read]) => {
     try {
       files.set(path, await read())

@@ -51,7 +51,8 @@ const readValidSpec = async (
 /** Returns an option that asks for something else than an existing spec has. Ignoring it would mislead. */
 const contradictedOption = (text: string, { k3sVersion, servers }: UpOptions, files: readonly K3sFile[]) => {
   const doc = parseDocument(text, { schema: 'failsafe' })
-  const [version, names] = [doc.getIn(['k3s', 'version']), doc.getIn(['servers', 'names'])]
+  const version = doc.getIn(['k3s', 'version'])
+  const names = doc.getIn(['servers', 'names'])
   const count = isSeq(names) ? names.items.length : Number(doc.getIn(['servers', 'count']) ?? 1)
   const image = files.find(({ kind, sha256 }) => kind === 'images' && !text.includes(sha256))
   if (k3sVersion !== undefined && String(version).replace(/^v/, '') !== k3sVersion.replace(/^v/, ''))

@@ -27,7 +27,8 @@ const hasAddress = ({ inventory }: HostResponse, address: string): boolean =>
 
 /** Only an address that is typed alone stands for the saved login. With a user or port, it keeps those. */
 const loginAt = (typed: Destination, { ssh }: KnownHost): Destination => {
-  const [from, to] = [hostOf(ssh), hostOf(typed)]
+  const from = hostOf(ssh)
+  const to = hostOf(typed)
   const saved = isIPv4(from) && from !== to ? withNewAddress(ssh, { from, to }) : ssh
   if (typed.text === to) return saved
   const alias = saved.args.find((option) => option.startsWith('HostKeyAlias='))

@@ -44,7 +44,8 @@ export const withK3sFiles = (text: string, files: readonly K3sFile[], isApproved
   // The failsafe schema leaves each value as it is written: 1.30 would become 1.3.
   const doc = parseDocument(text, { schema: 'failsafe' })
   if (binary === undefined || doc.errors.length > 0 || !isMap(doc.get('k3s'))) return text
-  const [version, origin = 'release'] = [doc.getIn(['k3s', 'version']), doc.getIn(['k3s', 'origin'])]
+  const version = doc.getIn(['k3s', 'version'])
+  const origin = doc.getIn(['k3s', 'origin']) ?? 'release'
   const isFixed = isApproved || K3sVersionSchema.safeParse(version).success
   if (origin !== 'release' || (isFixed && version !== binary.version)) return text
   doc.setIn(['k3s', 'version'], binary.version)

@@ -77,7 +77,8 @@ const channelsOf = ({
 
 /** Returns a line about the test. An existing channel of that name is replaced, because its URL can't be read. */
 const addChannel = async (io: Io, body: NotificationChannelBody): Promise<string> => {
-  const [client, params] = [io.client(), { name: body.name }]
+  const client = io.client()
+  const params = { name: body.name }
   if ((await client.call('receiver.list')).some(({ name }) => name === body.name))
     await client.call('receiver.remove', { params })
   await client.call('receiver.add', { body })

@@ -8,7 +8,8 @@ const arrival = { id: 'x', waitedMs: 0 }
 it("a heartbeat confirms the facts and Nodes of its own session's last report, and only with their age", async () => {
   await fixture.startRun()
   await fixture.until('done')
-  const [{ context, clock, handlers, hub }, [server]] = [fixture.coordinator, fixture.site.hosts]
+  const { context, clock, handlers, hub } = fixture.coordinator
+  const [server] = fixture.site.hosts
   const factsAfter = async (fields: object) => {
     clock.advance(30_000)
     const body = { uptimeS: 1, wallTime: clock.now(), openOrders: 0, ...fields }

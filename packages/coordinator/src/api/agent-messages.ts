@@ -51,7 +51,8 @@ export const createMessageHandlers = (
   return {
     heartbeat: async (session, body, arrival) => {
       handleHeartbeat(context, session, { body, arrival })
-      const [value, ageMs] = [confirmable.get(session.hello), body.factsAgeMs]
+      const value = confirmable.get(session.hello)
+      const ageMs = body.factsAgeMs
       if (value !== undefined && ageMs !== undefined) await takeFacts(session, { value, ageMs, arrival })
     },
     nodes: async (session, body) => handleNodes(context, nodeLists, { session, body }),
@@ -175,7 +176,8 @@ const reuseIfUnchanged = ({ facts }: HostRow, reported: StoredFacts['value']): S
  * a thousand Nodes every second.
  */
 const isSame = (a: StoredFacts['value'], b: StoredFacts['value']): boolean => {
-  const [nodes, others] = [a.cluster?.nodes ?? null, b.cluster?.nodes ?? null]
+  const nodes = a.cluster?.nodes ?? null
+  const others = b.cluster?.nodes ?? null
   return (
     isSameFacts(a.facts, b.facts) &&
     a.cluster?.ready === b.cluster?.ready &&

@@ -37,7 +37,9 @@ type Deps = ChangeDeps &
     'keys' | 'dataDir' | 'pendingQueries' | 'backups' | 'uploads' | 'freeBytes' | 'log' | 'wallTime' | 'hub'
   >
 
-const [SECOND_MS, MINUTE_MS, HOUR_MS] = [1_000, 60_000, 3_600_000]
+const SECOND_MS = 1_000
+const MINUTE_MS = 60_000
+const HOUR_MS = 3_600_000
 
 export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup): readonly Task[] => [
   ...AUTO_APPROVING_TASKS,

@@ -22,7 +22,8 @@ const pruneLocations = async (
   context: Deps,
   scope: RetentionScope,
 ): Promise<ReadonlyMap<string | null, string>> => {
-  const [errors, stop] = [new Map<string | null, string>(), new AbortController()]
+  const errors = new Map<string | null, string>()
+  const stop = new AbortController()
   const record = (target: string | null) => (error: Error) => {
     if (!stop.signal.aborted) errors.set(target, error.message)
   }
@@ -52,7 +53,8 @@ export const pruneNow = async (context: Deps, scope: RetentionScope): Promise<Re
   if ([...after.values()].some(({ action }) => action === 'remove'))
     wakeTask(context.state, PRUNE_TARGETS_TASK)
   return before.flatMap((entry): RetentionEntry[] => {
-    const [left, error] = [after.get(keyOf(entry)), errors.get(entry.target)]
+    const left = after.get(keyOf(entry))
+    const error = errors.get(entry.target)
     if (left === undefined) return entry.action === 'keep' ? [] : [{ ...entry, action: 'removed' }]
     return [left.action === 'remove' && error !== undefined ? { ...left, error } : left]
   })

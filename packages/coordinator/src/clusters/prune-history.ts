@@ -8,7 +8,8 @@ type Deps = Pick<Context, 'db' | 'state' | 'log' | 'now'>
 const SLOW_BATCH_MS = 5
 /** Pause between batches, which leaves the database to other work. */
 const BATCH_PAUSE_MS = 50
-const [MIN_BATCH_SIZE, MAX_BATCH_SIZE] = [10, 500]
+const MIN_BATCH_SIZE = 10
+const MAX_BATCH_SIZE = 500
 
 type PruneContext = Pick<Context, 'db' | 'now'>
 /** `pause` overrides the default pause between batches, in milliseconds. */

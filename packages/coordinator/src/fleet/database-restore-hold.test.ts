@@ -45,7 +45,8 @@ const cancelledDeletion = async () => {
   expect(
     [...fixture.coordinator.context.state.orders.values()].filter(({ endedAt }) => endedAt === null),
   ).not.toEqual([])
-  const [id, file] = [String(run.json['id']), await copyDatabaseManually(fixture)]
+  const id = String(run.json['id'])
+  const file = await copyDatabaseManually(fixture)
   await api(`POST /api/v1/runs/${id}/cancel`)
   return { id, file, before: fixture.ledger() }
 }
@@ -68,7 +69,8 @@ describe('a run that was open in the restored database backup', () => {
 
   it('an open run is paused when a Drover backup file is copied over the database by hand', async () => {
     const { file } = await cancelledDeletion()
-    const [source, marked] = [await openSqlite(file, { now: 0 }), join(fixture.coordinator.root, 'hourly.db')]
+    const source = await openSqlite(file, { now: 0 })
+    const marked = join(fixture.coordinator.root, 'hourly.db')
     await source.backup(marked)
     await source.close()
     await replaceDatabaseManually(fixture, marked)
@@ -169,7 +171,8 @@ describe('the hold after a database restore', () => {
 
   it('a host that a restored database lists as lost is wiped only after an admin confirms the restore', async () => {
     await create()
-    const [{ context }, [server, worker]] = [fixture.coordinator, fixture.site.hosts]
+    const { context } = fixture.coordinator
+    const [server, worker] = fixture.site.hosts
     await disconnectHost(fixture.coordinator, worker)
     delete fixture.site.nodes['node-2']
     const clusters = [...context.state.clusters.values()].map((cluster) => ({

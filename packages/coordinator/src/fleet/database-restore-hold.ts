@@ -33,7 +33,8 @@ const isExpiredChange = (order: OrderRow, now: number): boolean =>
  * deadline. No host will start it now, and it must block other changes until its host reports the result.
  */
 const stopOpenWork = ({ state, now }: HoldContext): Required<Pick<Changes, PausedChanges | 'events'>> => {
-  const [at, message] = [now(), createMessage('run.paused.restore')]
+  const at = now()
+  const message = createMessage('run.paused.restore')
   const runs = [...state.runs.values()].filter(({ endedAt }) => endedAt === null)
   const orders = [...state.orders.values()].filter(
     (order) =>

@@ -155,7 +155,8 @@ describe('when a restore hold begins while a task is running', () => {
   it("an automatic plan isn't approved if a database restore is detected while it is being created", async () => {
     await create()
     const { context } = fixture.coordinator
-    const [cluster, run] = [context.state.clusters.get('home'), context.state.runs.get('home')]
+    const cluster = context.state.clusters.get('home')
+    const run = context.state.runs.get('home')
     if (cluster === undefined) throw new Error('no cluster')
     const change = planAndAutoApprove(context, cluster, {
       task: 'renew-certificates',
@@ -195,7 +196,8 @@ describe('false alarms of a restored database', () => {
       const facts = { ...plain.keys.facts, journalHead: { count: 3, hash: null } }
       const host = { ...plain, keys: { ...plain.keys, facts } }
       await admit(fixture.coordinator, host)
-      const [{ context }, resource] = [fixture.coordinator, `host/${host.id}`]
+      const { context } = fixture.coordinator
+      const resource = `host/${host.id}`
       await commit(context, { fences: [{ resource, value: (await readFence(context.db, resource)) + 5 }] })
       await restartCoordinatorWith(fixture)
       await greet(host, { journalHead: { count: 8, hash: null } })
@@ -205,7 +207,8 @@ describe('false alarms of a restored database', () => {
 
   it("a handshake that wasn't stored because the disk was full doesn't look like a database restore", async () => {
     await restartCoordinatorWith(fixture)
-    const [{ context }, [host]] = [fixture.coordinator, fixture.site.hosts]
+    const { context } = fixture.coordinator
+    const [host] = fixture.site.hosts
     const transaction = vi.spyOn(context.db, 'transaction').mockImplementation(() => {
       throw Object.assign(new Error('database or disk is full'), { code: 'SQLITE_FULL' })
     })

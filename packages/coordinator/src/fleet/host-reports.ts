@@ -9,7 +9,8 @@ import { patchState } from './state/patch-state.ts'
 type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'withLock' | 'publishEvent'>
 
 /** The number of hosts written per commit, and the pause between commits that lets other work run. */
-const [BATCH_SIZE, BATCH_PAUSE_MS] = [25, 50]
+const BATCH_SIZE = 25
+const BATCH_PAUSE_MS = 50
 
 type ReportContext = Pick<Context, 'state'>
 

@@ -130,7 +130,8 @@ export const runTask = async (
  * function, which resolves once no task is running.
  */
 export const startTasks = (context: Context, tasks: readonly Task[]): (() => Promise<void>) => {
-  const [abort, abortIfSuperseded] = [new AbortController(), new AbortController()]
+  const abort = new AbortController()
+  const abortIfSuperseded = new AbortController()
   const running = new Map<Task, Promise<unknown>>()
   const tick = (): void => {
     const now = context.now()

@@ -37,7 +37,8 @@ const isCurrent = (state: Deps['state'], { at, view, isHealthy }: ClusterHealth,
  * ID of a plan that awaits approval.
  */
 export const clusterHealthOf = (context: Deps, row: ClusterRow, pending: string | null): ClusterHealth => {
-  const [{ state }, at] = [context, context.now()]
+  const { state } = context
+  const at = context.now()
   const view = cachedClusterView(state, row, { now: at, pending })
   const cache = cacheOf(view)
   if (cache.last !== undefined && isCurrent(state, cache.last, at)) return cache.last

@@ -26,7 +26,8 @@ export const writeBackupTarget = (
       value: all.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
     })
     if (credentials === undefined) return
-    const [name, value] = [secretNameOf(target.name), JSON.stringify(credentials)]
+    const name = secretNameOf(target.name)
+    const value = JSON.stringify(credentials)
     await writeNamedSecret(trx, { name, value, kek, now: target.updatedAt })
   })
 

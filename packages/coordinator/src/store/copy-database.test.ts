@@ -46,7 +46,9 @@ const fillEveryTable = async (db: Db): Promise<void> => {
 }
 
 it('copies every table there and back unchanged, in more than one batch', async () => {
-  const [{ db }, source, back] = [fixture.opened, await openFile('source.db'), await openFile('back.db')]
+  const { db } = fixture.opened
+  const source = await openFile('source.db')
+  const back = await openFile('back.db')
   await fillEveryTable(source)
   await source.updateTable('forecast').set({ cluster_uid: null }).execute()
   const fences = Array.from({ length: 250 }, (_, value) => ({ resource: String(999 - value), value }))
@@ -59,7 +61,8 @@ it('copies every table there and back unchanged, in more than one batch', async 
 })
 
 it('refuses a target with data unless told to replace it, and keeps event numbers that have expired', async () => {
-  const [{ db }, source] = [fixture.opened, await openFile('source.db')]
+  const { db } = fixture.opened
+  const source = await openFile('source.db')
   await source
     .insertInto('cluster_identity')
     .values({ uid: 'home.2', name: 'home', first_event: 70 })
@@ -72,7 +75,8 @@ it('refuses a target with data unless told to replace it, and keeps event number
 })
 
 it('stores nothing if a copied row reads back differently', async () => {
-  const [{ db }, target] = [fixture.opened, await openFile('target.db')]
+  const { db } = fixture.opened
+  const target = await openFile('target.db')
   await db.insertInto('fence').values({ resource: 'a', value: 1 }).execute()
   await sql`create trigger spoil after insert on fence begin update fence set value = 2; end`.execute(target)
   await expect(copyDatabase(db, target)).rejects.toThrow('the copy of table fence differs')
@@ -80,7 +84,8 @@ it('stores nothing if a copied row reads back differently', async () => {
 })
 
 it("keeps querying the source while it reads a large table back, so that the source's snapshot doesn't time out", async () => {
-  const [{ db }, target] = [fixture.opened, await openFile('target.db')]
+  const { db } = fixture.opened
+  const target = await openFile('target.db')
   const fences = Array.from({ length: 1_000 }, (_, value) => ({ resource: String(value), value }))
   await db.insertInto('fence').values(fences).execute()
   let queries = ''

@@ -92,7 +92,8 @@ const reserveEventNumbers = async (db: Db): Promise<void> => {
 }
 
 const copyTables = async (from: Db, to: Db, { replace = false, onTable }: CopyOptions) => {
-  const [tables, source] = [await readTableNames(to), await readTableNames(from)]
+  const tables = await readTableNames(to)
+  const source = await readTableNames(from)
   if (tables.toSorted().join() !== source.toSorted().join())
     throw new DroverError(
       'internal',

@@ -133,4 +133,5 @@ const pruneWhere =
     return Number((await db.deleteFrom('rollout').where('id', 'in', old).executeTakeFirst()).numDeletedRows)
   }
 
-export const [pruneEndedRollouts, pruneUnapprovedRollouts] = [pruneWhere(true), pruneWhere(false)]
+export const pruneEndedRollouts = pruneWhere(true)
+export const pruneUnapprovedRollouts = pruneWhere(false)

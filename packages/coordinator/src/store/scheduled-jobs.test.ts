@@ -4,7 +4,8 @@ import { expect, it } from 'vitest'
 import { insertScheduledJob, MAX_CACHED_JOBS, readScheduledJobs } from './scheduled-jobs.ts'
 import { type OrderRow, readOrder, writeOrder } from './orders.ts'
 
-const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
 const row = (host = ONE, index = 0, what = 'sched'): OrderRow => {
   const time = new Date(Date.UTC(2026, 10, 1) + index * 60_000)
     .toISOString()

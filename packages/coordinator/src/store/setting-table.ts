@@ -41,7 +41,8 @@ const listOf = <T>(item: z.ZodType<T>): z.ZodType<readonly T[]> => z.array(item)
 const recordWith = <T>(fields: { readonly [K in keyof T]?: z.ZodType }): z.ZodType<T> =>
   z.looseObject(fields as z.ZodRawShape) as z.ZodType<T>
 
-const [text, number] = [z.string(), z.number()]
+const text = z.string()
+const number = z.number()
 const hostIds = z.array(HostIdSchema).readonly()
 const drillResult = lenientSchemaOf(DrillResultSchema, 'required')
 

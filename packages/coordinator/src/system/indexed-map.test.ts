@@ -5,7 +5,9 @@ type Row = { readonly tags: readonly string[] }
 
 it('an index follows added, replaced and deleted values, and an unchanged group keeps its identity', () => {
   const map = new IndexedMap<number, Row, 'tag'>({ tag: ({ tags }) => tags })
-  const [one, two, moved] = [{ tags: ['a', 'b'] }, { tags: ['a', 'c'] }, { tags: ['a', 'd'] }]
+  const one = { tags: ['a', 'b'] }
+  const two = { tags: ['a', 'c'] }
+  const moved = { tags: ['a', 'd'] }
   const untouched = map.set(1, one).set(2, two).where('tag', 'c')
   map.set(1, moved)
   expect(['a', 'b', 'd'].map((tag) => map.where('tag', tag))).toEqual([[moved, two], [], [moved]])

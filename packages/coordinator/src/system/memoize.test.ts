@@ -7,7 +7,9 @@ it('computes the result once per object, even when the result is undefined', () 
     calls.push(source)
     return source.length === 0 ? undefined : source.length
   })
-  const [one, same, none] = [['a'], ['a'], []]
+  const one = ['a']
+  const same = ['a']
+  const none = []
   expect([lengthOf(one), lengthOf(one), lengthOf(same), lengthOf(none), lengthOf(none)]).toEqual([
     1,
     1,

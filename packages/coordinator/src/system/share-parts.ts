@@ -14,7 +14,8 @@ const SHARED_CHARS = { min: 12, max: 2_048 } as const
  * what hosts report is the same on all of them, such as passed checks, kernel settings and hardware.
  */
 export const createPartSharer = (): PartSharer => {
-  let [recent, older] = [new Map<string, unknown>(), new Map<string, unknown>()]
+  let recent = new Map<string, unknown>()
+  let older = new Map<string, unknown>()
   const copyOf = (value: unknown): unknown => {
     if (typeof value !== 'object') return value
     if (Array.isArray(value)) return value.map(share)

@@ -62,7 +62,8 @@ const createStreamLock = (read: (signal: AbortSignal) => Promise<void>) => {
  * tabs.
  */
 export const shareOverviewStream = (store: Store, api: Api): SharedStream => {
-  const [channel, nudges] = [new BroadcastChannel(CHANNEL_NAME), new EventTarget()]
+  const channel = new BroadcastChannel(CHANNEL_NAME)
+  const nudges = new EventTarget()
   const post = (message: TabMessage): void => channel.postMessage(message)
   const publish = (update: StreamUpdate): void => (applyUpdate(store, update), post(update))
   const end = new AbortController()
@@ -90,7 +91,8 @@ export const shareOverviewStream = (store: Store, api: Api): SharedStream => {
     else if (data === 'nudge') nudge()
     else if (!applyUpdate(store, data)) post('ask')
   }
-  let [seen, queued] = [readClocks(), readClocks()]
+  let seen = readClocks()
+  let queued = readClocks()
   const poll = (): void => {
     if (!document.hidden) seen = readClocks()
     if (elapsedMs(seen) > HIDDEN_TAB_TIMEOUT_MS) return lock.leave()

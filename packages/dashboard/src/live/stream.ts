@@ -58,7 +58,8 @@ const pause = ({ nudges, signal }: StreamOptions, ms: number): Promise<void> =>
 
 /** Keeps the overview up to date until the signal aborts, reconnecting with exponential backoff. */
 export const readOverviewStream = async (options: StreamOptions): Promise<void> => {
-  let [failures, needsFullReload] = [0, false]
+  let failures = 0
+  let needsFullReload = false
   while (!options.signal.aborted) {
     const error: unknown = await readOnce(options, needsFullReload, () => (failures = 0)).catch(
       (thrown: unknown) => thrown,

@@ -56,7 +56,8 @@ const setNames = (doc: Document, role: Role, names: readonly string[]): void => 
 
 /** Gives a host a role in a spec, or none, and keeps the other fields and the comments. */
 export const withHostRole = (text: string, host: string, role: Role | null): string => {
-  const [doc, hosts] = [parse(text), readNamedHosts(text)]
+  const doc = parse(text)
+  const hosts = readNamedHosts(text)
   if (doc === null || hosts === null) return text
   for (const one of ['servers', 'agents'] as const) {
     if (hosts[one].includes(host) === (one === role)) continue

@@ -53,7 +53,8 @@ export const ActionButton = <K extends CallableRoute>({
 }: Props<K>) => {
   const { api, go, isStale } = usePage()
   const [[isBusy, message], setState] = useState<readonly [boolean, string]>([false, ''])
-  const [unanswered, note] = [useRef({ request: '', idempotencyKey: '' }), useRef<HTMLSpanElement>(null)]
+  const unanswered = useRef({ request: '', idempotencyKey: '' })
+  const note = useRef<HTMLSpanElement>(null)
   useEffect(() => (message === '' ? undefined : note.current?.focus()), [message])
   const blockedReason = isStale ? "The coordinator isn't responding." : disabledReason
   const openPlan = (response: unknown): void => {

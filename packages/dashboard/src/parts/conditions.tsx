@@ -94,7 +94,9 @@ type ConditionsProps = Props & {
 
 /** All conditions of a cluster or of one of its hosts, and their mutes. */
 export const Conditions = ({ cluster, host, faults = [], onMute }: ConditionsProps) => {
-  const [[isOpen, setOpen], { name }, { now }] = [useState(false), cluster, usePage()]
+  const [isOpen, setOpen] = useState(false)
+  const { name } = cluster
+  const { now } = usePage()
   const query = useQuery(
     'condition.list',
     isOpen ? { params: { name } } : null,

@@ -16,7 +16,8 @@ const SCREENS_BY_VERB = new Map([
 
 /** Does what the command in a condition's remedy does. Renders nothing if the page can't. */
 export const FixButton = ({ cluster: name, condition, first = false }: Props) => {
-  const [command, mayAct] = [condition?.command ?? '', useHasPermission('operate')]
+  const command = condition?.command ?? ''
+  const mayAct = useHasPermission('operate')
   if (command === `drover apply ${name}`)
     return (
       <ActionButton

@@ -26,7 +26,8 @@ const describeChoice = (named: NamedHosts | null): string => {
 
 /** Lists the free hosts with their roles in a spec. The text is the only state, so typing updates the list. */
 export const HostPicker = ({ text, setText }: Props) => {
-  const [{ live }, filter] = [usePage(), useField()]
+  const { live } = usePage()
+  const filter = useField()
   const yaml = useModule(() => import('../on-demand/edit-spec.ts'))
   const named = useMemo(() => yaml?.readNamedHosts(text) ?? null, [yaml, text])
   const free = live.hosts.filter(({ cluster, state }) => cluster === null && state === 'active')

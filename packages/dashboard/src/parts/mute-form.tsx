@@ -18,12 +18,13 @@ const DURATIONS_BY_HOURS = { 1: '1 hour', 24: '1 day', 168: '7 days', '': 'until
 
 /** Mutes or unmutes a condition's alert. */
 export const MuteForm = ({ cluster, host, types, onDone }: Props) => {
-  const [{ now }, type, reason, hours] = [usePage(), useField(types[0]), useField(), useField('24')]
+  const { now } = usePage()
+  const type = useField(types[0])
+  const reason = useField()
+  const hours = useField('24')
   const [result, setResult] = useState('')
-  const [params, where] = [
-    { name: cluster, type: type.value as Condition['type'] },
-    host === undefined ? {} : { host },
-  ]
+  const params = { name: cluster, type: type.value as Condition['type'] }
+  const where = host === undefined ? {} : { host }
   const until = hours.value === '' ? null : Math.round(now) + Number(hours.value) * HOUR_MS
   const finish = (verb: string) => (): void => {
     setResult(`${verb} ${type.value} on ${host ?? cluster}.`)

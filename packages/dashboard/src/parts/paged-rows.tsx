@@ -23,7 +23,8 @@ export const usePagedRows = <T extends { readonly name: string }>(
   rows: readonly T[],
   known?: UsageByHost,
 ): PagedRows<T> => {
-  const [isPaged, [wanted, setPage]] = [usePage().live.hosts.length > MAX_UNPAGED_HOSTS, useState(0)]
+  const isPaged = usePage().live.hosts.length > MAX_UNPAGED_HOSTS
+  const [wanted, setPage] = useState(0)
   const last = isPaged ? Math.max(0, Math.ceil(rows.length / PAGE_SIZE) - 1) : 0
   const page = Math.min(wanted, last)
   const shown = isPaged ? rows.slice(page * PAGE_SIZE, (page + 1) * PAGE_SIZE) : rows

@@ -20,7 +20,8 @@ const SLIDE_DURATION_MS = 120
  * prefers-reduced-motion.
  */
 const useSlide = (cause: unknown) => {
-  const [parent, places] = [useRef<HTMLDivElement>(null), useRef(new WeakMap<Element, number>()).current]
+  const parent = useRef<HTMLDivElement>(null)
+  const places = useRef(new WeakMap<Element, number>()).current
   useLayoutEffect(() => {
     const mayMove = !matchMedia('(prefers-reduced-motion: reduce)').matches
     for (const child of parent.current?.querySelectorAll('button') ?? []) {
@@ -51,7 +52,8 @@ const isLost = ({ others, k3s, silentSince }: HostOverview): boolean =>
   others.reached === false || (silentSince === null && (k3s === 'failed' || k3s === 'stopped'))
 
 const LostVoter = ({ host }: { readonly host: HostOverview }) => {
-  const [{ now }, { name, silentSince }] = [usePage(), host]
+  const { now } = usePage()
+  const { name, silentSince } = host
   const how =
     silentSince === null
       ? 'not voting'

@@ -7,7 +7,8 @@ import { formatTimeOfDay } from '../format.ts'
 /** Describes how many servers the cluster can lose now, and how a later step will change that. */
 const describeFaultTolerance = (lines: readonly PlanStepGroup[]): string | null => {
   const changes = lines.filter(({ after }) => after !== null && after.tolerates !== after.toleratedBefore)
-  const [next, last] = [changes.find(({ done, steps }) => done < steps)?.after, changes.at(-1)?.after]
+  const next = changes.find(({ done, steps }) => done < steps)?.after
+  const last = changes.at(-1)?.after
   if (next)
     return `${formatFaultTolerance(next.toleratedBefore)} for now; ${formatFaultTolerance(next.tolerates)} after a later step`
   return last ? formatFaultTolerance(last.tolerates) : null
@@ -23,11 +24,9 @@ export const RunTimeline = ({
 }) => {
   const { now } = usePage()
   const end = run.endedAt ?? now
-  const [all, length, level] = [
-    buildTimeline(run, end),
-    Math.max(1_000, end - run.startedAt),
-    describeFaultTolerance(lines),
-  ]
+  const all = buildTimeline(run, end)
+  const length = Math.max(1_000, end - run.startedAt)
+  const level = describeFaultTolerance(lines)
   const offsetOf = (at: number): number => Math.min(length, Math.max(0, at - run.startedAt))
   const left = new Set(run.orders.map(({ host }) => host)).size - all.length
   return (

@@ -38,7 +38,8 @@ const useSpecFaults = (text: string, files: SpecText['files'], isEnabled: boolea
 
 /** An editor from which a spec can be planned. */
 export const SpecEditor = ({ spec, cluster, adopts, taken }: Props) => {
-  const [[text, setText], mayEdit] = [useState(spec.text), useHasPermission('operate')]
+  const [text, setText] = useState(spec.text)
+  const mayEdit = useHasPermission('operate')
   const { onRefused, ...found } = useSpecFaults(text, spec.files, mayEdit)
   const [upgrades, setUpgrades] = useState(false)
   const query = { adopt: adopts === true ? 'yes' : 'no', upgrade: upgrades ? 'yes' : 'no' } as const

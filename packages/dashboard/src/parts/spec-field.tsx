@@ -19,7 +19,8 @@ const describeFault = ({ path, reason, nearest }: FieldError): string =>
 
 /** Replaces the text area with the code editor once that has loaded, and hands over the focus and selection. */
 const useCodeEditor = ({ text, setText, faults, isReadOnly }: Props) => {
-  const [host, area] = [useRef<HTMLDivElement>(null), useRef<HTMLTextAreaElement>(null)]
+  const host = useRef<HTMLDivElement>(null)
+  const area = useRef<HTMLTextAreaElement>(null)
   const module = useModule(() => import('../on-demand/code-editor.ts'))
   const [editor, setEditor] = useState<CodeEditor | null>(null)
   useLayoutEffect(() => {
@@ -50,7 +51,8 @@ const useCodeEditor = ({ text, setText, faults, isReadOnly }: Props) => {
 /** A spec's text and its errors. Each error links to its line. */
 export const SpecField = (props: Props) => {
   const { text, setText, faults, isReadOnly, refusals } = props
-  const [{ host, area, editor }, lines] = [useCodeEditor(props), text.split(/\r?\n/)]
+  const { host, area, editor } = useCodeEditor(props)
+  const lines = text.split(/\r?\n/)
   const select = (line: number): void => {
     const from = lines.slice(0, line - 1).reduce((sum, one) => sum + one.length + 1, 0)
     const to = from + (lines[line - 1]?.length ?? 0)

@@ -59,7 +59,8 @@ const keepFocused = (
  * removed while focused stays visible, struck through.
  */
 export const Table = ({ columns, rows, isHeadHidden = false, kind }: Props) => {
-  const [body, cache] = [useRef<HTMLTableSectionElement>(null), useRef(new Map<string, RenderedRow>())]
+  const body = useRef<HTMLTableSectionElement>(null)
+  const cache = useRef(new Map<string, RenderedRow>())
   const rendered = rows.map((row) => {
     const before = cache.current.get(row.key)
     return isSame(row, before) ? before : renderRow(row)

@@ -22,7 +22,8 @@ export const Time = ({
   readonly at: number
   readonly as?: 'clock' | 'seconds' | 'ago'
 }) => {
-  const [{ now }, utc] = [usePage(), new Date(at).toISOString()]
+  const { now } = usePage()
+  const utc = new Date(at).toISOString()
   return (
     <time class="n" dateTime={utc} title={utc}>
       {as === 'ago' ? `${formatDuration(now - at)} ago` : formatDateTime(at, now, as === 'seconds')}

@@ -13,7 +13,8 @@ const HIGH_PERCENT = 90
 export const useUsage = (
   query: Readonly<Partial<Record<'cluster' | 'host' | 'name', string>>> | null,
 ): UsageByHost => {
-  const [{ now }, tick] = [usePage(), useRef(0)]
+  const { now } = usePage()
+  const tick = useRef(0)
   if (!document.hidden) tick.current = Math.floor(now / REFRESH_MS)
   const { value } = useQuery('usage.list', query && { query }, tick.current)
   return useMemo(() => new Map(value?.map(({ host, usage }) => [host, usage])), [value])

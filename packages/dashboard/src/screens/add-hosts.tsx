@@ -47,7 +47,10 @@ const JoinCommandForm = ({
   readonly onLine: (line: JoinCommandResponse) => void
   readonly first: boolean
 }) => {
-  const [machines, minutes, role, labels] = [useField('3'), useField('30'), useField('any'), useField()]
+  const machines = useField('3')
+  const minutes = useField('30')
+  const role = useField('any')
+  const labels = useField()
   const pairs = labels.value
     .split(/[\s,]+/)
     .filter(Boolean)
@@ -93,11 +96,9 @@ const JoinCommandForm = ({
 
 /** The screen that creates a join command and lists the hosts that enrol with it. */
 export const AddHostsScreen = () => {
-  const [{ live, now }, [line, setLine], mayAdd] = [
-    usePage(),
-    useState<JoinCommandResponse | null>(null),
-    useHasPermission('operate'),
-  ]
+  const { live, now } = usePage()
+  const [line, setLine] = useState<JoinCommandResponse | null>(null)
+  const mayAdd = useHasPermission('operate')
   const arrived = live.hosts.filter(({ joinToken }) => joinToken === line?.token.id)
   if (!mayAdd) return <StatusHeadline sentence="An operator or an admin can add hosts." />
   return (

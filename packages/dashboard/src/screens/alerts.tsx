@@ -22,13 +22,11 @@ const FORMAT_LABELS: Readonly<Record<NotificationFormat, string>> = {
 }
 
 const ChannelForm = ({ onAdded }: { readonly onAdded: (added: Added) => void }) => {
-  const [name, form, to, cluster, quiet] = [
-    useField(),
-    useField('webhook'),
-    useField(),
-    useField(),
-    useField(),
-  ]
+  const name = useField()
+  const form = useField('webhook')
+  const to = useField()
+  const cluster = useField()
+  const quiet = useField()
   const body = {
     name: name.value.trim(),
     form: form.value as NotificationFormat,
@@ -126,11 +124,9 @@ const alertsHeadline = (channels: readonly NotificationChannelResponse[]) => {
 
 /** The screen that lists, adds, tests and removes notification channels. */
 export const AlertsScreen = () => {
-  const [{ now }, mayChange, [added, setAdded]] = [
-    usePage(),
-    useHasPermission('admin'),
-    useState<Added | null>(null),
-  ]
+  const { now } = usePage()
+  const mayChange = useHasPermission('admin')
+  const [added, setAdded] = useState<Added | null>(null)
   const {
     value: channels,
     refusal,

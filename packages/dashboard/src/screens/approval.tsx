@@ -68,12 +68,10 @@ const ApprovalForm = ({
   onStale,
 }: ApprovalProps & { readonly onStale: (why: string) => void }) => {
   const { id, hash, cluster, createdBy, createdAt } = plan
-  const [{ now }, typed, [ticked, setTicked], mayApprove] = [
-    usePage(),
-    useField(),
-    useState<readonly number[]>([]),
-    useHasPermission(outline.right),
-  ]
+  const { now } = usePage()
+  const typed = useField()
+  const [ticked, setTicked] = useState<readonly number[]>([])
+  const mayApprove = useHasPermission(outline.right)
   const asks = findingTexts(plan.findings, 'asks')
   const byline = `Planned by ${createdBy} at ${formatDateTime(createdAt, now)}.`
   if (!mayApprove)
@@ -144,7 +142,8 @@ const explainObsoletePlan = (
 
 /** Shows what a plan would do. This is the only place on the page where a plan can be approved. */
 export const PlanApproval = (props: ApprovalProps) => {
-  const [{ plan, outline }, [stale, setStale]] = [props, useState<string | null>(null)]
+  const { plan, outline } = props
+  const [stale, setStale] = useState<string | null>(null)
   const [sentence, ...why] = explainObsoletePlan(outline, stale) ?? []
   const fatal = findingTexts(plan.findings, 'fatal')
   if (sentence !== undefined)

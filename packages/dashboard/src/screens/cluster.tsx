@@ -122,7 +122,8 @@ export const ClusterScreen = ({ cluster }: { readonly cluster: ClusterOverview }
   const usages = useUsage({ cluster: cluster.name })
   const isDown = (host: HostOverview): boolean =>
     isHostUnreachable(host, page.live, page.now) && host.others.reached === false
-  const [[down], notes] = [servers.filter(isDown), cluster.findings.filter(({ level }) => level === 'note')]
+  const [down] = servers.filter(isDown)
+  const notes = cluster.findings.filter(({ level }) => level === 'note')
   return (
     <>
       <SummaryList all={useSummaries(cluster.name)}>

@@ -38,7 +38,8 @@ const clusterRow = (
   { hosts, usages }: { readonly hosts: readonly HostOverview[]; readonly usages: UsageByHost },
 ): TableRow => {
   const { name, votes, restorePoint, version, apiEndpoint } = cluster
-  const [offline, status] = [hosts.filter((host) => isHostUnreachable(host, live, now)), statusOf(cluster)]
+  const offline = hosts.filter((host) => isHostUnreachable(host, live, now))
+  const status = statusOf(cluster)
   const down = offline.filter(isHostDown).length
   const some = [
     down > 0 && `${String(down)} down`,
@@ -75,7 +76,8 @@ const CLUSTER_COLUMNS = ['Cluster', 'Servers', 'Nodes', ...RESOURCES, 'Restore p
 
 const Clusters = ({ summaries }: { readonly summaries: readonly Summary[] }) => {
   const page = usePage()
-  const [{ clusters, hosts }, [isOpen, setOpen]] = [page.live, useState(false)]
+  const { clusters, hosts } = page.live
+  const [isOpen, setOpen] = useState(false)
   const ranks = new Map(summaries.map(({ cluster }, at) => [cluster, at] as const).toReversed())
   const rankOf = ({ name }: ClusterOverview): number => ranks.get(name) ?? summaries.length
   const members = useMemo(() => Map.groupBy(hosts, ({ cluster }) => cluster), [hosts])
@@ -179,7 +181,9 @@ const FleetDetails = ({ summaries }: { readonly summaries: readonly Summary[] })
  */
 export const FleetScreen = () => {
   const page = usePage()
-  const [{ clusters, hosts }, summaries, mayAdd] = [page.live, useSummaries(), useHasPermission('operate')]
+  const { clusters, hosts } = page.live
+  const summaries = useSummaries()
+  const mayAdd = useHasPermission('operate')
   const [showDetails, setShowDetails] = useState(!page.isFirst)
   useEffect(() => setShowDetails(true), [])
   const [path, text] = hosts.length === 0 ? ['/add', 'Add hosts'] : ['/new', 'Describe a cluster']

@@ -11,7 +11,9 @@ type Props = { readonly host: HostOverview }
 
 /** Creates a plan to replace a lost host with another one. */
 export const ReplaceHostButton = ({ host: { name } }: Props) => {
-  const [{ live }, other, mayAct] = [usePage(), useField(), useHasPermission('operate')]
+  const { live } = usePage()
+  const other = useField()
+  const mayAct = useHasPermission('operate')
   const free = live.hosts.filter(isAvailable)
   const options = Object.fromEntries([
     ['', 'as the spec says'],
@@ -31,7 +33,8 @@ export const ReplaceHostButton = ({ host: { name } }: Props) => {
 }
 
 const RemoveHostButton = ({ host: { name } }: Props) => {
-  const [{ go }, [isSure, setSure]] = [usePage(), useState(false)]
+  const { go } = usePage()
+  const [isSure, setSure] = useState(false)
   return (
     useHasPermission('operate') && (
       <>

@@ -125,7 +125,8 @@ export const HostScreen = ({ host }: { readonly host: HostOverview }) => {
     ...findingTexts(own?.findings.filter(({ on }) => on.includes(host.name)) ?? [], 'fatal', 'asks'),
   ]
   const { faults, again } = useHostFaults(own, host.name)
-  const [fault, [mark, sentence]] = [leadingFault(host, faults), hostHeadline(page, host, found.length > 0)]
+  const fault = leadingFault(host, faults)
+  const [mark, sentence] = hostHeadline(page, host, found.length > 0)
   const headline = fault === undefined ? { mark, sentence, lines: [] } : faultHeadline(fault, page.now)
   return (
     <>

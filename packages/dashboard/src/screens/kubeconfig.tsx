@@ -45,7 +45,9 @@ type FormProps = {
 }
 
 const DownloadForm = ({ cluster, tools, onSaved }: FormProps) => {
-  const [{ session }, role, minutes] = [usePage(), useField('view'), useField()]
+  const { session } = usePage()
+  const role = useField('view')
+  const minutes = useField()
   // Each key can be signed only once, so every answer is followed by a new one.
   const [key, setKey] = useState<KubeconfigKey | null>(null)
   useEffect(() => {
@@ -151,7 +153,8 @@ export const KubeconfigScreen = ({
 }: {
   readonly cluster: ClusterOverview
 }) => {
-  const [{ session, now }, [saved, setSaved]] = [usePage(), useState<PersonalKubeconfig | null>(null)]
+  const { session, now } = usePage()
+  const [saved, setSaved] = useState<PersonalKubeconfig | null>(null)
   const tools = useModule(() => import('../on-demand/kubeconfig.ts'))
   const { value, again } = useQuery('kubeconfig.list', { params: { name } }, Math.floor(now / 15_000))
   if (tools === null) return <InternalError id="the kubeconfig module didn't load" />

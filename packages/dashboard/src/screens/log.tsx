@@ -52,10 +52,8 @@ const rowOf = ({
 
 const logHeadline = ({ entries, earlier }: LogPage, now: number, by: string): string => {
   const today = entries.filter(({ at }) => isSameDay(at, now))
-  const [userActions, atLeast] = [
-    today.filter(({ who }) => who !== null),
-    earlier !== null && today.length === entries.length ? 'at least ' : '',
-  ]
+  const userActions = today.filter(({ who }) => who !== null)
+  const atLeast = earlier !== null && today.length === entries.length ? 'at least ' : ''
   const users = new Set(userActions.map(({ who }) => who)).size
   if (by === 'drover') return `Audit log: ${atLeast}${pluralize(today.length, 'event')} from Drover today.`
   if (users === 0) return `Audit log: no user actions ${atLeast === '' ? 'today' : 'recently'}.`

@@ -21,7 +21,8 @@ const RebootOutcome = ({ state, message, remedy }: RouteResponse<'maintenance.re
 
 /** A free host has no plan, so its reboot is confirmed in place and followed here. */
 const RebootFreeHost = ({ host: { name, silentSince } }: { readonly host: HostOverview }) => {
-  const [{ now }, [id, setId]] = [usePage(), useState<string | null>(null)]
+  const { now } = usePage()
+  const [id, setId] = useState<string | null>(null)
   const request = id === null ? null : { params: { name, id } }
   const reboot = useQuery('maintenance.read-reboot', request, Math.floor(now / POLL_MS)).value
   const hasEnded = reboot?.state === 'done' || reboot?.state === 'failed'

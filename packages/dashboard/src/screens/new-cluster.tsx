@@ -24,7 +24,8 @@ ${agents.length === 0 ? '' : `agents:\n  names: [${agents.join(', ')}]\n`}`
 type AdoptProps = { readonly taken: readonly string[]; readonly onSpec: (text: string) => void }
 
 const AdoptionForm = ({ taken, onSpec }: AdoptProps) => {
-  const [name, hosts] = [useField(suggestClusterName(taken)), useField()]
+  const name = useField(suggestClusterName(taken))
+  const hosts = useField()
   const from = hosts.value.split(/[\s,]+/).filter(Boolean)
   return (
     <Section title="Adopt">
@@ -60,10 +61,8 @@ const AdoptionForm = ({ taken, onSpec }: AdoptProps) => {
 export const NewClusterScreen = () => {
   const { live, place } = usePage()
   const id = place.query.get('plan')
-  const [earlier, [found, setFound]] = [
-    useQuery('forecast.spec', id === null ? null : { params: { id } }),
-    useState(''),
-  ]
+  const earlier = useQuery('forecast.spec', id === null ? null : { params: { id } })
+  const [found, setFound] = useState('')
   const free = live.hosts
     .filter(isAvailable)
     .map(({ name }) => name)

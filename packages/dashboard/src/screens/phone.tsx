@@ -32,10 +32,8 @@ const reachableUrl = (advertised: string): string =>
 
 /** The screen that creates a single-use sign-in link for another device. */
 export const PhoneScreen = () => {
-  const [{ session, now }, [link, setLink]] = [
-    usePage(),
-    useState<RouteResponse<'session.link'> | null>(null),
-  ]
+  const { session, now } = usePage()
+  const [link, setLink] = useState<RouteResponse<'session.link'> | null>(null)
   if (session.wall) return <StatusHeadline sentence="A wall display can't sign in other devices." />
   const terms = `The device is signed in as ${session.who} until ${formatDateTime(session.endsAt, now)} at the latest, like this browser.`
   if (link === null || link.expiresAt <= now)

@@ -135,10 +135,8 @@ const Running = ({
 /** The plan screen: a preview before approval, and the run's progress afterwards. */
 export const PlanScreen = () => {
   const { place, live } = usePage()
-  const [params, { pending, run } = {}] = [
-    { id: place.name },
-    live.clusters.find(({ name }) => name === place.cluster),
-  ]
+  const params = { id: place.name }
+  const { pending, run } = live.clusters.find(({ name }) => name === place.cluster) ?? {}
   const { value: plan, refusal } = useQuery('forecast.read', { params })
   const { value: outline, ...outlineQuery } = useQuery(
     'forecast.outline',

@@ -38,7 +38,9 @@ const ReachabilityForm = ({ ports: { cluster, admins } }: Props) => {
   const hosts = usePage()
     .live.hosts.filter((host) => host.cluster === cluster)
     .toSorted((a, b) => compareNames(String(b.role), String(a.role)) || compareNames(a.name, b.name))
-  const [from, port, host] = [useField(admins[0]?.split('/')[0]), useField('6443'), useField(hosts[0]?.name)]
+  const from = useField(admins[0]?.split('/')[0])
+  const port = useField('6443')
+  const host = useField(hosts[0]?.name)
   return (
     <div class="question">
       <p>

@@ -128,7 +128,8 @@ const Buttons = ({ run: { id, state, said: message }, again }: Props) => {
 
 /** Shows a run's progress, with buttons to pause, resume, retry or stop it. */
 export const RunProgress = (props: Props) => {
-  const [{ now }, { run }] = [usePage(), props]
+  const { now } = usePage()
+  const { run } = props
   const isActive = run.state === 'running' || run.state === 'waiting'
   const [mark, sentence, ...lines] = isActive
     ? summarizeActiveRun(props, now)

@@ -84,10 +84,8 @@ const RoutedScreen = () => {
     const GlobalScreen = GLOBAL_SCREENS[screen as keyof typeof GLOBAL_SCREENS]
     return <GlobalScreen />
   }
-  const [Own, own] = [
-    CLUSTER_SCREENS[screen as keyof typeof CLUSTER_SCREENS],
-    clusters.find((one) => one.name === cluster),
-  ]
+  const Own = CLUSTER_SCREENS[screen as keyof typeof CLUSTER_SCREENS]
+  const own = clusters.find((one) => one.name === cluster)
   return own ? <Own cluster={own} /> : <NotFound what="cluster" name={cluster} all={clusters} />
 }
 

@@ -77,7 +77,9 @@ const rowOf = (cluster: string, point: Point, how: RestoreOptions): TableRow => 
 }
 
 const TakeSnapshotButton = ({ cluster: { name }, onTaken }: Props & { readonly onTaken: () => void }) => {
-  const [{ now }, [id, setId], [ended, setEnded]] = [usePage(), useState(''), useState('')]
+  const { now } = usePage()
+  const [id, setId] = useState('')
+  const [ended, setEnded] = useState('')
   const request = useQuery(
     'request.read',
     id === '' ? null : { params: { id } },
@@ -137,12 +139,10 @@ const snapshotsHeadline = (
  * the snapshot's k3s version.
  */
 const useRestoreOptions = ({ name }: ClusterOverview, points: readonly RestorePoint[]) => {
-  const [{ live, now }, [areGone, setGone], [withK3s, setWithK3s], onto] = [
-    usePage(),
-    useState(false),
-    useState(false),
-    useField(),
-  ]
+  const { live, now } = usePage()
+  const [areGone, setGone] = useState(false)
+  const [withK3s, setWithK3s] = useState(false)
+  const onto = useField()
   const servers = live.hosts.filter(({ cluster, role }) => cluster === name && role === 'server')
   const gone = servers.filter((host) => isHostUnreachable(host, live, now)).map((host) => host.name)
   const free = live.hosts

@@ -19,7 +19,9 @@ const ROTATION_LABELS: Readonly<Record<RotatableCredential, string>> = {
 }
 
 const MaintenanceActions = ({ cluster: { name } }: Props) => {
-  const [{ live, now }, what, params] = [usePage(), useField('certificates'), { name }]
+  const { live, now } = usePage()
+  const what = useField('certificates')
+  const params = { name }
   const without = live.hosts
     .filter((host) => host.cluster === name && isHostUnreachable(host, live, now))
     .map((host) => host.name)
@@ -70,7 +72,8 @@ const specHeadline = ({ name, run, differs, waits }: ClusterOverview) => {
 /** The screen for viewing and editing a cluster's spec. */
 export const SpecScreen = ({ cluster }: Props) => {
   const { name, run } = cluster
-  const [spec, mayPlan] = [useQuery('cluster.spec', { params: { name } }), useHasPermission('operate')]
+  const spec = useQuery('cluster.spec', { params: { name } })
+  const mayPlan = useHasPermission('operate')
   const plans = useQuery(
     'forecast.list',
     { query: { cluster: name, approved: 'yes', limit: '20' } },

@@ -25,7 +25,10 @@ const loginLine = ({ access: _access, ...login }: LoginResponse): string =>
 
 const TokenForm = ({ onToken }: { readonly onToken: (login: LoginResponse) => void }) => {
   const { session } = usePage()
-  const [name, role, minutes, cluster] = [useField(), useField('viewer'), useField(), useField()]
+  const name = useField()
+  const role = useField('viewer')
+  const minutes = useField()
+  const cluster = useField()
   const roles = API_ROLES.filter((one) => one !== 'admin' && canGrantRole(session.role, one)).map(
     (one) => [one, one] as const,
   )
@@ -65,7 +68,8 @@ type TableProps = {
 }
 
 const TokenTable = ({ tokens, onRevoked }: TableProps) => {
-  const [{ session }, mayRevoke] = [usePage(), useHasPermission('operate')]
+  const { session } = usePage()
+  const mayRevoke = useHasPermission('operate')
   const rows = tokens.map(({ id, name, role, cluster, createdBy, expiresAt }) => ({
     key: id,
     cells: () => [
@@ -94,9 +98,11 @@ const TokenTable = ({ tokens, onRevoked }: TableProps) => {
 
 /** The screen that lists, creates and revokes API tokens. */
 export const TokensScreen = () => {
-  const [{ now }, mayCreate] = [usePage(), useHasPermission('operate')]
+  const { now } = usePage()
+  const mayCreate = useHasPermission('operate')
   const { value, refusal, again } = useQuery('access.list', { query: {} })
-  const [[created, setCreated], [note, setNote]] = [useState<LoginResponse | null>(null), useState('')]
+  const [created, setCreated] = useState<LoginResponse | null>(null)
+  const [note, setNote] = useState('')
   if (value === null) return <LoadingOrError refusal={refusal} />
   const valid = value.filter(({ revokedAt, expiresAt }) => revokedAt === null && expiresAt > now)
   const onRevoked = (id: string, related: readonly string[]): void => {

@@ -95,11 +95,9 @@ const VersionForm = ({ choices, ...props }: Omit<PlanProps, 'version'> & { reado
 
 /** The screen that plans a cluster's spec with another k3s version. */
 export const UpgradeScreen = ({ cluster: { name, version } }: { readonly cluster: ClusterOverview }) => {
-  const [spec, choices, mayPlan] = [
-    useQuery('cluster.spec', { params: { name } }, version),
-    useQuery('spec.upgrades', { params: { name } }, version),
-    useHasPermission('operate'),
-  ]
+  const spec = useQuery('cluster.spec', { params: { name } }, version)
+  const choices = useQuery('spec.upgrades', { params: { name } }, version)
+  const mayPlan = useHasPermission('operate')
   if (spec.value === null || choices.value === null)
     return <LoadingOrError refusal={spec.refusal ?? choices.refusal} />
   const [newer] = choices.value.versions

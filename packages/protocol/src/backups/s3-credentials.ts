@@ -34,7 +34,8 @@ const readAssignments = (lines: readonly string[]): readonly Entry[] => {
   return lines.flatMap((line) => {
     section = /^\[\s*(?:profile\s+)?(.*?)\s*\]/.exec(line)?.[1] ?? section
     return [...line.matchAll(ASSIGNMENT)].flatMap(([, name = '', double, single, bare = '']) => {
-      const [field, value] = [fieldOf(name), (double ?? single ?? bare).trim().replaceAll('\\/', '/')]
+      const field = fieldOf(name)
+      const value = (double ?? single ?? bare).trim().replaceAll('\\/', '/')
       return field === undefined || value === '' ? [] : [{ section, field, value }]
     })
   })

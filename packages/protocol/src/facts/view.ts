@@ -61,7 +61,8 @@ const EXTERNAL_FACTS: ReadonlySet<string> = new Set(EXTERNAL_FACT_NAMES)
 export const splitFactsBySource = (
   facts: Partial<HostFacts>,
 ): { readonly own: Partial<SelfReportedFacts>; readonly external: Partial<ExternalFacts> } => {
-  const [own, external]: [Record<string, unknown>, Record<string, unknown>] = [{}, {}]
+  const own: Record<string, unknown> = {}
+  const external: Record<string, unknown> = {}
   for (const [name, fact] of Object.entries(facts)) (EXTERNAL_FACTS.has(name) ? external : own)[name] = fact
   return { own, external }
 }

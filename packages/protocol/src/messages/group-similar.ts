@@ -36,7 +36,8 @@ const recoverTemplate = (all: readonly Formatted[], names: readonly string[]): s
   return template.replaceAll(NUMBER, (own) => {
     at += 1
     const values = numbers.flatMap((row) => row[at] ?? [])
-    const [min, max] = [Math.min(...values), Math.max(...values)]
+    const min = Math.min(...values)
+    const max = Math.max(...values)
     return min < max ? `${String(min)} to ${String(max)}` : own
   })
 }

@@ -33,7 +33,8 @@ it.each<[string, readonly string[], string]>([
 it('compareNames sorts names like Intl.Collator with numeric ordering', () => {
   const names =
     'a a-1 a-2 a-10 a-10b a-10-2 a-10-11 a-100 a-19 a.b a1 a02 a9 a10 ab b 9 10 10.0.0.9 10.0.0.10 10.0.1.1'
-  const [all, { compare }] = [names.split(' '), new Intl.Collator('en', { numeric: true })]
+  const all = names.split(' ')
+  const { compare } = new Intl.Collator('en', { numeric: true })
   const signs = (by: typeof compare): unknown =>
     all.map((a) => all.map((b) => `${a} ${b} ${String(Math.sign(by(a, b)))}`))
   expect(signs(compareNames)).toEqual(signs(compare))

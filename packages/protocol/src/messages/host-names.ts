@@ -2,7 +2,8 @@ const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39
 
 /** Parses the number that starts at an offset, or returns NaN if there is none. */
 const numberAt = (text: string, from: number): number => {
-  let [at, number] = [from, 0]
+  let at = from
+  let number = 0
   for (; isDigit(text.charCodeAt(at)); at += 1) number = number * 10 + text.charCodeAt(at) - 0x30
   return at === from ? Number.NaN : number
 }
@@ -12,7 +13,8 @@ const numberAt = (text: string, from: number): number => {
  * it slows down the web page's startup.
  */
 export const compareNames = (a: string, b: string): number => {
-  let [at, from] = [0, 0]
+  let at = 0
+  let from = 0
   for (; at < a.length && a[at] === b[at]; at += 1) if (!isDigit(a.charCodeAt(at))) from = at + 1
   return numberAt(a, from) - numberAt(b, from) || (a.charCodeAt(at) || 0) - (b.charCodeAt(at) || 0)
 }

@@ -84,7 +84,8 @@ export const cidrsOverlap = (a: Cidr, b: Cidr): boolean => {
 
 /** Returns true if two CIDR strings overlap, and false if either is invalid. */
 export const cidrStringsOverlap = (a: string, b: string): boolean => {
-  const [left, right] = [parseCidr(a), parseCidr(b)]
+  const left = parseCidr(a)
+  const right = parseCidr(b)
   return left !== null && right !== null && cidrsOverlap(left, right)
 }
 

@@ -41,7 +41,8 @@ export const canonicalAddress = (text: string): string => {
  * addresses of the same family.
  */
 export const cidrsForRange = (first: string, last: string): string[] => {
-  const [from, to] = [parseAddress(first), parseAddress(last)]
+  const from = parseAddress(first)
+  const to = parseAddress(last)
   if (from === null || to === null || from.family !== to.family) return []
   return rangeToCidrs({ family: from.family, first: from.value, last: to.value })
 }

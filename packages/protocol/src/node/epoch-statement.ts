@@ -28,7 +28,8 @@ export const verifyEpochStatement = (
   trusted: VerifyKey,
 ): EpochStatement | null => {
   const all = fromBase64Url(statement) ?? new Uint8Array()
-  const [signature, bytes] = [all.subarray(0, SIGNATURE_LENGTH), all.subarray(SIGNATURE_LENGTH)]
+  const signature = all.subarray(0, SIGNATURE_LENGTH)
+  const bytes = all.subarray(SIGNATURE_LENGTH)
   const { key } = latestCoordinatorIdentity({ key: trusted, pin: '', serial: 0 }, succession)
   if (!verify(SIGNATURE_DOMAINS.epochStatement, [bytes], { signature, key })) return null
   const read = parseJsonBytesAs(epochStatementSchema, bytes)

@@ -22,7 +22,8 @@ const signatureHeaders = (
   { type, cause, at }: AlertPayload,
   body: string,
 ): FormattedAlert['headers'] => {
-  const [id, time] = [`${cause}-${type}`, String(Math.floor(at / 1000))]
+  const id = `${cause}-${type}`
+  const time = String(Math.floor(at / 1000))
   const key = Buffer.from(secret.replace('whsec_', ''), 'base64')
   const signature = createHmac('sha256', key).update(`${id}.${time}.${body}`).digest('base64')
   return { 'webhook-id': id, 'webhook-timestamp': time, 'webhook-signature': `v1,${signature}` }
@@ -58,7 +59,8 @@ export const postAlert = async (
   alert: AlertPayload,
   { proxies, version }: Sender,
 ): Promise<DeliveryFailure | null> => {
-  const [{ format, to }, content] = [channel, contentOf(channel, alert)]
+  const { format, to } = channel
+  const content = contentOf(channel, alert)
   const url = new URL(to)
   // Without this, Discord answers before it has saved the message, and reports no error.
   if (format === 'discord') url.searchParams.set('wait', 'true')

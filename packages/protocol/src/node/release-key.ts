@@ -10,7 +10,8 @@ import { fromBase64Url, toBase64Url, utf8 } from './bytes.ts'
 import { parseJsonBytesAs } from './json-bytes.ts'
 import { sign, type SigningKey, toVerifyKey, verify } from './sign.ts'
 
-const [PUBLIC_PREFIX, SECRET_PREFIX] = ['drvr1_', 'drvrs1_']
+const PUBLIC_PREFIX = 'drvr1_'
+const SECRET_PREFIX = 'drvrs1_'
 
 const encode = (prefix: string, raw: Uint8Array): string => {
   const body = `${prefix}${toBase32(raw)}`
@@ -33,7 +34,8 @@ const signText = (domain: SignatureDomain, text: string, key: SigningKey): strin
   toBase64Url(sign(domain, [utf8(text)], key))
 
 const isSigned = (domain: SignatureDomain, text: string, by: { key: string; signature: string }): boolean => {
-  const [raw, signature] = [decode(PUBLIC_PREFIX, by.key), fromBase64Url(by.signature)]
+  const raw = decode(PUBLIC_PREFIX, by.key)
+  const signature = fromBase64Url(by.signature)
   const key = raw === null ? null : toVerifyKey(raw)
   return key !== null && signature !== null && verify(domain, [utf8(text)], { key, signature })
 }

@@ -31,7 +31,8 @@ export const signKeyRotationRecord = (record: KeyRotationRecord, key: SigningKey
 const verifyKeyRotationRecord = (blob: string, key: VerifyKey): KeyRotationRecord | null => {
   const all = fromBase64Url(blob)
   if (all === null) return null
-  const [signature, bytes] = [all.subarray(0, SIGNATURE_LENGTH), all.subarray(SIGNATURE_LENGTH)]
+  const signature = all.subarray(0, SIGNATURE_LENGTH)
+  const bytes = all.subarray(SIGNATURE_LENGTH)
   if (!verify(SIGNATURE_DOMAINS.rotateCoordinator, [bytes], { signature, key })) return null
   const read = parseJsonBytesAs(keyRotationRecordSchema, bytes)
   return read.ok ? read.value : null

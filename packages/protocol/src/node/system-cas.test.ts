@@ -19,7 +19,8 @@ await sendHttpRequest(new URL(process.argv[1]), options).then(
 
 /** Requests a private server from a new process, whose CA store is an empty folder and the variables' files. */
 const requestWith = async (variables: readonly string[]): Promise<string> => {
-  const [pair, folder] = [await certificatePair(), mkdtempSync(join(tmpdir(), 'drover-cas-'))]
+  const pair = await certificatePair()
+  const folder = mkdtempSync(join(tmpdir(), 'drover-cas-'))
   const server = createServer(pair, (_, response) => response.end())
   onTestFinished(() => {
     server.close()

@@ -33,7 +33,8 @@ const next = (
 
 describe('cron times', () => {
   it('a time that exactly matches a cron schedule counts as the previous run, not the next', () => {
-    const [cron, utc] = [cronOf('0 */6 * * *'), zone('UTC')]
+    const cron = cronOf('0 */6 * * *')
+    const utc = zone('UTC')
     const noon = Date.parse('2026-11-21T12:00:00Z')
     expect(formatted(nextCronTime(cron, utc, noon))).toBe('2026-11-21T18:00')
     expect(formatted(previousCronTime(cron, utc, noon))).toBe('2026-11-21T12:00')
@@ -109,7 +110,8 @@ describe('cron times', () => {
       ['45 1 * * *', 'America/New_York'],
       ['0 2 1 * *', 'Australia/Lord_Howe'],
     ] as const) {
-      const [cron, clock] = [cronOf(text), zone(name)]
+      const cron = cronOf(text)
+      const clock = zone(name)
       let at = Date.parse('2026-01-01T00:00:00Z')
       while (at < Date.parse('2027-01-01T00:00:00Z')) {
         const then = nextCronTime(cron, clock, at)

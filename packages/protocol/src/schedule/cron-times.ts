@@ -52,7 +52,8 @@ const instantsOf = (
 /** Returns all scheduled instants of one calendar day, in order. */
 const instantsIn = (cron: Cron, clock: LocalTimeConverter, day: Time): readonly Time[] => {
   if (!matchesDay(cron, day)) return []
-  const [before, after] = [offsetAt(clock, day - DAY_MS), offsetAt(clock, day + 2 * DAY_MS)]
+  const before = offsetAt(clock, day - DAY_MS)
+  const after = offsetAt(clock, day + 2 * DAY_MS)
   const walls = wallTimes(cron, day)
   if (before === after) return walls.map((wall) => wall - before)
   const options = { clock, before, after, hourly: cron.hours.length === 24 }

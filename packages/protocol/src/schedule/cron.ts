@@ -65,7 +65,8 @@ export const parseCron = (text: string): Cron | null => {
     parseField(field, FIELD_RANGES[index] ?? [0, 0]),
   )
   if (!minutes || !hours || !days || !months || !weekdays) return null
-  const [anyDay, anyWeekday] = [fields[2] === '*', fields[4] === '*']
+  const anyDay = fields[2] === '*'
+  const anyWeekday = fields[4] === '*'
   if (!anyDay && !anyWeekday) return null
   return {
     minutes,

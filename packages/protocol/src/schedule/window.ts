@@ -35,9 +35,11 @@ export const parseTimeWindow = (text: string): Window | null => {
   const found = WINDOW_PATTERN.exec(text)
   if (found === null) return null
   const [, days, hour, minute, lastHour, lastMinute] = found
-  const [from, to] = [timeOf(hour, minute), timeOf(lastHour === '24' ? '0' : lastHour, lastMinute)]
+  const from = timeOf(hour, minute)
+  const to = timeOf(lastHour === '24' ? '0' : lastHour, lastMinute)
   const weekdays = days === undefined ? '*' : [...new Set(days.split(',').flatMap(daysOf))].join()
-  const [opens, closes] = [parseCron(`${from} ${weekdays}`), parseCron(`${to} *`)]
+  const opens = parseCron(`${from} ${weekdays}`)
+  const closes = parseCron(`${to} *`)
   return from === to || opens === null || closes === null ? null : { opens, closes }
 }
 

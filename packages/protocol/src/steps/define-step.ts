@@ -92,7 +92,8 @@ type LazyStepDefinition<K extends string, P, R> = Omit<
 export const defineStep = <const K extends string, P, R>(
   definition: LazyStepDefinition<K, P, R>,
 ): StepDefinition<K, P, R> => {
-  const [params, result] = [once(definition.params), once(definition.result)]
+  const params = once(definition.params)
+  const result = once(definition.result)
   return Object.freeze({
     timeout: TIME_LIMITS_MS.step,
     consent: 'allow',

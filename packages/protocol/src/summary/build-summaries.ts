@@ -265,6 +265,7 @@ export const buildSummaries = (
 export const utcTimeFormatter =
   (now: number): StatusCheckContext['clock'] =>
   (at) => {
-    const [text, today] = [new Date(at).toISOString(), new Date(now).toISOString().slice(0, 10)]
+    const text = new Date(at).toISOString()
+    const today = new Date(now).toISOString().slice(0, 10)
     return `${text.startsWith(today) ? '' : `${text.slice(0, 10)} `}${text.slice(11, 16)} UTC`
   }

@@ -61,7 +61,9 @@ describe('groupSteps', () => {
       const random = seededRandom(seed)
       const pick = (count: number): number => Math.floor(random() * count)
       const steps = Array.from({ length: 12 }, (_, at): GroupableStep => {
-        const [round, isMovable, family] = [Math.floor(at / 2), pick(3) > 0, String(pick(2))]
+        const round = Math.floor(at / 2)
+        const isMovable = pick(3) > 0
+        const family = String(pick(2))
         const key = `${family}.${String(pick(2))}${isMovable ? '' : `!${String(round)}`}`
         return { host: String(pick(3)), round, key, isMovable, isMain: !isMovable, family }
       })

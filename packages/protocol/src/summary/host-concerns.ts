@@ -57,7 +57,9 @@ const namesOf = (hosts: readonly HostOverview[]): readonly string[] => hosts.map
 
 /** Reports a cluster that accepts no writes, beginning with the fault that caused it if that is known. */
 export const summarizeNoWrites: ClusterStatusCheck = (context) => {
-  const [loss, cause, { name }] = [serverLossOf(context), causeOfServerLoss(context), context.cluster]
+  const loss = serverLossOf(context)
+  const cause = causeOfServerLoss(context)
+  const { name } = context.cluster
   if (loss === undefined || loss.reason === 'QuorumAtRisk') return []
   const { lines, ...text } =
     cause === undefined ? describeCondition(loss) : describeCondition(cause, loss.message)
@@ -110,7 +112,8 @@ const replaceCommandOf = ({ cluster: { run, waits } }: StatusCheckContext, host:
 
 /** Reports a cluster that still works but would lose quorum if one more server failed. */
 export const summarizeNoRedundancy: ClusterStatusCheck = (context) => {
-  const [loss, cause] = [serverLossOf(context), causeOfServerLoss(context)]
+  const loss = serverLossOf(context)
+  const cause = causeOfServerLoss(context)
   if (loss?.reason !== 'QuorumAtRisk') return []
   const lost = context.hosts.filter(
     ({ name, silentSince }) => silentSince !== null && loss.hosts.includes(name),

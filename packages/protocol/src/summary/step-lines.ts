@@ -88,7 +88,8 @@ const flattenSteps = (
     run,
   )
   const steps = all.map(({ planned, round }, at): Step => {
-    const [host, does] = [targetHostOf(planned), listMessageOf(planned)]
+    const host = targetHostOf(planned)
+    const does = listMessageOf(planned)
     const isPrepared = planned.class === 'prepare' || planned.class === 'observe'
     // Preparation steps and steps on k3s agents can be merged into one line, even from different phases of
     // the plan. Steps that change servers can't, because their order matters. Nor can the steps from a

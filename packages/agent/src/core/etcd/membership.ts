@@ -15,7 +15,8 @@ const PEER_HOST_PATTERN = /^https?:\/\/(?:\[([^\]]+)\]|([^:/[\]]+)):[0-9]+$/
 
 const hasPeerAddress = ({ peer }: EtcdListMember, ip: string): boolean => {
   const [, six, four] = PEER_HOST_PATTERN.exec(peer) ?? []
-  const [wanted, has] = [parseAddress(ip), parseAddress(six ?? four ?? '')]
+  const wanted = parseAddress(ip)
+  const has = parseAddress(six ?? four ?? '')
   return wanted !== null && has !== null && wanted.family === has.family && wanted.value === has.value
 }
 

@@ -32,7 +32,8 @@ it.each([
 })
 
 it('a write that is torn at any byte is ignored', () => {
-  const [intact, full] = [walSegment(walEntry(1, 1)), walSegment(walEntry(1, 1), walEntry(1, 2))]
+  const intact = walSegment(walEntry(1, 1))
+  const full = walSegment(walEntry(1, 1), walEntry(1, 2))
   for (let length = intact.length; length <= full.findLastIndex((byte) => byte !== 0); length += 1)
     for (const torn of [full.slice(0, length), full.slice().fill(0, length)])
       expect(parseWalSegment(torn)).toMatchObject({ position: { index: 1 }, bytes: intact.length })

@@ -85,7 +85,8 @@ const requireTornWrite = (segment: Uint8Array, start: number, end: number): void
 /** Ends at the preallocated zeros, or at a write that a power cut has torn, which was never acknowledged. */
 function* intactRecords(segment: Uint8Array): Generator<WalRecord> {
   const view = new DataView(segment.buffer, segment.byteOffset, segment.length)
-  let [at, running] = [0, 0]
+  let at = 0
+  let running = 0
   while (at + LENGTH_BYTES <= segment.length) {
     const length = view.getUint32(at, true)
     const start = at + LENGTH_BYTES

@@ -117,8 +117,10 @@ export const updateMembersCommands = (
 ): readonly NftCommand[] => {
   const id = generationIdOf(rules)
   return MEMBER_SETS.flatMap((of) => {
-    const [current, wanted] = [memberSetElements(from, of), memberSetElements(to, of)]
-    const [old, next] = [new Set(current), new Set(wanted)]
+    const current = memberSetElements(from, of)
+    const wanted = memberSetElements(to, of)
+    const old = new Set(current)
+    const next = new Set(wanted)
     const added = wanted.filter((one) => !old.has(one))
     const removed = current.filter((one) => !next.has(one))
     const name = of.prefix + id

@@ -41,7 +41,8 @@ it.each([
 
 it('adds each rule once, just ahead of its reject, and removes it without a trace', () => {
   const [input = '', forward = ''] = REJECTS
-  const [before, rules] = [fileOf(SSH, ...REJECTS), [FROM_PODS, FORWARDED]]
+  const before = fileOf(SSH, ...REJECTS)
+  const rules = [FROM_PODS, FORWARDED]
   const after = withIptablesRules(withIptablesRules(before, rules), rules)
   expect(after).toBe(fileOf(SSH, FROM_PODS, input, FORWARDED, forward))
   expect(parseOwnIptablesRules(after)).toEqual(rules)

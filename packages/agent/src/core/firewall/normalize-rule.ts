@@ -17,7 +17,8 @@ export const jsonArray = (value: Json | undefined): readonly Json[] =>
 export const jsonString = (value: Json | undefined): string => (typeof value === 'string' ? value : '')
 
 const networkOf = (value: Json): readonly string[] => {
-  const [addr, len] = [jsonField(value, 'prefix', 'addr'), jsonField(value, 'prefix', 'len')]
+  const addr = jsonField(value, 'prefix', 'addr')
+  const len = jsonField(value, 'prefix', 'len')
   if (typeof addr === 'string' && typeof len === 'number') return [`${addr}/${String(len)}`]
   const [first, last] = jsonArray(jsonField(value, 'range'))
   if (typeof first === 'string' && typeof last === 'string') return cidrsForRange(first, last)
@@ -90,11 +91,9 @@ const leftSide = (left: Json | undefined): Json => {
 const normalizeStatement = (part: Json): Json => {
   const matched = jsonField(part, 'match')
   if (matched !== undefined) {
-    const [left, right, op] = [
-      jsonField(matched, 'left'),
-      jsonField(matched, 'right'),
-      jsonField(matched, 'op'),
-    ]
+    const left = jsonField(matched, 'left')
+    const right = jsonField(matched, 'right')
+    const op = jsonField(matched, 'op')
     return ['match', leftSide(left), op === 'in' ? '==' : (op ?? null), rightSide(left, right)]
   }
   if (jsonField(part, 'counter') !== undefined) return ['counter']

@@ -19,7 +19,8 @@ const objectsOf = (text: string): readonly Json[] => jsonArray(jsonField(parseJs
 export const parseForeignChains = (text: string): readonly ForeignChain[] =>
   objectsOf(text).flatMap((object) => {
     const chain = jsonField(object, 'chain')
-    const [family, table] = [jsonString(jsonField(chain, 'family')), jsonString(jsonField(chain, 'table'))]
+    const family = jsonString(jsonField(chain, 'family'))
+    const table = jsonString(jsonField(chain, 'table'))
     if (
       !FAMILIES.includes(family) ||
       !HOOKS.includes(jsonField(chain, 'hook')) ||

@@ -32,7 +32,8 @@ type Match = { readonly field: string; readonly protocol: string; readonly right
 const matchesOf = (expr: NftExpr): readonly Match[] =>
   expr.flatMap((part) => {
     const left = jsonField(part, 'match', 'left', 'payload')
-    const [name, protocol] = [jsonField(left, 'field'), jsonField(left, 'protocol')]
+    const name = jsonField(left, 'field')
+    const protocol = jsonField(left, 'protocol')
     return typeof name === 'string' && typeof protocol === 'string'
       ? [{ field: name, protocol, right: jsonField(part, 'match', 'right') }]
       : []

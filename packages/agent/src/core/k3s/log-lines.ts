@@ -35,10 +35,13 @@ export const isDiagnosticLine = (line: string): boolean =>
 export const splitByProcess = (lines: readonly string[]): readonly (readonly string[])[] => {
   const stop = lines.findLastIndex((line) => STOP.test(line))
   const begin = stop === -1 ? 0 : lines.findIndex((line, at) => at > stop && START.test(line))
-  let [earlier, current]: [string[][], string[]] = [[], []]
+  let earlier: string[][] = []
+  let current: string[] = []
   for (const line of begin === -1 ? [] : lines.slice(begin)) {
-    if (START.test(line)) [earlier, current] = [[...earlier, current], []]
-    else if (CONNECTED.test(line)) current = current.filter((one) => !isRetryLine(one))
+    if (START.test(line)) {
+      earlier = [...earlier, current]
+      current = []
+    } else if (CONNECTED.test(line)) current = current.filter((one) => !isRetryLine(one))
     else if (isDiagnosticLine(line)) current.push(line)
   }
   return [...earlier, current]

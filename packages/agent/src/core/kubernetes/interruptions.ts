@@ -75,10 +75,8 @@ export const findInterruptions = (
   { nodes, returns }: InspectionParams<'interruptions'>,
 ): readonly Interruption[] => {
   const live = objects.pods.filter(isLive)
-  const [byNode, serving] = [
-    Map.groupBy(live, ({ spec }) => spec.nodeName),
-    Map.groupBy(live.filter(isServing), subjectOf),
-  ]
+  const byNode = Map.groupBy(live, ({ spec }) => spec.nodeName)
+  const serving = Map.groupBy(live.filter(isServing), subjectOf)
   const all = objects.nodes.map((node) => ({ node, pods: byNode.get(node.metadata.name) ?? [] }))
   const targets = new Set(all.filter(({ node }) => nodes?.includes(node.metadata.name) ?? true))
   return [...targets].flatMap((target) => {

@@ -39,7 +39,8 @@ const isPodReady = (pod: KubeTableRow): boolean => {
  */
 export const parsePodList = (text: string): readonly ListedPod[] | null => {
   const value = parseJson(text)
-  const [rows, objects] = [parseKubeTableRows(value), MetadataSchema.safeParse(value).data?.rows]
+  const rows = parseKubeTableRows(value)
+  const objects = MetadataSchema.safeParse(value).data?.rows
   if (rows === null || objects === undefined) return null
   return rows.flatMap((row, at) => {
     const metadata = objects[at]?.object.metadata

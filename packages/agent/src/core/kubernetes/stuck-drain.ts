@@ -36,7 +36,8 @@ export const isInstanceManager = (name: string): boolean => name.includes('/inst
 
 const explainTermination = ({ name, terminating }: EvictedPod, now: number): readonly DrainObstacle[] => {
   if (terminating === undefined) return []
-  const [{ due, finalizers }, pod] = [terminating, `pod ${kubectlTargetOf(name)}`]
+  const { due, finalizers } = terminating
+  const pod = `pod ${kubectlTargetOf(name)}`
   if (now < Date.parse(due) + CLEANUP_MS) {
     const reason = `${name} is shutting down, and its grace period lasts until ${due}`
     // Deleting it again with a shorter grace period has no effect, because the kubelet keeps the first one.

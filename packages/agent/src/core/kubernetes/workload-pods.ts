@@ -56,7 +56,8 @@ export const controllerOf = ({ metadata }: WorkloadPod) =>
  * completion like a Job's.
  */
 export const workloadOf = (pod: WorkloadPod): string | null => {
-  const [owner, { namespace, labels }] = [controllerOf(pod), pod.metadata]
+  const owner = controllerOf(pod)
+  const { namespace, labels } = pod.metadata
   if (owner === undefined || owner.kind === 'Node' || pod.spec.restartPolicy !== 'Always') return null
   const suffix = `-${labels['pod-template-hash'] ?? ''}`
   return owner.kind === 'ReplicaSet' && owner.name.endsWith(suffix)

@@ -19,7 +19,8 @@ const releaseNumbers = (release: string): readonly number[] => {
 }
 
 const compareReleases = (a: string, b: string): number => {
-  const [left, right] = [releaseNumbers(a), releaseNumbers(b)]
+  const left = releaseNumbers(a)
+  const right = releaseNumbers(b)
   const differences = [...left, ...right].map((_, at) => (left[at] ?? 0) - (right[at] ?? 0))
   return differences.find((difference) => difference !== 0) ?? 0
 }

@@ -23,7 +23,8 @@ export const parseSshPorts = (listening: string): readonly number[] => {
 export const parseSshSessions = (established: string, ports: readonly number[]): readonly SshSession[] =>
   established.split('\n').flatMap((line) => {
     const words = line.trim().split(/\s+/)
-    const [local, peer] = [endpoint(words[2] ?? ''), endpoint(words[3] ?? '')]
+    const local = endpoint(words[2] ?? '')
+    const peer = endpoint(words[3] ?? '')
     return local === null || peer === null || !ports.includes(local.port)
       ? []
       : [{ local: local.ip, port: local.port, peer: peer.ip }]

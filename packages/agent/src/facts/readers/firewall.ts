@@ -136,7 +136,8 @@ const describeError = (error: unknown): string => {
  */
 export const createFirewallFactReader = (tools: ReadFirewallOptions): ReadFirewall => {
   const { host, repairs, observe = () => observeFirewall(host) } = tools
-  const [sessions, readOthers] = [createSshSessionReader(tools), createOtherFirewallReader(tools)]
+  const sessions = createSshSessionReader(tools)
+  const readOthers = createOtherFirewallReader(tools)
   const read = async (): Promise<FirewallFact> => {
     const observed = await observe() // Detect other firewalls only after `observe()`, because that call also repairs Drover's rules.
     const others = await readOthers((observed?.state.active ?? null) !== null)

@@ -311,10 +311,8 @@ it.each([
 
 it('offers a rollback only to a revision that worked, and not if it would delete a new volume claim', async () => {
   const changed = chartFile('kind: HelmChart # 2\n')
-  const [broken, change] = [
-    withDeployment({ availableReplicas: 0 }),
-    { name: 'apps', sha256: textDigest(changed) },
-  ]
+  const broken = withDeployment({ availableReplicas: 0 })
+  const change = { name: 'apps', sha256: textDigest(changed) }
   const afterChange = async (before: Responses, after: Responses): Promise<HostWriter> => {
     const root = await fresh('manifests.set')
     await saveWorkingCopy(await hostWith(CHART, before, { root }), change)

@@ -7,8 +7,10 @@ import { createDnsCheck } from './dns.ts'
 const DROP_INS = `${AGENT_FOLDER}/etc/kubelet.conf.d`
 const SLICES = '/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices'
 const POLICIES = '/apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies'
-const [SERVICE, POD] = ['10.43.0.10', '10.42.0.5']
-const [OUTPUT, SERVICES] = ['iptables -t nat -S OUTPUT', 'iptables -t nat -S KUBE-SERVICES']
+const SERVICE = '10.43.0.10'
+const POD = '10.42.0.5'
+const OUTPUT = 'iptables -t nat -S OUTPUT'
+const SERVICES = 'iptables -t nat -S KUBE-SERVICES'
 const ADDRESSES = `ip -o address show to ${SERVICE}`
 
 /** The host node-1, with flannel and kube-proxy's rules. CoreDNS is ready, and nothing answers yet. */
@@ -154,7 +156,8 @@ describe('network policies', () => {
   )
 
   it("don't excuse a CoreDNS on this host, or missing rules", async () => {
-    const [local, remote] = [createDnsHost({ dnsNode: 'node-1' }), createDnsHost()]
+    const local = createDnsHost({ dnsNode: 'node-1' })
+    const remote = createDnsHost()
     for (const { serve } of [local, remote]) serve(POLICIES, { items: [PODS_ONLY] })
     remote.state.outputs.set(OUTPUT, '-P OUTPUT ACCEPT\n')
     expect([await local.reason(), await remote.reason()]).toEqual(['DNSNotAnswering', 'ServiceRulesMissing'])

@@ -60,7 +60,8 @@ const NODES_PATH = '/api/v1/nodes?limit=6'
 const PEERS_CACHE_MS = 120_000
 
 /** Nothing listens on the discard port, so the peer's kernel answers and no program logs the connection. */
-const [DISCARD_PORT, KUBELET_PORT] = [9, 10_250]
+const DISCARD_PORT = 9
+const KUBELET_PORT = 10_250
 
 /** Kubernetes takes up to a minute to notice that a Node is down. */
 const NODE_DOWN_MS = 75_000
@@ -100,7 +101,8 @@ const checkPacketSize = async (
   const passes = (bytes: number): Promise<boolean> => probes.reaches({ ip, port: DISCARD_PORT }, bytes)
   // A peer that doesn't answer small packets either filters the refusals, so nothing can be measured.
   if (!(mtu > SMALL_PACKET_BYTES) || (await passes(mtu)) || !(await passes(SMALL_PACKET_BYTES))) return PASSED
-  let [largest, lost] = [SMALL_PACKET_BYTES, mtu]
+  let largest = SMALL_PACKET_BYTES
+  let lost = mtu
   while (lost - largest > 1) {
     const bytes = Math.floor((largest + lost) / 2)
     if (await passes(bytes)) largest = bytes
@@ -116,7 +118,8 @@ const checkPacketSize = async (
  * the second on cni0. A refusal is an answer too.
  */
 const checkTunnel = async (context: K3sContext, path: Path): Promise<CheckResult> => {
-  const [{ probes }, { peer, subnet, tunnel, family }] = [context, path]
+  const { probes } = context
+  const { peer, subnet, tunnel, family } = path
   const addressAt = (offset: bigint): string => formatIpAddress(subnet.family, subnet.base + offset)
   const answers = async (address: string, to: number): Promise<boolean> =>
     ['open', 'refused'].includes((await probes.dial({ ip: address, port: to })).outcome)

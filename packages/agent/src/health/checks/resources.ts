@@ -71,7 +71,8 @@ export const checkSqlite = async ({ host }: HostContext, errors: readonly string
   const database = await host.files.stat(DATASTORE_PATHS.sqlite)
   if (database === null) return PASSED
   const bytes = database.bytes + ((await host.files.stat(DATASTORE_PATHS.sqliteWal))?.bytes ?? 0)
-  const [subject, evidence] = [formatBytes(bytes), errors.find((error) => /^Compact failed/i.test(error))]
+  const subject = formatBytes(bytes)
+  const evidence = errors.find((error) => /^Compact failed/i.test(error))
   if (evidence !== undefined) return failed('CompactionFailing', { subject, evidence })
   return bytes > MAX_SQLITE_BYTES ? failed('DatastoreLarge', { subject }) : PASSED
 }

@@ -21,7 +21,8 @@ export type ManifestFile = {
 
 export const readManifestFile = async (host: HostReader, name: string): Promise<ManifestFile | null> => {
   const path = absolutePath(manifestPath(name))
-  const [stat, checksum] = [await host.files.stat(path), await host.files.sha256(path)]
+  const stat = await host.files.stat(path)
+  const checksum = await host.files.sha256(path)
   if (stat === null || checksum === null) return null
   const bytes = stat.bytes > MAX_MANIFEST_BYTES ? null : await host.files.read(path, MAX_MANIFEST_BYTES)
   const text = new TextDecoder().decode(bytes ?? undefined)

@@ -66,7 +66,8 @@ const hasAddress = async (host: HostReader, address: string): Promise<boolean> =
  * any missing packages.
  */
 export const readVip = async (host: HostReader): Promise<ReportedFacts['vip']> => {
-  const [vip, lacks] = [await readVipMarker(host), await missingVipTools(host)]
+  const vip = await readVipMarker(host)
+  const lacks = await missingVipTools(host)
   const address = vip?.address ?? (await readKubeVipAddress(host))
   return {
     text: vip !== null && (await isVipConfigured(host, vip)) ? serializeVipConfig(vip) : null,

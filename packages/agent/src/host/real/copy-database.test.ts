@@ -9,7 +9,8 @@ import { copyDatabase } from './copy-database.ts'
 
 const KINE =
   'CREATE TABLE kine (id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT, deleted INTEGER, value BLOB); CREATE INDEX kine_name_id ON kine (name, id)'
-const [FROM, TO] = [absolutePath('/state.db'), absolutePath('/copy.db')]
+const FROM = absolutePath('/state.db')
+const TO = absolutePath('/copy.db')
 
 describe('copyDatabase', () => {
   let root: string

@@ -96,7 +96,9 @@ export const runInUnit = async (
     await writeFile(`${folder}/run`, renderScript(folder, wanted))
     const began = performance.now()
     const complaint = await runScript(systemd, folder, wanted)
-    const [code, stdout, stderr] = [await read('done'), await read('stdout'), await read('stderr')]
+    const code = await read('done')
+    const stdout = await read('stdout')
+    const stderr = await read('stderr')
     if (code !== '') return { code: Number(code), stdout, stderr, timedOut: false }
     const timedOut = performance.now() - began >= wanted.limitSeconds * 1000
     const late = timedOut ? `it didn't end within ${String(wanted.limitSeconds)} s\n` : ''

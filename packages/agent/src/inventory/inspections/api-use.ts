@@ -24,7 +24,8 @@ export const inspectHelmObjects = async (
   }[] = []
   const unread: string[] = []
   for (const revision of await listDeployedRevisions(createClusterApi(host))) {
-    const [namespace, release] = [revision.namespace, shorten(revision.labels['name'] ?? revision.name)]
+    const namespace = revision.namespace
+    const release = shorten(revision.labels['name'] ?? revision.name)
     // A client keeps its responses, and all records together may not fit into memory.
     const manifest = await readRevisionManifest(createClusterApi(host), revision)
     if (manifest === null) unread.push(shorten(`${namespace}/${release}`))

@@ -27,7 +27,9 @@ const PROBE_TIMING_MS = { first: 700, second: 1_500, between: 2 } as const
  * their handshakes collide and the tunnel takes 5 s to open.
  */
 const TUNNEL_WAKEUP_MS = 4_000
-const [SMALL_PACKET_BYTES, MAX_PACKET_BYTES, DATAGRAMS] = [100, 65_535, 20]
+const SMALL_PACKET_BYTES = 100
+const MAX_PACKET_BYTES = 65_535
+const DATAGRAMS = 20
 /** Nothing listens on a pod's discard port, so its kernel replies with "port unreachable". */
 const DISCARD_PORT = 9
 

@@ -6,7 +6,8 @@ import { loopbackHost } from '@drover/test/kit/resident/loopback-host.ts'
 import { expect, it, onTestFinished } from 'vitest'
 import { createPathProber, type PathProber, type HostNetworkInfo } from './path-prober.ts'
 
-const [FROM, TO] = ['127.0.71.1', '127.0.71.2']
+const FROM = '127.0.71.1'
+const TO = '127.0.71.2'
 const PORTS = [
   { proto: 'tcp', port: 26_443 },
   { proto: 'udp', port: 28_472 },

@@ -39,18 +39,19 @@ describe('startFactsReporter', () => {
 
   beforeEach(async () => {
     vi.useFakeTimers()
-    ;[bypassedCache, confirmEveryMs, heartbeats, watched] = [[], null, [], []]
-    ;[finishedReads, facts, isOpen, reads, sent, errors, parts, failAfterParts, hangs] = [
-      0,
-      none,
-      true,
-      0,
-      [],
-      [],
-      [],
-      Infinity,
-      false,
-    ]
+    bypassedCache = []
+    confirmEveryMs = null
+    heartbeats = []
+    watched = []
+    finishedReads = 0
+    facts = none
+    isOpen = true
+    reads = 0
+    sent = []
+    errors = []
+    parts = []
+    failAfterParts = Infinity
+    hangs = false
     reporter = startFactsReporter({
       read: async (bypassCache, only) => {
         if (only !== undefined) return (watched.push(only), facts)
@@ -109,7 +110,8 @@ describe('startFactsReporter', () => {
       ;[confirmEveryMs, facts] = [30_000, readingWithNodes('a')]
       reporter.now()
       await advance(0)
-      ;[sent, parts] = [[], []]
+      sent = []
+      parts = []
       reporter.resend(storedDigest)
       await advance(0)
     }
@@ -140,7 +142,8 @@ describe('startFactsReporter', () => {
 
   it('a change whose report is lost is sent by the next full reading', async () => {
     reporter.observe({ everyMs: 1000, forMs: 1500, watch: ['cluster'] })
-    ;[facts, isOpen] = [ready, false]
+    facts = ready
+    isOpen = false
     await advance(2000)
     isOpen = true
     await advance(15_000)
@@ -172,7 +175,8 @@ describe('startFactsReporter', () => {
     async (everyMs, count) => {
       ;[confirmEveryMs, facts] = [everyMs, readingWithNodes('a')]
       await advance(15_000)
-      ;[sent, parts] = [[], []]
+      sent = []
+      parts = []
       await advance(600_000)
       expect([sent.length, parts.length, heartbeats.length, heartbeats[0]]).toEqual([
         1,
@@ -184,9 +188,12 @@ describe('startFactsReporter', () => {
   )
 
   it("doesn't confirm facts that have changed and changed back while a report failed", async () => {
-    ;[confirmEveryMs, facts, isOpen] = [15_000, ready, false]
+    confirmEveryMs = 15_000
+    facts = ready
+    isOpen = false
     await advance(15_000)
-    ;[facts, isOpen] = [none, true]
+    facts = none
+    isOpen = true
     await advance(15_000)
     expect([sent.length, heartbeats]).toEqual([2, []])
   })

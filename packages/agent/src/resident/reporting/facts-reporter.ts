@@ -142,7 +142,8 @@ const hasWatchedChange = async (
  */
 const pollOnce = async (options: FactsReporterOptions, state: ReporterState): Promise<number> => {
   const { monotonic } = options
-  const [startedAt, cpu] = [monotonic(), process.cpuUsage()]
+  const startedAt = monotonic()
+  const cpu = process.cpuUsage()
   if (
     state.forced ||
     state.due ||

@@ -61,7 +61,8 @@ export const createFactsSender = (options: FactsSenderOptions): FactsSender => {
   const session = { storedDigest: undefined as string | undefined, hasNodes: false }
 
   const formOfUnchanged = (isOwed: boolean): 'nothing' | 'heartbeat' | 'facts' => {
-    const [now, everyMs] = [monotonic(), options.link?.()?.confirmEveryMs() ?? null]
+    const now = monotonic()
+    const everyMs = options.link?.()?.confirmEveryMs() ?? null
     const confirmMs = Math.min(CONFIRM_AFTER_MS, ((everyMs ?? Infinity) * 2) / 3)
     if (now - sent.at < confirmMs && !isOwed) return 'nothing'
     return everyMs === null || now - sent.inFullAt >= FULL_REPORT_EVERY_MS ? 'facts' : 'heartbeat'

@@ -22,7 +22,10 @@ describe('startInventoryReporter', () => {
 
   beforeEach(async () => {
     vi.useFakeTimers()
-    ;[requests, sent, errors, isOpen] = [[], [], [], true]
+    requests = []
+    sent = []
+    errors = []
+    isOpen = true
     collectResult = async (names) => line(names)
     reporter = startInventoryReporter({
       collect: (sections, fresh) => {

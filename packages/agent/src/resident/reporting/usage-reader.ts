@@ -32,7 +32,8 @@ const readMemoryAndDisk = async (files: Files): Promise<Omit<ResourceUsage, 'cpu
   const memoryMb = (name: 'MemTotal' | 'MemAvailable'): number =>
     Math.round(meminfoBytes(meminfo, name) / MIB)
   const data = absolutePath(K3S_LAYOUT.data)
-  const [size, free] = [await files.diskBytes(data), await files.freeBytes(data)]
+  const size = await files.diskBytes(data)
+  const free = await files.freeBytes(data)
   return {
     memoryUsedMb: memoryMb('MemTotal') - memoryMb('MemAvailable'),
     memoryMb: memoryMb('MemTotal'),

@@ -11,7 +11,9 @@ const headOf = (seq: number) => ({ seq, digest: String(seq).padStart(64, '0'), a
 const open = () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-heads-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  const [path, lines, clock] = [join(folder, 'audit-heads.json'), [] as string[], { now: 0 }]
+  const path = join(folder, 'audit-heads.json')
+  const lines: string[] = []
+  const clock = { now: 0 }
   const log = (line: string): void => void lines.push(line)
   return { path, lines, clock, heads: openAuditHashStore(path, log, () => clock.now) }
 }

@@ -103,7 +103,8 @@ const readPair = (path: string, type: KeyType): RawKeyPair => {
   const stored = readJsonFile(path, KeySchema, { maxBytes: 1_024, secret: true })
   if (stored.type !== type)
     throw new StateFileError(path, `has a key of type ${stored.type} instead of ${type}`)
-  const [publicKey, secret] = [fromBase64Url(stored.public), fromBase64Url(stored.secret)]
+  const publicKey = fromBase64Url(stored.public)
+  const secret = fromBase64Url(stored.secret)
   if (publicKey === null || secret === null) throw new StateFileError(path, "isn't base64url")
   if (secret.every((byte) => byte === 0)) throw new StateFileError(path, 'the secret key is all zeros')
   if (!equalBytes(publicKey, publicOf(type, secret)))

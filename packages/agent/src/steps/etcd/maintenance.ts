@@ -53,7 +53,8 @@ export const whenEtcdResponds = async <T>(
   attempt: (status: EtcdStatus) => Promise<T | null>,
 ): Promise<T> => {
   const limitMs = params.full ? WAIT_MS.full : WAIT_MS.otherwise
-  const [report, deadline] = [skipRepeatedMessages(reportProgress), elapsed() + limitMs]
+  const report = skipRepeatedMessages(reportProgress)
+  const deadline = elapsed() + limitMs
   const waitingFor = params.full ? 'k3s to start etcd again' : 'etcd to respond'
   let problem = ''
   const until = (result: T | null): boolean => result !== null || elapsed() >= deadline

@@ -17,7 +17,8 @@ export const migrationBackupDbPath = (backupDir: AbsolutePath): AbsolutePath =>
   joinPath(backupDir, 'db', 'state.db')
 
 const isSame = async (host: HostReader, from: AbsolutePath, to: AbsolutePath): Promise<boolean> => {
-  const [a, b] = [await host.files.sha256(from), await host.files.sha256(to)]
+  const a = await host.files.sha256(from)
+  const b = await host.files.sha256(to)
   return a !== null && a === b
 }
 

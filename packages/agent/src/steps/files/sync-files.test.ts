@@ -129,10 +129,8 @@ it.each([
   ['after k3s started', 2 ** 32, false],
 ])('an equal registries.yaml that was written %s is taken over as it is', async (_when, seconds, isRead) => {
   const root = await running()
-  const [theirs, ours] = [
-    '# theirs\nmirrors: { a.lan: { endpoint: [b.lan] } }\n',
-    'mirrors:\n  a.lan:\n    endpoint: ["b.lan"]\n',
-  ]
+  const theirs = '# theirs\nmirrors: { a.lan: { endpoint: [b.lan] } }\n'
+  const ours = 'mirrors:\n  a.lan:\n    endpoint: ["b.lan"]\n'
   put(root, [REGISTRIES, theirs], seconds)
   const context = { host: fakeHostAt(root), data: K3S_LAYOUT.data, state: '', now: () => 0, fresh: false }
   expect((await readFoundFiles(context)).files[REGISTRIES]).toEqual({

@@ -67,7 +67,8 @@ export const activatePreUnpackedK3s = async (host: HostWriter, sha256: string): 
     (await host.files.text(STAGED_HASH_FILE)) === sha256 &&
     !(await host.files.has(joinPath(K3S_UNPACK_DIR, name)))
   ) {
-    const [to, before] = [joinPath(K3S_UNPACK_DIR, name), await host.files.readLink(K3S_CURRENT_LINK)]
+    const to = joinPath(K3S_UNPACK_DIR, name)
+    const before = await host.files.readLink(K3S_CURRENT_LINK)
     if (before !== null && before !== to)
       await host.files.symlink(before, joinPath(K3S_UNPACK_DIR, 'previous'))
     await host.files.symlink(to, K3S_CURRENT_LINK)

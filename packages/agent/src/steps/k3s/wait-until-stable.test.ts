@@ -5,7 +5,8 @@ it.each([[[0, 0, 0, 0]], [[700, 700, 700, 700]], [[900, 0, 0, 0]]])(
   'a restarted kubelet is polled for the last time 3 s after it first responded, with polls of %j ms',
   async (pollsMs) => {
     let now = 0
-    const [beganAt, respondedAt]: number[][] = [[], []]
+    const beganAt: number[] = []
+    const respondedAt: number[] = []
     const state = async () => {
       beganAt.push(now)
       now += pollsMs[beganAt.length - 1]

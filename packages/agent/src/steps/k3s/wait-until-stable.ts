@@ -76,7 +76,8 @@ export const waitUntilK3sStable = async (
 ): Promise<void> => {
   const log = openStartLog(host, target.role, await logCursorOfOrder(host, target.role, context.order.id))
   const report = skipRepeatedMessages(context.reportProgress)
-  let [good, polledAt] = [0, 0]
+  let good = 0
+  let polledAt = 0
   const until = (): boolean => good >= Math.max(1, target.polls)
   // The watch begins when the first good poll has ended. Later polls' own time counts towards it.
   const intervalMs = (): number =>

@@ -96,7 +96,8 @@ const isGone = (unit: UnitState): boolean => unit.active === 'failed' || unit.lo
 
 /** Creates a reader of a role's k3s log. Nothing is read until it is asked to. */
 export const openStartLog = (host: HostReader, role: Role, from: string): K3sStartLog => {
-  const [lines, diagnostic]: [string[], string[]] = [[], []]
+  const lines: string[] = []
+  const diagnostic: string[] = []
   let cursor = from
   const read = async (): Promise<readonly string[]> => {
     const more = await readK3sLog(host, role, { after: cursor })

@@ -51,7 +51,8 @@ const evictAllButLast = async (
     if (pods.some(isUnschedulable) || ((await readDesiredReplicas(api, workload, pods)) ?? 2) < 2) continue
     const evicted = await Promise.all(others.map((pod) => evict(host, pod)))
     if (evicted.length > 0 && !evicted.includes(true)) continue
-    const [pod, why] = [podNameOf(last), await explainMissingPods(api, workload, pods)]
+    const pod = podNameOf(last)
+    const why = await explainMissingPods(api, workload, pods)
     held.push({
       pod,
       reason: `${pod} is the last ready pod of ${workload}, and its replacement isn't ready (${why})`,
@@ -67,7 +68,8 @@ export const moveReplicasFirst = async (
 ): Promise<void> => {
   const { node, keepReady, force } = context.params
   if (keepReady === undefined || force === true) return
-  const [began, limit] = [context.elapsed(), Math.min(MAX_WAIT_MS, keepReady.seconds * 1000)]
+  const began = context.elapsed()
+  const limit = Math.min(MAX_WAIT_MS, keepReady.seconds * 1000)
   await cordon(host, node)
   await poll(host, { intervalMs: POLL_MS }, async () => {
     const held = await evictAllButLast(host, node, keepReady.workloads).catch((error: unknown) => {

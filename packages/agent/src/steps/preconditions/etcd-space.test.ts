@@ -5,7 +5,8 @@ import { expect, it } from 'vitest'
 import { checkEtcdSpaceForRestart } from './etcd.ts'
 
 const fresh = createPreparedHostFactory()
-const [OWN, OTHER] = ['11757004636526054976', '8245645759233721186']
+const OWN = '11757004636526054976'
+const OTHER = '8245645759233721186'
 const MB = 1_048_576
 
 type EtcdCase = { readonly full: readonly string[]; readonly usedMb?: number; readonly dropIn?: string }

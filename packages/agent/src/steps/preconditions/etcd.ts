@@ -61,7 +61,8 @@ export const checkQuorumForRestart = async (
   const others = voters.filter(({ id }) => id !== status.id)
   const reachable = await Promise.all(others.map(({ peer }) => etcd.canReachPeer(peer)))
   const unreachable = others.filter((_, at) => reachable[at] === false).map(({ name }) => name)
-  const [left, quorum] = [others.length - unreachable.length, quorumOf(voters.length)]
+  const left = others.length - unreachable.length
+  const quorum = quorumOf(voters.length)
   return left >= quorum || (await isQuotaBeingRaised(host))
     ? null
     : blocked(

@@ -42,10 +42,8 @@ const checkToken = async (
   const name = `${kind}-token`
   const present = await readToken(host, kind)
   if (present === '' || present === toShortToken(secrets[name] ?? '')) return null
-  const [hostRevision, orderRevision] = [
-    (await readCredentialsMarker(host)).held[name] ?? 0,
-    params.held?.[name] ?? 0,
-  ]
+  const hostRevision = (await readCredentialsMarker(host)).held[name] ?? 0
+  const orderRevision = params.held?.[name] ?? 0
   if (orderRevision < hostRevision)
     return `the coordinator's ${kind} token is older than the one on this host`
   return orderRevision === hostRevision && (await isWorking(host, params.role, [kind, present]))

@@ -42,10 +42,8 @@ const copy = async (host: HostWriter, from: AbsolutePath, to: AbsolutePath): Pro
 export const stashBootstrapFiles = async (host: HostWriter, rollbackDir: AbsolutePath): Promise<void> => {
   const hasRollbackCopy = await host.files.has(rollbackDir)
   for (const file of BOOTSTRAP_FILES) {
-    const [own, saved] = [
-      joinPath(K3S_SERVER_FOLDER, ...file),
-      joinPath(bootstrapDirOf(rollbackDir), ...file),
-    ]
+    const own = joinPath(K3S_SERVER_FOLDER, ...file)
+    const saved = joinPath(bootstrapDirOf(rollbackDir), ...file)
     if (!(await host.files.has(own))) continue
     if (hasRollbackCopy && !(await host.files.has(saved))) await copy(host, own, saved)
     await host.files.remove(own)

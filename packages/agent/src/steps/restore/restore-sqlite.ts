@@ -25,7 +25,8 @@ const isPlaced = async (host: HostReader, { params }: Context): Promise<boolean>
 /** The snapshot is copied before k3s is stopped, so that a full disk causes no downtime. */
 const swapInSnapshot = async (host: HostWriter, context: Context, file: AbsolutePath): Promise<void> => {
   const { params } = context
-  const [staging, rollbackDir] = [restoreStagingDir(context), rollbackCopyPath(params.incarnation)]
+  const staging = restoreStagingDir(context)
+  const rollbackDir = rollbackCopyPath(params.incarnation)
   const copy = joinPath(staging, 'state.db')
   context.reportProgress('copying the snapshot')
   await host.files.makeFolder(staging, 0o700)

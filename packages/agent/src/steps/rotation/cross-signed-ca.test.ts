@@ -58,7 +58,8 @@ it("after each of two CA rotations, clients of the old and the new CA trust each
 })
 
 it("createCrossSignedCa returns null when the old CA's root key isn't available", async () => {
-  const [ca, other] = [await next(await firstCa()), await firstCa()]
+  const ca = await next(await firstCa())
+  const other = await firstCa()
   const [own = ''] = ca.keys.split(/(?<=-----END EC PRIVATE KEY-----\n)/)
   expect(
     await createCrossSignedCa({ certificates: ca.certificates, keys: own }, 'k3s-server', Date.now()),

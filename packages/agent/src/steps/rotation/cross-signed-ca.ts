@@ -118,7 +118,8 @@ export const createCrossSignedCa = async (
   const before = rootOf(old)
   if (before === null) return null
   const at = Math.floor(now / 1000)
-  const [root, ca] = [await newKey(), await newKey()]
+  const root = await newKey()
+  const ca = await newKey()
   const top = { name: `CN=${name}-root@${String(at)}`, key: root }
   const oldTop = await signerOf(before)
   return {

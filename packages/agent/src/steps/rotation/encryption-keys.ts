@@ -34,7 +34,8 @@ const restart = async (host: HostWriter, context: StageContext, cursor: string):
  */
 const watchReencryption = async (host: HostWriter, context: StageContext): Promise<() => Promise<void>> => {
   let { cursor } = await host.units.log(UNIT, '')
-  let [silentPolls, hasRestarted] = [0, false]
+  let silentPolls = 0
+  let hasRestarted = false
   return async () => {
     const log = await readK3sLog(host, 'server', { after: cursor, isWanted: isEvent })
     cursor = log.cursor
@@ -48,7 +49,8 @@ const watchReencryption = async (host: HostWriter, context: StageContext): Promi
     if (silentPolls < MAX_SILENT_POLLS) return
     if (hasRestarted)
       throw new DroverError('k3s.keys', 'k3s has stopped re-encrypting Secrets, also after a restart')
-    ;[silentPolls, hasRestarted] = [0, true]
+    silentPolls = 0
+    hasRestarted = true
     await restart(host, context, cursor)
   }
 }

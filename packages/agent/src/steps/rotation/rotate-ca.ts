@@ -30,7 +30,8 @@ const stageNewCas = async (host: HostWriter, folder: ReturnType<typeof joinPath>
   await host.files.makeFolder(STAGING_DIR, 0o700)
   const now = Date.now()
   for (const ca of CA_FILE_STEMS) {
-    const [certificates, keys] = [await readTlsFile(host, `${ca}.crt`), await readTlsFile(host, `${ca}.key`)]
+    const certificates = await readTlsFile(host, `${ca}.crt`)
+    const keys = await readTlsFile(host, `${ca}.key`)
     const next = await createCrossSignedCa(
       { certificates, keys },
       `k3s-${ca.replace('/', '-').replace(/-ca$/, '')}`,

@@ -48,9 +48,12 @@ const readStatus = async (host: HostReader): Promise<z.infer<typeof StatusSchema
  * Returns null if it does, and otherwise what it did instead.
  */
 export const awaitConnection = async (host: HostReader, seconds: number): Promise<string | null> => {
-  let [stable, invocation, message] = [0, '', '']
+  let stable = 0
+  let invocation = ''
+  let message = ''
   for (let polls = 0; polls * POLL_MS < seconds * 1000; polls += 1) {
-    const [unit, status] = [await host.units.state(AGENT_LAYOUT.unit), await readStatus(host)]
+    const unit = await host.units.state(AGENT_LAYOUT.unit)
+    const status = await readStatus(host)
     if (unit.restarts >= MAX_RESTARTS || unit.active === 'failed') return 'crashed'
     const isConnected = status.state === 'enrolled' && unit.active === 'active'
     stable = isConnected && unit.invocation === invocation ? stable + 1 : 0

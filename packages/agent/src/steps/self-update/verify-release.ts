@@ -58,7 +58,8 @@ export const assertInstallable = async (
   const target = targetOf(params)
   await assertPinnedKey(host, params)
   if (now >= target.expiresAt) {
-    const [expiry, time] = [new Date(target.expiresAt).toISOString(), new Date(now).toISOString()]
+    const expiry = new Date(target.expiresAt).toISOString()
+    const time = new Date(now).toISOString()
     throw new DroverError(
       'update.expired',
       `the signature expired at ${expiry}, and the time here is ${time}`,

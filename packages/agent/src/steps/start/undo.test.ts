@@ -91,7 +91,8 @@ it.each(['kubeconfig.read', 'k3s.adopt'] as const)(
   async (first) => {
     const root = await fresh(first)
     await executeStepOnFakeHost({ root, order: orderForCase(first) })
-    const [before, events] = [await reportedState(root), readK3sEventLog(root).length]
+    const before = await reportedState(root)
+    const events = readK3sEventLog(root).length
     await configure(root, BAD_OPTION)
     expect(await restart(root)).toMatchObject({
       type: 'FAILED',
@@ -128,7 +129,8 @@ it('a power cut at any change or journal write of a rollback still ends with the
     const root = await fresh('k3s.config')
     rmSync(root, { recursive: true })
     copyFakeHost(template, root)
-    let [isUndoing, points] = [false, 0]
+    let isUndoing = false
+    let points = 0
     const pass = (): void => {
       if (isUndoing && (points += 1) >= cut) throw new Error('power cut')
     }

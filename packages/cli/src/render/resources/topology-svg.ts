@@ -68,7 +68,8 @@ const drawArrows = (topology: Topology, role: Role, top: number): Drawing => {
   for (const source of FIREWALL_SOURCES) {
     const lines = wrapItems(portsFor(topology, role, source), X.hosts - X.ports - GAP)
     if (lines.length === 0) continue
-    const [first, colour] = [y + LINE_HEIGHT_PX + 6, COLOURS[source]]
+    const first = y + LINE_HEIGHT_PX + 6
+    const colour = COLOURS[source]
     y += lines.length * LINE_HEIGHT_PX + GAP
     parts.push(
       ...lines.map((words, at) => svgText([X.ports, first + at * LINE_HEIGHT_PX], words)),
@@ -105,10 +106,8 @@ const drawHosts = (hosts: readonly Host[], top: number): Drawing => {
   )
   const room = X.hostsEnd - X.hosts - GAP
   const columns = [3, 2].find((count) => room / count >= longest * CHAR_WIDTH_PX + 2 * GAP) ?? 1
-  const [width, height] = [
-    room / columns,
-    (Math.max(...hosts.map(({ links }) => links.length)) + 1) * LINE_HEIGHT_PX + 2 * GAP,
-  ]
+  const width = room / columns
+  const height = (Math.max(...hosts.map(({ links }) => links.length)) + 1) * LINE_HEIGHT_PX + 2 * GAP
   const positionOf = (at: number): Point => [
     X.hosts + GAP + (at % columns) * width,
     top + Math.floor(at / columns) * height,
@@ -133,10 +132,8 @@ const headingOf = ({ vip }: Topology, role: Role, count: number): string =>
 const drawRole = (topology: Topology, role: Role, top: number): Drawing => {
   const hosts = topology.hosts.filter((host) => host.role === role)
   if (hosts.length === 0) return { parts: [], bottom: top }
-  const [arrows, cards] = [
-    drawArrows(topology, role, top),
-    drawHosts(hosts.slice(0, MAX_DRAWN_HOSTS), top + 3 * GAP),
-  ]
+  const arrows = drawArrows(topology, role, top)
+  const cards = drawHosts(hosts.slice(0, MAX_DRAWN_HOSTS), top + 3 * GAP)
   const bottom = Math.max(arrows.bottom, cards.bottom)
   const cables = usesOf(hosts).map((use, at) => {
     const y = top + (at + 3) * LINE_HEIGHT_PX
@@ -200,10 +197,12 @@ const notesOf = (topology: Topology): readonly string[] => {
 
 /** Draws a cluster as SVG: its hosts by role, their networks, and which sources can reach which ports. */
 export const renderTopologySvg = (topology: Topology): string => {
-  const [title, top] = [`Cluster ${topology.cluster}`, 56]
+  const title = `Cluster ${topology.cluster}`
+  const top = 56
   const servers = drawRole(topology, 'server', top)
   const agents = drawRole(topology, 'agent', servers.bottom)
-  const [uses, notes] = [usesOf(topology.hosts), notesOf(topology)]
+  const uses = usesOf(topology.hosts)
+  const notes = notesOf(topology)
   const below = agents.bottom + uses.length * 2 * GAP
   return svgDocument(
     title,

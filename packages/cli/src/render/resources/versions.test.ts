@@ -1,7 +1,9 @@
 import { runCliCommand } from '@drover/test/kit/cli/run-command.ts'
 import { expect, it } from 'vitest'
 
-const [OLD, HAVE, NEW] = ['v1.36.1+k3s1', 'v1.36.2+k3s1', 'v1.36.4+k3s1']
+const OLD = 'v1.36.1+k3s1'
+const HAVE = 'v1.36.2+k3s1'
+const NEW = 'v1.36.4+k3s1'
 const K3S = {
   cluster: 'home',
   program: 'k3s',

@@ -59,7 +59,8 @@ const createTouchLines = ({ diffs }: PlanResponse): ((step: Step) => readonly st
   return ({ host, touches }) =>
     touches.flatMap(({ how, what, name, diff: index = -1 }) => {
       const line = `      ${CHANGE_VERBS[how]} ${what} ${name}`
-      const [diff, first] = [diffs?.files[index], printedOn.get(index)]
+      const diff = diffs?.files[index]
+      const first = printedOn.get(index)
       if (diff === undefined) return [line]
       if (first !== undefined) return [`${line} (same diff as on ${first})`]
       if (diff.lines.length > 0) printedOn.set(index, host)

@@ -12,7 +12,8 @@ export const mergeNumbersIntoRanges = (texts: readonly [string, ...string[]]): s
   return first.replaceAll(NUMBER, (own) => {
     at += 1
     const all = numbers.map((own) => own[at] ?? 0)
-    const [min, max] = [Math.min(...all), Math.max(...all)]
+    const min = Math.min(...all)
+    const max = Math.max(...all)
     return min === max ? own : `${String(min)} to ${String(max)}`
   })
 }

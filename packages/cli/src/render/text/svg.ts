@@ -8,7 +8,8 @@ type Attributes = Readonly<Record<string, string | number>>
  * Character width and line height in pixels. The font is monospace, so the width of a text follows from its
  * length.
  */
-export const [CHAR_WIDTH_PX, LINE_HEIGHT_PX] = [7.3, 18]
+export const CHAR_WIDTH_PX = 7.3
+export const LINE_HEIGHT_PX = 18
 
 const escapeXml = (content: string): string =>
   sanitizeText(content).replaceAll(/[<>&"]/g, (sign) => `&#${String(sign.codePointAt(0))};`)

@@ -134,7 +134,8 @@ const listConverter = ({ of, max }: ShapeOf<'list'>, compile: Compile): LevelCon
 }
 
 const recordConverter = ({ keys, of }: ShapeOf<'record'>, compile: Compile): LevelConverter => {
-  const [key, item] = [compile(keys), compile(of)]
+  const key = compile(keys)
+  const item = compile(of)
   return (value) =>
     isObject(value)
       ? Object.fromEntries(

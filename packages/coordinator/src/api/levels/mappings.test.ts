@@ -35,7 +35,8 @@ const oldVariants = (shape: ResponseShape, level: FrozenApiLevel): readonly Resp
 
 const inObject = (now: Schema, old: ObjectShape, at: Location): string[] =>
   Object.entries(old.fields).flatMap(([name, shape]) => {
-    const [field, path] = [now.properties?.[name], `${at.path}.${name}`]
+    const field = now.properties?.[name]
+    const path = `${at.path}.${name}`
     if (old.optional?.includes(name) !== true && now.required?.includes(name) !== true)
       return `${path} must always be in the answer`
     return field === undefined ? [] : findGaps(field, shape, { ...at, path })

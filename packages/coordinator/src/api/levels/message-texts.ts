@@ -7,7 +7,8 @@ const isMessage = (value: Fields): value is Message =>
 
 const withText = (message: Message): Message => {
   const { code, args } = message
-  const [text, next] = [formatMessage(message), remedyFor(message)]
+  const text = formatMessage(message)
+  const next = remedyFor(message)
   return next === null ? { code, args, text } : { code, args, text, nextStep: next }
 }
 

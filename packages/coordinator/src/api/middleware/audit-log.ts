@@ -67,7 +67,8 @@ const kubeconfigDetailsOf = ({ routeOptions: { config }, body }: FastifyRequest,
 }
 
 const planIdOf = async ({ db }: Deps, { routeOptions, params }: FastifyRequest): Promise<string | null> => {
-  const [{ id = '' }, subject] = [params as { readonly id?: string }, routeOptions.config.route?.about]
+  const { id = '' } = params as { readonly id?: string }
+  const subject = routeOptions.config.route?.about
   if (subject === 'run') return (await readRun(db, id))?.planId ?? null
   return subject === 'forecast' ? id : null
 }

@@ -217,7 +217,8 @@ describe('idempotency keys', () => {
         body: {},
         headers: { 'idempotency-key': 'key-of-a-token' },
       })
-    const [one, two] = [await make(), await make()]
+    const one = await make()
+    const two = await make()
     expect(one.json['line']).not.toBe(two.json['line'])
     const stored = await fixture.coordinator.context.db.selectFrom('idempotency').select('body').execute()
     expect(stored.filter((row) => row.body.includes('drvj1_'))).toEqual([])

@@ -82,7 +82,8 @@ const subjectOf = ({ routeOptions }: FastifyRequest): RouteSubject =>
 
 /** Returns the cluster that a request targets, or null if it targets none or the named resource doesn't exist. */
 export const targetClusterOf = async (context: Deps, request: FastifyRequest): Promise<string | null> => {
-  const [subject, resourceId] = [subjectOf(request), resourceIdOf(request)]
+  const subject = subjectOf(request)
+  const resourceId = resourceIdOf(request)
   if (subject === 'caller' || subject === 'site' || resourceId === undefined) return request.principal.cluster
   const { snapshot: name = null } = request.params as { readonly snapshot?: string }
   if (findEarlierClusterBackup(context.state, request.principal, { cluster: resourceId, name }) !== undefined)

@@ -35,10 +35,8 @@ const SPEC = 'cluster: home\nk3s: { version: v1.36.2+k3s1, origin: file }\nserve
 describe('per-user rate limits', () => {
   it('each user gets a burst of 300 requests and then five per second, whatever the response status', async () => {
     const coordinator = await start(API_LIMITS)
-    const [token, other] = [
-      await coordinator.token('viewer'),
-      await coordinator.token('viewer', { owner: 'other' }),
-    ]
+    const token = await coordinator.token('viewer')
+    const other = await coordinator.token('viewer', { owner: 'other' })
     const get = (): Promise<TestResponse> => callApi(coordinator, 'GET /api/v1/hosts/nobody', { token })
     expect(counts(await many(310, get))).toEqual({ 404: 300, 429: 10 })
     const refused = await get()
@@ -55,10 +53,8 @@ describe('per-user rate limits', () => {
 
   it('all tokens of one user share one rate limit', async () => {
     const coordinator = await start(API_LIMITS)
-    const [one, two] = [
-      await coordinator.token('viewer', { owner: 'ada' }),
-      await coordinator.token('operator', { owner: 'ada' }),
-    ]
+    const one = await coordinator.token('viewer', { owner: 'ada' })
+    const two = await coordinator.token('operator', { owner: 'ada' })
     await many(300, () => callApi(coordinator, 'GET /api/v1/hosts', { token: one }))
     expect((await callApi(coordinator, 'GET /api/v1/hosts', { token: two })).status).toBe(429)
   })

@@ -11,8 +11,10 @@ it.each([0, 1, 20, 33, 100, 999])('%i serialised items are joined into a valid J
 })
 
 it("a long list's pooled buffer is reused only after its response has finished", () => {
-  const [first, second] = [new EventEmitter(), new EventEmitter()]
-  const [one, other] = [itemsOf(100, 'a'), itemsOf(90, 'b')]
+  const first = new EventEmitter()
+  const second = new EventEmitter()
+  const one = itemsOf(100, 'a')
+  const other = itemsOf(90, 'b')
   const gone = buildJsonArrayBody(one, first)
   const beside = buildJsonArrayBody(other, second)
   expect(gone.toString()).toBe(`[${one.join(',')}]`)

@@ -2,7 +2,9 @@ import type { EventEmitter } from 'node:events'
 
 /** Lists of at least this many characters are written to a pooled buffer. */
 const LONG_LIST_CHARS = 32_768
-const [OPEN, COMMA, CLOSE] = [0x5b, 0x2c, 0x5d]
+const OPEN = 0x5b
+const COMMA = 0x2c
+const CLOSE = 0x5d
 /** The maximum UTF-8 size of one UTF-16 code unit. */
 const MAX_BYTES_PER_CHAR = 3
 

@@ -22,10 +22,8 @@ it("a host's JSON is the same in the host list and the single-host route, also a
     const token = await coordinator.token('viewer')
     const seen: string[] = []
     const compareResponses = async (): Promise<void> => {
-      const [one, list] = [
-        await callApi(coordinator, 'GET /api/v1/hosts/one', { token }),
-        await callApi(coordinator, 'GET /api/v1/hosts', { token }),
-      ]
+      const one = await callApi(coordinator, 'GET /api/v1/hosts/one', { token })
+      const list = await callApi(coordinator, 'GET /api/v1/hosts', { token })
       expect(list.json).toEqual([one.json])
       seen.push(one.text)
     }

@@ -57,7 +57,8 @@ export const selectPage = <T extends Named>(context: Deps, request: ListRequest<
     return filterByHealth(request).slice(0, Number(limit ?? Infinity))
   if (limit !== undefined)
     throw new DroverError('request.invalid', 'use either limit, or pageSize and cursor')
-  const [after, size] = [positionOf(context, request), Number(pageSize ?? DEFAULT_PAGE_SIZE)]
+  const after = positionOf(context, request)
+  const size = Number(pageSize ?? DEFAULT_PAGE_SIZE)
   const found = filterByHealth(request)
     .filter(({ name }) => name > after)
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))

@@ -36,7 +36,8 @@ export const createListItemSerializer = (
 ): Serialize | null => {
   const { method, path: url, response }: Route = ROUTES[name]
   if (!(response instanceof z.ZodArray)) return null
-  const [{ element }, parts] = [response, CACHED_ITEM_FIELDS[name]]
+  const { element } = response
+  const parts = CACHED_ITEM_FIELDS[name]
   if (!isCurrent) {
     const write: Serialize = (item) => JSON.stringify(convertItem(item))
     return parts === undefined ? write : (memoizeByIdentity<object, string>(write) as Serialize)
@@ -67,7 +68,8 @@ const serializeByField =
     return `${JSON.stringify(convert(rest)).slice(0, -1)}${texts}}`
   }
 
-const [FIRST_CHUNK_BYTES, CHUNK_BYTES] = [65_536, 1_048_576]
+const FIRST_CHUNK_BYTES = 65_536
+const CHUNK_BYTES = 1_048_576
 /** The maximum UTF-8 size of one UTF-16 code unit. */
 const MAX_BYTES_PER_CHAR = 3
 
@@ -75,7 +77,8 @@ async function* chunksOf(
   items: readonly unknown[],
   serialize: (item: unknown) => string,
 ): AsyncGenerator<Buffer> {
-  let [chunk, end] = [Buffer.allocUnsafe(FIRST_CHUNK_BYTES), 0]
+  let chunk = Buffer.allocUnsafe(FIRST_CHUNK_BYTES)
+  let end = 0
   end += chunk.write('[')
   for (const [index, item] of items.entries()) {
     const text = serialize(item)
@@ -83,7 +86,8 @@ async function* chunksOf(
     if (end + maxBytes > chunk.length) {
       yield chunk.subarray(0, end)
       await setImmediate()
-      ;[chunk, end] = [Buffer.allocUnsafe(Math.max(CHUNK_BYTES, maxBytes)), 0]
+      chunk = Buffer.allocUnsafe(Math.max(CHUNK_BYTES, maxBytes))
+      end = 0
     }
     if (index > 0) end += chunk.write(',', end)
     end += chunk.write(text, end)

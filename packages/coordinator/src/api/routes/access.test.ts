@@ -97,10 +97,8 @@ describe('creating an API token', () => {
 describe('revoking an API token', () => {
   it('revoking a token takes effect at once, and operators can revoke only tokens they own or created', async () => {
     const operator = await fixture.coordinator.token('operator')
-    const [mine, other] = [
-      await createToken({ role: 'viewer', name: 'ci' }, operator),
-      await createToken({ role: 'viewer' }),
-    ]
+    const mine = await createToken({ role: 'viewer', name: 'ci' }, operator)
+    const other = await createToken({ role: 'viewer' })
     expect([await remove(other.access.id, operator), await remove(mine.access.id, operator)]).toEqual([
       404, 200,
     ])
@@ -134,7 +132,8 @@ describe('an open event stream', () => {
 
   it('an event stream closes when its token is revoked, while other streams continue', async () => {
     const { token, access } = await createToken({ role: 'viewer' })
-    const [gone, stays] = [await follow(token), await follow(fixture.admin)]
+    const gone = await follow(token)
+    const stays = await follow(fixture.admin)
     await remove(access.id)
     await eventually('it has ended', () => gone.isOver)
     await eventually('the other one is told', () => stays.text.includes('token.ended'))

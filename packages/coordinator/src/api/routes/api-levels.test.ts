@@ -18,7 +18,8 @@ const levelOf = async (token: string, named?: string, path = 'hosts'): Promise<u
 }
 
 it("a response uses the requested API level, else the token's default, else the coordinator's default", async () => {
-  const [admin, other] = [fixture.admin, await fixture.coordinator.token('viewer')]
+  const admin = fixture.admin
+  const other = await fixture.coordinator.token('viewer')
   expect(await levelOf(other)).toBe('3')
   await put('api-level', 2)
   await put(`access/${idOf(other)}/api-level`, 1)

@@ -34,7 +34,9 @@ const approvedPlanText = async (
 
 type Deps = Pick<Context, 'db' | 'state' | 'pendingQueries' | 'now' | 'hub'>
 
-const [MAX_LIMIT, PAGE_SIZE, MAX_SEQ] = [1_000, 100, 999_999_999_999_999]
+const MAX_LIMIT = 1_000
+const PAGE_SIZE = 100
+const MAX_SEQ = 999_999_999_999_999
 
 type Line = { readonly seq: number; readonly entry: ActivityLogEntry }
 
@@ -85,7 +87,8 @@ const eventsFor = async ({ db, state }: Deps, filter: AuditFilter): Promise<Line
  * jumped. Also returns the cursor for the next page.
  */
 const mergePage = (lists: readonly [Line[], Line[]], from: readonly number[]) => {
-  const [entries, reached] = [[] as ActivityLogEntry[], [...from]]
+  const entries: ActivityLogEntry[] = []
+  const reached = [...from]
   const timeOf = (at: 0 | 1): number => lists[at][0]?.entry.at ?? -1
   while (entries.length < PAGE_SIZE) {
     const at = timeOf(0) > timeOf(1) ? 0 : 1

@@ -40,7 +40,8 @@ type Deps = ChangeDeps &
 /** Handlers for clusters, and for their versions, certificates and requests. */
 export const clusterHandlers: Handlers<'cluster' | 'version' | 'certificate' | 'request'> = {
   'cluster.list': async (context, { query, principal }, reply) => {
-    const [{ state, now }, pending] = [context, await pendingPlansOf(context)]
+    const { state, now } = context
+    const pending = await pendingPlansOf(context)
     const healthOf = await healthLookupFor(context, query)
     const named = namesIn(query)?.flatMap((name) => state.clusters.get(name) ?? [])
     const page = selectPage(context, {

@@ -118,7 +118,8 @@ it.each([
 })
 
 it("a cluster's overview has the same entries as the complete one, and none for another cluster's token", async () => {
-  const [all, own] = [(await get('live')).json as Overview, (await get('live?cluster=home')).json as Overview]
+  const all = (await get('live')).json as Overview
+  const own = (await get('live?cluster=home')).json as Overview
   expect(own).toMatchObject({
     clusters: all.clusters,
     hosts: all.hosts.filter(({ cluster }) => cluster === 'home'),

@@ -28,7 +28,8 @@ type Deps = ChangeDeps &
 /** Handlers for hosts: list, read, approve, remove, replace, checks and logs. */
 export const hostHandlers: Handlers<'host'> = {
   'host.list': async (context, { query, principal }, reply) => {
-    const [{ state, now }, healthOf] = [context, await healthLookupFor(context, query)]
+    const { state, now } = context
+    const healthOf = await healthLookupFor(context, query)
     const rows = filterHosts(state, query, principal.cluster)
     const isHealthy = createHostHealthTest(state, healthOf)
     const page = selectPage(context, { query, reply, rows, isHealthy })

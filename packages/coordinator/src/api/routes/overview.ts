@@ -55,7 +55,8 @@ export const overviewHandlers: Handlers<'live'> = {
 
   'live.follow': async (context, { query, principal, apiLevel }, reply) => {
     const textOf = writerOf(responseFormatsOf(ROUTES['live.follow'])(apiLevel))
-    const [feed, { raw }] = [overviewFeedOf(context), reply]
+    const feed = overviewFeedOf(context)
+    const { raw } = reply
     const overview = await feed.latest()
     let seq = Number(query.after)
     const missed = missedChanges(context, principal, seq)

@@ -35,7 +35,8 @@ export const recoveryHandlers: Handlers<'recovery'> = {
           'resource.conflict',
           'hosts have reported more since you read the report: run drover recovery confirm again',
         )
-      const [at, by] = [context.now(), principal.name]
+      const at = context.now()
+      const by = principal.name
       const events = [{ at, said: createMessage('recovery.confirmed', { who: by }) }]
       await saveDatabaseRestoreRecord(context, { ...restore, hosts: {}, confirmed: { by, at } }, { events })
       context.wake(null)

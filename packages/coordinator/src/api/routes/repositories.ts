@@ -32,10 +32,8 @@ const authorize = (
   header: string | undefined,
 ): Repository & { readonly writable: readonly string[] } => {
   const order = verifyOrderTicket(context, header)
-  const [writable, repository] = [
-    WRITABLE[order.kind as StepKind],
-    repositoryOf(context, uidOf(context, order) ?? ''),
-  ]
+  const writable = WRITABLE[order.kind as StepKind]
+  const repository = repositoryOf(context, uidOf(context, order) ?? '')
   if (writable === undefined || repository === null) throw wrongTicket()
   if (repository.volumes.isPruning || repository.volumes.backups === null)
     throw new DroverError('volume.busy', 'the coordinator is pruning the volume backups')
@@ -65,7 +63,8 @@ export const repositoryHandlers: Handlers<'repository'> = {
     )
     const { size } = await opened.stat()
     const [, first = '0', last = ''] = RANGE.exec(headers.range ?? '') ?? []
-    const [start, end] = [Number(first), last === '' ? size - 1 : Number(last)]
+    const start = Number(first)
+    const end = last === '' ? size - 1 : Number(last)
     if (start > end || end >= size) {
       await opened.close()
       throw new DroverError('volume.damaged', `the coordinator's file ${file} is truncated`)

@@ -76,7 +76,8 @@ export const rolloutHandlers: Handlers<'rollout'> = {
   },
 
   'rollout.add': async (context, { params, body: { specs }, principal }) => {
-    const [draft, scope] = [await requireRollout(context, params.id), scopeOf(context, principal)]
+    const draft = await requireRollout(context, params.id)
+    const scope = scopeOf(context, principal)
     const other = specs.find(({ cluster }) => scope !== null && cluster !== scope.name)
     if (scope !== null && other !== undefined)
       throw forbidden(scope.name, `${other.file} is the spec of cluster ${other.cluster}`)

@@ -73,7 +73,8 @@ export const tokenHandlers: Handlers<'token'> = {
         `a token for more than ${String(MAX_NON_ADMIN_USES)} uses needs the role admin`,
       )
     validateReplacement(context, body)
-    const [token, now] = [generateToken('join'), context.wallTime()]
+    const token = generateToken('join')
+    const now = context.wallTime()
     const row: JoinTokenRow = {
       id: token.id,
       publicKey: tokenSigningKey(token).publicKey,

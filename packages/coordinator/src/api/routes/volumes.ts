@@ -67,7 +67,8 @@ const volumeView = (context: Context, cluster: ClusterRow, status: VolumeStatus)
 
 export const volumeHandlers: Handlers<'volume'> = {
   'volume.list': async (context, { params, query, principal }) => {
-    const [{ state, now }, cluster] = [context, requireCluster(context, params.name)]
+    const { state, now } = context
+    const cluster = requireCluster(context, params.name)
     await readClaims(context, cluster, now() - (query.refresh === undefined ? MAX_AGE_MS : 0))
     const volumes = volumesOf(state, cluster)
     return {

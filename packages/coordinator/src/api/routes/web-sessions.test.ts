@@ -15,10 +15,8 @@ const statusOf = async (
 const redeem = (link: string) => callApi(fixture.coordinator, 'POST /api/v1/session', { body: { link } })
 
 it('a sign-in link works once and expires after five minutes', async () => {
-  const [first, second] = [
-    await createSignInLink(fixture.coordinator, fixture.admin),
-    await createSignInLink(fixture.coordinator, fixture.admin),
-  ]
+  const first = await createSignInLink(fixture.coordinator, fixture.admin)
+  const second = await createSignInLink(fixture.coordinator, fixture.admin)
   fixture.coordinator.clock.advance(4 * MINUTE)
   expect((await redeem(first)).headers['set-cookie']).toMatch(
     /^__Host-drover=[\w-]{43}; Max-Age=42960; Path=\/; Secure; HttpOnly; SameSite=Strict$/,
@@ -29,10 +27,8 @@ it('a sign-in link works once and expires after five minutes', async () => {
 })
 
 it('a web session needs its cookie and key header, a same-origin request and no bearer token', async () => {
-  const [{ headers }, other] = [
-    await signIn(fixture.coordinator, fixture.admin),
-    await signIn(fixture.coordinator, fixture.admin),
-  ]
+  const { headers } = await signIn(fixture.coordinator, fixture.admin)
+  const other = await signIn(fixture.coordinator, fixture.admin)
   const changes = [
     {},
     { cookie: '' },
@@ -69,7 +65,8 @@ const sessionFrom = async (request: TestRequest): Promise<unknown> => {
 
 it('a link from the page ends with its session, and a wall display can create no credentials', async () => {
   const { coordinator, admin } = fixture
-  const [page, wall] = [await signIn(coordinator, admin), await signIn(coordinator, admin, { wall: true })]
+  const page = await signIn(coordinator, admin)
+  const wall = await signIn(coordinator, admin, { wall: true })
   const { endsAt } = (await callApi(coordinator, 'GET /api/v1/session', page)).json
   coordinator.clock.advance(20 * MINUTE)
   expect(await sessionFrom({ ...page, body: { forMinutes: 1_000 } })).toMatchObject({
@@ -94,11 +91,9 @@ it('a session for a fixed time has no idle timeout, even after input', async () 
 
 it('a session expires after 30 idle minutes or 12 hours, but a read-only wall display stays signed in', async () => {
   const { coordinator, admin } = fixture
-  const [idle, used, wall] = [
-    await signIn(coordinator, admin),
-    await signIn(coordinator, admin),
-    await signIn(coordinator, admin, { wall: true }),
-  ]
+  const idle = await signIn(coordinator, admin)
+  const used = await signIn(coordinator, admin)
+  const wall = await signIn(coordinator, admin, { wall: true })
   const use = async (times: number): Promise<readonly number[]> => {
     for (let time = 0; time < times; time += 1) {
       coordinator.clock.advance(20 * MINUTE)
@@ -115,10 +110,8 @@ it('a session expires after 30 idle minutes or 12 hours, but a read-only wall di
 })
 
 it("a web session ends on sign-out or token revocation, and reusing it doesn't block the IP address", async () => {
-  const [one, other] = [
-    await signIn(fixture.coordinator, fixture.admin),
-    await signIn(fixture.coordinator, fixture.admin),
-  ]
+  const one = await signIn(fixture.coordinator, fixture.admin)
+  const other = await signIn(fixture.coordinator, fixture.admin)
   await callApi(fixture.coordinator, 'DELETE /api/v1/session', one)
   for (let time = 0; time < 25; time += 1) expect(await statusOf(one)).toBe(401)
   expect(await statusOf(other)).toBe(200)

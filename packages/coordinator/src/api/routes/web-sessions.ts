@@ -74,12 +74,10 @@ const toSessionResponse = ({ name, role, cluster }: Principal, session: WebSessi
 export const webSessionHandlers: Handlers<'session'> = {
   'session.link': async (context, { body, principal: { token, session } }) => {
     if (token === null) throw new DroverError('auth.missing', 'this needs an API token')
-    const [links, secret, now, wallNow] = [
-      linksOf(context.state),
-      `drvs1_${newSecret()}`,
-      context.now(),
-      context.wallTime(),
-    ]
+    const links = linksOf(context.state)
+    const secret = `drvs1_${newSecret()}`
+    const now = context.now()
+    const wallNow = context.wallTime()
     for (const [digest, { until }] of links) if (until <= now) links.delete(digest)
     const { endsAt, hasIdleTimeout } = sessionTermsOf(body, session, wallNow)
     links.set(sessionSecretDigest(secret), {
@@ -99,14 +97,13 @@ export const webSessionHandlers: Handlers<'session'> = {
   },
 
   'session.begin': async (context, request, reply) => {
-    const [links, digest, now] = [
-      linksOf(context.state),
-      sessionSecretDigest(request.body.link),
-      context.wallTime(),
-    ]
+    const links = linksOf(context.state)
+    const digest = sessionSecretDigest(request.body.link)
+    const now = context.wallTime()
     const { until, token_id, wall, ends_at, hasIdleTimeout } = links.get(digest) ?? EXPIRED_LINK
     links.delete(digest)
-    const [cookie, key] = [newSecret(), newSecret()]
+    const cookie = newSecret()
+    const key = newSecret()
     const session = {
       cookie: sessionSecretDigest(cookie),
       key: sessionSecretDigest(key),

@@ -20,7 +20,8 @@ const differencesOf = (
   host: HostRow,
   { hosts }: DatabaseRestoreRecord,
 ): CoordinatorRecovery['differences'] => {
-  const [backup, now] = [hosts[host.id], summarizeHost(host)]
+  const backup = hosts[host.id]
+  const now = summarizeHost(host)
   const changed = [...new Set([...Object.keys(backup ?? {}), ...Object.keys(now)])]
     .map((what) => ({ host: host.name, what, backup: backup?.[what] ?? 'none', now: now[what] ?? 'none' }))
     .filter((one) => one.backup !== one.now)

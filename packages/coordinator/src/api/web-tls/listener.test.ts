@@ -24,8 +24,10 @@ const coordinator = await startTestCoordinator({ clock: createTestClock(Date.now
 const { context, app, root } = coordinator
 await app.listen({ host: '127.0.0.1', port: 0 })
 const listener = createWebListener(context, { api: app.server, limit: () => undefined })
-const [port, token] = [await freePort(), await coordinator.token('admin')]
-const [certFile, keyFile] = [join(root, 'fullchain.pem'), join(root, 'privkey.pem')]
+const port = await freePort()
+const token = await coordinator.token('admin')
+const certFile = join(root, 'fullchain.pem')
+const keyFile = join(root, 'privkey.pem')
 const FILES = ['--cert', certFile, '--key', keyFile]
 const good = await ca.issue(NAME)
 

@@ -71,7 +71,8 @@ const checkName = ({ url, cert }: WebTlsSettings, leaf: X509Certificate): void =
 }
 
 const checkDates = (path: string, { validFromDate, validToDate }: X509Certificate, now: Time) => {
-  const [validFrom, expiresAt] = [validFromDate.getTime(), validToDate.getTime()]
+  const validFrom = validFromDate.getTime()
+  const expiresAt = validToDate.getTime()
   if (expiresAt <= now)
     throw new WebTlsError(`the certificate in ${path} expired on ${formatUtcDate(expiresAt)}`, 'renew it')
   if (now < validFrom)

@@ -86,7 +86,8 @@ const recoveryArgumentsOf = (values: Parsed<typeof RESTORE_OPTIONS>['values']) =
   const { key, from, backup, endpoint, region, advertise = [] } = values
   const addressing = (['path', 'virtual'] as const).find((one) => one === values.addressing)
   if (addressing !== values.addressing) refuseCommand('--addressing must be path or virtual')
-  const [credentialsFile, caFile] = [values['credentials-file'], values['ca-file']]
+  const credentialsFile = values['credentials-file']
+  const caFile = values['ca-file']
   const target = { endpoint, region, addressing, credentialsFile, caFile }
   if (from?.startsWith('s3://') !== true && Object.values(target).some((value) => value !== undefined))
     refuseCommand('the options for S3 need --from s3://BUCKET/PREFIX')

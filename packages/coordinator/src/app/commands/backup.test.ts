@@ -134,7 +134,8 @@ describe('on a full disk', () => {
     "health is degraded as soon as the audit log can't be written, and ok again once it can",
     async () => {
       const coordinator = await startTestCoordinator()
-      const [{ db }, token] = [coordinator.context, await coordinator.token('admin')]
+      const { db } = coordinator.context
+      const token = await coordinator.token('admin')
       const state = async () => [
         (await callApi(coordinator, 'POST /api/v1/access', { token, body: { role: 'viewer' } })).status,
         (await callApi(coordinator, 'GET /api/v1/health')).json['status'],

@@ -24,7 +24,8 @@ type Context = DatabaseCommandContext & { readonly version: string; readonly out
 const collectArchives = async (context: Context, work: string) => {
   const { dataDir, version, now, out } = context
   const log = { warn: (_: object, text: string): void => out(`${text}\n`) }
-  const [settings, keys] = [readSettings(dataDir), await readKeys(dataDir)]
+  const settings = readSettings(dataDir)
+  const keys = await readKeys(dataDir)
   const { db, backup, close } = await openDatabase(dataDir, context)
   try {
     if ((await readRecipients(db)).length === 0)

@@ -43,7 +43,8 @@ it.each(['8443', '[::]', 'fd00::1:8443:x'])('init rejects the invalid listen add
 })
 
 const initIn = (name: string) => {
-  const [dataDir, shown] = [dataDirAt(join(folder, name)), [] as string[]]
+  const dataDir = dataDirAt(join(folder, name))
+  const shown: string[] = []
   const run = (...flags: readonly string[]) =>
     runInitCommand(
       ['--advertise', 'https://10.0.0.1:8443', ...flags],
@@ -64,7 +65,8 @@ it("init shows a recovery key once, with the coordinator's key, and doesn't stor
 })
 
 it('init writes the recovery key only to a new, private file', async () => {
-  const [{ dataDir, shown, run }, file] = [initIn('written'), join(folder, 'key.txt')]
+  const { dataDir, shown, run } = initIn('written')
+  const file = join(folder, 'key.txt')
   await expect(run('--recovery-key-file', dataDir.kek)).rejects.toThrow('no recovery key was created')
   await expect(run('--recovery-key-file', join(file, 'key'))).rejects.toThrow('(no such file or directory)')
   await run('--recovery-key-file', file)

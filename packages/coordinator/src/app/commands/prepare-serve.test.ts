@@ -15,7 +15,8 @@ const MOVED = {
 }
 
 const container = () => {
-  const [dataDir, log] = [dataDirAt(join(mkdtempSync(join(folder, 'case-')), 'data')), [] as string[]]
+  const dataDir = dataDirAt(join(mkdtempSync(join(folder, 'case-')), 'data'))
+  const log: string[] = []
   const start = (env: Readonly<Record<string, string>>) =>
     prepareServe(
       { dataDir, now: 1 },

@@ -79,7 +79,8 @@ export const prepareServe = async (
   { env, err }: { readonly env: Env; readonly err: (text: string) => void },
 ): Promise<() => void> => {
   const { dataDir } = target
-  const [wanted, isContainer] = [settingsFromEnv(env), env['DROVER_CONTAINER'] === '1']
+  const wanted = settingsFromEnv(env)
+  const isContainer = env['DROVER_CONTAINER'] === '1'
   if (wanted !== null || isContainer) requireOwnFolder(dataDir.root)
   const isFirstStart = !existsSync(dataDir.settings)
   if (wanted === null) {

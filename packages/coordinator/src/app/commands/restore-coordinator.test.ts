@@ -34,8 +34,11 @@ import { backupPathOf } from '@drover/protocol/backups'
 import { unusable } from '../../backups/targets/target-store.ts'
 
 const top = mkdtempSync(join(tmpdir(), 'drover-recover-'))
-const [old, work] = [dataDirAt(join(top, 'old')), join(top, 'work')]
-const [home, source, keyFile] = [dataDirAt(join(work, 'home')), join(work, 'source'), join(work, 'key')]
+const old = dataDirAt(join(top, 'old'))
+const work = join(top, 'work')
+const home = dataDirAt(join(work, 'home'))
+const source = join(work, 'source')
+const keyFile = join(work, 'key')
 const NOW = Date.UTC(2027, 0, 1)
 const HOUR = 3_600_000
 const run = { output: '', clock: NOW }
@@ -80,7 +83,8 @@ beforeEach(() => {
 const restore = async (words = ['--yes'], answer: string | null = null): Promise<number> => {
   const args = ARGUMENT_PARSERS.restore(['--key', keyFile, '--from', source, ...words])
   if ('file' in args) throw new Error('this is the other form')
-  const [out, ask] = [(text: string): void => void (run.output += text), async () => answer]
+  const out = (text: string): void => void (run.output += text)
+  const ask = async () => answer
   return restoreCoordinator(args, {
     dataDir: home,
     now: (run.clock += 1000),
@@ -145,7 +149,8 @@ describe('restore from encrypted backups', () => {
     const keys = await readKeys(old)
     const add = (cluster: string, hours: number) =>
       writeTestArchive(source, keys, { cluster, at: NOW - hours * HOUR })
-    const [intact, damaged] = [await add('home', 1), await add('home', 0.5)]
+    const intact = await add('home', 1)
+    const damaged = await add('home', 0.5)
     await Promise.all([add('home', 1.5), add('deleted', 9)])
     flip(damaged.path)
     await restore()
@@ -155,7 +160,8 @@ describe('restore from encrypted backups', () => {
 
   it("checks signatures with the local agent's key, and exceeds its epoch, if only the secret was kept", async () => {
     keepOnlySecretLine()
-    const [key, epoch] = [formatPublicKey((await readKeys(old)).signing.publicKey), 3e15]
+    const key = formatPublicKey((await readKeys(old)).signing.publicKey)
+    const epoch = 3e15
     write('etc/drover/agent.json', JSON.stringify({ key }))
     write('var/lib/drover/fences.json', JSON.stringify({ epoch }))
     await restore()

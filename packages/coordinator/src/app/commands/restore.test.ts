@@ -122,7 +122,8 @@ describe('restore', () => {
   })
 
   it('restores a database file that was copied together with its WAL', async () => {
-    const [database, live] = [fixture.dataDir.database, join(fixture.root, 'live.db')]
+    const database = fixture.dataDir.database
+    const live = join(fixture.root, 'live.db')
     await killWriter(database)
     for (const end of ['', '-wal']) copyFileSync(database + end, live + end)
     expect(await run([live, '--yes'])).toBe(0)
@@ -174,7 +175,8 @@ describe('restore', () => {
   })
 
   it('restore stops and restarts the systemd service, or prints the sudo command when not root', async () => {
-    const [tools, log] = [join(fixture.root, 'tools'), join(fixture.root, 'log')]
+    const tools = join(fixture.root, 'tools')
+    const log = join(fixture.root, 'log')
     mkdirSync(tools)
     const shown = `LoadState=loaded\\nActiveState=active\\nEnvironment=NODE_ENV=production DROVER_HOME=${fixture.dataDir.root}\\n`
     const script = `#!/bin/sh\nif [ "$1" = show ]; then printf '${shown}'; else echo "$*" >>${log}; fi\n`
@@ -185,7 +187,8 @@ describe('restore', () => {
     )
     vi.unstubAllEnvs()
     const calls = existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : []
-    const [start, stop] = ['start drover-coordinator.service', 'stop drover-coordinator.service']
+    const start = 'start drover-coordinator.service'
+    const stop = 'stop drover-coordinator.service'
     expect([ended, calls]).toEqual(process.getuid?.() === 0 ? ['0', [stop, start]] : ['needs root', []])
   })
 })

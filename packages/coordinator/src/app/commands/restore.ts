@@ -151,7 +151,8 @@ const swapIn = async (
   target: DatabaseCommandContext,
 ): Promise<Replaced> => {
   const { dataDir, nativeBinding } = target
-  const [{ database }, url] = [dataDir, readDatabaseUrl(dataDir)]
+  const { database } = dataDir
+  const url = readDatabaseUrl(dataDir)
   if (url !== undefined) return replacePostgresData(staged, { url, rollbackCopy }, target)
   const wasThere = existsSync(database)
   return { wasThere, hasEpoch: swapInDatabaseBackup(staged, { database, kept: rollbackCopy, nativeBinding }) }

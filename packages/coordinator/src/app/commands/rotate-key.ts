@@ -25,7 +25,8 @@ type RotationImpact = { readonly lost: readonly string[]; readonly isRecoverable
 const readRotationImpact = async (target: DatabaseCommandContext): Promise<RotationImpact> => {
   const { db, close } = await openDatabase(target.dataDir, target)
   try {
-    const [hosts, own] = [await readHosts(db), ['127.0.0.1', '::1', ...localAddresses()]]
+    const hosts = await readHosts(db)
+    const own = ['127.0.0.1', '::1', ...localAddresses()]
     const targets = await readBackupTargets(db)
     const hasLocation = targets.length > 0 || hosts.some((host) => canHoldCopies(host, own))
     return {

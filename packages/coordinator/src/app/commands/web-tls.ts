@@ -34,7 +34,8 @@ const parseUrl = (text: string): URL => {
 const settingsFrom = (dataDir: DataDir, { url, cert, key, listen }: Arguments): WebTlsSettings => {
   if (url === undefined || cert === undefined || key === undefined)
     return refuseCommand(`it needs all of --url, --cert and --key: ${SET_UP_COMMAND}`)
-  const [{ origin, port, hostname }, main] = [parseUrl(url), readSettings(dataDir).listen]
+  const { origin, port, hostname } = parseUrl(url)
+  const main = readSettings(dataDir).listen
   const example = `--url https://${hostname}:${String(DEFAULT_PORT)}`
   if (listen === undefined && Number(port) < 1_024)
     refuseCommand(

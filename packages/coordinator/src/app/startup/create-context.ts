@@ -98,7 +98,8 @@ const loadContext = async (
 ): Promise<OpenedContext> => {
   const { dataDir, log, version, wallTime, proxies, addresses = [], freeBytes = freeDiskBytes } = options
   const { now = createMonotonicClock({ wallTime }), hostWaitTimeoutMs = 8_000 } = options
-  const [{ db }, settings] = [opened, readSettings(dataDir)]
+  const { db } = opened
+  const settings = readSettings(dataDir)
   const machine: Machine = { settings, version, addresses }
   if (publisher === null) await activateNextSigningKey(dataDir, ((await readSetting(db, 'epoch')) ?? 0) + 1)
   const keys = await readKeys(dataDir)

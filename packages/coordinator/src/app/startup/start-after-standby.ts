@@ -26,7 +26,8 @@ export const startAfterStandby = async ({
   const readUsableKeys = () => readKeys(dataDir).catch(() => null)
   const keys = await readUsableKeys()
   let listener = keys && (await listenAsStandby(settings.listen, keys, status))
-  const [stopFollowing, stopWaiting] = [new AbortController(), new AbortController()]
+  const stopFollowing = new AbortController()
+  const stopWaiting = new AbortController()
   let following: Promise<void> | null = null
   const onPoll = async (coordinators: StandbyStatus['coordinators']): Promise<void> => {
     status.coordinators = coordinators

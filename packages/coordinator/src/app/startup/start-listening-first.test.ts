@@ -11,9 +11,11 @@ import { dataDirAt, initDataDir } from '../../system/data-dir.ts'
 import { startListeningFirst } from './start-listening-first.ts'
 
 const prepare = async () => {
-  const [root, port] = [mkdtempSync(join(tmpdir(), 'drover-listen-')), await freePort()]
+  const root = mkdtempSync(join(tmpdir(), 'drover-listen-'))
+  const port = await freePort()
   onTestFinished(() => rmSync(root, { recursive: true, force: true }))
-  const [dataDir, url] = [dataDirAt(root), `https://127.0.0.1:${String(port)}`]
+  const dataDir = dataDirAt(root)
+  const url = `https://127.0.0.1:${String(port)}`
   await initDataDir(dataDir, { version: 1, listen: { host: '127.0.0.1', port }, advertise: [url] })
   return { port, url, options: { dataDir, assetsFolder: root, version: '0.1.0', log: createMemoryLog().log } }
 }

@@ -129,7 +129,8 @@ export const planAndAutoApprove = async (
         "the coordinator's database is from a backup: check it, then run drover recovery confirm",
       )
   }
-  const [{ row }, { by, task: origin }] = [result, change]
+  const { row } = result
+  const { by, task: origin } = change
   const run = await approvePlan(context, { row, hash: row.hash, by, origin, check })
   await context.emitEvent({ ...subject, at: context.now(), run: run.id, said: change.startedMessage })
 }

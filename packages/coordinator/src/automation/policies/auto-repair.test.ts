@@ -210,7 +210,8 @@ describe('automatic repair of a dead server', () => {
     const [, , third] = servers()
     await lose(third)
     await advanceMinutes(16)
-    const [cluster, run] = [context.state.clusters.get('home'), context.state.runs.get('home')]
+    const cluster = context.state.clusters.get('home')
+    const run = context.state.runs.get('home')
     const dead = third && context.state.hosts.get(third.id)
     if (!cluster || !run || !dead) throw new Error('no cluster')
 

@@ -19,7 +19,8 @@ const APPROVER = 'catch-up'
 
 /** The approved settings of such a host would name its old address, so it has to be moved instead. */
 const hasMoved = ({ clusters, hosts }: PolicyDeps['state'], cluster: string, id: HostId): boolean => {
-  const [resolved, host] = [clusters.get(cluster)?.resolved, hosts.get(id)]
+  const resolved = clusters.get(cluster)?.resolved
+  const host = hosts.get(id)
   return resolved !== undefined && host !== undefined && newNodeAddressesOf(resolved, host).length > 0
 }
 

@@ -15,7 +15,10 @@ import { FOLLOW_ADDRESSES_TASK } from './tasks.ts'
 
 const PLAIN = SMALL_SPEC.replace('{ select: { role: server } }', '{ select: { role: server }, count: 3 }')
 const SPEC = PLAIN.replace('/24 }', '/24, followAddresses: true }')
-const [FIRST, AGENT, SECOND, THIRD] = [0, 1, 2, 3]
+const FIRST = 0
+const AGENT = 1
+const SECOND = 2
+const THIRD = 3
 const POLICY = 'network.followAddresses in the spec'
 
 describe('hosts with new addresses', () => {

@@ -46,7 +46,8 @@ const nextStage = (context: PolicyDeps, cluster: ClusterRow, runs: readonly RunR
   if (window === null) return null
   const runOf = (kind: RunRow['kind']): RunRow | undefined =>
     runs.find((run) => run.origin === 'os-updates' && run.kind === kind && run.startedAt >= window.openedAt)
-  const [{ install = 'none' } = {}, update] = [cluster.spec.osUpdates, runOf('os-update')]
+  const install = cluster.spec.osUpdates?.install ?? 'none'
+  const update = runOf('os-update')
   if (runOf('reboot') !== undefined) return null
   if (update !== undefined) return update.state.kind === 'done' ? rebootStage(context, cluster) : null
   if (install === 'none') return rebootStage(context, cluster)

@@ -121,7 +121,8 @@ describe("a cluster's turn", () => {
     const { host } = fleet.site('edge-1')
     host.script = ({ kind }) => (kind === 'k3s.start' ? { code: 'k3s.rolled-back' } : null)
     const stopped = await fleet.apply(...NO_WAIT, '--wait')
-    const [id, { db, state }] = [rolloutIdIn(stopped), fleet.coordinator.context]
+    const id = rolloutIdIn(stopped)
+    const { db, state } = fleet.coordinator.context
     expect([stopped.code, stopped.err]).toEqual([
       1,
       expect.stringContaining('stopped at edge-1: its run has stopped'),

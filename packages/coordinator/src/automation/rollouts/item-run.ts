@@ -25,7 +25,8 @@ export const findItemRun = async (
   rollout: Rollout,
   item: RolloutItem,
 ): Promise<RunRow | null> => {
-  const [last, origin] = [state.runs.get(item.name), originOf(rollout)]
+  const last = state.runs.get(item.name)
+  const origin = originOf(rollout)
   if (last?.origin === origin) return last
   return (await readRuns(db, { cluster: item.name, origin, limit: 1 }))[0] ?? null
 }
@@ -43,7 +44,8 @@ export const approveItemPlan = async (
     const isHeld = isDbRestoreUnconfirmed(context.state) || commonObstacleOf(context, item) !== null
     if (current?.state !== 'running' || isStarting !== true || isHeld) throw new RolloutHeldError()
   }
-  const [by, origin] = [approverOf(rollout), originOf(rollout)]
+  const by = approverOf(rollout)
+  const origin = originOf(rollout)
   const run = await approvePlan(context, { row, hash: row.hash, by, origin, check })
   return { state: 'running', run: run.id }
 }

@@ -100,7 +100,8 @@ const assertCanStart = (
  * tried once.
  */
 const takeOverItems = async (context: Context, newer: Rollout, params: UpdateParams): Promise<void> => {
-  const [{ state }, target] = [context, targetOf(context, params)]
+  const { state } = context
+  const target = targetOf(context, params)
   const taken = new Set(newer.items.flatMap(({ hosts }) => hosts))
   const message = createMessage('agent-update.newer-rollout', { other: newer.id })
   for (const { id } of openUpdates(state).filter((one) => one.id !== newer.id))

@@ -34,7 +34,8 @@ const open = async (content: Uint8Array, key = identity) => {
 describe('the age payload', () => {
   it.each([0, 1, 65_535, 65_536, 65_537, 131_072])('of %i bytes matches the library', async (size) => {
     const plain = randomBytes(size)
-    const [decrypter, encrypter] = [new Decrypter(), new Encrypter()]
+    const decrypter = new Decrypter()
+    const encrypter = new Encrypter()
     decrypter.addIdentity(identity)
     encrypter.addRecipient(recipient)
     const ours = await buffer(encryptAge(streamOf(plain), [recipient]))

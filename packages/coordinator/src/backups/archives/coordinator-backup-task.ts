@@ -49,7 +49,8 @@ type Progress = {
 }
 
 const isDue = async (context: Context, progress: Progress, revision: string): Promise<boolean> => {
-  const [{ saved, unsaved }, now] = [progress, context.now()]
+  const { saved, unsaved } = progress
+  const now = context.now()
   if (saved === null) return true
   if (saved.revision === revision) return false
   const since = unsaved?.since ?? now

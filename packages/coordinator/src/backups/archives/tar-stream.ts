@@ -56,7 +56,8 @@ export async function* readTar(source: AsyncIterable<Uint8Array>): AsyncGenerato
     for (;;) {
       const header = await reader.exactly(TAR_BLOCK_BYTES)
       if (header.length < TAR_BLOCK_BYTES) throw notATar()
-      const [path, size] = [field(header, 0, 100), Number.parseInt(field(header, 124, 136), 8)]
+      const path = field(header, 0, 100)
+      const size = Number.parseInt(field(header, 124, 136), 8)
       if (path === '') break
       if (!SAFE_PATH.test(path) || !(size >= 0)) throw notATar()
       left = size

@@ -35,7 +35,8 @@ export const openBackup = async (
     source.location === null
       ? { ...signed, path: source.backup.path }
       : await saveArchive(folder, signed, source.location.read(signed.manifest, limit))
-  let [token, hasSnapshot] = ['', false]
+  let token = ''
+  let hasSnapshot = false
   for await (const { path, size, data } of readLocalArchive(archive, context.keys)) {
     signal.throwIfAborted()
     if (path === CLUSTER_ARCHIVE_FILES.token && size <= MAX_TOKEN_BYTES)

@@ -28,7 +28,8 @@ export const drillDueAt = (
   { uid, spec }: Pick<ClusterRow, 'uid' | 'spec'>,
   { backups, now }: { readonly backups: readonly SignedManifest[]; readonly now: Time },
 ): Time | null => {
-  const [period, [newest]] = [drillPeriodOf(spec), backups]
+  const period = drillPeriodOf(spec)
+  const [newest] = backups
   if (period === null || newest === undefined) return null
   const last = drills.records.get(uid)?.last
   // A result from the future was dated by a wrong clock.
@@ -68,7 +69,8 @@ export const runningDrillView = (state: FleetState, drill: ActiveDrill): Running
 export const createDrillReader = (state: FleetState, now: Time): ((cluster: ClusterRow) => ClusterDrills) => {
   const backups: ReadonlyMap<string, readonly SignedManifest[]> = backupsByCluster(state)
   return (cluster) => {
-    const [active, record] = [state.drills.active.get(cluster.uid), state.drills.records.get(cluster.uid)]
+    const active = state.drills.active.get(cluster.uid)
+    const record = state.drills.records.get(cluster.uid)
     return {
       cluster: cluster.spec.cluster,
       running: active === undefined ? null : runningDrillView(state, active),

@@ -27,7 +27,8 @@ import type { Task } from '../../fleet/task.ts'
 
 type Deps = CopyOrderDeps & Pick<Context, 'assets'>
 
-const [MINUTE_MS, DAY_MS] = [60_000, 86_400_000]
+const MINUTE_MS = 60_000
+const DAY_MS = 86_400_000
 /** Limits the load on the coordinator. An order stops counting after a while, so slow hosts hold up no others. */
 const TRANSFERS = { max: 16, countForMs: MINUTE_MS / 2 } as const
 /** Most runs end within this time. After it, copies go to the hosts that have no step of the run. */
@@ -145,7 +146,8 @@ export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
   let placed: CacheEntry<ReadonlyMap<string, SeriesPlacement>> | undefined
   let restUntil = 0
   return async (context) => {
-    const [{ state }, from] = [context, context.now()]
+    const { state } = context
+    const from = context.now()
     const settings = await readSettingOrDefault(context.db, 'backup-hosts')
     // Both the placement and the pass visit the whole fleet, so a large one repeats them less often.
     const sources = [state.hosts.size, state.clusters.size, JSON.stringify(settings)]

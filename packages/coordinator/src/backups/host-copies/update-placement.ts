@@ -51,7 +51,9 @@ const placementHostsOf = (
   hosts: readonly HostRow[],
   settings: SettingValue<'backup-hosts'>,
 ): readonly PlacementHost[] => {
-  const [only, exclude, at] = [new Set(settings.only), new Set(settings.exclude), now()]
+  const only = new Set(settings.only)
+  const exclude = new Set(settings.exclude)
+  const at = now()
   const isExcluded = (id: HostId): boolean => exclude.has(id) || (only.size > 0 && !only.has(id))
   const obstacleOf = ({ id, capability }: HostRow, isOnline: boolean): Obstacle | null => {
     if (isExcluded(id)) return 'excluded'

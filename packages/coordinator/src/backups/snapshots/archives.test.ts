@@ -161,7 +161,8 @@ describe('an archive from another location', () => {
     writeTestArchive(join(fixture.coordinator.root, 'elsewhere'), keys, options)
 
   it('is imported for its own cluster, unless it is foreign, truncated or would replace an intact one', async () => {
-    const [own, other] = [await elsewhere({ name: 'a' }), await elsewhere({ name: 'a' })]
+    const own = await elsewhere({ name: 'a' })
+    const other = await elsewhere({ name: 'a' })
     const foreign = await elsewhere({}, { ...context().keys, ...newManifestKeys() })
     const bring = (archive: typeof own) => importArchive(context(), archive, streamFile(archive.path))
     await expect(bring(foreign)).rejects.toMatchObject({ code: 'backup.signature' })

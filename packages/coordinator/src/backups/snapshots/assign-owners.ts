@@ -87,7 +87,8 @@ const assignAfterRollback = async (
  * startup and uses only stored data, so an interrupted run finishes with the same result.
  */
 export const assignBackupOwners = async (context: AssignContext): Promise<void> => {
-  const [clusters, identities] = [await readClusters(context.db), await readClusterIdentities(context.db)]
+  const clusters = await readClusters(context.db)
+  const identities = await readClusterIdentities(context.db)
   for (const [name, files] of Map.groupBy(await context.backups.list(), ({ snapshot }) => snapshot.cluster)) {
     const present = clusters.find((cluster) => cluster.name === name)
     const deleted = identities.filter((one) => one.name === name && one.uid !== present?.uid)

@@ -86,7 +86,8 @@ export const makeBackupFolder = async (
 }
 
 const describeFolder = async (root: string, name: string): Promise<BackupFolder[]> => {
-  const [path, later] = [join(root, name), UID.exec(name)?.[1]]
+  const path = join(root, name)
+  const later = UID.exec(name)?.[1]
   if ((later === undefined && !NameSchema.safeParse(name).success) || !(await isFolder(path))) return []
   if (later !== undefined) return [{ path, cluster: later, uid: name }]
   const uid = await readBackupFolderOwner(root, name)

@@ -239,7 +239,8 @@ describe('a damaged backup', () => {
   })
 
   it('a restore skips a backup listed as damaged until it is readable again', async () => {
-    const [first, second] = [await backUp('a'), await backUp('b')]
+    const first = await backUp('a')
+    const second = await backUp('b')
     dropSnapshots(server(), 'a', 'b')
     await advanceSeconds(1)
     renameSync(fileOf('b'), `${fileOf('b')}.away`)

@@ -30,7 +30,8 @@ export const ROLLBACK_PERIOD_MS = 30 * 86_400_000
  * starts again if the clock was set back.
  */
 const isInRollbackPeriod = async (context: Deps): Promise<boolean> => {
-  const [until, now] = [await readSetting(context.db, 'legacy-backups-until'), context.wallTime()]
+  const until = await readSetting(context.db, 'legacy-backups-until')
+  const now = context.wallTime()
   if (until !== null && until <= now + ROLLBACK_PERIOD_MS) return now < until
   await context.withLock(() =>
     commit(context, { settings: [{ key: 'legacy-backups-until', value: now + ROLLBACK_PERIOD_MS }] }),
@@ -109,7 +110,8 @@ const allBackups = ({ state }: Deps): readonly Owned[] =>
  * it is thrown at the end. Damage is left to the integrity check.
  */
 export const convertBackups = async (context: Deps, signal: AbortSignal): Promise<void> => {
-  const [all, recipients] = [allBackups(context), await readRecipients(context.db)]
+  const all = allBackups(context)
+  const recipients = await readRecipients(context.db)
   const keepsLegacy =
     all.every(({ backup }) => backup.legacyPath === undefined) || (await isInRollbackPeriod(context))
   const convert = async ({ uid, backup: { snapshot } }: Owned): Promise<void> => {

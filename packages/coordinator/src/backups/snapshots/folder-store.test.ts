@@ -59,7 +59,8 @@ it('keeps the bytes of an upload that broke off, resumes it, and deletes it afte
 })
 
 it('after a crash, lists the archive that was written last, removes the one it replaced, and leaves a foreign one', async () => {
-  const [folder, name] = [join(fixture.folder, 'home'), 'a']
+  const folder = join(fixture.folder, 'home')
+  const name = 'a'
   await writeTestArchive(folder, keys, { name, at: 9000, epoch: 1 })
   const last = await writeTestArchive(folder, keys, { name, at: 5000, epoch: 2 })
   const foreign = await writeTestArchive(folder, newManifestKeys(), { name, epoch: 3 })

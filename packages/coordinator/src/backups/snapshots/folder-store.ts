@@ -53,7 +53,8 @@ const choose = (files: readonly BackupFile[]): Scan => {
 
 /** Finds the backups in the folders, and pairs each archive with the file that it was converted from. */
 const scanBackupFolders = async (folders: readonly BackupFolder[], deps: ArchiveListDeps): Promise<Scan> => {
-  const [archives, legacy]: [LocalArchive[], BackupFile[]] = [[], []]
+  const archives: LocalArchive[] = []
+  const legacy: BackupFile[] = []
   for (const folder of folders) {
     archives.push(...(await listArchives(folder.path, deps)))
     legacy.push(...(await listLegacyFiles(folder)))

@@ -33,7 +33,8 @@ export const assignLegacyFiles = async (
   const ownFolder = await backupFolderOf(root, owner.cluster, owner.uid)
   for (const backup of copies) {
     const folder = backup.uid === owner.uid ? ownFolder : backupFolderByUid(root, backup.uid)
-    const [from, to] = [fileIn(backupFolderByName(root, backup.cluster), backup), fileIn(folder, backup)]
+    const from = fileIn(backupFolderByName(root, backup.cluster), backup)
+    const to = fileIn(folder, backup)
     if ((await exists(to)) || !(await exists(from))) continue
     await makePrivateFolder(folder)
     await rename(from, to)

@@ -44,7 +44,8 @@ export const finalizeBackupUpload = async (
     archive: written.archive,
     event: createMessage('snapshot.copied', { cluster, name, bytes }),
     entryOf: async (current) => {
-      const [now, word] = [context.now(), await snapshotProvenanceOf(context, snapshot)]
+      const now = context.now()
+      const word = await snapshotProvenanceOf(context, snapshot)
       return {
         snapshot,
         since: now,

@@ -189,7 +189,8 @@ const append = async (folder: Folder, { path, upload, throttle, signal }: Write)
 const writeVerified = async (folder: Folder, write: Write): Promise<StoredFile> => {
   const { root, run } = folder
   const { path, upload, signal } = write
-  const [partial, final] = [path + PARTIAL, join(root, path)]
+  const partial = path + PARTIAL
+  const final = join(root, path)
   await run(() => mkdir(dirname(final), { recursive: true, mode: 0o700 }))
   const isSourceIntact = (await append(folder, { ...write, path: partial })) === upload.sha256
   if (!isSourceIntact || !(await hasChecksum(readFile(folder, partial, signal), upload))) {
@@ -217,7 +218,8 @@ export const createFolderStore = ({
   isUnmarked = false,
   stallMs,
 }: FolderOptions): TargetStore => {
-  const [folder, throttle] = [openFolder(url, stallMs), createThrottle(bandwidth)]
+  const folder = openFolder(url, stallMs)
+  const throttle = createThrottle(bandwidth)
   const unlink = (path: string) => folder.run(() => rm(join(url, path), { force: true }))
   return {
     list: async (prefix, _signal, onUnreadable) => {

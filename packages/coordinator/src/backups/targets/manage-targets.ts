@@ -40,7 +40,8 @@ export const testTarget = async (
     ({ path, modifiedAt }) => /^drover-test-[\da-f-]{36}$/.test(path) && modifiedAt < Date.now() - HOUR_MS,
   )
   for (const { path } of leftovers.slice(0, MAX_LEFTOVERS)) await store.remove([path], signal)
-  const [path, upload] = [PREFIX + randomUUID(), uploadOfBytes(randomBytes(1024))]
+  const path = PREFIX + randomUUID()
+  const upload = uploadOfBytes(randomBytes(1024))
   const file = await store.write(path, upload, signal)
   if (!(await hasChecksum(store.read(file, signal), upload))) throw storedWrongly(path)
   const [inspected] = await Promise.allSettled([inspect?.(path)])
@@ -182,7 +183,8 @@ export const addTarget = async (
     updatedAt: context.removals.removedUpTo(RECORD_NAMES.target(name)),
   }
   const target = applyChange(context, defaults, change)
-  const [{ credentials }, driver] = [change, driverOf(target)]
+  const { credentials } = change
+  const driver = driverOf(target)
   if (driver.settings.includes('credentials') && credentials === undefined)
     throw invalid(`an ${targetKindOf(url)}:// target needs credentials`)
   await rejectDuplicate(context, target)

@@ -31,7 +31,8 @@ import { PRUNE_TARGETS, pruneTarget } from './prune-targets.ts'
 import { publishTargetLocation } from './target-location.ts'
 import { createUploadTask } from './replicator.ts'
 
-const [MINUTE_MS, DAY_MS] = [60_000, 86_400_000]
+const MINUTE_MS = 60_000
+const DAY_MS = 86_400_000
 const specWith = (rules: string): string => SMALL_SPEC.replace('snapshots: false', `snapshots: { ${rules} }`)
 const fixture = useSite()
 const { takeSnapshot, dropSnapshots, advanceSeconds, api } = useBackups(fixture)

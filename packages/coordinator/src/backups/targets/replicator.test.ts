@@ -87,10 +87,8 @@ afterEach(async () => {
 
 it('neither a slow target nor a damaged archive holds up the others', async () => {
   await add('a-slow', { bandwidth: 50_000 })
-  const [large, damaged] = [
-    await newArchive({ data: randomBytes(3_000_000) }),
-    await newArchive({ at: 1_770_000_000_000 }),
-  ]
+  const large = await newArchive({ data: randomBytes(3_000_000) })
+  const damaged = await newArchive({ at: 1_770_000_000_000 })
   writeFileSync(damaged.path, 'junk', { flag: 'r+' })
   expect(await runAfter(0)).toEqual(idsOf(large))
   expect(location().error).toContain(`${damaged.manifest.id}: the backup on the coordinator's disk`)
@@ -142,7 +140,9 @@ it('damaged copies are uploaded again, and foreign files are neither listed nor 
 
 it('nothing is written while the folder is unmounted, and the upload continues after a delay', async () => {
   await runAfter(0)
-  const [nas, away, archive] = [join(fixture.root, 'nas'), join(fixture.root, 'away'), await newArchive()]
+  const nas = join(fixture.root, 'nas')
+  const away = join(fixture.root, 'away')
+  const archive = await newArchive()
   mkdirSync(dirname(copyOf(archive)), { recursive: true })
   writeFileSync(copyOf(archive, '.tar.age.part'), readFileSync(archive.path).subarray(0, 500))
   renameSync(nas, away)
@@ -195,7 +195,8 @@ it('a change reaches the location, a removal leaves the data, and bad settings a
 it("a read-only folder's error has the command that opens the sandbox, and a throttle's streams share its rate", async () => {
   expect(folderErrorOf({ code: 'EROFS' }, '/mnt/my nas').message).toContain('ReadWritePaths="-/mnt/my nas"')
   const { now, advance } = fixture.coordinator.clock
-  const [throttle, start] = [createThrottle(100_000, { now, wait: async (ms) => advance(ms) }), now()]
+  const throttle = createThrottle(100_000, { now, wait: async (ms) => advance(ms) })
+  const start = now()
   await Promise.all([1, 2].map(() => buffer(throttle([Buffer.alloc(500_000)], signal))))
   expect(now() - start).toBe(9950)
 })
@@ -225,11 +226,10 @@ it.each([
   ['fails the listing if the target is down', new TargetDownError('no answer'), null],
 ])('an unreadable manifest %s', async (_, error, count) => {
   await add('nas')
-  const [first] = [await newArchive({ at: 1 }), await newArchive({ at: 2 })]
-  const [{ keys }, folder] = [
-    fixture.coordinator.context,
-    createFolderStore({ url: join(fixture.root, 'nas'), bandwidth: null }),
-  ]
+  const first = await newArchive({ at: 1 })
+  await newArchive({ at: 2 })
+  const { keys } = fixture.coordinator.context
+  const folder = createFolderStore({ url: join(fixture.root, 'nas'), bandwidth: null })
   for (const archive of fixture.coordinator.context.state.coordinatorBackups.values())
     await openOwnBackups(folder, keys).upload(archive, signal)
   const read: typeof folder.read = (file, reading) => {

@@ -28,7 +28,8 @@ const LIST_INTERVAL_MS = 900_000
 /** A large backup of one cluster leaves room for those of the others. */
 const MAX_JOBS = 2
 /** Keys of failures, beside the ids of backups. `TARGET` pauses all jobs. */
-const [LIST, TARGET] = ['list', 'target']
+const LIST = 'list'
+const TARGET = 'target'
 const SUPERSEDED = 'it holds backups of a newer coordinator, so this one uploads nothing'
 
 const describeFailure = (error: unknown, name: string): string => {

@@ -87,7 +87,8 @@ export const judgeTarget = async (
   preview: RetentionPolicy = {},
 ): Promise<readonly CopyVerdict[]> => {
   const all = [...target.copies.values()].map(({ manifest }) => manifest)
-  const [isDeleted, isRequested] = [await readIsDeleted(context), await readIsRequested(context, all)]
+  const isDeleted = await readIsDeleted(context)
+  const isRequested = await readIsRequested(context, all)
   const live = all.filter((copy) => !isDeleted(copy))
   const policy = { ...target.retention, ...preview }
   const verdicts = judgeCopies(live, { policy, recentDays: RECENT_DAYS, now: context.now(), isRequested })

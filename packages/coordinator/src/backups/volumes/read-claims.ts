@@ -58,7 +58,9 @@ const findMissingFolders = async (context: InspectDeps, cluster: ClusterRow, cla
 }
 
 const read = async (context: InspectDeps, cluster: ClusterRow): Promise<void> => {
-  const [volumes, at, claims] = [volumesOf(context.state, cluster), context.now(), new Map<string, Claim>()]
+  const volumes = volumesOf(context.state, cluster)
+  const at = context.now()
+  const claims = new Map<string, Claim>()
   try {
     for (let hasMore = true; hasMore;) {
       const page = await inspectClaims(context, cluster, {

@@ -72,7 +72,8 @@ export const listRepository = async (repository: Repository): Promise<Repository
 /** Records the deletion first, so that an interruption can't bring the files back from a copy. */
 export const deleteFiles = async (repository: Repository, files: readonly string[]): Promise<void> => {
   if (files.length === 0) return
-  const [path, before] = [join(repository.folder, DELETED), await readDeleted(repository)]
+  const path = join(repository.folder, DELETED)
+  const before = await readDeleted(repository)
   if (before.length > 2 * MAX_DELETED) writeFileDurably(path, before.slice(-MAX_DELETED).join('\n'))
   await appendFile(path, `\n${files.join('\n')}\n`, { mode: 0o600, flush: true })
   for (const file of files) {
@@ -110,7 +111,8 @@ export const requireSpace = async (
   { folder, volumes }: Repository,
   bytes: number,
 ): Promise<void> => {
-  const [free, { blocks, bsize }] = [await freeBytes(folder), await statfs(folder)]
+  const free = await freeBytes(folder)
+  const { blocks, bsize } = await statfs(folder)
   volumes.freeShare = free / (blocks * bsize)
   const reserve = Math.max(RESERVED_DISK_BYTES, RESERVED_SHARE_OF_DISK * blocks * bsize)
   const shortage = describeSpaceShortage(free, bytes + reserve, 'volume backups')

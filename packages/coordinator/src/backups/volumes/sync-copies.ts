@@ -101,7 +101,8 @@ const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<void> =>
   for (const file of recover) await recoverFile(context, sync, [file, versions.get(file) ?? []])
   await sync.onReturned()
   for (const file of add) {
-    const [sha256, bytes = 0] = [repositoryHashOf(file), listing.files[file]]
+    const sha256 = repositoryHashOf(file)
+    const bytes = listing.files[file] ?? 0
     const upload =
       sha256 === null
         ? uploadOfBytes(Buffer.from(repository.config, 'base64'))

@@ -118,7 +118,8 @@ it("stops at a member's refusal, and names the host and the next step", async ()
 
 it('refuses while a member is unhealthy, stopped, too old or unreachable, and gives up if one stays so', async () => {
   const refusal = async () => JSON.stringify((await second(), await api(`POST ${PATH}/defrag`)).json)
-  const [host, { facts }] = [server(2), server(2)]
+  const host = server(2)
+  const { facts } = server(2)
   host.facts = { ...facts, etcd: 'unhealthy' }
   expect(await refusal()).toMatch(/etcd.refused.*node-4 isn't a healthy voter/)
   host.facts = { ...facts, etcd: 'none', k3s: facts.k3s && { ...facts.k3s, state: 'stopped' } }

@@ -58,7 +58,8 @@ export const startDefrag = async (
   cluster: ClusterRow,
   about: Pick<Defrag, 'trigger' | 'requestedBy'>,
 ): Promise<Defrag> => {
-  const [{ name, uid, resolved }, at] = [cluster, context.now()]
+  const { name, uid, resolved } = cluster
+  const at = context.now()
   const start = { ...about, id: newId('req'), uid, incarnation: resolved.incarnation, startedAt: at }
   const defrag = newDefrag(readEtcdCluster(context.state, cluster, at), start)
   const message = createMessage(START_MESSAGES[about.trigger], { cluster: name, who: about.requestedBy })
@@ -81,10 +82,8 @@ const end = (context: OrderDeps, cluster: ClusterRow, before: Defrag): Promise<v
 
 const actionFor = ({ spec }: ClusterRow, defrag: Defrag, { kind, host }: DefragStep): Action => {
   const { incarnation, wasFull: full, compacted, requestedBy: who } = defrag
-  const [params, why] = [
-    { cluster: spec.cluster, incarnation, full },
-    createMessage('why.etcd.upkeep', { who }),
-  ]
+  const params = { cluster: spec.cluster, incarnation, full }
+  const why = createMessage('why.etcd.upkeep', { who })
   if (kind === 'etcd.compact') return makeAction([kind, host], params, why)
   return kind === 'etcd.defrag'
     ? makeAction([kind, host], { ...params, ...(compacted === null ? {} : { compacted }) }, why)
@@ -171,10 +170,8 @@ export const advanceDefrag = async (
   if (collected.failure !== null) return end(context, cluster, collected)
   const etcd = readEtcdCluster(context.state, cluster, context.now())
   const defrag = etcd.isFull && !collected.wasFull ? { ...collected, wasFull: true } : collected
-  const [step, blocker] = [
-    nextDefragStep(defrag, etcd, cluster.spec),
-    findDefragBlocker(context.state, etcd, defrag),
-  ]
+  const step = nextDefragStep(defrag, etcd, cluster.spec)
+  const blocker = findDefragBlocker(context.state, etcd, defrag)
   if ('failure' in step && (blocker === null || !defrag.isDisarmed))
     return end(context, cluster, { ...defrag, ...step })
   if ('kind' in step && blocker === null) return send(context, cluster, { defrag, step })

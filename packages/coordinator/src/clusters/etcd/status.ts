@@ -52,7 +52,8 @@ export const defragView = (
 
 /** Asks the servers for a new report, and waits briefly for it. During a run they report often anyway. */
 export const refreshEtcdReports = async (context: Deps, cluster: ClusterRow): Promise<void> => {
-  const [{ state }, askedAt] = [context, context.now()]
+  const { state } = context
+  const askedAt = context.now()
   if (activeRunOf(state, cluster.name) !== null) return
   const asked = readEtcdCluster(state, cluster, askedAt)
     .servers.map(({ hostId }) => hostId)
@@ -79,7 +80,8 @@ export const readEtcdStatus = async (context: Deps, cluster: ClusterRow): Promis
     ({ hostId }) => state.hosts.get(hostId) ?? [],
   )
   const [usages] = await Promise.all([readUsage(context, hosts), refreshEtcdReports(context, cluster)])
-  const [etcd, defrag] = [readEtcdCluster(state, cluster, now()), defragOf(state, cluster)]
+  const etcd = readEtcdCluster(state, cluster, now())
+  const defrag = defragOf(state, cluster)
   return {
     ...none,
     datastore: 'etcd',

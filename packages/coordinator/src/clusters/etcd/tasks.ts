@@ -52,7 +52,8 @@ const dueTrigger = (
   cluster: ClusterRow,
 ): ReturnType<typeof automaticDefragTrigger> => {
   if (!usesEtcd(state, cluster) || isRunning(state, cluster)) return null
-  const [etcd, seen] = [readEtcdCluster(state, cluster, now()), triggeredSince(state)]
+  const etcd = readEtcdCluster(state, cluster, now())
+  const seen = triggeredSince(state)
   const trigger = automaticDefragTrigger(etcd, cluster.spec, now())
   const since = seen.get(cluster.name) ?? now()
   if (trigger === null) seen.delete(cluster.name)

@@ -46,7 +46,8 @@ const revocations = () =>
     .map(({ params }) => STEPS['kubeconfig.revoke'].params.parse(params))
 
 it('a token gets no more than its role, name, cluster and lifetime allow', async () => {
-  const [viewer, operator] = [await tokenOf('viewer'), await tokenOf('operator')]
+  const viewer = await tokenOf('viewer')
+  const operator = await tokenOf('operator')
   const brief = await tokenOf('admin', 'anna', { expiresAt: fixture.coordinator.clock.now() + 3_600_000 })
   const refused = [
     await issue({ role: 'edit' }, viewer),
@@ -83,7 +84,8 @@ it('a revoked kubeconfig is audited, stays revoked, and its key gets no second c
 })
 
 it('a revocation that no server can carry out is finished later, and repeated after a restore', async () => {
-  const [revoked, kept] = [(await issue()).json['id'], (await issue()).json['id']]
+  const revoked = (await issue()).json['id']
+  const kept = (await issue()).json['id']
   server().script = () => ({ code: 'step.tool', message: 'no API' })
   expect((await api(`DELETE ${PATH}/${String(revoked)}`)).json).toMatchObject({ code: 'kubeconfig.pending' })
   expect(await states()).toEqual(['revoking', 'active'])

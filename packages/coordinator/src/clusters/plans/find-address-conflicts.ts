@@ -84,10 +84,8 @@ export const findAddressConflicts = async (
   among?: HostScope,
 ): Promise<readonly Finding[]> => {
   const { clusters } = context.state
-  const [wanted, before] = [
-    announcedAddressesOf(spec),
-    announcedAddressesOf(clusters.get(spec.cluster)?.spec ?? {}),
-  ]
+  const wanted = announcedAddressesOf(spec)
+  const before = announcedAddressesOf(clusters.get(spec.cluster)?.spec ?? {})
   const fresh = wanted
     .flatMap(({ pool }) => firstAddressesOf(pool))
     .filter((ip) => !before.some(({ pool }) => isInPool(pool, ip)))
@@ -99,6 +97,7 @@ export const findAddressConflicts = async (
   const targets = ips.map((ip) => ({ host, ip, port: API_PORT }))
   const batches = [...Map.groupBy(targets, (_, at) => Math.floor(at / TARGETS_PER_PROBE)).values()]
   const probes = batches.map((batch) => probePorts(context, host, { from, targets: batch, tries: TRIES }))
-  const [results, name] = [(await Promise.all(probes)).flat(), hostNameOf(context.state, host)]
+  const results = (await Promise.all(probes)).flat()
+  const name = hostNameOf(context.state, host)
   return wanted.flatMap((one) => findingOf(one, results, name)).map((found) => ({ ...found, on: [host] }))
 }

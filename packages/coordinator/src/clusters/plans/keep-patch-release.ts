@@ -15,7 +15,8 @@ type NotedSpec = { readonly spec: ClusterSpec; readonly notes: readonly Finding[
  * approved one unless that was given up. An agent that missed a rollback doesn't count.
  */
 const reachedVersionOf = (state: FleetState, cluster: ClusterRow, minor: string): string | undefined => {
-  const [approved, run] = [cluster.spec.k3s.version, state.specRuns.get(cluster.name)]
+  const approved = cluster.spec.k3s.version
+  const run = state.specRuns.get(cluster.name)
   const isSkipped = (version: string): boolean => isReleaseSkipped(state.patchReleases, cluster, version)
   const running = memberHostsOf(state, cluster.resolved.roles)
     .flatMap((host) => runningVersionOf(plannerFactsOf(host)) ?? [])
@@ -29,7 +30,8 @@ const reachedVersionOf = (state: FleetState, cluster: ClusterRow, minor: string)
 
 /** Warns of a rollback that comes with turning the policy off, and of a release that was given up before. */
 const warningsOf = (state: FleetState, cluster: ClusterRow, spec: ClusterSpec): readonly Finding[] => {
-  const [have, want] = [cluster.spec.k3s.version, spec.k3s.version]
+  const have = cluster.spec.k3s.version
+  const want = spec.k3s.version
   const change = compareK3sVersions(want, have)
   if (change < 0 && wantsAutoPatch(cluster.spec) && !wantsAutoPatch(spec))
     return [finding('asks', createMessage('finding.patch-off', { cluster: cluster.name, have, want }))]

@@ -18,7 +18,8 @@ beforeEach(async () => {
   await fixture.until('done')
   const { hub, handlers } = fixture.coordinator
   const [server] = fixture.site.hosts
-  const [session, { state }] = [hub.session(server.id), scriptedInventoryOf(server)]
+  const session = hub.session(server.id)
+  const { state } = scriptedInventoryOf(server)
   if (session === undefined || state === undefined) throw new Error('the server is not connected')
   const sections = { state: { ...state, traits: { longhornVolumes } } }
   await handlers.inventory(session, { ageMs: { state: 0 }, sections }, { id: 'i', waitedMs: 0 })

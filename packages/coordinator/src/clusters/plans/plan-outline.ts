@@ -50,7 +50,8 @@ export const summarizePlanChanges = async (context: Deps, row: PlanRow): Promise
   const cached = changes.get(key)
   if (cached !== undefined) return cached
   const plan = parsePlanRow(row)
-  const [found, requests] = [await clusterBeforePlan(context, row), await requestsOf(context, plan)]
+  const found = await clusterBeforePlan(context, row)
+  const requests = await requestsOf(context, plan)
   const change = outlinePlan({ plan, found, requests, nameOf: (id) => hostNameOf(state, id) })
   if (changes.size >= MAX_CACHED_CHANGES) changes.clear()
   changes.set(key, change)

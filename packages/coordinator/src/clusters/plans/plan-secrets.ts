@@ -73,7 +73,8 @@ const findMissingAndChanged = (context: Deps, plan: Plan): readonly Finding[] =>
   const all = secretUsesOf(plan.spec)
   return [...new Set(all.map(({ name }) => name))].flatMap((name) => {
     const uses = all.filter((use) => use.name === name)
-    const [users, revision] = [formatNameList(uses.map(({ by }) => by)), planned.get(name)]
+    const users = formatNameList(uses.map(({ by }) => by))
+    const revision = planned.get(name)
     if (revision === undefined)
       return uses.every(({ isHostFile }) => !isHostFile) && hasApprovedAddons(context, plan)
         ? []

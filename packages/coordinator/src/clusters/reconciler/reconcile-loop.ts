@@ -91,7 +91,8 @@ const runPass = async (context: Context, cluster: string, schedule: ClusterSched
   try {
     await context.withLock(() => {
       // CPU time counts, because a pass that has waited for the network or the disk has taken nothing from k3s.
-      const [startedAt, before] = [performance.now(), process.cpuUsage()]
+      const startedAt = performance.now()
+      const before = process.cpuUsage()
       return reconcileCluster(context, cluster).finally(() => {
         const { user, system } = process.cpuUsage(before)
         schedule.nextAt = Math.max(schedule.nextAt, startedAt + pacedMs(0, (user + system) / 1000))

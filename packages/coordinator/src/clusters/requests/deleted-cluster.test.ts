@@ -38,7 +38,8 @@ it("clears a deleted cluster's errors, so that a new cluster with its name doesn
 })
 
 it("records an adoption result that arrives after the cluster's deletion, but stores no tokens", async () => {
-  const [{ coordinator }, [host]] = [fixture, fixture.site.hosts]
+  const { coordinator } = fixture
+  const [host] = fixture.site.hosts
   const { db, keys } = coordinator.context
   await fixture.startRun()
   await coordinator.plan()

@@ -103,7 +103,8 @@ export const prepareRestoreOntoHost = async (
   const { by, from, earlier, without = [] } = options
   const target = requireTarget(context, cluster, options.onto)
   requireServersLost(context, cluster, target)
-  const [onto, now] = [target.id, context.now()]
+  const onto = target.id
+  const now = context.now()
   const ifConnected = "it isn't lost: leave it out of --without"
   const input: OntoInput = {
     spec: cluster.spec,

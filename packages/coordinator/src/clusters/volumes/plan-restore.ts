@@ -91,8 +91,10 @@ const approvedStorageOf = ({ spec }: ClusterRow, { path = '' }: VolumeBackup): s
   approvedFoldersOf(spec).find((folder) => folder === parentFolderOf(spec, path))
 
 const itemOf = (restore: Restore, chosen: Chosen): Item => {
-  const [{ cluster, as }, { snapshot, load }] = [restore, chosen.backup]
-  const [claim, host] = [templateOf(restore, chosen), chooseHost(restore, chosen)]
+  const { cluster, as } = restore
+  const { snapshot, load } = chosen.backup
+  const claim = templateOf(restore, chosen)
+  const host = chooseHost(restore, chosen)
   // Under a new name there is no pod that could load a dump, so the volume gets it as a file.
   const isLoaded = as === undefined && load !== null
   const storage = approvedStorageOf(cluster, chosen.backup)
@@ -119,11 +121,9 @@ const obstacleOf = ({ claim }: Chosen): string | null => {
 const DELETE_PATCH = '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'
 
 const findInPlaceEffects = (cluster: string, chosen: Chosen): readonly Finding[] => {
-  const [{ name: claim, host, state }, reason, volume] = [
-    chosen,
-    obstacleOf(chosen),
-    chosen.claim?.volume?.name,
-  ]
+  const { name: claim, host, state } = chosen
+  const reason = obstacleOf(chosen)
+  const volume = chosen.claim?.volume?.name
   if (reason !== null)
     return [finding('fatal', createMessage('finding.volume-not-restorable', { cluster, claim, reason }))]
   return volume === undefined || host === undefined || state === 'lost'

@@ -41,10 +41,8 @@ export const requestVolumeBackups = async (
     throw conflict(
       `a run is changing ${cluster.name}: try again once that has ended (drover status ${cluster.name})`,
     )
-  const [selected, isNamed] = [
-    await selectVolumes(context, cluster, selection),
-    selection.claims !== undefined,
-  ]
+  const selected = await selectVolumes(context, cluster, selection)
+  const isNamed = selection.claims !== undefined
   const volumes = volumesOf(context.state, cluster)
   const hasFolder = ({ host, claim }: VolumeStatus): boolean =>
     host !== undefined && !volumes.missingFolders.has(claim?.volume?.name ?? '')

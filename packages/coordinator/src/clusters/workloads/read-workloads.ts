@@ -23,7 +23,8 @@ const askServer = async (
   { cluster, watch, id }: Subject,
   { server, phase }: { readonly server: HostRow; readonly phase: WorkloadReading['phase'] },
 ): Promise<WorkloadReading> => {
-  const [host, interrupted] = [context.state.hosts.get(id), watch.interrupted[id]]
+  const host = context.state.hosts.get(id)
+  const interrupted = watch.interrupted[id]
   const node = host === undefined ? '' : nodeNameOfHost(cluster.resolved, host)
   if (interrupted === undefined) {
     const { report, error } = await inspectServer(context, server, {

@@ -244,7 +244,8 @@ describe('a server and three agents in one batch', () => {
     ]
     const plan = async (flags = ''): Promise<string> =>
       flat((await site.drover(`reboot node-2 --dry-run${flags}`)).out)
-    const [drained, undrained] = [await plan(), await plan(' --no-drain')]
+    const drained = await plan()
+    const undrained = await plan(' --no-drain')
     expect(drained).toContain('StatefulSet shop/db (on node-2, budget db)')
     expect(drained).not.toMatch(/shop\/(?:web|other)/)
     expect(undrained).toMatch(/WARNING these go down, .*: Deployment shop\/web \(on node-2\)/)

@@ -1,7 +1,8 @@
 import { type ClusterSpec, CronSchema, type K3sConfig } from '@drover/protocol'
 import type { K3sFlagValues } from './effective-settings.ts'
 
-const [CRON, RETENTION] = ['etcd-snapshot-schedule-cron', 'etcd-snapshot-retention']
+const CRON = 'etcd-snapshot-schedule-cron'
+const RETENTION = 'etcd-snapshot-retention'
 const MAX_KEEP = 64
 
 const DESCRIPTORS: ReadonlyMap<string, string> = new Map([

@@ -141,7 +141,8 @@ export const writeAdoptedSpec = (
   if (first === undefined) return { text: '', faults: [] }
   const { version, datastore } = first.existing
   const all = [...servers, ...agents]
-  const [network, endpoint] = [nodeNetworkOf(hosts, first), endpointOf([...agents, ...servers], servers)]
+  const network = nodeNetworkOf(hosts, first)
+  const endpoint = endpointOf([...agents, ...servers], servers)
   // A Drover agent that reports no files can't pass on the options of k3s's snapshots either.
   const hasK3sSnapshots =
     servers.every(({ existing }) => existing.files !== undefined) &&

@@ -1,6 +1,8 @@
 import type { Ms, Time } from '@drover/protocol'
 
-const [SECOND_MS, MINUTE_MS, HOUR_MS] = [1_000, 60_000, 3_600_000]
+const SECOND_MS = 1_000
+const MINUTE_MS = 60_000
+const HOUR_MS = 3_600_000
 
 const inUnits = (unit: Ms, delays: readonly number[]): readonly Ms[] => delays.map((delay) => delay * unit)
 

@@ -91,7 +91,9 @@ describe('snapshotsToBackUp', () => {
 describe('backups of an etcd cluster', () => {
   const taken = (at: number, sha256: string, more: Partial<SnapshotFact> = {}): SnapshotFact =>
     buildSnapshot('snapshot-4', at, { datastore: 'etcd', sha256: sha256.repeat(64), ...more })
-  const [ONE, TWO, THREE] = [taken(4, 'a'), taken(5, 'b'), taken(6, 'c')]
+  const ONE = taken(4, 'a')
+  const TWO = taken(5, 'b')
+  const THREE = taken(6, 'c')
 
   it('backs up only one of the snapshots that the servers took for the same time', () => {
     expect(

@@ -3,7 +3,8 @@ import { seededRandom } from '@drover/test/kit/builders/random.ts'
 import { describe, expect, it } from 'vitest'
 import { applyRetention, type RetentionInput, type RetentionItem } from './retention.ts'
 
-const [HOUR, DAY] = [3_600_000, 86_400_000]
+const HOUR = 3_600_000
+const DAY = 86_400_000
 const NOW = Date.UTC(2026, 2, 4, 23)
 const onTime = (at: number): RetentionItem => ({ at, since: at })
 const input = (policy: RetentionPolicy, recentDays = 0): RetentionInput => ({ policy, recentDays, now: NOW })
@@ -99,7 +100,8 @@ describe('for random backups and policies', () => {
   it('damaged and misdated backups change nothing for the good ones', () => {
     expect(
       failing(({ items, rules }) => {
-        const [withBad, without] = [kept(items, rules).filter(isGood), kept(items.filter(isGood), rules)]
+        const withBad = kept(items, rules).filter(isGood)
+        const without = kept(items.filter(isGood), rules)
         return contains(withBad, without) && contains(without, withBad)
       }),
     ).toEqual([])

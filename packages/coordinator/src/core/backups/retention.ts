@@ -11,7 +11,8 @@ const MAX_CLOCK_SKEW_MS: Ms = 3_600_000
 export const isSnapshotFutureDated = (snapshot: Pick<Snapshot, 'at'>, existedAt: Time): boolean =>
   snapshot.at > existedAt + MAX_CLOCK_SKEW_MS
 
-const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000]
+const HOUR_MS = 3_600_000
+const DAY_MS = 86_400_000
 /** For this long after a backup is stored, uploads from one other host alone can't cause it to be pruned. */
 const SINGLE_SOURCE_GRACE_MS: Ms = 30 * DAY_MS
 /** A backup that is stored this much later than its date may have been backdated. */

@@ -16,7 +16,8 @@ const diffStart = (before: string[], after: string[]): readonly ArrayChange<stri
 const search = (before: string[], after: string[]): readonly LinePair[] => {
   const changes = diffArrays(before, after, { maxEditLength: MAX_EDITS }) ?? diffStart(before, after)
   const pairs: LinePair[] = []
-  let [x, y] = [0, 0]
+  let x = 0
+  let y = 0
   for (const { added, removed, count } of changes) {
     if (!added && !removed) for (let at = 0; at < count; at += 1) pairs.push([x + at, y + at])
     if (!added) x += count
@@ -36,7 +37,8 @@ const indexesOfShared = (lines: readonly string[], others: readonly string[]): r
  */
 export const findCommonLines = (before: readonly string[], after: readonly string[]): readonly LinePair[] => {
   // Lines that only one text has can't match. Without them, even a large insertion needs no search.
-  const [old, next] = [indexesOfShared(before, after), indexesOfShared(after, before)]
+  const old = indexesOfShared(before, after)
+  const next = indexesOfShared(after, before)
   return search(
     old.map((at) => before[at] ?? ''),
     next.map((at) => after[at] ?? ''),

@@ -26,7 +26,8 @@ it.each([12, 3_000])('the common lines of random texts of %i lines are equal and
   const random = seededRandom(length)
   const text = (): string[] => Array.from({ length }, () => String(Math.floor(random() * 4)))
   for (let round = 0; round < 3_000 / length; round += 1) {
-    const [before, after] = [text(), text()]
+    const before = text()
+    const after = text()
     const pairs = findCommonLines(before, after)
     const wrong = pairs.filter(([x, y], at) => {
       const [lastX, lastY] = pairs[at - 1] ?? [-1, -1]

@@ -47,12 +47,14 @@ export const diffLines = (name: string, before: readonly Line[], after: readonly
     lines.push(...changed.slice(0, room).map((line) => formatLine(mark, line)))
     omitted += Math.max(0, changed.length - room)
   }
-  let [fromX, fromY] = [0, 0]
+  let fromX = 0
+  let fromY = 0
   for (const [x, y] of [...pairs, [before.length, after.length] as const]) {
     if (x > fromX) list('-', before.slice(fromX, x))
     if (y > fromY) list('+', after.slice(fromY, y))
     if (old.has(x) || next.has(y)) list(' ', after.slice(y, y + 1))
-    ;[fromX, fromY] = [x + 1, y + 1]
+    fromX = x + 1
+    fromY = y + 1
   }
   return lines.length === 0 ? null : { name, lines, omitted }
 }

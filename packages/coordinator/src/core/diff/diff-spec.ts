@@ -24,7 +24,8 @@ type Texts = { readonly before: string; readonly after: string }
 /** A text with too many lines to compare is only counted. */
 const diffTexts = (name: string, { before, after }: Texts, linesOf: typeof fileLines): Diff | null => {
   if (before === after) return null
-  const [old, next] = [linesOf(before), linesOf(after)]
+  const old = linesOf(before)
+  const next = linesOf(after)
   return old === null || next === null
     ? { name, lines: [], omitted: after.split('\n').length }
     : diffLines(name, old, next)

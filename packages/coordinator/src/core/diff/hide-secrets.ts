@@ -58,7 +58,8 @@ const hideValue = (text: string): Verdict => {
 }
 
 const hideSecret = (text: string, neighbours: readonly (string | undefined)[], options: Options): Verdict => {
-  const [shown, column] = [hideNamedSecret(text, neighbours), keyColumnOf(text)]
+  const shown = hideNamedSecret(text, neighbours)
+  const column = keyColumnOf(text)
   if (shown !== text) return { shown, column, below: 'all' }
   const key = /([\w.-]+)["']?:$/.exec(text.slice(-64).trimEnd())?.[1] ?? ''
   const isSecret = SECRET_NAME.test(key) || key === options.hidesValuesBelow

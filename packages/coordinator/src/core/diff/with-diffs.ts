@@ -17,13 +17,15 @@ type DiffList = {
 }
 
 const diffFile = ({ path, before, after }: FileChange, sources: FileSources): Diff | null => {
-  const [old, next] = [before === null ? [] : before.lines(sources), after.lines(sources)]
+  const old = before === null ? [] : before.lines(sources)
+  const next = after.lines(sources)
   return old === null || next === null ? null : diffLines(path, old, next)
 }
 
 const createDiffList = (): DiffList => {
   const all: Diff[] = []
-  const [byChange, byDiff] = [new Map<string, number | null>(), new Map<string, number>()]
+  const byChange = new Map<string, number | null>()
+  const byDiff = new Map<string, number>()
   const indexOf = (diff: Diff): number => {
     const key = JSON.stringify(diff)
     const known = byDiff.get(key)
@@ -61,7 +63,8 @@ const touchesOf = (
   views: PhaseViews,
   diffOf: (change: FileChange) => number | null,
 ): PlannedAction['touches'] => {
-  const [before, after] = [views.before.hosts[host]?.own, views.after.hosts[host]?.own]
+  const before = views.before.hosts[host]?.own
+  const after = views.after.hosts[host]?.own
   if (before === undefined || after === undefined) return touches
   const removed = kind === 'k3s.config' || kind === 'k3s.uninstall' ? removedFiles(before, after) : []
   return [...touches, ...removed].map((touch) => {

@@ -7,7 +7,8 @@ type Case = { size: number; used: number; servers?: number; window?: string; isF
 
 /** 26 December 2026 is a Saturday. */
 const NOW = Date.parse('2026-12-26T03:00Z')
-const [OPEN, CLOSED] = ['Sat 02:00-05:00', 'Sun 02:00-05:00']
+const OPEN = 'Sat 02:00-05:00'
+const CLOSED = 'Sun 02:00-05:00'
 
 it.each<[string, Case, string | null]>([
   ['half is unused', { size: 800, used: 400 }, 'fragmented'],

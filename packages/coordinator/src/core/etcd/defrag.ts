@@ -110,7 +110,8 @@ export const nextDefragStep = (
   const members = defrag.members
     .filter(({ hostId }) => servers.some((server) => server.hostId === hostId))
     .toSorted((a, b) => Number(a.hostId === leader) - Number(b.hostId === leader))
-  const [first, pending] = [members[0], members.find(({ state }) => state === 'pending')]
+  const first = members[0]
+  const pending = members.find(({ state }) => state === 'pending')
   if (first === undefined) return { failure: null }
   if (needsCompaction(defrag)) return { kind: 'etcd.compact', host: first.hostId }
   if (pending !== undefined) return { kind: 'etcd.defrag', host: pending.hostId }

@@ -175,7 +175,8 @@ const drillVerdict = ({ spec, findings, hasBackup, hasProvedRestore }: Condition
 export const judgeCluster = (hosts: readonly EvaluatedMember[], input: ConditionInput): ClusterVerdicts => {
   const servers = hosts.filter(({ member }) => member.role === 'server')
   const found = verdictsOfFindings(input.findings, CLUSTER_CONDITIONS)
-  const [corruption, snapshot] = [corruptionOf(servers, input), snapshotVerdict(input)]
+  const corruption = corruptionOf(servers, input)
+  const snapshot = snapshotVerdict(input)
   return {
     ...found,
     EtcdQuorum: asEffectOf(quorumVerdict(servers, input), corruption),

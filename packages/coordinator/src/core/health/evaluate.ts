@@ -49,7 +49,8 @@ export const evaluateConditions = (
   input: ConditionInput,
   before: ConditionHistories,
 ): EvaluationWithHistory => {
-  const [{ now }, judge] = [input, createHostJudge(input)]
+  const { now } = input
+  const judge = createHostJudge(input)
   const judged = input.members.map((member): EvaluatedMember => {
     const raw = judge(member)
     if (hasPassed(raw)) return { member, verdicts: raw }

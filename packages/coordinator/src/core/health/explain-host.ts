@@ -36,7 +36,8 @@ const causeOfK3sFault = (host: HostVerdicts): Verdict | undefined => {
 
 const explainControlPlane = (host: HostVerdicts): HostVerdicts => {
   const k3s = asEffectOf(host.K3sRunning, causeOfK3sFault(host))
-  const [down, shortage] = [ifK3sDown(k3s), shortageOf(host)]
+  const down = ifK3sDown(k3s)
+  const shortage = shortageOf(host)
   // k3s removes a server's etcd member when its Node is deleted.
   const deleted = [host.NodeReady].filter(({ reason }) => reason === 'NodeMissing')
   const etcd = asEffectOf(host.EtcdMemberHealthy, down ?? firstFault(...deleted) ?? shortage)
@@ -45,7 +46,8 @@ const explainControlPlane = (host: HostVerdicts): HostVerdicts => {
 }
 
 const explainNode = (host: HostVerdicts): HostVerdicts => {
-  const [down, { APIServerAvailable: api, NodeReady }] = [ifK3sDown(host.K3sRunning), host]
+  const down = ifK3sDown(host.K3sRunning)
+  const { APIServerAvailable: api, NodeReady } = host
   const moved = [host.MatchesSpec].filter(({ reason }) => reason === 'NodeAddressMissing')
   const endpoint = asEffectOf(
     host.EndpointReachable,

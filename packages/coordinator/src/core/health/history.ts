@@ -50,7 +50,8 @@ export const recordVerdicts = (
     const isSame = record !== undefined && isUnchanged(record, verdict)
     if (isSame && !isEffectOfFault(verdict)) continue
     const { status, reason, causedBy } = verdict
-    const [since, effectAt] = [isSame ? record.since : now, effectTimeOf(verdict, record, now)]
+    const since = isSame ? record.since : now
+    const effectAt = effectTimeOf(verdict, record, now)
     history = { ...history, [type]: { status, reason, isEffect: causedBy !== undefined, since, effectAt } }
   }
   return history

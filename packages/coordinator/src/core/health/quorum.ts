@@ -79,7 +79,8 @@ const lostQuorum = (
     const outage = outageOf(verdicts)
     return outage !== undefined && !SYMPTOMS_OF_LOST_QUORUM.has(outage.reason)
   })
-  const [left, needed] = [voters - gone.length, quorumOf(voters)]
+  const left = voters - gone.length
+  const needed = quorumOf(voters)
   const subject =
     left >= needed
       ? 'etcd has no leader'

@@ -68,7 +68,8 @@ export const isProbeSampled = (all: readonly ProbeEndpoint[]): boolean =>
 export const probePeersOf = (all: readonly ProbeEndpoint[], at: number): readonly ProbeEndpoint[] => {
   const others = [...all.slice(at + 1), ...all.slice(0, at)]
   if (!isProbeSampled(all)) return others
-  const [servers, agents] = [others.filter(isServer), others.filter((one) => !isServer(one))]
+  const servers = others.filter(isServer)
+  const agents = others.filter((one) => !isServer(one))
   if (all[at]?.role !== 'server') return [...servers, ...agents.slice(0, SAMPLED_AGENT_PEERS)]
   const every = Math.ceil(agents.length / (PATH_PROBE_LIMITS.peers - servers.length))
   return [...servers, ...agents.filter((_, index) => index % every === at % every)]

@@ -83,7 +83,8 @@ const overlayProblems = (
 ): readonly PathProblem[] => {
   if (overlay === null) return []
   const { overhead, ports } = podNetworkOf(spec)
-  const [args, { mtu, pathMtu }] = [{ host: labelOf(to), others: '' }, overlay]
+  const args = { host: labelOf(to), others: '' }
+  const { mtu, pathMtu } = overlay
   if (pathMtu === 0) {
     const port = ports.length === 0 ? spec.network.pods : `${ports.join(', ')}/udp`
     return [
@@ -179,7 +180,8 @@ export const interpretProbe = (
   target: ProbeListeners,
 ): Omit<NetworkPath, 'from' | 'to'> => ({
   ports: requested.flatMap((one, at) => {
-    const [outcome, hasListener] = [reported.ports[at], isListeningOn(target, one)]
+    const outcome = reported.ports[at]
+    const hasListener = isListeningOn(target, one)
     if (outcome === undefined || (one.proto === 'udp' && !hasListener)) return []
     return [
       { proto: one.proto, port: one.port, for: formatMessage(one.why), state: stateOf(outcome, hasListener) },

@@ -47,7 +47,8 @@ export const checkRefusedSettings = (
   actions: readonly Action[],
 ): readonly Finding[] =>
   actions.flatMap((action) => {
-    const [host, settings] = [view.hosts[action.host], stepSettingsOf(action)]
+    const host = view.hosts[action.host]
+    const settings = stepSettingsOf(action)
     if (host === undefined || settings === null) return []
     const denied = deniedOptionsIn(host.own.deniedOptions, settings).join(', ')
     if (denied !== '')

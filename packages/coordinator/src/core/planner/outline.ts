@@ -93,7 +93,8 @@ const describeRequest = (cluster: string, request: Request): readonly Message[] 
 }
 
 const describeShapeChange = (before: ClusterShape, after: ClusterShape): readonly Message[] => {
-  const [more, fewer] = [describeExtraHosts(after, before), describeExtraHosts(before, after)]
+  const more = describeExtraHosts(after, before)
+  const fewer = describeExtraHosts(before, after)
   return [
     ...(more === '' ? [] : [createMessage('outline.add', { hosts: more })]),
     ...(fewer === '' ? [] : [createMessage('outline.remove', { hosts: fewer })]),

@@ -10,7 +10,8 @@ import { actionKey } from './actions/action.ts'
 import { approvedRequests, awaitedOrders, isKubeconfigRead, hostsSkippedByDeletion } from './requests.ts'
 
 const { input } = buildPlannerInput({ hosts: [buildHost({ name: 'one' })] })
-const [read, remove] = [buildRequest('kubeconfig'), buildRequest('delete-cluster', {}, { id: 'b' })]
+const read = buildRequest('kubeconfig')
+const remove = buildRequest('delete-cluster', {}, { id: 'b' })
 
 describe('requests', () => {
   it('a cluster deletion request takes effect only after a plan that lists it is approved', () => {

@@ -46,7 +46,8 @@ export const addedActionsOf = ({ approved, fresh }: PlanComparison): readonly Ac
 }
 
 const findChangedHost = ({ approved, fresh, nameOf }: PlanComparison): string | null => {
-  const [before, after] = [targetRolesOf(approved.resolved), targetRolesOf(fresh.resolved)]
+  const before = targetRolesOf(approved.resolved)
+  const after = targetRolesOf(fresh.resolved)
   const id = (Object.keys({ ...before, ...after }) as HostId[]).find((one) => before[one] !== after[one])
   if (id === undefined) return null
   return after[id] === undefined
@@ -77,7 +78,8 @@ export const findUnapprovedChange = (comparison: PlanComparison): string | null 
 
 /** Names what has happened to the cluster between the two plans, so that the approved one is out of date. */
 export const changesSinceApproval = ({ approved, fresh, nameOf }: PlanComparison): readonly string[] => {
-  const [before, after] = [approved.resolved, fresh.resolved]
+  const before = approved.resolved
+  const after = fresh.resolved
   const rotated = (Object.keys(ROTATION_KINDS) as RotatableCredential[])
     .filter((kind) => before.rotated?.[kind] !== after.rotated?.[kind])
     .map((kind) => `a rotation of ${formatMessage(createMessage(ROTATION_KINDS[kind].name))}`)

@@ -35,7 +35,8 @@ export const paused = (rollout: Rollout, { by }: Actor): Rollout => {
 /** Takes items out of a rollout. A change that has already started goes on, but is no longer waited for. */
 export const withoutItems = (rollout: Rollout, names: readonly string[], { by, now }: Actor): Rollout => {
   assertOpen(rollout)
-  const [{ id, items }, named] = [rollout, new Set(names)]
+  const { id, items } = rollout
+  const named = new Set(names)
   const known = new Set(items.map(({ name }) => name))
   const unknown = names.find((name) => !known.has(name))
   if (unknown !== undefined)

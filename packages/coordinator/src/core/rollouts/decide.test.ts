@@ -140,7 +140,8 @@ describe('the health gate', () => {
 
   it('unknown health holds the next wave, and fails after a limit that starts anew with the coordinator', () => {
     const faults = { a: [fault('K3s', 'Unknown', 'RunInProgress')] }
-    const [rollout, now] = [changed(faults.a), UNKNOWN_LIMIT_MS]
+    const rollout = changed(faults.a)
+    const now = UNKNOWN_LIMIT_MS
     expect(pass(rollout, { faults, now, startedAt: 1 })).toMatchObject({ state: 'running', waitEndsAt: null })
     expect(pass(rollout, { faults, now }).state).toBe('stopped')
   })

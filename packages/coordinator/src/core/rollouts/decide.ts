@@ -108,7 +108,8 @@ const startWave = (rollout: Rollout, { now, health }: Observations): Rollout => 
     return [{ item, isHealthy: findRootFault(found.faults) === undefined }]
   })
   const { items, isCanary } = chooseWave(rollout, candidates)
-  const [chosen, wave] = [new Set(items), rollout.wave + (items.length > 0 ? 1 : 0)]
+  const chosen = new Set(items)
+  const wave = rollout.wave + (items.length > 0 ? 1 : 0)
   return mapItems({ ...rollout, state: 'running', wave }, (item) =>
     chosen.has(item)
       ? {
@@ -126,7 +127,8 @@ const startWave = (rollout: Rollout, { now, health }: Observations): Rollout => 
 }
 
 const nextWave = (rollout: Rollout, observations: Observations): Rollout => {
-  const [{ now }, canary] = [observations, findPostponedCanary(rollout)]
+  const { now } = observations
+  const canary = findPostponedCanary(rollout)
   if (canary !== undefined) return stoppedAt(rollout, canary)
   if (rollout.items.some(({ state }) => state === 'pending')) return startWave(rollout, observations)
   return rollout.items.some(isWaitingForTurn)
@@ -144,7 +146,8 @@ const endWave = (rollout: Rollout): Rollout =>
   )
 
 const advanceWaves = (rollout: Rollout, observations: Observations): Rollout => {
-  const [{ items, waitEndsAt, strategy }, { now }] = [rollout, observations]
+  const { items, waitEndsAt, strategy } = rollout
+  const { now } = observations
   if (items.some((item) => isChanging(item) || item.state === 'verifying')) return rollout
   // The waiting time protects the items that follow, so the last wave has none.
   if (items.some(isInWave) && items.some(isWaitingForTurn)) {

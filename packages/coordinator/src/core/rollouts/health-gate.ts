@@ -57,7 +57,8 @@ export const checkChangedItem = (
   { now, since }: { readonly now: Time; readonly since: Time },
 ): RolloutItem => {
   const fresh = newFaultsOf(item, faults)
-  const [fault, unknown] = [fresh.find(isFalse), fresh[0]]
+  const fault = fresh.find(isFalse)
+  const unknown = fresh[0]
   if (fault !== undefined) return unhealthy(item, fault)
   if (unknown === undefined) return { ...item, state: 'watching', message: null }
   if (now - since < UNKNOWN_LIMIT_MS) {

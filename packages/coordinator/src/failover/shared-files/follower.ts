@@ -35,7 +35,7 @@ export async function* readSharedFile(
   { content, size, sha256 }: SharedFileRow,
 ): AsyncGenerator<Buffer> {
   const hash = createHash('sha256')
-  for (let [seq, read] = [0, 0]; read < size; seq += 1) {
+  for (let seq = 0, read = 0; read < size; seq += 1) {
     const chunk = await readSharedChunk(db, content ?? '', seq)
     if (chunk === null) break
     hash.update(chunk)
@@ -95,7 +95,8 @@ const isLastBackup = async (root: string, path: string, behind: ReadonlySet<stri
  * backup: the next active coordinator publishes what is missing.
  */
 export const createFollower = (db: Db, root: string): Follower => {
-  const [pending, held] = [new Map<string, Pending>(), new Map<string, SharedFileRow>()]
+  const pending = new Map<string, Pending>()
+  const held = new Map<string, SharedFileRow>()
   let revision = 0
   const readChanges = async (): Promise<void> => {
     for await (const row of sharedFileChanges(db, revision)) {

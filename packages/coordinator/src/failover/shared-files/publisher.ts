@@ -49,8 +49,9 @@ const writeChunks = async (
   { file, content }: { readonly file: FileHandle; readonly content: string },
   signal?: AbortSignal,
 ): Promise<Pick<NewSharedFile, 'size' | 'sha256'>> => {
-  const [hash, buffer] = [createHash('sha256'), Buffer.allocUnsafe(CHUNK_BYTES)]
-  for (let [seq, size] = [0, 0]; ; seq += 1) {
+  const hash = createHash('sha256')
+  const buffer = Buffer.allocUnsafe(CHUNK_BYTES)
+  for (let seq = 0, size = 0; ; seq += 1) {
     signal?.throwIfAborted()
     const data = buffer.subarray(0, (await file.read(buffer, 0, CHUNK_BYTES, size)).bytesRead)
     if (data.length === 0) return { size, sha256: hash.digest('hex') }

@@ -99,7 +99,8 @@ export const checkKek = async (db: Db, kek: Uint8Array): Promise<'none' | 'right
 }
 
 const copyNewer = async (home: DataDir, rows: ReadonlyMap<string, Row>): Promise<void> => {
-  const [kek, revisions] = [readKeyEncryptionKey(home), readRevisions(home)]
+  const kek = readKeyEncryptionKey(home)
+  const revisions = readRevisions(home)
   const copied: Record<string, number> = {}
   for (const file of SMALL_FILES) {
     const row = rows.get(file.path)

@@ -30,7 +30,8 @@ const repeat = async (signal: AbortSignal, work: () => Promise<void>): Promise<v
 
 const createReporter = (db: Db, follower: Follower, options: FollowOptions): (() => Promise<void>) => {
   const { dataDir, settings, log } = options
-  let [isCertified, logged]: [boolean, string | null] = [false, null]
+  let isCertified: boolean = false
+  let logged: string | null = null
   const syncKeys = async (): Promise<void> => {
     await syncSmallFiles(db, dataDir, 'standby')
     if (isCertified || (await checkKek(db, readKeyEncryptionKey(dataDir))) === 'none') return

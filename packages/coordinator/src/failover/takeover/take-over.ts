@@ -63,11 +63,9 @@ export const promoteOverLaterTerm = async (db: Db, now: Time): Promise<boolean> 
 /** Loads the records of takeovers at startup, after the epoch was raised. */
 const loadTakeoverState = async (context: CommitDeps & Pick<Context, 'log'>): Promise<void> => {
   const { db, state } = context
-  const [epoch, superseded, takeover] = [
-    (await readSetting(db, 'epoch')) ?? 0,
-    await readSetting(db, 'superseded'),
-    await readSetting(db, 'takeover'),
-  ]
+  const epoch = (await readSetting(db, 'epoch')) ?? 0
+  const superseded = await readSetting(db, 'superseded')
+  const takeover = await readSetting(db, 'takeover')
   state.recovery.holderUrls = (await readSetting(db, 'holder-urls')) ?? []
   state.recovery.takeover = takeover
   // After a promotion the record is still there, but its epoch is the lower one.

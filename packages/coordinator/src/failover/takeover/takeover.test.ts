@@ -181,7 +181,8 @@ describe('a coordinator that hears of a later term', () => {
   it('a backup of a later term in a target stops uploads and pruning before they run', async () => {
     const { context, root } = fixture.coordinator
     const copy = await writeTestArchive(root, context.keys, { cluster: null, epoch: 1.8e15 })
-    const [run, never] = [vi.fn<() => Promise<void>>(), (): never => expect.unreachable()]
+    const run = vi.fn<() => Promise<void>>()
+    const never = (): never => expect.unreachable()
     const target = {
       kind: 'folder',
       name: 'nas',

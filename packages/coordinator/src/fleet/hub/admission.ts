@@ -35,7 +35,8 @@ export const createHandshakeLimiter = (policy: HubLimits): HandshakeLimiter => {
   const budgets = new Map<string, TokenBucket>()
   const all = createTokenBucket(policy.signatures.all)
   const refunded = new Set<string>()
-  let [waitingInAll, lastSpentAt] = [0, 0]
+  let waitingInAll = 0
+  let lastSpentAt = 0
 
   const count = (counts: Map<string, number>, address: string, change: number): void => {
     const next = (counts.get(address) ?? 0) + change

@@ -5,7 +5,8 @@ export type Batcher = { add: (work: () => void) => void }
  * A batch pauses for `PAUSE_MS` after running for `MAX_BUSY_MS`, so that it never blocks API requests for
  * long.
  */
-const [MAX_BUSY_MS, PAUSE_MS] = [10, 10]
+const MAX_BUSY_MS = 10
+const PAUSE_MS = 10
 /**
  * Work that is this late runs in longer stretches without a pause. Otherwise a coordinator that is short of
  * CPU leaves heartbeats unanswered, and the hosts' reconnections add to its load.

@@ -28,7 +28,8 @@ const make = (): Fixture => {
 
 test('WebSocket frames from idle hosts are processed in one batch, a second after the first arrives', () => {
   const { processed, listen: createQueue } = make()
-  const [one, two] = [createQueue('one'), createQueue('two')]
+  const one = createQueue('one')
+  const two = createQueue('two')
   one.add(Buffer.from('1'))
   vi.advanceTimersByTime(900)
   two.add(Buffer.from('1'))

@@ -18,7 +18,8 @@ const MAX_CLOCK_LEAD_S = 86_400
  * apart that happen in the same second, or with a wrong clock.
  */
 export const takeoverEpoch = (highest: number, now: Time): number => {
-  const [floor, seconds] = [Math.max(termOf(highest), CLOCK_TERMS.min), Math.floor(now / 1000)]
+  const floor = Math.max(termOf(highest), CLOCK_TERMS.min)
+  const seconds = Math.floor(now / 1000)
   const term = seconds > floor && seconds < CLOCK_TERMS.max ? seconds : floor + 1 + randomInt(1000)
   if (!Number.isSafeInteger((term + 1) * EPOCHS_PER_TERM))
     throw new RangeError(`the epoch ${String(highest)} is too high to come from a coordinator`)

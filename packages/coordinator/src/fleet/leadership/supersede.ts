@@ -59,7 +59,8 @@ const supersede = (context: Deps, other: EpochStatement): Promise<void> =>
   context.withLock(async () => {
     const { state } = context
     if (!isNews(context, other)) return
-    const [before, at] = [explain(state)?.problem, context.now()]
+    const before = explain(state)?.problem
+    const at = context.now()
     // Stop first, so that a full disk doesn't prevent it.
     state.recovery.superseded = { ...other, at: state.recovery.superseded?.at ?? at }
     state.recovery.redirects.clear()

@@ -15,7 +15,8 @@ export const timeDelays = <T>(
   { series, now }: { readonly series: string; readonly now: Time },
   check: (delayOf: DelayTimer) => T,
 ): T => {
-  const [before, after] = [delays.get(series), new Map<string, BackupDelay>()]
+  const before = delays.get(series)
+  const after = new Map<string, BackupDelay>()
   const result = check((work, progress = null) => {
     const known = before?.get(work)
     const delay = known?.progress === progress && known.since <= now ? known : { since: now, progress }

@@ -4,12 +4,11 @@ import type { HostRow } from '../../store/hosts.ts'
 import { caHashForHost, clusterCaOf, hostCaPinStatus } from './cluster-ca.ts'
 import { emptyFleetState, type FleetState } from './fleet-state.ts'
 
-const [ONE, TWO, WORKER] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb', 'h-cccccccccccccccc'] as [
-  HostId,
-  HostId,
-  HostId,
-]
-const [CA, OTHER] = ['a'.repeat(64), 'b'.repeat(64)]
+const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
+const TWO = 'h-bbbbbbbbbbbbbbbb' as HostId
+const WORKER = 'h-cccccccccccccccc' as HostId
+const CA = 'a'.repeat(64)
+const OTHER = 'b'.repeat(64)
 const resolved = {
   roles: { [ONE]: 'server', [TWO]: 'server', [WORKER]: 'agent' } as Record<HostId, Role>,
   incarnation: 1,

@@ -9,7 +9,8 @@ import { describe, expect, it } from 'vitest'
 import { etcdMembershipAt, etcdMemberListOf, otherEtcdVotersOf } from './etcd-member-list.ts'
 import { emptyFleetState, type MutableFleetState, type FleetState } from './fleet-state.ts'
 
-const [ONE, TWO] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb'] as [HostId, HostId]
+const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
+const TWO = 'h-bbbbbbbbbbbbbbbb' as HostId
 const MEMBERS = [
   { id: '1', name: 'one-00000001', peer: 'https://10.0.0.11:2380', learner: false },
   { id: '2', name: '', peer: 'https://[fd00::12]:2380', learner: true },

@@ -39,7 +39,8 @@ export const certificatesNearExpiry = (
   { resolved: { roles } }: ClusterRow,
   now: number,
 ): ExpiringCertificates => {
-  const [own, authority]: [CertificateExpiry[], CertificateExpiry[]] = [[], []]
+  const own: CertificateExpiry[] = []
+  const authority: CertificateExpiry[] = []
   for (const id in roles) {
     const reported = state.hosts.get(id as HostId)?.inventory.sections.state?.certificates
     if (reported === undefined) continue

@@ -17,7 +17,8 @@ export const pendingPlansOf = async ({
   state,
   now,
 }: Pick<Context, 'db' | 'state' | 'now'>): Promise<ReadonlyMap<string, string>> => {
-  const [{ cache }, at] = [state, now()]
+  const { cache } = state
+  const at = now()
   const entry = validCacheEntry(cache.pendingPlans, [], at) ?? {
     sources: [],
     from: at,

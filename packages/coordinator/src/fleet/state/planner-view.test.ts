@@ -5,7 +5,9 @@ import type { HostRow, StoredClusterObservation } from '../../store/hosts.ts'
 import { buildPlannerView } from './planner-view.ts'
 import { emptyFleetState } from './fleet-state.ts'
 
-const [ONE, TWO, WORKER] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb', 'h-cccccccccccccccc'] as const
+const ONE = 'h-aaaaaaaaaaaaaaaa'
+const TWO = 'h-bbbbbbbbbbbbbbbb'
+const WORKER = 'h-cccccccccccccccc'
 const NODE = { name: 'one', ready: true, cordoned: false, version: 'v1.36.2+k3s1', ip: '10.0.0.11' }
 type Seen = {
   readonly at: number
@@ -69,7 +71,8 @@ describe('etcd leader', () => {
     }
     return buildPlannerView(state, { cluster: 'home', hosts: 'members', now: 100_000 }).facts.leader
   }
-  const [A, B] = [ONE as HostId, TWO as HostId]
+  const A = ONE as HostId
+  const B = TWO as HostId
 
   it("an agent node's report of the etcd leader is ignored, however new", () => {
     expect(leaderOf([A, etcd('1', '1'), 90_000], [WORKER as HostId, etcd('3', '3'), 99_000])).toEqual({

@@ -5,11 +5,9 @@ import type { HostRow } from '../../store/hosts.ts'
 import { countServersWithSnapshot, reportedSnapshotsOf } from './reported-snapshots.ts'
 import { emptyFleetState, type FleetState } from './fleet-state.ts'
 
-const [ONE, TWO, AGENT] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb', 'h-cccccccccccccccc'] as [
-  HostId,
-  HostId,
-  HostId,
-]
+const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
+const TWO = 'h-bbbbbbbbbbbbbbbb' as HostId
+const AGENT = 'h-cccccccccccccccc' as HostId
 const SNAPSHOT: SnapshotFact = { ...STEPS['snapshot.copy'].example.snapshot, opens: true }
 const resolved = { roles: { [ONE]: 'server', [TWO]: 'server', [AGENT]: 'agent' } } as ClusterRow['resolved']
 

@@ -30,7 +30,8 @@ export const OVERDUE_MS = 2 * 3_600_000
 /** The conversion of time zones is slow, and the status is computed often. */
 const nextTimeAfter = memoizeByIdentity((spec: ClusterSpec) => {
   const { schedule, timeZone } = volumePolicyOf(spec)
-  const [cron, clock] = [parseCron(schedule), wallClockOf(timeZone)]
+  const cron = parseCron(schedule)
+  const clock = wallClockOf(timeZone)
   return memoizeByIdentity(({ at }: VolumeBackup) => cron && clock && nextCronTime(cron, clock, at))
 })
 

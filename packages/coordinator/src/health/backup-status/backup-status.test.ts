@@ -9,7 +9,8 @@ import { rememberDeletion } from '../../backups/snapshots/deleted-backups.ts'
 import { commit } from '../../fleet/commit.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
-const [{ api, pass }, seed] = [useHealth(fixture), backupSeederOf(fixture)]
+const { api, pass } = useHealth(fixture)
+const seed = backupSeederOf(fixture)
 
 const list = async (query = '', token = fixture.admin) =>
   ROUTES['backup-status.list'].response.parse(
@@ -31,7 +32,8 @@ beforeEach(async () => {
 })
 
 it('the API and the metrics show where each backup is, and what a host or the site would cost', async () => {
-  const [remote, own] = [seed.backUp('home', { isRemote: true }), seed.backUp(null)]
+  const remote = seed.backUp('home', { isRemote: true })
+  const own = seed.backUp(null)
   seed.holder('node-2', [remote, own])
   await seed.drill('passed')
   await pass(600)

@@ -80,7 +80,8 @@ const locationStatus = (
   location: BackupLocation | null,
 ): LocationStatus => {
   const held = backups.filter(({ copies }) => copies.some((copy) => copy.location === location))
-  const [newest, error] = [newestBackupOf(held), location?.error ?? null]
+  const newest = newestBackupOf(held)
+  const error = location?.error ?? null
   const state = newest === newestBackupOf(backups) ? 'current' : 'behind'
   return {
     ...placeOf(source, location),
@@ -106,7 +107,8 @@ const isEarlierCluster = (state: FleetState, { series, cluster, row }: Subject):
 
 const statusOf = (source: Source, subject: Subject): BackupFacts => {
   const { series, cluster, row = null } = subject
-  const [backups, isDeleted] = [source.index.backupsOf(series), cluster !== null && row === null]
+  const backups = source.index.backupsOf(series)
+  const isDeleted = cluster !== null && row === null
   const expected = isDeleted ? [] : expectedLocations(source, subject)
   const locations = new Set([null, ...expected, ...backups.flatMap(locationsOf)])
   return {

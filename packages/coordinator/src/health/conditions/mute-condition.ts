@@ -41,7 +41,8 @@ export const muteCondition = async (
   cluster: ClusterRow,
   { reason, by, until, ...target }: MuteTarget & NonNullable<Condition['muted']>,
 ): Promise<void> => {
-  const [{ type }, host] = [target, memberIdOf(context, cluster, target)]
+  const { type } = target
+  const host = memberIdOf(context, cluster, target)
   if (until !== null && until <= context.wallTime())
     throw new DroverError(
       'request.invalid',
@@ -59,7 +60,8 @@ export const unmuteCondition = async (
   cluster: ClusterRow,
   target: MuteTarget,
 ): Promise<void> => {
-  const [{ type }, host] = [target, memberIdOf(context, cluster, target)]
+  const { type } = target
+  const host = memberIdOf(context, cluster, target)
   await updateMutes(context, cluster, (mutes) => {
     const kept = mutes.filter((mute) => mute.type !== type || (host !== null && mute.host !== host))
     if (kept.length < mutes.length) return kept

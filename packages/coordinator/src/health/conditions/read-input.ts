@@ -158,8 +158,11 @@ export const readConditionInput = (
   cluster: ClusterRow,
   view: ClusterResponse,
 ): ConditionInput => {
-  const [{ state }, now, { roles, leaving = [] }] = [context, context.now(), cluster.resolved]
-  const [round, run] = [state.plans.get(cluster.name), runPhaseOf(state, state.runs.get(cluster.name), now)]
+  const { state } = context
+  const now = context.now()
+  const { roles, leaving = [] } = cluster.resolved
+  const round = state.plans.get(cluster.name)
+  const run = runPhaseOf(state, state.runs.get(cluster.name), now)
   const steps = Map.groupBy(round?.actions.filter(isDrift) ?? [], ({ host }) => host)
   const hosts = memberHostsOf(state, roles)
   const memberOf = (host: HostRow): MemberInput => {

@@ -71,7 +71,8 @@ const textOf = ({ type, verdict, member }: ConditionEntry, cluster: string): Cau
     fix,
   })
   if (finding === undefined) return text
-  const [message, next] = [ensureFullStop(formatMessage(finding)), remedyFor(finding)]
+  const message = ensureFullStop(formatMessage(finding))
+  const next = remedyFor(finding)
   if (fix !== undefined) return { ...text, message }
   return { message, remedy: next === null ? null : `Next: ${ensureFullStop(next)}`, command: null }
 }

@@ -8,9 +8,11 @@ import { COORDINATOR_BACKUP_TASK } from '../../fleet/state/tasks.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { findCoordinatorFindings } from './coordinator-findings.ts'
 
-const [MINUTE, DAY] = [60, 86_400]
+const MINUTE = 60
+const DAY = 86_400
 const fixture = useSite()
-const [{ alerts, api, host, pass, roots, summaries }, seed] = [useHealth(fixture), backupSeederOf(fixture)]
+const { alerts, api, host, pass, roots, summaries } = useHealth(fixture)
+const seed = backupSeederOf(fixture)
 
 const ownFindings = async () =>
   (await findCoordinatorFindings(fixture.coordinator.context)).filter(

@@ -39,7 +39,8 @@ type Protection = Pick<MissingCopies, 'behind'> & { readonly findings: readonly 
 
 /** Checks that a cluster's newest backup is in its other locations, and that its backups restore. */
 export const checkBackupProtection = (state: FleetState, cluster: ClusterRow, now: Time): Protection => {
-  const [index, series] = [recentBackupIndex(state, now), seriesOfCluster(cluster)]
+  const index = recentBackupIndex(state, now)
+  const series = seriesOfCluster(cluster)
   return timeDelays(state.backupDelays, { series, now }, (delayOf) => {
     const { single, behind } = findMissingCopies(state, { index, series, cluster: cluster.name, delayOf })
     const backups = index.backupsOf(series).flatMap(({ copies }) => copies[0]?.signed ?? [])

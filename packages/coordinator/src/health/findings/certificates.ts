@@ -50,7 +50,8 @@ export const findExpiringCertificates = (state: FleetState, cluster: ClusterRow,
   })
   const levelOf = ({ at }: CertificateExpiry, urgent: number): Finding['level'] =>
     at < now + urgent ? 'asks' : 'note'
-  const [leaf, ca] = [own[0], authority[0]]
+  const leaf = own[0]
+  const ca = authority[0]
   const found: Finding[] = []
   if (leaf !== undefined) {
     const named = { ...argsOf(leaf), host: hostNameOf(state, leaf.id), count: own.length }

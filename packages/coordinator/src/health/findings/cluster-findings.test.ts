@@ -8,9 +8,11 @@ import type { RunRow } from '../../store/runs.ts'
 import { emptyFleetState, type FleetState } from '../../fleet/state/fleet-state.ts'
 import { findClusterProblems } from './cluster-findings.ts'
 
-const [HOUR, DAY] = [3_600_000, 86_400_000]
+const HOUR = 3_600_000
+const DAY = 86_400_000
 const NOON = Date.parse('2026-11-21T12:00:00Z')
-const [ONE, TWO] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb'] as [HostId, HostId]
+const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
+const TWO = 'h-bbbbbbbbbbbbbbbb' as HostId
 
 type Scenario = {
   readonly snapshots?: false

@@ -107,7 +107,8 @@ export const findFillingDisks = (
 type RunFolder = NonNullable<HostTraits['run']>
 
 /** The free fractions of `/run` below which an informational finding and a warning are reported. */
-const [NOTICE_SHARE, URGENT_SHARE] = [0.2, 0.1]
+const NOTICE_SHARE = 0.2
+const URGENT_SHARE = 0.1
 
 /** Returns the free share of space or inodes, whichever is lower. A file system may have no inode limit. */
 const freeShareOf = ({ mb, freeMb, files, freeFiles }: RunFolder): number =>

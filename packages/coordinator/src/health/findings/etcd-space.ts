@@ -7,7 +7,8 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 
 /** The used fractions of etcd's quota that trigger an informational finding and a warning. */
-const [NOTICE_SHARE, URGENT_SHARE] = [0.6, 0.8]
+const NOTICE_SHARE = 0.6
+const URGENT_SHARE = 0.8
 
 type Space = { readonly usedMb: number; readonly quotaMb: number; readonly full: boolean }
 
@@ -36,10 +37,8 @@ const fullMessage = (state: FleetState, cluster: ClusterRow, { usedMb, quotaMb: 
   const overfull = last?.state === 'failed' ? overfullMemberOf(last) : undefined
   if (overfull?.quota !== quota)
     return createMessage('finding.etcd-full', { cluster: cluster.name, used: usedMb, quota })
-  const [args, change] = [
-    { cluster: cluster.name, used: overfull.size, quota },
-    describeQuotaChange(cluster.spec, quota),
-  ]
+  const args = { cluster: cluster.name, used: overfull.size, quota }
+  const change = describeQuotaChange(cluster.spec, quota)
   return change === null
     ? createMessage('finding.etcd-data-max', args)
     : createMessage('finding.etcd-data', { ...args, change })

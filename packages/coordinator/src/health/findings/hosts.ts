@@ -68,7 +68,8 @@ export const findReturnedHostsWithVolumes = (
   if (lost === undefined) return []
   const { hosts } = buildPlannerView(state, { cluster: name, hosts: 'members', now })
   return (Object.keys(lost) as HostId[]).flatMap((id) => {
-    const [host, one] = [hosts[id], lost[id]]
+    const host = hosts[id]
+    const one = lost[id]
     if (host === undefined || one === undefined || !isKeptForLocalVolumes(host, one)) return []
     const message = createMessage('finding.spared', {
       host: host.name,
@@ -110,7 +111,8 @@ export const findBlockedNetworkPaths = (
 /** Reports each host that no longer has its node address on the interface that k3s is configured to use. */
 export const findMissingNodeAddresses = (state: FleetState, { resolved }: ClusterRow): readonly Finding[] =>
   memberHostsOf(state, resolved.roles).flatMap(({ id, name: host, inventory }) => {
-    const [expected, nics] = [resolved.node[id], inventory.sections.network?.nics]
+    const expected = resolved.node[id]
+    const nics = inventory.sections.network?.nics
     if (expected === undefined || nics === undefined) return []
     const addresses = nics.flatMap((nic) => nic.addresses)
     const { iface, secondIp } = expected

@@ -10,7 +10,8 @@ import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { sendDueAlerts } from '../notify/send-alerts.ts'
 import { findCoordinatorFindings } from './coordinator-findings.ts'
 
-const [DAY_MS, DAY_MINUTES] = [86_400_000, 1440]
+const DAY_MS = 86_400_000
+const DAY_MINUTES = 1440
 const YEAR = { forMinutes: 365 * DAY_MINUTES, cidr: ['10.0.0.0/24'] }
 const fixture = {} as { coordinator: TestCoordinator; admin: string }
 
@@ -52,7 +53,8 @@ it('a join token lasts up to a year only if manual approval or a network really 
 
 it('a long-lived join token with uses left is reported before it expires, with the command for the next one', async () => {
   const token = await create({ ...YEAR, count: 3, role: 'agent', labels: { site: 'a' } })
-  const [spent, revoked] = [await create(YEAR), await create(YEAR)]
+  const spent = await create(YEAR)
+  const revoked = await create(YEAR)
   await call(`DELETE /api/v1/tokens/${revoked.id}`)
   passDays(350)
   expect([await enrols(token), await enrols(spent)]).toEqual([true, true])

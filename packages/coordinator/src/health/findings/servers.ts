@@ -93,7 +93,8 @@ export const findLostQuorum = (state: FleetState, cluster: ClusterRow, now: numb
     (host) =>
       !isHostOnline(state, host) || !runsK3s(host) || newNodeAddressesOf(cluster.resolved, host).length > 0,
   )
-  const [left, quorum] = [servers.length - missing.length, quorumOf(servers.length)]
+  const left = servers.length - missing.length
+  const quorum = quorumOf(servers.length)
   if (left === 0 || left >= quorum || etcdReportsOf(state, cluster, now).some(isCurrentVoter)) return []
   const run = state.runs.get(name)
   if (run !== undefined && isRunActive(run)) return []

@@ -43,7 +43,8 @@ export const nextSnapshotAfter = (spec: ClusterRow['spec'], at: number): number 
   const cache = nextTimeCacheOf(spec)
   const cached = cache.get(at)
   if (cached !== undefined) return cached
-  const [cron, clock] = [parseCron(spec.snapshots.schedule), wallClockOf(spec.snapshots.timeZone)]
+  const cron = parseCron(spec.snapshots.schedule)
+  const clock = wallClockOf(spec.snapshots.timeZone)
   const next = cron === null || clock === null ? null : nextCronTime(cron, clock, at)
   cache.clear()
   cache.set(at, next)

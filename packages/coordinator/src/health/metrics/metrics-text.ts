@@ -56,9 +56,12 @@ type MetricsDeps = OverviewDeps & Pick<Context, 'keys'>
 
 /** Returns the overview, and a function that gives the lines of one of its clusters, or for null the rest. */
 const prepareMetrics = async (context: MetricsDeps) => {
-  const [{ state, db }, feed] = [context, overviewFeedOf(context)]
+  const { state, db } = context
+  const feed = overviewFeedOf(context)
   const channels = (await readNotificationChannels(db)).map(({ shown }) => shown)
-  const [recipients, overview, now] = [await readRecipients(db), await feed.latest(), context.now()]
+  const recipients = await readRecipients(db)
+  const overview = await feed.latest()
+  const now = context.now()
   const backupsOf = createBackupStatusReader(state, { recipients, now })
   const hostsByCluster = Map.groupBy(overview.hosts, ({ cluster }) => cluster)
   const measure = (cluster: MeasuredCluster | null): readonly Lines[] => {
@@ -84,7 +87,8 @@ const SCRAPED_WITHIN_MS = 300_000
 export const updateMetrics = async (context: MetricsDeps): Promise<void> => {
   const { state, now } = context
   if (recheckIntervalOf(state) === 0 || now() - scrapeOf(state).at > SCRAPED_WITHIN_MS) return
-  const [{ overview, linesOf }, { healthOf }] = [await prepareMetrics(context), overviewFeedOf(context)]
+  const { overview, linesOf } = await prepareMetrics(context)
+  const { healthOf } = overviewFeedOf(context)
   await mapYielding(overview.clusters, (entry) => {
     const health = healthOf(entry.name)
     return health?.isHealthy === true && isSteadyView(state, health.view) && linesOf(entry)

@@ -75,7 +75,9 @@ it('a webhook gets one alert for an unreachable host and one on recovery, despit
 })
 
 it("a failing target causes one alert, which a restart doesn't resolve; a cluster's channel gets its own", async () => {
-  const [all, own, seed] = [await listen([]), await listen([]), backupSeederOf(fixture)]
+  const all = await listen([])
+  const own = await listen([])
+  const seed = backupSeederOf(fixture)
   await fixture.startRun()
   await fixture.until('done')
   await request('POST /api/v1/receivers', { name: 'all', to: all.to })

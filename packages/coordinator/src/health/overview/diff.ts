@@ -25,10 +25,8 @@ export const diffOverview = (
   before: OverviewEntries,
   after: OverviewEntries,
 ): Pick<OverviewChange, 'clusters' | 'hosts' | 'gone'> | null => {
-  const [clusters, hosts] = [
-    diffByName(before.clusters, after.clusters),
-    diffByName(before.hosts, after.hosts),
-  ]
+  const clusters = diffByName(before.clusters, after.clusters)
+  const hosts = diffByName(before.hosts, after.hosts)
   const gone = clusters.gone.length + hosts.gone.length
   if (clusters.changed.length + hosts.changed.length + gone === 0) return null
   return {

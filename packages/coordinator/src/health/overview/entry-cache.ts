@@ -33,7 +33,8 @@ export type EntryCache = {
 
 /** Collects the hosts that have reported (`reported`), and those among them whose health may differ. */
 const watchHosts = (state: FleetState): Record<'reported' | 'changed', Set<HostId>> => {
-  const [reported, changed] = [new Set<HostId>(), new Set<HostId>()]
+  const reported = new Set<HostId>()
+  const changed = new Set<HostId>()
   const known = new Map<HostId, readonly unknown[]>()
   state.hostWatchers.add((id) => {
     const sources = healthSourcesOf(state, id)
@@ -67,7 +68,8 @@ const affectedHosts = (before?: CachedCluster, after?: CachedCluster): readonly 
 
 export const createEntryCache = (context: Deps): EntryCache => {
   const { state } = context
-  const [hostsWith, { reported, changed }] = [createHostEntryCache(state), watchHosts(state)]
+  const hostsWith = createHostEntryCache(state)
+  const { reported, changed } = watchHosts(state)
   const clusters = new Map<string, CachedCluster & { readonly sources: readonly unknown[] }>()
   const marked = new Set<string>()
   const memberships = {
@@ -78,11 +80,9 @@ export const createEntryCache = (context: Deps): EntryCache => {
       (name) => !isSameSources(clusters.get(name)?.sources ?? [], ownSourcesOf(state, name, plans)),
     )
   const update = async (name: string, plans: Plans): Promise<void> => {
-    const [row, cached, sources] = [
-      state.clusters.get(name),
-      clusters.get(name),
-      ownSourcesOf(state, name, plans),
-    ]
+    const row = state.clusters.get(name)
+    const cached = clusters.get(name)
+    const sources = ownSourcesOf(state, name, plans)
     const next = row && (await refreshCluster(context, row, { cached, pending: plans.get(name) ?? null }))
     // An overlapping refresh may have stored a newer result meanwhile.
     if (clusters.get(name) !== cached) return update(name, plans)
@@ -98,7 +98,8 @@ export const createEntryCache = (context: Deps): EntryCache => {
       changed.size + marked.size > 0 || changedClusters(await pendingPlansOf(context)).length > 0,
     markChanged: (cluster) => void marked.add(cluster),
     refresh: async (scope) => {
-      const [plans, yieldIfDue] = [await pendingPlansOf(context), createYielder()]
+      const plans = await pendingPlansOf(context)
+      const yieldIfDue = createYielder()
       const others =
         scope === 'all'
           ? [...state.clusters.keys()]

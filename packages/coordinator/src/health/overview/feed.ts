@@ -59,7 +59,8 @@ const createOverview = (
   context: OverviewDeps,
   publish: (change: OverviewChange, overview: Overview, left: ReadonlySet<string>) => void,
 ) => {
-  const [cache, { version, startedAt, state, now }] = [createEntryCache(context), context]
+  const cache = createEntryCache(context)
+  const { version, startedAt, state, now } = context
   // With a lock for each scope, a reader doesn't wait for a full refresh.
   const locks = { all: createLock(), changed: createLock() }
   let last: OverviewEntries = { clusters: [], hosts: [] }
@@ -73,7 +74,9 @@ const createOverview = (
   }
   const refresh = async (scope: RefreshScope): Promise<Overview> => {
     const entries = await cache.refresh(scope)
-    const [diff, at, after] = [diffOverview(last, entries), context.now(), overview.seq]
+    const diff = diffOverview(last, entries)
+    const at = context.now()
+    const after = overview.seq
     const left = diff === null ? new Set<string>() : clustersLosingHosts(last, diff)
     last = entries
     if (diff === null && at - overview.at < MAX_UNCHANGED_AGE_MS) return overview

@@ -9,7 +9,8 @@ const at = useSite()
 it("the overview's host cache keeps the same objects, replacing only the entry of a changed host", async () => {
   const { coordinator, site } = at
   const { state } = coordinator.context
-  const [hostsWith, [one, two]] = [createHostEntryCache(state), site.hosts]
+  const hostsWith = createHostEntryCache(state)
+  const [one, two] = site.hosts
   const before = hostsWith(new Map())
   coordinator.clock.advance(1_000)
   await reportFacts(coordinator, one, site.nodes)

@@ -92,7 +92,8 @@ export const hostEntrySourcesOf = (
 
 /** Lists what a host contributes to its cluster's health, for comparison by identity. */
 export const healthSourcesOf = ({ hosts, live }: FleetState, id: HostId): readonly unknown[] => {
-  const [row, connection] = [hosts.get(id), live.get(id)]
+  const row = hosts.get(id)
+  const connection = live.get(id)
   const clock = roundedClockOffset(connection?.clockOffsetMs ?? null)
   return [row?.facts?.value, row?.state, connection?.online, clock]
 }

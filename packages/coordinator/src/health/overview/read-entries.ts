@@ -33,7 +33,8 @@ export const createHostEntryCache = (state: FleetState): HostEntries => {
   let entries: readonly HostOverview[] = []
   /** Refreshes one host's entry. Returns true if it changed or was removed. */
   const refresh = (id: HostId, membership: HostMembership | undefined): boolean => {
-    const [row, cached] = [state.hosts.get(id), cache.get(id)]
+    const row = state.hosts.get(id)
+    const cached = cache.get(id)
     if (row === undefined) return cache.delete(id)
     const sources = hostEntrySourcesOf(state, row, membership)
     if (cached !== undefined && isSameSources(cached.sources, sources)) return false
@@ -75,7 +76,8 @@ export const refreshCluster = async (
   { cached, pending }: { readonly cached: CachedCluster | undefined; readonly pending: string | null },
 ): Promise<CachedCluster> => {
   const health = clusterHealthOf(context, row, pending)
-  const [{ view }, conditions] = [health, overviewConditionsOf(context, health)]
+  const { view } = health
+  const conditions = overviewConditionsOf(context, health)
   if (cached?.health.view === view) {
     const isSame = isDeepStrictEqual(cached.entry.conditions, conditions)
     return { ...cached, health, entry: isSame ? cached.entry : { ...cached.entry, conditions } }
@@ -99,7 +101,8 @@ const pendingEntryOf = async (
 
 /** Builds the entries of one cluster and its hosts, at a cost that doesn't depend on the fleet. */
 export const readClusterEntries = async (context: Deps, name: string): Promise<OverviewEntries> => {
-  const [pending, row] = [(await pendingPlansOf(context)).get(name) ?? null, context.state.clusters.get(name)]
+  const pending = (await pendingPlansOf(context)).get(name) ?? null
+  const row = context.state.clusters.get(name)
   if (row === undefined) return { clusters: [], hosts: [] }
   const { entry, memberships } = await refreshCluster(context, row, { cached: undefined, pending })
   const hosts = memberHostsOf(context.state, row.resolved.roles)

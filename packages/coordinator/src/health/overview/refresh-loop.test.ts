@@ -6,8 +6,10 @@ import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
 import { startRefreshLoop } from './refresh-loop.ts'
 
 const begin = (onRefresh: () => void = () => undefined) => {
-  const [state, listeners] = [emptyFleetState(), new Set<(event: object) => void>()]
-  const [refreshes, errors] = [[] as string[], [] as unknown[]]
+  const state = emptyFleetState()
+  const listeners = new Set<(event: object) => void>()
+  const refreshes: string[] = []
+  const errors: unknown[] = []
   const marked: string[] = []
   const listen = (listener: (event: object) => void) => (
     listeners.add(listener),

@@ -31,7 +31,9 @@ export const startRefreshLoop = (
   const due = { isFull: true, hasChanges: false }
   const state = { isOn: true, isBusy: false, seq: 0, timer: undefined as NodeJS.Timeout | undefined }
   const refreshOnce = async (): Promise<number> => {
-    const [{ isFull }, began, before] = [due, performance.now(), state.seq]
+    const { isFull } = due
+    const began = performance.now()
+    const before = state.seq
     Object.assign(due, { isFull: false, hasChanges: false })
     try {
       state.seq = (await refresh(isFull ? 'all' : 'changed')).seq

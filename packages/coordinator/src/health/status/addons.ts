@@ -84,7 +84,8 @@ const addonView = (
 export const addonsView = (state: FleetState, cluster: ClusterRow, now: Time): AddonView[] => {
   const { addons = [] } = cluster.spec
   if (addons.length === 0) return []
-  const [servers, manifests] = [serversOf(state, cluster), plannedManifests(state, cluster, now)]
+  const servers = serversOf(state, cluster)
+  const manifests = plannedManifests(state, cluster, now)
   return addons.map((addon) =>
     addonView(cluster, servers, [addon, manifests.filter((one) => one.addon === addon.name)]),
   )

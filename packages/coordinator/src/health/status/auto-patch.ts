@@ -40,7 +40,8 @@ const formatTime = ({ spec }: ClusterRow, at: Time): string => {
 }
 
 const outlookOfRun = ({ state, cluster: { name, spec } }: Subject): PatchOutlook | null => {
-  const [run, { version }] = [state.specRuns.get(name), spec.k3s]
+  const run = state.specRuns.get(name)
+  const { version } = spec.k3s
   if (run === undefined || !isAutoPatchRun(run) || run.state.kind === 'done') return null
   const seen = state.patchReleases.offers.get(offerKeyOf(spec.k3s))?.release
   const release = seen?.version === version ? seen : { version, since: null }
@@ -85,7 +86,8 @@ const outlookOfNewer = (subject: Subject, release: Release): PatchOutlook => {
 
 const outlookOfOffer = (subject: Subject, { release, failure }: ReleaseOffer): PatchOutlook => {
   const { cluster, now } = subject
-  const [{ version: have }, source] = [cluster.spec.k3s, describeReleaseSource(cluster.spec.k3s)]
+  const { version: have } = cluster.spec.k3s
+  const source = describeReleaseSource(cluster.spec.k3s)
   if (failure !== null) {
     const args = { ...failure, channel: minorVersionOf(have), since: formatTime(cluster, failure.since) }
     const isWarning = now - failure.since >= CHANNEL_WARNING_MS
@@ -105,11 +107,9 @@ const outlookOfOffer = (subject: Subject, { release, failure }: ReleaseOffer): P
 export const patchOutlookOf = (state: FleetState, cluster: ClusterRow, now: Time): PatchOutlook | null => {
   const { spec } = cluster
   if (autoPatchDelayMs(spec) === null) return null
-  const [{ offers, checkedAt }, key, subject] = [
-    state.patchReleases,
-    offerKeyOf(spec.k3s),
-    { state, cluster, now },
-  ]
+  const { offers, checkedAt } = state.patchReleases
+  const key = offerKeyOf(spec.k3s)
+  const subject = { state, cluster, now }
   const offer = checkedAt.has(key) ? offers.get(key) : undefined
   const channel = minorVersionOf(spec.k3s.version)
   return (

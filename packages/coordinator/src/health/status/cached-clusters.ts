@@ -50,7 +50,8 @@ const clockStepOf = ({ live }: FleetState, id: HostId): number | null => {
 const steadySourcesOf = (state: FleetState, cluster: ClusterRow, now: Time): readonly unknown[] | null => {
   if (recheckIntervalOf(state) === 0 || !isAtRest(state, cluster, now)) return null
   const { roles } = cluster.resolved
-  const [sources, reports]: [unknown[], StoredFacts[]] = [[], []]
+  const sources: unknown[] = []
+  const reports: StoredFacts[] = []
   for (const id of Object.keys(roles) as HostId[]) {
     const host = state.hosts.get(id)
     const facts = host === undefined ? null : freshFactsOf(state, host, now)

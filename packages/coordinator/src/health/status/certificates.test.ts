@@ -8,7 +8,8 @@ import { certificatesView } from './certificates.ts'
 
 const DAY = 86_400_000
 const NOW = Date.parse('2026-11-21T12:00:00Z')
-const [ONE, TWO] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb'] as [HostId, HostId]
+const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
+const TWO = 'h-bbbbbbbbbbbbbbbb' as HostId
 const own = async (): Promise<string> =>
   (await makeCertificate({ names: ['10.0.0.1'], now: NOW })).certificatePem
 

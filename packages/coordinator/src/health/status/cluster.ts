@@ -53,7 +53,8 @@ const memberView = (
   const { ip = '', name: nodeName, externalIps } = cluster.resolved.node[id] ?? {}
   if (host === undefined) return { host: hostNameOf(state, id), role, ip, ...UNKNOWN_MEMBER }
   const { own, seenAt } = plannerFactsOf(host)
-  const [isKnown, online] = [seenAt !== null, isHostOnline(state, host)]
+  const isKnown = seenAt !== null
+  const online = isHostOnline(state, host)
   return {
     host: host.name,
     role,

@@ -72,7 +72,8 @@ const nextDueAt = (
   const cached = cache.due.get(key)
   if (cached !== undefined && cached.from <= now && (cached.next === null || now < cached.next))
     return cached.next
-  const [read, clock] = [parseCron(cron), wallClockOf(timeZone)]
+  const read = parseCron(cron)
+  const clock = wallClockOf(timeZone)
   const next = read === null || clock === null ? null : nextCronTime(read, clock, now)
   return cacheValue(cache.due, key, { from: now, next }).next
 }

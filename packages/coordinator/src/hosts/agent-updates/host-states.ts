@@ -45,7 +45,8 @@ const keyFault = (pinned: string | null, { key, rotations }: UpdateTarget): Host
 /** Returns why a host needs no update or can't have one, whether or not it is connected. */
 const lastingStateOf = (host: HostRow, target: UpdateTarget): HostUpdateState | null => {
   if (host.capability < Capability.selfUpdate) return 'too-old'
-  const [fact, agent] = [agentFactOf(host), targetAgentOf(host, target)]
+  const fact = agentFactOf(host)
+  const agent = targetAgentOf(host, target)
   if (fact === null || archOf(host) === null) return 'offline'
   if (agent === undefined) return 'other-arch'
   if (fact.release === agent.id) return 'current'
@@ -69,7 +70,8 @@ const failureOf = (order: OrderRow | null): string => {
   if (order === null) return 'the details are no longer stored'
   const { state } = order
   if (state.kind !== 'failed') return orderFailureOf(state) ?? 'it has returned to another release since'
-  const [cause, isUndone] = [lastLineOf(state.evidence), state.undone === 'undone']
+  const cause = lastLineOf(state.evidence)
+  const isUndone = state.undone === 'undone'
   return `${state.message}${cause === '' ? '' : ` (${cause})`}${isUndone ? '; it runs its previous release' : ''}`
 }
 

@@ -17,7 +17,8 @@ export const createRekeyer = (): ((context: Context) => Promise<void>) => {
     if (rotations.length === 0) return
     const { state, now } = context
     const due = [...state.hosts.values()].flatMap((host) => {
-      const [pinned, last] = [agentFactOf(host)?.key ?? '', sent.get(host.id)]
+      const pinned = agentFactOf(host)?.key ?? ''
+      const last = sent.get(host.id)
       const key = newestKeyOf(pinned, rotations)
       if (key === pinned) sent.delete(host.id)
       const isAsked = last?.key === key && now() - last.at < RETRY_MS

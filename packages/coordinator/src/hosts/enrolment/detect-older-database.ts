@@ -57,7 +57,8 @@ export const detectOlderDatabase = async (context: Deps, host: HostRow, hello: H
   // Compare the number of steps that the coordinator signed for the host with the number that the host says
   // it accepted.
   const resource = `host/${host.id}`
-  const [signed, accepted] = [await readFence(context.db, resource), hello.journalHead.count]
+  const signed = await readFence(context.db, resource)
+  const accepted = hello.journalHead.count
   const hasLead = isAhead(accepted, signed)
   // Extra steps indicate a restore only if they are new since the host's last handshake. An older difference
   // has another cause, e.g. an earlier enrolment.

@@ -10,7 +10,8 @@ const fixture = useSite(enrolThreeServersAndWorker)
 const NEVER = new AbortController().signal
 
 const submit = async (bytes = 1) => {
-  const [{ context }, [host]] = [fixture.coordinator, fixture.site.hosts]
+  const { context } = fixture.coordinator
+  const [host] = fixture.site.hosts
   const { id } = await orderBackupUpload(
     fixture.coordinator,
     host,
@@ -23,7 +24,8 @@ const submit = async (bytes = 1) => {
 
 describe('awaitOrder', () => {
   it("returns its own order's result, and ignores progress and other orders", async () => {
-    const [{ context, id, report, refuse }, other] = [await submit(), await submit(2)]
+    const { context, id, report, refuse } = await submit()
+    const other = await submit(2)
     const outcome = awaitOrder(context, id, NEVER)
     await other.report({ state: 'refused', code: 'order.policy', message: 'denied' })
     await report({ state: 'received' })

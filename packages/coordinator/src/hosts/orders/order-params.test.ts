@@ -41,7 +41,8 @@ it('sends the CA with the config of a host that joins through another host', () 
 })
 
 it('sends the CA to adopted hosts, except the server that reports the tokens', () => {
-  const [one, two] = [hostIdOf('one'), hostIdOf('two')]
+  const one = hostIdOf('one')
+  const two = hostIdOf('two')
   const claim = { cluster: ClusterNameSchema.parse('home'), incarnation: 1, seed: one }
   const runs = { version: 'v1.36.2+k3s1', sha256: 'b'.repeat(64), datastore: 'sqlite' } as const
   const adopted = (tells: boolean): unknown => {

@@ -49,7 +49,8 @@ export const endpointsOf = (
   return memberHostsOf(state, roles)
     .flatMap((host): ProbeEndpoint[] => {
       const { id, name } = host
-      const [role, { [which]: ip, iface = '', remote } = {}] = [roles[id], node[id]]
+      const role = roles[id]
+      const { [which]: ip, iface = '', remote } = node[id] ?? {}
       if (role === undefined || ip === undefined || leaving.includes(id)) return []
       const family = which === 'ip' ? {} : { secondFamily: `IPv${familyOf(ip)}` as const }
       const external = hasRemote ? externalOf(host, externalAddressOf(resolved, id, ip)) : {}

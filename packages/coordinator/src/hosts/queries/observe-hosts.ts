@@ -22,7 +22,8 @@ const observe = (
   host: HostId,
   { body, note }: { readonly body: ToAgentBody<'observe'>; readonly note: Partial<HostConnection> },
 ): void => {
-  const [session, live] = [hub().session(host), state.live.get(host)]
+  const session = hub().session(host)
+  const live = state.live.get(host)
   if (session?.state !== 'active' || live?.online !== true) return
   state.live.set(host, { ...live, ...note })
   session
@@ -31,7 +32,8 @@ const observe = (
 }
 
 const updateWatch = (context: Deps, host: HostId, { everyMs, hosts }: Watches): void => {
-  const [now, current] = [context.now(), context.state.live.get(host)?.watch]
+  const now = context.now()
+  const current = context.state.live.get(host)?.watch
   const watch = [...(hosts.get(host) ?? [])]
   if (watch.length === 0) {
     if (current !== undefined && canWatch(context, host))

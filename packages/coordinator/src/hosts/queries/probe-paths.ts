@@ -103,7 +103,8 @@ const probeFrom = async (
   const family = from.secondFamily === undefined ? {} : { secondFamily: from.secondFamily }
   return (stillListening) =>
     targets.flatMap(({ to: end, ports }) => {
-      const [path, remote] = [responses.find(({ host }) => host === end.id), stillListening.get(end.id)]
+      const path = responses.find(({ host }) => host === end.id)
+      const remote = stillListening.get(end.id)
       if (path === undefined || remote === undefined || !stillListening.has(from.id)) return []
       return [
         {

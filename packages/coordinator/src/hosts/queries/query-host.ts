@@ -78,7 +78,8 @@ export const probePorts = async (
   body: Omit<ToAgentBody<'probe'>, 'id'>,
 ): Promise<ToCoordinatorBody<'probed'>['results']> => {
   if (context.hub().session(id)?.state !== 'active') return []
-  const [host, timeoutS] = [{ id, name: hostNameOf(context.state, id) }, context.hostWaitTimeoutMs / 1000]
+  const host = { id, name: hostNameOf(context.state, id) }
+  const timeoutS = context.hostWaitTimeoutMs / 1000
   return (
     (await tryQueryHost(context, host, { t: 'probe', body, take: ({ results }) => results, timeoutS })) ?? []
   )

@@ -19,7 +19,8 @@ import type { QueryDeps } from '../../fleet/context.ts'
  * Size limits for all hosts together and for each host, because the responses are held in memory until the
  * last one arrives.
  */
-const [MAX_TOTAL_BYTES, MAX_HOST_BYTES] = [33_554_432, 1_048_576]
+const MAX_TOTAL_BYTES = 33_554_432
+const MAX_HOST_BYTES = 1_048_576
 
 /**
  * Fetches a component's log lines from all the hosts in parallel. A host that is offline or times out doesn't

@@ -23,7 +23,8 @@ export const readUsage = (
   context: QueryDeps,
   hosts: readonly HostRow[],
 ): Promise<(ResourceUsage | null)[]> => {
-  const [readings, now] = [readingsOf(context.state), context.now()]
+  const readings = readingsOf(context.state)
+  const now = context.now()
   const maxAgeMs = Math.max(MAX_AGE_MS.min, hosts.length * MAX_AGE_MS.perHost)
   return Promise.all(
     hosts.map(async (host) => {

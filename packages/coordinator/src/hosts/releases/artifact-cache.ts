@@ -33,7 +33,8 @@ export const storeInCache = async (
   content: AsyncIterable<Uint8Array>,
   expected?: string,
 ): Promise<Pick<Artifact, 'sha256' | 'size'>> => {
-  const [temporary, hash] = [join(artifacts, `${randomUUID()}${PARTIAL_UPLOAD_SUFFIX}`), createHash('sha256')]
+  const temporary = join(artifacts, `${randomUUID()}${PARTIAL_UPLOAD_SUFFIX}`)
+  const hash = createHash('sha256')
   let size = 0
   const measured = async function* (): AsyncGenerator<Uint8Array> {
     for await (const chunk of content) {

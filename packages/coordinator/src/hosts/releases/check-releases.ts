@@ -46,7 +46,9 @@ const nextOffer = ({ release, failure }: ReleaseOffer, answer: Answer, now: Time
 }
 
 const record = async (context: Deps, source: Source, answer: Answer): Promise<void> => {
-  const [{ offers, checkedAt }, key, at] = [context.state.patchReleases, offerKeyOf(source), context.now()]
+  const { offers, checkedAt } = context.state.patchReleases
+  const key = offerKeyOf(source)
+  const at = context.now()
   const before = offers.get(key) ?? { release: null, failure: null }
   const offer = nextOffer(before, answer, at)
   if (!offers.has(key) || !isDeepStrictEqual(offer, before)) {

@@ -11,7 +11,9 @@ const HOUR_MS = 3_600_000
  * it is null.
  */
 const siteOf = (clusters: readonly (readonly [version: string, origin: string])[], answer: string | null) => {
-  const [requested, state, clock] = [[] as string[], emptyFleetState(), { now: 0 }]
+  const requested: string[] = []
+  const state = emptyFleetState()
+  const clock = { now: 0 }
   for (const [index, [version, origin]] of clusters.entries())
     state.clusters.set(String(index), {
       spec: { k3s: { version, origin } },

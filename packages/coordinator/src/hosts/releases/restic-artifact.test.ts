@@ -12,7 +12,8 @@ import { findRestic } from './restic-artifact.ts'
 const ARCHIVE = Buffer.from('QlpoOTFBWSZTWfIYVVEAAAGBgAogHAAgACGADAHNLuLuSKcKEh5DCqog', 'base64')
 
 const serve = async (content: string | Buffer) => {
-  const [{ context, remove }, requests] = [await startTestCoordinator(), [] as unknown[]]
+  const { context, remove } = await startTestCoordinator()
+  const requests: unknown[] = []
   const server = createServer(({ url }, response) => requests.push(url) && response.end(content))
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())

@@ -11,7 +11,8 @@ const textOf = (ageMs: number, raftIndex: number, healthy = true): string => {
 }
 
 const createReader = (): ((text: string) => HostFactsMessage | null) => {
-  const [decode, session] = [createFactsDecoder(emptyFleetState()), { nodeId: 'one' } as HubSession]
+  const decode = createFactsDecoder(emptyFleetState())
+  const session = { nodeId: 'one' } as HubSession
   return (text) => {
     const read = decode(session, utf8(text))
     return read.ok ? read.value : null
@@ -20,7 +21,8 @@ const createReader = (): ((text: string) => HostFactsMessage | null) => {
 
 it("a report that differs only in its age and raft index isn't parsed again, and any other is", () => {
   const read = createReader()
-  const [first, repeated] = [read(textOf(5, 100)), read(textOf(70, 2_000))]
+  const first = read(textOf(5, 100))
+  const repeated = read(textOf(70, 2_000))
   expect(repeated?.ageMs).toBe(70)
   expect(repeated?.facts).toBe(first?.facts)
   expect(read(textOf(70, 2_000, false))?.facts.etcd?.healthy).toBe(false)

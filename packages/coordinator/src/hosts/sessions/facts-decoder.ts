@@ -30,7 +30,8 @@ const fingerprintOf = (bytes: Uint8Array): { readonly ageMs: number; readonly di
 export const createFactsDecoder = (state: FleetState): HubDecoder<HostFactsMessage> => {
   const previous = new WeakMap<HubSession, { readonly digest: string; readonly body: HostFactsMessage }>()
   return (session, bytes) => {
-    const [print, last] = [fingerprintOf(bytes), previous.get(session)]
+    const print = fingerprintOf(bytes)
+    const last = previous.get(session)
     if (print !== null && print.digest === last?.digest)
       return { ok: true, value: { ...last.body, ageMs: print.ageMs } }
     const read = parseJsonBytesAs(TO_COORDINATOR_SCHEMAS.facts, bytes)

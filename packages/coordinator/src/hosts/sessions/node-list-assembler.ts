@@ -54,7 +54,8 @@ export const createNodeListAssembler = (): NodeListAssembler => {
 export const createNodesDecoder = (): HubDecoder<NodeListReport> => {
   const previous = new WeakMap<HubSession, { readonly digest: string; readonly body: NodeListReport }>()
   return (session, bytes) => {
-    const [digest, last] = [hash('sha256', bytes, 'base64'), previous.get(session)]
+    const digest = hash('sha256', bytes, 'base64')
+    const last = previous.get(session)
     if (digest === last?.digest) return { ok: true, value: last.body }
     const read = parseJsonBytesAs(TO_COORDINATOR_SCHEMAS.nodes, bytes)
     if (read.ok) previous.set(session, { digest, body: read.value })

@@ -4,7 +4,8 @@ import type { HubSession } from '../../fleet/hub/index.ts'
 import { createNodesDecoder } from './node-list-assembler.ts'
 
 it('a repeated Node list is the same object, and a changed or invalid one is parsed', () => {
-  const [decode, session] = [createNodesDecoder(), {} as HubSession]
+  const decode = createNodesDecoder()
+  const session = {} as HubSession
   const read = (reading: unknown): unknown => {
     const result = decode(session, encodeJsonBytes({ reading, part: 0, parts: 1, nodes: [] }))
     return result.ok ? result.value : null

@@ -117,7 +117,8 @@ describe('host log queries', () => {
 
 it('hosts that disconnect together share one commit, and each gets its event', async () => {
   const { coordinator, site } = fixture
-  const [transaction, hosts] = [vi.spyOn(coordinator.context.db, 'transaction'), [] as unknown[]]
+  const transaction = vi.spyOn(coordinator.context.db, 'transaction')
+  const hosts: unknown[] = []
   coordinator.context.listen(({ host }) => void hosts.push(host))
   await Promise.all(site.hosts.map((host) => disconnectHost(coordinator, host)))
   expect([transaction.mock.calls.length, hosts]).toEqual([1, site.hosts.map(({ name }) => name)])
@@ -125,7 +126,8 @@ it('hosts that disconnect together share one commit, and each gets its event', a
 
 it("a coordinator that stops stores its hosts' last contact, but no event for each", async () => {
   const { coordinator, site } = fixture
-  const [transaction, listener] = [vi.spyOn(coordinator.context.db, 'transaction'), vi.fn<() => void>()]
+  const transaction = vi.spyOn(coordinator.context.db, 'transaction')
+  const listener = vi.fn<() => void>()
   coordinator.context.listen(listener)
   coordinator.events.onStop?.()
   await Promise.all(site.hosts.map((host) => disconnectHost(coordinator, host)))

@@ -27,8 +27,10 @@ import type { JsonDocument } from './read-json.ts'
 import { STORED_ROLLOUT, STORED_ROLLOUT_ITEM } from './rollout-schemas.ts'
 import { lenientSchemaOf } from './lenient-schema.ts'
 
-const [text, number] = [z.string(), z.number()]
-const [textOrNull, numberOrNull] = [text.nullable(), number.nullable()]
+const text = z.string()
+const number = z.number()
+const textOrNull = text.nullable()
+const numberOrNull = number.nullable()
 
 const document = <T>(name: string, schema: z.ZodType<T>): JsonDocument<T> => ({ name, schema })
 

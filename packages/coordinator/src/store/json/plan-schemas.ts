@@ -22,7 +22,8 @@ import {
 } from './schema-helpers.ts'
 import { lenientSchemaOf } from './lenient-schema.ts'
 
-const [text, number] = [z.string(), z.number()]
+const text = z.string()
+const number = z.number()
 const role = z.enum(['server', 'agent'])
 const addresses = storedMapSchema(z.looseObject({ ip: text, iface: text }))
 

@@ -4,8 +4,10 @@ import type { RolloutHeader, RolloutItem } from '../../core/rollouts/rollout.ts'
 import { lenientSchemaOf } from './lenient-schema.ts'
 import { StoredMessageSchema, storedObjectSchema, StringListSchema } from './schema-helpers.ts'
 
-const [text, number] = [z.string(), z.number()]
-const [textOrNull, numberOrNull] = [text.nullable(), number.nullable()]
+const text = z.string()
+const number = z.number()
+const textOrNull = text.nullable()
+const numberOrNull = number.nullable()
 
 export const STORED_ROLLOUT = storedObjectSchema<RolloutHeader>({
   id: text,

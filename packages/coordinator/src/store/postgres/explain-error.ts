@@ -107,7 +107,8 @@ export const detailOf = (error: unknown): string => {
  */
 export const explainError = (target: PostgresTarget, error: unknown): DroverError => {
   if (error instanceof DroverError) return error
-  const [{ code = '' }, detail] = [error as NodeJS.ErrnoException, detailOf(error)]
+  const { code = '' } = error as NodeJS.ErrnoException
+  const detail = detailOf(error)
   const explain = EXPLANATIONS.find(([pattern]) => pattern.test(`${code} ${detail}`))?.[1]
   if (explain !== undefined) return unusableError(target, ...explain(target, detail))
   return new PostgresUnavailableError(

@@ -41,7 +41,8 @@ const followLinks = (path: string, depth = 0): string => {
 
 /** Compares inodes, which also covers hard links and bind mounts. */
 const isSameInode = (a: string, b: string): boolean => {
-  const [first, second] = [statOf(a), statOf(b)]
+  const first = statOf(a)
+  const second = statOf(b)
   return first !== undefined && first.dev === second?.dev && first.ino === second.ino
 }
 
@@ -51,7 +52,8 @@ const isSameFile = (a: string, b: string): boolean =>
 const isReplaceable = (path: string): boolean => {
   const stat = statOf(path)
   if (stat === undefined || !stat.isFile() || stat.size === 0) return stat?.isFile() ?? true
-  const [file, header] = [openSync(path, 'r'), Buffer.alloc(SQLITE_HEADER.length)]
+  const file = openSync(path, 'r')
+  const header = Buffer.alloc(SQLITE_HEADER.length)
   readSync(file, header)
   closeSync(file)
   return header.toString('latin1') === SQLITE_HEADER

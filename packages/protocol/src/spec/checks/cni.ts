@@ -9,7 +9,8 @@ import { k3sOptionsFor } from '../options/options.ts'
 
 /** Rejects a `network.cni` that contradicts flannel's setting or the add-ons. */
 export const checkCni = (spec: ClusterSpec): readonly SpecIssue[] => {
-  const [path, { cni: value }] = [['network', 'cni'], spec.network]
+  const path = ['network', 'cni']
+  const { cni: value } = spec.network
   if (value === undefined) return []
   const cni = otherCniOf(spec)
   if (cni === null) return [{ path, value, reason: 'replaces flannel: also set network.flannel to none' }]
@@ -35,7 +36,8 @@ const ciliumWarnings = (spec: ClusterSpec, addon: AddonSpec): readonly Message[]
   )
   const isOwnPool = (helmValueAt(addon, 'ipam.mode') ?? 'cluster-pool') === 'cluster-pool'
   const hasRanges = [4, 6].some((family) => isSet(`ipam.operator.clusterPoolIPv${String(family)}PodCIDRList`))
-  const [name, hasApi] = [addon.name, isSet('k8sServiceHost') || isSet('k8s.apiServerURLs')]
+  const name = addon.name
+  const hasApi = isSet('k8sServiceHost') || isSet('k8s.apiServerURLs')
   return [
     ...when(
       isDisabled(spec, 'kube-proxy') && !(isReplacing && hasApi),

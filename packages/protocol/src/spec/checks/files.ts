@@ -48,7 +48,8 @@ const destinationError = (
 }
 
 const shareHosts = (a: FileSpec, b: FileSpec): boolean => {
-  const [ours, theirs] = [[a.hosts ?? 'all'].flat(), [b.hosts ?? 'all'].flat()]
+  const ours = [a.hosts ?? 'all'].flat()
+  const theirs = [b.hosts ?? 'all'].flat()
   return precedenceOf(a) === precedenceOf(b) && ours.some((one) => theirs.includes(one))
 }
 

@@ -203,7 +203,8 @@ const MUST_NOT_OVERLAP: readonly (readonly [field: Field, other: Field])[] = [
  * that. It works, because Kubernetes gives no Node the part with the Services.
  */
 const isServiceRangeInPods = (services: string, pods: string): boolean => {
-  const [inner, outer] = [parseCidr(services), parseCidr(pods)]
+  const inner = parseCidr(services)
+  const outer = parseCidr(pods)
   return inner?.family === 6 && outer !== null && inner.prefix > outer.prefix && inner.base > outer.base
 }
 
@@ -219,7 +220,8 @@ const checkOverlaps = ({ network }: ClusterSpec): readonly SpecIssue[] =>
 
 const checkBackendConflict = (spec: ClusterSpec): readonly SpecIssue[] =>
   (['options', 'serverOptions'] as const).flatMap((field) => {
-    const [value, { flannel }] = [spec[field]['flannel-backend'], spec.network]
+    const value = spec[field]['flannel-backend']
+    const { flannel } = spec.network
     return value === undefined || flannel === undefined || value === flannel
       ? []
       : [

@@ -96,7 +96,8 @@ const risks = ({ field, name, text }: Item): readonly Message[] => {
 
 const warningsIn = (section: OptionSection, version: string): readonly Message[] =>
   Object.entries(section.options).flatMap(([key, value]) => {
-    const [name, field] = [optionNameOf(key), [...section.path, key].join('.')]
+    const name = optionNameOf(key)
+    const field = [...section.path, key].join('.')
     const option = findOption(name, version)
     if (option === undefined)
       return REMOVED_K3S_OPTIONS.has(name) ? [] : [unknownOption(section, name, version)]

@@ -166,7 +166,9 @@ const unsafeValueError = (name: string, value: ConfigValue): string | undefined 
 }
 
 const checkOption = (section: OptionSection, key: string, version: string): readonly SpecIssue[] => {
-  const [path, name, value = ''] = [[...section.path, key], optionNameOf(key), section.options[key]]
+  const path = [...section.path, key]
+  const name = optionNameOf(key)
+  const { [key]: value = '' } = section.options
   const option = findOption(name, version)
   const reason =
     ownedError(section, name, value) ??
@@ -200,7 +202,8 @@ const checkDns = (spec: ClusterSpec, { path, options }: OptionSection): readonly
 /** k3s refuses a joining server whose critical options differ, and any host may come to be replaced. */
 const checkCritical = (spec: ClusterSpec, { path, options, host }: OptionSection): readonly SpecIssue[] => {
   if (host === undefined) return []
-  const [all, own] = [k3sOptionsFor(spec, 'server'), k3sOptionsFor(spec, 'server', host)]
+  const all = k3sOptionsFor(spec, 'server')
+  const own = k3sOptionsFor(spec, 'server', host)
   return Object.keys(options).flatMap((key) => {
     const name = optionNameOf(key)
     if (!CRITICAL_OPTIONS.includes(name) || criticalValueOf(all, name) === criticalValueOf(own, name))

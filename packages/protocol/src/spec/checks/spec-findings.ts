@@ -32,10 +32,8 @@ const chartHostPorts = (addon: AddonSpec, hasMetallb: boolean): readonly HostPor
 const hostPortsIn = (spec: ClusterSpec): readonly HostPort[] => {
   const { addons = [] } = spec
   const disabled = disabledComponentsOf(spec)
-  const [hasServiceLb, hasMetallb] = [
-    !disabled.includes('servicelb'),
-    addons.some(({ name }) => name === 'metallb'),
-  ]
+  const hasServiceLb = !disabled.includes('servicelb')
+  const hasMetallb = addons.some(({ name }) => name === 'metallb')
   const own = hasServiceLb && !disabled.includes('traefik') ? WEB_PORTS : []
   return [
     // Not certain to be in use on every host, because a HelmChartConfig may have changed these ports.

@@ -43,7 +43,8 @@ type Use = {
 const minorName = (minor: number): string => `v1.${String(minor)}`
 
 const judge = ({ what, name, lifetime = {}, isOn }: Use, { field, version }: Place): readonly Finding[] => {
-  const [{ added = 0, locked, removed = Infinity }, [, minor]] = [lifetime, parseK3sVersion(version)]
+  const { added = 0, locked, removed = Infinity } = lifetime
+  const [, minor] = parseK3sVersion(version)
   if (removed <= minor) {
     const said = createMessage('finding.option.removed', { what, name, field, since: minorName(removed) })
     return [{ level: 'fatal', said, on: [] }]
@@ -120,7 +121,9 @@ const configsOf = (spec: ClusterSpec, { role, host }: OptionSection): readonly K
     .map((one) => k3sOptionsFor(spec, one, host))
 
 const findingsInArguments = (spec: ClusterSpec, section: OptionSection, key: string): readonly Located[] => {
-  const [option, path, value] = [optionNameOf(key), [...section.path, key], section.options[key]]
+  const option = optionNameOf(key)
+  const path = [...section.path, key]
+  const value = section.options[key]
   const place = { field: path.join('.'), version: spec.k3s.version }
   return itemsOf(value).flatMap((item, index) =>
     findingsInArgument(parseSetting(option, item), place).map((finding): Located => {
@@ -139,7 +142,8 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
 }
 
 const findingsInOption = (spec: ClusterSpec, section: OptionSection, key: string): readonly Located[] => {
-  const [name, path] = [optionNameOf(key), [...section.path, key]]
+  const name = optionNameOf(key)
+  const path = [...section.path, key]
   const removed = REMOVED_K3S_OPTIONS.get(name)?.removed
   if (removed === undefined) return findingsInArguments(spec, section, key)
   if (removed > parseK3sVersion(spec.k3s.version)[1]) return []

@@ -24,8 +24,10 @@ export const closestMatch = (written: string, known: readonly string[]): string 
   let distance = Infinity
   for (const word of known) {
     const found = editDistance(short, normalize(word))
-    if (found < distance && found <= Math.max(1, Math.floor(word.length / 3)))
-      [best, distance] = [word, found]
+    if (found < distance && found <= Math.max(1, Math.floor(word.length / 3))) {
+      best = word
+      distance = found
+    }
   }
   return best
 }

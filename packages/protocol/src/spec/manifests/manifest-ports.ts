@@ -19,7 +19,8 @@ const listAt = (fields: unknown, key: string): readonly unknown[] => {
 
 const portsAt = (owner: unknown, key: string): readonly string[] =>
   listAt(owner, 'ports').flatMap((entry) => {
-    const [port, proto] = [fieldAt(entry, key), fieldAt(entry, 'protocol')]
+    const port = fieldAt(entry, key)
+    const proto = fieldAt(entry, 'protocol')
     return typeof port === 'number' && port > 0 ? [`${proto === 'UDP' ? 'udp' : 'tcp'}/${String(port)}`] : []
   })
 

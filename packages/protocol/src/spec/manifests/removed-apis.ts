@@ -95,7 +95,8 @@ export const findRemovedApi = (apiVersion: string, kind: string, k3sVersion: str
       (kinds === '*' || kinds.split(' ').some((one) => one === kind || resourceOf(one) === kind)),
   )
   if (row === undefined || row[0] > parseK3sVersion(k3sVersion)[1]) return null
-  const [since, next] = [`v1.${String(row[0])}`, row[3]]
+  const since = `v1.${String(row[0])}`
+  const next = row[3]
   if (next === null) return { since, instead: 'it has no successor' }
   const successor = next.includes('/') ? next : apiVersion.replace(/[^/]+$/, next)
   return { instead: `use ${successor}`, ...findRemovedApi(successor, kind, k3sVersion), since }

@@ -28,7 +28,8 @@ it("an inherited option of one server counts as a difference, and its other opti
 })
 
 it('the counter that triggers agent restarts rises only when their inherited settings change', () => {
-  const [vxlan, hostGw] = [buildSpec(), buildSpec({ serverOptions: { 'flannel-backend': 'host-gw' } })]
+  const vxlan = buildSpec()
+  const hostGw = buildSpec({ serverOptions: { 'flannel-backend': 'host-gw' } })
   const next = (
     previous: ReturnType<typeof buildPlannerInput> | null,
     approved: ReturnType<typeof buildSpec>,

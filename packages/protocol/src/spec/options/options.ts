@@ -134,7 +134,8 @@ export const haveSameInheritedOptions = (one: ClusterSpec, other: ClusterSpec): 
   )
   // An agent asks any server, so the options of a single server count too.
   return [undefined, ...hosts].every((host) => {
-    const [a, b] = [k3sOptionsFor(one, 'server', host), k3sOptionsFor(other, 'server', host)]
+    const a = k3sOptionsFor(one, 'server', host)
+    const b = k3sOptionsFor(other, 'server', host)
     return INHERITED_OPTIONS.every((name) => JSON.stringify(a[name]) === JSON.stringify(b[name]))
   })
 }

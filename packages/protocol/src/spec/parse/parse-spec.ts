@@ -57,7 +57,8 @@ const WILDCARDS_FROM = 'v1.36.3+k3s1'
 
 /** Returns warnings about a valid spec that the operator should see before approving it. */
 const specWarningsOf = (spec: ClusterSpec): readonly Finding[] => {
-  const [{ version }, { tlsSans }] = [spec.k3s, spec]
+  const { version } = spec.k3s
+  const { tlsSans } = spec
   const wildcards =
     compareK3sVersions(version, WILDCARDS_FROM) < 0 ? tlsSans.filter((name) => name.startsWith('*')) : []
   return [

@@ -47,7 +47,8 @@ const duplicateKeys = ({ items }: YAMLMap): readonly YamlProblem[] => {
   const seen = new Map<unknown, number>()
   return items.flatMap(({ key }) => {
     if (!isScalar(key)) return []
-    const [name, at] = [String(key.value), key.range?.[0] ?? 0]
+    const name = String(key.value)
+    const at = key.range?.[0] ?? 0
     const isDuplicate = seen.has(name)
     seen.set(name, at)
     return isDuplicate ? [{ at, reason: 'this key is used twice', value: null }] : []

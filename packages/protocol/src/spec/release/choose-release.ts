@@ -67,7 +67,8 @@ const newest = (versions: readonly string[]): string | undefined =>
 
 /** Explains why no release was found, and which ones are available. */
 const reasonFor = (alias: string, { cached, upstream }: ReleaseSources): string => {
-  const [line, other] = [lineOf(alias), newest(cached)]
+  const line = lineOf(alias)
+  const other = newest(cached)
   const has = `the coordinator's cache has no k3s${line === null ? '' : ` ${line}`}${other === undefined ? '' : ` (the newest there is ${other})`}`
   if (upstream === null || upstream.version !== null)
     return `can't be found: ${has}. Import one with drover artifacts import k3s --version TAG`

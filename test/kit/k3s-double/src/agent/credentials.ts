@@ -17,10 +17,8 @@ export function ensureNodePassword(context: FakeK3sContext): string {
 
 /** Returns the kubelet's certificate from an earlier start, if there is one. */
 export function readKubeletCertificate(context: FakeK3sContext): { cert: string; key: string } | undefined {
-  const [cert, key] = [
-    readText(`${context.paths.agent}/client-kubelet.crt`),
-    readText(`${context.paths.agent}/client-kubelet.key`),
-  ]
+  const cert = readText(`${context.paths.agent}/client-kubelet.crt`)
+  const key = readText(`${context.paths.agent}/client-kubelet.key`)
   return cert === undefined || key === undefined || cert === '' ? undefined : { cert, key }
 }
 

@@ -11,7 +11,8 @@ const KEY_BYTES = PREFIX.length + 12
 
 /** Reads the value (field 5) and modification revision (field 3) of the etcd record whose key ends at `at`. */
 function readValueAfterKey(bytes: Buffer, at: number): { readonly value: string; readonly changed: number } {
-  let [offset, changed] = [at, 0]
+  let offset = at
+  let changed = 0
   while ([0x10, 0x18, 0x20].includes(bytes[offset] ?? 0)) {
     const number = readVarint(bytes, offset + 1)
     if (bytes[offset] === 0x18) changed = number.value

@@ -30,7 +30,8 @@ const CHECKSUM_BYTES = 32
 export function verifySnapshot(bytes: Buffer): Buffer {
   if (bytes.length % 512 !== CHECKSUM_BYTES)
     throw new Error('snapshot missing hash but --skip-hash-check=false')
-  const [database, sum] = [bytes.subarray(0, -CHECKSUM_BYTES), bytes.subarray(-CHECKSUM_BYTES)]
+  const database = bytes.subarray(0, -CHECKSUM_BYTES)
+  const sum = bytes.subarray(-CHECKSUM_BYTES)
   const got = createHash('sha256').update(database).digest()
   if (!got.equals(sum))
     throw new Error(`expected sha256 [${[...sum].join(' ')}], got [${[...got].join(' ')}]`)

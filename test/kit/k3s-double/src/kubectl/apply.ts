@@ -25,7 +25,8 @@ export async function applyObjects(session: KubectlSession, args: KubectlArgs): 
     const resource = findResource(stringOr(object['kind']))
     const namespace = stringOr(object.metadata['namespace'], args.flags.get('namespace') ?? 'default')
     const body = JSON.stringify(object)
-    const [operation, name] = [`create ${resource.name}`, object.metadata.name]
+    const operation = `create ${resource.name}`
+    const name = object.metadata.name
     const created = await kubectlRequest(
       session.access,
       { method: 'POST', path: resourcePath(resource, namespace), body },

@@ -19,7 +19,8 @@ const decoded = (value: unknown): string =>
   typeof value === 'string' ? Buffer.from(value, 'base64').toString() : ''
 
 function runCredentialPlugin(exec: ReturnType<typeof objectAt>): { cert: string; key: string } {
-  const [command, args] = [String(exec['command']), [exec['args'] ?? []].flat().map(String)]
+  const command = String(exec['command'])
+  const args = [exec['args'] ?? []].flat().map(String)
   const { status, stdout } = spawnSync(command, args, {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -14,7 +14,8 @@ const namespaceOf = (args: KubectlArgs): string | undefined =>
 
 async function readList(session: KubectlSession, args: KubectlArgs, resource: Resource): Promise<Item[]> {
   const query = new URLSearchParams()
-  const [labels, fields] = [args.flags.get('selector'), args.flags.get('field-selector')]
+  const labels = args.flags.get('selector')
+  const fields = args.flags.get('field-selector')
   if (labels !== undefined) query.set('labelSelector', labels)
   if (fields !== undefined) query.set('fieldSelector', fields)
   const answer = await kubectlRequest(

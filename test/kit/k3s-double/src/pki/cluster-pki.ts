@@ -92,7 +92,8 @@ const KEYS_ONLY = [
 
 async function ensureAuthority(context: FakeK3sContext, file: string, name: string): Promise<Authority> {
   const base = `${context.paths.tls}/${file}`
-  const [certificate, key] = [readText(`${base}.crt`), readText(`${base}.key`)]
+  const certificate = readText(`${base}.crt`)
+  const key = readText(`${base}.key`)
   if (certificate !== undefined && key !== undefined) return readAuthority(certificate, key)
   const made = await newAuthority(name)
   context.log(
@@ -141,7 +142,8 @@ export async function ensurePki(context: FakeK3sContext, nodeIp: string): Promis
     const file = `${context.paths.tls}/${name}.key`
     if (readText(file) === undefined) writeAtomically(file, (await newKey()).pem)
   }
-  const [server, clientAuthority] = [made.get('server-ca'), made.get('client-ca')]
+  const server = made.get('server-ca')
+  const clientAuthority = made.get('client-ca')
   if (server === undefined || clientAuthority === undefined)
     throw new Error('the two authorities were not made')
   return { server, client: clientAuthority }

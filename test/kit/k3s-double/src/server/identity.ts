@@ -20,7 +20,8 @@ export type CertificateSubject = { readonly CN?: unknown; readonly O?: unknown }
 type Secrets = { readonly server: string; readonly agent: string }
 
 const same = (a: string, b: string): boolean => {
-  const [left, right] = [Buffer.from(a), Buffer.from(b)]
+  const left = Buffer.from(a)
+  const right = Buffer.from(b)
   return left.length === right.length && timingSafeEqual(left, right)
 }
 

@@ -13,7 +13,8 @@ export function hashPassword(password: string, salt = randomBytes(8)): string {
 
 const matches = (hash: string, password: string): boolean => {
   const salt = Buffer.from(hash.split(':')[1] ?? '', 'hex')
-  const [want, have] = [Buffer.from(hash), Buffer.from(hashPassword(password, salt))]
+  const want = Buffer.from(hash)
+  const have = Buffer.from(hashPassword(password, salt))
   return want.length === have.length && timingSafeEqual(want, have)
 }
 

@@ -39,7 +39,8 @@ async function checkNode(
   call: RouteRequest,
   identity: Identity,
 ): Promise<string | RouteResponse> {
-  const [node, password] = [header(call, 'k3s-node-name').toLowerCase(), header(call, 'k3s-node-password')]
+  const node = header(call, 'k3s-node-name').toLowerCase()
+  const password = header(call, 'k3s-node-password')
   if (node === '') return supervisorFailure(400, 'node name not set')
   if (password === '') return supervisorFailure(400, 'node password not set')
   return (await checkIdentity(state, identity, node)) ?? checkPassword(state, node, password)

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest'
 import { toShortToken, tokenCaHash, toSecureToken, withServerToken } from './token.ts'
 
-const [CA, OTHER] = ['a'.repeat(64), 'b'.repeat(64)]
+const CA = 'a'.repeat(64)
+const OTHER = 'b'.repeat(64)
 
 it('adds, replaces and removes the CA hash of a token', () => {
   const secure = toSecureToken('secret\n', 'node', CA)

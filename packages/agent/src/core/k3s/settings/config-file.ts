@@ -109,7 +109,8 @@ export const rewriteConfigEntries = (
   text: string,
   linesOf: (entry: ConfigEntry) => readonly string[],
 ): string => {
-  const [all, entries] = [text.split('\n'), parseK3sConfigFile(text)]
+  const all = text.split('\n')
+  const entries = parseK3sConfigFile(text)
   const head = all.slice(0, all.length - entries.flatMap(({ lines }) => lines).length)
   return [...head, ...entries.flatMap(linesOf)].join('\n')
 }

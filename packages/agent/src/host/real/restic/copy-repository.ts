@@ -25,11 +25,9 @@ const listFiles = async (folder: string): Promise<Map<string, number>> => {
 }
 
 const download = async (client: RepositoryClient, folder: string, file: string): Promise<void> => {
-  const [partial, path, hash] = [
-    join(folder, '.download'),
-    join(folder, repositoryPathOf(file)),
-    createHash('sha256'),
-  ]
+  const partial = join(folder, '.download')
+  const path = join(folder, repositoryPathOf(file))
+  const hash = createHash('sha256')
   await mkdir(dirname(path), { recursive: true, mode: 0o700 })
   const content = (await client.read(file)).on('data', (chunk: Buffer) => hash.update(chunk))
   await pipeline(content, createWriteStream(partial, { mode: 0o600, flush: true }))
@@ -48,7 +46,8 @@ export const copyRepository = async (
   copy: RepositoryCopy,
   signal: AbortSignal,
 ): Promise<void> => {
-  const [folder, client] = [root + copy.folder, createRepositoryClient(copy.access, root)]
+  const folder = root + copy.folder
+  const client = createRepositoryClient(copy.access, root)
   const pathOf = (file: string): string => join(folder, repositoryPathOf(file))
   const forEach = async (verb: string, files: readonly string[], work: (file: string) => Promise<void>) => {
     for (const [at, file] of files.entries()) {
@@ -58,7 +57,8 @@ export const copyRepository = async (
     }
   }
   try {
-    const [listing, own] = [await client.list('all'), await listFiles(folder)]
+    const listing = await client.list('all')
+    const own = await listFiles(folder)
     const { recover, add, remove } = planRepositoryCopy(listing, own)
     await forEach('returning', recover, (file) =>
       client.write(file, createReadStream(pathOf(file)), own.get(file) ?? 0).catch((error: unknown) => {

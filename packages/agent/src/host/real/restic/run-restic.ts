@@ -121,7 +121,8 @@ const commandFailed = (output: string): DroverError =>
 
 /** Yields a dump without its trailer, and throws instead of ending unless the dump is complete. */
 async function* completeDump({ child, ended }: Process, trailer: string): AsyncGenerator<Uint8Array> {
-  let [held, bytes] = [Buffer.alloc(0), 0]
+  let held = Buffer.alloc(0)
+  let bytes = 0
   child.stdin.end()
   for await (const chunk of child.stdout as AsyncIterable<Buffer>) {
     const all = Buffer.concat([held, chunk])
@@ -177,7 +178,8 @@ const checkSpace = async (folder: string, reserveBytes: number): Promise<void> =
 
 /** Implements `restic.run`. A host runs one command at a time, because its steps share a queue. */
 export const runRestic = async (host: ResticHost, command: ResticCommand): Promise<void> => {
-  const [jail, run] = [host.root + RESTIC_ROOT, host.root + RUN_FOLDER]
+  const jail = host.root + RESTIC_ROOT
+  const run = host.root + RUN_FOLDER
   const written = command.folder?.isReadOnly === false ? host.root + command.folder.path : jail
   for (const folder of [run, `${jail}/tmp`]) await rm(folder, { recursive: true, force: true })
   for (const folder of [run, `${jail}/tmp`, `${jail}/run`, jail + VOLUME_MOUNT])

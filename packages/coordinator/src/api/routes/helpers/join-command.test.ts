@@ -26,7 +26,8 @@ writeFileSync(join(folder, 'curl'), CURL, { mode: 0o755 })
 writeFileSync(join(folder, 'sleep'), '#!/bin/sh\necho slept\n', { mode: 0o755 })
 
 const keys = { pin: 'sha256//AAAA', signing: signingKeyFromSeed(generateSigningPair().secret) }
-const [ONE, TWO] = [['https://a:8443'], ['https://a:8443', 'https://[fd00::1]:8443']]
+const ONE = ['https://a:8443']
+const TWO = ['https://a:8443', 'https://[fd00::1]:8443']
 const DOWN = "7 Failed to connect to a port 8443 after 403 ms: Couldn't connect to server"
 const WRONG_PIN = '90 SSL: public key does not match pinned public key'
 

@@ -33,10 +33,8 @@ describe('an operator', () => {
   })
 
   it("an operator can revoke another operator's join token, but not an admin's", async () => {
-    const [operator, other] = [
-      await create({ role: 'operator' }),
-      await create({ role: 'operator', name: 'bob' }),
-    ]
+    const operator = await create({ role: 'operator' })
+    const other = await create({ role: 'operator', name: 'bob' })
     const joinToken = async (by: string): Promise<string> =>
       ((await post('tokens', by, {})).json['token'] as { id: string }).id
     const ofAdmin = await joinToken(fixture.admin)
@@ -50,7 +48,8 @@ describe('revoking a token', () => {
   it('revoking a token also revokes tokens rotated from it, and lists tokens created with it', async () => {
     const leaked = await create({ role: 'operator', name: 'anna' })
     const rotated = await rotate(leaked)
-    const [second, child] = [await rotate(rotated), await create({ role: 'viewer', name: 'eve' }, leaked)]
+    const second = await rotate(rotated)
+    const child = await create({ role: 'viewer', name: 'eve' }, leaked)
     await create({ role: 'operator', name: 'bob' })
     expect((await remove(idOf(leaked))).json).toEqual({
       revoked: idOf(leaked),
@@ -84,7 +83,8 @@ describe('revoking a token', () => {
 
 it("revoking one's own token also revokes the tokens rotated from it, except the newest", async () => {
   const leaked = await create({ role: 'operator', name: 'anna' })
-  const [earlier, own] = [await rotate(leaked), await rotate(leaked)]
+  const earlier = await rotate(leaked)
+  const own = await rotate(leaked)
   const later = await rotate(earlier)
   await revokeOwn(leaked)
   expect(await areValid(leaked, earlier, later, own)).toEqual([false, false, false, true])

@@ -41,7 +41,8 @@ Next:
 
 /** Copies the artifacts and backups, and reads each back. */
 const copyFiles = async ({ dataDir, out }: Deps, to: Db): Promise<void> => {
-  let [printedAt, count] = [performance.now(), 0]
+  let printedAt = performance.now()
+  let count = 0
   const report = (text: string): void => {
     if (performance.now() - printedAt < PROGRESS_INTERVAL_MS) return
     printedAt = performance.now()

@@ -58,7 +58,9 @@ const setAside = (dataDir: DataDir, now: number): string | null => {
 
 /** Puts the staged data in place. Returns the folder that now has the previous data, if there was any. */
 export const switchToStagedData = (dataDir: DataDir, now: number): string | null => {
-  const [{ root }, staging, settings] = [dataDir, stagingDirOf(dataDir).root, basename(dataDir.settings)]
+  const { root } = dataDir
+  const staging = stagingDirOf(dataDir).root
+  const settings = basename(dataDir.settings)
   const previous = setAside(dataDir, now)
   const names = readdirSync(staging).filter((name) => name !== settings && !existsSync(join(root, name)))
   moveAll(names, staging, root)

@@ -46,7 +46,8 @@ const clusterLines = ({ contents, clusterBackups }: RecoveryPlan, now: number): 
 
 export const formatRecoveryPlan = (plan: RecoveryPlan, now: number): string => {
   const { manifest, contents } = plan
-  const [address, before] = [plan.settings.advertise.join(' '), plan.old.advertise.join(' ')]
+  const address = plan.settings.advertise.join(' ')
+  const before = plan.old.advertise.join(' ')
   return [
     `Backup ${manifest.id} of the coordinator is intact.`,
     `  taken     ${ageOf(manifest, now)}, by Drover ${manifest.drover}`,

@@ -47,7 +47,8 @@ export const connectLocalAgent = (url: string): void =>
 /** Opens a port in Drover's firewall, if this machine has one. Returns the text to print. */
 export const openFirewallPort = (port: number): string => {
   if (!existsSync(FIREWALL)) return ''
-  const [node, ...args] = [`${RELEASE}/node`, `${RELEASE}/children.cjs`, 'open-port', String(port)] as const
+  const node = `${RELEASE}/node`
+  const args = [`${RELEASE}/children.cjs`, 'open-port', String(port)]
   const { status, stdout, stderr, error } = spawnSync(node, args, { encoding: 'utf8' })
   if (status === 0) return stdout
   return `Drover's firewall still blocks port ${String(port)}: ${error?.message ?? stderr.trim()}

@@ -83,7 +83,8 @@ const sendUpdates = (
 ): Promise<number> =>
   context.withLock(async () => {
     const { state } = context
-    const [update, isBusy] = [updateOf(rollout), busyTestOf(state)]
+    const update = updateOf(rollout)
+    const isBusy = busyTestOf(state)
     const target = targetOf(context, update)
     const chosen = hosts.filter((host) => canTakeOrders(state, host) && !isBusy(host.id)).slice(0, room)
     const actions = chosen.map((host) => {
@@ -127,7 +128,8 @@ const roomOf = (all: readonly HostUpdateStatus[], attemptKey: string): number =>
 
 /** Sends the item's next updates, and reports how far it is. A host gets one try in each attempt of the item. */
 const advanceItem = async (context: Context, rollout: Rollout, item: RolloutItem): Promise<ItemProgress> => {
-  const [update, attemptKey] = [updateOf(rollout), attemptKeyOf(rollout, item)]
+  const update = updateOf(rollout)
+  const attemptKey = attemptKeyOf(rollout, item)
   const all = await readHostUpdateStatuses(context, item.hosts, targetOf(context, update))
   const failed = all.find((one) => one.state === 'failed' && one.attemptKey === attemptKey)
   if (failed !== undefined) {

@@ -100,7 +100,8 @@ const hasErrors = ({ findings }: Plan): boolean => findings.some(({ level }) => 
 
 /** Plans the approved spec again, and returns that plan only if it does no more than the user has seen. */
 const planAgain = async (context: Context, subject: ItemInRollout): Promise<StoredPlan | ItemProgress> => {
-  const [{ state, db }, { rollout, item }] = [context, subject]
+  const { state, db } = context
+  const { rollout, item } = subject
   const approved = await readApprovedPlan(context, item)
   const {
     spec,
@@ -124,7 +125,8 @@ const planAgain = async (context: Context, subject: ItemInRollout): Promise<Stor
     estimated: specParamsOf(item).estimated,
     nameOf: (id: HostId) => hostNameOf(state, id),
   }
-  const [warning, excess] = [findUnseenWarning(comparison), findExcess(context, comparison)]
+  const warning = findUnseenWarning(comparison)
+  const excess = findExcess(context, comparison)
   const changes = changesSinceApproval(comparison)
   if (warning !== null) return notApproved(subject, warning, changes)
   if (excess === null) return fresh
@@ -158,7 +160,8 @@ export const APPLY_KIND: RolloutKind = {
 
   progress: async (context, rollout, item) => {
     const { state } = context
-    const [digest, last] = [currentSpecDigestOf(state, item.name), state.specRuns.get(item.name)]
+    const digest = currentSpecDigestOf(state, item.name)
+    const last = state.specRuns.get(item.name)
     if (digest === null || last === undefined) return itemRunProgress(context, rollout, item)
     // A later run that applies the same spec, such as a repair, also completes the change. A drain doesn't.
     return digest === specParamsOf(item).target ? progressOfRun(context, last) : NEWER_SPEC

@@ -24,9 +24,7 @@ export const kindOf = ({ kind }: Rollout): RolloutKind => {
 
 /** Returns why an item can't start now. One that will never start is skipped even while it is offline. */
 export const obstacleOf = (context: Context, rollout: Rollout, item: RolloutItem): Obstacle | null => {
-  const [own, common] = [
-    kindOf(rollout).obstacle?.(context, rollout, item) ?? null,
-    commonObstacleOf(context, item),
-  ]
+  const own = kindOf(rollout).obstacle?.(context, rollout, item) ?? null
+  const common = commonObstacleOf(context, item)
   return own?.state === 'skipped' && common?.state !== 'skipped' ? own : (common ?? own)
 }

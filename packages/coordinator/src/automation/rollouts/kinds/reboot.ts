@@ -38,7 +38,8 @@ const BootsSchema = z.record(z.string(), z.string().nullable()).catch({})
 
 /** Returns the hosts of a cluster's item that haven't rebooted since, and need it or may need it. */
 const remainingHostsOf = ({ state }: Context, rollout: Rollout, item: RolloutItem): readonly HostRow[] => {
-  const [boots, { ifNeeded }] = [BootsSchema.parse(item.params), RebootOptionsSchema.parse(rollout.params)]
+  const boots = BootsSchema.parse(item.params)
+  const { ifNeeded } = RebootOptionsSchema.parse(rollout.params)
   return memberHostsOf(state, state.clusters.get(item.cluster ?? '')?.resolved.roles ?? {}).filter(
     ({ id, facts }) =>
       boots[id] === (facts?.boot ?? null) &&

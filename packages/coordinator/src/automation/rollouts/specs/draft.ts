@@ -38,7 +38,8 @@ const findSharedHosts = (state: FleetState, { items }: Rollout): Errors => {
   const owners = new Map<HostId, string>()
   return items.flatMap((item) =>
     item.hosts.flatMap((id) => {
-      const [{ file }, other] = [specParamsOf(item), owners.get(id)]
+      const { file } = specParamsOf(item)
+      const other = owners.get(id)
       if (other === undefined) owners.set(id, `${item.name} (${file})`)
       if (other === undefined || clusterOfHost(state, id) !== null) return []
       const text = `cluster ${other} wants the host ${hostNameOf(state, id)} too: give each cluster its own hosts, by names or labels`
@@ -52,7 +53,8 @@ const specErrorsOf = ({ items }: Rollout): Errors =>
 
 /** Returns everything that keeps a rollout of specs from being approved. */
 export const findPlanErrors = (state: FleetState, rollout: Rollout): Errors => {
-  const [expected, { length }] = [applyParamsOf(rollout).specs, rollout.items]
+  const expected = applyParamsOf(rollout).specs
+  const { length } = rollout.items
   const general =
     length < expected
       ? `only ${String(length)} of its ${String(expected)} specs were planned: plan the folder again`
@@ -111,7 +113,8 @@ export const withItems = (rollout: Rollout, added: readonly RolloutItem[]): Roll
   assertDraft(rollout)
   const items = new Map(rollout.items.map((item) => [item.name, item]))
   for (const item of added) {
-    const [{ file }, other] = [specParamsOf(item), specParamsOf(items.get(item.name) ?? item).file]
+    const { file } = specParamsOf(item)
+    const other = specParamsOf(items.get(item.name) ?? item).file
     if (other !== file)
       throw new DroverError('request.invalid', `${other} and ${file} are both specs of cluster ${item.name}`)
     if (!items.has(item.name)) items.set(item.name, item)
@@ -168,7 +171,9 @@ type Approval = {
 /** Starts a rollout of specs. Earlier rollouts no longer change the clusters that it has specs for. */
 export const approveDraft = (context: Context, { id, hash, by, check }: Approval): Promise<Rollout> =>
   context.withLock(async () => {
-    const [{ state }, now, before] = [context, context.now(), await requireRollout(context, id)]
+    const { state } = context
+    const now = context.now()
+    const before = await requireRollout(context, id)
     assertNotSuperseded(state)
     assertDraft(before)
     check(before)

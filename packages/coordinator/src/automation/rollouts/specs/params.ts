@@ -64,6 +64,7 @@ export const currentSpecDigestOf = ({ clusters }: FleetState, name: string): str
 
 /** True if the item's cluster now has a spec other than the one that it had when planned, or its new one. */
 export const hasNewerSpec = (state: FleetState, item: RolloutItem): boolean => {
-  const [{ base, target }, current] = [specParamsOf(item), currentSpecDigestOf(state, item.name)]
+  const { base, target } = specParamsOf(item)
+  const current = currentSpecDigestOf(state, item.name)
   return current !== base && current !== target
 }

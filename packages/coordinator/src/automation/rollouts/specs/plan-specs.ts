@@ -110,8 +110,11 @@ const plannedItem = async (
   stored: StoredPlan,
   { file, before }: { readonly file: string; readonly before: ClusterRow | undefined },
 ): Promise<RolloutItem> => {
-  const [{ state }, { row, plan }] = [context, stored]
-  const [name, hosts, errors] = [plan.cluster, hostsInPlan(plan), planErrorsOf(plan)]
+  const { state } = context
+  const { row, plan } = stored
+  const name = plan.cluster
+  const hosts = hostsInPlan(plan)
+  const errors = planErrorsOf(plan)
   const planned = newItem({ name, cluster: name, uid: before?.uid ?? null, hosts, plan: row.id })
   const item: RolloutItem =
     errors.length === 0 && isNoOpPlan(state, plan)

@@ -200,10 +200,11 @@ export const createS3Client = (connection: S3Connection): S3Client => {
     throw isTransient(response) ? new TransientResponseError(cause, response) : cause
   }
   const download = async function* (request: S3Request, bytes: number): AsyncGenerator<Uint8Array> {
-    for (let [offset, failures] = [0, 0]; ;)
+    for (let offset = 0, failures = 0; ;)
       try {
         for await (const chunk of bodyFrom(await openFrom(request, offset, bytes), offset)) {
-          ;[offset, failures] = [offset + chunk.length, 0]
+          offset = offset + chunk.length
+          failures = 0
           yield chunk
         }
         return
@@ -233,7 +234,7 @@ export const readPages = async (
   { request, root, markers }: S3Listing,
 ): Promise<string | DroverError> => {
   const seen = new Set<string>()
-  for (let [all, from] = ['', {}]; ;) {
+  for (let all = '', from = {}; ;) {
     const response = await client.attempt({ ...request, query: { ...request.query, ...from } })
     const { text } = response
     if (!isSuccess(response) || !text.includes(`</${root}>`)) {

@@ -94,7 +94,8 @@ export const s3ErrorOf = (response: S3Response, about: Circumstances): DroverErr
 
 const refusalOf = (response: S3Response, about: Circumstances): DroverError => {
   const { host, action, secrets } = about
-  const [code, answer] = [errorCodeOf(response), quote(response, secrets)]
+  const code = errorCodeOf(response)
+  const answer = quote(response, secrets)
   const fault = clockFault(response, about) ?? bucketFault(response, about)
   if (fault !== null) return new DroverError('target.unusable', fault)
   if (code === 'InvalidObjectState')

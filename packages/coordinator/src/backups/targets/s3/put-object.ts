@@ -31,7 +31,8 @@ const bodyOf = async (
   [start, end]: readonly [number, number],
   complete?: Hash,
 ): Promise<S3Body> => {
-  const [md5, sha256] = [createHash('md5'), createHash('sha256')]
+  const md5 = createHash('md5')
+  const sha256 = createHash('sha256')
   for await (const chunk of upload.read(start, end))
     for (const hash of [md5, sha256, complete]) hash?.update(chunk)
   const send: S3Body['send'] = (signal) => throttle(upload.read(start, end), signal)

@@ -52,7 +52,8 @@ describe.skipIf(findS3Tool('weed') === null && process.env['CI'] === undefined)(
   it('a locked backup is found behind junk and delete markers, and an unlocked one is freed', async () => {
     await s3.server.createBucket('locked', { hasLock: true })
     const url = 's3://locked/site'
-    const [locked, free] = [await writeTestArchive(s3.folder, keys), await writeTestArchive(s3.folder, keys)]
+    const locked = await writeTestArchive(s3.folder, keys)
+    const free = await writeTestArchive(s3.folder, keys)
     const store = s3.store({ url })
     const backups = openOwnBackups(store, keys)
     await openOwnBackups(s3.store({ url, lock: { mode: 'compliance', days: 1 } }), keys).upload(

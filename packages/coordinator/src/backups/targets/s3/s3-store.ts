@@ -104,7 +104,8 @@ const checkObjectLock = async (options: S3Options, path: string, signal: AbortSi
   if (options.lock === null) return
   const client = createS3Client(options)
   const headers = lockHeaders(options.lock.mode, client.now() + TEST_LOCK_MS)
-  const [upload, throttle] = [uploadOfBytes(Buffer.from('locked\n')), createThrottle(null)]
+  const upload = uploadOfBytes(Buffer.from('locked\n'))
+  const throttle = createThrottle(null)
   const noLock = (reason: string) =>
     unusable(`object lock doesn't work: ${reason}. Use a bucket with object lock enabled, or --lock-days 0`)
   const { version } = await putObject({
@@ -123,7 +124,8 @@ const checkObjectLock = async (options: S3Options, path: string, signal: AbortSi
 
 export const createS3Store = (options: S3Options): TargetStore => {
   const { lock, partBytes = PART_BYTES } = options
-  const [client, throttle] = [createS3Client(options), createThrottle(options.bandwidth)]
+  const client = createS3Client(options)
+  const throttle = createThrottle(options.bandwidth)
   const read: TargetStore['read'] = (file, signal) =>
     client.download({ method: 'GET', path: file.path, query: queryOf(file), signal }, file.bytes)
   return {

@@ -179,7 +179,8 @@ const outsideAddress = ({ input: { resolved }, member }: TrialContext): string |
  * external address, because there may be no route into the node network. So does a member at another site.
  */
 const addressFor = (scope: TrialContext, prober: FirewallProber, again: boolean): string => {
-  const [{ resolved }, { id }] = [scope.input, scope.member]
+  const { resolved } = scope.input
+  const { id } = scope.member
   const own = resolved.node[id]?.ip ?? ''
   if (!Object.hasOwn(resolved.node, prober)) return (again ? outsideAddress(scope) : undefined) ?? own
   return (areApart(resolved, id, prober as HostId) ? externalAddressOf(resolved, id, own) : undefined) ?? own
@@ -191,7 +192,9 @@ const sendProbe = (
   options: { readonly way: ProbeRoute; readonly again: boolean },
 ): FirewallTrialProbe => {
   const { witness: prober, from, ports } = options.way
-  const [{ member }, id, ip] = [scope, randomUUID(), addressFor(scope, prober, options.again)]
+  const { member } = scope
+  const id = randomUUID()
+  const ip = addressFor(scope, prober, options.again)
   if (prober === 'coordinator') probeFromCoordinator(context, { id, host: member.id, ip, ports })
   else if (prober !== 'operator') {
     const targets = ports.map((port) => ({ host: member.id, ip, port }))

@@ -36,7 +36,8 @@ const findingsOf = (
   name: string,
   [before, after]: readonly [ApprovedConfig, ApprovedConfig],
 ): readonly Finding[] => {
-  const [old, next] = [valuesOf(before, name), valuesOf(after, name)]
+  const old = valuesOf(before, name)
+  const next = valuesOf(after, name)
   const changed = [...new Set([...old.keys(), ...next.keys()])].filter(
     (path) => JSON.stringify(old.get(path)) !== JSON.stringify(next.get(path)),
   )
@@ -73,7 +74,8 @@ export const findRenderingChanges = (
   approved: ApprovedConfig | undefined,
 ): readonly Finding[] =>
   (approved?.spec.addons ?? []).flatMap((addon) => {
-    const [{ name }, next] = [addon, plan.resolved.charts?.[addon.name]]
+    const { name } = addon
+    const next = plan.resolved.charts?.[addon.name]
     if (approved === undefined || addon.manifest !== undefined || next === undefined) return []
     const { revision, isLegacy } = resolvedChartOf(approved.resolved, addon)
     if (revision === next.revision && isLegacy === next.isLegacy) return []

@@ -89,7 +89,8 @@ const checkIdentity = (addon: AddonSpec, approved: AddonSpec): readonly Finding[
         }),
       ),
     ]
-  const [from, to] = [chartNameOf(approved), chartNameOf(addon)]
+  const from = chartNameOf(approved)
+  const to = chartNameOf(addon)
   return from === undefined || to === undefined || from === to
     ? []
     : [finding('asks', createMessage('finding.chart-replaced', { name, from, to }))]
@@ -101,7 +102,8 @@ const runningVersionOf = ({ ready, chart }: Status, approved: string | undefined
 
 const checkChart = (input: ResolveInput, addon: AddonSpec, to: string | undefined): readonly Finding[] => {
   const { name } = addon
-  const [approved, installed] = [approvedChartAddon(input, name), installedChartOf(input, name)]
+  const approved = approvedChartAddon(input, name)
+  const installed = installedChartOf(input, name)
   if (approved === undefined || installed === undefined) return []
   const identity = checkIdentity(addon, approved)
   const { version } = resolvedChartOf(input.previous ?? {}, approved)

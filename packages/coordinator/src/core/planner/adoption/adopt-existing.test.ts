@@ -7,7 +7,8 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { planRound } from '../plan-round.ts'
 
-const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
 
 /** Builds an input in which the server's facts already show it as adopted, with the given open order. */
 const input = (order: Partial<InFlightOrder> | null): PlannerInput => {

@@ -12,7 +12,8 @@ import { adoptedFilesOf } from '../desired-state/adopted-files.ts'
 import { membersOf } from '../cluster-state/members.ts'
 import { checkAdoption } from './check-adoption.ts'
 
-const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
 /**
  * Builds an input that adopts two hosts with the given k3s installations. Null means that k3s isn't running
  * there.
@@ -155,7 +156,8 @@ describe('checkAdoption', () => {
 })
 
 it("a drop-in under another data-dir is taken over as the spec's file, so k3s needs no restart", () => {
-  const [dropIn, content] = ['agent/etc/kubelet.conf.d/50-a.conf', 'a: 1\n']
+  const dropIn = 'agent/etc/kubelet.conf.d/50-a.conf'
+  const content = 'a: 1\n'
   const path = `/var/lib/rancher/k3s/${dropIn}`
   const files = [{ path: `/srv/k3s/${dropIn}`, option: 'drop-in', content }]
   const base = input({ ...server, flags: { 'data-dir': ['/srv/k3s'] }, files }, agent)

@@ -64,7 +64,8 @@ export const hasSettingsToMerge = (input: PlannerInput): boolean =>
 /** The input as it is after the merge, so that checks compare the spec with the settings that k3s runs with. */
 export const withKeptSettingsMerged = (input: PlannerInput): PlannerInput => {
   const merged = remainingMembersOf(input).flatMap((member) => {
-    const [merge, host] = [mergeOf(input, member), input.view.hosts[member.id]]
+    const merge = mergeOf(input, member)
+    const host = input.view.hosts[member.id]
     if (merge === null || !host?.own.config) return []
     const rest = <T>(all: Readonly<Record<string, T>> = {}): Record<string, T> =>
       Object.fromEntries(Object.entries(all).filter(([key]) => !merge.keys.includes(key)))

@@ -75,6 +75,7 @@ const msOf = ({ flags }: ExistingK3s, name: string): number | null => {
 
 /** Returns the etcd timing that the running k3s was configured with, if any. */
 export const adoptedEtcdTimingOf = (existing: ExistingK3s): Partial<EtcdTiming> => {
-  const [heartbeatMs, electionMs] = [msOf(existing, 'heartbeat-interval'), msOf(existing, 'election-timeout')]
+  const heartbeatMs = msOf(existing, 'heartbeat-interval')
+  const electionMs = msOf(existing, 'election-timeout')
   return { ...(heartbeatMs === null ? {} : { heartbeatMs }), ...(electionMs === null ? {} : { electionMs }) }
 }

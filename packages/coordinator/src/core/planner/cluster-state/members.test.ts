@@ -7,7 +7,9 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { isSkippableOfflineAgent, membersOf } from './members.ts'
 
-const [ONE, W1, W2] = [hostIdOf('one'), hostIdOf('w1'), hostIdOf('w2')]
+const ONE = hostIdOf('one')
+const W1 = hostIdOf('w1')
+const W2 = hostIdOf('w2')
 const hosts = ['one', 'w1', 'w2'].map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
 const spec = buildSpec({ agents: { names: ['w1', 'w2'] } })
 const converged = convergedPlannerInput(buildPlannerInput({ hosts, spec }).input)

@@ -15,7 +15,8 @@ const hosts = [
   buildHost({ name: 'one' }),
   buildHost({ name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }),
 ]
-const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
 const chart = (name: string, bootstrap = true) => ({
   name,
   repository: 'https://charts.example.org',

@@ -67,7 +67,8 @@ const checkCniRemoval = (approved: ClusterSpec, { addons = [] }: ClusterSpec): r
 export const checkCniChange = (input: ResolveInput): readonly Finding[] => {
   const { spec, approved, previous } = input
   if (!approved || !previous || !hasClusterEverStarted(input, previous)) return []
-  const [was, wanted] = [titleOf(approved), titleOf(spec)]
+  const was = titleOf(approved)
+  const wanted = titleOf(spec)
   const isNaming = [was, wanted].includes(UNNAMED) && ![was, wanted].includes('flannel')
   if (was !== wanted && !isNaming)
     return [finding('asks', createMessage('finding.cni-change', { was, wanted }))]
@@ -75,7 +76,8 @@ export const checkCniChange = (input: ResolveInput): readonly Finding[] => {
 }
 
 const areBootstrapAddonsReady = (input: PlannerInput): boolean => {
-  const [addons, servers] = [bootstrapAddonsOf(input.spec), membersOf(input, 'server')]
+  const addons = bootstrapAddonsOf(input.spec)
+  const servers = membersOf(input, 'server')
   return desiredManifests(input)
     .filter(({ addon }) => addons.some(({ name }) => name === addon))
     .every(({ name }) => servers.some(({ own }) => own.manifests[name]?.ready === true))

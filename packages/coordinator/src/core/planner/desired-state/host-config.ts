@@ -27,7 +27,8 @@ const nodeKeys = (input: PlannerInput, id: HostId): K3sConfig => {
 
 /** Returns the URL that a host joins through, or null for the first server while no other server votes. */
 export const joinUrl = (input: PlannerInput, id: HostId): string | null => {
-  const [joinServer, vip] = [joinServerOf(input, id), joinVipOf(input, id)]
+  const joinServer = joinServerOf(input, id)
+  const vip = joinVipOf(input, id)
   if (joinServer === null) return null
   return specJoinUrlOf(input, id) ?? (vip === null ? serverUrlFor(input, id, joinServer) : apiUrl(vip))
 }

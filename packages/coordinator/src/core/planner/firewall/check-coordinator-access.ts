@@ -60,7 +60,8 @@ const checkHost = (input: ResolveInput, coordinatorHost: CoordinatorHost): reado
   const of = (online: boolean): readonly HostConnection[] =>
     callers.filter((caller) => caller.online === online)
   const host = hostNameOf(input, id)
-  const [connected, offline] = [of(true), of(false)]
+  const connected = of(true)
+  const offline = of(false)
   return [
     ...(connected.length === 0
       ? []

@@ -19,7 +19,8 @@ import { buildPlan } from '../../reconciler/build-plan.ts'
 import { filteredInterfaces } from './resolve-firewall.ts'
 import { desiredFirewall } from './ruleset.ts'
 
-const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
 const address = (iface: string, ip: string) => ({ iface, ip, prefix: 24, dynamic: false })
 const hosts = ['one', 'two'].map((name, at) => {
   const host = buildHost({

@@ -8,7 +8,9 @@ import { filteredInterfaces } from './resolve-firewall.ts'
 import { resolveConfig, type ResolveResult } from '../resolve/resolve-config.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
-const [ONE, TWO, DESK] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('desk')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
+const DESK = hostIdOf('desk')
 const address = (iface: string, ip: string): HostMeasurements['addresses'][number] => ({
   iface,
   ip,

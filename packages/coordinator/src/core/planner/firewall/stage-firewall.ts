@@ -86,7 +86,8 @@ const rolloutStatusOf = (input: PlannerInput, role: Member['role']) => {
  * confirmed the rules.
  */
 const nextHosts = (input: PlannerInput): readonly Member[] => {
-  const [agents, servers] = [rolloutStatusOf(input, 'agent'), rolloutStatusOf(input, 'server')]
+  const agents = rolloutStatusOf(input, 'agent')
+  const servers = rolloutStatusOf(input, 'server')
   const nextAgents = agents.isProved ? agents.pending : agents.pending.slice(0, agents.isTrying ? 0 : 1)
   const isFirst = !agents.isProved && !servers.isProved && (agents.isTrying || agents.pending.length > 0)
   const [server] = servers.outdated.length > 0 ? servers.outdated : servers.pending

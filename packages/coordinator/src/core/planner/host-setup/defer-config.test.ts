@@ -8,7 +8,8 @@ import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { expect, it } from 'vitest'
 import { planRound } from '../plan-round.ts'
 
-const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
 const hosts = ['one', 'two'].map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
 const roles = { servers: { names: ['one'] }, agents: { names: ['two'] } }
 const specWith = (more: object): PlannerInput['spec'] => buildSpec({ ...roles, ...more })

@@ -95,7 +95,8 @@ const isRegistering = (input: PlannerInput, member: Member): boolean =>
 export const labelNodes: Rule = {
   independent: true,
   decide: (input) => {
-    const [by, firstServer] = [labellingServerOf(input), firstServerOf(input)]
+    const by = labellingServerOf(input)
+    const firstServer = firstServerOf(input)
     if (by === undefined || firstServer === undefined) return { kind: 'done' }
     const actions = remainingMembersOf(input).flatMap((member) => labelAction(input, by, member) ?? [])
     if (actions.length > 0 && !isApiUp(input))

@@ -10,7 +10,8 @@ import { buildPlan } from '../../reconciler/build-plan.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 import { planRound } from '../plan-round.ts'
 
-const [OLD, NEW] = ['v1.36.1+k3s1', 'v1.36.2+k3s1']
+const OLD = 'v1.36.1+k3s1'
+const NEW = 'v1.36.2+k3s1'
 const SERVERS = ['one', 'two', 'three']
 const AGENTS = Array.from({ length: 12 }, (_, at) => `w${String(at + 10)}`)
 /** 26 December 2026 is a Saturday. */

@@ -22,7 +22,8 @@ const currentServersOf = (input: PlannerInput): readonly Member[] =>
 
 /** True if the agent is about to run a newer k3s version than the server. */
 const isOlder = (server: Member, agent: Member): boolean => {
-  const [runs, next] = [server.own.k3s?.runs, agent.own.binary?.version]
+  const runs = server.own.k3s?.runs
+  const next = agent.own.binary?.version
   return runs !== undefined && next !== undefined && compareK3sVersions(next, runs) > 0
 }
 

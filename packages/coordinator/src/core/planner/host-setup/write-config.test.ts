@@ -11,7 +11,10 @@ import { buildPlan } from '../../reconciler/build-plan.ts'
 import { planRound } from '../plan-round.ts'
 
 const SERVERS = ['one', 'two', 'three']
-const [ONE, TWO, THREE, FOUR] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three'), hostIdOf('four')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
+const THREE = hostIdOf('three')
+const FOUR = hostIdOf('four')
 const hosts = [...SERVERS, 'four'].map((name, index) =>
   buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
 )

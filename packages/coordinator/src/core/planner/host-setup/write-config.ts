@@ -88,7 +88,8 @@ const whyLabels = ({ name: host, capability }: Member): Message =>
 
 const whyConfig = (input: PlannerInput, member: Member, config: K3sConfig): Message => {
   const { id, name: host, own } = member
-  const [has, wanted] = [own.config?.text ?? '', renderK3sConfig(config)]
+  const has = own.config?.text ?? ''
+  const wanted = renderK3sConfig(config)
   const { cluster } = input.spec
   const { incarnation, seed } = input.resolved
   if (restartRelevantConfig(has) !== restartRelevantConfig(wanted))

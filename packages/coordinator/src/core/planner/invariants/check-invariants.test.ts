@@ -16,7 +16,9 @@ import { describe, expect, it } from 'vitest'
 import { makeAction } from '../actions/action.ts'
 import { checkInvariants } from './check-invariants.ts'
 
-const [ONE, TWO, SIX] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('six')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
+const SIX = hostIdOf('six')
 const hosts = [
   buildHost({ name: 'one' }),
   buildHost({ name: 'six', ip: '10.0.0.16' }),

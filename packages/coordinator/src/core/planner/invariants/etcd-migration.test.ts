@@ -9,7 +9,8 @@ import { makeAction } from '../actions/action.ts'
 import { configAfterEtcdMigration } from '../desired-state/host-config.ts'
 import { checkInvariants } from './check-invariants.ts'
 
-const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
 const hosts = ['one', 'two', 'three'].map((name, index) =>
   buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
 )

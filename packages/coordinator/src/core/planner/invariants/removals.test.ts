@@ -9,7 +9,9 @@ import { makeAction } from '../actions/action.ts'
 import { checkInvariants } from './check-invariants.ts'
 
 const NAMES = ['one', 'two', 'three']
-const [ONE, TWO, THREE] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
+const THREE = hostIdOf('three')
 const converged = convergedPlannerInput(
   buildPlannerInput({
     hosts: NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` })),

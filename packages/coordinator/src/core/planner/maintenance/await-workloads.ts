@@ -79,7 +79,8 @@ export const baselineFor = (
 ): Omit<InterruptedHost, 'boot'> | null => {
   const found = readingOf(input, id, 'before')?.found
   if (found === undefined) return null
-  const [returns, limits] = [returnsToService(input, action, id), workloadLimitsOf(input.spec)]
+  const returns = returnsToService(input, action, id)
+  const limits = workloadLimitsOf(input.spec)
   const workloads = found.workloads
     .filter(({ isDaemonSet }) => limits.workloads > 0 && (returns || !isDaemonSet))
     .map((one) => (one.isDaemonSet ? one : { ...one, ready: readyBefore(input, one) }))

@@ -74,7 +74,8 @@ const checkHost = (input: PlannerInput, member: Member): readonly Finding[] => [
  * voters afterwards. With one or two servers, any reboot interrupts the API, which is only a warning.
  */
 const checkServers = (input: PlannerInput, targets: readonly Member[]): readonly Finding[] => {
-  const [{ cluster }, servers] = [input.spec, quorumMembersOf(input)]
+  const { cluster } = input.spec
+  const servers = quorumMembersOf(input)
   const voters = targets.filter(({ membership }) => membership === 'voter')
   const [first] = voters
   if (first === undefined) return []
@@ -83,7 +84,8 @@ const checkServers = (input: PlannerInput, targets: readonly Member[]): readonly
     return [finding('asks', createMessage(code, { cluster, hosts: first.name }))]
   }
   const down = servers.filter((server) => server.membership !== 'voter' && !targets.includes(server))
-  const [left, quorum] = [servers.length - down.length - 1, quorumOf(servers.length)]
+  const left = servers.length - down.length - 1
+  const quorum = quorumOf(servers.length)
   const others = formatHostNames(down)
   const args = { cluster, host: first.name, left, voters: servers.length, quorum, others }
   return left >= quorum ? [] : [finding('fatal', createMessage('finding.reboot.quorum', args), [first.id])]

@@ -52,7 +52,8 @@ const argsOf = (input: PlannerInput, id: HostId) => ({
 
 /** It can't time out before a server was asked, for example after the coordinator has been down for long. */
 const waitForReading = (input: PlannerInput, target: WaitTarget, error: string | undefined): Wait => {
-  const [args, ends] = [argsOf(input, target.id), createMessage('wait.workloads.reading.ends')]
+  const args = argsOf(input, target.id)
+  const ends = createMessage('wait.workloads.reading.ends')
   if (error !== undefined)
     return buildWait(target, createMessage('wait.workloads.unreadable', { ...args, what: error }), ends)
   const wait = buildWait(target, createMessage('wait.workloads.reading'), ends)
@@ -73,7 +74,8 @@ export const waitForBaseline = (input: PlannerInput, id: HostId): Wait =>
 /** Waits for the workloads and the volumes of a host that is through its maintenance. */
 export const waitsForRecovery = (input: PlannerInput, id: HostId): readonly Wait[] => {
   const { late, error } = readingOf(input, id, 'back') ?? {}
-  const [before, limits] = [input.workloads?.interrupted[id]?.before, workloadLimitsOf(input.spec)]
+  const before = input.workloads?.interrupted[id]?.before
+  const limits = workloadLimitsOf(input.spec)
   const kinds = (['workloads', 'volumes'] as const).filter(
     (kind) => ((late ?? before)?.[kind].length ?? 0) > 0,
   )

@@ -16,7 +16,8 @@ const isNodeGone = (input: PlannerInput, { external: { node } }: Member): boolea
  * coordinator's database was restored from a backup.
  */
 const hasLeftOldRole = (input: PlannerInput, member: Member): boolean => {
-  const [next, installed] = [nextRoleOf(input.resolved, member.id), member.own.k3s?.role]
+  const next = nextRoleOf(input.resolved, member.id)
+  const installed = member.own.k3s?.role
   if (next === undefined || !isLeaving(input, member.id) || isBeingChanged(input, member.id)) return false
   if (installed === next && next !== member.role) return true
   return !hasClusterFiles(member, input.spec.cluster) && isNodeGone(input, member) && !isListedInEtcd(member)

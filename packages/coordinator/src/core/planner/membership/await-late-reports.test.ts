@@ -42,7 +42,8 @@ describe("while a server's report is a few seconds late", () => {
   })
 
   it('the only etcd server is not restarted for an upgrade without its snapshot', () => {
-    const [input, one] = [clusterOf(['one']), hostIdOf('one')]
+    const input = clusterOf(['one'])
+    const one = hostIdOf('one')
     const k3s = {
       ...convergedHostFacts(input, one).k3s,
       current: false,

@@ -21,7 +21,8 @@ import { membersOf } from '../cluster-state/members.ts'
 const lostQuorumWait = (input: PlannerInput): Wait | null => {
   const holders = quorumMembersOf(input)
   const unreachable = holders.filter((server) => !isReachable(input, server))
-  const [voters, quorum] = [holders.length, quorumOf(holders.length)]
+  const voters = holders.length
+  const quorum = quorumOf(holders.length)
   const voting = holders.filter(({ membership }) => membership === 'voter').length
   if (unreachable.length === 0 || voting >= quorum) return null
   const { cluster } = input.spec

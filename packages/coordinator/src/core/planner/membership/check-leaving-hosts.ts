@@ -47,10 +47,8 @@ const checkQuorumWithoutLost = (input: ResolveInput, resolved: ResolvedConfig): 
   if (previous?.etcd === undefined || lost.length === 0) return []
   const observation = { ...input, resolved: previous }
   const voters = quorumMembersOf(observation)
-  const [voting, quorum] = [
-    voters.filter(({ membership }) => membership === 'voter').length,
-    quorumOf(voters.length),
-  ]
+  const voting = voters.filter(({ membership }) => membership === 'voter').length
+  const quorum = quorumOf(voters.length)
   const args = { cluster: spec.cluster, voting, voters: voters.length, quorum }
   return voting >= quorum ? [] : [finding('fatal', createMessage('finding.lost-quorum', args), lost)]
 }

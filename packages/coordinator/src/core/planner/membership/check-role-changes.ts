@@ -63,7 +63,8 @@ export const describeRoleChanges = (
       .filter((id) => target[id] === role && before.roles[id] !== role)
       .map(nameOf)
       .toSorted()
-  const [promoted, demoted] = [becoming('server'), becoming('agent')]
+  const promoted = becoming('server')
+  const demoted = becoming('agent')
   const servers = promoted.length === 1 ? 'a server' : 'servers'
   const agents = demoted.length === 1 ? 'an agent' : 'agents'
   return [

@@ -68,7 +68,8 @@ export const checkVolumeLoss = (input: ResolveInput, resolved: ResolvedConfig): 
     return volumes === undefined || volumes.count === 0 ? [] : [volumeFinding(input, [id, code], volumes)]
   }),
   ...returnedHostsToClean(input, resolved.leaving ?? []).flatMap((id) => {
-    const [host, lost] = [input.view.hosts[id], input.previous?.lost?.[id]]
+    const host = input.view.hosts[id]
+    const lost = input.previous?.lost?.[id]
     const volumes =
       host === undefined || lost === undefined ? undefined : volumesReportedSinceLoss(host, lost)
     return volumes?.count === 0 ? [] : [volumeFinding(input, [id, 'finding.volumes-go'], volumes)]

@@ -23,7 +23,9 @@ import { planRound } from '../plan-round.ts'
 import { faultToleranceOf } from '../cluster-state/servers.ts'
 
 const NAMES = ['one', 'two', 'three']
-const [ONE, TWO, THREE] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
+const THREE = hostIdOf('three')
 const hosts = NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
 const resolved = convergedPlannerInput(
   buildPlannerInput({ hosts, spec: buildSpec({ servers: { names: NAMES } }) }).input,

@@ -11,7 +11,8 @@ import { planRound } from '../plan-round.ts'
 import { faultToleranceOf } from '../cluster-state/servers.ts'
 import { hostNameOf } from '../cluster-state/names.ts'
 
-const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
 const one = buildHost({ name: 'one' })
 const others = ['two', 'three'].map((name, index) => buildHost({ name, ip: `10.0.0.${String(12 + index)}` }))
 /** The first server running on SQLite, before the spec added servers. */

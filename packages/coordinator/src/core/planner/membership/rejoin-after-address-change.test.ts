@@ -9,7 +9,8 @@ import { previousEtcdAddressOf } from '../cluster-state/host-state.ts'
 import { rejoinAfterAddressChange } from './rejoin-after-address-change.ts'
 
 const SERVERS = ['one', 'two', 'three']
-const [TWO, THREE] = [hostIdOf('two'), hostIdOf('three')]
+const TWO = hostIdOf('two')
+const THREE = hostIdOf('three')
 const hosts = SERVERS.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
 const converged = convergedPlannerInput(
   buildPlannerInput({ hosts, spec: buildSpec({ servers: { names: SERVERS } }) }).input,

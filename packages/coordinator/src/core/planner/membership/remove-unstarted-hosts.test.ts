@@ -8,7 +8,8 @@ import { expect, it } from 'vitest'
 import { removeUnstartedHosts } from './remove-unstarted-hosts.ts'
 
 const names = ['one', 'two', 'three']
-const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')] as [HostId, HostId]
+const ONE: HostId = hostIdOf('one')
+const TWO: HostId = hostIdOf('two')
 const ran = convergedPlannerInput(
   buildPlannerInput({
     hosts: names.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` })),

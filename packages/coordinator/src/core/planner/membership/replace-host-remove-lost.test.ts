@@ -142,7 +142,7 @@ describe('a lost host that comes back after it was removed', () => {
     { [WORKER]: { node: 'absent' } },
   )
   const isOnline = (value: boolean): PlannerInput => {
-    const [worker] = [out.view.hosts[WORKER]]
+    const worker = out.view.hosts[WORKER]
     if (worker === undefined) throw new Error('no worker')
     const online = { value, seenAt: out.now }
     return { ...out, view: { ...out.view, hosts: { ...out.view.hosts, [WORKER]: { ...worker, online } } } }

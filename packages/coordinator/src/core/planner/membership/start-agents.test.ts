@@ -94,7 +94,8 @@ it("a stopped agent needn't wait for another agent's restart, but does wait for 
 })
 
 it("an agent with new settings doesn't restart while its server's config is still being written", () => {
-  const [one, w1] = [hostIdOf('one'), hostIdOf('w1')]
+  const one = hostIdOf('one')
+  const w1 = hostIdOf('w1')
   const { k3s } = converged.view.hosts[w1]?.own ?? {}
   const written = withFacts(converged, k3s ? { [w1]: { k3s: { ...k3s, current: false } } } : {})
   const order = {

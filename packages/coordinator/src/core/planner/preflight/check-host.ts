@@ -90,7 +90,8 @@ export const checkAgentCanServe = (input: PlannerInput, member: Member | undefin
 
 /** Refuses to upgrade a host with cgroup v1 to a release that won't start there, which only a restore undoes. */
 export const checkCgroupsForUpgrade = ({ spec }: PlannerInput, member: Member): readonly Finding[] => {
-  const [have, measured] = [runningVersionOf(member), member.measured?.value]
+  const have = runningVersionOf(member)
+  const measured = member.measured?.value
   if (have === undefined || refusesCgroupV1(have) || measured === undefined) return []
   const faults = checkCgroupVersion({ host: member, measured, role: member.role, spec, servers: [] }) ?? []
   return faults.map(([, args]) =>

@@ -52,7 +52,8 @@ const checkFlannelBackend = (
   was: ReadonlyMap<string, string>,
   wanted: ReadonlyMap<string, string>,
 ): readonly Finding[] => {
-  const [before, after] = [backendOf(was), backendOf(wanted)]
+  const before = backendOf(was)
+  const after = backendOf(wanted)
   return before === after || [before, after].includes('none')
     ? []
     : [finding('note', createMessage('finding.flannel-backend', { was: before, wanted: after }))]

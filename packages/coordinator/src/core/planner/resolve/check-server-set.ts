@@ -46,7 +46,8 @@ const checkDatastoreChange = (input: ResolveInput): readonly Finding[] => {
   const { previous, spec } = input
   if (previous === null || !hasClusterEverStarted(input, previous)) return []
   const data = reportedDatastoreOf(input.view, previous.seed)
-  const [was, wanted] = [data ?? (previous.etcd === undefined ? 'sqlite' : 'etcd'), datastoreOf(spec)]
+  const was = data ?? (previous.etcd === undefined ? 'sqlite' : 'etcd')
+  const wanted = datastoreOf(spec)
   if (was === wanted) return []
   if (wanted === 'sqlite')
     return [finding('fatal', createMessage('finding.to-sqlite', { cluster: spec.cluster }))]

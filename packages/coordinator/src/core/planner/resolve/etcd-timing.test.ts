@@ -46,7 +46,8 @@ describe('resolveEtcdTiming', () => {
   )
 
   it("etcd timing falls back to k3s's default when a latency is unmeasured, and says which", () => {
-    const [links, disks] = [three({}), three({ ...rtt(1), fsyncP99Us: null })]
+    const links = three({})
+    const disks = three({ ...rtt(1), fsyncP99Us: null })
     expect([timingOf(links), timingOf(disks)]).toEqual([
       [500, 5_000],
       [500, 5_000],

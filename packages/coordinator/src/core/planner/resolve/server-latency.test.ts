@@ -6,7 +6,8 @@ import { describe, expect, test } from 'vitest'
 import { rttUsOf } from './server-latency.ts'
 
 describe('rttUsOf', () => {
-  const [one, two] = [hostIdOf('one'), hostIdOf('two')]
+  const one = hostIdOf('one')
+  const two = hostIdOf('two')
   const between = (...hosts: readonly HostView[]): number | null =>
     rttUsOf(buildPlannerInput({ hosts }).input.view, [one, two])
 

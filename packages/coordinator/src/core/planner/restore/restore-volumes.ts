@@ -59,7 +59,8 @@ export const restoreVolumes = (input: PlannerInput, request: VolumeRequest): Rul
         input.view.facts.answered?.value[restoreProgressKeyOf(kind, volume)] !== true &&
         (kind !== 'volume.load' || load !== null),
     )
-  const [kind, firstServer] = [STAGES.find((one) => pendingAt(one).length > 0), firstServerOf(input)]
+  const kind = STAGES.find((one) => pendingAt(one).length > 0)
+  const firstServer = firstServerOf(input)
   if (kind === undefined || firstServer === undefined) return { kind: 'done' }
   const server = preferredServerOf(input, firstServer)
   if (kind !== 'volume.restore' && !isApiUp(input) && input.isPredicted !== true)

@@ -19,7 +19,9 @@ import { checkInvariants } from '../invariants/check-invariants.ts'
 import { planRound } from '../plan-round.ts'
 
 const NAMES = ['one', 'two', 'three']
-const [ONE, TWO, THREE] = [hostIdOf('one'), hostIdOf('two'), hostIdOf('three')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
+const THREE = hostIdOf('three')
 const hosts = NAMES.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
 const before = convergedPlannerInput(
   buildPlannerInput({ hosts, spec: buildSpec({ servers: { names: NAMES } }) }).input,

@@ -20,7 +20,8 @@ const hosts = [
 ]
 const { input } = buildPlannerInput({ hosts, spec: buildSpec({ datastore: 'etcd', servers: { names } }) })
 const converged = convergedPlannerInput(input)
-const [TWO, FOUR] = [hostIdOf('two'), hostIdOf('four')]
+const TWO = hostIdOf('two')
+const FOUR = hostIdOf('four')
 
 const k3sWith = (id: HostId, more: object): Partial<HostFacts> => {
   const { k3s } = convergedHostFacts(converged, id)

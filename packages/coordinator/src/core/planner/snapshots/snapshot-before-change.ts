@@ -55,7 +55,8 @@ const snapshotForRotation = (input: PlannerInput, server: Member): SnapshotOptio
  */
 const snapshotForUpgrade = (input: PlannerInput, server: Member): SnapshotOptions | null => {
   const { binary, k3s } = server.own
-  const [have, want] = [k3s?.runs, binary?.version]
+  const have = k3s?.runs
+  const want = binary?.version
   if (
     have === undefined ||
     want === undefined ||

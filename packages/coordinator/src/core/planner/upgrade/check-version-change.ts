@@ -82,7 +82,8 @@ const isUpgradedByHand = ({ spec }: PlannerInput, { own }: Member): boolean =>
 
 const checkPlannedChange = (input: PlannerInput, member: Member): readonly Finding[] => {
   const { id, name, role } = member
-  const [have, want] = [runningVersionOf(member), input.spec.k3s.version]
+  const have = runningVersionOf(member)
+  const want = input.spec.k3s.version
   if (have === undefined || have === want || isUpgradedByHand(input, member)) return []
   // A downgrade is allowed during a restore, because the older k3s gets a snapshot from its own time.
   if (restoreRequestOf(input) !== undefined && compareK3sVersions(want, have) < 0) return []

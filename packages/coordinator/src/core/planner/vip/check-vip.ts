@@ -162,7 +162,8 @@ export const checkAnnouncedAddresses = (
     Object.entries(roles).flatMap(([id, role]) => (matches(role) ? (view.hosts[id as HostId] ?? []) : []))
   // Only the cluster's own hosts are checked. Others may be at other sites, in networks with the same address
   // ranges.
-  const [servers, members] = [hostsOf((role) => role === 'server'), hostsOf(() => true)]
+  const servers = hostsOf((role) => role === 'server')
+  const members = hostsOf(() => true)
   return announcedAddressesOf(spec)
     .filter(({ text }) => !before.includes(text))
     .flatMap((one) =>

@@ -218,7 +218,8 @@ export const waitEtcdVote = (member: Member): Wait => ({
  * that CA. Null if they already do.
  */
 export const waitForMatchingCa = ({ view: { facts } }: PlannerInput): Wait | null => {
-  const [other, awaited] = [facts.otherCa?.value ?? null, facts.awaitedCa?.value ?? null]
+  const other = facts.otherCa?.value ?? null
+  const awaited = facts.awaitedCa?.value ?? null
   const id = other ?? awaited
   if (id === null) return null
   return {

@@ -57,9 +57,11 @@ export const adoptedNamedSecrets = async (
   if (values === null) return { rows: [], messages: [] }
   const { cluster } = order
   const stored = (await readClusterSecrets(db, cluster)).map(clusterSecretId)
-  const [rows, messages]: [SecretRow[], Message[]] = [[], []]
+  const rows: SecretRow[] = []
+  const messages: Message[] = []
   for (const [name, revision] of Object.entries(reportsOf(order))) {
-    const [id, value] = [clusterSecretId({ cluster, name, revision }), values[name]]
+    const id = clusterSecretId({ cluster, name, revision })
+    const value = values[name]
     if (value === undefined) continue
     if (!stored.includes(id))
       rows.push(await encryptSecret({ id, value: utf8(value), kek: keys.kek, now: now() }))

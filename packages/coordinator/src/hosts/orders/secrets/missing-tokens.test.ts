@@ -42,7 +42,8 @@ const written = async (): Promise<{ server: string; agent: string }> => {
 
 /** Has the server answer the `tokens.read` order. With null, it refuses because its policy denies the step. */
 const answerRead = async (tokens: object | null): Promise<void> => {
-  const [{ coordinator }, [server]] = [fixture, fixture.site.hosts]
+  const { coordinator } = fixture
+  const [server] = fixture.site.hosts
   await coordinator.plan()
   const [order, ...others] = unstartedOrdersOf(coordinator, server).filter(
     ({ kind }) => kind !== 'snapshot.copy',
@@ -146,7 +147,8 @@ describe('with a database backup from before the cluster was created', () => {
     expect(refused.text).toContain('finding.tokens-old-agent')
     expect((await fixture.approve(refused)).json).toMatchObject({ code: 'forecast.fatal' })
     await greetAs({})
-    const [plan, before] = [await fixture.forecast(CHANGED), configs()]
+    const plan = await fixture.forecast(CHANGED)
+    const before = configs()
     expect(plan.text).toContain('finding.tokens-kept')
     await fixture.approve(plan)
     await answerRead(null)

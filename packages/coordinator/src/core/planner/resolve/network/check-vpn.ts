@@ -59,10 +59,8 @@ export const checkVpnConflicts = (input: ResolveInput, resolved: ResolvedConfig)
   (Object.entries(resolved.node) as [HostId, NodeAddress][]).flatMap(([id, nodeAddress]) => {
     const { name: host = id, measured } = input.view.hosts[id] ?? {}
     return (measured?.value.vpns ?? []).flatMap((vpn) => {
-      const [fatal, asks] = [
-        conflictMessage(input, { ...nodeAddress, host }, vpn),
-        closedPortMessage(input, resolved, { id, host, vpn }),
-      ]
+      const fatal = conflictMessage(input, { ...nodeAddress, host }, vpn)
+      const asks = closedPortMessage(input, resolved, { id, host, vpn })
       return [
         ...(fatal === null ? [] : [finding('fatal', fatal, [id])]),
         ...(asks === null ? [] : [finding('asks', asks, [id])]),

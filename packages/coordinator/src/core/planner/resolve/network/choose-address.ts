@@ -32,7 +32,8 @@ const isOwn = ({ iface }: Address): boolean =>
 /** Sorts static addresses before dynamic ones, then lower ones first, so that the choice is stable. */
 const byStability = (a: Address, b: Address): number => {
   if (a.dynamic !== b.dynamic) return a.dynamic ? 1 : -1
-  const [left, right] = [parseAddress(a.ip)?.value ?? 0n, parseAddress(b.ip)?.value ?? 0n]
+  const left = parseAddress(a.ip)?.value ?? 0n
+  const right = parseAddress(b.ip)?.value ?? 0n
   return left < right ? -1 : 1
 }
 
@@ -92,7 +93,8 @@ export const chooseNodeAddress = (host: HostView, wanted: AddressCriteria): Chos
   const measured = host.measured?.value
   const found = measured && rankAddresses(measured, wanted).find(({ rejection }) => rejection === null)
   if (measured === undefined || found === undefined) return null
-  const [{ ip, iface }, { network }] = [found, wanted]
+  const { ip, iface } = found
+  const { network } = wanted
   const args = { host: host.name, ip, iface }
   if (typeof found.source === 'string')
     return { ip, iface, why: createMessage('address.source', { ...args, evidence: found.source }) }

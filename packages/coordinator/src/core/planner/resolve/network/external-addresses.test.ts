@@ -13,7 +13,8 @@ const address = (iface: string, ip: string): HostMeasurements['addresses'][numbe
   prefix: 24,
   dynamic: false,
 })
-const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
+const ONE = hostIdOf('one')
+const TWO = hostIdOf('two')
 const one: TestHostSpec = {
   name: 'one',
   measured: { addresses: [address('eth0', '10.0.0.11'), address('eth1', '198.51.100.11')] },

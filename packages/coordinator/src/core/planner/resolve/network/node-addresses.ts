@@ -49,7 +49,8 @@ const addressNear = (own: HostMeasurements, peer: ResolvedNode): Address | undef
 
 /** Chooses an address in a peer's network, if the peer doesn't use the interface of its default route. */
 const followPeer = (spec: ClusterSpec, host: HostView, peer: Peer): NodeChoice | null => {
-  const [own, theirs] = [host.measured?.value, peer.host.measured?.value]
+  const own = host.measured?.value
+  const theirs = peer.host.measured?.value
   if (own === undefined || theirs === undefined || theirs.defaultInterface === peer.node.iface) return null
   const found = addressNear(own, peer.node)
   if (found === undefined || found.iface === own.defaultInterface) return null
@@ -75,7 +76,8 @@ export type NodeHosts = {
 
 /** An adopted Node keeps its addresses, in the spec's order if it names them, because etcd uses the first. */
 const adoptedAddress = (input: ResolveInput, { adopts }: NodeHosts, id: HostId): NodeChoice | null => {
-  const [host, existing] = [input.view.hosts[id], k3sToAdoptOn(input, adopts, id)]
+  const host = input.view.hosts[id]
+  const existing = k3sToAdoptOn(input, adopts, id)
   if (host === undefined || existing === undefined) return null
   const pinned = pinnedAddressesOf(input.spec, host.name)
   const [ip = existing.ip] = pinned.some((one) => isSameAddress(one, existing.ip)) ? pinned : []
@@ -90,7 +92,8 @@ const adoptedAddress = (input: ResolveInput, { adopts }: NodeHosts, id: HostId):
 /** The spec no longer describes a leaving host, so nothing about it changes unless it has moved. */
 const keptAddress = (input: ResolveInput, { leaving }: NodeHosts, id: HostId): AddressResult | null => {
   const { previous, view } = input
-  const [node, host] = [previous?.node[id], view.hosts[id]]
+  const node = previous?.node[id]
+  const host = view.hosts[id]
   if (previous === null || node === undefined || !keepsRoleAndAddress(view, previous, id)) return null
   if (host === undefined) return { node }
   const kept = keptNode(input, host, node)
@@ -119,7 +122,8 @@ const withFlannelInterface = (
   host: HostView,
   result: AddressResult,
 ): AddressResult => {
-  const [{ node }, flannelIface] = [result, hostSettingsOf(spec, host.name).interface]
+  const { node } = result
+  const flannelIface = hostSettingsOf(spec, host.name).interface
   if (node === undefined || flannelIface === undefined || flannelIface === node.iface) return result
   const isAbsent = host.measured?.value.addresses.every(({ iface }) => iface !== flannelIface) === true
   const error = createMessage('finding.interface-absent', { host: host.name, iface: flannelIface })

@@ -47,7 +47,8 @@ export const checkNodeNames = (input: ResolveInput, resolved: ResolvedConfig): r
   }))
   const byName = Map.groupBy(nodes, ({ node }) => node)
   return nodes.flatMap(({ id, host, node }) => {
-    const [wanted, other = host] = [wantedNameOf(input, id), byName.get(node)?.[0]?.host]
+    const wanted = wantedNameOf(input, id)
+    const other = byName.get(node)?.[0]?.host ?? host
     if (other !== host)
       return [finding('fatal', createMessage('finding.same-node-name', { host, other, node }), [id])]
     const isRemoved = resolved.leaving?.includes(id) === true && resolved.roleChanges?.[id] === undefined

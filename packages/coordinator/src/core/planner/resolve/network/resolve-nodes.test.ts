@@ -47,7 +47,8 @@ const running = (view: HostView, role: 'server' | 'agent'): HostView => {
   }
 }
 
-const [ONE, TWO] = [host('one', ['eth0 10.0.0.11/24']), host('two', ['eth0 10.0.0.12/24'])]
+const ONE = host('one', ['eth0 10.0.0.11/24'])
+const TWO = host('two', ['eth0 10.0.0.12/24'])
 const RUNNING = [running(ONE, 'server'), running(TWO, 'agent')]
 
 describe('dual stack', () => {

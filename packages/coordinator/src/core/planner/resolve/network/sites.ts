@@ -23,7 +23,8 @@ export type Site = {
 export const sitesOf = ({ spec, view }: ResolveInput, { roles, node: nodes }: Cluster): readonly Site[] =>
   Object.entries(roles).flatMap(([key, role]) => {
     const id = key as HostId
-    const [host, node] = [view.hosts[id], nodes[id]]
+    const host = view.hosts[id]
+    const node = nodes[id]
     if (host === undefined || node === undefined) return []
     const externalIps = addressesIn(k3sOptionsFor(spec, role, host.name)['node-external-ip'])
     return [{ id, host, node, isServer: role === 'server', externalIps }]

@@ -213,7 +213,8 @@ const chooseServers = (input: ResolveInput, draft: Draft, usable: readonly RoleC
 
 /** Reports a spec that asks for more servers than there are eligible hosts. */
 const checkServerCount = (input: ResolveInput, draft: Draft, all: readonly RoleCandidate[]): void => {
-  const [roles, have] = [new Map([...draft.roles, ...draft.nextRoles]), countServers(draft)]
+  const roles = new Map([...draft.roles, ...draft.nextRoles])
+  const have = countServers(draft)
   if (have < input.spec.servers.count) draft.findings.push(tooFewServersFinding(input, all, { roles, have }))
 }
 
