@@ -12,8 +12,8 @@ import type { Context } from '../../packages/coordinator/src/fleet/context.ts'
 import { dataDirAt, initDataDir } from '../../packages/coordinator/src/system/data-dir.ts'
 import { createLog } from '../../packages/coordinator/src/system/log.ts'
 import { startListeningFirst } from '../../packages/coordinator/src/app/startup/start-listening-first.ts'
-import { insertApiToken } from '../../packages/coordinator/src/store/api-tokens.ts'
-import { insertJoinToken } from '../../packages/coordinator/src/store/join-tokens.ts'
+import { insertApiToken } from '../../packages/coordinator/src/store/auth/api-tokens.ts'
+import { insertJoinToken } from '../../packages/coordinator/src/store/auth/join-tokens.ts'
 import type {
   CoordinatorCommand,
   CoordinatorEndpoint,

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest'
 const root = join(import.meta.dirname, '../..')
 
 it("examples write kubeconfigs only to *.kubeconfig files, so they can't overwrite a spec", () => {
-  const files = globSync(['README.md', 'docs/**/*.md', 'packages/cli/src/commands/*.ts'], { cwd: root })
+  const files = globSync(['README.md', 'docs/**/*.md', 'packages/cli/src/commands/**/*.ts'], { cwd: root })
   const targets = files.flatMap((file) =>
     [
       ...readFileSync(join(root, file), 'utf8').matchAll(

@@ -1,6 +1,6 @@
 import { formatAuditAction } from '@drover/protocol/summary'
 import { describe, expect, it } from 'vitest'
-import { readAudit } from '../../../packages/coordinator/src/store/audit.ts'
+import { readAudit } from '../../../packages/coordinator/src/store/auth/audit.ts'
 import { REPAIR_TASK } from '../../../packages/coordinator/src/automation/policies/tasks.ts'
 import { runTask } from '../../../packages/coordinator/src/fleet/task-runner.ts'
 import { runCliAgainst } from '../../kit/cli/connected-io.ts'

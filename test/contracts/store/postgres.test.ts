@@ -8,7 +8,7 @@ import { testOpening } from './opening-cases.ts'
 
 describe.skipIf(!hasPostgres)(`on PostgreSQL${NEEDS_POSTGRES}`, () => {
   const postgres = usePostgres()
-  repeatTestFiles(['store/*'])
+  repeatTestFiles(['store/*', 'store/auth/*', 'store/backups/*'])
   describe('opening', () => {
     testOpening(postgres)
   })

@@ -11,7 +11,7 @@ import { runInitCommand } from '../../../packages/coordinator/src/app/commands/i
 import { runRotateKeyCommand } from '../../../packages/coordinator/src/app/commands/rotate-key.ts'
 import { dataDirAt } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { start, type RunningCoordinator } from '../../../packages/coordinator/src/app/start.ts'
-import { insertJoinToken } from '../../../packages/coordinator/src/store/join-tokens.ts'
+import { insertJoinToken } from '../../../packages/coordinator/src/store/auth/join-tokens.ts'
 import { createMemoryLog } from '../../kit/coordinator/memory-log.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { createTestHost, verifyKeyOf } from '../../kit/wire/identity.ts'

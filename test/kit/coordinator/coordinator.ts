@@ -15,7 +15,7 @@ import { type DataDir, dataDirAt, initDataDir } from '../../../packages/coordina
 import { createMessageHandlers } from '../../../packages/coordinator/src/api/agent-messages.ts'
 import { createConnectionHandlers } from '../../../packages/coordinator/src/hosts/sessions/session-events.ts'
 import { reconcileCluster } from '../../../packages/coordinator/src/clusters/reconciler/reconcile-cluster.ts'
-import { insertApiToken } from '../../../packages/coordinator/src/store/api-tokens.ts'
+import { insertApiToken } from '../../../packages/coordinator/src/store/auth/api-tokens.ts'
 import { readDatabaseUrl, writeDatabaseUrl } from '../../../packages/coordinator/src/store/database-url.ts'
 import type { OpenDatabaseOptions } from '../../../packages/coordinator/src/store/sqlite/open.ts'
 import { createTestDatabase, dropTestDatabase, isOnPostgres } from '../postgres/test-databases.ts'

@@ -1,5 +1,5 @@
 import { generateToken, tokenSigningKey } from '@drover/protocol/node'
-import { insertJoinToken } from '../../../packages/coordinator/src/store/join-tokens.ts'
+import { insertJoinToken } from '../../../packages/coordinator/src/store/auth/join-tokens.ts'
 import type { TestCoordinator } from './coordinator.ts'
 
 /** Restricts the role and cluster of a host that enrols with the token. */

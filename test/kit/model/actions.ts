@@ -1,6 +1,6 @@
 import { flushHostReportsTask } from '../../../packages/coordinator/src/fleet/host-reports.ts'
 import { appliesSpec } from '../../../packages/coordinator/src/core/run/purpose.ts'
-import { readRecipients } from '../../../packages/coordinator/src/store/recovery-keys.ts'
+import { readRecipients } from '../../../packages/coordinator/src/store/backups/recovery-keys.ts'
 import {
   copyDatabaseManually,
   restartCoordinatorWith,

@@ -2,7 +2,7 @@ import {
   readClusterSecrets,
   clusterSecretId,
 } from '../../../packages/coordinator/src/store/cluster-secrets.ts'
-import { readRecipients } from '../../../packages/coordinator/src/store/recovery-keys.ts'
+import { readRecipients } from '../../../packages/coordinator/src/store/backups/recovery-keys.ts'
 import { readSecret } from '../../../packages/coordinator/src/store/secrets.ts'
 import { CLUSTERS, type ClusterName, FIRST_CHANGE, type ModelSite } from './site.ts'
 import type { Order } from '@drover/protocol'

@@ -10,12 +10,12 @@ import { type CheckRunner, createCheckRunner } from './check-runner.ts'
 import {
   type CheckOutcome,
   type CheckResult,
-  type HealthProbes,
   type HostContext,
   type K3sContext,
   unknown,
   worstOf,
 } from './check.ts'
+import type { HealthProbes } from './probes.ts'
 import { createAdmissionCheck } from './checks/admission.ts'
 import { checkApi, createEndpointCheck, createWritesCheck } from './checks/api.ts'
 import { checkBoot, createInstallationCheck } from './checks/installation.ts'
@@ -35,9 +35,9 @@ import { createRepeatedErrorTracker } from '../host/read/repeated-errors.ts'
 const READ_INTERVAL_MS = 300_000
 
 /** Returns the errors that k3s keeps logging. */
-type ErrorWatch = (context: HostContext) => Promise<readonly string[]>
+type RepeatedErrorReader = (context: HostContext) => Promise<readonly string[]>
 
-const createErrorWatch = (monotonic: () => number): ErrorWatch => {
+const createRepeatedErrorReader = (monotonic: () => number): RepeatedErrorReader => {
   let cursor = ''
   let readAt = monotonic()
   const track = createRepeatedErrorTracker(WHILE_UP)
@@ -64,7 +64,7 @@ const SERVER_CHECKS: readonly HealthCheck[] = ['api', 'writes', 'admission', 'co
 
 const HOST_CHECKS: readonly (readonly [
   HealthCheck,
-  (context: HostContext, errors: ErrorWatch) => Promise<CheckResult>,
+  (context: HostContext, errors: RepeatedErrorReader) => Promise<CheckResult>,
 ])[] = [
   ['boot', checkBoot],
   [
@@ -119,7 +119,7 @@ type State = HealthMonitorOptions & {
   readonly runners: Readonly<Record<HealthCheck, CheckRunner>>
   readonly k3sChecks: ReturnType<typeof createK3sChecks>
   readonly warmUp: WarmUp
-  readonly errors: ErrorWatch
+  readonly errors: RepeatedErrorReader
   /** Null outside a cluster. */
   role: Role | null
   upSince: number | null
@@ -228,7 +228,7 @@ export const startHealthMonitor = (options: HealthMonitorOptions): HealthMonitor
     runners,
     k3sChecks: createK3sChecks(),
     warmUp: createWarmUp(),
-    errors: createErrorWatch(monotonic),
+    errors: createRepeatedErrorReader(monotonic),
     role: null,
     upSince: null,
   }

@@ -6,7 +6,7 @@ import type { LoopbackRequest, LoopbackResponse } from '../host/loopback.ts'
 import { absolutePath } from '../host/path.ts'
 import { readKubeletApiUrl } from '../host/read/kubelet.ts'
 import { type KubeNode, NodeSchema } from './kube-objects.ts'
-import type { HealthProbes } from './check.ts'
+import type { HealthProbes } from './probes.ts'
 import { ApiUnavailableError } from '../host/kube.ts'
 
 /** The folder with the files of k3s's agent part, which servers have too. */

@@ -5,7 +5,8 @@ import { promisify } from 'node:util'
 import { TIME_LIMITS_MS } from '@drover/protocol'
 import { createTcpDialer } from '@drover/protocol/node'
 import { createHttpClient } from '../host/real/loopback.ts'
-import type { DnsOutcome, HealthProbes } from '../health/check.ts'
+import type { DnsOutcome } from '../health/probes.ts'
+import type { HealthProbes } from '../health/probes.ts'
 import { openEchoClient } from '../resident/probing/udp-echo.ts'
 
 /** ENODATA says that the name exists, in the other address family. */

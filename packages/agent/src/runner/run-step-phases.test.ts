@@ -6,7 +6,7 @@ import { fakeTimerClock } from '@drover/test/kit/resident/fake-timer-clock.ts'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { DEFAULT_RELEASE_URL } from '../core/agent-settings.ts'
 import type { PolicyDenial } from '../core/policy.ts'
-import { k3sConfigStep } from '../steps/k3s-config.ts'
+import { k3sConfigStep } from '../steps/k3s/k3s-config.ts'
 import type { StepModule } from '../steps/shared/step.ts'
 import { openJournal } from './journal.ts'
 import {

@@ -9,7 +9,8 @@ import type { CliCommand } from '../command.ts'
 import { importArtifact } from '../actions/import-artifact.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
-import { LISTS, printNounList } from '../lists/index.ts'
+import { LISTS } from '../lists/index.ts'
+import { printNounList } from '../lists/print-list.ts'
 import { RESTIC_VERSION } from '@drover/protocol/volumes'
 
 type Options = { readonly version?: string } & Pick<ArtifactFile, 'arch' | 'kind'>

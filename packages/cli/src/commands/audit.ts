@@ -15,7 +15,8 @@ import { jsonLine } from '../render/text/json-yaml.ts'
 import { outputOption, parseDurationMinutes } from '../input/arguments.ts'
 import { tryParseJson } from '../input/parse-pasted-json.ts'
 import { printFormatted, printResult } from '../output.ts'
-import { LISTS, printNounList } from '../lists/index.ts'
+import { LISTS } from '../lists/index.ts'
+import { printNounList } from '../lists/print-list.ts'
 import { formatUtcSecond } from '../render/text/units.ts'
 
 type Options = { readonly since?: string; readonly head?: string }

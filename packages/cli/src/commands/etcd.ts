@@ -15,7 +15,8 @@ import {
   renderSqliteNotice,
 } from '../render/resources/etcd-space.ts'
 import { sanitizeText } from '../sanitize-text.ts'
-import { listCommand, LISTS } from '../lists/index.ts'
+import { LISTS } from '../lists/index.ts'
+import { listCommand } from '../lists/print-list.ts'
 import { isYes } from '../input/confirm.ts'
 import { explainMissingRoute } from '../queries/resources.ts'
 

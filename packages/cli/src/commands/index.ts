@@ -2,8 +2,9 @@ import type { CliCommand, CommandEntry } from '../command.ts'
 import type { LISTS } from '../lists/index.ts'
 
 const list = (name: keyof typeof LISTS) => async (): Promise<CliCommand> => {
-  const lists = await import('../lists/index.ts')
-  return lists.listCommand(lists.LISTS[name])
+  const { LISTS: lists } = await import('../lists/index.ts')
+  const { listCommand } = await import('../lists/print-list.ts')
+  return listCommand(lists[name])
 }
 
 const SPEC: CommandEntry = {
@@ -32,52 +33,52 @@ const HOST: CommandEntry = {
   subcommands: {
     list: { load: list('hosts'), summary: 'list the hosts' },
     add: {
-      load: async () => (await import('./add-host.ts')).addHost,
+      load: async () => (await import('./hosts/add-host.ts')).addHost,
       short: 'add host',
       summary: 'enrol hosts over ssh',
     },
     'join-command': {
-      load: async () => (await import('./join-command.ts')).joinCommand,
+      load: async () => (await import('./hosts/join-command.ts')).joinCommand,
       short: 'join-command',
       summary: 'print a command that enrols the machine it runs on',
     },
     label: {
-      load: async () => (await import('./label.ts')).label,
+      load: async () => (await import('./hosts/label.ts')).label,
       short: 'label host',
       summary: "change a host's labels",
     },
     drain: {
-      load: async () => (await import('./maintenance.ts')).drain,
+      load: async () => (await import('./hosts/maintenance.ts')).drain,
       short: 'drain',
       summary: 'move the pods off a host, and keep new ones away',
     },
     uncordon: {
-      load: async () => (await import('./maintenance.ts')).uncordon,
+      load: async () => (await import('./hosts/maintenance.ts')).uncordon,
       short: 'uncordon',
       summary: 'let a drained host accept pods again',
     },
     reboot: {
-      load: async () => (await import('./maintenance.ts')).reboot,
+      load: async () => (await import('./hosts/maintenance.ts')).reboot,
       short: 'reboot',
       summary: 'reboot hosts or clusters without losing a quorum',
     },
     shutdown: {
-      load: async () => (await import('./shutdown.ts')).shutdown,
+      load: async () => (await import('./hosts/shutdown.ts')).shutdown,
       short: 'shutdown',
       summary: 'power a cluster off cleanly',
     },
     'declare-off': {
-      load: async () => (await import('./declare-off.ts')).declareOff,
+      load: async () => (await import('./hosts/declare-off.ts')).declareOff,
       short: 'declare-off',
       summary: 'free the StatefulSet pods of a host that is off',
     },
     ssh: {
-      load: async () => (await import('./ssh.ts')).ssh,
+      load: async () => (await import('./hosts/ssh.ts')).ssh,
       short: 'ssh',
       summary: 'log in to a host through the coordinator',
     },
     replace: {
-      load: async () => (await import('./replace.ts')).replace,
+      load: async () => (await import('./hosts/replace.ts')).replace,
       short: 'replace host',
       summary: 'replace a permanently lost host',
     },
@@ -142,16 +143,20 @@ const ALERT: CommandEntry = {
   summary: 'manage notification channels, and mute or unmute alerts',
   subcommands: {
     notify: {
-      load: async () => (await import('./notify.ts')).notify,
+      load: async () => (await import('./health/notify.ts')).notify,
       short: 'notify',
       summary: 'manage notification channels',
     },
     mute: {
-      load: async () => (await import('./mute.ts')).mute,
+      load: async () => (await import('./health/mute.ts')).mute,
       short: 'mute',
       summary: "mute a condition's alert",
     },
-    unmute: { load: async () => (await import('./mute.ts')).unmute, short: 'unmute', summary: 'end a mute' },
+    unmute: {
+      load: async () => (await import('./health/mute.ts')).unmute,
+      short: 'unmute',
+      summary: 'end a mute',
+    },
   },
 }
 
@@ -168,7 +173,7 @@ const COORDINATOR: CommandEntry = {
       summary: 'set up the coordinator on this machine',
     },
     restore: {
-      load: async () => (await import('./restore-coordinator.ts')).restoreCoordinator,
+      load: async () => (await import('./backups/restore-coordinator.ts')).restoreCoordinator,
       summary: 'bring back a coordinator that is down or lost, over ssh',
     },
     recovery: {
@@ -218,7 +223,7 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
       summary: 'get a kubeconfig for kubectl',
     },
     status: {
-      load: async () => (await import('./status.ts')).status,
+      load: async () => (await import('./health/status.ts')).status,
       summary: 'show the health of clusters',
     },
     open: { load: async () => (await import('./open.ts')).open, summary: 'sign in to the web page' },
@@ -233,19 +238,19 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
       summary: 'show one host, cluster, template, plan or run in detail',
     },
     logs: {
-      load: async () => (await import('./logs.ts')).logs,
+      load: async () => (await import('./health/logs.ts')).logs,
       summary: 'show the logs of a host or cluster',
     },
     doctor: {
-      load: async () => (await import('./doctor.ts')).doctor,
+      load: async () => (await import('./health/doctor.ts')).doctor,
       summary: 'run all health checks, and show how to fix what is wrong',
     },
     check: {
-      load: async () => (await import('./check.ts')).check,
+      load: async () => (await import('./health/check.ts')).check,
       summary: "check a host's requirements or a cluster's network",
     },
     'what-if': {
-      load: async () => (await import('./what-if.ts')).whatIf,
+      load: async () => (await import('./health/what-if.ts')).whatIf,
       summary: 'show what would stop if a host died',
     },
   },
@@ -295,19 +300,19 @@ export const COMMANDS: Readonly<Record<string, Readonly<Record<string, CommandEn
   },
   'Protect:': {
     snapshot: {
-      load: async () => (await import('./snapshot.ts')).snapshot,
+      load: async () => (await import('./backups/snapshot.ts')).snapshot,
       summary: 'create, list, download or delete snapshots',
     },
     backup: {
-      load: async () => (await import('./backup.ts')).backup,
+      load: async () => (await import('./backups/backup.ts')).backup,
       summary: 'manage backup targets, recovery keys and restore drills',
     },
     restore: {
-      load: async () => (await import('./restore.ts')).restore,
+      load: async () => (await import('./backups/restore.ts')).restore,
       summary: 'restore a cluster from a snapshot',
     },
     volume: {
-      load: async () => (await import('./volume.ts')).volume,
+      load: async () => (await import('./backups/volume.ts')).volume,
       summary: 'back up and restore the data in volumes',
     },
     alert: ALERT,

@@ -13,7 +13,7 @@ import { YES_OPTION } from '../actions/execute-plan.ts'
 import { upgradeCoordinator, type UpgradeCoordinatorOptions } from '../coordinator/upgrade.ts'
 import { addSshOptions, commandLineOf } from '../up/options.ts'
 import { withSession } from '../up/session.ts'
-import { upgradeOs } from './upgrade-os.ts'
+import { upgradeOs } from './hosts/upgrade-os.ts'
 
 const DAY_MINUTES = 1440
 

@@ -1,6 +1,4 @@
-import type { ClusterName, ClusterResponse, HostResponse, Topology } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
-import type { Io } from '../io.ts'
 import { readAuditedRequests, readEvents } from '../queries/audit.ts'
 import { backupRowsOf, fetchBackupStatus } from '../queries/backups.ts'
 import { listConditions } from '../queries/conditions.ts'
@@ -21,7 +19,6 @@ import {
   snapshotListing,
   taskListing,
   tokenListing,
-  type TokenWithOwner,
 } from '../render/resources/listings.ts'
 import { renderList } from '../render/text/list-output.ts'
 import { osUpdateListing, toOsUpdateRow } from '../render/resources/os-updates.ts'
@@ -30,61 +27,22 @@ import { rolloutListing } from '../render/resources/rollouts.ts'
 import { templateListing } from '../render/resources/templates.ts'
 import { renderTopology } from '../render/resources/topology.ts'
 import { versionListing } from '../render/resources/versions.ts'
-import { nameArgument, parseDurationMinutes } from '../input/arguments.ts'
-import { printFormatted } from '../output.ts'
+import { parseDurationMinutes } from '../input/arguments.ts'
 import { fetchClusters, fetchRun } from '../queries/resources.ts'
 import { ADDON_LISTING } from '../render/resources/addons.ts'
 import { planListing } from '../render/resources/plans.ts'
-import { itemList, type ListDefinition, type ListQuery } from './list-definition.ts'
+import { itemList, type ListDefinition } from './list-definition.ts'
 import { fetchOnlyClusterName, renderSpec } from './render-spec.ts'
-import type { CliCommand } from '../command.ts'
 import { renderVolumes } from '../render/resources/volumes.ts'
-import { fetchHosts, fetchMatchingClusters, fetchNamedHosts, nameFilterOf } from '../queries/fleet-lists.ts'
-
-const inCluster = <T extends { readonly cluster: string | null }>(
-  all: readonly T[],
-  cluster: string | undefined,
-): readonly T[] => all.filter((one) => cluster === undefined || one.cluster === cluster)
-
-/** Fetches all tokens, adding the owner and cluster to API tokens. */
-const fetchTokens = async (io: Io): Promise<readonly TokenWithOwner[]> => {
-  const client = io.client()
-  const [all, access] = await Promise.all([client.call('token.list'), client.call('access.list')])
-  const apiTokens = new Map(access.map((one) => [one.id, one]))
-  return all.map((token) => {
-    const { name, cluster, createdBy } = apiTokens.get(token.id) ?? {}
-    return name === undefined || cluster === undefined
-      ? token
-      : { ...token, name, cluster, createdBy: createdBy ?? token.createdBy }
-  })
-}
-
-export const fetchTopology = (io: Io, name = ''): Promise<Topology> =>
-  io.client().call('cluster.topology', { params: { name } })
-
-const fetchListedHosts = (
-  io: Io,
-  { names = [], cluster, selector, health }: ListQuery,
-): Promise<HostResponse[]> =>
-  names.length > 0
-    ? fetchNamedHosts(io, names)
-    : fetchHosts(io, {
-        ...(cluster === undefined ? {} : { cluster: cluster as ClusterName }),
-        ...(selector && { selector: selector.text }),
-        ...(health && { health }),
-      })
-
-/** If a name is unknown, all are fetched, so that the error can suggest one. */
-const fetchListedClusters = async (io: Io, { names = [], health }: ListQuery): Promise<ClusterResponse[]> => {
-  const found = await fetchMatchingClusters(io, { ...nameFilterOf(names), ...(health && { health }) })
-  return names.every((word) => found.some(({ name }) => name === word)) ? found : fetchClusters(io, undefined)
-}
-
-const clusterQuery = ({ cluster }: ListQuery) => ({ query: cluster === undefined ? {} : { cluster } })
-
-/** A list holds only the newest runs or plans, so older ones are read by their IDs. */
-const idsIn = ({ names = [] }: ListQuery, prefix: string): readonly string[] =>
-  [...new Set(names)].filter((name) => new RegExp(`^${prefix}-[a-z2-7]{16}$`).test(name))
+import {
+  inCluster,
+  fetchTokens,
+  fetchTopology,
+  fetchListedHosts,
+  fetchListedClusters,
+  clusterQuery,
+  idsIn,
+} from './fetch-items.ts'
 
 /** The lists of `drover get`, by name. */
 export const LISTS = {
@@ -316,29 +274,3 @@ export const LISTS = {
     listing: () => versionListing,
   }),
 } as const satisfies Readonly<Record<string, ListDefinition>>
-
-/** Prints a list, for `drover get` and for commands such as `drover snapshot list`. */
-export const printList = async (io: Io, list: ListDefinition, query: ListQuery): Promise<void> =>
-  printFormatted(io, await list.render(io, query))
-
-/** Prints a list of `drover get` for `drover NOUN list`, whose only other format is JSON. */
-export const printNounList = (
-  io: Io,
-  list: ListDefinition,
-  query: Omit<ListQuery, 'output'> = {},
-): Promise<void> => printList(io, list, { ...query, output: io.json === undefined ? 'table' : 'json' })
-
-/** Defines `drover NOUN list`. */
-export const listCommand =
-  (list: ListDefinition): CliCommand =>
-  (command, io) => {
-    const isRequired = list.cluster === 'required'
-    if (list.cluster !== undefined)
-      command.argument(isRequired ? '<cluster>' : '[cluster]', 'name of the cluster', nameArgument)
-    command
-      .addHelpText(
-        'after',
-        `\nExample: drover ${command.parent?.name() ?? ''} list${isRequired ? ' home' : ''}`,
-      )
-      .action(() => printNounList(io, list, { cluster: command.args[0] }))
-  }

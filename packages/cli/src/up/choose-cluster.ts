@@ -8,7 +8,7 @@ import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 import type { K3sFile } from './k3s-files.ts'
 import type { UpOptions } from './options.ts'
-import { protectionIn } from './protection.ts'
+import { protectionIn } from './written-protection.ts'
 import type { Session } from './session.ts'
 
 /** The cluster that `drover up` creates or continues. */

@@ -2,7 +2,7 @@ import { formatNameList, shellQuote } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import { rootCommandLine } from './check-hosts.ts'
 import { HOST_LOCK, outputExcerpt, type Session, throwProblems } from './session.ts'
-import type { NetworkedHost, Protection } from './protection.ts'
+import type { NetworkedHost, Protection } from './protection-types.ts'
 
 /** A new machine often installs updates while it boots. needrestart must not restart anything. */
 const APT = 'DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get -o DPkg::Lock::Timeout=300'

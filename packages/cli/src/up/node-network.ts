@@ -3,7 +3,7 @@ import { formatNameList, isInAny, mergeCidrs, parseCidr } from '@drover/protocol
 import { CliError } from '../cli-error.ts'
 import { ipOf } from './choose-addresses.ts'
 import type { InterfaceAddress } from './host-network.ts'
-import type { NetworkedHost } from './protection.ts'
+import type { NetworkedHost } from './protection-types.ts'
 
 export const parseNetworkOption = (text: string): string => {
   const [cidr] = parseCidr(text)?.family === 4 ? mergeCidrs([text]) : []

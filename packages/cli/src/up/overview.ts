@@ -10,7 +10,7 @@ import { leaseNote } from './node-network.ts'
 import { addressOf } from '../client/urls.ts'
 import type { UpOptions } from './options.ts'
 import { FIREWALL_NAMES, protectionLines } from './protection-lines.ts'
-import type { Protection } from './protection.ts'
+import type { Protection } from './protection-types.ts'
 import { defaultServerCount } from './spec-text.ts'
 
 export type Overview = {

@@ -22,7 +22,8 @@ import type { K3sFile } from './k3s-files.ts'
 import { planWithDefaultVersion } from './k3s-version.ts'
 import { addressOf } from '../client/urls.ts'
 import type { UpOptions } from './options.ts'
-import { ANYWHERE, type Protection } from './protection.ts'
+import { ANYWHERE } from './protection.ts'
+import type { Protection } from './protection-types.ts'
 import { defaultServerCount, editedText, renderSpec, withAgents } from './spec-text.ts'
 
 /** Lists the image archives of each architecture for which the spec has none. */

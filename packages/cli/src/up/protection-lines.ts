@@ -1,14 +1,9 @@
 import { formatNameList } from '@drover/protocol'
 import type { HostFirewall } from './host-network.ts'
 import { hostsLackingNft } from './install-nft.ts'
-import {
-  ANYWHERE,
-  type NetworkedHost,
-  type NewFirewall,
-  type NewProtection,
-  type Protection,
-  publicAddressOf,
-} from './protection.ts'
+import { ANYWHERE, publicAddressOf } from './protection.ts'
+import type { NewFirewall } from './protection-types.ts'
+import type { NetworkedHost, NewProtection, Protection } from './protection-types.ts'
 
 export const FIREWALL_NAMES: Readonly<Record<HostFirewall, string>> = {
   ufw: 'ufw',

@@ -3,7 +3,9 @@ import type { SshHost } from './check-hosts.ts'
 import { type HostNetwork, parseHostNetwork } from './host-network.ts'
 import { leaseNote, missingNetworkProblems, parseNetworkOption } from './node-network.ts'
 import { privateCandidates } from './private-network.ts'
-import { ANYWHERE, chooseProtection, type NetworkedHost, protectionIn } from './protection.ts'
+import { ANYWHERE, chooseProtection } from './protection.ts'
+import type { NetworkedHost } from './protection-types.ts'
+import { protectionIn } from './written-protection.ts'
 
 const networkOf = (...facts: readonly string[]): HostNetwork =>
   parseHostNetwork(

@@ -1,7 +1,5 @@
 import { cidrStringsOverlap, formatNameList, mergeCidrs } from '@drover/protocol'
 import { isPublicAddress } from '@drover/protocol/summary'
-import { parse } from 'yaml'
-import * as z from 'zod'
 import { CliError } from '../cli-error.ts'
 import { rootCommandLine, type SshHost } from './check-hosts.ts'
 import { ipOf } from './choose-addresses.ts'
@@ -12,31 +10,10 @@ import { missingNetworkProblems, nodeAddressOf } from './node-network.ts'
 import type { UpOptions } from './options.ts'
 import { CLUSTER_RANGES, findPrivateNetwork } from './private-network.ts'
 import { type Session, throwProblems } from './session.ts'
+import { protectionIn } from './written-protection.ts'
+import type { NewProtection, NetworkedHost, Protection } from './protection-types.ts'
 
 export const ANYWHERE = ['0.0.0.0/0', '::/0'] as const
-
-export type NewFirewall = { readonly admins: readonly string[]; readonly ssh: readonly number[] }
-
-/** How a new spec keeps strangers out. */
-export type NewProtection = {
-  /** The value of `network.node`: the user's choice, or a private network between hosts with public addresses. */
-  readonly nodeNetwork: string | null
-  /** True if a node's address is public. */
-  readonly isOnPublicAddresses: boolean
-  readonly wireguard: boolean
-  readonly firewall: NewFirewall | null
-}
-
-export type NetworkedHost = readonly [host: SshHost, network: HostNetwork]
-
-export type Protection = {
-  /** The hosts that aren't in the cluster yet. */
-  readonly joining: readonly NetworkedHost[]
-  /** Null if there is a spec already, or a cluster to adopt. Neither is changed. */
-  readonly chosen: NewProtection | null
-  /** True if the spec has a firewall, or gets one. */
-  readonly hasFirewall: boolean
-}
 
 export const publicAddressOf = ({ addresses }: HostNetwork): string | undefined =>
   addresses.map(ipOf).find(isPublicAddress)
@@ -112,20 +89,6 @@ const wireguardProblems = (hosts: readonly NetworkedHost[], choices: string): re
   return [
     new CliError(1, message, { remedy: `Boot a kernel that has it (Linux 5.6 or newer does). ${choices}` }),
   ]
-}
-
-const WrittenSchema = z.object({
-  firewall: z.unknown().optional(),
-  network: z.object({ flannel: z.unknown().optional() }).nullish(),
-  options: z.object({ 'flannel-backend': z.unknown().optional() }).nullish(),
-})
-
-/** Returns what an existing spec asks of its hosts. */
-export const protectionIn = (text: string): { readonly firewall: boolean; readonly wireguard: boolean } => {
-  const { firewall, network, options } =
-    WrittenSchema.safeParse(parse(text, { logLevel: 'silent' })).data ?? {}
-  const backend = network?.flannel ?? options?.['flannel-backend']
-  return { firewall: Boolean(firewall), wireguard: backend === 'wireguard-native' }
 }
 
 type Inputs = {

@@ -1,7 +1,7 @@
 import { SPEC_SCHEMA_COMMENT } from '@drover/protocol'
 import { type Document, isMap, isSeq, parseDocument, Scalar, stringify } from 'yaml'
 import type { K3sFile } from './k3s-files.ts'
-import type { NewFirewall } from './protection.ts'
+import type { NewFirewall } from './protection-types.ts'
 
 export type NewSpec = {
   readonly cluster: string

@@ -15,7 +15,7 @@ import type {
   ROUTES,
 } from '@drover/protocol'
 import type { Context } from '../fleet/context.ts'
-import type { Principal } from '../store/api-tokens.ts'
+import type { Principal } from '../store/auth/api-tokens.ts'
 
 declare module 'fastify' {
   interface FastifyRequest {

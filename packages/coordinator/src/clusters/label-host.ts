@@ -17,7 +17,7 @@ import { clusterOfHost } from '../fleet/state/queries.ts'
 import { hostNameOf } from '../fleet/state/host-name.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { previewResolvedConfig } from './plans/create-plan.ts'
+import { previewResolvedConfig } from './plans/resolve-spec.ts'
 import type { HostScope } from '../fleet/state/planner-view.ts'
 
 type Deps = CommitDeps & PlanningDeps

@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream'
 import type { Snapshot, Time } from '@drover/protocol'
-import { type BackupFile, backupKey } from '../store/backups.ts'
+import { type BackupFile, backupKey } from '../store/backups/backups.ts'
 
 /** A snapshot and the UID of its cluster. Clusters that had the same name never share a backup. */
 export type BackupRef = Snapshot & { readonly uid?: string | undefined }

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { tokensWithBinaryRight } from '../core/approval-rights.ts'
-import { type ApiTokenRow, readApiTokens } from '../store/api-tokens.ts'
+import { type ApiTokenRow, readApiTokens } from '../store/auth/api-tokens.ts'
 import type { Db } from '../store/db.ts'
 import { readSetting, writeSetting } from '../store/settings.ts'
 import type { DataDir } from '../system/data-dir.ts'

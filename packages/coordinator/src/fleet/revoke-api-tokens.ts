@@ -1,6 +1,6 @@
 import { createMessage, type Time } from '@drover/protocol'
 import type { Context } from './context.ts'
-import { type ApiTokenRow, readApiTokens } from '../store/api-tokens.ts'
+import { type ApiTokenRow, readApiTokens } from '../store/auth/api-tokens.ts'
 import type { Changes } from '../store/changes.ts'
 
 /** Revoked API tokens and their events, which must be committed together. */

@@ -1,6 +1,6 @@
 import type { Event } from '@drover/protocol'
 import type { CachedBackup } from '../core/backups/choose-backups.ts'
-import { type ApiTokenRow, writeApiToken } from './api-tokens.ts'
+import { type ApiTokenRow, writeApiToken } from './auth/api-tokens.ts'
 import { type ClusterRow, deleteCluster, writeCluster } from './clusters.ts'
 import {
   type BackupName,
@@ -8,14 +8,14 @@ import {
   deleteEarlierBackupRow,
   type EarlierClusterBackup,
   writeBackupRow,
-} from './backups.ts'
+} from './backups/backups.ts'
 import type { Db } from './db.ts'
 import { appendEvent, type NewEvent } from './events.ts'
-import { insertScheduledJob } from './scheduled-jobs.ts'
+import { insertScheduledJob } from './backups/scheduled-jobs.ts'
 import { type PlanDiscard, markPlanDiscarded } from './plan-notes.ts'
 import { type PlanApproval, markPlanApproved } from './plans.ts'
 import { type HostRow, writeHost } from './hosts.ts'
-import { type JoinTokenUse, spendJoinToken } from './join-tokens.ts'
+import { type JoinTokenUse, spendJoinToken } from './auth/join-tokens.ts'
 import { type OrderRow, writeOrder } from './orders.ts'
 import { type RequestRow, writeRequest } from './requests.ts'
 import { type RolloutChange, writeRollout } from './rollouts.ts'

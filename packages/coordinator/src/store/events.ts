@@ -1,6 +1,6 @@
 import type { Event, Message, Time } from '@drover/protocol'
 import type { Selectable } from 'kysely'
-import type { AuditFilter } from './audit.ts'
+import type { AuditFilter } from './auth/audit.ts'
 import { firstLogSeqOf } from './cluster-identities.ts'
 import type { Db } from './db.ts'
 import { JSON_DOCUMENTS, JSON_VERSION, parseStoredJson } from './json/index.ts'

@@ -1,5 +1,5 @@
 import type { Db } from './db.ts'
-import { readRecipients } from './recovery-keys.ts'
+import { readRecipients } from './backups/recovery-keys.ts'
 
 /**
  * Reads values that change when a user has changed something through the API, or a secret or recovery key was

@@ -1,6 +1,6 @@
 import { AUDIT_RETENTION_DAYS } from '@drover/protocol'
 import type { ExpressionBuilder, ExpressionWrapper, SqlBool } from 'kysely'
-import { pruneAuditLog } from './audit.ts'
+import { pruneAuditLog } from './auth/audit.ts'
 import { belongsToLatestCluster } from './cluster-identities.ts'
 import type { Db } from './db.ts'
 import { DRY_RUN, replacesEarlierPlans } from './plans.ts'

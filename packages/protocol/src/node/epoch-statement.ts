@@ -11,7 +11,7 @@ import { concatBytes, fromBase64Url, toBase64Url } from './bytes.ts'
 import { encodeJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
 import { sign, type SigningKey, verify, type VerifyKey } from './sign.ts'
 import { latestCoordinatorIdentity } from './succession.ts'
-import { sendUnpinnedRequest, type UnpinnedRequestOptions } from './unpinned-request.ts'
+import { sendUnpinnedRequest, type UnpinnedRequestOptions } from './http/unpinned-request.ts'
 
 export const signEpochStatement = (
   statement: EpochStatement,

@@ -24,15 +24,15 @@ export {
   type RawKeyPair,
 } from './keys.ts'
 export { generateToken, parseToken, tokenSigningKey, formatToken, type TokenParts } from './token.ts'
-export { dial, createTcpDialer, type Dial, type DialResult } from './dial.ts'
-export { connectTcp, endpointOf } from './connect-tcp.ts'
-export { tunnelIfProxied } from './tunnel.ts'
-export { sendHttpRequest, isInsecureUrl } from './http-request.ts'
-export { httpGetWithRetry, type LookupOptions } from './http-get.ts'
-export { PermanentDownloadError } from './download-errors.ts'
-export { streamDownload } from './stream-download.ts'
-export { postAlert } from './post-alert.ts'
-export { trustSystemCas } from './system-cas.ts'
+export { dial, createTcpDialer, type Dial, type DialResult } from './http/dial.ts'
+export { connectTcp, endpointOf } from './http/connect-tcp.ts'
+export { tunnelIfProxied } from './http/tunnel.ts'
+export { sendHttpRequest, isInsecureUrl } from './http/http-request.ts'
+export { httpGetWithRetry, type LookupOptions } from './http/http-get.ts'
+export { PermanentDownloadError } from './http/download-errors.ts'
+export { streamDownload } from './http/stream-download.ts'
+export { postAlert } from './http/post-alert.ts'
+export { trustSystemCas } from './http/system-cas.ts'
 export {
   encodeBackupHeader,
   createBackupDecryptor,
@@ -104,6 +104,6 @@ export {
   type SessionOffer,
 } from './handshake-server.ts'
 export { TAR_BLOCK_BYTES, TAR_END, tarEntry, tarHeader, tarPadding, type TarEntry } from './tar.ts'
-export { certificatePin, openPinnedSocket } from './pinned-socket.ts'
+export { certificatePin, openPinnedSocket } from './http/pinned-socket.ts'
 export { createFileDurably, fsyncFolderSync, fsyncPath, writeFileDurably } from './write-durable.ts'
-export { type LanAddresses, lanInterfaceOf, readLanAddresses, searchLan } from './lan-search.ts'
+export { type LanAddresses, lanInterfaceOf, readLanAddresses, searchLan } from './http/lan-search.ts'

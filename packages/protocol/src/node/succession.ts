@@ -9,7 +9,7 @@ import { concatBytes, fromBase64Url, toBase64Url } from './bytes.ts'
 import { encodeJsonBytes, parseJsonBytesAs } from './json-bytes.ts'
 import { sign, type SigningKey, toVerifyKey, verify, type VerifyKey } from './sign.ts'
 import { KEY_ROTATION_RECORDS_PATH } from '../wire/limits.ts'
-import { sendUnpinnedRequest, type UnpinnedRequestOptions } from './unpinned-request.ts'
+import { sendUnpinnedRequest, type UnpinnedRequestOptions } from './http/unpinned-request.ts'
 
 /**
  * The coordinator identity that a client pins: its signing key and certificate pin. `serial` 0 is the

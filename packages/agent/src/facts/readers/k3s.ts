@@ -75,7 +75,7 @@ const readDatastore = async (
  * Returns what k3s was last started with: its version, its number of certificate rotations and, on a k3s
  * agent, the revision of the settings inherited from the servers.
  */
-const startedWith = (
+const lastStartFactsOf = (
   role: Role,
   started: K3sStartRecord | null,
 ): Pick<K3sFact, 'runs' | 'shared' | 'certificates'> => ({
@@ -113,7 +113,7 @@ export const createK3sReader =
       wasActive: await host.files.has(HOST_PATHS.wasActive),
       current: isRunningK3sUpToDate(started, { binary, ...settings, invocation: unit.invocation }),
       incarnation: claim.incarnation,
-      ...startedWith(role, started),
+      ...lastStartFactsOf(role, started),
       ...(await readDatastore(host, role, claim.incarnation)),
       ...(observed === 'active' && !unit.enabled ? { disabled: true } : {}),
       restarts: unit.restarts,

@@ -3,7 +3,8 @@ import { FOLDER_LINKS } from '@drover/protocol/systems'
 import { MIB } from '../../core/disk-space.ts'
 import { findMountOfPath, meminfoBytes } from '../../core/linux/proc.ts'
 import { type AbsolutePath, absolutePath } from '../../host/path.ts'
-import { type Capacity, type CheckResult, failed, type HostContext, PASSED, unknown } from '../check.ts'
+import { type CheckResult, failed, type HostContext, PASSED, unknown } from '../check.ts'
+import type { Capacity } from '../probes.ts'
 import { DATASTORE_PATHS } from '../../host/read/datastore.ts'
 
 /** The folders that k3s writes to. Each of them may be on a file system of its own. */

@@ -50,7 +50,7 @@ const UNSIZED_BUFFER_BYTES = 4_096
 const realpath = promisify(fs.realpath.native)
 const statfs = promisify(fs.statfs)
 
-type Calls = {
+type FileCalls = {
   readonly open: (path: string, flags: number) => Promise<number>
   readonly fstat: (file: number) => Promise<Stats>
   readonly lstat: (path: string) => Promise<Stats | undefined>
@@ -60,7 +60,7 @@ type Calls = {
 }
 
 const readInto = promisify(fs.read)
-const THREADED: Calls = {
+const THREAD_POOL_FILE_CALLS: FileCalls = {
   open: promisify(fs.open),
   fstat: promisify(fs.fstat),
   lstat: promisify(fs.lstat),
@@ -69,7 +69,7 @@ const THREADED: Calls = {
   read: async (file, into) => (await readInto(file, into, 0, into.length, null)).bytesRead,
 }
 
-const BLOCKING: Calls = {
+const SYNC_FILE_CALLS: FileCalls = {
   open: async (path, flags) => fs.openSync(path, flags),
   fstat: async (file) => fs.fstatSync(file),
   lstat: async (path) => fs.lstatSync(path, { throwIfNoEntry: false }),
@@ -84,7 +84,8 @@ const BLOCKING: Calls = {
  */
 const LOCAL_PATH = /^\/(?:etc|run|usr|var\/lib\/drover)\/|^\/proc\/(?!\d+\/)/
 
-const callsFor = (path: string): Calls => (LOCAL_PATH.test(path) ? BLOCKING : THREADED)
+const callsFor = (path: string): FileCalls =>
+  LOCAL_PATH.test(path) ? SYNC_FILE_CALLS : THREAD_POOL_FILE_CALLS
 
 /** Opening a named pipe would otherwise wait for a writer. */
 const READ_FLAGS = fs.constants.O_RDONLY | fs.constants.O_NONBLOCK
@@ -151,7 +152,7 @@ const grown = (bytes: Uint8Array): Uint8Array<ArrayBuffer> => {
  */
 const hashOf = async (path: string, size: number, prefix = ''): Promise<string> => {
   const hash = createHash('sha256').update(prefix)
-  const { open, read } = size < MIB ? callsFor(path) : THREADED
+  const { open, read } = size < MIB ? callsFor(path) : THREAD_POOL_FILE_CALLS
   const file = await open(path, READ_FLAGS)
   try {
     const buffer = new Uint8Array(Math.min(MIB, size + UNSIZED_BUFFER_BYTES))

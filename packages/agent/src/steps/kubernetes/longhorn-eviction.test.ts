@@ -7,7 +7,7 @@ import { DEFAULT_RELEASE_URL } from '../../core/agent-settings.ts'
 import type { HostWriter } from '../../host/host.ts'
 import type { CollectorContext } from '../../inventory/collector.ts'
 import { readLonghornVolumes } from '../../inventory/traits/cluster.ts'
-import { nodeDrainStep } from '../node-drain.ts'
+import { nodeDrainStep } from './node-drain.ts'
 import type { StepContext } from '../shared/step.ts'
 import { deleteLonghornNode } from './longhorn-eviction.ts'
 

@@ -2,7 +2,7 @@ import { createPreparedHostFactory } from '@drover/test/contracts/step/prepared-
 import { STEP_TEST_PARAMS } from '@drover/test/contracts/step/step-case.ts'
 import { createFakeHost } from '@drover/test/kit/fake-host/fake-host.ts'
 import { expect, it } from 'vitest'
-import { checkAdoptionSettings } from '../k3s-adopt.ts'
+import { checkAdoptionSettings } from '../k3s/k3s-adopt.ts'
 
 const fresh = createPreparedHostFactory()
 const NODE = JSON.stringify({

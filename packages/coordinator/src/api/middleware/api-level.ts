@@ -4,7 +4,7 @@ import { parseToken } from '@drover/protocol/node'
 import { FROZEN_API_LEVELS } from '../levels/index.ts'
 import type { Context } from '../../fleet/context.ts'
 import { readDefaultApiLevel } from '../../store/settings.ts'
-import { readApiToken } from '../../store/api-tokens.ts'
+import { readApiToken } from '../../store/auth/api-tokens.ts'
 import type { Db } from '../../store/db.ts'
 import type { Api } from '../types.ts'
 

@@ -5,7 +5,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { isOnPostgres } from '@drover/test/kit/postgres/test-databases.ts'
 import { sql } from 'kysely'
 import { expect, it } from 'vitest'
-import { pruneAuditLog } from '../../store/audit.ts'
+import { pruneAuditLog } from '../../store/auth/audit.ts'
 
 const fixture = useSite()
 const get = async (path: string, token = fixture.admin): Promise<unknown> =>

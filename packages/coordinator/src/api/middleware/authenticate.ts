@@ -2,7 +2,7 @@ import { createHash, timingSafeEqual } from 'node:crypto'
 import { DroverError, type Time } from '@drover/protocol'
 import { parseToken } from '@drover/protocol/node'
 import type { Db } from '../../store/db.ts'
-import { type Principal, readApiToken } from '../../store/api-tokens.ts'
+import { type Principal, readApiToken } from '../../store/auth/api-tokens.ts'
 
 /** Returns the SHA-256 of a token's secret. The database stores only this digest. */
 export const tokenDigest = (secret: Uint8Array): Buffer => createHash('sha256').update(secret).digest()

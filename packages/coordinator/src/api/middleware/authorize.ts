@@ -11,7 +11,7 @@ import {
 import type { Context } from '../../fleet/context.ts'
 import { verifyOrderTicket } from '../../hosts/orders/secrets/transfer-ticket.ts'
 import { rateLimitKeyOfIp } from '../../fleet/hub/address-key.ts'
-import type { ApiTokenRow, Principal } from '../../store/api-tokens.ts'
+import type { ApiTokenRow, Principal } from '../../store/auth/api-tokens.ts'
 import { authenticateBearer } from './authenticate.ts'
 import { API_LIMITS, type ApiLimits, RateLimitError } from './limits.ts'
 import { useRateLimits } from './rate-limits.ts'

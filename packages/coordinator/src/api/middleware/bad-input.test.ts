@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { generateToken, formatToken } from '@drover/protocol/node'
 import { callApi, type TestRequest } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { readJoinTokens } from '../../store/join-tokens.ts'
+import { readJoinTokens } from '../../store/auth/join-tokens.ts'
 
 const fixture = {} as { coordinator: TestCoordinator; operator: string; port: number }
 

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
 import { DroverError, type Route, type Time } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { type Principal, readApiToken } from '../../store/api-tokens.ts'
-import { readSession, type WebSessionRow } from '../../store/web-sessions.ts'
+import { type Principal, readApiToken } from '../../store/auth/api-tokens.ts'
+import { readSession, type WebSessionRow } from '../../store/auth/web-sessions.ts'
 
 type Deps = Pick<Context, 'db' | 'wallTime'>
 

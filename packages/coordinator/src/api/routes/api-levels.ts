@@ -2,7 +2,7 @@ import { API_LEVEL, type ApiLevels, createMessage, DroverError } from '@drover/p
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
 import { readDefaultApiLevel } from '../../store/settings.ts'
-import { isValidToken, readApiToken, readApiTokens } from '../../store/api-tokens.ts'
+import { isValidToken, readApiToken, readApiTokens } from '../../store/auth/api-tokens.ts'
 import type { Handlers } from '../types.ts'
 
 type Deps = CommitDeps & Pick<Context, 'wallTime' | 'withLock'>

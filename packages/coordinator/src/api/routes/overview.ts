@@ -3,7 +3,7 @@ import { type ResponseFormat, responseFormatsOf } from '../levels/index.ts'
 import { diffOverview, overviewForCluster } from '../../health/overview/diff.ts'
 import { type OverviewDeps, overviewFeedOf, type OverviewSubscriber } from '../../health/overview/feed.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
-import type { Principal } from '../../store/api-tokens.ts'
+import type { Principal } from '../../store/auth/api-tokens.ts'
 import { isStillSignedIn } from '../middleware/web-session.ts'
 import type { Handlers } from '../types.ts'
 

@@ -16,7 +16,7 @@ import { planFindingsOf } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { deriveBackupKey } from '../../hosts/orders/secrets/backup-keys.ts'
 import { finalizeBackupUpload } from '../../backups/snapshots/receive-upload.ts'
-import { readJoinTokens } from '../../store/join-tokens.ts'
+import { readJoinTokens } from '../../store/auth/join-tokens.ts'
 import { BACKUP_TASKS } from '../../backups/snapshots/tasks.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 

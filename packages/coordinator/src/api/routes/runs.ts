@@ -1,6 +1,6 @@
 import { DroverError } from '@drover/protocol'
 import type { ChangeDeps, Context, PlanningDeps } from '../../fleet/context.ts'
-import type { Principal } from '../../store/api-tokens.ts'
+import type { Principal } from '../../store/auth/api-tokens.ts'
 import { parsePlanRow, readPlanRow } from '../../store/plans.ts'
 import { handleFirewallProbeResult } from '../../clusters/reconciler/firewall/handle-probe-result.ts'
 import { cancelRun, pauseRun, resumeRun, retryRun, skipRunWait } from '../../clusters/control-run.ts'

@@ -1,5 +1,5 @@
 import type { SnapshotFact, SnapshotResponse } from '@drover/protocol'
-import { backupKey } from '../../store/backups.ts'
+import { backupKey } from '../../store/backups/backups.ts'
 import { listedBackupName } from '../../fleet/state/find-backup.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 

@@ -5,8 +5,8 @@ import { releaseStagedSigningKey, stageSigningKey } from '../../system/next-sign
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { openDatabase } from '../startup/open-database.ts'
 import { type HostRow, readHosts } from '../../store/hosts.ts'
-import { readRecipients } from '../../store/recovery-keys.ts'
-import { readBackupTargets } from '../../store/backup-targets.ts'
+import { readRecipients } from '../../store/backups/recovery-keys.ts'
+import { readBackupTargets } from '../../store/backups/backup-targets.ts'
 import { ARGUMENT_PARSERS, refuseCommand } from './arguments.ts'
 import type { DatabaseCommandContext } from './init.ts'
 

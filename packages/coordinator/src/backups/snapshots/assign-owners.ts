@@ -2,7 +2,7 @@ import type { Snapshot, Time } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { type ClusterIdentity, readClusterIdentities } from '../../store/cluster-identities.ts'
 import { type ClusterRow, readClusters } from '../../store/clusters.ts'
-import type { BackupFile } from '../../store/backups.ts'
+import type { BackupFile } from '../../store/backups/backups.ts'
 import { readServerTokens } from './write-backup.ts'
 
 type AssignContext = Pick<Context, 'db' | 'keys' | 'log' | 'backups'>

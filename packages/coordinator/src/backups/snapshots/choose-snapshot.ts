@@ -2,7 +2,7 @@ import { DroverError, type HostId, type Snapshot } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { snapshotProvenanceOf } from './provenance.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import type { EarlierClusterBackup } from '../../store/backups.ts'
+import type { EarlierClusterBackup } from '../../store/backups/backups.ts'
 import {
   listRestoreCandidates,
   type RestoreCandidate,

@@ -89,8 +89,9 @@ const runFetch = async (context: Deps, fetch: BackupFetch, signal: AbortSignal):
 }
 
 /**
- * Returns the newest backup that would become the cluster's newest on this disk, where retention keeps it. An
- * older one takes its turn while it waits for a retry. A misdated one is only better than none.
+ * Returns the newest backup that would become the cluster's newest on this disk, where retention keeps it.
+ * While that backup waits for a retry, an older one is returned. A misdated one is returned only if there is
+ * no other.
  */
 const nextToFetch = (
   { state, now }: Deps,

@@ -24,7 +24,7 @@ import type { BackupRef, BackupStore } from '../../fleet/backup-store.ts'
 import { assignLegacyFiles, listLegacyFiles } from './legacy-files.ts'
 import { isDiskFullError, withStorageErrorHints } from './storage-errors.ts'
 import type { LocalArchive } from '../../fleet/state/archives.ts'
-import { type BackupFile, backupKey } from '../../store/backups.ts'
+import { type BackupFile, backupKey } from '../../store/backups/backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 
 /** `replaced` are the files that a later backup of the same name supersedes. A crash can leave them behind. */

@@ -3,7 +3,7 @@ import { open, readdir, rename, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { MAX_BACKUP_HEADER_BYTES, type Snapshot, SnapshotNameSchema } from '@drover/protocol'
 import { fsyncPath, parseBackupHeader } from '@drover/protocol/node'
-import type { BackupFile } from '../../store/backups.ts'
+import type { BackupFile } from '../../store/backups/backups.ts'
 import {
   type BackupFolder,
   backupFolderByName,

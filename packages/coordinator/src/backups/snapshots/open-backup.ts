@@ -7,7 +7,7 @@ import { readLocalArchive, streamFile } from '../archives/archive-files.ts'
 import { type ArchiveFile, smallArchiveFile } from '../archives/tar-stream.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { LocalArchive } from '../../fleet/state/archives.ts'
-import type { BackupFile } from '../../store/backups.ts'
+import type { BackupFile } from '../../store/backups/backups.ts'
 import { backupDecryptionKeys } from '../../hosts/orders/secrets/backup-keys.ts'
 import { decryptSnapshot } from './decrypt-backup.ts'
 

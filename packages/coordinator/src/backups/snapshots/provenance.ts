@@ -1,7 +1,7 @@
 import { RequestIdSchema, type Snapshot, snapshotNameForRequest } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import type { BackupProvenance } from '../../core/backups/choose-backups.ts'
-import { backupKey } from '../../store/backups.ts'
+import { backupKey } from '../../store/backups/backups.ts'
 import { readExistingRequestIds } from '../../store/requests.ts'
 import { countServersWithSnapshot } from '../../fleet/state/reported-snapshots.ts'
 

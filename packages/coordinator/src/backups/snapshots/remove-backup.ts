@@ -4,7 +4,7 @@ import type { CommitDeps, Context } from '../../fleet/context.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import { backupOfClusterUid, currentBackupEntry } from '../../fleet/state/backups.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
-import type { EarlierClusterBackup } from '../../store/backups.ts'
+import type { EarlierClusterBackup } from '../../store/backups/backups.ts'
 import { rememberDeletion } from './deleted-backups.ts'
 
 type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>

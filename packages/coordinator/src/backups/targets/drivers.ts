@@ -6,7 +6,7 @@ import {
   targetKindOf,
 } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
-import { readTargetCredentials } from '../../store/backup-targets.ts'
+import { readTargetCredentials } from '../../store/backups/backup-targets.ts'
 import type { TargetDriver, TargetStore } from './target-store.ts'
 import { S3_DRIVER } from './s3/s3-store.ts'
 import { FOLDER_DRIVER } from './folder-store.ts'

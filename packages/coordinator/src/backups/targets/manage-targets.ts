@@ -11,7 +11,11 @@ import {
   type TargetResponse,
 } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
-import { deleteBackupTarget, readBackupTargets, writeBackupTarget } from '../../store/backup-targets.ts'
+import {
+  deleteBackupTarget,
+  readBackupTargets,
+  writeBackupTarget,
+} from '../../store/backups/backup-targets.ts'
 import { driverOf, openTarget } from './drivers.ts'
 import { selectUploads } from './select-copies.ts'
 import { RECORD_NAMES } from '../../fleet/revocations.ts'

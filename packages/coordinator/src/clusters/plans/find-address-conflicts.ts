@@ -15,7 +15,7 @@ import {
   parseAddressPool,
 } from '@drover/protocol/spec'
 import { finding } from '../../core/planner/finding.ts'
-import { previewResolvedConfig } from './create-plan.ts'
+import { previewResolvedConfig } from './resolve-spec.ts'
 import type { HostScope } from '../../fleet/state/planner-view.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { OperationDeps } from '../../fleet/context.ts'

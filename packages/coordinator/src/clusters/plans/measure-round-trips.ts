@@ -7,7 +7,7 @@ import {
   type ToCoordinatorBody,
 } from '@drover/protocol'
 import { SERVER_RTT_LIMITS_MS } from '../../core/planner/resolve/check-server-set.ts'
-import { previewResolvedConfig } from './create-plan.ts'
+import { previewResolvedConfig } from './resolve-spec.ts'
 import type { HostScope } from '../../fleet/state/planner-view.ts'
 import { withTargetRoles } from '../../core/planner/cluster-state/role-changes.ts'
 import type { CommitDeps, OperationDeps } from '../../fleet/context.ts'

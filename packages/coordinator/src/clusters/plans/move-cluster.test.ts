@@ -14,7 +14,7 @@ import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/script
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 import { catchUpSkippedHosts, isCatchUpDue } from '../../automation/policies/catch-up.ts'
-import { previewResolvedConfig } from './create-plan.ts'
+import { previewResolvedConfig } from './resolve-spec.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
 const SERVERS = ['node-1', 'node-3', 'node-4']

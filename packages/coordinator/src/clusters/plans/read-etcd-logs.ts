@@ -5,7 +5,7 @@ import { openOrders } from '../../fleet/state/open-orders.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { previewResolvedConfig } from './create-plan.ts'
+import { previewResolvedConfig } from './resolve-spec.ts'
 
 const readLog = async (context: OperationDeps, server: HostRow): Promise<RaftPosition | string> => {
   const { name, capability } = server

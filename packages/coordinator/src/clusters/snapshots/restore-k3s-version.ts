@@ -10,7 +10,7 @@ import {
 import type { PlanningDeps } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { resolveSpec } from '../plans/create-plan.ts'
+import { resolveSpec } from '../plans/resolve-spec.ts'
 
 /** A cluster's spec and resolved config for another k3s version. */
 export type K3sVersionChange = {

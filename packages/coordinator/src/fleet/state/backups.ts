@@ -2,7 +2,7 @@ import type { Snapshot, Time } from '@drover/protocol'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { backupKey } from '../../store/backups.ts'
+import { backupKey } from '../../store/backups/backups.ts'
 import type { FleetState } from './fleet-state.ts'
 
 type WithBackups = Pick<FleetState, 'backups'>

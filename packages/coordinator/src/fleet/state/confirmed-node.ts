@@ -4,7 +4,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { etcdReportsOf, isReachableByEtcdPeers } from './etcd-reports.ts'
 import type { FleetState } from './fleet-state.ts'
 import { isHostOnline, memberHostsOf } from './queries.ts'
-import { type ObservedCluster, observedClusterOf } from './planner-view.ts'
+import { type ObservedCluster, observedClusterOf } from './observed-cluster.ts'
 
 /**
  * A dead host's Node stays Ready for up to this long: 50 s of grace, which start again if the host also ran

@@ -1,7 +1,7 @@
 import { DroverError, type Snapshot } from '@drover/protocol'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
-import type { Principal } from '../../store/api-tokens.ts'
-import { backupKey, type EarlierClusterBackup } from '../../store/backups.ts'
+import type { Principal } from '../../store/auth/api-tokens.ts'
+import { backupKey, type EarlierClusterBackup } from '../../store/backups/backups.ts'
 import type { FleetState } from './fleet-state.ts'
 
 const MAX_NAME_LENGTH = 63

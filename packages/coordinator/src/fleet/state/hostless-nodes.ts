@@ -1,7 +1,7 @@
 import { compareNames, type ObservedNode } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { nodeNameOfHost } from './host-name.ts'
-import { observedClusterOf } from './planner-view.ts'
+import { observedClusterOf } from './observed-cluster.ts'
 import { memberHostsOf } from './queries.ts'
 import type { FleetState } from './fleet-state.ts'
 

@@ -3,7 +3,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { activeRunOf } from './queries.ts'
 import type { FleetState } from './fleet-state.ts'
 import { nodeNameOfHost } from './host-name.ts'
-import { observedClusterOf } from './planner-view.ts'
+import { observedClusterOf } from './observed-cluster.ts'
 
 /** Returns the hosts that the cluster's active run has drained since a time. */
 const evictedHosts = (state: FleetState, cluster: string, since: Time): ReadonlySet<unknown> => {

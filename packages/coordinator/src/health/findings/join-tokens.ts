@@ -2,13 +2,13 @@ import { createMessage, type Finding, type Time } from '@drover/protocol'
 import { pluralize } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
-import { readJoinRightExpiry } from '../../store/api-tokens.ts'
+import { readJoinRightExpiry } from '../../store/auth/api-tokens.ts'
 import {
   isLongLived,
   type JoinTokenRow,
   readJoinTokenPin,
   readOpenJoinTokens,
-} from '../../store/join-tokens.ts'
+} from '../../store/auth/join-tokens.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
 
 type Deps = Pick<Context, 'db' | 'keys' | 'wallTime'>

@@ -15,7 +15,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { hasWrongDate } from '../../fleet/state/backups.ts'
 import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { isJobOfCluster, type ScheduledJob, scheduledJobIdOf } from '../../store/scheduled-job.ts'
+import { isJobOfCluster, type ScheduledJob, scheduledJobIdOf } from '../../store/backups/scheduled-job.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 
 /**

@@ -1,7 +1,7 @@
 import type { ClusterOverview } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { readNotificationChannels } from '../../store/notification-channels.ts'
-import { readRecipients } from '../../store/recovery-keys.ts'
+import { readRecipients } from '../../store/backups/recovery-keys.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { createBackupStatusReader } from '../backup-status/backup-status.ts'
 import type { ClusterHealth } from '../cluster-health.ts'

@@ -15,7 +15,8 @@ import {
   newestServerReportAt,
   type NodeLookup,
 } from '../../fleet/state/confirmed-node.ts'
-import { type ObservedCluster, observedClusterOf, plannerFactsOf } from '../../fleet/state/planner-view.ts'
+import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
+import { type ObservedCluster, observedClusterOf } from '../../fleet/state/observed-cluster.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isHostOnline } from '../../fleet/state/queries.ts'
 import { clusterWorkOf, withUsableAdvice } from '../advice.ts'

@@ -6,7 +6,7 @@ import {
   formatCompactTime,
 } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { type ScheduledJob, isJobOfCluster, scheduledJobIdOf } from '../../store/scheduled-job.ts'
+import { type ScheduledJob, isJobOfCluster, scheduledJobIdOf } from '../../store/backups/scheduled-job.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { schedulesView } from './schedules.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'

@@ -4,7 +4,7 @@ import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { enableAuditHashStorage } from '@drover/test/kit/coordinator/audit-head-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
-import { readAuditHead } from '../../store/audit.ts'
+import { readAuditHead } from '../../store/auth/audit.ts'
 import { createAuditHashSender } from './audit-witnesses.ts'
 
 const fixture = useSite()

@@ -1,7 +1,7 @@
 import type { AuditCheckpoint, HostAuditCheckpoints } from '@drover/protocol'
 import type { Context, QueryDeps } from '../../fleet/context.ts'
 import type { HubSession } from '../../fleet/hub/index.ts'
-import { readAuditHead } from '../../store/audit.ts'
+import { readAuditHead } from '../../store/auth/audit.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { tryQueryHost } from './query-host.ts'

@@ -11,7 +11,7 @@ import { enablePathProbes } from '@drover/test/kit/coordinator/probing-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { checkNetwork, findBlockedJoins, isNetworkCheckDue } from './check-network.ts'
-import { previewResolvedConfig } from '../../clusters/plans/create-plan.ts'
+import { previewResolvedConfig } from '../../clusters/plans/resolve-spec.ts'
 import { requireCluster } from '../../api/routes/helpers/lookups.ts'
 import { patchState } from '../../fleet/state/patch-state.ts'
 

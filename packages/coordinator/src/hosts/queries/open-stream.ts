@@ -5,7 +5,7 @@ import type { Context, QueryDeps } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { clusterOfHost, isCloned } from '../../fleet/state/queries.ts'
 import { isDbRestoreUnconfirmed, isSuperseded } from '../../fleet/state/recovery.ts'
-import type { ApiTokenRow } from '../../store/api-tokens.ts'
+import type { ApiTokenRow } from '../../store/auth/api-tokens.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { queryHost } from './query-host.ts'
 

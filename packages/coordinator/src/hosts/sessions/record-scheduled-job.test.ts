@@ -19,7 +19,7 @@ import {
 } from '@drover/test/kit/coordinator/drive.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readEvents } from '../../store/events.ts'
-import { readScheduledJobs } from '../../store/scheduled-jobs.ts'
+import { readScheduledJobs } from '../../store/backups/scheduled-jobs.ts'
 import { readOrder } from '../../store/orders.ts'
 
 type Fixture = { coordinator: TestCoordinator; site: ScriptedFleet }

@@ -3,7 +3,7 @@ import type { Context } from '../../../fleet/context.ts'
 import { isBinaryApproval } from '../../../core/approval-rights.ts'
 import { adminOnlyActionOf } from '../../../core/planner/admin-only.ts'
 import { readTokensWithBinaryRight } from '../../../fleet/binary-right.ts'
-import type { Principal } from '../../../store/api-tokens.ts'
+import type { Principal } from '../../../store/auth/api-tokens.ts'
 import { readRequest } from '../../../store/requests.ts'
 
 type Deps = Pick<Context, 'db'>

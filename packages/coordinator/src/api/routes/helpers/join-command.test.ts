@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { generateSigningPair, signingKeyFromSeed } from '@drover/protocol/node'
 import { afterAll, expect, it } from 'vitest'
-import { buildJoinCommand } from '../tokens.ts'
+import { buildJoinCommand } from '../auth/tokens.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'drover-line-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

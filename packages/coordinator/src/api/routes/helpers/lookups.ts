@@ -1,5 +1,5 @@
 import { DroverError, type PlanResponse } from '@drover/protocol'
-import type { ApiTokenRow, Principal } from '../../../store/api-tokens.ts'
+import type { ApiTokenRow, Principal } from '../../../store/auth/api-tokens.ts'
 import type { Context } from '../../../fleet/context.ts'
 import type { StoredPlan } from '../../../clusters/plans/create-plan.ts'
 import { planView } from '../../../clusters/plans/plan-view.ts'

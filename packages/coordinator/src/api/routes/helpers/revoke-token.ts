@@ -2,8 +2,13 @@ import { type ApiRole, DroverError, canGrantRole, type TokenRevoked } from '@dro
 import { commit } from '../../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../../fleet/context.ts'
 import { revokeApiTokens } from '../../../fleet/revoke-api-tokens.ts'
-import { type ApiTokenRow, isValidToken, type Principal, readApiTokens } from '../../../store/api-tokens.ts'
-import { readJoinToken, revokeJoinToken } from '../../../store/join-tokens.ts'
+import {
+  type ApiTokenRow,
+  isValidToken,
+  type Principal,
+  readApiTokens,
+} from '../../../store/auth/api-tokens.ts'
+import { readJoinToken, revokeJoinToken } from '../../../store/auth/join-tokens.ts'
 
 type Deps = CommitDeps & Pick<Context, 'wallTime' | 'withLock'>
 

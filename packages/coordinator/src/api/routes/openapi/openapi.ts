@@ -115,13 +115,13 @@ const config = { zodToJsonConfig: { override } }
 const transform: SwaggerTransform = createJsonSchemaTransform(config)
 const emit = createJsonSchemaTransformObject(config)
 
-type Doc = {
+type OpenApiJson = {
   readonly components: { readonly schemas: Record<string, unknown> }
   readonly paths: Readonly<Record<string, Readonly<Record<string, OpenApiOperation>>>>
 }
 
 const transformObject: SwaggerTransformObject = (document) => {
-  const emitted = emit(document) as unknown as Doc
+  const emitted = emit(document) as unknown as OpenApiJson
   const merged = mergeDuplicateSchemas(
     JSON.stringify(withExtensibleResponses(emitted, [...ALWAYS_KEPT_SCHEMAS, 'Problem'])),
   )
@@ -135,8 +135,8 @@ const transformObject: SwaggerTransformObject = (document) => {
 }
 
 /** Merges each schema's input and output versions when they are identical. */
-const mergeDuplicateSchemas = (json: string): Doc => {
-  const { schemas } = (JSON.parse(json) as Doc).components
+const mergeDuplicateSchemas = (json: string): OpenApiJson => {
+  const { schemas } = (JSON.parse(json) as OpenApiJson).components
   const text = (name: string): string =>
     JSON.stringify(schemas[name]).replaceAll(/(#\/components\/schemas\/\w+?)Input"/g, '$1"')
   const duplicates = Object.keys(schemas).filter(
@@ -144,7 +144,7 @@ const mergeDuplicateSchemas = (json: string): Doc => {
   )
   const merged = JSON.parse(
     duplicates.reduce((all, name) => all.replaceAll(`schemas/${name}Input"`, `schemas/${name}"`), json),
-  ) as Doc
+  ) as OpenApiJson
   for (const name of duplicates) delete merged.components.schemas[`${name}Input`]
   return merged
 }
@@ -156,7 +156,7 @@ const mergeDuplicateSchemas = (json: string): Doc => {
 const ALWAYS_KEPT_SCHEMAS = ['Event']
 
 /** Removes the schemas that nothing refers to, directly or indirectly. */
-const withoutUnused = <D extends Pick<Doc, 'components'>>(document: D): D => {
+const withoutUnused = <D extends Pick<OpenApiJson, 'components'>>(document: D): D => {
   const { schemas } = document.components
   const text = JSON.stringify(document)
   const used = Object.keys(schemas).filter(

@@ -6,7 +6,6 @@ import {
   nodeIpFromConfig,
   type PlannerInput,
 } from '@drover/protocol'
-import type { Member } from './members.ts'
 
 /**
  * True if k3s has run on this server since the cluster was created or last restored, and its datastore is
@@ -75,9 +74,9 @@ export const previousEtcdAddressOf = (
 }
 
 /** True if the host's next k3s start will use a different version than it last ran. */
-export const hasPendingVersionChange = ({ own: { k3s, binary } }: Pick<Member, 'own'>): boolean =>
+export const hasPendingVersionChange = ({ own: { k3s, binary } }: Pick<HostView, 'own'>): boolean =>
   k3s?.runs !== undefined && binary !== null && k3s.runs !== binary.version
 
 /** Like `hasPendingVersionChange`, but false for a downgrade. */
-export const hasPendingUpgrade = ({ own: { k3s, binary } }: Member): boolean =>
+export const hasPendingUpgrade = ({ own: { k3s, binary } }: HostView): boolean =>
   compareK3sVersions(binary?.version ?? '', k3s?.runs ?? binary?.version ?? '') > 0

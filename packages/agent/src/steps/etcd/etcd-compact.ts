@@ -1,0 +1,33 @@
+import { type StepResult, STEPS } from '@drover/protocol'
+import type { HostWriter } from '../../host/host.ts'
+import { sizesOf, tryCompaction, tryMaintenance, whenEtcdResponds } from './maintenance.ts'
+import type { StepModule } from '../shared/step.ts'
+import { checkExpectedClaim } from '../preconditions/claim.ts'
+
+const compactTo = async (
+  host: HostWriter,
+  revision: number,
+  full: boolean,
+): Promise<StepResult<'etcd.compact'> | null> => {
+  const isCompacted =
+    // A full etcd can't record it until `etcd.disarm`, and may be up for less than a second.
+    (full || (await tryMaintenance(host, { action: 'record-compaction', revision }, /space exceeded/))) &&
+    // etcd counts freed pages only at its next commit, and a full one has no writes that would cause it.
+    (await tryCompaction(host, Math.max(1, revision - 1))) &&
+    (await tryCompaction(host, revision))
+  const status = isCompacted ? await host.etcd.status() : null
+  return status === null ? null : { revision, usedMb: (await sizesOf(host, status)).usedMb }
+}
+
+/** Compacts the history of all members to the current revision, and reports how much data is left. */
+export const etcdCompactStep: StepModule<'etcd.compact'> = {
+  kind: 'etcd.compact',
+  check: async (host, { params }) =>
+    (await checkExpectedClaim(host, params)) ?? { is: 'needed', message: 'there may be history to discard' },
+  apply: (host, context) =>
+    whenEtcdResponds(host, context, async ({ leader, revision }) =>
+      leader === null ? null : compactTo(host, revision, context.params.full),
+    ),
+  verify: async (_host, _context, receipt) => STEPS['etcd.compact'].result.parse(receipt),
+  undo: 'irreversible',
+}

@@ -1,0 +1,83 @@
+import { randomUUID } from 'node:crypto'
+import { posix } from 'node:path'
+import { DroverError, STEPS } from '@drover/protocol'
+import { claimNameOf } from '@drover/protocol/volumes'
+import type { HostReader } from '../../host/host.ts'
+import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
+import { DUMP_FILE, type ResticCommand, VOLUME_MOUNT } from '../../host/restic.ts'
+import type { StepContext, StepModule } from '../shared/step.ts'
+import { execArguments, findReadyPod, noReadyPod } from './claim-pods.ts'
+import { databaseOf } from './database-files.ts'
+import { readOutput, runRestic } from './restic.ts'
+
+type Folder = { readonly storage: string; readonly path: string }
+
+/** Whoever can create a PersistentVolume chooses its path, so it must be a real folder below `storage`. */
+const resolveFolder = async (host: HostReader, { storage, path }: Folder): Promise<AbsolutePath> => {
+  const below = posix.relative(storage, posix.resolve('/', path))
+  const refused = new DroverError(
+    'volume.path',
+    `its path ${JSON.stringify(path)} isn't a folder below ${storage}`,
+  )
+  if (below === '' || below.split('/')[0] === '..') throw refused
+  const root = await host.files.realPath(absolutePath(storage))
+  const real = root === null ? null : await host.files.realPath(joinPath(root, below))
+  if (root === null || real === null) throw new DroverError('volume.path', `its folder ${path} doesn't exist`)
+  if (real !== joinPath(root, below) || (await host.files.stat(real))?.kind !== 'folder') throw refused
+  return real
+}
+
+const sourceOf = async (
+  host: HostReader,
+  { params: { claim, source } }: StepContext<'volume.backup'>,
+): Promise<Pick<ResticCommand, 'args' | 'folder' | 'from'>> => {
+  if ('path' in source)
+    return { args: [VOLUME_MOUNT], folder: { path: await resolveFolder(host, source), isReadOnly: true } }
+  const pod = await findReadyPod(host, claim)
+  if (pod === undefined) throw noReadyPod(claim)
+  // kubectl exec can lose the end of the output and still succeed.
+  const trailer = randomUUID()
+  const kubectl = execArguments(pod, claim, { ...source, after: `printf %s ${trailer}` })
+  return { args: ['--stdin', '--stdin-filename', DUMP_FILE], from: { kubectl, trailer } }
+}
+
+export const volumeBackupStep: StepModule<'volume.backup'> = {
+  kind: 'volume.backup',
+  check: async () => ({ is: 'needed', message: 'every order makes a backup' }),
+  apply: async (host, context) => {
+    const source = await sourceOf(host, context)
+    const database =
+      source.folder === undefined ? null : await host.files.search(source.folder.path, databaseOf)
+    const result = { snapshot: '', bytes: 0, addedBytes: 0, database }
+    await runRestic(host, context, {
+      ...source,
+      args: [
+        'backup',
+        '--json',
+        '--cleanup-cache',
+        '--host',
+        claimNameOf(context.params.claim),
+        ...source.args,
+      ],
+      isLowPriority: true,
+      to: readOutput(
+        context,
+        ({ message_type: type, snapshot_id, total_bytes_processed, data_added_packed }) => {
+          if (type === 'summary')
+            Object.assign(result, {
+              snapshot: snapshot_id,
+              bytes: total_bytes_processed,
+              addedBytes: data_added_packed,
+            })
+        },
+      ),
+    })
+    return result
+  },
+  verify: async (_host, _context, receipt) => {
+    const { data } = STEPS['volume.backup'].result.safeParse(receipt)
+    if (data === undefined) throw new DroverError('volume.failed', 'restic reported no snapshot')
+    return data
+  },
+  undo: 'nothing-to-undo',
+}

@@ -1,0 +1,36 @@
+import { DroverError } from '@drover/protocol'
+import { REPOSITORY_COPIES_FOLDER } from '@drover/protocol/volumes'
+import { describeCopySpaceShortage, MIN_FREE_SHARE_OF_DISK } from '../../core/disk-space.ts'
+import { absolutePath, joinPath } from '../../host/path.ts'
+import type { StepModule } from '../shared/step.ts'
+import { accessOf } from './restic.ts'
+
+export const volumeCopyStep: StepModule<'volume.copy'> = {
+  kind: 'volume.copy',
+  check: async () => ({ is: 'needed', message: 'only the coordinator knows which files there are' }),
+  apply: async (host, context) => {
+    const { repository, copy, budgetBytes } = context.params
+    const folder = joinPath(absolutePath(REPOSITORY_COPIES_FOLDER), repository)
+    await host.restic.copy({
+      access: accessOf(context),
+      folder,
+      updates: copy === 'update',
+      onProgress: context.reportProgress,
+      checkSpace: async ({ total, growth, isBrief }) => {
+        const free = await host.files.freeBytes(folder)
+        const disk = await host.files.diskBytes(folder)
+        const space = { used: total - growth, free, disk, budget: budgetBytes ?? Infinity }
+        const shortage = describeCopySpaceShortage(
+          space,
+          growth,
+          isBrief ? MIN_FREE_SHARE_OF_DISK : undefined,
+        )
+        if (shortage !== null) throw new DroverError('step.space', shortage)
+      },
+    })
+    if (copy === 'remove') await host.files.removeTree(folder)
+    return null
+  },
+  verify: async () => ({}),
+  undo: 'irreversible',
+}

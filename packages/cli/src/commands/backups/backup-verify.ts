@@ -1,0 +1,84 @@
+import type { DrillRequest, DrillResult, RunningDrill } from '@drover/protocol/backups'
+import { formatDuration, pluralize } from '@drover/protocol/summary'
+import { CliError } from '../../cli-error.ts'
+import type { CliCommand } from '../../command.ts'
+import { nameArgument } from '../../input/arguments.ts'
+import type { Io } from '../../io.ts'
+import { formatAge } from '../../render/text/units.ts'
+import { printResult } from '../../output.ts'
+import { explainMissingRoute } from '../../queries/resources.ts'
+import { sanitizeLines } from '../../sanitize-text.ts'
+
+const POLL_INTERVAL_MS = 1000
+
+const HELP = `
+Starts a second, isolated k3s on the backup, on one of the cluster's servers, and restores a sample of the
+volume backups. The cluster isn't changed.
+Exits with 0 only if the backup was restored.
+Example: drover backup verify home --from coordinator`
+
+const start = (io: Io, name: string, body: DrillRequest): Promise<RunningDrill> => {
+  const tooOld = new CliError(1, 'the coordinator is too old to run restore drills', {
+    remedy: 'Upgrade it to Drover 0.5.0 or later.',
+  })
+  return io
+    .client()
+    .call('drill.start', { params: { name }, body })
+    .catch(explainMissingRoute(io, tooOld, name))
+}
+
+const waitForResult = async (io: Io, name: string, { id }: RunningDrill): Promise<DrillResult> => {
+  for (let shown = ''; ; await io.sleep(POLL_INTERVAL_MS)) {
+    const { running, last } = await io.client().call('drill.read', { params: { name } })
+    if (last?.id === id) return last
+    if (running?.id !== id)
+      throw new CliError(1, 'the drill ended without a result, because the coordinator was restarted', {
+        remedy: `Start it again: drover backup verify ${name}`,
+      })
+    if (running.progress !== shown) io.err(`  ${running.progress}\n`)
+    shown = running.progress
+  }
+}
+
+const errorOf = (name: string, { outcome, backup, location, host, reason }: DrillResult): CliError => {
+  const again = `drover backup verify ${name}`
+  if (outcome === 'skipped')
+    return new CliError(1, `the drill was skipped: ${reason ?? ''}`, {
+      remedy: `Fix that, then run: ${again}`,
+    })
+  const where = host === null ? '' : ` on ${host}`
+  return new CliError(1, `backup ${backup} from ${location} failed the drill${where}: ${reason ?? ''}`, {
+    remedy: `Take a new snapshot with drover snapshot create ${name}, and once it is backed up, run: ${again}`,
+  })
+}
+
+const describePassed = ({
+  location,
+  host,
+  objects,
+  recordedObjects,
+  durationMs,
+  volume,
+}: DrillResult): string =>
+  `The backup from ${location} restores: k3s started on ${host ?? ''} with ${pluralize(objects ?? 0, 'object')} (${String(recordedObjects)} recorded) and read its Secrets. ${volume === undefined ? '' : `The volume backups are intact, and a sample of ${volume} restores. `}The drill took ${formatDuration(durationMs)}.\n`
+
+/** `drover backup verify CLUSTER [--backup NAME] [--from LOCATION]`, added to the `backup` group. */
+export const backupVerify: CliCommand = (command, io) => {
+  command
+    .description('prove that a backup restores, with a restore drill')
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .option('--backup <name>', "a backup's id, or the name of its snapshot (default: the newest)")
+    .option('--from <location>', 'a target, a host or "coordinator" (default: the furthest)')
+    .addHelpText('after', HELP)
+    .action(
+      async (name: string, { output: _output, ...request }: DrillRequest & { output: 'text' | 'json' }) => {
+        const drill = await start(io, name, request)
+        const taken = formatAge(io.now(), drill.takenAt)
+        io.err(`Testing backup ${drill.backup} of ${name} (snapshot ${drill.snapshot}, taken ${taken})\n`)
+        const result = await waitForResult(io, name, drill)
+        printResult(io, result, result.outcome === 'passed' ? describePassed(result) : '')
+        if (result.outcome !== 'passed') throw errorOf(name, result)
+        if (result.reason !== null) io.err(sanitizeLines([`warning: ${result.reason}`]))
+      },
+    )
+}

@@ -1,0 +1,74 @@
+import { approvePlan, discardIfDeclined, showPlan, WAIT_OPTION } from '../../actions/execute-plan.ts'
+import { withFetchedBackup } from '../../actions/wait-for-fetch.ts'
+import { CliError } from '../../cli-error.ts'
+import type { CliCommand } from '../../command.ts'
+import { confirmByTypingName, insufficientYesOption } from '../../input/confirm.ts'
+import { nameArgument, snapshotArgument } from '../../input/arguments.ts'
+import { VERBOSE_OPTION } from '../../follow/follow-run.ts'
+import { offerVolumeRestore } from '../../actions/restore-volumes.ts'
+
+type Options = {
+  readonly snapshot?: string
+  readonly latest?: boolean
+  readonly without: string[]
+  readonly onto?: string
+  readonly withK3s?: boolean
+  readonly confirm?: string
+  readonly wait?: boolean
+}
+
+const WARNING =
+  'Everything written since that snapshot will be kept only in a rollback copy, and the API will be unavailable during the restore.'
+
+/** `drover restore CLUSTER --snapshot NAME|--latest` */
+export const restore: CliCommand = (command, io) => {
+  command
+    .description('restore a cluster from a snapshot; its servers keep the current data as a rollback copy')
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .option('--snapshot <name>', 'name of the snapshot (drover get snapshots)', snapshotArgument)
+    .option('--latest', 'use the newest snapshot that is graded good')
+    .option(
+      '--without <host...>',
+      "servers (with --onto, also agents) that are permanently lost: the restore won't wait for them",
+      [],
+    )
+    .option(
+      '--onto <host>',
+      'an agent of the cluster or a free host that becomes the only server, if all servers are permanently lost',
+    )
+    .option('--with-k3s', 'also roll back k3s to the version that took the snapshot')
+    .option('--confirm <name>', "the cluster's name again, instead of typing it when asked")
+    .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
+    .addOption(insufficientYesOption())
+    .addHelpText('after', '\nExample: drover restore home --latest')
+    .hook('preAction', () => {
+      const { snapshot, latest = false } = command.opts<Options>()
+      if ((snapshot === undefined) !== latest)
+        throw new CliError(2, 'which snapshot? Add --snapshot NAME or --latest', {
+          remedy: `List them with drover get snapshots ${String(command.processedArgs[0])}`,
+        })
+    })
+    .action(async (name: string, options: Options) => {
+      const plan = await withFetchedBackup(io, name, () =>
+        io.client().call('snapshot.restore', {
+          params: { name },
+          body: {
+            snapshot: options.snapshot ?? null,
+            ...(options.without.length === 0 ? {} : { without: options.without }),
+            ...(options.onto === undefined ? {} : { onto: options.onto }),
+            ...(options.withK3s === true ? { withK3s: true } : {}),
+          },
+        }),
+      )
+      showPlan(io, plan)
+      await confirmByTypingName(io, { name, warning: WARNING, given: options.confirm }).catch(
+        async (error: unknown) => {
+          await discardIfDeclined(io, plan, options.confirm ?? null)
+          throw error
+        },
+      )
+      await approvePlan(io, plan, options.wait === true || io.isTerminal)
+      await offerVolumeRestore(io, plan, options)
+    })
+}

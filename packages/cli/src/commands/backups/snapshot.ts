@@ -1,0 +1,149 @@
+import { Argument } from 'commander'
+import { RequestIdSchema, snapshotNameForRequest } from '@drover/protocol'
+import { pluralize, formatSize } from '@drover/protocol/summary'
+import { approvePlan, printPlan, WAIT_OPTION } from '../../actions/execute-plan.ts'
+import { CliError, nullOnCliError } from '../../cli-error.ts'
+import type { CliCommand } from '../../command.ts'
+import type { Io } from '../../io.ts'
+import { LISTS } from '../../lists/index.ts'
+import { printNounList } from '../../lists/print-list.ts'
+import { confirmByTypingName, insufficientYesOption } from '../../input/confirm.ts'
+import { downloadSnapshot } from '../../actions/download-snapshot.ts'
+import { nameArgument, snapshotArgument } from '../../input/arguments.ts'
+import { printResult } from '../../output.ts'
+import { VERBOSE_OPTION } from '../../follow/follow-run.ts'
+
+const POLL_INTERVAL_MS = 500
+const SNAPSHOT_TIMEOUT_MS = 600_000
+/** How long to wait for a host to report a snapshot that it has just taken. */
+const LISTING_TIMEOUT_MS = 20_000
+
+type Options = { readonly confirm?: string; readonly wait?: boolean; readonly to?: string }
+type Subcommand = 'list' | 'create' | 'now' | 'delete' | 'download'
+
+/** `drover snapshot create|list|delete|download CLUSTER [NAME]` */
+export const snapshot: CliCommand = (command, io) => {
+  command
+    .description('take a snapshot of a cluster now, list the snapshots, delete one, or download its backup')
+    .addArgument(
+      new Argument('<what>', 'create (or now), list, delete or download').choices([
+        'create',
+        'list',
+        'now',
+        'delete',
+        'download',
+      ]),
+    )
+    .argument('[cluster]', 'name of the cluster; optional for list', nameArgument)
+    .argument('[name]', 'name of the snapshot to delete or download', snapshotArgument)
+    .option('--confirm <name>', "the snapshot's name again, instead of typing it when asked")
+    .option('--to <file>', 'new file for the download: the decrypted SQLite database or etcd snapshot')
+    .option(...WAIT_OPTION)
+    .option(...VERBOSE_OPTION)
+    .addOption(insufficientYesOption())
+    .addHelpText('after', '\nExample: drover snapshot create home && drover snapshot list home')
+    .hook('preAction', ({ args: [what = '', cluster] }) => {
+      if (what !== 'list' && cluster === undefined)
+        throw new CliError(2, `which cluster? drover snapshot ${what} CLUSTER`)
+    })
+    .action(
+      async (
+        ...[what, cluster = '', name, options]: [
+          what: Subcommand,
+          cluster: string | undefined,
+          name: string | undefined,
+          options: Options,
+        ]
+      ) => {
+        if (what === 'list') return listSnapshots(io, cluster, name)
+        if (what === 'create' || what === 'now') return takeSnapshot(io, cluster, name)
+        if (name === undefined)
+          throw new CliError(2, `which snapshot? drover snapshot ${what} ${cluster} NAME`, {
+            remedy: `List them with drover get snapshots ${cluster}`,
+          })
+        if (what === 'delete') return deleteSnapshot(io, { cluster, name, options })
+        if (options.to === undefined) throw new CliError(2, 'where to? Add --to FILE')
+        await downloadSnapshot(io, { cluster, name, to: options.to })
+      },
+    )
+}
+
+const listSnapshots = (io: Io, cluster: string, name: string | undefined): Promise<void> =>
+  printNounList(io, LISTS.snapshots, {
+    cluster: cluster || undefined,
+    names: name === undefined ? [] : [name],
+  })
+
+const takeSnapshot = async (io: Io, cluster: string, name: string | undefined): Promise<void> => {
+  if (name !== undefined)
+    throw new CliError(2, `unexpected argument ${JSON.stringify(name)}: Drover names snapshots itself`)
+  const client = io.client()
+  const created = await client.call('snapshot.take', { params: { name: cluster } })
+  const began = io.now()
+  for (let state = created.state; state !== 'done'; await io.sleep(POLL_INTERVAL_MS)) {
+    const request = await client.call('request.read', { params: { id: created.id } })
+    if (request.state === 'refused' || request.state === 'withdrawn')
+      throw new CliError(1, `no snapshot was taken: ${request.message ?? ''}`, {
+        remedy: `See the cluster with drover status ${cluster}`,
+      })
+    if (io.now() - began > SNAPSHOT_TIMEOUT_MS)
+      throw new CliError(1, `no server of ${cluster} has taken the snapshot within 10 min`, {
+        remedy: `See the cluster with drover status ${cluster}`,
+      })
+    state = request.state
+  }
+  await printNewSnapshot(io, cluster, snapshotNameForRequest(RequestIdSchema.parse(created.id)))
+}
+
+/** Waits for the host to report the new snapshot and describes it. On timeout, gives only its name. */
+const printNewSnapshot = async (io: Io, cluster: string, name: string): Promise<void> => {
+  const began = io.now()
+  for (;;) {
+    const all = await io.client().call('snapshot.list')
+    const found = all.find((one) => one.name === name && one.cluster === cluster)
+    if (found !== undefined)
+      return printResult(
+        io,
+        found,
+        `took snapshot ${name} of ${cluster}: ${formatSize(found.bytes)}, ${pluralize(found.objects, 'object')}, ${found.grade}, on ${found.host ?? 'the coordinator'}\n`,
+      )
+    if (io.now() - began > LISTING_TIMEOUT_MS)
+      return printResult(
+        io,
+        { name, cluster },
+        `took snapshot ${name} of ${cluster}; its server hasn't listed it yet\n`,
+      )
+    await io.sleep(POLL_INTERVAL_MS)
+  }
+}
+
+const deleteSnapshot = async (
+  io: Io,
+  target: { readonly cluster: string; readonly name: string; readonly options: Options },
+): Promise<void> => {
+  const { cluster, name, options } = target
+  await confirmByTypingName(io, { name, warning: "This can't be undone.", given: options.confirm })
+  if (await existsOnlyAsBackup(io, cluster, name)) {
+    await io.client().call('copy.delete', { params: { name: cluster, snapshot: name } })
+    return printResult(
+      io,
+      { plan: null, run: null },
+      `deleted the backup of snapshot ${name} of ${cluster}\n`,
+    )
+  }
+  const plan = await io.client().call('snapshot.delete', { params: { name: cluster, snapshot: name } })
+  printPlan(io, plan)
+  await approvePlan(io, plan, options.wait === true || io.isTerminal)
+}
+
+/**
+ * Returns true if no host has the snapshot any more. Deleting it then needs no plan, and its cluster may no
+ * longer exist.
+ */
+const existsOnlyAsBackup = async (io: Io, cluster: string, name: string): Promise<boolean> => {
+  const all = await io.client().call('snapshot.list')
+  const found = all.filter((one) => one.cluster === cluster && one.name === name)
+  if (found.length > 0) return found.every(({ host }) => host === null)
+  const inTargets = await io.client().call('retention.list', { query: { cluster } }).catch(nullOnCliError)
+  return inTargets?.some((one) => one.snapshot === name) === true
+}

@@ -1,0 +1,178 @@
+import { formatSize, pluralize } from '@drover/protocol/summary'
+import {
+  ClaimNameSchema,
+  type Volume,
+  type VolumeRestore,
+  type VolumeSelection,
+} from '@drover/protocol/volumes'
+import { InvalidArgumentError } from 'commander'
+import { addApprovalOptions, type ApprovalOptions } from '../../actions/execute-plan.ts'
+import { restoreVolumes } from '../../actions/restore-volumes.ts'
+import { CliError } from '../../cli-error.ts'
+import type { CliCommand } from '../../command.ts'
+import { nameArgument } from '../../input/arguments.ts'
+import { confirmByTypingName, insufficientYesOption } from '../../input/confirm.ts'
+import type { Io } from '../../io.ts'
+import { LISTS } from '../../lists/index.ts'
+import { listCommand } from '../../lists/print-list.ts'
+import { printResult } from '../../output.ts'
+import { sanitizeLines } from '../../sanitize-text.ts'
+
+const POLL_INTERVAL_MS = 1000
+
+const claimArgument = (text: string): string => {
+  const issue = ClaimNameSchema.safeParse(text).error?.issues[0]
+  if (issue !== undefined) throw new InvalidArgumentError(`It ${issue.message}.`)
+  return text
+}
+const claimsArgument = (text: string, before: readonly string[] = []): string[] => [
+  ...before,
+  claimArgument(text),
+]
+
+const NAMESPACE_OPTION = ['-n, --namespace <name>', 'only the claims in this namespace'] as const
+
+const selectionOf = (claims: readonly string[], namespace: string | undefined): VolumeSelection => ({
+  ...(claims.length === 0 ? {} : { claims: [...claims] }),
+  ...(namespace === undefined ? {} : { namespace }),
+})
+
+/** Prints each change of progress, and returns the claims once none is queued or running. */
+const followBackups = async (io: Io, name: string, queued: readonly string[]): Promise<readonly Volume[]> => {
+  for (let shown = ''; ; await io.sleep(POLL_INTERVAL_MS)) {
+    const { volumes, error } = await io.client().call('volume.list', { params: { name }, query: {} })
+    const own = volumes.filter((one) => queued.includes(one.name))
+    if (own.every(({ progress }) => progress === null)) return own
+    const active = volumes.find(({ progress }) => progress?.startsWith('queued') === false)
+    const waiting = own.find(({ progress }) => progress !== null)?.progress ?? ''
+    const line =
+      active === undefined
+        ? `${waiting}${error === null ? '' : `: ${error}`}`
+        : `${active.name}: ${active.progress ?? ''}`
+    if (line !== shown) io.err(sanitizeLines([`  ${line}`]))
+    shown = line
+  }
+}
+
+const describeResult = ({ name, state, reason, backups: [newest] }: Volume): string =>
+  (state === 'saved' || state === 'shrunk') && newest !== undefined
+    ? `backed up ${name} as ${newest.id}: ${formatSize(newest.bytes)}, of which ${formatSize(newest.addedBytes)} were sent${reason === null ? '' : `; ${reason}`}`
+    : `${name} wasn't backed up: ${reason ?? state}`
+
+const backup: CliCommand = (command, io) => {
+  command
+    .description('back up volumes now, and wait for the result')
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .argument('[claim...]', 'NAMESPACE/CLAIM (default: all that the spec selects)', claimsArgument)
+    .option(...NAMESPACE_OPTION)
+    .addHelpText('after', '\nExample: drover volume backup home shop/data-postgres-0')
+    .action(async (name: string, claims: readonly string[], { namespace }: VolumeSelection) => {
+      const { queued } = await io
+        .client()
+        .call('volume.backup', { params: { name }, body: selectionOf(claims, namespace) })
+      const volumes = await followBackups(io, name, queued)
+      printResult(
+        io,
+        volumes,
+        sanitizeLines(queued.length === 0 ? ['There is no claim to back up.'] : volumes.map(describeResult)),
+      )
+      if (volumes.some(({ state }) => state !== 'saved' && state !== 'shrunk'))
+        throw new CliError(1, 'not every volume was backed up', {
+          remedy: 'Fix the cause, then run this command again.',
+        })
+      const shrunk = volumes.find(({ state }) => state === 'shrunk')
+      if (shrunk !== undefined)
+        throw new CliError(1, `${shrunk.name} has suddenly shrunk, so its full backups are kept`, {
+          remedy: `Check that its disk is mounted. If the change is intended: drover volume accept ${name} ${shrunk.name}`,
+        })
+    })
+}
+
+type RestoreOptions = ApprovalOptions & Omit<VolumeRestore, 'claims'> & { readonly all?: true }
+
+const restore: CliCommand = (command, io) => {
+  command
+    .description('restore volumes from their backups; the current data is kept in its PersistentVolume')
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .argument('[claim...]', 'NAMESPACE/CLAIM', claimsArgument)
+    .option(...NAMESPACE_OPTION)
+    .option('--lost', 'the claims whose host or folder is gone')
+    .option('--all', 'every claim that has a backup, also deleted ones')
+    .option(
+      '--backup <id>',
+      "one claim's backup, from drover get volumes -o wide (default: the newest full one)",
+    )
+    .option('--as <name>', 'restore one claim under this name, beside the original')
+    .option('--onto <host>', 'the host that gets the data (default: where it is or was)', nameArgument)
+  addApprovalOptions(command)
+    .addHelpText('after', '\nExample: drover volume restore home shop/data-postgres-0')
+    .hook('preAction', ({ args: [name = '', ...claims] }) => {
+      const { namespace, lost, all } = command.opts<RestoreOptions>()
+      if (claims.length === 0 && (namespace ?? lost ?? all) === undefined)
+        throw new CliError(2, 'which volumes? Name claims, or add --namespace NAME, --lost or --all', {
+          remedy: `List them with drover get volumes ${name}`,
+        })
+    })
+    .action((name: string, claims: readonly string[], options: RestoreOptions) => {
+      const { namespace, lost, backup: id, as, onto } = options
+      const given = Object.entries({ lost, backup: id, as, onto }).filter(([, value]) => value !== undefined)
+      return restoreVolumes(io, name, {
+        ...options,
+        body: { ...selectionOf(claims, namespace), ...Object.fromEntries(given) },
+      })
+    })
+}
+
+const deleteBackups: CliCommand = (command, io) => {
+  command
+    .description('delete all backups of a claim, also on other hosts and in targets')
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .argument('<claim>', 'NAMESPACE/CLAIM', claimArgument)
+    .option('--confirm <claim>', "the claim's name again, instead of typing it when asked")
+    .addOption(insufficientYesOption())
+    .addHelpText('after', '\nExample: drover volume delete-backups home shop/old-data')
+    .action(async (name: string, given: string, { confirm }: { readonly confirm?: string }) => {
+      await confirmByTypingName(io, { name: given, warning: "This can't be undone.", given: confirm })
+      const [namespace = '', claim = ''] = given.split('/')
+      const result = await io.client().call('volume.delete-backups', { params: { name, namespace, claim } })
+      printResult(io, result, `deleted the backups of ${given}\n`)
+    })
+}
+
+const accept: CliCommand = (command, io) => {
+  command
+    .description(
+      'accept that a claim has shrunk, so that its full backups expire; delete its incomplete ones',
+    )
+    .argument('<cluster>', 'name of the cluster', nameArgument)
+    .argument('<claim>', 'NAMESPACE/CLAIM', claimArgument)
+    .addHelpText('after', '\nExample: drover volume accept home shop/files')
+    .action(async (name: string, given: string) => {
+      const [namespace = '', claim = ''] = given.split('/')
+      const result = await io.client().call('volume.accept', { params: { name, namespace, claim } })
+      const { acceptedBytes, deleted } = result
+      const done = [
+        ...(acceptedBytes === null
+          ? []
+          : [
+              `accepted that ${given} has ${formatSize(acceptedBytes)}; its earlier backups now expire as usual`,
+            ]),
+        ...(deleted === 0 ? [] : [`deleted ${pluralize(deleted, 'incomplete backup')} of ${given}`]),
+      ]
+      const nothing = `${given} hasn't shrunk, and has no incomplete backup: nothing was changed`
+      printResult(io, result, sanitizeLines(done.length === 0 ? [nothing] : done))
+    })
+}
+
+/** `drover volume SUB` */
+export const volume: CliCommand = (group, io) => {
+  group
+    .description('back up and restore the data in volumes')
+    .addHelpText('after', '\nExample: drover volume list home')
+  listCommand(LISTS.volumes)(
+    group.command('list').description('list the claims, and their newest backups'),
+    io,
+  )
+  for (const [name, define] of Object.entries({ backup, restore, accept, 'delete-backups': deleteBackups }))
+    define(group.command(name), io)
+}

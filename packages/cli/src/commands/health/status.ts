@@ -1,0 +1,186 @@
+import { Option } from 'commander'
+import { type ClusterResponse, formatNameList, type RouteResponse } from '@drover/protocol'
+import { sanitizeText } from '../../sanitize-text.ts'
+import { CliError, nullOnCliError } from '../../cli-error.ts'
+import { UnreachableError, WrongServerError } from '../../client/connect.ts'
+import { followMovedCoordinator } from '../../direct/moved-coordinator.ts'
+import { reportWithoutCoordinator } from '../../direct/offline-status.ts'
+import type { CliCommand } from '../../command.ts'
+import type { Io } from '../../io.ts'
+import { fetchClusterRun, fetchClusters } from '../../queries/resources.ts'
+import { listConditions } from '../../queries/conditions.ts'
+import { renderCoordinatorsLine } from '../../render/resources/coordinators.ts'
+import { isWaitingPlan } from '../../render/resources/plans.ts'
+import { warnIfTokenExpiresSoon } from '../../queries/current-token.ts'
+import { fetchOverview, healthSummaryOf, summariesOf } from '../../queries/overview.ts'
+import { alignColumns } from '../../render/text/columns.ts'
+import { findingRows } from '../../render/runs/findings.ts'
+import { type ClusterStatus, NO_CLUSTERS_TEXT } from '../../render/resources/live-status.ts'
+import { renderClusterStatus, summaryLines } from '../../render/resources/status.ts'
+import { renderLines } from '../../render/text/wrap-line.ts'
+import { watchStatus } from '../../follow/watch-status.ts'
+import { nameArgument, outputOption } from '../../input/arguments.ts'
+import { printResult } from '../../output.ts'
+import { clustersToShow, isLargeFleet, unhealthyClustersIn } from '../../queries/large-fleet.ts'
+import { usesFailover } from '../../direct/set-up-failover.ts'
+
+/** A kubeconfig that can't be read mustn't hide the status. */
+const hasFailover = (io: Io, cluster: string): boolean => {
+  try {
+    return usesFailover(io.profile(), cluster, undefined)
+  } catch {
+    return false
+  }
+}
+
+const withRuns = (io: Io, clusters: readonly ClusterResponse[]): Promise<readonly ClusterStatus[]> =>
+  Promise.all(clusters.map(async (cluster) => ({ cluster, run: await fetchClusterRun(io, cluster) })))
+
+const fetchStatuses = async (io: Io, name: string | undefined): Promise<readonly ClusterStatus[]> => {
+  const clusters = await fetchClusters(io, name)
+  const shown = clustersToShow(clusters, isLargeFleet(clusters) ? await fetchOverview(io) : null)
+  // The live view takes an empty list to mean that there is no cluster.
+  return withRuns(io, shown.length === 0 ? clusters.slice(0, 1) : shown)
+}
+
+/** A cluster exists only once its first plan is approved, so such a plan is shown here. */
+const noClustersText = async (io: Io): Promise<string> => {
+  const plans = (await io.client().call('forecast.list').catch(nullOnCliError)) ?? []
+  const lines = plans
+    .filter(isWaitingPlan)
+    .map(
+      ({ id, cluster }) =>
+        `Plan ${id} for the new cluster ${cluster} is waiting for approval: drover approve ${id}\n`,
+    )
+  return sanitizeText(lines.join('')) || `${NO_CLUSTERS_TEXT}\n`
+}
+
+const buildStatusText = async (io: Io, name: string | undefined): Promise<string> => {
+  const clusters = await fetchClusters(io, name)
+  if (clusters.length === 0) return noClustersText(io)
+  const overview = await fetchOverview(io, name)
+  const statuses = await withRuns(io, clustersToShow(clusters, overview))
+  const others = clusters.length - statuses.length
+  return [
+    ...(overview === null ? [] : [renderLines(summaryLines(summariesOf(overview, name)), io.columns)]),
+    ...statuses.map(({ cluster, run }) =>
+      renderClusterStatus(cluster, run, {
+        now: io.now(),
+        columns: io.columns,
+        hasFailover: hasFailover(io, cluster.name),
+      }),
+    ),
+    ...(others === 0
+      ? []
+      : [`${String(others)} clusters aren't shown. To list them all: drover get clusters\n`]),
+  ].join('\n')
+}
+
+/** Fetches the clusters and adds the health summary to each. */
+const fetchClustersWithSummary = async (io: Io, name: string | undefined): Promise<readonly object[]> => {
+  const clusters = await fetchClusters(io, name)
+  const overview = await fetchOverview(io, name)
+  return clusters.map((cluster) => ({
+    ...cluster,
+    ...(overview && { answer: healthSummaryOf(overview, cluster.name) }),
+  }))
+}
+
+type Findings = RouteResponse<'finding.list'>
+
+/**
+ * Fetches the errors and warnings (findings) that belong to no cluster. Returns none if the coordinator is
+ * too old or the token is scoped to one cluster.
+ */
+const fetchCoordinatorFindings = async (io: Io): Promise<Findings> =>
+  (await io.client().call('finding.list').catch(nullOnCliError)) ?? []
+
+const renderCoordinatorFindings = (findings: Findings, columns: number): string =>
+  findings.length === 0 ? '' : `\n${sanitizeText(alignColumns(findingRows(findings), columns).join('\n'))}\n`
+
+const buildCoordinatorsLine = async (io: Io, name: string | undefined): Promise<string> =>
+  name === undefined
+    ? renderCoordinatorsLine((await io.client().call('coordinator.list').catch(nullOnCliError)) ?? [])
+    : ''
+
+const printStatus = async (io: Io, name: string | undefined): Promise<void> => {
+  if (io.json !== undefined) {
+    printResult(io, await fetchClustersWithSummary(io, name))
+    return warnIfTokenExpiresSoon(io)
+  }
+  const clusters = await buildStatusText(io, name)
+  const coordinators = await buildCoordinatorsLine(io, name)
+  const findings = name === undefined ? await fetchCoordinatorFindings(io) : []
+  io.out(`${clusters}${coordinators}${renderCoordinatorFindings(findings, io.columns)}`)
+  await warnIfTokenExpiresSoon(
+    io,
+    findings.map(({ said: message }) => message.args['id']),
+  )
+}
+
+const NOTICE_AFTER_MS = 4_000
+
+const printStatusOrCheckServers = async (io: Io, name: string | undefined): Promise<void> => {
+  const notice = setTimeout(() => io.err('waiting for the coordinator\n'), NOTICE_AFTER_MS)
+  try {
+    await printStatus(io, name).finally(() => clearTimeout(notice))
+  } catch (error) {
+    const mayHaveMoved = error instanceof UnreachableError || error instanceof WrongServerError
+    if (mayHaveMoved && (await followMovedCoordinator(io))) return printStatus(io, name)
+    throw error instanceof UnreachableError ? await reportWithoutCoordinator(io, name, error) : error
+  }
+}
+
+/** Returns the clusters that aren't healthy, or null if there is no cluster. */
+const fetchUnhealthy = async (io: Io, name: string | undefined): Promise<readonly string[] | null> => {
+  const overview = name === undefined ? await fetchOverview(io) : null
+  if (overview !== null && isLargeFleet(overview.clusters)) return unhealthyClustersIn(overview)
+  const reports = await listConditions(io, name)
+  return reports.length === 0 ? null : reports.filter(({ healthy }) => !healthy).map(({ cluster }) => cluster)
+}
+
+/** Having no cluster fails too, so that a check against the wrong coordinator doesn't pass. */
+const throwUnlessHealthy = async (io: Io, name: string | undefined): Promise<void> => {
+  const names = await fetchUnhealthy(io, name)
+  if (names === null)
+    throw new CliError(3, 'there is no cluster to check', {
+      remedy: 'To see which coordinator this is: drover version',
+    })
+  const [first] = names
+  if (first !== undefined)
+    throw new CliError(3, `${formatNameList(names)} ${names.length === 1 ? "isn't" : "aren't"} healthy`, {
+      remedy: `To see every condition: drover doctor ${first}`,
+    })
+}
+
+const HELP = `
+Exit codes with --check: 0 healthy, 3 not healthy or no cluster, 1 the health couldn't be read.
+If the coordinator is down, this checks the servers directly, and exits with 1.
+--watch doesn't stop when the run ends; drover apply -f SPEC --wait does, with the result as its exit code.
+
+Example: drover status home --check`
+
+/** `drover status [CLUSTER] [--watch | --check]` */
+export const status: CliCommand = (command, io) => {
+  command
+    .description('show the health of clusters, their runs, and what they are waiting for')
+    .argument('[cluster]', 'only this cluster', nameArgument)
+    .option(
+      '-w, --watch',
+      'keep watching until you press Ctrl-C: a live view on a terminal, a line for each change in a pipe',
+    )
+    .addOption(new Option('--check', 'exit with 3 unless every cluster is healthy').conflicts('watch'))
+    .addOption(outputOption('output format; json with --watch prints one document for each change'))
+    .addHelpText('after', HELP)
+    .action(
+      async (
+        name: string | undefined,
+        { watch, check, output }: { watch?: true; check?: true; output: string },
+      ) => {
+        if (watch === true)
+          return watchStatus(io, { cluster: name, fetchStatuses: () => fetchStatuses(io, name), output })
+        await printStatusOrCheckServers(io, name)
+        if (check === true) await throwUnlessHealthy(io, name)
+      },
+    )
+}

@@ -1,0 +1,142 @@
+import {
+  type AffectedCluster,
+  conflictingLabels,
+  type HostLabelsBody,
+  HostLabelsBodySchema,
+  type HostLabelsResponse,
+} from '@drover/protocol'
+import { CliError, nullIfNotFound } from '../../cli-error.ts'
+import { type CliCommand, isTopLevel } from '../../command.ts'
+import { nameArgument } from '../../input/arguments.ts'
+import type { Io } from '../../io.ts'
+import { sanitizeText } from '../../sanitize-text.ts'
+import { printResult } from '../../output.ts'
+import { fetchHosts, nameFilterOf } from '../../queries/fleet-lists.ts'
+
+const EXAMPLE = 'drover label host node-1 role=worker'
+
+const usageError = (message: string, remedy = `Example: ${EXAMPLE}`): CliError =>
+  new CliError(2, message, { remedy })
+
+const parseKind = (text: string): string => {
+  if (text === 'host' || text === 'hosts') return text
+  throw usageError(
+    `only hosts can be labelled, not ${JSON.stringify(text)}`,
+    `Example: ${EXAMPLE}. The labels of Kubernetes Nodes come from servers.labels, agents.labels and nodes in the spec.`,
+  )
+}
+
+const isLabelWord = (word: string): boolean => word.includes('=') || word.endsWith('-')
+
+/** Parses `key=value`, or `key-`, whose value is null. */
+const parseLabel = (word: string): readonly [string, string | null] => {
+  const at = word.indexOf('=')
+  const [key, value] = at === -1 ? [word.slice(0, -1), null] : [word.slice(0, at), word.slice(at + 1)]
+  // A record schema skips the key `__proto__`, so the key is also checked on its own.
+  const bodies = [{ remove: [key] }, { set: { [key]: value ?? '' } }]
+  if (bodies.every((body) => HostLabelsBodySchema.safeParse(body).success)) return [key, value]
+  throw usageError(
+    `${JSON.stringify(word)} isn't a valid label`,
+    'Keys and values have up to 63 letters, digits, dots, dashes and underscores, and start and end with a letter or digit. Put spaces between labels.',
+  )
+}
+
+const parseChange = (words: readonly string[], overwrite: boolean): HostLabelsBody => {
+  const pairs = words.map(parseLabel)
+  const values = new Map(pairs)
+  const [twice] = pairs.find(([key, value]) => values.get(key) !== value) ?? []
+  if (twice !== undefined) throw usageError(`the label ${twice} is given twice`, 'Give each key once.')
+  return {
+    set: Object.fromEntries(pairs.flatMap(([key, value]) => (value === null ? [] : [[key, value]]))),
+    remove: pairs.flatMap(([key, value]) => (value === null ? [key] : [])),
+    overwrite,
+  }
+}
+
+/** Checks all hosts first, so that a mistake in one name or value changes none of them. */
+const checkHosts = async (
+  io: Io,
+  names: readonly string[],
+  { set, overwrite }: HostLabelsBody,
+): Promise<void> => {
+  const hosts = new Map((await fetchHosts(io, nameFilterOf(names))).map(({ name, labels }) => [name, labels]))
+  for (const name of names) {
+    const labels = hosts.get(name)
+    if (labels === undefined)
+      throw new CliError(1, `there is no host called ${name}; nothing was changed`, {
+        remedy: 'List the hosts with drover get hosts',
+      })
+    const conflicts = overwrite ? [] : conflictingLabels(labels, set)
+    if (conflicts.length > 0)
+      throw new CliError(3, `${name} already has ${conflicts.join(', ')}; nothing was changed`, {
+        remedy: 'To replace the value, add --overwrite.',
+      })
+  }
+}
+
+const updateLabels = async (io: Io, name: string, body: HostLabelsBody): Promise<HostLabelsResponse> => {
+  const result = await io.client().call('host-label.update', { params: { name }, body }).catch(nullIfNotFound)
+  if (result !== null) return result
+  throw new CliError(1, 'the coordinator is too old to change labels', {
+    remedy: 'Upgrade it to Drover 0.6.0 or later.',
+  })
+}
+
+const hostLine = ({ host, labels, changed }: HostLabelsResponse): string => {
+  const all = Object.entries(labels).map(([key, value]) => `${key}=${value}`)
+  return `${host} ${changed.length === 0 ? 'is unchanged, and has' : 'now has'} ${all.join(' ') || 'no labels'}\n`
+}
+
+const ROLE_NAMES = { server: 'a server', agent: 'an agent' } as const
+
+const changeText = ({ host, from, to }: AffectedCluster['changes'][number]): string => {
+  if (to === null) return `remove ${host} and uninstall its k3s`
+  return from === null ? `add ${host} as ${ROLE_NAMES[to]}` : `make ${host} ${ROLE_NAMES[to]}`
+}
+
+/** Each host's response describes a cluster as a whole, so the last one counts. */
+const clustersText = (results: readonly HostLabelsResponse[]): string => {
+  const latest = new Map(
+    results.flatMap(({ clusters }) => clusters).map(({ name, changes }) => [name, changes]),
+  )
+  if (latest.size === 0) return 'No cluster plans differently.\n'
+  return [...latest]
+    .map(([name, changes]) =>
+      changes.length === 0
+        ? `The spec of ${name} selects its current hosts again.\n`
+        : `Cluster ${name} hasn't changed. Its next plan would ${changes.map(changeText).join(', ')}.\nTo review and apply that: drover apply ${name}\n`,
+    )
+    .join('')
+}
+
+const HELP = `
+A spec selects hosts by these labels. No cluster changes until you apply its spec again.
+Example: ${EXAMPLE}
+         drover label host node-1 node-2 site=cellar --overwrite
+         drover label host node-1 site-`
+
+/** `drover host label NAME… KEY=VALUE… KEY-…`, `drover label host …` */
+export const label: CliCommand = (command, io) => {
+  if (isTopLevel(command)) command.argument('<what>', 'host', parseKind)
+  command
+    .description('set or remove labels of hosts')
+    .argument('<names-and-labels...>', 'names of hosts, then key=value to set a label, or key- to remove one')
+    .option('--overwrite', 'replace the value of a label that a host already has')
+    .addHelpText('after', HELP)
+    .action(async () => {
+      const words = command.processedArgs.at(-1) as string[]
+      const names = [...new Set(words.filter((word) => !isLabelWord(word)).map(nameArgument))]
+      if (names.length === 0) throw usageError('which host?')
+      if (!words.some(isLabelWord))
+        throw usageError('which label? Add key=value to set one, or key- to remove one')
+      const body = parseChange(words.filter(isLabelWord), command.opts()['overwrite'] === true)
+      await checkHosts(io, names, body)
+      const results: HostLabelsResponse[] = []
+      for (const name of names) {
+        const result = await updateLabels(io, name, body)
+        results.push(result)
+        io.out(sanitizeText(hostLine(result)))
+      }
+      printResult(io, results, sanitizeText(clustersText(results)))
+    })
+}

@@ -1,0 +1,30 @@
+import { addApprovalOptions } from '../../actions/execute-plan.ts'
+import { CliError } from '../../cli-error.ts'
+import type { CliCommand } from '../../command.ts'
+import { parseDurationMinutes } from '../../input/arguments.ts'
+import { type MaintenanceFlags, runMaintenancePlan } from '../../maintenance/run-plan.ts'
+
+const parseDeadline = (text: string): number => {
+  const minutes = parseDurationMinutes(text)
+  if (minutes <= 60) return minutes
+  throw new CliError(2, `--deadline ${text} is too long: use at most 1h`)
+}
+
+/** `drover shutdown CLUSTER` */
+export const shutdown: CliCommand = (command, io) => {
+  command
+    .description("take a snapshot, and power off all hosts of a cluster, the coordinator's last")
+    .argument('<cluster>', 'the cluster')
+    .option('--deadline <time>', 'by when the last host is to be off (default: 5m)', parseDeadline)
+    .option('--dry-run', 'only show what would be done')
+  addApprovalOptions(command)
+    .addHelpText(
+      'after',
+      '\nExample: drover shutdown home\nTurn the hosts on in any order, and the cluster returns by itself.',
+    )
+    .action(async (name: string, flags: MaintenanceFlags & { readonly deadline?: number }) => {
+      const body = { deadlineMinutes: flags.deadline, dryRun: flags.dryRun }
+      const plan = await io.client().call('maintenance.shutdown', { params: { name }, body })
+      await runMaintenancePlan(io, plan, { ...flags, nothing: `No host of ${name} can be reached.` })
+    })
+}

@@ -1,0 +1,31 @@
+import type { Io } from '../io.ts'
+import { nameArgument } from '../input/arguments.ts'
+import { printFormatted } from '../output.ts'
+import type { ListDefinition, ListQuery } from './list-definition.ts'
+import type { CliCommand } from '../command.ts'
+
+/** Prints a list, for `drover get` and for commands such as `drover snapshot list`. */
+export const printList = async (io: Io, list: ListDefinition, query: ListQuery): Promise<void> =>
+  printFormatted(io, await list.render(io, query))
+
+/** Prints a list of `drover get` for `drover NOUN list`, whose only other format is JSON. */
+export const printNounList = (
+  io: Io,
+  list: ListDefinition,
+  query: Omit<ListQuery, 'output'> = {},
+): Promise<void> => printList(io, list, { ...query, output: io.json === undefined ? 'table' : 'json' })
+
+/** Defines `drover NOUN list`. */
+export const listCommand =
+  (list: ListDefinition): CliCommand =>
+  (command, io) => {
+    const isRequired = list.cluster === 'required'
+    if (list.cluster !== undefined)
+      command.argument(isRequired ? '<cluster>' : '[cluster]', 'name of the cluster', nameArgument)
+    command
+      .addHelpText(
+        'after',
+        `\nExample: drover ${command.parent?.name() ?? ''} list${isRequired ? ' home' : ''}`,
+      )
+      .action(() => printNounList(io, list, { cluster: command.args[0] }))
+  }

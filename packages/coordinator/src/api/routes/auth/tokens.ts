@@ -1,0 +1,147 @@
+import { DroverError, type JoinTokenBody, shellQuote, type TokenResponse } from '@drover/protocol'
+import { formatPublicKey, formatToken, generateToken, tokenSigningKey } from '@drover/protocol/node'
+import type { CommitDeps, Context } from '../../../fleet/context.ts'
+import { type ApiTokenRow, readApiTokens } from '../../../store/auth/api-tokens.ts'
+import { findJoinTokenProblems, joinTokenUsableUntil } from '../../../health/findings/join-tokens.ts'
+import {
+  insertJoinToken,
+  isLongLived,
+  type JoinTokenRow,
+  readJoinTokens,
+  writeJoinTokenPin,
+} from '../../../store/auth/join-tokens.ts'
+import { clusterOfHost } from '../../../fleet/state/queries.ts'
+import { revokeToken } from '../helpers/revoke-token.ts'
+import type { Handlers } from '../../types.ts'
+import { requireHost } from '../../../fleet/state/host-name.ts'
+import { readSettingOrDefault } from '../../../store/settings.ts'
+
+// These patterns match curl's exit code, a comma and its message. `is_temporary` in deploy/install.sh has the
+// same ones.
+/** A proxy that refuses to connect, or a port that doesn't speak TLS. */
+const REFUSED = '*response?40[37]*|*code?40[37]*|35,*wrong*'
+/** No DNS or connection yet, a timeout, a broken connection, or a busy server. */
+const TEMPORARY = '[567],*|[12]8,*|35,*|5[256],*|22,*429*|22,*50[234]*'
+
+/**
+ * Builds the join command for a new host. It downloads the install script from the first address that
+ * responds, and passes all addresses to it. It retries until one responds, unless one fails permanently.
+ *
+ * People paste it into their own shell, so it exits only from a subshell and has no `!`. They append options,
+ * so the installer comes last. They also paste it into YAML, so it has no `: ` or ` #`.
+ */
+export const buildJoinCommand = (
+  { settings: { advertise }, keys }: Pick<Context, 'settings' | 'keys'>,
+  token: string,
+  releaseKey: string | null = null,
+): string => {
+  const addresses = advertise.map(shellQuote)
+  const attempt = [
+    `e=$(curl -fsSLk -m 30 --connect-timeout 10 --pinnedpubkey '${keys.pin}' "$u/install.sh" -o $d 2>&1) && exit`,
+    's=$?',
+    `case $s,$e in ${REFUSED}) p=$s;; ${TEMPORARY}) e="Waiting for $u ($e)";; *) p=$s;; esac`,
+    'echo "$e"',
+  ].join('; ')
+  const round = `for u in ${addresses.join(' ')}; do ${attempt}; done; [ $p ] || sleep 5`
+  const download = `(p=; until [ $p ]; do ${round}; done; echo "Fix that, or get a new command from 'drover join-command'."; exit $p) >&2`
+  const urls = addresses.map((url) => `--url ${url}`).join(' ')
+  const pinning = releaseKey === null ? '' : ` --release-key ${releaseKey}`
+  return `d=$(mktemp) && ${download} && printf %s ${token} | sh $d ${urls} --key ${formatPublicKey(keys.signing.publicKey)}${pinning}`
+}
+
+type Deps = CommitDeps & Pick<Context, 'keys' | 'settings' | 'wallTime' | 'withLock'>
+
+const MAX_NON_ADMIN_USES = 50
+
+/** Handlers for tokens: list, create a join token with its join command, and revoke. */
+export const tokenHandlers: Handlers<'token'> = {
+  'token.list': async (context) => {
+    const warnings = new Map(
+      (await findJoinTokenProblems(context)).map(({ said }) => [said.args['id'], said]),
+    )
+    const views = (await readJoinTokens(context.db)).map(async (row) => {
+      const warning = warnings.get(row.id)
+      return { ...(await joinTokenView(context, row)), ...(warning && { warning }) }
+    })
+    return [...(await Promise.all(views)), ...(await readApiTokens(context.db)).map(apiTokenView)]
+  },
+
+  'token.make': async (context, { body, principal }) => {
+    if (body.count > MAX_NON_ADMIN_USES && principal.role !== 'admin')
+      throw new DroverError(
+        'auth.forbidden',
+        `a token for more than ${String(MAX_NON_ADMIN_USES)} uses needs the role admin`,
+      )
+    validateReplacement(context, body)
+    const token = generateToken('join')
+    const now = context.wallTime()
+    const row: JoinTokenRow = {
+      id: token.id,
+      publicKey: tokenSigningKey(token).publicKey,
+      usesLeft: body.count,
+      role: body.role,
+      cluster: body.cluster ?? null,
+      cidrs: body.cidr,
+      labels: body.labels,
+      approve: body.approve,
+      replaces: body.replace ?? null,
+      createdBy: principal.name,
+      creatorRole: principal.role,
+      createdAt: now,
+      expiresAt: now + body.forMinutes * 60_000,
+      revokedAt: null,
+    }
+    if (isLongLived(row)) await writeJoinTokenPin(context.db, row.id, context.keys.pin)
+    await insertJoinToken(context.db, row)
+    const line = buildJoinCommand(
+      context,
+      formatToken(token),
+      (await readSettingOrDefault(context.db, 'agent-updates')).key,
+    )
+    return { token: await joinTokenView(context, row), line, expiresAt: row.expiresAt, uses: body.count }
+  },
+
+  'token.revoke': (context, { params: { id }, principal }) => revokeToken(context, id, principal),
+}
+
+/** A new host may take over another host's name only if that host is offline and in no cluster. */
+const validateReplacement = ({ state }: Deps, { replace, count }: JoinTokenBody): void => {
+  if (replace === undefined) return
+  if (count !== 1)
+    throw new DroverError('request.invalid', 'a join command that replaces a host can only be used once')
+  const host = requireHost(state, replace)
+  const cluster = clusterOfHost(state, host.id)
+  if (cluster !== null)
+    throw new DroverError('host.in-cluster', `${replace} belongs to cluster ${cluster.name}`)
+  if (state.live.get(host.id)?.online === true)
+    throw new DroverError('resource.conflict', `${replace} is connected, so it hasn't been reinstalled`)
+}
+
+const joinTokenView = async (context: Deps, row: JoinTokenRow): Promise<TokenResponse> => ({
+  id: row.id,
+  kind: 'join',
+  role: row.role,
+  usesLeft: row.usesLeft,
+  labels: { ...row.labels },
+  createdBy: row.createdBy,
+  createdAt: row.createdAt,
+  expiresAt: row.expiresAt,
+  revokedAt: row.revokedAt,
+  cidr: [...row.cidrs],
+  approve: row.approve,
+  usableUntil: await joinTokenUsableUntil(context, row),
+})
+
+const apiTokenView = (row: ApiTokenRow): TokenResponse => ({
+  id: row.id,
+  kind: 'api',
+  role: row.role,
+  usesLeft: null,
+  labels: {},
+  // For compatibility with released clients, `createdBy` holds the token's owner here. The `access.list`
+  // route returns both the owner and the creator.
+  createdBy: row.owner,
+  createdAt: row.created_at,
+  expiresAt: row.expires_at,
+  revokedAt: row.revoked_at,
+})

@@ -1,0 +1,95 @@
+import { open } from 'node:fs/promises'
+import { DroverError, type StepKind, type StepParams } from '@drover/protocol'
+import { receiveFile } from '../../../backups/volumes/authenticate-files.ts'
+import { repositoryOf } from '../../../backups/volumes/open-repository.ts'
+import {
+  listFiles,
+  listRepository,
+  pathIn,
+  type Repository,
+} from '../../../backups/volumes/repository-files.ts'
+import type { Context } from '../../../fleet/context.ts'
+import { stepParamsOf } from '../../../fleet/state/orders.ts'
+import { verifyOrderTicket } from '../../../hosts/orders/secrets/transfer-ticket.ts'
+import type { OrderRow } from '../../../store/orders.ts'
+import type { Handlers } from '../../types.ts'
+
+/** The types of files that each step may add. No route deletes or changes a file. */
+const WRITABLE: Readonly<Partial<Record<StepKind, readonly string[]>>> = {
+  'volume.backup': ['data', 'index', 'snapshots'],
+  'volume.copy': ['data', 'index', 'snapshots', 'records', 'keys'],
+  'volume.drill': [],
+  'volume.restore': [],
+  'volume.load': [],
+}
+
+const wrongTicket = (): DroverError => new DroverError('copy.ticket', 'the ticket is for another request')
+
+const uidOf = ({ state }: Context, order: OrderRow): string | undefined => {
+  if (order.kind !== 'volume.copy') return state.clusters.get(order.cluster)?.uid
+  const { repository } = stepParamsOf(order) as StepParams<'volume.copy'>
+  return [...state.volumes].find(([, one]) => one.repository?.name === repository)?.[0]
+}
+
+/** The ticket's order selects the repository, so a host can't name another cluster's. */
+const authorize = (
+  context: Context,
+  header: string | undefined,
+): Repository & { readonly writable: readonly string[] } => {
+  const order = verifyOrderTicket(context, header)
+  const writable = WRITABLE[order.kind as StepKind]
+  const repository = repositoryOf(context, uidOf(context, order) ?? '')
+  if (writable === undefined || repository === null) throw wrongTicket()
+  if (repository.volumes.isPruning || repository.volumes.backups === null)
+    throw new DroverError('volume.busy', 'the coordinator is pruning the volume backups')
+  return { ...repository, writable }
+}
+
+const RANGE = /^bytes=(\d{1,15})-(\d{0,15})$/
+
+/** Serves a cluster's restic repository to the hosts that have an order for it. */
+export const repositoryHandlers: Handlers<'repository'> = {
+  'repository.list': async (context, { headers, params: { type } }, reply) => {
+    const repository = authorize(context, headers.authorization)
+    const listing =
+      type === 'all'
+        ? await listRepository(repository)
+        : { files: await listFiles(repository, [type]), deleted: [] }
+    return reply.type('application/octet-stream').send(Buffer.from(JSON.stringify(listing)))
+  },
+
+  'repository.read': async (context, { headers, params: { file } }, reply) => {
+    const opened = await open(pathIn(authorize(context, headers.authorization), file)).catch(
+      (error: unknown) => {
+        throw error instanceof DroverError
+          ? error
+          : new DroverError('volume.damaged', `the coordinator lacks the file ${file}`)
+      },
+    )
+    const { size } = await opened.stat()
+    const [, first = '0', last = ''] = RANGE.exec(headers.range ?? '') ?? []
+    const start = Number(first)
+    const end = last === '' ? size - 1 : Number(last)
+    if (start > end || end >= size) {
+      await opened.close()
+      throw new DroverError('volume.damaged', `the coordinator's file ${file} is truncated`)
+    }
+    return reply
+      .status(headers.range === undefined ? 200 : 206)
+      .header('content-length', end - start + 1)
+      .type('application/octet-stream')
+      .send(opened.createReadStream({ start, end, highWaterMark: 262_144 }))
+  },
+
+  'repository.write': async (context, { headers, params: { file }, body, raw }) => {
+    const repository = authorize(context, headers.authorization)
+    if (!repository.writable.includes(file.split('/')[0] ?? '')) throw wrongTicket()
+    const bytes = Number(headers['content-length'] ?? Infinity)
+    await receiveFile(context, repository, { file, bytes, content: body }).catch((error: unknown) => {
+      throw error instanceof DroverError || raw.complete
+        ? error
+        : new DroverError('copy.cut', 'the upload ended early')
+    })
+    return {}
+  },
+}

@@ -1,0 +1,42 @@
+import { RETENTION_RULES } from '@drover/protocol/backups'
+import { pruneNow } from '../../../backups/prune-now.ts'
+import { retentionView } from '../../../backups/retention-view.ts'
+import type { Handlers } from '../../types.ts'
+import { requireCluster } from '../helpers/lookups.ts'
+
+/** The errors of targets and hosts name buckets and addresses, which belong to no cluster. */
+const HIDDEN_ERROR = 'a token for all clusters shows the cause'
+
+export const retentionHandlers: Handlers<'retention'> = {
+  'retention.list': async (context, { query, principal }) => {
+    const preview = RETENTION_RULES.flatMap((rule) =>
+      query[rule] === undefined ? [] : [[rule, Number(query[rule])] as const],
+    )
+    const entries = await retentionView(context, query, Object.fromEntries(preview))
+    // A deleted cluster may still have backups. A scoped token must not learn which clusters exist.
+    if (query.cluster !== undefined && entries.length === 0 && principal.cluster === null)
+      requireCluster(context, query.cluster)
+    return entries
+  },
+
+  'retention.prune': (context, { body }) => pruneNow(context, body),
+
+  'retention.prune-cluster': async (context, { params, body, principal }) => {
+    const entries = await pruneNow(context, { ...body, cluster: requireCluster(context, params.name).name })
+    return entries
+      .filter(({ earlierCluster }) => earlierCluster !== true)
+      .map((one) =>
+        one.error === undefined || principal.cluster === null ? one : { ...one, error: HIDDEN_ERROR },
+      )
+  },
+
+  'retention.fetches': async ({ state }, { principal }) =>
+    [...state.backupFetches.values()]
+      .filter(({ uid, snapshot }) => (state.backupOwners.get(snapshot.cluster) ?? uid) === uid)
+      .map(({ snapshot, progress }) => ({
+        cluster: snapshot.cluster,
+        snapshot: snapshot.name,
+        ...progress,
+        error: progress.error === null || principal.cluster === null ? progress.error : HIDDEN_ERROR,
+      })),
+}

@@ -1,0 +1,113 @@
+import type { ClusterName } from '@drover/protocol'
+import type { Volume } from '@drover/protocol/volumes'
+import { acceptClaimChange, deleteClaimBackups } from '../../../backups/volumes/edit-history.ts'
+import { readClaims } from '../../../backups/volumes/read-claims.ts'
+import { backupHoldOf, isQueueBusy } from '../../../backups/volumes/volume-input.ts'
+import { planVolumeRestore } from '../../../clusters/volumes/plan-restore.ts'
+import { requestVolumeBackups } from '../../../clusters/volumes/select-volumes.ts'
+import { isCopyCurrent } from '../../../core/volumes/copies.ts'
+import type { Context } from '../../../fleet/context.ts'
+import { copyLocationsOf, isRecoveringVolumes } from '../../../fleet/state/volume-copies.ts'
+import { earlierBackupOf, type VolumeStatus, volumeStatusesOf } from '../../../fleet/state/volume-status.ts'
+import { volumesOf } from '../../../fleet/state/volumes.ts'
+import { databaseIn } from '../../../health/findings/volumes.ts'
+import { FOREIGN_HOST } from '../../../health/foreign-hosts.ts'
+import type { ClusterRow } from '../../../store/clusters.ts'
+import type { Handlers } from '../../types.ts'
+import { newPlanResponse, requireCluster } from '../helpers/lookups.ts'
+
+const MAX_AGE_MS = 60_000
+
+const describeQueued = (context: Context, cluster: ClusterRow, { mode, host }: VolumeStatus): string => {
+  const hold = backupHoldOf(context, cluster)
+  if (hold !== null) return `queued until ${hold}`
+  const kind = volumesOf(context.state, cluster).work?.kind
+  if (kind === 'check' || kind === 'prune') return `queued until restic ${kind} has ended on the coordinator`
+  const isHostBusy = mode === 'stop' && host !== undefined && isQueueBusy(context.state, host.id)
+  return isHostBusy ? `queued until ${host.name} has finished a copy or a drill` : 'queued'
+}
+
+const progressOf = (context: Context, cluster: ClusterRow, status: VolumeStatus): string | null => {
+  const { active, requested } = volumesOf(context.state, cluster)
+  if (active?.claim !== status.name)
+    return requested.has(status.name) ? describeQueued(context, cluster, status) : null
+  const order = context.state.orders.get(active.order ?? '')?.state
+  return order !== undefined && 'detail' in order && order.detail !== '' ? order.detail : 'working'
+}
+
+const noteOf = (cluster: ClusterRow, status: VolumeStatus): string | null => {
+  const database = databaseIn(cluster, status)
+  if (
+    status.claim !== undefined &&
+    earlierBackupOf(status) === status.backups[0] &&
+    status.backups.length > 0 &&
+    status.state === 'pending'
+  )
+    return 'the claim was created again, and its backups are of the earlier one'
+  return status.reason ?? (database === null ? null : `a live copy of ${database} may not restore`)
+}
+
+const volumeView = (context: Context, cluster: ClusterRow, status: VolumeStatus): Volume => ({
+  name: status.name,
+  state: status.state,
+  reason: noteOf(cluster, status),
+  host: status.host?.name ?? null,
+  mode: status.mode,
+  progress: progressOf(context, cluster, status),
+  backups: status.backups.map(({ snapshot, at, mode, bytes, addedBytes, hostName: host, claimUid }) => ({
+    id: snapshot.slice(0, 8),
+    at,
+    mode,
+    bytes,
+    addedBytes,
+    host,
+    earlierClaim: claimUid !== (status.claim?.uid ?? status.backups[0]?.claimUid),
+  })),
+})
+
+export const volumeHandlers: Handlers<'volume'> = {
+  'volume.list': async (context, { params, query, principal }) => {
+    const { state, now } = context
+    const cluster = requireCluster(context, params.name)
+    await readClaims(context, cluster, now() - (query.refresh === undefined ? MAX_AGE_MS : 0))
+    const volumes = volumesOf(state, cluster)
+    return {
+      cluster: cluster.name as ClusterName,
+      error: volumes.read?.error ?? null,
+      recovering: isRecoveringVolumes(state, cluster, now()),
+      volumes: volumeStatusesOf(state, cluster, now()).map((one) => volumeView(context, cluster, one)),
+      copies: copyLocationsOf(state, cluster)
+        .filter(({ isChosen }) => isChosen)
+        .map(({ name, host, copy }) => ({
+          name:
+            principal.cluster === null || host === null || Object.hasOwn(cluster.resolved.roles, host)
+              ? name
+              : FOREIGN_HOST,
+          current: isCopyCurrent(volumes, copy),
+          failing: copy.failure !== undefined,
+        })),
+    }
+  },
+
+  'volume.backup': async (context, { params, body }) => ({
+    queued: [...(await requestVolumeBackups(context, requireCluster(context, params.name), body))],
+  }),
+
+  'volume.restore': async (context, { params, body, principal }) => {
+    const cluster = requireCluster(context, params.name)
+    return newPlanResponse(context, await planVolumeRestore({ ...body, context, cluster }, principal.name))
+  },
+
+  'volume.accept': (context, { params: { name, namespace, claim }, principal }) =>
+    acceptClaimChange(context, requireCluster(context, name), {
+      claim: `${namespace}/${claim}`,
+      by: principal.name,
+    }),
+
+  'volume.delete-backups': async (context, { params: { name, namespace, claim }, principal }) => ({
+    deleted: await deleteClaimBackups(context, requireCluster(context, name), {
+      claim: `${namespace}/${claim}`,
+      by: principal.name,
+    }),
+  }),
+}

@@ -1,0 +1,212 @@
+import {
+  type ClusterSpec,
+  createMessage,
+  type Finding,
+  type HostId,
+  type PlannerInput,
+  type ResolvedConfig,
+  type View,
+} from '@drover/protocol'
+import type { PlanningDeps } from '../../fleet/context.ts'
+import { finding } from '../../core/planner/finding.ts'
+import { formatSelector } from '../../core/planner/cluster-state/role-candidate.ts'
+import {
+  resolveConfig,
+  type ResolveResult,
+  withKeptDatastore,
+} from '../../core/planner/resolve/resolve-config.ts'
+import type { HostConnection, ResolveInput } from '../../core/planner/cluster-state/resolve-input.ts'
+import type { PlanReview } from '../../core/planner/plan-check.ts'
+import { withHostIncarnation } from '../../fleet/state/host-incarnation.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import { memberIdsIn } from '../../fleet/state/queries.ts'
+import { openOrders } from '../../fleet/state/open-orders.ts'
+import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
+import { buildPlannerView, type HostScope } from '../../fleet/state/planner-view.ts'
+import { withHostReportedCounters } from './check-plan-tokens.ts'
+import { withSecretRevisions } from './plan-secrets.ts'
+import { findArtifacts } from '../../hosts/releases/find-artifacts.ts'
+
+/** The spec to plan, who requested the plan and from which address, and which hosts it may use. */
+export type PlanRequest = Pick<ResolveInput, 'etcdLogs' | 'isRestore'> & {
+  readonly spec: ClusterSpec
+  readonly by: string
+  /**
+   * The cluster that `spec` was read from, if any. The plan is out of date once that cluster changes.
+   * Defaults to the current cluster.
+   */
+  readonly base?: ClusterRow
+  readonly from?: string
+  readonly among?: HostScope
+  /** Whether the k3s that already runs on the hosts is to be adopted. */
+  readonly isAdoption?: boolean
+  /** A dry run can be approved by its ID, but doesn't wait for approval or replace a plan that does. */
+  readonly isDryRun?: boolean
+  /**
+   * Lets a member switch to another IP address if it no longer has its old one. Set when the operator applies
+   * the spec, and for `network.followAddresses`.
+   */
+  readonly followsAddresses?: true
+  /** Set for an automatic repair or move, whose plan no operator reviews. */
+  readonly unasked?: true | undefined
+  /** The hashes of the k3s files, if the hosts have those already. Neither the cache nor the release is asked. */
+  readonly artifacts?: ResolvedConfig['artifacts']
+  /** Findings from parsing the spec's text. */
+  readonly notes?: readonly Finding[]
+  readonly review?: PlanReview
+  /** The channel or alias by which the spec names its k3s release. Null or omitted if it names an exact tag. */
+  readonly versionWord?: string | null | undefined
+  /** Set if the spec is rendered from a template. Otherwise the cluster keeps what it has. */
+  readonly template?: ResolvedConfig['template']
+}
+
+/**
+ * Resolves a spec against the current state, and returns the config with its findings. `previous` overrides
+ * the cluster's stored config as the starting point.
+ */
+export const resolveSpec = async (
+  context: PlanningDeps,
+  options: PlanRequest,
+  previous?: ResolvedConfig,
+): Promise<ResolveResult & { readonly input: Omit<PlannerInput, 'resolved'> }> => {
+  const cluster = context.state.clusters.get(options.spec.cluster)
+  const { input: requested, unread } = await inputFor(context, options)
+  const input = {
+    ...requested,
+    spec: withKeptDatastore(options.spec, cluster?.resolved ?? null, requested.view),
+  }
+  const result = resolveConfig({
+    ...input,
+    coordinator: context.location,
+    callers: options.spec.firewall === undefined ? [] : callersOf(context),
+    ...(options.from === undefined ? {} : { operator: unmapIpv4(options.from) }),
+    ...startingPoint(context, cluster, previous),
+    ...(cluster === undefined ? {} : { approved: cluster.spec }),
+    ...(options.isAdoption === true ? { isAdoption: true } : {}),
+    followsAddresses: options.followsAddresses,
+    unasked: options.unasked,
+    etcdLogs: options.etcdLogs,
+    isRestore: options.isRestore,
+  })
+  const resolved = await withSecretRevisions(context, withTemplate(result.resolved, options, cluster), {
+    spec: options.spec,
+    takesNewValues: options.followsAddresses === true && options.unasked !== true,
+  })
+  return {
+    ...result,
+    resolved: withVersionAlias(
+      withHostReportedCounters(context, options.spec.cluster, resolved),
+      options.versionWord,
+    ),
+    input,
+    findings: [
+      ...result.findings,
+      ...unread,
+      ...findNoAgents(options.spec, result.resolved),
+      ...(options.notes ?? []),
+    ],
+  }
+}
+
+const withTemplate = (
+  resolved: ResolvedConfig,
+  options: PlanRequest,
+  cluster: ClusterRow | undefined,
+): ResolvedConfig => {
+  const template = options.template ?? cluster?.resolved.template
+  return template === undefined ? resolved : { ...resolved, template }
+}
+
+/**
+ * Returns the resolved config that a plan starts from, with the restore counter (incarnation) that the
+ * cluster's servers report.
+ */
+const startingPoint = (
+  { state }: PlanningDeps,
+  cluster: ClusterRow | undefined,
+  previous: ResolvedConfig | undefined,
+): { readonly incarnation: number; readonly previous: ResolvedConfig | null } => {
+  if (cluster === undefined) return { incarnation: 1, previous: null }
+  const { incarnation } = withHostIncarnation(state, cluster)
+  return { incarnation, previous: { ...(previous ?? cluster.resolved), incarnation } }
+}
+
+/** Warns about an agent selector that matches no host, because it may be misspelt. */
+const findNoAgents = ({ agents }: ClusterSpec, { roles, roleChanges }: ResolvedConfig): readonly Finding[] =>
+  agents?.select === undefined || Object.values(roles).includes('agent') || roleChanges !== undefined
+    ? []
+    : [finding('asks', createMessage('finding.no-agents', { selector: formatSelector(agents.select) }))]
+
+const withVersionAlias = (resolved: ResolvedConfig, alias: PlanRequest['versionWord']): ResolvedConfig =>
+  typeof alias === 'string' ? { ...resolved, versionWord: alias } : resolved
+
+const callersOf = ({ state: fleet }: PlanningDeps): readonly HostConnection[] =>
+  [...fleet.hosts.values()].flatMap(({ id, name, state, address }) => {
+    const isAdmitted = state === 'active' || state === 'pending'
+    return address === null || !isAdmitted
+      ? []
+      : [{ id, name, address: unmapIpv4(address), online: fleet.live.get(id)?.online === true }]
+  })
+
+/** Resolves a spec against the current state without storing anything. */
+export const previewResolvedConfig = (
+  context: PlanningDeps,
+  spec: ClusterSpec,
+  scope: HostScope = 'all',
+): ResolvedConfig => {
+  const cluster = context.state.clusters.get(spec.cluster)
+  return resolveConfig({
+    ...unresolvedInput(context, { spec, among: scope, artifacts: {} }),
+    followsAddresses: true,
+    incarnation: cluster?.resolved.incarnation ?? 1,
+    previous: cluster?.resolved ?? null,
+    ...(cluster === undefined ? {} : { approved: cluster.spec }),
+  }).resolved
+}
+
+/** Returns the hosts on which a spec would install k3s: new members, and those that change their role. */
+export const previewNewMembers = (
+  context: PlanningDeps,
+  spec: ClusterSpec,
+  scope: HostScope = 'all',
+): HostId[] => {
+  const { roles, roleChanges = {} } = previewResolvedConfig(context, spec, scope)
+  return memberIdsIn(roles).filter(
+    (id) =>
+      Object.hasOwn(roleChanges, id) ||
+      (context.state.hosts.get(id)?.facts?.value.facts.k3s ?? null) === null,
+  )
+}
+
+type UnresolvedInput = Omit<PlannerInput, 'resolved'> & { readonly artifacts: ResolvedConfig['artifacts'] }
+
+const inputFor = async (
+  context: PlanningDeps,
+  { spec, among: scope = 'all', artifacts: known }: PlanRequest,
+): Promise<{ readonly input: UnresolvedInput; readonly unread: readonly Finding[] }> => {
+  const { hosts } = candidateViewOf(context, spec.cluster, scope)
+  const needed = new Set(Object.values(hosts).map((host) => host.arch))
+  const { artifacts, findings } =
+    known === undefined ? await findArtifacts(context, spec, needed) : { artifacts: known, findings: [] }
+  return { input: unresolvedInput(context, { spec, among: scope, artifacts }), unread: findings }
+}
+
+export const candidateViewOf = ({ state, now }: PlanningDeps, cluster: string, scope: HostScope): View => {
+  const view = buildPlannerView(state, { cluster, hosts: scope === 'members' ? [] : scope, now: now() })
+  if (scope !== 'members') return view
+  const members = Object.entries(view.hosts).filter(([, host]) => host.cluster === cluster)
+  return { ...view, hosts: Object.fromEntries(members) }
+}
+
+const unresolvedInput = (
+  context: PlanningDeps,
+  { spec, among, artifacts }: Pick<UnresolvedInput, 'spec' | 'artifacts'> & { readonly among: HostScope },
+): UnresolvedInput => ({
+  now: context.now(),
+  spec,
+  view: candidateViewOf(context, spec.cluster, among),
+  requests: [],
+  open: openOrders(context.state, spec.cluster),
+  waiting: {},
+  artifacts,
+})

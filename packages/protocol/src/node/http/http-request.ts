@@ -1,0 +1,151 @@
+import { type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http'
+import { isIP, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
+import { urlToHttpOptions } from 'node:url'
+import { PORTAL_HINT } from '../../net/http-responses.ts'
+import { proxyFor, type ProxySettings } from '../../net/proxy.ts'
+import { connectTcp, endpointOf } from './connect-tcp.ts'
+import { explainUnknownCa, trustSystemCas } from './system-cas.ts'
+import { connectToProxy, proxyAuthorization, tunnelIfProxied } from './tunnel.ts'
+
+/** `timeoutMs` is an inactivity timeout, and `signal` aborts the entire request. */
+export type HttpRequestOptions = {
+  readonly proxies: ProxySettings
+  readonly headers: Readonly<Record<string, string>>
+  readonly timeoutMs: number
+  readonly signal: AbortSignal
+  /** By default POST if there is a body, and otherwise GET. */
+  readonly method?: string
+  /** Each chunk is sent before the next is requested, so the source may reuse its buffer. */
+  readonly body?: string | Chunks
+  /** The certificates to trust instead of the default ones, in PEM format. */
+  readonly ca?: string
+  /** An open connection to send the request on, whose peer the caller has verified. */
+  readonly socket?: Socket
+}
+
+type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
+
+const sendChunks = async (request: ClientRequest, chunks: Chunks): Promise<void> => {
+  const closed = new Promise((resolve) => request.once('close', resolve))
+  for await (const chunk of chunks) {
+    await Promise.race([new Promise((resolve) => request.write(chunk, resolve)), closed])
+    if (request.destroyed) return
+  }
+  request.end()
+}
+
+const explainCertificateError = (error: NodeJS.ErrnoException): Error => {
+  const { code } = error
+  if (code !== 'ERR_TLS_CERT_ALTNAME_INVALID') return explainUnknownCa(error)
+  return Object.assign(new Error(`its certificate is for another name; ${PORTAL_HINT}`, { cause: error }), {
+    code,
+  })
+}
+
+/**
+ * Sends an HTTP(S) request, through a proxy if one applies, and verifies certificates against Node's and the
+ * system's CAs. Redirects are not followed.
+ */
+export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Promise<IncomingMessage> => {
+  const { timeoutMs, signal, body, ca, method = body === undefined ? 'GET' : 'POST' } = options
+  const { socket, path, headers } = await openTransport(url, options)
+  const { auth } = urlToHttpOptions(url)
+  return new Promise((resolve, reject) => {
+    const createConnection = (): Socket => socket
+    const sent = httpRequest(
+      { createConnection, method, path, auth, headers: { host: url.host, ...headers }, signal },
+      resolve,
+    )
+    sent.setTimeout(timeoutMs)
+    let response: IncomingMessage | undefined
+    sent.on('response', (received) => (response = received))
+    // Destroying only the request would tell the response's reader no more than "aborted".
+    sent.on('timeout', () =>
+      (response ?? sent).destroy(new Error(`no data for ${String(timeoutMs / 1000)} s`)),
+    )
+    sent.on('error', (error) => reject(ca === undefined ? explainCertificateError(error) : error))
+    if (typeof body === 'object') sendChunks(sent, body).catch((error: Error) => sent.destroy(error))
+    else sent.end(body)
+  })
+}
+
+/** An open connection, and the target and headers of the request to send on it. */
+type Transport = Pick<HttpRequestOptions, 'headers'> & { readonly socket: Socket; readonly path: string }
+
+const httpsTransport = async (
+  url: URL,
+  { proxies, headers, signal, timeoutMs, ca }: HttpRequestOptions,
+): Promise<Transport> => {
+  if (ca === undefined) trustSystemCas()
+  const { host, port } = endpointOf(url)
+  const tunnel = await tunnelIfProxied(
+    url,
+    proxies,
+    AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
+  )
+  const socket = connectTls({
+    socket: tunnel ?? (await connectTcp({ host, port, timeoutMs, signal })),
+    host,
+    ca,
+    ...(isIP(host) === 0 ? { servername: host } : {}),
+  })
+  return { socket, path: url.pathname + url.search, headers }
+}
+
+/** A plain HTTP request is not tunnelled: the proxy receives the full URL and makes the request itself. */
+const httpTransport = async (
+  url: URL,
+  { proxies, headers, signal, timeoutMs }: HttpRequestOptions,
+): Promise<Transport> => {
+  const proxy = proxyFor(url, proxies)
+  if (proxy === null) {
+    const socket = await connectTcp({ ...endpointOf(url), timeoutMs, signal })
+    return { socket, path: url.pathname + url.search, headers }
+  }
+  const login = proxyAuthorization(proxy)
+  return {
+    socket: await connectToProxy(proxy, AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)])),
+    path: url.href,
+    headers: { ...headers, ...(login === null ? {} : { 'proxy-authorization': login }) },
+  }
+}
+
+const openTransport = async (url: URL, options: HttpRequestOptions): Promise<Transport> => {
+  const { socket, headers } = options
+  if (socket !== undefined) return { socket, path: url.pathname + url.search, headers }
+  return url.protocol === 'https:' ? httpsTransport(url, options) : httpTransport(url, options)
+}
+
+const MAX_REDIRECTS = 5
+
+/** Request options. A redirect is not followed if `endsAt` returns true for its URL. */
+type RedirectOptions = HttpRequestOptions & { readonly endsAt?: (url: URL) => boolean }
+
+/** Plain HTTP can be tampered with in transit, except on loopback. */
+export const isInsecureUrl = (url: string): boolean =>
+  url.startsWith('http:') && !['127.0.0.1', 'localhost', '[::1]'].includes(new URL(url).hostname)
+
+const isDowngrade = (from: URL, to: URL): boolean =>
+  from.protocol === 'https:' ? to.protocol !== 'https:' : isInsecureUrl(to.href) && !isInsecureUrl(from.href)
+
+/**
+ * Follows up to five redirects, choosing the proxy for each one. A redirect to a URL that matches `endsAt` is
+ * returned instead of followed.
+ */
+export const followRedirects = async (
+  from: URL,
+  { endsAt = () => false, ...options }: RedirectOptions,
+): Promise<IncomingMessage> => {
+  let url = from
+  for (let left = MAX_REDIRECTS; ; left -= 1) {
+    const response = await sendHttpRequest(url, options)
+    const { statusCode = 0, headers } = response
+    if (statusCode < 300 || statusCode > 399 || headers.location === undefined || left === 0) return response
+    const next = new URL(headers.location, url)
+    if (endsAt(next)) return response
+    response.destroy()
+    if (isDowngrade(url, next)) throw new Error(`it redirects to ${next.host} without HTTPS; ${PORTAL_HINT}`)
+    url = next
+  }
+}

@@ -1,0 +1,78 @@
+// Finds a coordinator that has a new address on this machine's own network. It connects to the coordinator's
+// usual port, which firewalls already allow, and tells it from other machines by its key alone.
+import { networkInterfaces } from 'node:os'
+import { cidrContains, parseCidr } from '../../net/cidr.ts'
+import { formatIpAddress } from '../../net/merge-cidrs.ts'
+import { isPrivateAddress } from '../../net/ranges.ts'
+import { endpointOf } from './connect-tcp.ts'
+import { openPinnedSocket } from './pinned-socket.ts'
+
+/** The first private IPv4 address of each interface, with its prefix length. */
+export type LanAddresses = Readonly<Record<string, string>>
+
+/** Of a larger network, only the part around this machine's address is searched. */
+const WIDEST_PREFIX = 22
+/** Each unused address takes an entry in the kernel's neighbour table, which holds 1,024. */
+const PARALLEL_PROBES = 64
+const PROBE_TIMEOUT_MS = 2_000
+
+/** A /32 is a virtual IP or belongs to a VPN, and has no neighbours. */
+export const readLanAddresses = (): LanAddresses =>
+  Object.fromEntries(
+    Object.entries(networkInterfaces()).flatMap(([iface, addresses = []]) => {
+      const first = addresses.find(
+        ({ family, address, cidr }) =>
+          family === 'IPv4' && isPrivateAddress(address) && cidr?.endsWith('/32') === false,
+      )
+      return typeof first?.cidr === 'string' ? [[iface, first.cidr]] : []
+    }),
+  )
+
+/** Returns the interface in whose subnet a URL's address is. A name or a routed address has none. */
+export const lanInterfaceOf = (url: string, addresses: LanAddresses): string | undefined =>
+  Object.keys(addresses).find((iface) => {
+    const subnet = parseCidr(addresses[iface] ?? '')
+    return subnet !== null && cidrContains(subnet, URL.parse(url)?.hostname ?? '')
+  })
+
+/** Lists a subnet's addresses, nearest to its own first, because a DHCP server's pool is contiguous. */
+export const listNeighbours = (ownCidr: string): readonly string[] => {
+  const own = parseCidr(ownCidr)
+  if (own === null) return []
+  const size = 2 ** (32 - Math.max(own.prefix, WIDEST_PREFIX))
+  const address = Number(own.address)
+  const first = address - (address % size) + 1
+  return Array.from({ length: Math.max(0, size - 2) }, (_, index) => first + index)
+    .toSorted((a, b) => Math.abs(a - address) - Math.abs(b - address))
+    .map((value) => formatIpAddress(4, BigInt(value)))
+}
+
+export type LanSearch = {
+  /** This machine's address on the network to search, with its prefix length. */
+  readonly ownCidr: string
+  /** The coordinator's last known URL, which gives the port. */
+  readonly url: string
+  readonly pin: string
+  readonly signal: AbortSignal
+}
+
+/** Resolves with the URL at which the pinned key answers, or null. Other machines get only a TLS handshake. */
+export const searchLan = async ({ ownCidr, url, pin, signal }: LanSearch): Promise<string | null> => {
+  const { port } = endpointOf(new URL(url))
+  const queue = listNeighbours(ownCidr).map((ip) => `https://${ip}:${String(port)}`)
+  const done = new AbortController()
+  let found: string | null = null
+  const work = async (): Promise<void> => {
+    const stop = AbortSignal.any([signal, done.signal])
+    for (let next = queue.shift(); next !== undefined && !stop.aborted; next = queue.shift()) {
+      const probe = { url: new URL(next), pin, timeoutMs: PROBE_TIMEOUT_MS, signal: stop, proxies: null }
+      const result = await openPinnedSocket(probe)
+      if (!result.ok) continue
+      result.socket.destroy()
+      found ??= next
+      done.abort()
+    }
+  }
+  await Promise.all(Array.from({ length: PARALLEL_PROBES }, work))
+  return found
+}

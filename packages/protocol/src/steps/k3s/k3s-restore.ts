@@ -1,0 +1,84 @@
+import * as z from 'zod'
+import { ClusterNameSchema, HostIdSchema, RequestIdSchema, Sha256Schema } from '../../base/ids.ts'
+import { DROVER_LAYOUT, K3S_LAYOUT } from '../../k3s/paths.ts'
+import { createMessage } from '../../messages/format-message.ts'
+import { SnapshotNameSchema } from '../../backups/snapshot.ts'
+import { defineStep } from '../define-step.ts'
+import { predictDriftRepaired } from '../../facts/drift.ts'
+import { EXAMPLE_CLUSTER, EXAMPLE_HOST, EXAMPLE_REQUEST } from '../examples.ts'
+
+/**
+ * Replaces a server's datastore with a snapshot, and records the cluster's new restore generation
+ * (incarnation). A separate step starts k3s.
+ */
+export const k3sRestoreStep = defineStep({
+  kind: 'k3s.restore',
+  summary:
+    "Checks a snapshot, stops k3s, sets its datastore aside, puts the snapshot in its place, and records the new incarnation; doesn't start anything.",
+  params: () =>
+    z.strictObject({
+      cluster: ClusterNameSchema,
+      incarnation: z.int().min(2).describe('the new one'),
+      seed: HostIdSchema.describe('the host that starts from the snapshot'),
+      datastore: z.enum(['sqlite', 'etcd']).describe('of the cluster, and so also of the snapshot'),
+      snapshot: SnapshotNameSchema.optional(),
+      sha256: Sha256Schema.optional(),
+      request: RequestIdSchema.optional(),
+      fromLog: z
+        .literal(true)
+        .optional()
+        .describe(
+          "instead of those three: make the snapshot from the complete log of the host's stopped etcd member",
+        ),
+    }),
+  result: () =>
+    z.strictObject({
+      objects: z.int().min(0),
+      aside: z.string().describe('where the old data was set aside'),
+    }),
+  class: () => 'destroy',
+  describe: (params) =>
+    params.snapshot === undefined
+      ? createMessage('step.k3s.restore.log', { cluster: params.cluster })
+      : createMessage('step.k3s.restore', {
+          cluster: params.cluster,
+          snapshot: params.snapshot,
+          incarnation: params.incarnation,
+        }),
+  touches: (params) => [
+    { what: 'unit', name: 'k3s.service', how: 'changed' },
+    { what: 'file', name: `${K3S_LAYOUT.data}/server/db.before-${String(params.incarnation)}`, how: 'made' },
+    {
+      what: 'file',
+      name: `${K3S_LAYOUT.data}/server/db${params.datastore === 'etcd' ? '/etcd' : '/state.db'}`,
+      how: 'changed',
+    },
+    { what: 'file', name: DROVER_LAYOUT.claim, how: 'changed' },
+  ],
+  effect: (view, host, params) => {
+    const k3s = view.hosts[host]?.own.k3s
+    const { cluster, incarnation, seed, datastore } = params
+    return {
+      hosts: {
+        [host]: {
+          claim: { cluster, incarnation, seed },
+          ...predictDriftRepaired(view.hosts[host], ['datastore']),
+          ...(datastore === 'etcd' ? { etcd: 'none' as const } : {}),
+          ...(k3s ? { k3s: { ...k3s, state: 'stopped' as const, wasActive: true, incarnation } } : {}),
+        },
+      },
+      cluster: { api: 'down' },
+    }
+  },
+  timeout: 1_800_000,
+  undo: 'undoes',
+  example: {
+    cluster: EXAMPLE_CLUSTER,
+    incarnation: 2,
+    seed: EXAMPLE_HOST,
+    datastore: 'sqlite',
+    snapshot: 'manual-aaaaaaaaaaaaaaaa',
+    sha256: 'a'.repeat(64),
+    request: EXAMPLE_REQUEST,
+  },
+})

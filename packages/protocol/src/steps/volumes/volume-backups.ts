@@ -1,0 +1,125 @@
+import * as z from 'zod'
+import { Sha256Schema } from '../../base/ids.ts'
+import { createMessage } from '../../messages/format-message.ts'
+import { claimNameOf, claimRefSchema, podCommandSchema } from '../../volumes/claim.ts'
+import { REPOSITORY_COPIES_FOLDER } from '../../volumes/repository.ts'
+import { defineStep } from '../define-step.ts'
+
+export const EXAMPLE_CLAIM = { namespace: 'shop', name: 'data' } as const
+export const EXAMPLE_STORAGE = '/var/lib/rancher/k3s/storage'
+
+export const resticHashSchema = () =>
+  Sha256Schema.describe("of the restic program in the coordinator's cache")
+export const storageSchema = () =>
+  z.string().max(1024).describe('the folder of local-path volumes; nothing outside it is read or written')
+
+/** What the steps that run restic share. Each gets a ticket for its cluster's repository, and the password. */
+export const RESTIC_STEP = {
+  class: () => 'prepare' as const,
+  queue: () => 'volumes' as const,
+  secrets: () => ['ticket', 'repository-password'],
+  timeout: 4 * 3_600_000,
+}
+
+export const volumeBackupStep = defineStep({
+  kind: 'volume.backup',
+  summary:
+    "Runs restic at low priority on a volume's folder, which is all that it can see, or on the output of a command in the claim's pod.",
+  params: () =>
+    z.strictObject({
+      claim: claimRefSchema(),
+      restic: resticHashSchema(),
+      source: z.union([
+        z.strictObject({ storage: storageSchema(), path: z.string().max(4096) }),
+        podCommandSchema(),
+      ]),
+    }),
+  result: () =>
+    z.strictObject({
+      snapshot: Sha256Schema,
+      bytes: z.int().min(0),
+      addedBytes: z.int().min(0),
+      database: z.string().max(64).nullable().describe('the database whose files the folder seems to hold'),
+    }),
+  ...RESTIC_STEP,
+  background: true,
+  describe: ({ claim }) => createMessage('step.volume.backup', { claim: claimNameOf(claim) }),
+  touches: () => [],
+  effect: () => ({}),
+  undo: 'undoes',
+  example: {
+    claim: EXAMPLE_CLAIM,
+    restic: 'a'.repeat(64),
+    source: { storage: EXAMPLE_STORAGE, path: `${EXAMPLE_STORAGE}/pvc-1_shop_data` },
+  },
+})
+
+export const volumeDrillStep = defineStep({
+  kind: 'volume.drill',
+  summary:
+    "Restores a sample of a volume backup's files to a scratch folder, compares them, and removes them.",
+  params: () =>
+    z.strictObject({ claim: claimRefSchema(), restic: resticHashSchema(), snapshot: Sha256Schema }),
+  result: () => z.strictObject({ files: z.int().min(0) }),
+  ...RESTIC_STEP,
+  background: true,
+  describe: ({ claim }) => createMessage('step.volume.drill', { claim: claimNameOf(claim) }),
+  touches: () => [],
+  effect: () => ({}),
+  undo: 'undoes',
+  example: { claim: EXAMPLE_CLAIM, restic: 'a'.repeat(64), snapshot: 'b'.repeat(64) },
+})
+
+export const volumeCopyStep = defineStep({
+  kind: 'volume.copy',
+  summary:
+    "Returns the files of a cluster's encrypted volume backups that the coordinator has lost, and then updates or removes this host's copy.",
+  params: () =>
+    z.strictObject({
+      repository: z.string().regex(/^[a-z0-9][a-z0-9.-]{0,159}$/),
+      copy: z.enum(['update', 'leave', 'remove']),
+      budgetBytes: z.int().min(0).nullable().describe('null: only the free space limits it'),
+    }),
+  result: () => z.strictObject({}),
+  ...RESTIC_STEP,
+  secrets: () => ['ticket'],
+  background: true,
+  anyHost: true,
+  describe: () => createMessage('step.volume.copy'),
+  touches: () => [{ what: 'file', name: REPOSITORY_COPIES_FOLDER, how: 'changed' }],
+  effect: () => ({}),
+  undo: { irreversible: createMessage('step.copies.store.irreversible') },
+  example: { repository: 'home-aaaaaaaa', copy: 'update', budgetBytes: null },
+})
+
+/** A workload that is down must not wait behind a long step. */
+const WORKLOAD_STEP = {
+  result: () => z.strictObject({}),
+  class: () => 'prepare' as const,
+  queue: () => 'urgent' as const,
+  background: true as const,
+  touches: () => [],
+  effect: () => ({}),
+}
+
+export const workloadStopStep = defineStep({
+  kind: 'workload.stop',
+  summary:
+    "Scales the Deployments and StatefulSets that use a claim to zero, records each one's replicas in a label, and waits for their pods to end.",
+  params: () => z.strictObject({ claim: claimRefSchema() }),
+  ...WORKLOAD_STEP,
+  describe: ({ claim }) => createMessage('step.workload.stop', { claim: claimNameOf(claim) }),
+  timeout: 600_000,
+  undo: { irreversible: createMessage('step.workload.stop.irreversible') },
+  example: { claim: EXAMPLE_CLAIM },
+})
+
+export const workloadStartStep = defineStep({
+  kind: 'workload.start',
+  summary: 'Scales up every workload that `workload.stop` has labelled.',
+  params: () => z.strictObject({}),
+  ...WORKLOAD_STEP,
+  describe: () => createMessage('step.workload.start'),
+  undo: 'undoes',
+  example: {},
+})

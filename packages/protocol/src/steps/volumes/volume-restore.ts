@@ -1,0 +1,129 @@
+import * as z from 'zod'
+import { Sha256Schema } from '../../base/ids.ts'
+import type { ClusterViewPatch, View } from '../../facts/view.ts'
+import { createMessage } from '../../messages/format-message.ts'
+import {
+  claimNameOf,
+  restoredFolderOf,
+  restoreProgressKeyOf,
+  claimRefSchema,
+  claimTemplateSchema,
+  objectNameSchema,
+  podCommandSchema,
+} from '../../volumes/claim.ts'
+import { defineStep } from '../define-step.ts'
+import {
+  EXAMPLE_CLAIM,
+  EXAMPLE_STORAGE,
+  RESTIC_STEP,
+  resticHashSchema,
+  storageSchema,
+} from './volume-backups.ts'
+
+// A restore never changes a volume. It fills a new one, and then binds the claim to that.
+
+const markDone =
+  (kind: string) =>
+  (view: View, _host: string, { volume }: { readonly volume: string }): ClusterViewPatch => ({
+    cluster: { answered: { ...view.facts.answered?.value, [restoreProgressKeyOf(kind, volume)]: true } },
+  })
+
+const volumeSchema = () => objectNameSchema().describe('the name of the new PersistentVolume')
+const EXAMPLE_BACKUP = {
+  claim: EXAMPLE_CLAIM,
+  volume: 'pvc-2',
+  restic: 'a'.repeat(64),
+  snapshot: 'b'.repeat(64),
+}
+
+export const volumeRestoreStep = defineStep({
+  kind: 'volume.restore',
+  summary:
+    'Restores a backup into a new folder beside the local-path volumes, and reads it back to verify it.',
+  params: () =>
+    z.strictObject({
+      claim: claimRefSchema(),
+      volume: volumeSchema(),
+      storage: storageSchema(),
+      restic: resticHashSchema(),
+      snapshot: Sha256Schema,
+      empty: z.boolean().describe('only verify the dump, and leave the folder empty for `volume.load`'),
+    }),
+  result: () => z.strictObject({}),
+  ...RESTIC_STEP,
+  describe: ({ claim, snapshot, empty }) =>
+    createMessage(empty ? 'step.volume.restore.empty' : 'step.volume.restore', {
+      claim: claimNameOf(claim),
+      backup: snapshot.slice(0, 8),
+    }),
+  touches: (params) => [{ what: 'file', name: restoredFolderOf(params), how: 'made' }],
+  effect: markDone('volume.restore'),
+  undo: 'undoes',
+  example: { ...EXAMPLE_BACKUP, storage: EXAMPLE_STORAGE, empty: false },
+})
+
+export const volumeBindStep = defineStep({
+  kind: 'volume.bind',
+  summary:
+    'Creates a PersistentVolume for a restored folder, and the claim for it. An existing claim is replaced: its volume is retained, and its pods are restarted.',
+  params: () =>
+    z.strictObject({
+      claim: claimTemplateSchema(),
+      volume: volumeSchema(),
+      storage: storageSchema(),
+      node: objectNameSchema().describe('the Node that has the folder'),
+      replaces: z.boolean().describe('false: fail if the claim exists'),
+      empty: z.boolean(),
+    }),
+  result: () => z.strictObject({}),
+  class: ({ replaces }) => (replaces ? 'disrupt' : 'prepare'),
+  approvalIdentity: (params) => [params],
+  describe: ({ claim, node, replaces }) =>
+    createMessage(replaces ? 'step.volume.bind.replace' : 'step.volume.bind', {
+      claim: claimNameOf(claim),
+      host: node,
+    }),
+  touches: () => [],
+  effect: markDone('volume.bind'),
+  timeout: 600_000,
+  undo: { irreversible: createMessage('step.volume.bind.irreversible') },
+  example: {
+    claim: {
+      ...EXAMPLE_CLAIM,
+      labels: {},
+      annotations: {},
+      storageClass: 'local-path',
+      capacity: '1Gi',
+      accessModes: ['ReadWriteOnce'],
+      reclaimPolicy: 'Delete',
+    },
+    volume: 'pvc-2',
+    storage: EXAMPLE_STORAGE,
+    node: 'two',
+    replaces: true,
+    empty: false,
+  },
+})
+
+export const volumeLoadStep = defineStep({
+  kind: 'volume.load',
+  summary:
+    "Waits until the claim's pod is ready on its new, empty volume, and pipes a dump into a command there.",
+  params: () =>
+    z.strictObject({
+      claim: claimRefSchema(),
+      volume: volumeSchema(),
+      restic: resticHashSchema(),
+      snapshot: Sha256Schema,
+      load: podCommandSchema(),
+    }),
+  result: () => z.strictObject({}),
+  ...RESTIC_STEP,
+  approvalIdentity: ({ restic: _restic, ...params }) => [params],
+  describe: ({ claim, load }) =>
+    createMessage('step.volume.load', { claim: claimNameOf(claim), command: load.command }),
+  touches: () => [],
+  effect: markDone('volume.load'),
+  undo: { irreversible: createMessage('step.volume.bind.irreversible') },
+  example: { ...EXAMPLE_BACKUP, load: { command: 'psql -U postgres', container: null } },
+})
