@@ -44,7 +44,7 @@ describe.skipIf(skipOrFail())('boxes behind NAT, from a template', { timeout: 90
     await type('printf k3y | drover secret set payment-key --template shops')
     await apply(labShopTemplate())
     await type('drover label host box-1 shop=1; drover label host box-2 shop=002 currency=CHF')
-    await expectBoxes('box-1 - - waiting: nobody has admitted it')
+    await expectBoxes("box-1 - - waiting: it isn't admitted yet")
     expect(await output('drover ssh root@box-1 true')).toContain('box-1 is pending')
 
     await type('drover approve host -l role=shop --yes')

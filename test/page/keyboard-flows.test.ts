@@ -406,7 +406,7 @@ describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { t
     await tabToAndPress(page, /^Templates$/)
     await waitForText(page, /shops\s*1\s*role=shop\s*1 waiting/, 'table')
     await tabToAndPress(page, /^shops$/)
-    await waitForText(page, /node-6\s*nobody has admitted it: drover approve host node-6/, 'table')
+    await waitForText(page, /node-6\s*it isn't admitted yet: drover approve host node-6/, 'table')
   })
 
   it('the page points to the CLI when JavaScript is disabled', async () => {

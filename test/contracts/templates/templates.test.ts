@@ -42,7 +42,7 @@ describe('creating clusters', () => {
     const fleet = await enrolShops(2)
     const applied = await applyTemplate(fleet, `${SHOP_TEMPLATE}tlsSans: ["\${host:name}.example.org"]`)
     expect(applied.out).toContain(
-      'edge-1-host: nobody has admitted it: drover approve host edge-1-host\n    and the like for edge-2-host',
+      "edge-1-host: it isn't admitted yet: drover approve host edge-1-host\n    and the like for edge-2-host",
     )
     await pass(fleet)
     expect(clusters(fleet)).toEqual([])

@@ -41,7 +41,7 @@ import { startCoordinatorWatch } from '../resident/coordinator-watch.ts'
 import { createAlertSender } from './spawn-alert.ts'
 import { createClusterInspector } from './spawn-inspection.ts'
 import { createInventoryCollector } from './spawn-inventory.ts'
-import { createRelay } from './spawn-relay.ts'
+import { createRelayLauncher } from './spawn-relay.ts'
 import { createOrderService } from './create-orders.ts'
 import { AGENT_PATHS, type AgentPaths } from './paths.ts'
 
@@ -127,7 +127,7 @@ const serve = async ({ version, paths, config, keys, store, identities }: ServeO
   await repairClaimFile(host, repairInput)
   const takeover = openTakeoverStore(`${paths.state}/coordinator.json`, { epoch: store.epoch, log })
   const failover = startFailoverOn(host)
-  const relay = createRelay(children)
+  const relay = createRelayLauncher(children)
   const resident = await startAgentDaemon({
     link: {
       coordinator: {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { createRelay, type RelayRequest } from './spawn-relay.ts'
+import { createRelayLauncher, type RelayRequest } from './spawn-relay.ts'
 
 /** It answers with its process ID, and exits without an answer for the request `crash`. */
 const CHILD = `require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
@@ -14,7 +14,7 @@ const CHILD = `require('node:readline').createInterface({ input: process.stdin }
 it('streams share one child process, whose crash fails the waiting ones and starts another', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-relay-'))
   writeFileSync(join(folder, 'child.cjs'), CHILD)
-  const relay = createRelay(join(folder, 'child.cjs'))
+  const relay = createRelayLauncher(join(folder, 'child.cjs'))
   onTestFinished(() => {
     relay.stop()
     rmSync(folder, { recursive: true })

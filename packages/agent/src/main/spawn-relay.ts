@@ -39,7 +39,7 @@ const startRelayProcess = (program: string): RelayProcess => {
 /** The child stays this long after a request, because starting Node takes longer than a kubectl command. */
 const IDLE_MS = 600_000
 
-export type Relay = {
+type RelayLauncher = {
   readonly open: (request: RelayRequest) => Promise<RelayResult>
   readonly stop: () => void
 }
@@ -48,7 +48,7 @@ export type Relay = {
  * Runs streams in a child process (`program`), so that their buffers and CPU time stay out of the resident
  * one. A child whose input is closed exits with its last stream.
  */
-export const createRelay = (program: string): Relay => {
+export const createRelayLauncher = (program: string): RelayLauncher => {
   const children = new Set<RelayProcess>()
   let idle: NodeJS.Timeout | undefined
   const currentProcess = (): RelayProcess => {

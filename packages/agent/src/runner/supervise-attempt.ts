@@ -101,7 +101,7 @@ export const superviseAttempt = async (supervisor: Supervisor, id: AttemptId): P
       await pause(supervisor, launches * 1000)
       launches += 1
     } else {
-      refused = refused + 1
+      refused += 1
       lastError = fault
       await reportAndBackOff(supervisor, id, { error: fault, failures: refused })
     }

@@ -113,7 +113,7 @@ export const bridge = (ws: RelaySocket, { input, output }: LocalEnd): Promise<bo
 export type RelayAddress = { readonly url: string; readonly ticket: string }
 
 /** `ws` is null if the coordinator has refused the ticket. Otherwise it is paused until it is bridged. */
-export type RelayUpgrade = { readonly response: IncomingMessage; readonly ws: RelaySocket | null }
+type RelayUpgrade = { readonly response: IncomingMessage; readonly ws: RelaySocket | null }
 
 /** Presents a ticket on a TLS connection whose pin has been verified. */
 export const attachToRelay = (connection: Socket, { url, ticket }: RelayAddress): Promise<RelayUpgrade> =>

@@ -42,6 +42,7 @@ export { formatWaitLimit, withoutRunningStepWaits, formatWait } from '../message
 export { SPEC_SCHEMA_COMMENT } from '../resources/spec-schema-file.ts'
 export {
   formatLabels,
+  hasLabels,
   LABEL_SELECTOR_SYNTAX,
   type LabelSelector,
   parseLabelSelector,

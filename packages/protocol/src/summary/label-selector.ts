@@ -64,3 +64,7 @@ export const formatLabels = (labels: Labels): string =>
   Object.entries(labels)
     .map(([key, value]) => `${key}=${value}`)
     .join(',')
+
+/** Whether `labels` has every label of `select`, with the same value. */
+export const hasLabels = (labels: Labels, select: Labels): boolean =>
+  Object.entries(select).every(([key, value]) => Object.hasOwn(labels, key) && labels[key] === value)

@@ -136,7 +136,7 @@ const isBackingOff = ({ state, now }: Context, creation: Creation): boolean => {
   return failure?.input === inputOf(creation) && now() < failure.retryAt
 }
 
-export const createTemplateClusters = async (context: Context, signal: AbortSignal): Promise<void> => {
+const createTemplateClusters = async (context: Context, signal: AbortSignal): Promise<void> => {
   const { templates, templateFailures, hosts } = context.state
   for (const id of templateFailures.keys())
     if (hosts.get(id)?.admittedBy === undefined) templateFailures.delete(id)

@@ -1,4 +1,5 @@
 import { Capability, type HostId } from '@drover/protocol'
+import { hasLabels } from '@drover/protocol/summary'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import {
@@ -8,7 +9,6 @@ import {
   type PlacementHost,
   type SeriesPlacement,
 } from '../../core/backups/place-copies.ts'
-import { hasLabels } from '../../core/templates/assign-boxes.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { clusterOfHost, isCloned } from '../../fleet/state/queries.ts'
 import { isHolderFailing } from '../../fleet/state/host-copies.ts'

@@ -106,7 +106,7 @@ it.each([
   expect(isSameMachine({ machineId: 'own', addresses: ['10.0.0.1'] }, { ...rest, network })).toBe(isSame)
 })
 
-it("boxes with storesBackups: false get nobody else's copies, unless an admin has chosen them", () => {
+it("boxes with storesBackups: false store no other cluster's copies, unless an admin has chosen them", () => {
   const clusters = ['a', 'b', 'c'].map((id) => ({ ...cluster(`shop-${id}`, [id]), storesBackups: false }))
   const placed = place({ hosts, clusters }, { 'shop-a': ['b'], coordinator: ['c'] })
   expect(Object.values(placed)).toEqual([['d'], ['d'], ['d'], ['d']])

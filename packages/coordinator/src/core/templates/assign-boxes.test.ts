@@ -1,7 +1,8 @@
 import type { HostId } from '@drover/protocol'
+import { hasLabels } from '@drover/protocol/summary'
 import { seededRandom } from '@drover/test/kit/builders/random.ts'
 import { expect, it } from 'vitest'
-import { assignBoxes, type BoxHost, hasLabels } from './assign-boxes.ts'
+import { assignBoxes, type BoxHost } from './assign-boxes.ts'
 import { provesRevision, revisionForNewCluster } from './template.ts'
 
 const TEMPLATES = [

@@ -1,4 +1,5 @@
 import { ClusterNameSchema, createMessage, type HostId, type Message } from '@drover/protocol'
+import { hasLabels } from '@drover/protocol/summary'
 import {
   fillPlaceholders,
   missingLabelsOf,
@@ -38,9 +39,6 @@ export type Box = {
   /** Why the template must leave it as it is, or null. */
   readonly obstacle: Message | null
 }
-
-export const hasLabels = (labels: Labels, select: Labels): boolean =>
-  Object.entries(select).every(([key, value]) => Object.hasOwn(labels, key) && labels[key] === value)
 
 const missingLabelOf = (placeholders: readonly string[], host: BoxHost): Message | null => {
   const [key] = missingLabelsOf(placeholders, host)

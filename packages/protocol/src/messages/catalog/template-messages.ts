@@ -12,7 +12,7 @@ export const TEMPLATE_MESSAGES = {
   },
 
   // These explain why one host has no cluster, or its cluster is behind.
-  'template.box.not-admitted': 'nobody has admitted it: drover approve host {host}',
+  'template.box.not-admitted': "it isn't admitted yet: drover approve host {host}",
   'template.box.two-templates': 'template {other} selects it too: change its labels, or one of the selectors',
   'template.box.no-label': 'it has no label {key}: drover label host {host} {key}=VALUE',
   'template.box.bad-name':

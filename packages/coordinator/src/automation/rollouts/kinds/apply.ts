@@ -7,7 +7,7 @@ import {
   type Plan,
   wallClockOf,
 } from '@drover/protocol'
-import { formatList } from '@drover/protocol/summary'
+import { formatList, hasLabels } from '@drover/protocol/summary'
 import type { Context } from '../../../fleet/context.ts'
 import {
   addedActionsOf,
@@ -18,7 +18,7 @@ import {
 } from '../../../core/rollouts/compare-plans.ts'
 import { commonFolderOf } from '../../../core/rollouts/common-folder.ts'
 import type { ItemProgress, Obstacle, RolloutItem } from '../../../core/rollouts/rollout.ts'
-import { hasLabels, notSelected } from '../../../core/templates/assign-boxes.ts'
+import { notSelected } from '../../../core/templates/assign-boxes.ts'
 import type { StoredPlan } from '../../../clusters/plans/create-plan.ts'
 import { planSpec } from '../../../clusters/plans/plan-spec.ts'
 import { findUndoneManualChange } from '../../policies/auto-approve.ts'

@@ -66,7 +66,7 @@ export const findPlanErrors = (state: FleetState, rollout: Rollout): Errors => {
   ]
 }
 
-/** An approved template goes on creating clusters, from plans that nobody sees. */
+/** An approved template goes on creating clusters, from plans that aren't reviewed. */
 const TEMPLATE_APPROVAL = 'approve or resume the rollout of a template'
 
 export type Creator = { readonly by: string; readonly from: string; readonly scope: string | null }

@@ -203,7 +203,7 @@ export const createS3Client = (connection: S3Connection): S3Client => {
     for (let offset = 0, failures = 0; ;)
       try {
         for await (const chunk of bodyFrom(await openFrom(request, offset, bytes), offset)) {
-          offset = offset + chunk.length
+          offset += chunk.length
           failures = 0
           yield chunk
         }

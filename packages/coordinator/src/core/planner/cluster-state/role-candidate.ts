@@ -7,6 +7,7 @@ import {
   type ResolvedConfig,
   type View,
 } from '@drover/protocol'
+import { hasLabels, formatLabels } from '@drover/protocol/summary'
 import type { ResolveInput } from './resolve-input.ts'
 import { hasFreshInventory } from './freshness.ts'
 
@@ -52,12 +53,10 @@ export const mayTakeRole = (host: HostView, role: Role): boolean =>
 
 /** Formats a label selector as `key=value,key=value`. */
 export const formatSelector = (select: Readonly<Record<string, string>>): string =>
-  Object.entries(select)
-    .map(([key, value]) => `${key}=${value}`)
-    .join(',') || formatMessage(createMessage('selector.any'))
+  formatLabels(select) || formatMessage(createMessage('selector.any'))
 
 export const matchesSelector = (host: HostView, select: Readonly<Record<string, string>>): boolean =>
-  Object.entries(select).every(([key, value]) => host.labels[key] === value)
+  hasLabels(host.labels, select)
 
 const isBare = ({ seenAt, own: { claim, k3s } }: HostView): boolean =>
   seenAt !== null && claim === null && k3s === null
