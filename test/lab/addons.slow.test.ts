@@ -65,4 +65,15 @@ describe.skipIf(skipOrFail())('add-ons', () => {
       ...readdirSync(join(one.root, DATA, 'server/manifests')).filter((name) => name.includes('drover')),
     ]).toEqual([])
   })
+
+  test('an add-on that is handed over keeps its objects, also after it has left the spec', async () => {
+    const idOf = (): Promise<string> => one.must('k3s kubectl get deployment second -o jsonpath={.metadata.uid}')
+    await apply('addons:\n  - { name: apps, manifest: web.yaml }\n')
+    const id = await idOf()
+    expect(await apply('addons:\n  - { name: apps, managed: false }\n')).toMatchObject([{ managed: false }])
+    expect(readdirSync(join(one.root, DATA, 'server/manifests'))).not.toContain('drover-apps.yaml')
+    expect(await apply('')).toBeUndefined()
+    expect(await names('deployments')).toEqual(['second'])
+    expect(await idOf()).toBe(id)
+  })
 })

@@ -43,7 +43,7 @@ const parse = async (args: readonly string[]): Promise<string> => {
 }
 
 describe('every command', () => {
-  it('takes -o json, except bundle, where -o is a folder', () => {
+  it('takes -o json; bundle checks the value itself, because it may be a folder', () => {
     const lacking = commands
       .filter((command) => command.commands.length === 0 || command.registeredArguments.length > 0)
       .filter(
@@ -51,6 +51,30 @@ describe('every command', () => {
           !options.some(({ short, argChoices }) => short === '-o' && argChoices?.includes('json')),
       )
     expect(lacking.map(pathOf)).toEqual(['drover cache bundle', 'drover bundle'])
+  })
+
+  it('takes both -y and --wait, if it asks for confirmation or starts lasting work', () => {
+    const pathsWith = (flags: string) =>
+      commands.filter(({ options }) => options.some((option) => option.flags === flags)).map(pathOf)
+    expect(pathsWith('--wait')).toEqual(pathsWith('-y, --yes'))
+    expect(pathsWith('--wait')).toEqual(
+      expect.arrayContaining(
+        [
+          ...['up', 'apply', 'approve', 'delete', 'snapshot', 'restore', 'retry', 'rollout approve'],
+          ...['add host', 'declare-off', 'upgrade coordinator', 'coordinator restore'],
+          ...['backup verify', 'backup prune', 'volume backup', 'volume delete-backups'],
+        ].map((path) => `drover ${path}`),
+      ),
+    )
+  })
+
+  it.each([
+    [/-y\b|--yes/, '-y, --yes'],
+    [/--wait\b|--no-wait/, '--wait'],
+    [/--recovery|--key\b/, '--recovery-key-file <file>'],
+  ])('spells the option for %s as %s', (pattern, flags) => {
+    const spellings = commands.flatMap(({ options }) => options.map((option) => option.flags))
+    expect([...new Set(spellings.filter((one) => pattern.test(one)))]).toEqual([flags])
   })
 
   it('prints JSON through output.ts, because io.out is standard error with -o json', async () => {

@@ -10,6 +10,7 @@ import { subcommandsOf } from './command.ts'
 import { VERSION } from './commands/version.ts'
 import { addCommands } from './command-tree.ts'
 import { outputOption } from './input/arguments.ts'
+import { acceptYesAndWait } from './input/shared-options.ts'
 
 const DEFAULT_HELP_COLUMNS = 100
 
@@ -35,6 +36,7 @@ export const buildProgram = async (io: Io, argv?: readonly string[]): Promise<Co
 
   await addCommands(program, io, argv)
   addOutputOption(program)
+  subcommandsOf(program).forEach(acceptYesAndWait)
   addContextOption(program)
   for (const command of [program, ...subcommandsOf(program)])
     for (const option of command.options) {
@@ -76,10 +78,11 @@ const takeContext = (command: Command | null): string | undefined => {
   return own ?? outer
 }
 
-/** Checks the choices too, because `bundle -o json` names a folder. */
+/** Without `--to`, the `-o` of `drover bundle` names its folder, as it did in earlier releases. */
 const wantsJson = (command: Command): boolean =>
   command.opts()['output'] === 'json' &&
-  command.options.some(({ long, argChoices }) => long === '--output' && argChoices !== undefined)
+  (command.opts()['to'] !== undefined ||
+    command.options.some(({ long, argChoices }) => long === '--output' && argChoices !== undefined))
 
 /** Rejects an option that has an empty value or is given twice with different values. */
 const rejectAmbiguousOption = (command: Command, option: Option): void => {

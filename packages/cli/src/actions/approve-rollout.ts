@@ -7,6 +7,7 @@ import { printResult } from '../output.ts'
 import { renderRolloutPlan } from '../render/runs/rollout-plan.ts'
 import type { ApprovalOptions } from './execute-plan.ts'
 import { isYes } from '../input/confirm.ts'
+import { shouldFollow } from '../input/shared-options.ts'
 
 /** Prints a rollout's summary, with `result` for `-o json`. Throws if it has errors. */
 export const showRolloutPlan = (
@@ -49,5 +50,5 @@ export const executeRollout = async (io: Io, plan: RolloutPlan, options: Approva
   showRolloutPlan(io, plan)
   if (plan.quiet) return
   if (options.yes !== true) await confirmRollout(io, plan)
-  await approveRollout(io, plan, options.wait === true || io.isTerminal)
+  await approveRollout(io, plan, shouldFollow(io, options))
 }

@@ -8,6 +8,7 @@ import { isYes } from '../input/confirm.ts'
 import { type GivenBinary, hasFatalFinding } from '../render/runs/plan-notes.ts'
 import { renderPlanDetails } from '../render/runs/plan-details.ts'
 import { renderPlanSummary } from '../render/runs/plan-summary.ts'
+import { shouldFollow, WAIT_OPTION, YES_OPTION } from '../input/shared-options.ts'
 
 /** Controls how much of a plan or run is printed. `steps` lists each step of each host separately. */
 export type PlanDetailOptions = {
@@ -37,10 +38,6 @@ export const printPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions 
  */
 export type ApprovalOptions = PlanDetailOptions & { readonly yes?: boolean; readonly wait?: boolean }
 
-/** The `--yes` and `--wait` flags, shared by all commands that approve a plan. */
-export const YES_OPTION = ['-y, --yes', 'approve without asking'] as const
-export const WAIT_OPTION = ['--wait', 'follow the run until it ends (the default on a terminal)'] as const
-
 /** Adds the flags of `ApprovalOptions`, and `--verbose`. */
 export const addApprovalOptions = (command: Command): Command =>
   command
@@ -69,7 +66,7 @@ export const executePlan = async (io: Io, plan: PlanResponse, options: ApprovalO
   throwOnPlanErrors(plan)
   if (plan.quiet) return
   if (options.yes !== true) await confirmPlan(io, plan)
-  await approvePlan(io, plan, options.wait === true || io.isTerminal)
+  await approvePlan(io, plan, shouldFollow(io, options))
 }
 
 /**

@@ -5,6 +5,7 @@ import { isYes } from '../input/confirm.ts'
 import type { Io } from '../io.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
 import { type ApprovalOptions, executePlan } from './execute-plan.ts'
+import { shouldFollow } from '../input/shared-options.ts'
 
 const POLL_INTERVAL_MS = 2000
 const POLLS_PER_MESSAGE = 15
@@ -48,7 +49,7 @@ export const offerVolumeRestore = async (
   plan: PlanResponse,
   { yes, wait }: ApprovalOptions,
 ): Promise<void> => {
-  const wasFollowed = wait === true || io.isTerminal
+  const wasFollowed = shouldFollow(io, { wait })
   if (!wasFollowed || !plan.findings.some(({ said }) => AFFECTS_VOLUMES.includes(said.code))) return
   const { volumes } = await listWhenRecovered(io, plan.cluster, { refresh: 'true' })
   const lost = volumes.filter(({ state, backups }) => state === 'lost' && backups.length > 0)

@@ -19,6 +19,7 @@ import { isBlocked, questionFor, renderHosts, renderSignature, withNextStep } fr
 import { didYouMean } from '../input/nouns.ts'
 import { isYes } from '../input/confirm.ts'
 import { explainMissingRoute } from '../queries/resources.ts'
+import { shouldFollow } from '../input/shared-options.ts'
 
 type HostSelection = {
   readonly cluster: readonly string[]
@@ -143,7 +144,7 @@ const signAndStart = async (io: Io, prepared: Prepared, options: UpgradeOptions)
   if (rollout === null)
     return io.out('Signed. With the policy auto, hosts get this release until it expires.\n')
   io.out(`Signed. Rollout ${rollout.id} has started; follow it with: drover rollout status ${rollout.id}\n`)
-  if (options.wait !== true && !io.isTerminal) return
+  if (!shouldFollow(io, options)) return
   await followRollout(io, rollout.id, { ...result, signed: true })
   await reportRemaining(io, prepared)
 }

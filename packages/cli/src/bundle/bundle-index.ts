@@ -38,7 +38,7 @@ export const readBundle = (folder: string): Bundle => {
       2,
       `${folder} isn't a bundle: ${isMissing ? `it has no ${BUNDLE_INDEX_FILE}` : `its ${BUNDLE_INDEX_FILE} is damaged, or from a newer version of Drover`}`,
       {
-        remedy: 'Make one with drover bundle -f SPEC -o FOLDER, on a machine with access to the Internet.',
+        remedy: 'Make one with drover bundle -f SPEC --to FOLDER, on a machine with access to the Internet.',
       },
     )
   }

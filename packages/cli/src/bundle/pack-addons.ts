@@ -87,6 +87,7 @@ export const packAddons = async (
     hasKubeVip(spec) ? [['vip', { images: [VIP_SETTINGS.image] }]] : [],
   )
   for (const addon of addonsInSpec(spec, options.manifests)) {
+    if (addon.managed === false) continue
     const whose = `add-on ${addon.name}`
     needs.set(whose, await skipIfToolMissing([whose], collectArtifacts(io, addon, options)))
   }

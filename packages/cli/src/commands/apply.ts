@@ -1,17 +1,7 @@
 import type { Command } from 'commander'
 import { ClusterNameSchema, type PlanResponse } from '@drover/protocol'
 import type { RolloutPlan } from '@drover/protocol/rollouts'
-import {
-  type ApprovalOptions,
-  executePlan,
-  type PlanDetailOptions,
-  renderPlan,
-  showPlan,
-  STEPS_OPTION,
-  throwOnPlanErrors,
-  WAIT_OPTION,
-  YES_OPTION,
-} from '../actions/execute-plan.ts'
+import { type ApprovalOptions, executePlan, type PlanDetailOptions, renderPlan, showPlan, STEPS_OPTION, throwOnPlanErrors } from '../actions/execute-plan.ts'
 import { executeRollout, showRolloutPlan } from '../actions/approve-rollout.ts'
 import { planSpecFolder } from '../actions/plan-spec-folder.ts'
 import { planTemplate } from '../actions/plan-template.ts'
@@ -24,6 +14,7 @@ import type { Io } from '../io.ts'
 import { readSpec, type SpecFile } from '../input/read-spec.ts'
 import { printResult } from '../output.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
+import { WAIT_OPTION, YES_OPTION } from '../input/shared-options.ts'
 
 /**
  * The cluster or spec file to plan. `upgrade` resolves a k3s version such as `stable` or `1.36` to its newest

@@ -13,6 +13,7 @@ import { readManifestFiles } from '../input/read-manifests.ts'
 import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 import { fetchPlan } from '../queries/resources.ts'
+import { shouldFollow, WAIT_OPTION } from '../input/shared-options.ts'
 
 /** The `--file` flag of `drover approve`. */
 const PLAN_SOURCE_OPTION = [
@@ -81,7 +82,7 @@ export const approve: CliCommand = (command, io) => {
       selectorArgument,
     )
     .option('-y, --yes', 'admit the selected hosts without asking')
-    .option('--wait', 'follow the run until it ends')
+    .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
     .addHelpText(
       'after',
@@ -100,6 +101,6 @@ export const approve: CliCommand = (command, io) => {
           remedy: `Follow it with: drover status ${plan.cluster}`,
         })
       printPlan(io, plan)
-      await approvePlan(io, plan, options.wait === true)
+      await approvePlan(io, plan, shouldFollow(io, options))
     })
 }

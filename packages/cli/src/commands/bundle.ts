@@ -18,12 +18,21 @@ import type { Io } from '../io.ts'
 import { readSpec } from '../input/read-spec.ts'
 import { resticReleaseFor } from '@drover/protocol/volumes'
 import { sanitizeLine } from '../sanitize-text.ts'
+import { CliError } from '../cli-error.ts'
+import { printResult } from '../output.ts'
 
 type Options = {
   readonly file: string
+  readonly to?: string
   readonly output?: string
   readonly arch: readonly Arch[]
   readonly from: string
+}
+
+const folderOf = ({ to, output }: Options): string | undefined => {
+  if (to === undefined) return output
+  if (output === undefined || output === 'text' || output === 'json') return to
+  throw new CliError(2, 'with --to, -o must be text or json', { remedy: 'Name the folder only once.' })
 }
 
 const MB = 1_000_000
@@ -69,15 +78,18 @@ export const bundle: CliCommand = (command, io) => {
       'download k3s and the charts and images that a spec needs into a folder, for air-gapped hosts; import it with drover artifacts import FOLDER',
     )
     .requiredOption('-f, --file <file>', 'the cluster spec; - reads standard input')
-    .option('-o, --output <folder>', 'the folder to write (default: CLUSTER-bundle)')
+    .option('--to <folder>', 'the folder to write (default: CLUSTER-bundle)')
+    .option('-o, --output <format>', 'with --to: text or json. Without it, another spelling of --to')
     .addOption(
       new Option('--arch <arch...>', 'architectures of the hosts')
         .choices(['amd64', 'arm64'])
         .default(['amd64']),
     )
     .option('--from <url>', 'base URL of the k3s releases', K3S_RELEASES_URL)
-    .addHelpText('after', '\nExample: drover bundle -f home.yaml -o home-bundle')
-    .action(async ({ file, output, arch, from }: Options) => {
+    .addHelpText('after', '\nExample: drover bundle -f home.yaml --to home-bundle')
+    .action(async (options: Options) => {
+      const { file, arch, from } = options
+      const givenFolder = folderOf(options)
       const { text, cluster, folder: specFolder } = await readSpec(io, file)
       const release: ReleaseSource = {
         version: k3sVersionInSpec(text),
@@ -86,7 +98,7 @@ export const bundle: CliCommand = (command, io) => {
       }
       const archs = [...new Set(arch)]
       const k3sFiles = (await Promise.all(archs.map((one) => fetchReleaseFileList(release, one)))).flat()
-      const folder = output ?? `${cluster}-bundle`
+      const folder = givenFolder ?? `${cluster}-bundle`
       mkdirSync(folder, { recursive: true })
       for (const one of k3sFiles)
         await downloadReleaseFile(io, folder, { ...one, url: k3sReleaseUrl(from, release.version, one.name) })
@@ -108,7 +120,9 @@ export const bundle: CliCommand = (command, io) => {
         files: [...files, ...restic.map(({ url: _url, ...one }) => one)],
       }
       writeFileSync(join(folder, BUNDLE_INDEX_FILE), `${JSON.stringify(index, null, 2)}\n`)
-      io.out(
+      printResult(
+        io,
+        { folder, spec, ...index, skipped: packed.skipped },
         `${folder} has k3s ${release.version} with its images${packed.files.length === 0 ? '' : `, and ${packed.files.map(({ name }) => name).join(', ')}`}. Copy it to a machine that can reach the coordinator, and run:\n  drover artifacts import ${folder}\n  drover apply -f ${folder}/${spec}\n`,
       )
       for (const what of packed.skipped) io.err(`not included: ${what}\n`)

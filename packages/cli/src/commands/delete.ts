@@ -1,5 +1,5 @@
 import { pluralize } from '@drover/protocol/summary'
-import { approvePlan, printPlan, WAIT_OPTION } from '../actions/execute-plan.ts'
+import { approvePlan, printPlan } from '../actions/execute-plan.ts'
 import { sanitizeLine, sanitizeText } from '../sanitize-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
@@ -10,6 +10,7 @@ import { nounArgument } from '../input/nouns.ts'
 import { printResult } from '../output.ts'
 import { deleteSecret } from './secret.ts'
 import { VERBOSE_OPTION } from '../follow/follow-run.ts'
+import { shouldFollow, WAIT_OPTION } from '../input/shared-options.ts'
 
 /** `drover delete coordinator ID|NAME|URL` */
 const forgetCoordinator = async (io: Io, argument: string): Promise<void> => {
@@ -107,7 +108,7 @@ const deleteCluster = async (io: Io, name: string, options: Options): Promise<vo
     body: { confirm, without: options.without },
   })
   printPlan(io, plan)
-  await approvePlan(io, plan, options.wait === true || io.isTerminal)
+  await approvePlan(io, plan, shouldFollow(io, options))
 }
 
 const removeHost = async (io: Io, name: string, { confirm, yes }: Options): Promise<void> => {

@@ -1,6 +1,5 @@
 import { type EtcdDefrag, type EtcdStatusResponse, MIN_DEFRAG_GAIN_MB } from '@drover/protocol/etcd'
 import { formatDuration } from '@drover/protocol/summary'
-import { YES_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { nameArgument } from '../input/arguments.ts'
@@ -19,6 +18,7 @@ import { LISTS } from '../lists/index.ts'
 import { listCommand } from '../lists/print-list.ts'
 import { isYes } from '../input/confirm.ts'
 import { explainMissingRoute } from '../queries/resources.ts'
+import { shouldFollow, WAIT_OPTION, YES_OPTION } from '../input/shared-options.ts'
 
 type DefragOptions = { readonly dryRun?: true; readonly yes?: true; readonly wait?: true }
 
@@ -124,7 +124,7 @@ const defragment = async (io: Io, name: string, options: DefragOptions): Promise
   const started = await start(io, before, options)
   if (started === null) return
   printResult(io, { before, defrag: started })
-  if (options.wait !== true && !io.isTerminal)
+  if (!shouldFollow(io, options))
     return io.out(`It runs in the background; to see its result: drover etcd status ${name}\n`)
   io.out('\n')
   const defrag = await follow(io, name, started)
@@ -155,7 +155,7 @@ export const etcd: CliCommand = (group, io) => {
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .option('--dry-run', 'only show what it would do')
     .option(...YES_OPTION)
-    .option('--wait', 'follow it until it ends (the default on a terminal)')
+    .option(...WAIT_OPTION)
     .addHelpText('after', DEFRAG_HELP)
     .action((name: string, options: DefragOptions) => defragment(io, name, options))
 }

@@ -9,6 +9,7 @@ import { renderRecoveryReport } from '../render/resources/recovery.ts'
 import { sanitizeText } from '../sanitize-text.ts'
 import { printResult } from '../output.ts'
 import { isYes } from '../input/confirm.ts'
+import { YES_OPTION } from '../input/shared-options.ts'
 
 type Options = { readonly yes?: boolean; readonly wait?: boolean }
 
@@ -83,7 +84,7 @@ export const recovery: CliCommand = (command, io) => {
     .description('after a restore of the coordinator: show what differs from the backup, and what to do next')
     .addArgument(new Argument('[action]', 'see below').choices(['list', 'confirm', 'lost', 'connect']))
     .argument('[arguments...]', "the action's hosts or URL")
-    .option('-y, --yes', 'confirm without asking')
+    .option(...YES_OPTION)
     .option('--wait', 'first wait up to 30 seconds for the hosts to reconnect')
     .addHelpText('after', ACTIONS_HELP)
     .action(async (action: string | undefined, args: string[], options: Options) => {

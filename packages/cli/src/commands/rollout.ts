@@ -16,10 +16,9 @@ import { LISTS } from '../lists/index.ts'
 import { listCommand } from '../lists/print-list.ts'
 import { sanitizeLines } from '../sanitize-text.ts'
 import { fetchPlan } from '../queries/resources.ts'
+import { shouldFollow, WAIT_OPTION } from '../input/shared-options.ts'
 
 type WaitOption = { readonly wait?: true }
-
-const WAIT_FLAG = ['--wait', 'follow the rollout until it ends or stops'] as const
 
 const subcommand = (group: Command, name: string, example: string): Command =>
   group
@@ -71,11 +70,11 @@ const addPlanCommands = (group: Command, io: Io): void => {
     })
   subcommand(group, 'approve', 'drover rollout approve ro-abcdefghijklmnop --wait')
     .description('start a rollout that drover plan -f DIR has planned')
-    .option(...WAIT_FLAG)
-    .action(async (id: string, { wait }: WaitOption) => {
+    .option(...WAIT_OPTION)
+    .action(async (id: string, options: WaitOption) => {
       const plan = await io.client().call('rollout.plan', { params: { id } })
       if (plan.state === 'planned') showRolloutPlan(io, plan)
-      await approveRollout(io, plan, wait === true)
+      await approveRollout(io, plan, shouldFollow(io, options))
     })
 }
 
@@ -98,12 +97,12 @@ const addControlCommands = (group: Command, io: Io): void => {
   subcommand(group, 'resume', 'drover rollout resume ro-abcdefghijklmnop --skip edge-7')
     .description('continue a paused or stopped rollout, and try its failed clusters again')
     .option('--skip <clusters>', 'go on without these clusters, as in a,b', splitNames)
-    .option(...WAIT_FLAG)
+    .option(...WAIT_OPTION)
     .action(async (id: string, { skip = [], wait }: WaitOption & { readonly skip?: string[] }) => {
       const rollout = await io.client().call('rollout.resume', { params: { id }, body: { skip } })
       const text = `Rollout ${id} is now ${rollout.state}; follow it with: drover rollout status ${id} --wait\n`
       printResult(io, { rollout }, text)
-      if (wait === true) await followRollout(io, id)
+      if (shouldFollow(io, { wait })) await followRollout(io, id)
     })
   subcommand(group, 'skip', 'drover rollout skip ro-abcdefghijklmnop edge-7')
     .description('take clusters out of a rollout')
@@ -139,7 +138,7 @@ export const rollout: CliCommand = (group, io) => {
       'show a rollout, by default the newest; exits with 1 if it has stopped, and 3 if it is paused',
     )
     .option('--all', 'show each cluster on its own line')
-    .option(...WAIT_FLAG)
+    .option('--wait', 'follow the rollout until it ends or stops')
     .action((id: string | undefined, options: WaitOption) => printStatus(io, id, options))
   addPlanCommands(group, io)
   addControlCommands(group, io)

@@ -6,6 +6,7 @@ import type { Io } from '../io.ts'
 import { nameArgument } from '../input/arguments.ts'
 import { printResult } from '../output.ts'
 import { fetchPlan } from '../queries/resources.ts'
+import { shouldFollow, WAIT_OPTION } from '../input/shared-options.ts'
 
 const runArgument = (text: string): string => {
   if (!/^run-[a-z2-7]{16}$/.test(text))
@@ -39,16 +40,14 @@ export const pause: CliCommand = (command, io) => {
     )
 }
 
-const WAIT_FLAG = ['--wait', 'follow the run until it ends'] as const
-
-/** Prints the state of a resumed run, and follows it if `--wait` was given. */
+/** Prints the state of a resumed run, and follows it on a terminal or with `--wait`. */
 const reportAndFollow = async (
   io: Io,
   run: RunResponse,
   { wait }: { readonly wait?: boolean },
 ): Promise<void> => {
   printResult(io, { run }, `Run ${run.id} is now ${run.state}.\n`)
-  if (wait !== true) return
+  if (!shouldFollow(io, { wait })) return
   await followRun(io, run.id, await fetchPlan(io, run.forecast))
 }
 
@@ -57,7 +56,7 @@ export const resume: CliCommand = (command, io) => {
   command
     .description('continue a paused run')
     .argument('<run>', 'ID of the run', runArgument)
-    .option(...WAIT_FLAG)
+    .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
     .addHelpText('after', '\nExample: drover resume run-abcdefghijklmnop')
     .action(async (id: string, options: { wait?: boolean }) =>
@@ -79,7 +78,7 @@ export const retry: CliCommand = (command, io) => {
       '--skip-wait',
       'go on without the workloads, or else the Longhorn volumes, that the run waits for',
     )
-    .option(...WAIT_FLAG)
+    .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
     .addHelpText('after', '\nExample: drover retry run-abcdefghijklmnop --wait')
     .action(async (id: string, options: { forceDrain?: string; skipWait?: boolean; wait?: boolean }) => {

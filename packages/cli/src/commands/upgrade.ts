@@ -9,11 +9,11 @@ import { addRolloutOptions, splitNames } from '../input/rollout-options.ts'
 import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { sanitizeText } from '../sanitize-text.ts'
-import { YES_OPTION } from '../actions/execute-plan.ts'
 import { upgradeCoordinator, type UpgradeCoordinatorOptions } from '../coordinator/upgrade.ts'
 import { addSshOptions, commandLineOf } from '../up/options.ts'
 import { withSession } from '../up/session.ts'
 import { upgradeOs } from './hosts/upgrade-os.ts'
+import { WAIT_OPTION, YES_OPTION } from '../input/shared-options.ts'
 
 const DAY_MINUTES = 1440
 
@@ -61,8 +61,8 @@ const addAgentsCommand = (group: Command, io: Io): void => {
     )
   addRolloutOptions(command)
     .option('--dry-run', 'only show what would be signed and updated')
-    .option('-y, --yes', 'sign without asking')
-    .option('--wait', 'follow the rollout until it ends (the default on a terminal)')
+    .option(...YES_OPTION)
+    .option(...WAIT_OPTION)
     .addHelpText(
       'after',
       '\nk3s keeps running. A host whose new Drover agent fails to connect rolls back by itself.\nExample: drover upgrade agents --cluster home',

@@ -36,6 +36,7 @@ const restoreScript = ({ backup, coordinatorKeys, advertise }: HostRestore): str
   const { id, bytes } = backup.manifest
   const path = `${UPLOAD_FOLDER}/${id}`
   const key = [backup.key, ...coordinatorKeys.map(({ publicKey }) => formatPublicKey(publicKey))].join(' ')
+  // The restored release may be one that knows --recovery-key-file only as --key.
   const options = ['--key', '-', '--backup', id, '--yes', ...advertise.flatMap((url) => ['--advertise', url])]
   return `${HOST_LOCK}
 trap 'rm -rf ${UPLOAD_FOLDER}' EXIT

@@ -1,4 +1,3 @@
-import { Option } from 'commander'
 import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
@@ -11,12 +10,6 @@ export type NameConfirmation = {
   readonly warning: string
   readonly given: string | undefined
 }
-
-/**
- * Commands that destroy data accept `-y`, so that its users are told about `--confirm`, but still need the
- * name.
- */
-export const insufficientYesOption = (): Option => new Option('-y, --yes').hideHelp()
 
 /**
  * Makes the user confirm a destructive action by typing a name. Without a terminal, `--confirm` is required.

@@ -6,6 +6,7 @@ import type { Io } from '../io.ts'
 import { printResult } from '../output.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { confirmReboot, type MaintenanceFlags } from './run-plan.ts'
+import { shouldFollow } from '../input/shared-options.ts'
 
 const POLL_INTERVAL_MS = 1000
 const HEARTBEAT_MS = 30_000
@@ -45,7 +46,7 @@ export const rebootFreeHost = async (io: Io, name: string, flags: Flags): Promis
   const started = await request(false)
   printResult(io, { reboot: started })
   if (started.id === null) return io.out(`${name} needs no reboot.\n`)
-  if (flags.wait !== true && !io.isTerminal)
+  if (!shouldFollow(io, flags))
     return io.out(`${name} is told to reboot; follow it with: drover get hosts\n`)
   io.out(`Rebooting ${name}.\n`)
   const ended = await awaitReturn(io, started, flags.timeout ?? DEFAULT_REBOOT_TIMEOUT_MINUTES)

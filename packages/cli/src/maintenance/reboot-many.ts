@@ -8,6 +8,7 @@ import { printResult } from '../output.ts'
 import { describeStrategy } from '../render/resources/rollouts.ts'
 import { confirmReboot, type MaintenanceFlags } from './run-plan.ts'
 import { type ClusterTarget, hostsField, type Targets } from './targets.ts'
+import { shouldFollow } from '../input/shared-options.ts'
 
 const namesOf = (all: readonly { readonly name: string }[]): string[] => all.map(({ name }) => name)
 
@@ -70,5 +71,5 @@ export const rebootMany = async (
   })
   io.out(`Rollout ${rollout.id} has started; follow it with: drover rollout status ${rollout.id}\n`)
   printResult(io, { targets, rollout })
-  if (flags.wait === true || io.isTerminal) await followRollout(io, rollout.id, { targets })
+  if (shouldFollow(io, flags)) await followRollout(io, rollout.id, { targets })
 }

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { type Command, Option } from 'commander'
 import { completeHttpsUrl, JoinTokenBodySchema, type NotificationFormat, shellLine } from '@drover/protocol'
-import { YES_OPTION } from '../actions/execute-plan.ts'
 import { CliError } from '../cli-error.ts'
 import { CONTEXT_VARIABLE } from '../client/profile.ts'
 import { parseDestination } from '../ssh/destination.ts'
+import { YES_OPTION } from '../input/shared-options.ts'
 
 export type SshOptions = { readonly identity?: string; readonly sshConfig?: string }
 

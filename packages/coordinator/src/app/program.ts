@@ -42,7 +42,7 @@ const HELP = `drover-coordinator: plans your clusters, runs the steps on the hos
   drover-coordinator backup FILE           write a verified backup of the database
   drover-coordinator export FOLDER         write encrypted backups of the coordinator and its clusters, for a move
   drover-coordinator restore               rebuild a lost coordinator on this machine; asks for the recovery key
-                          [--key FILE|-] [--coordinator-key KEY] [--from s3://BUCKET/PREFIX|FOLDER]
+                          [--recovery-key-file FILE|-] [--coordinator-key KEY] [--from s3://BUCKET/PREFIX|FOLDER]
                           [--endpoint URL] [--region REGION] [--credentials-file FILE] [--ca-file FILE]
                           [--addressing path|virtual] [--advertise URL] [--backup ID] [--list] [--take-over] [--yes]
   drover-coordinator restore FILE          replace the database with a backup, and keep the current one

@@ -71,9 +71,9 @@ const Addons = ({ details }: { readonly details: Details | null }) =>
   details?.addons !== undefined && (
     <Section title="Add-ons">
       <DefinitionList
-        facts={details.addons.map(({ name, ready, said: message, version }) => [
+        facts={details.addons.map(({ name, ready, said: message, version, managed }) => [
           name,
-          `${ready ? 'ready' : (message ?? 'not ready yet')}${version === null ? '' : `; ${version}`}`,
+          managed === false ? 'handed over' : `${ready ? 'ready' : (message ?? 'not ready yet')}${version === null ? '' : `; ${version}`}`,
         ])}
       />
     </Section>

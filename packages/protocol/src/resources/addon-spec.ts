@@ -33,6 +33,10 @@ export const AddonSpecSchema = z.strictObject({
   name: NameSchema.describe(
     'a built-in add-on such as metallb, or any other name with a chart or a manifest',
   ),
+  managed: z
+    .boolean()
+    .optional()
+    .describe('false: hand it over to another tool. Its objects stay, and Drover no longer changes them'),
   repository: z
     .string()
     .regex(

@@ -82,6 +82,10 @@ export const ClusterResponseSchema = z
           ready: z.boolean().describe('its pods are ready'),
           said: z.string().nullable().describe("why it isn't ready, as reported by k3s or a pod"),
           changedOn: z.array(z.string()).describe('servers on which someone has changed its manifests'),
+          managed: z
+            .literal(false)
+            .optional()
+            .describe("another tool manages it. Drover doesn't check it, so `ready` is always true"),
           rolledBack: z.literal(true).optional().describe('an earlier revision runs; `said` is the reason'),
           hasUpdate: z
             .literal(true)

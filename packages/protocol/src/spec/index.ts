@@ -31,7 +31,7 @@ export { checkEvenCount, checkPoolIsFree } from './checks/spec-findings.ts'
 export { findingsInSettings, versionFindingsIn } from './checks/version-findings.ts'
 export { addressesIn, hostSettingsOf, ipFamiliesOf, nodePrefixOf, podNetworkOf } from './network.ts'
 export { specJsonSchema, specJsonSchemaText } from './json-schema/spec-json-schema.ts'
-export { bootstrapAddonsOf, knownAddon } from './known-addons.ts'
+export { bootstrapAddonsOf, knownAddon, managedAddonsOf } from './known-addons.ts'
 export {
   type ManifestSummary,
   manifestSummaryCache,

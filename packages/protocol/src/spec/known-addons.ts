@@ -36,3 +36,7 @@ export const componentsReplacedByAddons = (spec: Pick<ClusterSpec, 'addons'>): r
 /** Returns the add-ons that are installed before Nodes are Ready, such as a CNI. */
 export const bootstrapAddonsOf = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): readonly AddonSpec[] =>
   addons.filter(({ bootstrap }) => bootstrap === true)
+
+/** Returns the add-ons that Drover installs. For the others, it only prepares the hosts. */
+export const managedAddonsOf = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): readonly AddonSpec[] =>
+  addons.filter(({ managed }) => managed !== false)

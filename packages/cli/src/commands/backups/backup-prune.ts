@@ -8,6 +8,7 @@ import { renderList, type ResourceListing } from '../../render/text/list-output.
 import { formatUtcMinute } from '../../render/text/units.ts'
 import { sanitizeText } from '../../sanitize-text.ts'
 import { printResult } from '../../output.ts'
+import { alwaysWaitsOption } from '../../input/shared-options.ts'
 
 type Options = Readonly<Partial<Record<'target' | `keep${string}`, string>>> & {
   readonly dryRun?: true
@@ -121,6 +122,7 @@ export const backupPrune: CliCommand = (command, io) => {
     )
     .option('--target <name>', "only this target (default: all, and the coordinator's disk)", nameArgument)
     .option('--dry-run', 'remove nothing')
+    .addOption(alwaysWaitsOption())
   for (const rule of RETENTION_RULES)
     command.option(
       `--keep-${rule} <count>`,

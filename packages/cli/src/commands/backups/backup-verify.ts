@@ -8,6 +8,7 @@ import { formatAge } from '../../render/text/units.ts'
 import { printResult } from '../../output.ts'
 import { explainMissingRoute } from '../../queries/resources.ts'
 import { sanitizeLines } from '../../sanitize-text.ts'
+import { alwaysWaitsOption } from '../../input/shared-options.ts'
 
 const POLL_INTERVAL_MS = 1000
 
@@ -69,10 +70,11 @@ export const backupVerify: CliCommand = (command, io) => {
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .option('--backup <name>', "a backup's id, or the name of its snapshot (default: the newest)")
     .option('--from <location>', 'a target, a host or "coordinator" (default: the furthest)')
+    .addOption(alwaysWaitsOption())
     .addHelpText('after', HELP)
     .action(
-      async (name: string, { output: _output, ...request }: DrillRequest & { output: 'text' | 'json' }) => {
-        const drill = await start(io, name, request)
+      async (name: string, { backup, from }: DrillRequest) => {
+        const drill = await start(io, name, { backup, from })
         const taken = formatAge(io.now(), drill.takenAt)
         io.err(`Testing backup ${drill.backup} of ${name} (snapshot ${drill.snapshot}, taken ${taken})\n`)
         const result = await waitForResult(io, name, drill)

@@ -1,4 +1,3 @@
-import { YES_OPTION } from '../../actions/execute-plan.ts'
 import { CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import { finishRecovery } from '../../coordinator/finish-recovery.ts'
@@ -8,6 +7,7 @@ import { printResult } from '../../output.ts'
 import { addSshOptions, commandLineOf, listOption, parseAdvertise } from '../../up/options.ts'
 import { tunnelCommands, tunnelLines } from '../../up/report.ts'
 import { withSession } from '../../up/session.ts'
+import { YES_OPTION } from '../../input/shared-options.ts'
 
 const parseKeyFile = (text: string): string => {
   if (!/AGE-SECRET-KEY-1/i.test(text)) return text

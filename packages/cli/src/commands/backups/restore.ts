@@ -1,11 +1,12 @@
-import { approvePlan, discardIfDeclined, showPlan, WAIT_OPTION } from '../../actions/execute-plan.ts'
+import { approvePlan, discardIfDeclined, showPlan } from '../../actions/execute-plan.ts'
 import { withFetchedBackup } from '../../actions/wait-for-fetch.ts'
 import { CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
-import { confirmByTypingName, insufficientYesOption } from '../../input/confirm.ts'
+import { confirmByTypingName } from '../../input/confirm.ts'
 import { nameArgument, snapshotArgument } from '../../input/arguments.ts'
 import { VERBOSE_OPTION } from '../../follow/follow-run.ts'
 import { offerVolumeRestore } from '../../actions/restore-volumes.ts'
+import { shouldFollow, WAIT_OPTION } from '../../input/shared-options.ts'
 
 type Options = {
   readonly snapshot?: string
@@ -40,7 +41,6 @@ export const restore: CliCommand = (command, io) => {
     .option('--confirm <name>', "the cluster's name again, instead of typing it when asked")
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
-    .addOption(insufficientYesOption())
     .addHelpText('after', '\nExample: drover restore home --latest')
     .hook('preAction', () => {
       const { snapshot, latest = false } = command.opts<Options>()
@@ -68,7 +68,7 @@ export const restore: CliCommand = (command, io) => {
           throw error
         },
       )
-      await approvePlan(io, plan, options.wait === true || io.isTerminal)
+      await approvePlan(io, plan, shouldFollow(io, options))
       await offerVolumeRestore(io, plan, options)
     })
 }

@@ -1,17 +1,18 @@
 import { Argument } from 'commander'
 import { RequestIdSchema, snapshotNameForRequest } from '@drover/protocol'
 import { pluralize, formatSize } from '@drover/protocol/summary'
-import { approvePlan, printPlan, WAIT_OPTION } from '../../actions/execute-plan.ts'
+import { approvePlan, printPlan } from '../../actions/execute-plan.ts'
 import { CliError, nullOnCliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import type { Io } from '../../io.ts'
 import { LISTS } from '../../lists/index.ts'
 import { printNounList } from '../../lists/print-list.ts'
-import { confirmByTypingName, insufficientYesOption } from '../../input/confirm.ts'
+import { confirmByTypingName } from '../../input/confirm.ts'
 import { downloadSnapshot } from '../../actions/download-snapshot.ts'
 import { nameArgument, snapshotArgument } from '../../input/arguments.ts'
 import { printResult } from '../../output.ts'
 import { VERBOSE_OPTION } from '../../follow/follow-run.ts'
+import { shouldFollow, WAIT_OPTION } from '../../input/shared-options.ts'
 
 const POLL_INTERVAL_MS = 500
 const SNAPSHOT_TIMEOUT_MS = 600_000
@@ -40,7 +41,6 @@ export const snapshot: CliCommand = (command, io) => {
     .option('--to <file>', 'new file for the download: the decrypted SQLite database or etcd snapshot')
     .option(...WAIT_OPTION)
     .option(...VERBOSE_OPTION)
-    .addOption(insufficientYesOption())
     .addHelpText('after', '\nExample: drover snapshot create home && drover snapshot list home')
     .hook('preAction', ({ args: [what = '', cluster] }) => {
       if (what !== 'list' && cluster === undefined)
@@ -133,7 +133,7 @@ const deleteSnapshot = async (
   }
   const plan = await io.client().call('snapshot.delete', { params: { name: cluster, snapshot: name } })
   printPlan(io, plan)
-  await approvePlan(io, plan, options.wait === true || io.isTerminal)
+  await approvePlan(io, plan, shouldFollow(io, options))
 }
 
 /**

@@ -11,12 +11,13 @@ import { restoreVolumes } from '../../actions/restore-volumes.ts'
 import { CliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import { nameArgument } from '../../input/arguments.ts'
-import { confirmByTypingName, insufficientYesOption } from '../../input/confirm.ts'
+import { confirmByTypingName } from '../../input/confirm.ts'
 import type { Io } from '../../io.ts'
 import { LISTS } from '../../lists/index.ts'
 import { listCommand } from '../../lists/print-list.ts'
 import { printResult } from '../../output.ts'
 import { sanitizeLines } from '../../sanitize-text.ts'
+import { alwaysWaitsOption } from '../../input/shared-options.ts'
 
 const POLL_INTERVAL_MS = 1000
 
@@ -65,6 +66,7 @@ const backup: CliCommand = (command, io) => {
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .argument('[claim...]', 'NAMESPACE/CLAIM (default: all that the spec selects)', claimsArgument)
     .option(...NAMESPACE_OPTION)
+    .addOption(alwaysWaitsOption())
     .addHelpText('after', '\nExample: drover volume backup home shop/data-postgres-0')
     .action(async (name: string, claims: readonly string[], { namespace }: VolumeSelection) => {
       const { queued } = await io
@@ -129,7 +131,6 @@ const deleteBackups: CliCommand = (command, io) => {
     .argument('<cluster>', 'name of the cluster', nameArgument)
     .argument('<claim>', 'NAMESPACE/CLAIM', claimArgument)
     .option('--confirm <claim>', "the claim's name again, instead of typing it when asked")
-    .addOption(insufficientYesOption())
     .addHelpText('after', '\nExample: drover volume delete-backups home shop/old-data')
     .action(async (name: string, given: string, { confirm }: { readonly confirm?: string }) => {
       await confirmByTypingName(io, { name: given, warning: "This can't be undone.", given: confirm })

@@ -9,6 +9,7 @@ import { resolveTargets } from '../../maintenance/targets.ts'
 import { printResult } from '../../output.ts'
 import { freedLines } from '../../render/resources/freed.ts'
 import { sanitizeLine, sanitizeLines } from '../../sanitize-text.ts'
+import { YES_OPTION } from '../../input/shared-options.ts'
 
 type Flags = { readonly yes?: boolean; readonly dryRun?: boolean; readonly undo?: boolean }
 
@@ -79,7 +80,7 @@ export const declareOff: CliCommand = (command, io) => {
     .argument('<host>', 'a host that you know is off')
     .option('--dry-run', 'only check that the host is unreachable')
     .option('--undo', "withdraw the declaration without waiting for the host's return")
-    .option('-y, --yes', "don't ask")
+    .option(...YES_OPTION)
     .addHelpText('after', '\nExample: drover declare-off node-3\nDrover undoes it when the host is back.')
     .action(async (name: string, flags: Flags) => {
       if (flags.undo === true && flags.dryRun === true)

@@ -4,7 +4,8 @@ import { renderTable } from '../text/columns.ts'
 
 type Addon = NonNullable<ClusterResponse['addons']>[number]
 
-const stateOf = ({ applied, ready, changedOn, rolledBack, hasUpdate }: Addon): string => {
+const stateOf = ({ applied, ready, changedOn, rolledBack, hasUpdate, managed }: Addon): string => {
+  if (managed === false) return 'handed over'
   if (changedOn.length > 0) return `changed by hand on ${changedOn.join(', ')}`
   if (rolledBack) return 'rolled back'
   if (ready) return hasUpdate ? 'ready, update available' : 'ready'

@@ -55,6 +55,8 @@ const STRINGS = { type: 'string', multiple: true } as const
 const FLAG = { type: 'boolean' } as const
 
 const RESTORE_OPTIONS = {
+  'recovery-key-file': STRING,
+  /** The earlier name of `--recovery-key-file`. */
   key: STRING,
   'coordinator-key': STRING,
   from: STRING,
@@ -67,7 +69,7 @@ const RESTORE_OPTIONS = {
   advertise: STRINGS,
   list: FLAG,
   'take-over': FLAG,
-  yes: FLAG,
+  yes: { type: 'boolean', short: 'y' },
 } as const
 
 /** Splits `ADDRESS:PORT` or `[ADDRESS]:PORT`. The port is 0 if the text has neither form. */
@@ -82,8 +84,15 @@ const advertisedUrl = (text: string): string => {
   return isValid ? url : refuseCommand("--advertise isn't an address such as https://10.0.0.1:8443")
 }
 
-const recoveryArgumentsOf = (values: Parsed<typeof RESTORE_OPTIONS>['values']) => {
-  const { key, from, backup, endpoint, region, advertise = [] } = values
+type RestoreValues = Parsed<typeof RESTORE_OPTIONS>['values']
+
+const recoveryKeyFileOf = ({ key, 'recovery-key-file': file = key }: RestoreValues): string | undefined =>
+  key === undefined || key === file
+    ? file
+    : refuseCommand('--key is another name for --recovery-key-file: give only one of them')
+
+const recoveryArgumentsOf = (values: RestoreValues) => {
+  const { from, backup, endpoint, region, advertise = [] } = values
   const addressing = (['path', 'virtual'] as const).find((one) => one === values.addressing)
   if (addressing !== values.addressing) refuseCommand('--addressing must be path or virtual')
   const credentialsFile = values['credentials-file']
@@ -92,7 +101,7 @@ const recoveryArgumentsOf = (values: Parsed<typeof RESTORE_OPTIONS>['values']) =
   if (from?.startsWith('s3://') !== true && Object.values(target).some((value) => value !== undefined))
     refuseCommand('the options for S3 need --from s3://BUCKET/PREFIX')
   return {
-    key,
+    key: recoveryKeyFileOf(values),
     coordinatorKey: values['coordinator-key'],
     from,
     target,
@@ -169,7 +178,7 @@ export const ARGUMENT_PARSERS = {
     if (file === undefined) return recoveryArgumentsOf(values)
     if (Object.keys(values).some((name) => name !== 'yes') || /^s3:|\.(?:age|manifest)$/.test(file))
       refuseCommand(
-        'FILE is for a backup of the database alone. For encrypted backups, name their folder or bucket: drover-coordinator restore --key FILE --from FOLDER',
+        'FILE is for a backup of the database alone. For encrypted backups, name their folder or bucket: drover-coordinator restore --recovery-key-file FILE --from FOLDER',
       )
     return { file, yes: values.yes === true }
   },

@@ -28,7 +28,7 @@ export const restoreDatabase = async (
   const { root, database, kek } = target.dataDir
   if (!existsSync(kek))
     refuseCommand(
-      `${kek} is missing: restore the keys folder first, because the database can't be read without it. To restore both from an encrypted backup: sudo drover-coordinator restore --key FILE`,
+      `${kek} is missing: restore the keys folder first, because the database can't be read without it. To restore both from an encrypted backup: sudo drover-coordinator restore --recovery-key-file FILE`,
     )
   const service = coordinatorServiceState(root)
   if (service === 'running' && process.getuid?.() !== 0)

@@ -42,7 +42,7 @@ const instructionsOf = ({ version, settings, now }: Deps): string => `Restore th
 This is its state at ${new Date(now()).toISOString()}: keys, settings, and the database with the audit log.
 Whoever has these files controls all its hosts. The backups of the clusters are separate files.
 
-"drover-coordinator restore --key FILE --from FOLDER" does the following for you, also at a new address.
+"drover-coordinator restore --recovery-key-file FILE --from FOLDER" does the following for you, also at a new address.
 
 Make sure that the old coordinator stays off. Install Drover ${version} or newer on a machine that hosts
 reach at ${settings.advertise.join(' or ')}, but don't initialise it.

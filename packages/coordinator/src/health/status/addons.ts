@@ -51,6 +51,17 @@ const rollbackOf = (servers: readonly Server[], files: readonly AddonManifest[])
       }
 }
 
+/** It counts as ready, so that clients that don't know `managed` show no problem. */
+const handedOverView = ({ name }: AddonSpec): AddonView => ({
+  name,
+  managed: false,
+  version: null,
+  applied: true,
+  ready: true,
+  said: null,
+  changedOn: [],
+})
+
 const addonView = (
   cluster: ClusterRow,
   servers: readonly Server[],
@@ -87,6 +98,6 @@ export const addonsView = (state: FleetState, cluster: ClusterRow, now: Time): A
   const servers = serversOf(state, cluster)
   const manifests = plannedManifests(state, cluster, now)
   return addons.map((addon) =>
-    addonView(cluster, servers, [addon, manifests.filter((one) => one.addon === addon.name)]),
+    addon.managed === false ? handedOverView(addon) : addonView(cluster, servers, [addon, manifests.filter((one) => one.addon === addon.name)]),
   )
 }

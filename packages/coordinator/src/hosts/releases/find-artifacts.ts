@@ -10,6 +10,7 @@ import {
   type PlannerInput,
   type ResolvedConfig,
 } from '@drover/protocol'
+import { managedAddonsOf } from '@drover/protocol/spec'
 import type { Context } from '../../fleet/context.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { readApprovedBinaries, readArtifacts } from '../../store/artifacts.ts'
@@ -76,8 +77,8 @@ const needsCachedFile = (
   return [binary, ...images.map((image) => image.sha256), ...addons.map(cachedChartHash)].includes(sha256)
 }
 
-const findUncachedCharts = ({ addons = [] }: ClusterSpec, cached: readonly Artifact[]): readonly Finding[] =>
-  addons
+const findUncachedCharts = (spec: ClusterSpec, cached: readonly Artifact[]): readonly Finding[] =>
+  managedAddonsOf(spec)
     .filter(
       (addon) =>
         cachedChartHash(addon) !== undefined &&

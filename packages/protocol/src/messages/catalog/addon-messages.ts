@@ -7,6 +7,7 @@ const RENAME_INITIATOR =
 export const ADDON_MESSAGES = {
   'why.manifests': "the manifests of {names} on {host} don't match the spec",
   'why.manifests.leaving': "add-on {names} isn't in the spec any more",
+  'why.manifests.handed-over': 'add-on {names} is handed over to another tool',
   'why.manifests.changed': 'someone has changed the manifests of {names} on {host}',
   'why.packages': 'add-on {name} needs them on {host}',
   'wait.manifest': "add-on {name} isn't ready yet",
@@ -172,6 +173,22 @@ export const ADDON_MESSAGES = {
   'finding.chart-removed': {
     text: "removing add-on {name} deletes its chart's objects, also its volume claims with their data. Namespace {namespace}, the claims of StatefulSets, CRDs from the chart's crds folder and objects marked to be kept stay",
     fix: 'back up what you need before you approve this plan; kubectl get pvc -n {namespace} lists the claims',
+  },
+  'finding.addon-handed-over': {
+    text: 'add-on {name} keeps its objects, and Drover no longer updates or checks it',
+    fix: 'manage its objects with your own tool from now on',
+  },
+  'finding.chart-handed-over': {
+    text: "add-on {name} keeps its objects, and Drover no longer updates or checks it. k3s still manages its Helm release, through the HelmChart {release}",
+    fix: 'manage that HelmChart with your own tool: kubectl -n kube-system get helmchart {release} -o yaml',
+  },
+  'finding.hand-over-unfinished': {
+    text: "the hand-over of add-on {name} hasn't reached {hosts}, so removing it from the spec would delete its objects",
+    fix: 'keep it in the spec with managed: false, and apply that while all servers are online',
+  },
+  'finding.addon-taken-back': {
+    text: 'Drover installs add-on {name} again, and overwrites what another tool has changed in its objects',
+    fix: 'first make that tool stop managing them, and check that the spec has the version that runs now',
   },
   'finding.addon-remains': {
     text: 'after add-on {name} is removed, namespace {namespace} stays{rest}',

@@ -69,7 +69,7 @@ export const STEP_MESSAGES = {
   'step.schedule.set.none': 'remove the schedules from the host',
   'step.manifests.set': 'write the manifests of add-on {names}: k3s applies them',
   'step.manifests.set.empty': 'empty the manifests of add-on {names}: k3s deletes their resources',
-  'step.manifests.set.none': 'remove the empty manifests of add-on {names}',
+  'step.manifests.set.none': 'remove the manifest files of add-on {names}: no object is deleted',
   'step.firewall.stage':
     'test new firewall rules on {nics}; they roll back after {seconds} s unless confirmed',
   'step.firewall.commit': 'keep firewall rules {rules}',

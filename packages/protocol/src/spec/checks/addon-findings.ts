@@ -7,6 +7,7 @@ import type { ClusterSpec } from '../../resources/cluster-spec.ts'
 import { parseAddressPool, poolsOverlap } from '../address-pool.ts'
 import { disabledComponentsOf } from '../options/options.ts'
 import { hostPortConflictsIn } from './spec-findings.ts'
+import { managedAddonsOf } from '../known-addons.ts'
 
 type AddonCheck = (spec: ClusterSpec, addon: AddonSpec) => readonly Finding[]
 
@@ -87,6 +88,6 @@ const CHECKS = new Map([
 
 /** Returns the findings about a spec's add-ons that need no hosts. */
 export const addonFindingsIn = (spec: ClusterSpec): readonly Finding[] => [
-  ...(spec.addons ?? []).flatMap((addon) => (CHECKS.get(addon.name) ?? checkKubeVip)(spec, addon)),
+  ...managedAddonsOf(spec).flatMap((addon) => (CHECKS.get(addon.name) ?? checkKubeVip)(spec, addon)),
   ...hostPortConflictsIn(spec),
 ]

@@ -21,6 +21,7 @@ type Field = keyof AddonSpec
 /** The fields that every chart add-on accepts. */
 const CHART_FIELDS: readonly Field[] = [
   'name',
+  'managed',
   'repository',
   'chart',
   'version',
@@ -33,7 +34,7 @@ const CHART_FIELDS: readonly Field[] = [
   'timeout',
   'rollback',
 ]
-const MANIFEST_FIELDS: readonly Field[] = ['name', 'manifest', 'bootstrap', 'timeout']
+const MANIFEST_FIELDS: readonly Field[] = ['name', 'managed', 'manifest', 'bootstrap', 'timeout']
 
 const fieldErrors = (addon: AddonSpec): readonly AddonFieldError[] => {
   const { name, manifest, chart, repository } = addon
@@ -74,7 +75,7 @@ const checkAddon = (addon: AddonSpec, all: readonly AddonSpec[], at: number): re
   if (reason !== null) return [{ path: [...path, 'name'], value: name, reason }]
   const manifestProblem = manifest === undefined ? null : manifestError(manifest)
   return [
-    ...fieldErrors(addon).map(([field, why]) => ({
+    ...(addon.managed === false ? [] : fieldErrors(addon)).map(([field, why]) => ({
       path: [...path, field],
       ...(field === 'auth' || field === 'ca' ? {} : { value: addon[field] }),
       reason: why,
@@ -93,8 +94,8 @@ const checkAddon = (addon: AddonSpec, all: readonly AddonSpec[], at: number): re
 const checkHelmController = (spec: ClusterSpec): readonly SpecIssue[] => {
   if (k3sOptionsFor(spec, 'server')['disable-helm-controller'] !== true) return []
   const reason = "is a Helm chart, which k3s can't install with disable-helm-controller: remove that option"
-  return (spec.addons ?? []).flatMap(({ name, manifest }, at) =>
-    manifest === undefined ? [{ path: ['addons', at, 'name'], value: name, reason }] : [],
+  return (spec.addons ?? []).flatMap(({ name, manifest, managed }, at) =>
+    manifest === undefined && managed !== false ? [{ path: ['addons', at, 'name'], value: name, reason }] : [],
   )
 }
 

@@ -15,11 +15,11 @@ const readKeyText = async (file: string | undefined, terminal: Terminal): Promis
   if (file === undefined)
     return (
       (await terminal.askSecret("Paste the recovery key (it isn't shown): ", /AGE-SECRET-KEY-1/i)) ??
-      refuseCommand('this needs the recovery key: add --key FILE, or --key - for standard input')
+      refuseCommand('this needs the recovery key: add --recovery-key-file FILE, where - is standard input')
     )
   if (file === '-') return decodeText(await terminal.readInput())
   if (/AGE-SECRET-KEY-1/i.test(file))
-    refuseCommand('--key takes a file, not the key itself. Leave it out to paste the key')
+    refuseCommand('--recovery-key-file takes a file, not the key itself. Leave it out to paste the key')
   return readFile(file).then(decodeText, (error: unknown) => refuseUnreadable(file, error))
 }
 

@@ -1,4 +1,5 @@
 import { createMessage, type Finding } from '@drover/protocol'
+import { managedAddonsOf } from '@drover/protocol/spec'
 import { parse, parseAllDocuments } from 'yaml'
 import { finding } from '../finding.ts'
 import { desiredManifests } from './index.ts'
@@ -73,7 +74,7 @@ export const findRenderingChanges = (
   plan: ApprovedConfig,
   approved: ApprovedConfig | undefined,
 ): readonly Finding[] =>
-  (approved?.spec.addons ?? []).flatMap((addon) => {
+  managedAddonsOf(approved?.spec ?? {}).flatMap((addon) => {
     const { name } = addon
     const next = plan.resolved.charts?.[addon.name]
     if (approved === undefined || addon.manifest !== undefined || next === undefined) return []

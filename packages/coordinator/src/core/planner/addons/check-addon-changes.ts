@@ -13,10 +13,10 @@ import {
   chartNamespaceOf,
   disabledComponentsOf,
   knownAddon,
-  summarizeApprovedManifest,
-} from '@drover/protocol/spec'
+  summarizeApprovedManifest, managedAddonsOf } from '@drover/protocol/spec'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { installedChartOf } from './check-chart-changes.ts'
+import { checkHandOvers, handedOverAddonsOf } from './hand-over.ts'
 import { finding } from '../finding.ts'
 
 /** More findings than this would only clutter a plan. */
@@ -40,9 +40,9 @@ export const checkAddonChanges = ({
 }
 
 /** Maps each add-on object that holds data to its add-on's name. */
-const dataObjectsIn = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): ReadonlyMap<string, string> =>
+const dataObjectsIn = (spec: Pick<ClusterSpec, 'addons'>): ReadonlyMap<string, string> =>
   new Map(
-    addons.flatMap(({ name, manifest }) => {
+    managedAddonsOf(spec).flatMap(({ name, manifest }) => {
       if (name === 'longhorn') return [['its volumes', name] as const]
       const objects = manifest === undefined ? [] : summarizeApprovedManifest(manifest).dataObjects
       return objects.map((object) => [object, name] as const)
@@ -52,7 +52,8 @@ const dataObjectsIn = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): ReadonlyMa
 const checkDataLoss = ({ approved, spec }: ResolveInput): readonly Finding[] => {
   if (approved?.addons === undefined) return []
   const stays = dataObjectsIn(spec)
-  const gone = [...dataObjectsIn(approved)].filter(([what]) => !stays.has(what))
+  const handedOver = new Set(handedOverAddonsOf(spec).map(({ name }) => name))
+  const gone = [...dataObjectsIn(approved)].filter(([what, name]) => !stays.has(what) && !handedOver.has(name))
   return [...new Set(gone.map(([, name]) => name))].map((name) => {
     const what = gone.flatMap(([one, of]) => (of === name ? [one] : [])).join(', ')
     return finding(
@@ -96,12 +97,13 @@ const isChart = ({ manifest }: AddonSpec): boolean => manifest === undefined
 
 /** Objects removed from a spec are deleted. Warns if that deletes data, and says what stays of a chart. */
 export const checkRemovedAddons = (input: ResolveInput): readonly Finding[] => {
-  const staying = new Set((input.spec.addons ?? []).filter(isChart).map(({ name }) => name))
-  const removed = (input.approved?.addons ?? []).filter(
+  const staying = new Set((input.spec.addons ?? []).filter((addon) => isChart(addon) || addon.managed === false).map(({ name }) => name))
+  const removed = managedAddonsOf(input.approved ?? {}).filter(
     (addon) =>
       isChart(addon) && !staying.has(addon.name) && installedChartOf(input, addon.name) !== undefined,
   )
   return [
+    ...checkHandOvers(input),
     ...checkDataLoss(input),
     ...checkTraefikCrds(input),
     ...removed.flatMap((addon) => checkRemovedChart(input, addon)),

@@ -6,7 +6,7 @@ import {
   parseCidr,
   type PlannerInput,
 } from '@drover/protocol'
-import { type AddressPool, checkPoolIsFree, knownAddon, parseAddressPool } from '@drover/protocol/spec'
+import { type AddressPool, checkPoolIsFree, knownAddon, parseAddressPool, managedAddonsOf } from '@drover/protocol/spec'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { agentTooOldFinding } from '../agent-support.ts'
 import { finding } from '../finding.ts'
@@ -73,7 +73,7 @@ const checkPool = (input: PlannerInput, text: string): readonly Finding[] => {
 
 /** Older Drover agents wait for every pod in a chart's namespace, which suits only the built-in add-ons. */
 const checkAgents = (input: PlannerInput, addon: AddonSpec): readonly Finding[] =>
-  addon.manifest !== undefined || knownAddon(addon) !== undefined
+  addon.managed === false || addon.manifest !== undefined || knownAddon(addon) !== undefined
     ? []
     : remainingMembersOf(input, 'server')
         .filter(({ id }) => (input.view.hosts[id]?.capability ?? Infinity) < Capability.anyChart)
@@ -140,7 +140,7 @@ const checkIngressClass = (input: PlannerInput, addon: AddonSpec): readonly Find
 
 /** Checks that the built-in add-ons have hosts to work on, and that no object is in their way. */
 export const checkAddonPlacement = (input: PlannerInput): readonly Finding[] =>
-  (remainingMembersOf(input).length === 0 ? [] : (input.spec.addons ?? [])).flatMap((addon) => {
+  (remainingMembersOf(input).length === 0 ? [] : managedAddonsOf(input.spec)).flatMap((addon) => {
     if (addon.name === 'metallb') return checkAnnouncers(input, addon)
     if (addon.name === 'longhorn') return checkTaints(input, addon)
     if (addon.name !== 'traefik') return []

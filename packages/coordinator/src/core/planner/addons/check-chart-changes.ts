@@ -4,8 +4,7 @@ import {
   chartNamespaceOf,
   type ChartSource,
   chartSourceOf,
-  knownAddon,
-} from '@drover/protocol/spec'
+  knownAddon, managedAddonsOf } from '@drover/protocol/spec'
 import { finding } from '../finding.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { approvedChartAddon, resolveCharts, resolvedChartOf } from './resolve-charts.ts'
@@ -117,7 +116,7 @@ const checkChart = (input: ResolveInput, addon: AddonSpec, to: string | undefine
 /** Shows and checks what a spec, or a new release of Drover, changes about charts that are installed. */
 export const checkChartChanges = (input: ResolveInput): readonly Finding[] => {
   const { charts = {} } = resolveCharts(input)
-  return (input.spec.addons ?? []).flatMap((addon) =>
+  return managedAddonsOf(input.spec).flatMap((addon) =>
     addon.manifest === undefined ? checkChart(input, addon, charts[addon.name]?.version) : [],
   )
 }

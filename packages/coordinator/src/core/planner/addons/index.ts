@@ -7,7 +7,7 @@ import {
   type ResolvedConfig,
   textDigest,
 } from '@drover/protocol'
-import { bootstrapAddonsOf, summarizeApprovedManifest } from '@drover/protocol/spec'
+import { bootstrapAddonsOf, summarizeApprovedManifest, managedAddonsOf } from '@drover/protocol/spec'
 import { renderCertManager } from './cert-manager.ts'
 import { loginFilesOf, renderChart } from './chart.ts'
 import { ADDON_REVISION, resolvedChartOf } from './resolve-charts.ts'
@@ -87,9 +87,10 @@ export const desiredManifests = ({ spec, resolved }: ApprovedConfig): readonly A
   const cached = MANIFEST_CACHE.get(resolved)
   if (cached?.spec === spec) return cached.all
   const approved = { spec, resolved }
+  const addons = [...managedAddonsOf(spec)]
   const all = [
     ...SYSTEM_MANIFESTS.flatMap((make) => make(approved)).map((part) => manifestOf(part.name, part)),
-    ...[...new Set([...bootstrapAddonsOf(spec), ...(spec.addons ?? [])])].flatMap((addon) =>
+    ...[...new Set([...bootstrapAddonsOf({ addons }), ...addons])].flatMap((addon) =>
       renderAddon(addon, approved).map((file) =>
         addon.bootstrap === true ? { ...file, isEarly: true } : file,
       ),
@@ -107,7 +108,7 @@ export const addonsWithPendingUpdate = (
   approved: ApprovedConfig,
   reports: readonly HostFacts['manifests'][],
 ): readonly string[] =>
-  (approved.spec.addons ?? [])
+  managedAddonsOf(approved.spec)
     .filter(
       (addon) =>
         builtInAddonChart(addon) !== undefined &&

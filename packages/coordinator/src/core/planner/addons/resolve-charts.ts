@@ -6,6 +6,7 @@ import {
   type ResolvedChart,
   type ResolvedConfig,
 } from '@drover/protocol'
+import { managedAddonsOf } from '@drover/protocol/spec'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 /**
@@ -40,7 +41,7 @@ export const resolvedChartOf = (
 
 /** Returns the chart add-on of this name in the spec that was approved last. */
 export const approvedChartAddon = ({ approved }: ResolveInput, name: string): AddonSpec | undefined =>
-  approved?.addons?.find((addon) => addon.name === name && addon.manifest === undefined)
+  managedAddonsOf(approved ?? {}).find((addon) => addon.name === name && addon.manifest === undefined)
 
 const resolveChart = (input: ResolveInput, addon: AddonSpec): ResolvedChart => {
   const version = addon.version ?? builtInAddonChart(addon)?.version
@@ -59,7 +60,7 @@ const resolveChart = (input: ResolveInput, addon: AddonSpec): ResolvedChart => {
 
 /** Chooses the version of each add-on's chart, and the format of its file. */
 export const resolveCharts = (input: ResolveInput): Pick<ResolvedConfig, 'charts'> => {
-  const addons = (input.spec.addons ?? []).filter(({ manifest }) => manifest === undefined)
+  const addons = managedAddonsOf(input.spec).filter(({ manifest }) => manifest === undefined)
   return addons.length === 0
     ? {}
     : { charts: Object.fromEntries(addons.map((addon) => [addon.name, resolveChart(input, addon)])) }

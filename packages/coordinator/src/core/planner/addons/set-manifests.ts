@@ -17,6 +17,7 @@ import { isApiUp } from '../cluster-state/servers.ts'
 import { needsEtcdMigration } from '../cluster-state/datastore.ts'
 import { isReachable } from '../cluster-state/freshness.ts'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
+import { handedOverAddonsOf, isFileOf, PREREQUISITE_SUFFIXES } from './hand-over.ts'
 import { nextStepFiles } from './manifest-secrets.ts'
 import { followRollbacks, recoverChart } from './recover-chart.ts'
 import { waitForManifest } from './wait-manifest.ts'
@@ -66,8 +67,6 @@ const nextWanted = (servers: readonly Member[], wanted: readonly AddonManifest[]
   return firstNotReady === -1 ? all : all.slice(0, firstNotReady + 1)
 }
 
-const PREREQUISITE_SUFFIXES = ['-crds', '-login']
-
 const isPrerequisiteOf = (name: string, other: string): boolean =>
   PREREQUISITE_SUFFIXES.some((suffix) => name === `${other}${suffix}`)
 
@@ -75,20 +74,33 @@ const isPrerequisiteOf = (name: string, other: string): boolean =>
 const dependsOn = (name: string, other: string): boolean =>
   isPrerequisiteOf(other, name) || (name.startsWith(`${other}-`) && !isPrerequisiteOf(name, other))
 
+/** Splits the servers' files that are no longer wanted by whether their objects are to stay. */
+const unwantedFiles = (
+  input: PlannerInput,
+  servers: readonly Member[],
+): Readonly<Record<'handedOver' | 'removed', readonly string[]>> => {
+  const wanted = new Set(desiredManifests(input).map(({ name }) => name))
+  const present = new Set(servers.flatMap(({ own }) => Object.keys(own.manifests)))
+  const unwanted = [...present].filter((name) => !wanted.has(name)).toSorted()
+  const isHandedOver = (name: string): boolean =>
+    handedOverAddonsOf(input.spec).some((addon) => isFileOf(addon, name))
+  return { handedOver: unwanted.filter(isHandedOver), removed: unwanted.filter((name) => !isHandedOver(name)) }
+}
+
 /**
- * Returns the next change for each manifest that is no longer wanted. k3s leaves a deleted manifest's objects
- * in place, so the file is emptied first, and deleted once they are gone.
+ * Returns the next change for each manifest of a removed add-on. k3s leaves a deleted manifest's objects in
+ * place, so the file is emptied first, and deleted once they are gone.
  */
-const nextUnwanted = (servers: readonly Member[], wanted: readonly AddonManifest[]): readonly DueFile[] => {
-  const names = new Set(servers.flatMap(({ own }) => Object.keys(own.manifests)))
-  const left = [...names].filter((name) => wanted.every((one) => one.name !== name)).toSorted()
-  return left
-    .filter((name) => !left.some((other) => dependsOn(other, name)))
+const nextRemovals = (servers: readonly Member[], removed: readonly string[]): readonly DueFile[] =>
+  removed
+    .filter((name) => !removed.some((other) => dependsOn(other, name)))
     .map((name) => {
       const status = statusOf(servers, name, EMPTY_DIGEST)
       return { file: { name, sha256: status?.ready === true ? null : EMPTY_DIGEST }, status }
     })
-}
+
+/** Deletes a file without emptying it, which keeps its objects. */
+const deleteFileOnly = (name: string): DueFile => ({ file: { name, sha256: null }, status: undefined })
 
 /**
  * Returns the files that differ on a server. A file that is being removed isn't created on a server that
@@ -120,6 +132,7 @@ const setFiles = (
 
 const whyWanted: Why = (args) => createMessage('why.manifests', args)
 const whyLeaving: Why = ({ names }) => createMessage('why.manifests.leaving', { names })
+const whyHandedOver: Why = ({ names }) => createMessage('why.manifests.handed-over', { names })
 
 /** Waits for the first file that isn't ready, which also blocks the files after it. */
 const awaitFirst = (input: PlannerInput, servers: readonly Member[], due: readonly DueFile[]): RuleResult => {
@@ -164,11 +177,13 @@ const decide = (input: PlannerInput): RuleResult => {
   const wanted = desiredManifests(input).filter(({ addon }) => !held.includes(addon))
   const rollback = followRollbacks(input, servers, wanted)
   if (rollback !== null) return rollback
-  const unwanted = nextUnwanted(servers, desiredManifests(input))
+  const { handedOver, removed } = unwantedFiles(input, servers)
+  const handingOver = { due: handedOver.map(deleteFileOnly), why: whyHandedOver }
+  const unwanted = nextRemovals(servers, removed)
   const locked = unwanted.filter((one) => isLocked(servers, one))
   const leaving = { due: unwanted.filter((one) => !locked.includes(one)), why: whyLeaving }
   const installing = { due: nextWanted(servers, manifestsWithPackagesReady(input, wanted)), why: whyWanted }
-  const results = [leaving, installing].map((of) =>
+  const results = [handingOver, leaving, installing].map((of) =>
     decideForEachMember(input, servers, (server) => setFiles(input, server, of)),
   )
   const unlocks = locked.map((one) => awaitUnlock(input, servers, one))
