@@ -5,7 +5,7 @@ import { type Configuration, type CorpusHost, hostsOf, readCorpus } from '../tes
 import { differingSettings } from '../test/kit/configs/differing-settings.ts'
 import { handwrittenSpecOf } from '../test/kit/configs/handwritten-spec.ts'
 import { runStateOf } from '../test/kit/coordinator/drive.ts'
-import type { ScriptedHost } from '../test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '../test/kit/coordinator/scripted-host-types.ts'
 import { type ScriptedSite, withScriptedSite } from './configs/scripted-site.ts'
 import type { BenchOptions, BenchRow } from './row.ts'
 

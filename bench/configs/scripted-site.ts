@@ -12,9 +12,9 @@ import {
   enrolHost,
   makeScriptedHost,
   processOrders,
-  type ScriptedHost,
   scriptedInventoryOf,
 } from '../../test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '../../test/kit/coordinator/scripted-host-types.ts'
 
 const MAX_ROUNDS = 30
 

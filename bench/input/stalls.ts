@@ -9,7 +9,7 @@ import {
   SMALL_SPEC,
   advanceOneSecond,
 } from '../../test/kit/coordinator/drive.ts'
-import type { ScriptedHost } from '../../test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '../../test/kit/coordinator/scripted-host-types.ts'
 import type { BenchRow } from '../row.ts'
 import { type ElapsedTime, formatElapsed, startStopwatch } from './stopwatch.ts'
 

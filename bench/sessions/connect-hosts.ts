@@ -17,9 +17,8 @@ import {
   factsMessageOf,
   scriptedInventoryOf,
   buildNodeListMessage,
-  type ScriptedHost,
-  type ScriptedNodes,
 } from '../../test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost, ScriptedNodes } from '../../test/kit/coordinator/scripted-host-types.ts'
 import type { CoordinatorEndpoint } from './messages.ts'
 
 const CONNECT_CONCURRENCY = 50

@@ -21,8 +21,8 @@ import type {
   CoordinatorStatus,
 } from './messages.ts'
 import { freePort } from '../../test/kit/free-port.ts'
-import { patchState } from '../../packages/coordinator/src/fleet/state/patch-state.ts'
-import { snapshotsOnHost } from '../../packages/coordinator/src/fleet/state/reported-snapshots.ts'
+import { applyChanges } from '../../packages/coordinator/src/fleet/state/apply-changes.ts'
+import { snapshotsOnHost } from '../../packages/coordinator/src/backups/snapshots/reported-snapshots.ts'
 import { overviewFeedOf } from '../../packages/coordinator/src/health/overview/feed.ts'
 import { CONVERT_BACKUPS_TASK } from '../../packages/coordinator/src/backups/snapshots/convert-backups.ts'
 
@@ -110,7 +110,7 @@ const addBackups = async ({ state }: Context): Promise<void> => {
       checkedAt: Date.now(),
     })),
   )
-  patchState(state, { backups })
+  applyChanges(state, { backups })
 }
 
 const serve = async (options: CoordinatorOptions, nativeBinding?: string): Promise<void> => {

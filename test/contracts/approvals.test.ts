@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { callApi } from '../kit/coordinator/call-api.ts'
 import { A_CHANGE, edgeSpecOf, ManyClusters, rolloutIdIn } from '../kit/coordinator/many-clusters.ts'
 import { restartCoordinatorWith } from '../kit/coordinator/restore-backup.ts'
+import { kubeconfigRecordsOf } from '../../packages/coordinator/src/clusters/kubeconfigs/records.ts'
 
 describe('what an approval covers', () => {
   let fleet: ManyClusters
@@ -55,7 +56,7 @@ describe('what an approval covers', () => {
   it('the plan that releases a cluster names the personal kubeconfigs that stay valid', async () => {
     const { state, wallTime } = fleet.coordinator.context
     const record = { id: 'kc-1', user: 'anna', token: 't', revokedAt: null, expiresAt: wallTime() + 1e7 }
-    state.kubeconfigs.set(state.clusters.get('edge-1')?.uid ?? '', [record as never])
+    kubeconfigRecordsOf(state).set(state.clusters.get('edge-1')?.uid ?? '', [record as never])
     const { out } = await fleet.cli(['release', 'cluster', 'edge-1', '--yes'])
     expect(out.replaceAll(/\s+/g, ' ')).toMatch(/kubeconfigs of anna.*kubectl delete clusterrolebindings/)
   })

@@ -67,7 +67,8 @@ describe.skipIf(skipOrFail())('add-ons', () => {
   })
 
   test('an add-on that is handed over keeps its objects, also after it has left the spec', async () => {
-    const idOf = (): Promise<string> => one.must('k3s kubectl get deployment second -o jsonpath={.metadata.uid}')
+    const idOf = (): Promise<string> =>
+      one.must('k3s kubectl get deployment second -o jsonpath={.metadata.uid}')
     await apply('addons:\n  - { name: apps, manifest: web.yaml }\n')
     const id = await idOf()
     expect(await apply('addons:\n  - { name: apps, managed: false }\n')).toMatchObject([{ managed: false }])

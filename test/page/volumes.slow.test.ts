@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { volumesOf } from '../../packages/coordinator/src/fleet/state/volumes.ts'
+import { volumesOf } from '../../packages/coordinator/src/backups/volumes/volume-state.ts'
 import { enableInspections } from '../kit/coordinator/inspecting-host.ts'
 import { cacheRestic } from '../kit/coordinator/volume-host.ts'
 import { buildClaim } from '../kit/coordinator/volume-site.ts'

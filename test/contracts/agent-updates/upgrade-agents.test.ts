@@ -25,15 +25,16 @@ import {
   enrolHost,
   makeScriptedHost,
   reportFacts,
-  type ScriptedHost,
   unstartedOrdersOf,
 } from '../../kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '../../kit/coordinator/scripted-host-types.ts'
 import {
   buildTestRelease,
   testReleaseKey,
   updateParamsOf,
   writeTestAssets,
 } from '../../kit/release/agent-release.ts'
+import { disconnectTimesOf } from '../../../packages/coordinator/src/hosts/sessions/flapping.ts'
 
 const OLD = buildTestRelease('0.8.0')
 const NEXT = buildTestRelease('0.8.1')
@@ -300,7 +301,7 @@ it("an update waits for a host's running step, and its disconnection raises no a
     const kinds = (await readNotificationChannels(coordinator.context.db)).flatMap(({ notices }) => notices)
     return kinds.filter(({ cause }) => cause.about.includes('node-1')).map(({ cause }) => cause.kind)
   }
-  expect([await alertsAfter(120), coordinator.context.state.disconnectTimes.size]).toEqual([[], 0])
+  expect([await alertsAfter(120), disconnectTimesOf(coordinator.context.state).size]).toEqual([[], 0])
   expect(await alertsAfter(200)).toEqual(['silent'])
   await tick()
   await tick()

@@ -12,7 +12,8 @@ import { hostCopyStatusOf } from '../../../packages/coordinator/src/backups/host
 import {
   type LocalArchive,
   locationsOfBackup,
-} from '../../../packages/coordinator/src/fleet/state/archives.ts'
+  coordinatorArchivesOf,
+} from '../../../packages/coordinator/src/backups/archives/local-archives.ts'
 import { newManifestKeys, writeTestArchive } from '../../kit/coordinator/archives.ts'
 import { callApi } from '../../kit/coordinator/call-api.ts'
 import { advanceSecondsUntil, runStateOf, SMALL_SPEC } from '../../kit/coordinator/drive.ts'
@@ -126,7 +127,7 @@ it('a host drops the copy that a re-encrypted one replaces, and that of a delete
   const older = await addAndSync(site, { cluster: 'home', uid })
   const same = { cluster: 'home', uid, name: 'b', at: coordinator.clock.now(), data: randomBytes(100) }
   const replaced = await addAndSync(site, { ...same, epoch: 0 })
-  const { coordinatorBackups } = coordinator.context.state
+  const coordinatorBackups = coordinatorArchivesOf(coordinator.context.state)
   coordinatorBackups.delete(replaced.manifest.id)
   const again = await addAndSync(site, same)
   expect(copiesOn(two)).toEqual(idsOf(older, again))
@@ -156,7 +157,7 @@ it('a recovered coordinator reads back the copies that it lacks, and deletes non
   const foreign = await writeTestArchive(`${copies}/${installation}/coordinator`, newManifestKeys(), {
     cluster: null,
   })
-  state.coordinatorBackups.clear()
+  coordinatorArchivesOf(state).clear()
   await restartWithoutBackups(site)
   await syncCopies(site)
   expect([...(locationOf(site, one)?.copies.keys() ?? [])].toSorted()).toEqual(idsOf(unknown, archive))

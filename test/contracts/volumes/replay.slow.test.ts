@@ -14,6 +14,7 @@ import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 import { findRestic } from '../../kit/restic.ts'
 import { DAY_MS, drawSequence, HOUR_MS, type VolumeEvent } from '../../kit/volume-model/events.ts'
 import { STORAGE } from '../step/volume-cases.ts'
+import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 
 const restic = findRestic()
 const COUNT = Number(process.env['DROVER_MODEL_SEQUENCES'] ?? 50)
@@ -31,7 +32,7 @@ const initialFaults = () => ({
 const faults = initialFaults()
 
 const context = () => fixture.coordinator.context
-const volumes = () => [...context().state.volumes.values()][0]
+const volumes = () => [...volumeStatesOf(context().state).values()][0]
 const folderOf = (claim: string) => `${site.roots['node-2']}${STORAGE}/${claim}`
 const copiesOn = (host: string) => globSync(`${site.roots[host]}/var/lib/drover/volume-backups/*`)
 const runRestic = (folder: string, ...args: readonly string[]) =>

@@ -19,6 +19,7 @@ import { passwordOfHome } from '../../kit/coordinator/volume-host.ts'
 import { useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 import { findRestic } from '../../kit/restic.ts'
 import { STORAGE } from '../step/volume-cases.ts'
+import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 
 const restic = findRestic()
 
@@ -36,7 +37,7 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
       input: passwordOfHome(fixture.coordinator),
       stdio: 'pipe',
     })
-  const volumes = () => [...fixture.coordinator.context.state.volumes.values()][0]
+  const volumes = () => [...volumeStatesOf(fixture.coordinator.context.state).values()][0]
   const turnOn = async (settings = 'true') => {
     await apply(`volumeBackups: ${settings}`)
     await runUntil(async () => (await volume()).state === 'saved')

@@ -3,7 +3,7 @@ import { existsSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { Order } from '@drover/protocol'
 import { expect, it } from 'vitest'
-import { queueWork } from '../../../packages/coordinator/src/fleet/state/volumes.ts'
+import { queueWork, volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 import { callApi } from '../../kit/coordinator/call-api.ts'
 import { runStateOf, SMALL_SPEC } from '../../kit/coordinator/drive.ts'
 import { sealForRestic } from '../../kit/coordinator/fake-restic.ts'
@@ -18,7 +18,7 @@ const site = useVolumeSite()
 const { fixture, api, apply, backUp, runUntil, volume, findings } = site
 const DAY_MS = 86_400_000
 
-const volumes = () => [...fixture.coordinator.context.state.volumes.values()][0]
+const volumes = () => [...volumeStatesOf(fixture.coordinator.context.state).values()][0]
 const untilState = (state: string, name = 'data') =>
   runUntil(async () => (await volume(name)).state === state)
 const untilIdle = async () => {

@@ -13,7 +13,7 @@ import { openNodeKeys } from '../../../packages/agent/src/resident/state/node-ke
 import { createPathProber } from '../../../packages/agent/src/resident/probing/path-prober.ts'
 import { type AgentDaemon, startAgentDaemon } from '../../../packages/agent/src/resident/run-resident.ts'
 import type { HubHandler, HubSession } from '../../../packages/coordinator/src/fleet/hub/index.ts'
-import { patchState } from '../../../packages/coordinator/src/fleet/state/patch-state.ts'
+import { applyChanges } from '../../../packages/coordinator/src/fleet/state/apply-changes.ts'
 import { buildPlannerView } from '../../../packages/coordinator/src/fleet/state/planner-view.ts'
 import { startTestCoordinator, type TestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost } from '../../kit/coordinator/scripted-host.ts'
@@ -175,7 +175,7 @@ describe('a server that reports 1,200 nodes with maximum-length names', () => {
       ...Object.fromEntries(ids.map((id) => [id, 'agent' as const])),
       [server]: 'server' as const,
     }
-    patchState(state, {
+    applyChanges(state, {
       hosts: [{ ...row, state: 'revoked' }, ...members, main],
       clusters: [{ name: 'home', resolved: { roles, node: {} } } as never],
     })

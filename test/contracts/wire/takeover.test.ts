@@ -16,7 +16,7 @@ import {
   SHARE_HOLDERS_TASK,
 } from '../../../packages/coordinator/src/failover/takeover/tasks.ts'
 import { runTask } from '../../../packages/coordinator/src/fleet/task-runner.ts'
-import { patchState } from '../../../packages/coordinator/src/fleet/state/patch-state.ts'
+import { applyChanges } from '../../../packages/coordinator/src/fleet/state/apply-changes.ts'
 import { createClient } from '../../../packages/cli/src/client/client.ts'
 import { createSuccessorFinder } from '../../../packages/cli/src/client/successor.ts'
 import { newManifestKeys, writeTestArchive } from '../../kit/coordinator/archives.ts'
@@ -114,7 +114,7 @@ const addHolder = async (): Promise<void> => {
   const [row] = context.state.hosts.values()
   if (row === undefined) throw new Error('enrol a host first')
   const host = 'h-aaaaaaaaaaaaaaaa' as typeof row.id
-  patchState(context.state, { hosts: [{ ...row, id: host, name: 'holder', address: ADDRESSES.holder }] })
+  applyChanges(context.state, { hosts: [{ ...row, id: host, name: 'holder', address: ADDRESSES.holder }] })
   const copy = await writeTestArchive(fixture.root, context.keys, { cluster: null })
   const location = { kind: 'host', host, name: 'holder', checkedAt: null, error: null } as const
   const read = (): never => expect.unreachable()

@@ -1,6 +1,6 @@
 import type { ToAgentBody } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
-import type { ScriptedHost } from './scripted-host.ts'
+import type { ScriptedHost } from './scripted-host-types.ts'
 
 /** Answers the coordinator's pending requests for a fake host to probe ports, using the host's `probeOutcome`. */
 export const answerPortProbes = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {

@@ -3,7 +3,7 @@ import type { Snapshot } from '@drover/protocol'
 import { generateSigningPair, signingKeyFromSeed } from '@drover/protocol/node'
 import { writeArchive } from '../../../packages/coordinator/src/backups/archives/archive-files.ts'
 import type { ManifestKeys } from '../../../packages/coordinator/src/backups/archives/signed-manifest.ts'
-import type { LocalArchive } from '../../../packages/coordinator/src/fleet/state/archives.ts'
+import type { LocalArchive } from '../../../packages/coordinator/src/backups/archives/local-archives.ts'
 import { smallArchiveFile } from '../../../packages/coordinator/src/backups/archives/tar-stream.ts'
 
 export const newManifestKeys = (): ManifestKeys => ({

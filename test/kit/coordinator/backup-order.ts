@@ -15,7 +15,7 @@ import { deriveBackupKey } from '../../../packages/coordinator/src/hosts/orders/
 import { createTransferTicket } from '../../../packages/coordinator/src/hosts/orders/secrets/transfer-ticket.ts'
 import { makeAction } from '../../../packages/coordinator/src/core/planner/actions/action.ts'
 import type { TestCoordinator } from './coordinator.ts'
-import type { ScriptedHost } from './scripted-host.ts'
+import type { ScriptedHost } from './scripted-host-types.ts'
 import { submitOrder } from '../../../packages/coordinator/src/hosts/orders/submit-order.ts'
 
 /** Builds the metadata of a snapshot with the given content. */

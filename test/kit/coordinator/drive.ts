@@ -1,12 +1,6 @@
 import type { TestCoordinator } from './coordinator.ts'
-import {
-  connectHost,
-  enrolHost,
-  makeScriptedHost,
-  type ScriptedHost,
-  type ScriptedNodes,
-  processOrders,
-} from './scripted-host.ts'
+import { connectHost, enrolHost, makeScriptedHost, processOrders } from './scripted-host.ts'
+import type { ScriptedHost, ScriptedNodes } from './scripted-host-types.ts'
 
 /** The YAML spec of a cluster with one server and one agent, with scheduled snapshots turned off. */
 export const SMALL_SPEC = `cluster: home

@@ -6,7 +6,10 @@ import { readCopiesFingerprint } from '../../../packages/agent/src/host/read/bac
 import { downloadFile } from '../../../packages/agent/src/host/real/download.ts'
 import { sendFile } from '../../../packages/agent/src/host/real/upload.ts'
 import { createTransferTicket } from '../../../packages/coordinator/src/hosts/orders/secrets/transfer-ticket.ts'
-import type { LocalArchive } from '../../../packages/coordinator/src/fleet/state/archives.ts'
+import {
+  type LocalArchive,
+  coordinatorArchivesOf,
+} from '../../../packages/coordinator/src/backups/archives/local-archives.ts'
 import { createHostCopyTasks } from '../../../packages/coordinator/src/backups/host-copies/reconcile-copies.ts'
 import { executeStepOnFakeHost } from '../../contracts/step/execute-order.ts'
 import { createFakeHostDir, fakeHostAt, removeFakeHostDir } from '../../contracts/step/step-case.ts'
@@ -18,10 +21,10 @@ import {
   enrolHost,
   makeScriptedHost,
   reportFacts,
-  type ScriptedHost,
   sendPendingStepResults,
   unstartedOrdersOf,
 } from './scripted-host.ts'
+import type { ScriptedHost } from './scripted-host-types.ts'
 
 const RECIPIENT = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p'
 
@@ -85,7 +88,7 @@ export const addCoordinatorBackup = async (
   clock.advance(1000)
   const about = { cluster: null, at: clock.now(), recipients: [RECIPIENT], ...options }
   const archive = await writeTestArchive(join(root, 'test-archives'), context.keys, about)
-  context.state.coordinatorBackups.set(archive.manifest.id, archive)
+  coordinatorArchivesOf(context.state).set(archive.manifest.id, archive)
   return archive
 }
 

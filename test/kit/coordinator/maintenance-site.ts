@@ -2,13 +2,8 @@ import type { Order } from '@drover/protocol'
 import { runCliAgainst } from '../cli/connected-io.ts'
 import { startTestCoordinator } from './coordinator.ts'
 import { runStateOf } from './drive.ts'
-import {
-  disconnectHost,
-  processOrders,
-  type ScriptedHost,
-  type ScriptedNodes,
-  unstartedOrdersOf,
-} from './scripted-host.ts'
+import { disconnectHost, processOrders, unstartedOrdersOf } from './scripted-host.ts'
+import type { ScriptedHost, ScriptedNodes } from './scripted-host-types.ts'
 import { executeScriptedOrder } from './scripted-orders.ts'
 import type { SiteFixture } from './use-site.ts'
 

@@ -13,15 +13,8 @@ import { runTask } from '../../../packages/coordinator/src/fleet/task-runner.ts'
 import { createFakeIo } from '../cli/fake-io.ts'
 import { callApi } from './call-api.ts'
 import { startTestCoordinator, type TestCoordinator, type TestCoordinatorOptions } from './coordinator.ts'
-import {
-  connectHost,
-  disconnectHost,
-  enrolHost,
-  makeScriptedHost,
-  processOrders,
-  type ScriptedHost,
-  type ScriptedNodes,
-} from './scripted-host.ts'
+import { connectHost, disconnectHost, enrolHost, makeScriptedHost, processOrders } from './scripted-host.ts'
+import type { ScriptedHost, ScriptedNodes } from './scripted-host-types.ts'
 
 /** A scripted host that is the only server of the cluster `name`. */
 export type EdgeSite = { readonly name: string; readonly host: ScriptedHost; readonly nodes: ScriptedNodes }

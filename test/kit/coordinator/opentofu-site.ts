@@ -9,14 +9,8 @@ import { onTestFinished } from 'vitest'
 import { loginDetailsOf } from '../../../packages/coordinator/src/system/login-details.ts'
 import { dataDirAt, readSettings } from '../../../packages/coordinator/src/system/data-dir.ts'
 import { startTestCoordinator, type TestCoordinator } from './coordinator.ts'
-import {
-  disconnectHost,
-  enrolHost,
-  makeScriptedHost,
-  processOrders,
-  type ScriptedHost,
-  type ScriptedNodes,
-} from './scripted-host.ts'
+import { disconnectHost, enrolHost, makeScriptedHost, processOrders } from './scripted-host.ts'
+import type { ScriptedHost, ScriptedNodes } from './scripted-host-types.ts'
 import { nodeNameOf } from './scripted-orders.ts'
 
 const REPOSITORY = join(import.meta.dirname, '../../..')

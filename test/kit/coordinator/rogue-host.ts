@@ -11,12 +11,8 @@ import {
   UNREADABLE_RULESET_DIGESTS,
 } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
-import {
-  FAKE_SNAPSHOT_CONTENT,
-  factsMessageOf,
-  scriptedInventoryOf,
-  type ScriptedHost,
-} from './scripted-host.ts'
+import { FAKE_SNAPSHOT_CONTENT, factsMessageOf, scriptedInventoryOf } from './scripted-host.ts'
+import type { ScriptedHost } from './scripted-host-types.ts'
 
 /** The compromised host, and the host that it lies about. */
 export type RogueHostAndVictim = { readonly host: ScriptedHost; readonly victim: ScriptedHost }

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { createTestHost } from '../wire/identity.ts'
 import type { ScriptedFleet } from './drive.ts'
-import { makeScriptedHost, type ScriptedHost } from './scripted-host.ts'
+import { makeScriptedHost } from './scripted-host.ts'
+import type { ScriptedHost } from './scripted-host-types.ts'
 
 type Saved = Pick<ScriptedHost, 'id' | 'name' | 'ip' | 'labels' | 'facts' | 'ledger'> & {
   nodePub: string

@@ -5,12 +5,9 @@ import {
   ClusterNameSchema,
   type EtcdMember,
   type ToCoordinatorBody,
-  type HostId,
   HostIdSchema,
   type Inventory,
-  type Json,
   type Order,
-  type OrderReport,
   type SelfReportedFacts,
   type SnapshotFact,
   type ReportedFacts,
@@ -20,7 +17,7 @@ import { fromBase64Url, fromUtf8, hostIdOf } from '@drover/protocol/node'
 import type { MessageArrival } from '../../../packages/coordinator/src/fleet/hub/index.ts'
 import { DEFAULT_HOST_MEASUREMENTS } from '../builders/host.ts'
 import { buildAuthenticatedHello } from '../wire/greeting.ts'
-import { createTestHost, type TestHost } from '../wire/identity.ts'
+import { createTestHost } from '../wire/identity.ts'
 import { answerPortProbes } from './answer-probes.ts'
 import type { TestCoordinator } from './coordinator.ts'
 import { scriptedHealthOf } from './scripted-health.ts'
@@ -28,59 +25,7 @@ import { createTestJoinToken, type JoinTokenLimits } from './join-token.ts'
 import { scriptedOsUpdatesOf } from './scripted-os-updates.ts'
 import { executeScriptedOrder } from './scripted-orders.ts'
 import { withAdoptedTokens } from './seal-tokens.ts'
-
-/**
- * A fake host that executes steps by applying their predicted effects, and reports the results. Its state
- * survives coordinator restarts.
- */
-export type ScriptedHost = {
-  readonly id: HostId
-  readonly name: string
-  readonly keys: TestHost
-  readonly labels: Readonly<Record<string, string>>
-  readonly ip: string
-  facts: SelfReportedFacts
-  /** Every step that the host has started, listed once each, oldest first. */
-  readonly ledger: Order[]
-  /** Step results, which are resent until the coordinator has stored them. */
-  readonly outbox: Map<string, OrderReport>
-  /** Returns the outcome when the host is asked to probe a port. Null means the host never answers. */
-  probeOutcome: (target: {
-    readonly host: HostId
-    readonly ip: string
-    readonly port: number
-  }) => 'open' | 'refused' | 'timeout' | 'unreachable' | null
-  /** The fingerprint of the server token that the host's snapshots need. Defaults to an unrelated token. */
-  snapshotToken?: string
-  /**
-   * Overrides a snapshot's time and datastore. By default snapshots are dated 1970, 1 ms apart, and use the
-   * host's current datastore.
-   */
-  stamp?: (snapshot: SnapshotFact) => SnapshotFact
-  /** The volumes whose data is on the host's own disk. If omitted, the host doesn't report volumes. */
-  volumes?: readonly string[]
-  /** Replaces the results of health checks, which otherwise pass while k3s is active. */
-  health?: ReportedFacts['health']
-  /** The member list that its etcd member reports. */
-  etcdMembers?: NonNullable<ReportedFacts['etcd']>['members']
-  /** The sizes that its etcd member reports. */
-  etcdSpace?: NonNullable<ReportedFacts['etcd']>['space']
-  /** Replaces the result of a step that succeeds. */
-  result?: (order: Order) => Json | undefined
-  /** The IDs of the probes that the host has answered. */
-  readonly probed: Set<string>
-  /**
-   * Called before each step is executed. Return a failure report to make the step fail, or null to let it
-   * succeed.
-   */
-  script: (order: Order) => Partial<Extract<OrderReport, { state: 'failed' }>> | null
-}
-
-/** The Nodes in a cluster's Kubernetes API, shared by its scripted hosts. */
-export type ScriptedNodes = Record<
-  string,
-  { ready: boolean; cordoned: boolean; version: string; ip: string; votes?: true; given?: string[] }
->
+import type { ScriptedHost, ScriptedNodes } from './scripted-host-types.ts'
 
 /** Creates a scripted host with nothing installed. */
 export const makeScriptedHost = (options: {

@@ -11,7 +11,7 @@ import {
 import { predictedEffectOf } from '../../../packages/coordinator/src/core/planner/actions/apply-patch.ts'
 import { SIM_CERTIFICATE } from '../fake-host/sim-objects.ts'
 import { effectOnTargetHost, startsJoiningServer } from '../planner-harness/effects.ts'
-import type { ScriptedHost, ScriptedNodes } from './scripted-host.ts'
+import type { ScriptedHost, ScriptedNodes } from './scripted-host-types.ts'
 
 /** Returns the name of the Node that a step acts on, or an empty string. */
 export const nodeNameOf = ({ params }: Order): string =>

@@ -1,5 +1,5 @@
 import { type ReportedFacts, STEPS } from '@drover/protocol'
-import type { ScriptedHost } from './scripted-host.ts'
+import type { ScriptedHost } from './scripted-host-types.ts'
 
 /** Builds a scripted host's report of its last OS update, which always installs the same two packages. */
 export const scriptedOsUpdatesOf = ({ facts, ledger }: ScriptedHost): ReportedFacts['osUpdates'] => {

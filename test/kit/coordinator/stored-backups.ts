@@ -8,8 +8,8 @@ import { readArchive, streamFile } from '../../../packages/coordinator/src/backu
 import { deriveBackupKey } from '../../../packages/coordinator/src/hosts/orders/secrets/backup-keys.ts'
 import { finalizeBackupUpload } from '../../../packages/coordinator/src/backups/snapshots/receive-upload.ts'
 import { openBackup } from '../../../packages/coordinator/src/backups/snapshots/open-backup.ts'
-import type { LocalArchive } from '../../../packages/coordinator/src/fleet/state/archives.ts'
-import { requireBackupOfSnapshot } from '../../../packages/coordinator/src/fleet/state/find-backup.ts'
+import type { LocalArchive } from '../../../packages/coordinator/src/backups/archives/local-archives.ts'
+import { requireBackupOfSnapshot } from '../../../packages/coordinator/src/backups/snapshots/find-backup.ts'
 import { encryptBackupFile } from './backup-order.ts'
 import type { TestCoordinator } from './coordinator.ts'
 

@@ -7,7 +7,8 @@ import { createEntryCache } from '../../../packages/coordinator/src/health/overv
 import { callApi, type TestResponse } from './call-api.ts'
 import { encryptBackupFile } from './backup-order.ts'
 import { advanceOneSecond } from './drive.ts'
-import { type ScriptedHost, FAKE_SNAPSHOT_CONTENT } from './scripted-host.ts'
+import { FAKE_SNAPSHOT_CONTENT } from './scripted-host.ts'
+import type { ScriptedHost } from './scripted-host-types.ts'
 import type { SiteFixture } from './use-site.ts'
 
 /** Test helpers that create dated snapshots on scripted servers and upload them as backups. */

@@ -3,7 +3,7 @@ import { buildSummaries, type Summary, utcTimeFormatter } from '@drover/protocol
 import { needsAlert } from '../../../packages/coordinator/src/core/notify/alerts.ts'
 import { callApi } from './call-api.ts'
 import { advanceOneSecond } from './drive.ts'
-import type { ScriptedHost } from './scripted-host.ts'
+import type { ScriptedHost } from './scripted-host-types.ts'
 import type { SiteFixture } from './use-site.ts'
 
 /** Builds the result of a health check that fails. */

@@ -3,8 +3,6 @@ import type { HostProcess } from '@drover/agent'
 import type { Json } from '@drover/protocol'
 import type { EtcdMember } from '../etcd-model/member.ts'
 import { createUnit, type FakeSystemdUnit } from '../host-model/systemd.ts'
-import type { SimEtcd } from './sim-etcd.ts'
-import type { SimNftTable } from './sim-nft.ts'
 
 /** `exited` is true once the command of a oneshot unit has exited successfully. */
 export type SimUnit = FakeSystemdUnit & { exited?: boolean }
@@ -108,4 +106,29 @@ export const updateHostState = <T>(root: string, change: (state: FakeHostState) 
 export const ensureSimUnit = (state: FakeHostState, name: string): SimUnit => {
   state.units[name] ??= createUnit()
   return state.units[name]
+}
+
+/** Drover's nftables table in the simulated kernel. No other table is simulated. */
+export type SimNftTable = {
+  chains: Record<string, Json>
+  sets: Record<string, { readonly set: Json; elem: Json[] }>
+  rules: { readonly chain: string; readonly expr: Json }[]
+}
+
+/** Sizes in MB. `history` is the part of `used` that a compaction frees. `alarms` has member IDs. */
+export type SimEtcdSpace = { size: number; used: number; history: number; quota: number; alarms: string[] }
+
+/**
+ * The etcd of a fake host, with `keys` in creation order. `coming` is a joining server: it is listed after
+ * `looks` polls of the member list, and catches up after `refusals` refused promotions. `cut` is true if k3s
+ * died while migrating objects to etcd.
+ */
+export type SimEtcd = {
+  id: string
+  healthy: boolean
+  members: EtcdMember[]
+  keys: string[]
+  cut: boolean
+  space?: SimEtcdSpace
+  coming: (EtcdMember & { looks: number; refusals: number }) | null
 }

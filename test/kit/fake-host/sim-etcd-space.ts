@@ -1,6 +1,6 @@
 import type { EtcdMaintenance, LoopbackResponse } from '@drover/agent'
 import { updateHostState } from './host-state.ts'
-import type { SimEtcdSpace } from './sim-etcd.ts'
+import type { SimEtcdSpace } from './host-state.ts'
 
 /** Gives a fake host's etcd member these sizes and alarms. */
 export const setSimEtcdSpace = (root: string, space: Partial<SimEtcdSpace>): void =>

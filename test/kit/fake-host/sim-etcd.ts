@@ -18,25 +18,7 @@ import {
 import { type EtcdMember, memberName, peerUrl, votersOf } from '../etcd-model/member.ts'
 import { type EtcdRefusal, ETCD_REFUSALS } from '../etcd-model/refusals.ts'
 import { readK3sSetting } from '../host-model/k3s.ts'
-import { updateHostState, readHostState, type FakeHostState } from './host-state.ts'
-
-/** Sizes in MB. `history` is the part of `used` that a compaction frees. `alarms` has member IDs. */
-export type SimEtcdSpace = { size: number; used: number; history: number; quota: number; alarms: string[] }
-
-/**
- * The etcd of a fake host, with `keys` in creation order. `coming` is a joining server: it is listed after
- * `looks` polls of the member list, and catches up after `refusals` refused promotions. `cut` is true if k3s
- * died while migrating objects to etcd.
- */
-export type SimEtcd = {
-  id: string
-  healthy: boolean
-  members: EtcdMember[]
-  keys: string[]
-  cut: boolean
-  space?: SimEtcdSpace
-  coming: (EtcdMember & { looks: number; refusals: number }) | null
-}
+import { updateHostState, readHostState, type FakeHostState, type SimEtcd } from './host-state.ts'
 
 const DATA = `${K3S_LAYOUT.data}/server/db/etcd/member/snap/db`
 /** An etcd database always consists of complete pages. */

@@ -1,13 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import type { Json } from '@drover/protocol'
-import type { FakeHostState } from './host-state.ts'
-
-/** Drover's nftables table in the simulated kernel. No other table is simulated. */
-export type SimNftTable = {
-  chains: Record<string, Json>
-  sets: Record<string, { readonly set: Json; elem: Json[] }>
-  rules: { readonly chain: string; readonly expr: Json }[]
-}
+import type { FakeHostState, SimNftTable } from './host-state.ts'
 
 type Named = { readonly name: string; readonly chain?: string; readonly expr?: Json; readonly elem?: Json[] }
 type Objects = Readonly<Partial<Record<'table' | 'chain' | 'set' | 'element' | 'rule', Named>>>

@@ -1,13 +1,8 @@
 import { reconcileCluster } from '../../../packages/coordinator/src/clusters/reconciler/reconcile-cluster.ts'
 import { callApi } from '../coordinator/call-api.ts'
 import type { TestCoordinator } from '../coordinator/coordinator.ts'
-import {
-  enrolHost,
-  makeScriptedHost,
-  type ScriptedHost,
-  type ScriptedNodes,
-  processOrders,
-} from '../coordinator/scripted-host.ts'
+import { enrolHost, makeScriptedHost, processOrders } from '../coordinator/scripted-host.ts'
+import type { ScriptedHost, ScriptedNodes } from '../coordinator/scripted-host-types.ts'
 
 const MAX_SECONDS = 200
 

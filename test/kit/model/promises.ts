@@ -6,7 +6,7 @@ import { readRecipients } from '../../../packages/coordinator/src/store/backups/
 import { readSecret } from '../../../packages/coordinator/src/store/secrets.ts'
 import { CLUSTERS, type ClusterName, FIRST_CHANGE, type ModelSite } from './site.ts'
 import type { Order } from '@drover/protocol'
-import type { ScriptedHost } from '../coordinator/scripted-host.ts'
+import type { ScriptedHost } from '../coordinator/scripted-host-types.ts'
 
 /** What people have decided. It is kept apart from the coordinator, so no restore changes it. */
 export type Decisions = {

@@ -9,13 +9,8 @@ import { runCliAgainst } from '../cli/connected-io.ts'
 import { callApi } from '../coordinator/call-api.ts'
 import { createTestClock } from '../coordinator/clock.ts'
 import { startTestCoordinator, type TestCoordinator } from '../coordinator/coordinator.ts'
-import {
-  connectHost,
-  enrolHost,
-  makeScriptedHost,
-  type ScriptedHost,
-  type ScriptedNodes,
-} from '../coordinator/scripted-host.ts'
+import { connectHost, enrolHost, makeScriptedHost } from '../coordinator/scripted-host.ts'
+import type { ScriptedHost, ScriptedNodes } from '../coordinator/scripted-host-types.ts'
 import { runMaintainedHosts, type World } from '../coordinator/maintenance-site.ts'
 
 /** `edge` has one server, and is the canary of rollouts. `home` has three, and a spare. */

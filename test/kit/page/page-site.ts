@@ -21,10 +21,9 @@ import {
   enrolWithToken,
   enrolHost,
   makeScriptedHost,
-  type ScriptedHost,
-  type ScriptedNodes,
   processOrders,
 } from '../coordinator/scripted-host.ts'
+import type { ScriptedHost, ScriptedNodes } from '../coordinator/scripted-host-types.ts'
 import { createSignInLink } from '../coordinator/sign-in.ts'
 import { enableUsageReports } from '../coordinator/usage-host.ts'
 import { waitForText } from './browser.ts'

@@ -6,7 +6,7 @@ import type { ClusterRow } from '../../../packages/coordinator/src/store/cluster
 import type { FleetState } from '../../../packages/coordinator/src/fleet/state/fleet-state.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'
-import type { SimOperator } from './operator.ts'
+import type { SimOperator } from './operator-state.ts'
 import type { SimEnvironment } from './site.ts'
 
 /**

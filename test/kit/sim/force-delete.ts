@@ -4,7 +4,8 @@ import { planClusterDeletion } from '../../../packages/coordinator/src/clusters/
 import { cancelRun } from '../../../packages/coordinator/src/clusters/control-run.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'
-import { OPERATOR_POLL_MS, type SimOperator, latestRunState } from './operator.ts'
+import { OPERATOR_POLL_MS, latestRunState } from './operator.ts'
+import type { SimOperator } from './operator-state.ts'
 import type { SimEnvironment } from './site.ts'
 
 const TIMEOUT_MS = 1_800_000

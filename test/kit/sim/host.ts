@@ -36,16 +36,7 @@ import { startResetUnit, serializeSnapshot } from './reset.ts'
 import { daemonReload, showUnit, runSystemctl } from './systemd.ts'
 import type { SimTask } from './timeline.ts'
 import { countCall, randomBetween, type SimMachine, type Simulation } from './simulation.ts'
-
-/**
- * The process that accesses a simulated host. Its calls only complete while `work` is alive, and `by` is the
- * ID of the step order that it executes.
- */
-export type HostCallerProcess = {
-  readonly work: SimTask
-  readonly by: string | null
-  readonly signal?: AbortSignal
-}
+import type { HostCallerProcess, SimHost } from './sim-host.ts'
 
 const OK = { code: 0, stdout: '', stderr: '', timedOut: false } as const
 type DatabaseCopy = Parameters<HostWriter['sqlite']['copy']>[0]
@@ -114,12 +105,6 @@ const change = (
   const store = machine.k3s?.etcd?.store
   if (store === undefined || !reachesLeader(sim, machine)) return null
   return memberChangeResponse(of.how(sim, store, of) ?? store.members)
-}
-
-export type SimHost = {
-  readonly state: Simulation
-  readonly machine: SimMachine
-  readonly caller: HostCallerProcess
 }
 
 const isDead = ({ dead }: SimTask): boolean => dead

@@ -12,7 +12,7 @@ import {
 } from '../../../packages/coordinator/src/hosts/orders/secrets/transfer-ticket.ts'
 import { encryptBackupFile } from '../coordinator/backup-order.ts'
 import { readDiskText } from './disk.ts'
-import type { SimHost } from './host.ts'
+import type { SimHost } from './sim-host.ts'
 import { COORDINATOR_NAME, canSend } from './simulation.ts'
 
 /** Long enough for a fault to hit an upload. */

@@ -15,21 +15,7 @@ import {
 import type { SimEnvironment } from './site.ts'
 import type { FinalOperation } from './stories.ts'
 import { isAdoptionStored, releaseAndAdopt } from './adoption.ts'
-
-/**
- * A simulated human operator who approves each of a scenario's specs in turn, then performs its final
- * operation, such as a restore. It retries whenever a plan fails or needs attention, and `asked` collects
- * those messages.
- */
-export type SimOperator = {
-  readonly asked: string[]
-  approved: number
-  askedAt: number | null
-  /** The progress of the scenario's final operation, such as a restore or an upgrade. */
-  last: 'not yet' | 'begun' | 'approved'
-  /** True once the operator has stopped acting. */
-  isStopped: boolean
-}
+import type { SimOperator } from './operator-state.ts'
 
 /** How often the simulated operator checks the cluster. */
 export const OPERATOR_POLL_MS = 5_000

@@ -8,7 +8,7 @@ import type { FleetState } from '../../../packages/coordinator/src/fleet/state/f
 import { powerOffHost } from './agent.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'
-import type { SimOperator } from './operator.ts'
+import type { SimOperator } from './operator-state.ts'
 import type { SimEnvironment } from './site.ts'
 import { randomBetween } from './simulation.ts'
 

@@ -4,7 +4,7 @@ import { openRequests } from '../../../packages/coordinator/src/fleet/state/quer
 import type { FleetState } from '../../../packages/coordinator/src/fleet/state/fleet-state.ts'
 import type { SimCoordinator } from './coordinator.ts'
 import { tryApprove } from './try-approve.ts'
-import type { SimOperator } from './operator.ts'
+import type { SimOperator } from './operator-state.ts'
 import type { SimEnvironment } from './site.ts'
 import type { Simulation } from './simulation.ts'
 import { requestSnapshot } from '../../../packages/coordinator/src/clusters/requests/requests.ts'

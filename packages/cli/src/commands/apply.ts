@@ -1,7 +1,15 @@
 import type { Command } from 'commander'
 import { ClusterNameSchema, type PlanResponse } from '@drover/protocol'
 import type { RolloutPlan } from '@drover/protocol/rollouts'
-import { type ApprovalOptions, executePlan, type PlanDetailOptions, renderPlan, showPlan, STEPS_OPTION, throwOnPlanErrors } from '../actions/execute-plan.ts'
+import {
+  type ApprovalOptions,
+  executePlan,
+  type PlanDetailOptions,
+  renderPlan,
+  showPlan,
+  STEPS_OPTION,
+  throwOnPlanErrors,
+} from '../actions/execute-plan.ts'
 import { executeRollout, showRolloutPlan } from '../actions/approve-rollout.ts'
 import { planSpecFolder } from '../actions/plan-spec-folder.ts'
 import { planTemplate } from '../actions/plan-template.ts'

@@ -165,3 +165,11 @@ it("`drover artifacts import` rejects a folder that isn't a bundle, and a file c
   expect(await runCli(['artifacts', 'import', at('usb')], io)).toBe(1)
   expect(io.said.err).toContain('was changed since it was packed')
 })
+
+it('`drover bundle --to` prints its result with -o json, and refuses a second folder', async () => {
+  const args = ['bundle', '-f', at('small.yaml'), '--to', at('usb'), '--from', fixture.base, '-o']
+  const io = createFakeIo()
+  expect(await runCli([...args, 'json'], io)).toBe(0)
+  expect(JSON.parse(io.said.out)).toMatchObject({ folder: at('usb'), spec: 'home.yaml', version: VERSION })
+  expect(await runCli([...args, at('other')], createFakeIo())).toBe(2)
+})

@@ -12,8 +12,9 @@ export const shouldFollow = (io: Io, { wait }: { readonly wait?: boolean | undef
   wait === true || io.isTerminal
 
 /**
- * Makes a command that has `--yes`, `--confirm` or `--wait` accept both `--yes` and `--wait`. The added one isn't
- * in the help, because it changes nothing: the command doesn't ask, needs `--confirm`, or always waits.
+ * Makes a command that has `--yes`, `--confirm` or `--wait` accept both `--yes` and `--wait`. The added one
+ * isn't in the help, because it changes nothing: the command doesn't ask, needs `--confirm`, or always
+ * waits.
  */
 export const acceptYesAndWait = (command: Command): void => {
   const has = (flag: string): boolean => command.options.some(({ long }) => long === flag)

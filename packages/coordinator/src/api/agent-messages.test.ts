@@ -1,6 +1,7 @@
 import { factsMessageOf } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
+import { awaitedChecksOf } from '../hosts/queries/request-reports.ts'
 
 const fixture = useSite()
 const arrival = { id: 'x', waitedMs: 0 }
@@ -24,9 +25,9 @@ it("a heartbeat confirms the facts and Nodes of its own session's last report, a
   expect(Object.keys(confirmed?.value.cluster?.nodes ?? {})).toHaveLength(2)
 
   await handlers.facts(hub.session(server.id), { ...factsMessageOf(server), checkedNow: true }, arrival)
-  context.state.awaitedChecks.add(server.id)
+  awaitedChecksOf(context.state).add(server.id)
   const last = await factsAfter({ factsAgeMs: 0 })
-  expect(context.state.awaitedChecks).toContain(server.id)
+  expect(awaitedChecksOf(context.state)).toContain(server.id)
 
   hub.connect(server.id)
   expect(await factsAfter({ factsAgeMs: 0 })).toBe(last)

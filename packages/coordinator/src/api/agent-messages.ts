@@ -15,7 +15,7 @@ import { hostBootIdOf } from '../hosts/orders/dispatch.ts'
 import { handleFirewallProbeResult } from '../clusters/reconciler/firewall/handle-probe-result.ts'
 import type { HostRow, StoredFacts } from '../store/hosts.ts'
 import { bufferHostReport } from '../fleet/host-reports.ts'
-import { evictOrders, notifyHostWatchers, patchState } from '../fleet/state/patch-state.ts'
+import { evictOrders, notifyHostWatchers, applyChanges } from '../fleet/state/apply-changes.ts'
 import { clusterOfHost, isHostOnline } from '../fleet/state/queries.ts'
 import { noteFactsReport } from '../hosts/queries/observe-hosts.ts'
 import { handleQueryResponse } from '../hosts/queries/query-host.ts'
@@ -24,7 +24,8 @@ import { handleOrderReport } from '../hosts/orders/handle-order-report.ts'
 import { isSameFacts } from '../hosts/sessions/facts-decoder.ts'
 import type { ConfirmableFacts } from '../hosts/sessions/offer-digests.ts'
 import type { QueryResponseType } from '../fleet/pending-queries.ts'
-import { recheckIntervalOf } from '../fleet/state/cache-entry.ts'
+import { recheckIntervalOf } from '../fleet/state/recheck-interval.ts'
+import { awaitedChecksOf } from '../hosts/queries/request-reports.ts'
 
 type Deps = ChangeDeps &
   PlanningDeps &
@@ -152,8 +153,8 @@ const handleFacts = async (
   const wasStale = isStale(context, host)
   const row: HostRow = { ...host, facts, lastSeen: context.now() }
   if (changed) bufferHostReport(context, row)
-  else patchState(context.state, { hosts: [row] })
-  if (checkedNow === true) context.state.awaitedChecks.delete(row.id)
+  else applyChanges(context.state, { hosts: [row] })
+  if (checkedNow === true) awaitedChecksOf(context.state).delete(row.id)
   const member = clusterOfHost(context.state, row.id)
   const wasAwaited = noteFactsReport(context, host)
   if (member !== null && (changed || wasStale || wasAwaited)) context.wake(member.name)
@@ -223,7 +224,7 @@ const handleInventory = async (
     },
   }
   if (changed) bufferHostReport(context, row)
-  else patchState(context.state, { hosts: [row] })
+  else applyChanges(context.state, { hosts: [row] })
   const cluster = clusterOfHost(context.state, row.id)
   if (cluster !== null && !canWaitForPoll(context, cluster.name, [host, row])) context.wake(cluster.name)
 }

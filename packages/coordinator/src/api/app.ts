@@ -19,12 +19,13 @@ import { useStrictJson } from './middleware/strict-body.ts'
 import type { Api } from './types.ts'
 import type { Context } from '../fleet/context.ts'
 import { HTTP_SERVER_LIMITS } from '../fleet/hub/policy.ts'
+import { knownCoordinatorsOf } from '../fleet/leadership/coordinators.ts'
 
 /** Names the other coordinators: those on PostgreSQL to try after a failover, and one that has replaced this. */
 const useCoordinatorsHeaders = (app: Api, { state, settings }: Pick<Context, 'state' | 'settings'>): void => {
   app.addHook('onRequest', async (_request, { raw }) => {
     const { superseded } = state.recovery
-    if (state.coordinators.size > 0) raw.setHeader(COORDINATORS_HEADER, settings.advertise.join(' '))
+    if (knownCoordinatorsOf(state).size > 0) raw.setHeader(COORDINATORS_HEADER, settings.advertise.join(' '))
     if (superseded !== null) raw.setHeader(REPLACED_BY_HEADER, superseded.endpoints.join(' ') || 'unknown')
   })
 }

@@ -5,7 +5,7 @@ import type { Context } from '../fleet/context.ts'
 import type { CopyVerdict } from '../core/backups/copy-retention.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { judgeTarget } from './targets/select-copies.ts'
-import { listTargets, type TargetLocation } from '../fleet/state/backup-index.ts'
+import { listTargets, type TargetLocation } from './backup-index.ts'
 import { unknownTarget } from './targets/manage-targets.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>

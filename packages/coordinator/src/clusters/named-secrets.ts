@@ -15,7 +15,7 @@ import {
 } from '../store/cluster-secrets.ts'
 import { encryptSecret, readSecret } from '../store/secrets.ts'
 import { RECORD_NAMES } from '../fleet/revocations.ts'
-import { sharedSecretUsesOf } from '../fleet/state/templates.ts'
+import { sharedSecretUsesOf } from './templates.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
 
 /** `cluster` may be a `sharedSecretOwner`. */

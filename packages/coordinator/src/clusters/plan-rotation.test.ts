@@ -10,7 +10,8 @@ import {
   type ScriptedFleet,
   SMALL_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
-import { disconnectHost, type ScriptedHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { disconnectHost, reportFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { buildAuthenticatedHello } from '@drover/test/kit/wire/greeting.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readEvents } from '../store/events.ts'

@@ -1,7 +1,7 @@
 import type { RotatableCredential, ResolvedConfig } from '@drover/protocol'
 import { checkRotation } from '../core/planner/rotation/check-rotation.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { serverNodesWithoutHost } from '../fleet/state/hostless-nodes.ts'
+import { serverNodesWithoutHost } from './hostless-nodes.ts'
 import { memberHostsOf } from '../fleet/state/queries.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
 import { nextRotationRevision } from '../hosts/orders/secrets/cluster-tokens.ts'

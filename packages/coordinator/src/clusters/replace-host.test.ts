@@ -10,9 +10,9 @@ import {
   disconnectHost,
   enrolHost,
   makeScriptedHost,
-  type ScriptedHost,
   processOrders,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'

@@ -11,11 +11,7 @@ import { refreshHostsForSpec } from './plans/refresh-hosts.ts'
 import { createPlan, type StoredPlan } from './plans/create-plan.ts'
 import type { PlanRequest } from './plans/resolve-spec.ts'
 import { measureRoundTrips } from './plans/measure-round-trips.ts'
-import {
-  confirmedNodeLookup,
-  livenessSeenByCluster,
-  newestServerReportAt,
-} from '../fleet/state/confirmed-node.ts'
+import { confirmedNodeLookup, livenessSeenByCluster, newestServerReportAt } from './confirmed-node.ts'
 import { observedClusterOf } from '../fleet/state/observed-cluster.ts'
 
 /** Options for replacing a lost host. `other` names the replacement, for specs that list their hosts by name. */

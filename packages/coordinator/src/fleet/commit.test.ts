@@ -16,7 +16,7 @@ import type { OrderRow } from '../store/orders.ts'
 import type { RequestRow } from '../store/requests.ts'
 import { readRun, type RunRow } from '../store/runs.ts'
 import { flushHostReports } from './host-reports.ts'
-import { loadFleetState } from './state/load.ts'
+import { loadFleetState } from '../app/startup/load-state.ts'
 import type { FleetState } from './state/fleet-state.ts'
 
 const fixture = {} as { coordinator: TestCoordinator; host: HostRow; commits: string[]; dies: boolean }

@@ -2,8 +2,8 @@ import type { Context } from './context.ts'
 import { revokedIdsOf } from './revocations.ts'
 import { type Changes, writeChanges } from '../store/changes.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
-import { skippedReleaseIdsOf } from './state/patch-releases.ts'
-import { patchState } from './state/patch-state.ts'
+import { skippedReleaseIdsOf } from './state/skipped-releases.ts'
+import { applyChanges } from './state/apply-changes.ts'
 import type { FleetState } from './state/fleet-state.ts'
 
 type CommitContext = Pick<Context, 'db' | 'state' | 'removals' | 'publishEvent'>
@@ -35,7 +35,7 @@ export const commit = async (
   if (Object.values(changes).every((rows) => rows.length === 0)) return
   const events = await trackDiskFull(state, () => writeChanges(db, changes))
   removals.add([...revokedIdsOf(changes), ...skippedReleaseIdsOf(state.clusters, changes)])
-  patchState(state, changes)
+  applyChanges(state, changes)
   for (const { id } of changes.hosts ?? []) state.unflushedHosts.delete(id)
   for (const event of events) publishEvent(event)
 }
@@ -49,6 +49,6 @@ export const commitHostReport = async (context: CommitContext, changes: Changes)
     await commit(context, changes)
   } catch (error) {
     if (!isDiskFault(error)) throw error
-    patchState(context.state, changes)
+    applyChanges(context.state, changes)
   }
 }

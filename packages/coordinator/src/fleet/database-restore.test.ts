@@ -14,8 +14,8 @@ import {
   enrolHost,
   makeScriptedHost,
   unstartedOrdersOf,
-  type ScriptedHost,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { buildAuthenticatedHello } from '@drover/test/kit/wire/greeting.ts'
 import { describe, expect, it, vi } from 'vitest'
@@ -24,9 +24,9 @@ import { readOrder } from '../store/orders.ts'
 import { readSecret } from '../store/secrets.ts'
 import { readFence } from '../store/settings.ts'
 import { runTask } from './task-runner.ts'
-import { patchState } from './state/patch-state.ts'
+import { applyChanges } from './state/apply-changes.ts'
 import { isDbRestoreUnconfirmed } from './state/recovery.ts'
-import { openOrders } from './state/open-orders.ts'
+import { openOrders } from '../clusters/open-orders.ts'
 import { planAndAutoApprove } from '../automation/policies/auto-approve.ts'
 import { expireOrders } from '../hosts/orders/expire-orders.ts'
 import { pauseAfterDatabaseRestore } from './database-restore-hold.ts'
@@ -146,7 +146,7 @@ describe('when a restore hold begins while a task is running', () => {
     await fixture.startRun()
     const { context } = fixture.coordinator
     const clusters = [...context.state.clusters.values()].map((cluster) => ({ ...cluster, name: 'lab' }))
-    patchState(context.state, { clusters })
+    applyChanges(context.state, { clusters })
     const perCluster = vi.fn<() => Promise<void>>(hold)
     await runTask(context, { name: 'prune', summary: '', everyMs: 1, heldAfterRestore: true, perCluster })
     expect(perCluster).toHaveBeenCalledOnce()

@@ -4,7 +4,7 @@ import { commit } from './commit.ts'
 import type { Context } from './context.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { patchState } from './state/patch-state.ts'
+import { applyChanges } from './state/apply-changes.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'withLock' | 'publishEvent'>
 
@@ -19,7 +19,7 @@ type ReportContext = Pick<Context, 'state'>
  * reports don't each cost a commit. Use it only for data that the host will report again.
  */
 export const bufferHostReport = ({ state }: ReportContext, row: HostRow): void => {
-  patchState(state, { hosts: [row] })
+  applyChanges(state, { hosts: [row] })
   state.unflushedHosts.add(row.id)
 }
 

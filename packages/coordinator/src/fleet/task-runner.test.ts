@@ -2,7 +2,7 @@ import { DroverError } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { patchState } from './state/patch-state.ts'
+import { applyChanges } from './state/apply-changes.ts'
 import { wakeTask } from './state/tasks.ts'
 import { runTask, startTasks } from './task-runner.ts'
 import type { Task } from './task.ts'
@@ -19,7 +19,7 @@ describe('a task that runs per cluster', () => {
     await fixture.startRun()
     const { context } = fixture.coordinator
     const copies = [...context.state.clusters.values()].map((cluster) => ({ ...cluster, name: 'lab' }))
-    patchState(context.state, { clusters: copies })
+    applyChanges(context.state, { clusters: copies })
     const state = { isBroken: true, isDue: true, ran: [] as string[] }
     const task: Task = {
       ...TASK,

@@ -9,7 +9,7 @@ import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/script
 import { failing, useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { patchState } from '../fleet/state/patch-state.ts'
+import { applyChanges } from '../fleet/state/apply-changes.ts'
 
 type HealthByHost = Readonly<Record<string, ReportedFacts['health']>>
 
@@ -278,7 +278,7 @@ describe('a cluster with one server on SQLite and an agent', () => {
 
   it('old Drover agents cause one notice and no alert, and are sent no new message', async () => {
     const { state } = fixture.coordinator.context
-    patchState(state, { hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: 3 })) })
+    applyChanges(state, { hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: 3 })) })
     fixture.coordinator.hub.sent.clear()
     expect((await api('POST /api/v1/clusters/home/conditions/check')).json['healthy']).toBe(false)
     await pass(600)

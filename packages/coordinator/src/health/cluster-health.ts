@@ -11,6 +11,8 @@ import { readConditionInput } from './conditions/read-input.ts'
 import type { ClusterWork } from '../core/health/prerequisites.ts'
 import { clusterWorkOf } from './advice.ts'
 import { isTrue } from '../core/health/verdict.ts'
+import { conditionMemoriesOf } from './conditions/condition-memory.ts'
+import { awaitedChecksOf } from '../hosts/queries/request-reports.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
@@ -42,12 +44,13 @@ export const clusterHealthOf = (context: Deps, row: ClusterRow, pending: string 
   const view = cachedClusterView(state, row, { now: at, pending })
   const cache = cacheOf(view)
   if (cache.last !== undefined && isCurrent(state, cache.last, at)) return cache.last
-  const { history = EMPTY_HISTORIES, verifiedRun = null } = state.conditions.get(row.name) ?? {}
+  const { history = EMPTY_HISTORIES, verifiedRun = null } = conditionMemoriesOf(state).get(row.name) ?? {}
   const evaluation = evaluateConditions(readConditionInput(context, row, view), history)
   const isHealthy = Object.values(evaluation.cluster).every(isTrue)
   // Once fresh checks have found the cluster healthy after a run, that run excuses nothing more.
-  const isVerified = isHealthy && !evaluation.hosts.some(({ member }) => state.awaitedChecks.has(member.id))
-  state.conditions.set(row.name, {
+  const isVerified =
+    isHealthy && !evaluation.hosts.some(({ member }) => awaitedChecksOf(state).has(member.id))
+  conditionMemoriesOf(state).set(row.name, {
     history: evaluation.history,
     verifiedRun: isVerified && state.runs.get(row.name)?.state.kind === 'done' ? view.run : verifiedRun,
   })

@@ -2,6 +2,7 @@ import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.t
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it } from 'vitest'
 import { recordHostFreeSpace } from './record-free-space.ts'
+import { freeSpaceSamplesOf } from './free-space-samples.ts'
 
 const DAY_MS = 86_400_000
 const site = useSite()
@@ -15,9 +16,9 @@ it('keeps one free-space sample per day and connected host for eight days, acros
     await record()
     clock.advance(DAY_MS)
   }
-  const samples = context.state.freeSpace.get(host.id)
+  const samples = freeSpaceSamplesOf(context.state).get(host.id)
   expect(samples).toHaveLength(8)
   await stop()
   site.coordinator = await startTestCoordinator({ root, clock })
-  expect(site.coordinator.context.state.freeSpace.get(host.id)).toEqual(samples)
+  expect(freeSpaceSamplesOf(site.coordinator.context.state).get(host.id)).toEqual(samples)
 })

@@ -3,6 +3,7 @@ import { commit } from '../fleet/commit.ts'
 import type { Context } from '../fleet/context.ts'
 import type { FreeSpaceSample } from '../store/setting-values.ts'
 import type { FleetState } from '../fleet/state/fleet-state.ts'
+import { freeSpaceSamplesOf } from './free-space-samples.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'removals' | 'now' | 'publishEvent'>
 
@@ -11,20 +12,17 @@ const DAY_MS = 86_400_000
 const MAX_SAMPLES = 8
 
 /** Returns a new free-space sample for an online host, or null if the last one is less than a day old. */
-const nextSample = (
-  { hosts, live, freeSpace }: FleetState,
-  id: HostId,
-  now: Time,
-): FreeSpaceSample | null => {
-  const free = hosts.get(id)?.inventory.sections.state?.data.freeMb
-  const last = freeSpace.get(id)?.at(-1)?.[0]
+const nextSample = (state: FleetState, id: HostId, now: Time): FreeSpaceSample | null => {
+  const free = state.hosts.get(id)?.inventory.sections.state?.data.freeMb
+  const last = freeSpaceSamplesOf(state).get(id)?.at(-1)?.[0]
   const isDue = last === undefined || now - last >= DAY_MS
-  return free === undefined || !isDue || live.get(id)?.online !== true ? null : [now, free]
+  return free === undefined || !isDue || state.live.get(id)?.online !== true ? null : [now, free]
 }
 
 /** Stores one free disk space sample per day for each connected host. Call it while holding the lock. */
 export const recordHostFreeSpace = async (context: Deps): Promise<void> => {
-  const { hosts, freeSpace } = context.state
+  const { hosts } = context.state
+  const freeSpace = freeSpaceSamplesOf(context.state)
   const now = context.now()
   const updates = [...hosts.keys()].flatMap((id) => {
     const next = nextSample(context.state, id, now)

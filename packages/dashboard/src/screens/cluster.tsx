@@ -73,7 +73,9 @@ const Addons = ({ details }: { readonly details: Details | null }) =>
       <DefinitionList
         facts={details.addons.map(({ name, ready, said: message, version, managed }) => [
           name,
-          managed === false ? 'handed over' : `${ready ? 'ready' : (message ?? 'not ready yet')}${version === null ? '' : `; ${version}`}`,
+          managed === false
+            ? 'handed over'
+            : `${ready ? 'ready' : (message ?? 'not ready yet')}${version === null ? '' : `; ${version}`}`,
         ])}
       />
     </Section>

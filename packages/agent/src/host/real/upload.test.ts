@@ -11,7 +11,8 @@ import {
   orderBackupUpload,
   snapshotMetadataFor,
 } from '@drover/test/kit/coordinator/backup-order.ts'
-import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { readStoredBackup } from '@drover/test/kit/coordinator/stored-backups.ts'
 import { absolutePath } from '../path.ts'
 import { getUploadStatus, uploadFile } from './upload.ts'

@@ -72,15 +72,13 @@ export const backupVerify: CliCommand = (command, io) => {
     .option('--from <location>', 'a target, a host or "coordinator" (default: the furthest)')
     .addOption(alwaysWaitsOption())
     .addHelpText('after', HELP)
-    .action(
-      async (name: string, { backup, from }: DrillRequest) => {
-        const drill = await start(io, name, { backup, from })
-        const taken = formatAge(io.now(), drill.takenAt)
-        io.err(`Testing backup ${drill.backup} of ${name} (snapshot ${drill.snapshot}, taken ${taken})\n`)
-        const result = await waitForResult(io, name, drill)
-        printResult(io, result, result.outcome === 'passed' ? describePassed(result) : '')
-        if (result.outcome !== 'passed') throw errorOf(name, result)
-        if (result.reason !== null) io.err(sanitizeLines([`warning: ${result.reason}`]))
-      },
-    )
+    .action(async (name: string, { backup, from }: DrillRequest) => {
+      const drill = await start(io, name, { backup, from })
+      const taken = formatAge(io.now(), drill.takenAt)
+      io.err(`Testing backup ${drill.backup} of ${name} (snapshot ${drill.snapshot}, taken ${taken})\n`)
+      const result = await waitForResult(io, name, drill)
+      printResult(io, result, result.outcome === 'passed' ? describePassed(result) : '')
+      if (result.outcome !== 'passed') throw errorOf(name, result)
+      if (result.reason !== null) io.err(sanitizeLines([`warning: ${result.reason}`]))
+    })
 }

@@ -4,7 +4,7 @@ import type { Context } from '../../fleet/context.ts'
 import { readOwningCluster } from '../../store/cluster-identities.ts'
 import { readFirstEventSeq } from '../../store/events.ts'
 import { readRollout } from '../../store/rollouts.ts'
-import { findEarlierClusterBackup } from '../../fleet/state/find-backup.ts'
+import { findEarlierClusterBackup } from '../../backups/snapshots/find-backup.ts'
 import { clusterOfHost, hostByName } from '../../fleet/state/queries.ts'
 
 type Deps = Pick<Context, 'db' | 'state'>

@@ -5,6 +5,7 @@ import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
 import { isPageNavigation } from '../responses/web-page.ts'
 import { isWebPageRequest } from './web-session.ts'
 import type { Api } from '../types.ts'
+import { webTlsStateOf } from '../../health/web-tls-state.ts'
 
 /**
  * Hosts call these routes, and those with a ticket, at whichever address has the coordinator's key. None of
@@ -34,7 +35,7 @@ export const useOriginCheck = (app: Api, context: Pick<Context, 'settings' | 'st
   const advertised = (): readonly URL[] => context.settings.advertise.map((url) => new URL(url))
   const isOwnName = (host: string): boolean => {
     const name = host.replace(/:\d{1,5}$/, '').toLowerCase()
-    const { served } = context.state.webTls
+    const { served } = webTlsStateOf(context.state)
     const isAllowed = LOOPBACK_NAMES.includes(name) || advertised().some(({ hostname }) => hostname === name)
     return isAllowed || (served !== null && new URL(served.url).hostname === name)
   }

@@ -17,7 +17,7 @@ import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-sp
 import { deleteArtifact, readArtifacts, setBinaryApproved, writeArtifact } from '../../store/artifacts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { plannedManifests } from '../../fleet/state/planned-manifests.ts'
+import { plannedManifests } from '../../clusters/plans/planned-manifests.ts'
 import type { Handlers } from '../types.ts'
 import { renderInstaller } from '../../system/assets.ts'
 import { resticReleaseFor } from '@drover/protocol/volumes'

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest'
 import type { ToAgentBody, ToCoordinatorBody, LogLine } from '@drover/protocol'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
-import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 
 const fixture = useSite()

@@ -2,7 +2,7 @@ import { DroverError } from '@drover/protocol'
 import { readEtcdCluster, usesEtcd } from '../../clusters/etcd/read-cluster.ts'
 import { refusalOf, startDefrag } from '../../clusters/etcd/run-defrag.ts'
 import { defragView, readEtcdStatus, refreshEtcdReports } from '../../clusters/etcd/status.ts'
-import { defragOf } from '../../fleet/state/etcd-defrags.ts'
+import { defragOf } from '../../clusters/etcd/defrag-state.ts'
 import type { Handlers } from '../types.ts'
 import { requireCluster } from './helpers/lookups.ts'
 

@@ -4,7 +4,7 @@ import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { disconnectHost, enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { hostByName } from '../../fleet/state/queries.ts'
 
 const fixture = useSite()
@@ -31,7 +31,7 @@ beforeEach(async () => {
   await disconnectHost(fixture.coordinator, await enrol('b'))
   await enrol('a')
   const { state } = fixture.coordinator.context
-  patchState(state, {
+  applyChanges(state, {
     hosts: ['z', 'node-2'].map((name) => ({ ...hostByName(state, name), labels: { zone: name } })),
   })
 })

@@ -12,7 +12,7 @@ import {
 import { disconnectHost, enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it, onTestFinished } from 'vitest'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
 const read = async (token = fixture.admin): Promise<Overview> =>
@@ -84,7 +84,7 @@ it('a cluster-scoped token gets 410 and must reload the overview after a host le
   const token = await fixture.coordinator.token('viewer', { cluster: 'home' })
   const { seq } = await read(token)
   const { state: stored } = fixture.coordinator.context
-  patchState(stored, { deletedClusters: ['home'] })
+  applyChanges(stored, { deletedClusters: ['home'] })
   expect(
     (await callApi(fixture.coordinator, `GET /api/v1/live/changes?after=${String(seq)}`, { token })).status,
   ).toBe(410)

@@ -5,7 +5,7 @@ import { summarizeHost } from '../../fleet/state/host-summary.ts'
 import type { DatabaseRestoreRecord } from '../../store/setting-values.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { findRemovedMembers } from '../../fleet/state/removed-members.ts'
+import { findRemovedMembers } from '../../clusters/reconciler/removed-members.ts'
 import { type FollowUpDeps, recoveryFollowUps } from './recovery-follow-ups.ts'
 import { type RestoredRecordsDeps, restoredRecordsOf } from './restored-records.ts'
 

@@ -7,6 +7,8 @@ import { readNotificationChannels } from '../../store/notification-channels.ts'
 import { readRecipients } from '../../store/backups/recovery-keys.ts'
 import type { KindsWithPolicy } from '../../store/restore-policies.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
+import { coordinatorArchivesOf } from '../../backups/archives/local-archives.ts'
+import { storedMutesOf } from '../../health/conditions/condition-memory.ts'
 
 export type RestoredRecordsDeps = Pick<Context, 'db' | 'state' | 'removals'>
 type Entries = NonNullable<CoordinatorRecovery['records']>
@@ -18,7 +20,7 @@ const listed = (what: string, names: readonly string[], command: string): Entrie
 const newestRecipientsOf = ({ state }: RestoredRecordsDeps): readonly string[] => {
   const manifests = [
     ...[...state.backups.values()].flatMap(({ archive }) => archive ?? []),
-    ...state.coordinatorBackups.values(),
+    ...coordinatorArchivesOf(state).values(),
   ].map(({ manifest }) => manifest)
   return manifests.toSorted((a, b) => b.createdAt - a.createdAt)[0]?.recipients ?? []
 }
@@ -88,7 +90,9 @@ const REPORTS: Readonly<Record<ListedKind, (context: RestoredRecordsDeps) => Pro
   mutes: async ({ state }) =>
     listed(
       'muted conditions in',
-      [...state.clusters.values()].flatMap(({ name, uid }) => (state.mutes.get(uid)?.length ? [name] : [])),
+      [...state.clusters.values()].flatMap(({ name, uid }) =>
+        storedMutesOf(state).get(uid)?.length ? [name] : [],
+      ),
       'drover status',
     ),
 }

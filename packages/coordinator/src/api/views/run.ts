@@ -20,7 +20,7 @@ import { runStepsView } from './steps.ts'
 import { currentWaitsView } from '../../health/status/cluster.ts'
 import { preUpgradeSnapshotName } from '../../core/planner/upgrade/check-upgrade.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
+import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
 
 /** Returns true if some hosts run the spec's k3s release and others don't. */
 const isPartlyUpgraded = ({ hosts }: Pick<FleetState, 'hosts'>, { spec, resolved }: ClusterRow): boolean => {

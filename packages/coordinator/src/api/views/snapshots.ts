@@ -1,6 +1,6 @@
 import type { SnapshotFact, SnapshotResponse } from '@drover/protocol'
 import { backupKey } from '../../store/backups/backups.ts'
-import { listedBackupName } from '../../fleet/state/find-backup.ts'
+import { listedBackupName } from '../../backups/snapshots/find-backup.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 
 /** Lists the snapshots that hosts have reported and the backups on the coordinator, newest first. */

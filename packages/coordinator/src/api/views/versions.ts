@@ -1,5 +1,5 @@
 import { compareNames, displayedK3sVersion, type HostId, type VersionResponse } from '@drover/protocol'
-import { minorVersionOf } from '../../fleet/state/patch-releases.ts'
+import { minorVersionOf } from '../../hosts/releases/patch-releases.ts'
 import type { NewestByMinorVersion } from '../../hosts/releases/newest-releases.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'

@@ -12,6 +12,7 @@ import { loadWebCertificate, type WebCertificate } from './load-certificate.ts'
 import { readWebTlsSettings, SET_UP_COMMAND, type WebTlsSettings } from './settings.ts'
 import { errorCodeOf, WebTlsError } from './web-tls-error.ts'
 import type { Task } from '../../fleet/task.ts'
+import { webTlsStateOf } from '../../health/web-tls-state.ts'
 
 type Deps = Pick<Context, 'dataDir' | 'state' | 'log' | 'wallTime'>
 
@@ -69,9 +70,10 @@ const openPort = async (
  * keeps serving what it served before. `limit` applies the connection limits to a new port.
  */
 export const createWebListener = (
-  { dataDir, state: { webTls }, log, wallTime }: Deps,
+  { dataDir, state, log, wallTime }: Deps,
   target: Parameters<typeof openPort>[2],
 ): WebListener => {
+  const webTls = webTlsStateOf(state)
   let serving: Serving | null = null
   const close = (): void => {
     serving?.port.close()

@@ -1,4 +1,4 @@
-import type { WebTlsProblem } from '../../fleet/state/web-tls.ts'
+import type { WebTlsProblem } from '../../health/web-tls-state.ts'
 
 /** A problem with the operator's certificate or its settings. */
 export class WebTlsError extends Error implements WebTlsProblem {

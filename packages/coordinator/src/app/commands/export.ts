@@ -6,7 +6,7 @@ import { writeCoordinatorArchive } from '../../backups/archives/coordinator-arch
 import { listBackupFolders } from '../../backups/snapshots/backup-folders.ts'
 import { copyClusterBackups } from './recovery/choose-backups.ts'
 import { openDatabase } from '../startup/open-database.ts'
-import type { LocalArchive } from '../../fleet/state/archives.ts'
+import type { LocalArchive } from '../../backups/archives/local-archives.ts'
 import { isDiskFault } from '../../store/is-disk-fault.ts'
 import { readRecipients } from '../../store/backups/recovery-keys.ts'
 import { readSetting } from '../../store/settings.ts'

@@ -5,7 +5,7 @@ import { createTestHost, type TestHost } from '@drover/test/kit/wire/identity.ts
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readSetting } from '../../store/settings.ts'
 import { runPromoteCommand } from './promote.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 
 const fixture = {} as { coordinator: TestCoordinator; host: TestHost }
 
@@ -71,7 +71,7 @@ describe('a coordinator running on an older database', () => {
 
   it("ignores the epoch reported by a host that hasn't been approved", async () => {
     const { state } = fixture.coordinator.context
-    patchState(state, { hosts: [...state.hosts.values()].map((row) => ({ ...row, state: 'pending' })) })
+    applyChanges(state, { hosts: [...state.hosts.values()].map((row) => ({ ...row, state: 'pending' })) })
     await connect(7)
     expect([await stored('epoch-seen'), errors()]).toEqual([null, []])
   })

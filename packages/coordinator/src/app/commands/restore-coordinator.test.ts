@@ -248,3 +248,10 @@ describe('restore from encrypted backups, on a machine that has data', () => {
     }
   })
 })
+
+it('takes the recovery key as --recovery-key-file or --key, and --yes as -y', () => {
+  const expected = ARGUMENT_PARSERS.restore(['--key', 'a', '--yes'])
+  expect(ARGUMENT_PARSERS.restore(['--recovery-key-file', 'a', '-y'])).toEqual(expected)
+  expect(expected).toMatchObject({ key: 'a', yes: true })
+  expect(() => ARGUMENT_PARSERS.restore(['--recovery-key-file', 'a', '--key', 'b'])).toThrow('only one')
+})

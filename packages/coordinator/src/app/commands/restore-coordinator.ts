@@ -240,7 +240,10 @@ Then log in, and see what is left to do:
   drover recovery --wait
 `
 
-/** `restore --recovery-key-file FILE`: rebuilds the coordinator on this machine from its backups. Returns the exit code. */
+/**
+ * `restore --recovery-key-file FILE`: rebuilds the coordinator on this machine from its backups. Returns the
+ * exit code.
+ */
 export const restoreCoordinator = async (
   args: RecoveryArguments,
   context: RecoveryContext,

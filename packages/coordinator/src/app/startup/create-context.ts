@@ -33,8 +33,9 @@ import { incrementEpoch, readSetting } from '../../store/settings.ts'
 import type { OpenDatabaseOptions } from '../../store/sqlite/open.ts'
 import { activateNextSigningKey } from '../../system/next-signing-key.ts'
 import { createLock } from '../../system/lock.ts'
-import { loadFleetState } from '../../fleet/state/load.ts'
+import { loadFleetState } from './load-state.ts'
 import { reapplyRemovals } from './reapply-removals.ts'
+import { patchReleasesOf } from '../../hosts/releases/patch-releases.ts'
 
 /** Options for starting a coordinator. `onCommit` is for tests. */
 export type StartOptions = Omit<OpenDatabaseOptions, 'now'> & {
@@ -113,7 +114,7 @@ const loadContext = async (
   const state = await loadFleetState(db, now(), backups)
   await loadCoordinatorBackups({ state, dataDir, keys, log })
   const events = createEventBus()
-  state.patchReleases.removals = removals
+  patchReleasesOf(state).removals = removals
   await loadRecoveryState({ db, state, removals, now, log, ...events })
   if (publisher !== null) await loadCoordinators({ db, state, removals, now, ...events }, machine)
   const hubRef: { hub: Hub | null } = { hub: null }

@@ -4,7 +4,7 @@ import { newItem, type Rollout, type RolloutItem } from '../../core/rollouts/rol
 import { isAutoPatchRun } from '../../core/run/purpose.ts'
 import type { Context } from '../../fleet/context.ts'
 import { assertNotSuperseded } from '../../fleet/leadership/supersede.ts'
-import { findClusterItem, findPatchRollout } from '../../fleet/state/patch-rollouts.ts'
+import { findClusterItem, findPatchRollout } from '../../clusters/auto-patch/release-rollouts.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import { patchOutlookOf } from '../../health/status/auto-patch.ts'
 import type { ClusterRow } from '../../store/clusters.ts'

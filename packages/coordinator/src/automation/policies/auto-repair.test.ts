@@ -11,13 +11,13 @@ import {
   disconnectHost,
   enrolHost,
   makeScriptedHost,
-  type ScriptedHost,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 import { readEvents } from '../../store/events.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { REPAIR_TASK } from './tasks.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { planView } from '../../clusters/plans/plan-view.ts'
@@ -227,7 +227,7 @@ describe('automatic repair of a dead server', () => {
     expect(await eventTexts()).not.toContain(formatMessage(startedMessage))
 
     const said = createMessage('order.failed', { kind: 'k3s.start', host: 'node-2', message: 'rolled back' })
-    patchState(context.state, { runs: [{ ...run, state: { kind: 'failed', said } }] })
+    applyChanges(context.state, { runs: [{ ...run, state: { kind: 'failed', said } }] })
     await runTask(context, REPAIR_TASK)
     expect([lastApprover(), (await eventTexts()).at(-1)]).toEqual([
       'admin-person',

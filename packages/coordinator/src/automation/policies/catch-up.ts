@@ -8,7 +8,7 @@ import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { createRequestPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts'
-import { newNodeAddressesOf } from '../../fleet/state/new-addresses.ts'
+import { newNodeAddressesOf } from '../../clusters/new-addresses.ts'
 import { isOffline } from '../../fleet/state/queries.ts'
 
 /**

@@ -3,17 +3,23 @@ import { createPlan, type StoredPlan } from '../../clusters/plans/create-plan.ts
 import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { decideAddressMove, type MoveCandidate } from '../../core/planner/membership/decide-address-move.ts'
 import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
-import { newNodeAddressesOf } from '../../fleet/state/new-addresses.ts'
+import { newNodeAddressesOf } from '../../clusters/new-addresses.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readRuns } from '../../store/runs.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
+import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
 const APPROVER = 'network.followAddresses in the spec'
 /** A server's move costs its etcd member, so a network that keeps changing is the operator's to fix. */
 const MAX_MOVES_PER_DAY = 3
 const DAY_MS = 86_400_000
+
+/** The members that have lost their node address, with their new addresses and since when they have them. */
+const addressChangesOf = defineFeatureState(
+  () => new Map<HostId, { readonly addresses: string; readonly since: Time }>(),
+)
 
 /**
  * Notes since when each moved host has had its new addresses. It is only in memory and on the monotonic
@@ -25,10 +31,10 @@ const observeMembers = (context: PolicyDeps, cluster: ClusterRow): readonly Move
   const voting = etcdReportsOf(state, cluster, now()).filter(isCurrentVoter)
   return memberHostsOf(state, roles).map((host) => {
     const addresses = (isHostOnline(state, host) && newNodeAddressesOf(cluster.resolved, host).join()) || null
-    const before = state.movedHosts.get(host.id)
+    const before = addressChangesOf(state).get(host.id)
     const since: Time = before?.addresses === addresses ? before.since : now()
-    if (addresses === null) state.movedHosts.delete(host.id)
-    else state.movedHosts.set(host.id, { addresses, since })
+    if (addresses === null) addressChangesOf(state).delete(host.id)
+    else addressChangesOf(state).set(host.id, { addresses, since })
     return {
       name: host.name,
       role: roles[host.id] ?? 'agent',

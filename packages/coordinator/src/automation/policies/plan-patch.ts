@@ -4,7 +4,7 @@ import { waitForLeftoverOrders } from '../../clusters/requests/plan-request.ts'
 import { actionsOf, describeAction } from '../../core/rollouts/compare-plans.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { findPatchHold } from '../../fleet/state/patch-holds.ts'
+import { findPatchHold } from '../../clusters/auto-patch/release-holds.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import {
   findArtifacts,

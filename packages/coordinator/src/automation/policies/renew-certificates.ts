@@ -3,7 +3,7 @@ import { isMaintenanceWindowOpen } from '../../core/planner/upgrade/maintenance-
 import { formatUtcDate } from '../../system/format-date.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readCompletedRequests } from '../../store/requests.ts'
-import { certificatesNearExpiry } from '../../fleet/state/expiring-certificates.ts'
+import { certificatesNearExpiry } from '../../health/expiring-certificates.ts'
 import { isHostOnline } from '../../fleet/state/queries.ts'
 import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
 import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'

@@ -8,11 +8,15 @@ import { findItemRun, RolloutHeldError } from './item-run.ts'
 import { kindOf, obstacleOf } from './kinds/index.ts'
 import { observeHealth } from './observe-health.ts'
 import { updateRollout } from './save-rollout.ts'
+import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
 /** Starting an item mostly waits for its hosts to report, so several start at once. */
 const PARALLEL_STARTS = 10
 
 type Report = { readonly item: RolloutItem; readonly progress: ItemProgress | null }
+
+/** The IDs of the rollouts that a task is advancing right now. */
+const advancingRolloutsOf = defineFeatureState(() => new Set<string>())
 
 /** A new cluster gets its UID when its run starts. */
 const withUid = ({ state }: Context, item: RolloutItem): RolloutItem => ({
@@ -138,7 +142,7 @@ const decide = async (context: Context, id: string): Promise<void> => {
 
 /** Takes a rollout one step further, unless another task is doing so, which would start its items twice. */
 export const advanceRollout = async (context: Context, id: string, signal: AbortSignal): Promise<void> => {
-  const { advancingRollouts } = context.state
+  const advancingRollouts = advancingRolloutsOf(context.state)
   if (advancingRollouts.has(id)) return
   advancingRollouts.add(id)
   try {

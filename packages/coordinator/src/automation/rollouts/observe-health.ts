@@ -11,6 +11,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { isReconnectingAfterStart, requiredHostsOf } from './obstacles.ts'
 import { isOffline } from '../../fleet/state/queries.ts'
+import { awaitedChecksOf } from '../../hosts/queries/request-reports.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime' | 'startedAt'>
 
@@ -43,11 +44,11 @@ const conditionFaultsOf = (context: Deps, current: ClusterHealth): readonly Faul
 }
 
 /** Hosts repeat their health checks after a run. Until they answer, their results are from before the change. */
-const awaitedChecksOf = ({ state, now }: Deps, { row, hosts }: ClusterHealth): readonly Fault[] =>
+const unansweredCheckFaultsOf = ({ state, now }: Deps, { row, hosts }: ClusterHealth): readonly Fault[] =>
   now() - (state.runs.get(row.name)?.endedAt ?? 0) >= CHECK_TIMEOUT_MS
     ? []
     : hosts
-        .filter(({ member }) => state.awaitedChecks.has(member.id))
+        .filter(({ member }) => awaitedChecksOf(state).has(member.id))
         .map(({ member: { name: host } }) => ({
           ...RUN_IN_PROGRESS,
           type: 'health checks',
@@ -88,7 +89,7 @@ export const observeHealth = async (
     const faults =
       current === undefined
         ? hostFaultsOf(context, item)
-        : [...conditionFaultsOf(context, current), ...awaitedChecksOf(context, current)]
+        : [...conditionFaultsOf(context, current), ...unansweredCheckFaultsOf(context, current)]
     const required = requiredHostsOf(state, item)
     const hasJustConnected = required.some(
       (id) => now() - (state.live.get(id)?.onlineAt ?? 0) < JUST_CONNECTED_MS,

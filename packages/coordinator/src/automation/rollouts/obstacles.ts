@@ -6,7 +6,7 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isOffline, serverIdsIn } from '../../fleet/state/queries.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { workingRunOf } from '../../fleet/state/run-progress.ts'
-import { isFleetReconnecting } from '../../fleet/state/reconnecting.ts'
+import { isFleetReconnecting } from '../../hosts/sessions/reconnecting.ts'
 
 type Deps = Pick<Context, 'state' | 'now' | 'startedAt'>
 

@@ -14,7 +14,7 @@ import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { clusterOfHost, isCloned, isHostOnline } from '../../fleet/state/queries.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
-import { boxesOf } from '../../fleet/state/templates.ts'
+import { boxesOf } from '../../clusters/templates.ts'
 import { nextFailure } from '../../fleet/task-runner.ts'
 import type { Task } from '../../fleet/task.ts'
 import { findUnlistedBinaries, hasUnapprovedBinary } from '../../hosts/releases/find-artifacts.ts'
@@ -23,6 +23,7 @@ import { readRolloutHeader } from '../../store/rollouts.ts'
 import { openSpecRollouts } from '../rollouts/specs/draft.ts'
 import { planErrorsOf, planSpecText } from '../rollouts/specs/plan-specs.ts'
 import { renderBox } from './render-box.ts'
+import { templateFailuresOf } from './creation-failures.ts'
 
 /** Planning mostly waits for the host's report, so several start at once. */
 const PARALLEL_STARTS = 10
@@ -101,7 +102,7 @@ const createCluster = async (context: Context, creation: Creation): Promise<stri
 }
 
 const tryCreation = async (context: Context, creation: Creation): Promise<void> => {
-  const { templateFailures } = context.state
+  const templateFailures = templateFailuresOf(context.state)
   const { id, name: host } = creation.box.host
   const why = await createCluster(context, creation).catch((error: unknown) => {
     if (!(error instanceof DroverError) || error.code === 'storage.full') throw error
@@ -132,12 +133,13 @@ const recordProof = (context: Context, name: string): Promise<void> =>
   })
 
 const isBackingOff = ({ state, now }: Context, creation: Creation): boolean => {
-  const failure = state.templateFailures.get(creation.box.host.id)
+  const failure = templateFailuresOf(state).get(creation.box.host.id)
   return failure?.input === inputOf(creation) && now() < failure.retryAt
 }
 
 const createTemplateClusters = async (context: Context, signal: AbortSignal): Promise<void> => {
-  const { templates, templateFailures, hosts } = context.state
+  const { templates, hosts } = context.state
+  const templateFailures = templateFailuresOf(context.state)
   for (const id of templateFailures.keys())
     if (hosts.get(id)?.admittedBy === undefined) templateFailures.delete(id)
   for (const name of templates.keys()) {

@@ -3,7 +3,7 @@ import { cancelled } from '../../core/rollouts/control.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { Context } from '../../fleet/context.ts'
 import { RECORD_NAMES } from '../../fleet/revocations.ts'
-import { openRolloutsOf } from '../../fleet/state/templates.ts'
+import { openRolloutsOf } from '../../clusters/templates.ts'
 import { rolloutChangesOf } from '../rollouts/save-rollout.ts'
 
 /**

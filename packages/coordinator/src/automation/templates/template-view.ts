@@ -9,7 +9,7 @@ import type { TemplateRecord } from '../../core/templates/template.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { clusterOfHost, isOffline } from '../../fleet/state/queries.ts'
-import { boxesOf } from '../../fleet/state/templates.ts'
+import { boxesOf } from '../../clusters/templates.ts'
 import { type ClusterHealth, currentHealth } from '../../health/cluster-health.ts'
 import { readClusterSecrets, sharedSecretOwner, type StoredSecret } from '../../store/cluster-secrets.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -17,6 +17,7 @@ import { readRollout } from '../../store/rollouts.ts'
 import { mapYielding } from '../../system/map-yielding.ts'
 import { hostObstacleOf, newClusterRevisionOf } from './create-clusters.ts'
 import { placeholderValuesOf } from './render-box.ts'
+import { templateFailuresOf } from './creation-failures.ts'
 
 type Sources = {
   readonly state: FleetState
@@ -45,7 +46,7 @@ const itemReasonOf = ({ id, state }: Rollout, item: RolloutItem): Message | null
 const waitingReasonOf = (sources: Sources, box: Box): Message => {
   const { state, record } = sources
   const host = state.hosts.get(box.host.id)
-  const failure = state.templateFailures.get(box.host.id)
+  const failure = templateFailuresOf(state).get(box.host.id)
   const known = box.obstacle ?? rolloutReasonOf(sources, box) ?? (host && hostObstacleOf(state, host))
   if (known) return known
   if (newClusterRevisionOf(state, record) === null)

@@ -1,7 +1,7 @@
 import { readFile, stat } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import type { Context } from '../../fleet/context.ts'
-import type { LocalArchive } from '../../fleet/state/archives.ts'
+import type { LocalArchive } from './local-archives.ts'
 import { readRecipients } from '../../store/backups/recovery-keys.ts'
 import { streamFile, writeArchive } from './archive-files.ts'
 import { type ArchiveFile, smallArchiveFile } from './tar-stream.ts'

@@ -5,13 +5,14 @@ import { DroverError, type Time } from '@drover/protocol'
 import { COORDINATOR_SMALL_FILES, writeCoordinatorArchive } from './coordinator-archive.ts'
 import { makeRoomForCoordinatorBackup, pruneCoordinatorBackups } from './coordinator-backups.ts'
 import type { Context } from '../../fleet/context.ts'
-import { locationsOfBackup } from '../../fleet/state/archives.ts'
+import { locationsOfBackup, coordinatorArchivesOf } from './local-archives.ts'
 import { COORDINATOR_BACKUP_TASK } from '../../fleet/state/tasks.ts'
 import { readDatabaseBytes } from '../../store/catalog.ts'
 import { readRecoveryMarks } from '../../store/recovery-marks.ts'
 import { readStagedSigningKey, releaseStagedSigningKey } from '../../system/next-signing-key.ts'
 import { backUpDatabase, isDatabaseBackupDue, type WriteDatabaseBackup } from '../database-backups.ts'
 import type { Task } from '../../fleet/task.ts'
+import { volumeStatesOf } from '../volumes/volume-state.ts'
 
 /** A backup waits until changes pause for one poll, but no longer than this. */
 const MAX_DEBOUNCE_MS = 60_000
@@ -31,7 +32,7 @@ const readRevision = async ({ db, state, dataDir }: Context): Promise<string> =>
     ],
     [...state.clusters.values()].map(({ uid, generation }) => [uid, generation]),
     [...state.runs.values()].map(({ endedAt }) => endedAt),
-    [...state.volumes.values()].flatMap(({ repository }) =>
+    [...volumeStatesOf(state).values()].flatMap(({ repository }) =>
       repository === null ? [] : [repository.name, repository.holders],
     ),
     [dataDir.stagedSigning, ...COORDINATOR_SMALL_FILES.map((path) => join(dataDir.root, path))].map(
@@ -64,7 +65,7 @@ const releaseBackedUpKey = ({ state, dataDir, log }: Context, { stagedKeys }: Pr
   const staged = readStagedSigningKey(dataDir)
   for (const [id, key] of stagedKeys) {
     const [location] = locationsOfBackup(state, id)
-    if (key !== staged || !state.coordinatorBackups.has(id)) stagedKeys.delete(id)
+    if (key !== staged || !coordinatorArchivesOf(state).has(id)) stagedKeys.delete(id)
     if (key !== staged || location === undefined) continue
     releaseStagedSigningKey(dataDir, key)
     log.info({}, `the new signing key is backed up on ${location.name}, and takes effect at the next start`)
@@ -96,7 +97,7 @@ export const createCoordinatorBackupTask = (backup: WriteDatabaseBackup): Task =
         : await backup(temporary).then(() => temporary)
       const archive = await writeCoordinatorArchive(context, { database, stagedKey })
       const { id, recipients } = archive.manifest
-      context.state.coordinatorBackups.set(id, archive)
+      coordinatorArchivesOf(context.state).set(id, archive)
       if (stagedKey !== null && recipients.length > 0) progress.stagedKeys.set(id, stagedKey)
     } finally {
       await rm(temporary, { force: true })

@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises'
 import type { Context } from '../../fleet/context.ts'
 import { type CopyVerdict, judgeCopies } from '../../core/backups/copy-retention.ts'
 import { type CopyStanding, mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
-import type { LocalArchive } from '../../fleet/state/archives.ts'
+import { type LocalArchive, coordinatorArchivesOf } from './local-archives.ts'
 import { describeSpaceShortage } from '../../system/free-space.ts'
 import {
   hasChecksum,
@@ -25,16 +25,16 @@ export const judgeCoordinatorBackups = ({
   now,
 }: Pick<Context, 'state' | 'now'>): readonly CopyVerdict[] =>
   judgeCopies(
-    [...state.coordinatorBackups.values()].map(({ manifest }) => manifest),
+    [...coordinatorArchivesOf(state).values()].map(({ manifest }) => manifest),
     { ...RETENTION, now: now() },
   )
 
 const newestFirst = ({ state }: Deps): readonly LocalArchive[] =>
-  lastWrittenFirst([...state.coordinatorBackups.values()])
+  lastWrittenFirst([...coordinatorArchivesOf(state).values()])
 
 const remove = async ({ state }: Deps, archive: LocalArchive): Promise<void> => {
   await removeArchive(archive)
-  state.coordinatorBackups.delete(archive.manifest.id)
+  coordinatorArchivesOf(state).delete(archive.manifest.id)
 }
 
 const isComplete = ({ path, manifest }: LocalArchive): Promise<boolean> => hasSize(path, manifest.bytes)
@@ -48,7 +48,7 @@ export const loadCoordinatorBackups = async (
   await removeUnfinishedArchives(folder)
   for (const archive of await listArchives(folder, context))
     if (archive.manifest.cluster === null && (await isComplete(archive)))
-      context.state.coordinatorBackups.set(archive.manifest.id, archive)
+      coordinatorArchivesOf(context.state).set(archive.manifest.id, archive)
 }
 
 /** Reads the newest backup back. One that is damaged no longer counts, and the one before it is read. */
@@ -58,18 +58,18 @@ const mayDeleteOlder = async (context: Deps): Promise<boolean> => {
     const isIntact = await hasChecksum(streamFile(path), manifest).catch(() => false)
     standings.push(isIntact ? 'proved' : 'damaged')
     if (isIntact) break
-    context.state.coordinatorBackups.delete(manifest.id)
+    coordinatorArchivesOf(context.state).delete(manifest.id)
   }
   return mayDeleteCopy([standings])
 }
 
 export const pruneCoordinatorBackups = async (context: Deps & Pick<Context, 'now'>): Promise<void> => {
   for (const archive of newestFirst(context))
-    if (!(await isComplete(archive))) context.state.coordinatorBackups.delete(archive.manifest.id)
+    if (!(await isComplete(archive))) coordinatorArchivesOf(context.state).delete(archive.manifest.id)
   const isAnyExpired = judgeCoordinatorBackups(context).some(({ isKept }) => !isKept)
   if (!isAnyExpired || !(await mayDeleteOlder(context))) return
   for (const { manifest, isKept } of judgeCoordinatorBackups(context)) {
-    const archive = context.state.coordinatorBackups.get(manifest.id)
+    const archive = coordinatorArchivesOf(context.state).get(manifest.id)
     if (!isKept && archive !== undefined) await remove(context, archive)
   }
 }

@@ -3,7 +3,7 @@ import { createMessage, DroverError, errorMessageOf, type Message } from '@drove
 import type { DrillRequest, DrillResult } from '@drover/protocol/backups'
 import { pluralize } from '@drover/protocol/summary'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
-import type { ActiveDrill, DrillSource } from '../../fleet/state/drills.ts'
+import { type ActiveDrill, type DrillSource, drillStateOf } from './drill-state.ts'
 import type { DrillRecord } from '../../store/setting-values.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
@@ -41,7 +41,8 @@ export const recordDrillResult = (
   last: DrillResult,
 ): Promise<void> =>
   context.withLock(async () => {
-    const { clusters, drills } = context.state
+    const { clusters } = context.state
+    const drills = drillStateOf(context.state)
     const uids = new Set([...clusters.values()].map((cluster) => cluster.uid))
     if (!uids.has(uid)) return
     const record = recordAfter(drills.records.get(uid), last)
@@ -61,12 +62,12 @@ const TASK_NAME = 'restore-drills'
 const MAX_RUNNING = 3
 
 const enqueue = (
-  { drills }: FleetState,
+  state: FleetState,
   { uid, name }: ClusterRow,
   about: { readonly source: DrillSource; readonly requestedBy: string },
 ): ActiveDrill => {
   const drill = { ...about, id: newId('req'), cluster: name, startedAt: null, opened: null, order: null }
-  drills.active.set(uid, drill)
+  drillStateOf(state).active.set(uid, drill)
   return drill
 }
 
@@ -79,7 +80,7 @@ export const requestDrill = (
   const conflict = (reason: string, command: string): DroverError =>
     new DroverError('resource.conflict', `${reason}: try again once that has ended (drover ${command})`)
   const source = requireDrillSource(state, cluster, request)
-  const active = state.drills.active.get(cluster.uid)
+  const active = drillStateOf(state).active.get(cluster.uid)
   if (active !== undefined) {
     const { backup, location } = drillSubjectOf(active)
     if (backup === source.backup.manifest.id && location === locationNameOf(source)) return active
@@ -98,7 +99,9 @@ export const requestDrill = (
 const enqueueDueDrills = ({ state, now }: Context): void => {
   const byCluster = backupsByCluster(state)
   const due = [...state.clusters.values()]
-    .filter((cluster) => !state.drills.active.has(cluster.uid) && !isClusterChanging(state, cluster.name))
+    .filter(
+      (cluster) => !drillStateOf(state).active.has(cluster.uid) && !isClusterChanging(state, cluster.name),
+    )
     .map((cluster) => {
       const backups = byCluster.get(cluster.uid) ?? []
       return { cluster, backups, at: drillDueAt(state, cluster, { backups, now: now() }) ?? Infinity }
@@ -107,7 +110,7 @@ const enqueueDueDrills = ({ state, now }: Context): void => {
     .filter(({ cluster }) => !isEtcdFull(state, cluster))
     .toSorted((a, b) => a.at - b.at)
   for (const { cluster, backups } of due) {
-    if (state.drills.active.size >= MAX_RUNNING) return
+    if (drillStateOf(state).active.size >= MAX_RUNNING) return
     const source = findDrillSource(state, backups, {})
     if (source !== undefined) enqueue(state, cluster, { source, requestedBy: 'drills' })
   }
@@ -140,13 +143,13 @@ const complete = async (
   } catch (error) {
     log.warn({ cluster: drill.cluster, error }, "the result of a restore drill couldn't be stored")
   } finally {
-    state.drills.active.delete(uid)
+    drillStateOf(state).active.delete(uid)
   }
 }
 
 /** The drills run on after the task has returned, so that a slow one doesn't delay those of other clusters. */
 const startDrills = async (context: Context, signal: AbortSignal): Promise<void> => {
-  const { active } = context.state.drills
+  const { active } = drillStateOf(context.state)
   const countRunning = (): number => [...active.values()].filter(({ startedAt }) => startedAt !== null).length
   // Removes what a killed coordinator has left.
   if (countRunning() === 0) await rm(drillFolderOf(context), { recursive: true, force: true })

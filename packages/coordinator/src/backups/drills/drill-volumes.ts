@@ -7,7 +7,7 @@ import { repositoryOf } from '../volumes/open-repository.ts'
 import { requireServers } from '../volumes/read-claims.ts'
 import { type Repository, scrubRepository } from '../volumes/repository-files.ts'
 import { requireRestic, runStep, type VolumeJob } from '../volumes/run-step.ts'
-import { queueWork, type VolumeBackup } from '../../fleet/state/volumes.ts'
+import { queueWork, type VolumeBackup } from '../volumes/volume-state.ts'
 
 export type VolumeVerdict = {
   readonly volume?: string

@@ -8,23 +8,22 @@ import { fromBase64Url, fromUtf8, unsealSecret } from '@drover/protocol/node'
 import { writeTestArchive } from '@drover/test/kit/coordinator/archives.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { enrolThreeServersAndWorker, LARGE_SPEC } from '@drover/test/kit/coordinator/drive.ts'
-import {
-  processOrders,
-  type ScriptedHost,
-  unstartedOrdersOf,
-} from '@drover/test/kit/coordinator/scripted-host.ts'
+import { processOrders, unstartedOrdersOf } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { createTransferTicket } from '../../hosts/orders/secrets/transfer-ticket.ts'
-import type { BackupLocation, LocalArchive } from '../../fleet/state/archives.ts'
-import { openOrders } from '../../fleet/state/open-orders.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import type { LocalArchive } from '../archives/local-archives.ts'
+import type { BackupLocation } from '../../fleet/state/backup-location.ts'
+import { openOrders } from '../../clusters/open-orders.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readEvents } from '../../store/events.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { DRILL_TASK } from './drill-task.ts'
 import { drillFolderOf } from './run-drill.ts'
-import { loadFleetState } from '../../fleet/state/load.ts'
+import { loadFleetState } from '../../app/startup/load-state.ts'
+import { drillStateOf } from './drill-state.ts'
 
 const HOUR_MS = 3_600_000
 const PATH = '/api/v1/clusters/home/drills'
@@ -65,7 +64,7 @@ const finish = async (): Promise<ClusterDrills> => {
   await tick()
   await vi.waitFor(async () => {
     for (const host of fixture.site.hosts) await processOrders(fixture.coordinator, host, fixture.site.nodes)
-    expect(context().state.drills.active.size).toBe(0)
+    expect(drillStateOf(context().state).active.size).toBe(0)
   }, 20_000)
   return status()
 }
@@ -92,7 +91,7 @@ beforeEach(async () => {
 })
 afterEach(async () => {
   test.stop.abort()
-  const { active } = context().state.drills
+  const { active } = drillStateOf(context().state)
   await vi.waitUntil(() => [...active.values()].every(({ startedAt }) => startedAt === null), 20_000)
 })
 
@@ -140,7 +139,7 @@ describe('restore drills', () => {
       () => fixture.site.hosts.find((one) => drillOrdersOf(one).length > 0),
       20_000,
     )
-    const { active } = context().state.drills
+    const { active } = drillStateOf(context().state)
     test.stop.abort()
     await vi.waitUntil(() => active.size === 0, 20_000)
 
@@ -220,14 +219,14 @@ describe('restore drills', () => {
     fixture.coordinator.clock.advance(HOUR_MS)
     const { state } = context()
     const run = state.runs.get('home') as NonNullable<ReturnType<typeof state.runs.get>>
-    patchState(state, { runs: [{ ...run, state: { kind: 'running' } }], clusters: others.slice(0, 2) })
+    applyChanges(state, { runs: [{ ...run, state: { kind: 'running' } }], clusters: others.slice(0, 2) })
     expect((await api(`POST ${PATH}`, {})).json).toMatchObject({ code: 'resource.conflict' })
     await tick()
-    expect([...state.drills.active.keys()]).toEqual(['a.1', 'b.1'])
+    expect([...drillStateOf(state).active.keys()]).toEqual(['a.1', 'b.1'])
 
-    patchState(state, { runs: [run], clusters: others })
+    applyChanges(state, { runs: [run], clusters: others })
     await tick()
-    expect([...state.drills.active.keys()]).toEqual(['a.1', 'b.1', home().uid])
+    expect([...drillStateOf(state).active.keys()]).toEqual(['a.1', 'b.1', home().uid])
     await vi.waitFor(async () => {
       for (const host of fixture.site.hosts)
         await processOrders(fixture.coordinator, host, fixture.site.nodes)
@@ -235,8 +234,8 @@ describe('restore drills', () => {
     }, 20_000)
 
     test.stop.abort()
-    await vi.waitUntil(() => state.drills.active.size === 0, 20_000)
-    expect([...state.drills.records.keys()]).toEqual([home().uid])
+    await vi.waitUntil(() => drillStateOf(state).active.size === 0, 20_000)
+    expect([...drillStateOf(state).records.keys()]).toEqual([home().uid])
     expect(existsSync(drillFolderOf(context())) && readdirSync(drillFolderOf(context()))).toEqual([])
   })
 })

@@ -5,8 +5,8 @@ import { CLUSTER_ARCHIVE_FILES } from '@drover/protocol/backups'
 import { readLocalArchive, saveArchive } from '../archives/archive-files.ts'
 import { verifyOwnManifest } from '../archives/signed-manifest.ts'
 import type { Context } from '../../fleet/context.ts'
-import type { LocalArchive } from '../../fleet/state/archives.ts'
-import type { DrillSource, OpenedBackup } from '../../fleet/state/drills.ts'
+import type { LocalArchive } from '../archives/local-archives.ts'
+import type { DrillSource, OpenedBackup } from './drill-state.ts'
 
 type Deps = Pick<Context, 'keys'>
 

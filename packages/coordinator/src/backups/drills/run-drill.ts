@@ -5,7 +5,7 @@ import type { DrillResult } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { OrderState } from '../../core/run/order.ts'
-import type { ActiveDrill } from '../../fleet/state/drills.ts'
+import type { ActiveDrill } from './drill-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { openBackup } from './open-backup.ts'
@@ -13,6 +13,7 @@ import { canRunDrills, findDrillBinary, isClusterChanging, isEtcdFull, onlineSer
 import { awaitOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
 import { drillVolumes } from './drill-volumes.ts'
+import { drillTokensOf } from '../../hosts/orders/secrets/drill-tokens.ts'
 
 export type DrillVerdict = Pick<DrillResult, 'outcome' | 'reason' | 'host' | 'objects' | 'volume'>
 
@@ -94,7 +95,7 @@ const NO_SPACE = "the coordinator's disk has no room to download the backup"
 /** Opens the drill's backup. Returns null if that worked, and otherwise the drill's verdict. */
 const open = async (
   context: Context,
-  { drill, signal }: Job,
+  { drill, cluster, signal }: Job,
   folder: string,
 ): Promise<DrillVerdict | null> => {
   const { location, backup } = drill.source
@@ -102,6 +103,7 @@ const open = async (
   if (location !== null && free < backup.manifest.bytes + RESERVE_BYTES) return skippedVerdict(NO_SPACE)
   try {
     drill.opened = await openBackup(context, drill.source, { folder, signal })
+    drillTokensOf(context.state).set(cluster.uid, drill.opened.token)
     return null
   } catch (error) {
     if (isDiskFull(error)) return skippedVerdict(NO_SPACE)
@@ -125,6 +127,7 @@ export const runDrill = async (context: Context, job: Job): Promise<DrillVerdict
     const reason = [volumes.reason, verdict.reason].filter(Boolean).join('; ') || null
     return { ...verdict, ...volumes, reason }
   } finally {
+    drillTokensOf(context.state).delete(job.cluster.uid)
     await rm(folder, { recursive: true, force: true })
   }
 }

@@ -2,7 +2,7 @@ import type { ClusterSpec, Ms, Time } from '@drover/protocol'
 import type { ClusterDrills, DrillResult, RunningDrill, SignedManifest } from '@drover/protocol/backups'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import type { ActiveDrill } from '../../fleet/state/drills.ts'
+import { type ActiveDrill, drillStateOf } from './drill-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { backupsByCluster, locationNameOf } from './sources.ts'
 
@@ -24,19 +24,19 @@ const delayAfter = (last: DrillResult, newest: SignedManifest): Ms =>
  * first.
  */
 export const drillDueAt = (
-  { drills }: Pick<FleetState, 'drills'>,
+  state: FleetState,
   { uid, spec }: Pick<ClusterRow, 'uid' | 'spec'>,
   { backups, now }: { readonly backups: readonly SignedManifest[]; readonly now: Time },
 ): Time | null => {
   const period = drillPeriodOf(spec)
   const [newest] = backups
   if (period === null || newest === undefined) return null
-  const last = drills.records.get(uid)?.last
+  const last = drillStateOf(state).records.get(uid)?.last
   // A result from the future was dated by a wrong clock.
   if (last !== undefined) return last.at > now ? now : last.at + Math.min(period, delayAfter(last, newest))
   const made = backups.map(({ manifest }) => manifest.createdAt)
-  const first = Math.min(drills.firstBackupAt.get(uid) ?? now, ...made)
-  drills.firstBackupAt.set(uid, first)
+  const first = Math.min(drillStateOf(state).firstBackupAt.get(uid) ?? now, ...made)
+  drillStateOf(state).firstBackupAt.set(uid, first)
   return first + HOUR_MS
 }
 
@@ -69,8 +69,8 @@ export const runningDrillView = (state: FleetState, drill: ActiveDrill): Running
 export const createDrillReader = (state: FleetState, now: Time): ((cluster: ClusterRow) => ClusterDrills) => {
   const backups: ReadonlyMap<string, readonly SignedManifest[]> = backupsByCluster(state)
   return (cluster) => {
-    const active = state.drills.active.get(cluster.uid)
-    const record = state.drills.records.get(cluster.uid)
+    const active = drillStateOf(state).active.get(cluster.uid)
+    const record = drillStateOf(state).records.get(cluster.uid)
     return {
       cluster: cluster.spec.cluster,
       running: active === undefined ? null : runningDrillView(state, active),

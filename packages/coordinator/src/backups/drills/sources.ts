@@ -1,7 +1,7 @@
 import { DroverError } from '@drover/protocol'
 import { COORDINATOR_LOCATION, type DrillRequest, type SignedManifest } from '@drover/protocol/backups'
-import { localArchives, locationsOfBackup } from '../../fleet/state/archives.ts'
-import type { DrillSource } from '../../fleet/state/drills.ts'
+import { localArchives, locationsOfBackup } from '../archives/local-archives.ts'
+import type { DrillSource } from './drill-state.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 

@@ -10,16 +10,18 @@ import {
 import { backupSeriesOf, COORDINATOR_SERIES } from '@drover/protocol/backups'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
-import { hostLocationKey, localArchives } from '../../fleet/state/archives.ts'
+import { localArchives } from '../archives/local-archives.ts'
+import { hostLocationKey } from '../../fleet/state/backup-location.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostByName } from '../../fleet/state/queries.ts'
-import { HOST_COPIES_TASK } from '../../fleet/state/host-copies.ts'
+import { HOST_COPIES_TASK } from '../../fleet/state/tasks.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { hostCopyStatusOf } from './copy-status.ts'
 import { seriesOfCluster } from './update-placement.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 import type { SettingValue } from '../../store/setting-table.ts'
+import { hostCopyStateOf } from './host-copy-state.ts'
 
 const namesOf = (state: FleetState, hosts: readonly HostId[]): readonly string[] =>
   hosts.map((id) => hostNameOf(state, id))
@@ -49,8 +51,8 @@ const changeMessage = (
   })
 
 /** A new budget may end a shortage, so the hosts needn't wait for their next attempt. */
-const forgetFailedTransfers = ({ hostCopies }: FleetState): void => {
-  for (const { problems } of hostCopies.holders.values())
+const forgetFailedTransfers = (state: FleetState): void => {
+  for (const { problems } of hostCopyStateOf(state).holders.values())
     for (const scope of problems.keys())
       if (scope === 'release' || scope.startsWith('series/')) problems.delete(scope)
 }
@@ -85,7 +87,7 @@ const seriesNames = ({ clusters }: FleetState): readonly (readonly [string, stri
 ]
 
 const hostsOf = (state: FleetState): BackupHosts['hosts'] => {
-  const { placements, holders } = state.hostCopies
+  const { placements, holders } = hostCopyStateOf(state)
   const duties = Map.groupBy(
     seriesNames(state).flatMap(([series, cluster]) =>
       (placements?.get(series)?.holders ?? []).map((host) => ({ host, cluster })),

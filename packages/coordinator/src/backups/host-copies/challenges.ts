@@ -3,8 +3,8 @@ import type { HostId, StepParams, Time } from '@drover/protocol'
 import { backupPathOf, type BackupManifest } from '@drover/protocol/backups'
 import { checkArchiveBytes, streamFile } from '../archives/archive-files.ts'
 import type { Context } from '../../fleet/context.ts'
-import { type LocalArchive, localArchives } from '../../fleet/state/archives.ts'
-import { type ChallengeAnswer, type CopyHolder, standingOf } from '../../fleet/state/host-copies.ts'
+import { type LocalArchive, localArchives } from '../archives/local-archives.ts'
+import { type ChallengeAnswer, type CopyHolder, standingOf, hostCopyStateOf } from './host-copy-state.ts'
 import { recordFalseCopy } from './record-results.ts'
 
 type Deps = Pick<Context, 'state' | 'log' | 'now'>
@@ -69,7 +69,7 @@ const checkAnswersOf = async (
 
 /** Compares the hosts' answers with the coordinator's own files. */
 export const checkChallengeAnswers = async (context: Deps, signal: AbortSignal): Promise<void> => {
-  const answered = [...context.state.hostCopies.holders].filter(([, { answers }]) => answers.length > 0)
+  const answered = [...hostCopyStateOf(context.state).holders].filter(([, { answers }]) => answers.length > 0)
   if (answered.length === 0) return
   const local = new Map(localArchives(context.state).map((own) => [backupPathOf(own.manifest), own]))
   for (const entry of answered) if (!signal.aborted) await checkAnswersOf(context, entry, local)

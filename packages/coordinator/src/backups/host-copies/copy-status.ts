@@ -7,9 +7,10 @@ import {
   type ProblemScope,
   problemsWithSeries,
   standingOf,
-} from '../../fleet/state/host-copies.ts'
+  hostCopyStateOf,
+} from './host-copy-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { type BackupLocation, hostLocationKey } from '../../fleet/state/archives.ts'
+import { type BackupLocation, hostLocationKey } from '../../fleet/state/backup-location.ts'
 import type { CopyPass } from './next-order.ts'
 import { type CopyOrderDeps, readCopyFromHost } from './read-copy.ts'
 import { isReachable } from './update-placement.ts'
@@ -64,7 +65,8 @@ export const publishLocations = (
   pass: CopyPass,
   local: ReadonlySet<HostId>,
 ): void => {
-  const { backupLocations, hostCopies } = context.state
+  const { backupLocations } = context.state
+  const hostCopies = hostCopyStateOf(context.state)
   for (const [key, { kind }] of backupLocations) if (kind === 'host') backupLocations.delete(key)
   for (const [host, holder] of hostCopies.holders) {
     const isUsed = pass.duties.get(host)?.some((series) => pass.copyable.has(series)) === true
@@ -101,7 +103,7 @@ const blockedMessage = (state: FleetState, blocked: SeriesPlacement['blocked']):
     : createMessage(OBSTACLE_MESSAGES[blocked.obstacle], { host: hostNameOf(state, blocked.host) })
 
 const lackingMessage = (state: FleetState, host: HostId, series: string): Message => {
-  const holder = state.hostCopies.holders.get(host)
+  const holder = hostCopyStateOf(state).holders.get(host)
   const [problem] = holder === undefined ? [] : problemsWithSeries(holder, series)
   return (
     unreachableMessage(state, host) ??
@@ -124,7 +126,7 @@ export const hostCopyStatusOf = (
   series: string,
   newest: SignedManifest | undefined,
 ): HostCopyStatus | null => {
-  const placement = state.hostCopies.placements?.get(series)
+  const placement = hostCopyStateOf(state).placements?.get(series)
   if (placement === undefined) return null
   const { holders: chosen, blocked } = placement
   if (chosen.length === 0) {

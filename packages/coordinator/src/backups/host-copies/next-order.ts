@@ -9,7 +9,8 @@ import {
 import { type CopyChange, planCopyChange, replacesCopy } from '../../core/backups/copy-retention.ts'
 import { type CopyStanding, mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
-import { hostLocationKey, type LocalArchive } from '../../fleet/state/archives.ts'
+import type { LocalArchive } from '../archives/local-archives.ts'
+import { hostLocationKey } from '../../fleet/state/backup-location.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import {
   type CopyHolder,
@@ -17,7 +18,8 @@ import {
   isBackingOff,
   type ProblemScope,
   standingOf,
-} from '../../fleet/state/host-copies.ts'
+  hostCopyStateOf,
+} from './host-copy-state.ts'
 import { dueChallenges } from './challenges.ts'
 import type { OwnRelease } from './own-release.ts'
 
@@ -123,7 +125,7 @@ const nextAddition = (pass: CopyPass, { host, holder }: Target): CopyWork | null
  * cluster that this coordinator doesn't know has no such place, so its copies stay.
  */
 const isSafeElsewhere = ({ state }: CopyPass, series: string, copies: readonly HeldCopy[]): boolean => {
-  const holders = state.hostCopies.placements?.get(series)?.holders
+  const holders = hostCopyStateOf(state).placements?.get(series)?.holders
   if (holders === undefined) return false
   const intact = copies.filter(({ isDamaged }) => !isDamaged)
   const newest = Math.max(0, ...intact.map(({ manifest }) => credibleTimeOf(manifest)))
@@ -146,7 +148,7 @@ const obsoleteCopies = (pass: CopyPass, holder: CopyHolder, series: string): rea
   const live = copies.filter(({ manifest }) => !pass.isDeleted(manifest))
   const isReplacedBy = (others: readonly HeldCopy[]): boolean =>
     mayDeleteCopy([others.map((copy) => standingOf(holder, copy, pass.now))])
-  const isCovered = isReplacedBy(live) || pass.state.hostCopies.placements?.has(series) === false
+  const isCovered = isReplacedBy(live) || hostCopyStateOf(pass.state).placements?.has(series) === false
   return copies
     .map(({ manifest }) => manifest)
     .filter((copy) =>

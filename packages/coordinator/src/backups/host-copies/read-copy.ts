@@ -6,7 +6,7 @@ import { type BackupManifest, backupPathOf } from '@drover/protocol/backups'
 import { checkArchiveBytes, isDamage } from '../archives/archive-files.ts'
 import type { ChangeDeps, OrderDeps } from '../../fleet/context.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
-import type { CopyReceiver } from '../../fleet/state/host-copies.ts'
+import { type CopyReceiver, hostCopyStateOf } from './host-copy-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { failureOf, recordFalseCopy } from './record-results.ts'
 import { isReachable } from './update-placement.ts'
@@ -66,7 +66,7 @@ export async function* readCopyFromHost(
   const over = new AbortController()
   // The loop below sees every error, also one from before it began.
   const stream = new PassThrough({ signal }).on('error', () => undefined)
-  state.hostCopies.receivers.set(params.reader, createReceiver(stream, backup.bytes, over.signal))
+  hostCopyStateOf(state).receivers.set(params.reader, createReceiver(stream, backup.bytes, over.signal))
   try {
     const id = await context.withLock(() => submitOrder(context, action, { cluster: null, by: 'backups' }))
     watchOrder(context, { id, host, stream }, over.signal).catch((error: unknown) =>
@@ -77,7 +77,7 @@ export async function* readCopyFromHost(
     if (isDamage(error)) recordFalseCopy(context, host, params.path)
     throw error
   } finally {
-    state.hostCopies.receivers.delete(params.reader)
+    hostCopyStateOf(state).receivers.delete(params.reader)
     over.abort()
     stream.destroy()
   }

@@ -6,10 +6,11 @@ import { readIsDeleted } from '../snapshots/deleted-backups.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { SeriesPlacement } from '../../core/backups/place-copies.ts'
 import { isRunActive } from '../../core/run/run.ts'
-import { localArchives } from '../../fleet/state/archives.ts'
+import { localArchives } from '../archives/local-archives.ts'
 import { isBackgroundOrder, isClusterOrder } from '../../fleet/state/orders.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { type CopyHolder, HOST_COPIES_TASK } from '../../fleet/state/host-copies.ts'
+import { type CopyHolder, hostCopyStateOf } from './host-copy-state.ts'
+import { HOST_COPIES_TASK } from '../../fleet/state/tasks.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { readClusterIdentities } from '../../store/cluster-identities.ts'
 import { readMachineIdHash } from '../../system/machine-id.ts'
@@ -19,7 +20,8 @@ import { type OwnRelease, readOwnRelease } from './own-release.ts'
 import type { CopyOrderDeps } from './read-copy.ts'
 import { recordOrderResult } from './record-results.ts'
 import { findLocalHosts, isReachable, seriesOfCluster, updatePlacement } from './update-placement.ts'
-import { type CacheEntry, recheckIntervalOf, validCacheEntry } from '../../fleet/state/cache-entry.ts'
+import { type CacheEntry, validCacheEntry } from '../../system/cache-entry.ts'
+import { recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
 import { checkChallengeAnswers } from './challenges.ts'
@@ -52,7 +54,7 @@ const readSurroundings = async (context: Deps, before: Surroundings | null): Pro
   const release = before === null ? await readOwnRelease(context.assets) : before.release
   if (release !== null)
     for (const { name, sha256 } of release.files)
-      context.state.hostCopies.releaseFiles.set(sha256, join(release.folder, name))
+      hostCopyStateOf(context.state).releaseFiles.set(sha256, join(release.folder, name))
   const expired = (await readClusterIdentities(context.db)).filter(
     ({ deletedAt }) => deletedAt !== null && at - deletedAt > DELETED_CLUSTER_RETENTION_MS,
   )
@@ -85,7 +87,7 @@ const newHolder = (hasCopies: boolean, now: Time): CopyHolder => ({
 
 /** Tracks the hosts that have copies or should have some, and forgets the removed ones. */
 const trackHolders = ({ state, duties, now }: CopyPass): void => {
-  const { holders } = state.hostCopies
+  const { holders } = hostCopyStateOf(state)
   for (const id of holders.keys()) if (!state.hosts.has(id)) holders.delete(id)
   for (const { id, facts, capability } of state.hosts.values()) {
     if (holders.has(id) || capability < Capability.backupCopies) continue
@@ -116,7 +118,7 @@ const sendOrders = async (context: Deps, pass: CopyPass): Promise<void> => {
       !isClusterOrder(order) && order.endedAt === null && now - order.createdAt < TRANSFERS.countForMs,
   )
   let free = TRANSFERS.max - recent.length
-  const line = [...state.hostCopies.holders]
+  const line = [...hostCopyStateOf(state).holders]
   for (const [host, holder] of line) {
     if (free <= 0) return
     const isIdle = holder.openOrder === null && !busy.has(host) && isReachable(state, host)
@@ -129,13 +131,13 @@ const sendOrders = async (context: Deps, pass: CopyPass): Promise<void> => {
       holder.openOrder = { id, scope: work.scope }
     })
     // The host goes to the end of the line.
-    state.hostCopies.holders.delete(host)
-    state.hostCopies.holders.set(host, holder)
+    hostCopyStateOf(state).holders.delete(host)
+    hostCopyStateOf(state).holders.set(host, holder)
   }
 }
 
-const hasOpenOrders = ({ hostCopies }: FleetState): boolean =>
-  [...hostCopies.holders.values()].some(({ openOrder }) => openOrder !== null)
+const hasOpenOrders = (state: FleetState): boolean =>
+  [...hostCopyStateOf(state).holders.values()].some(({ openOrder }) => openOrder !== null)
 
 /**
  * Returns the function that makes one pass: it applies the hosts' results, chooses the holders, publishes
@@ -156,7 +158,8 @@ export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
     surroundings = await readSurroundings(context, surroundings)
     const archives = localArchives(state)
     const local = new Map(archives.map((own) => [backupPathOf(own.manifest), own]))
-    for (const holder of state.hostCopies.holders.values()) await recordOrderResult(context, holder, local)
+    for (const holder of hostCopyStateOf(state).holders.values())
+      await recordOrderResult(context, holder, local)
     placed ??= {
       sources,
       from,
@@ -180,9 +183,9 @@ export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
       isDeleted: await readIsDeleted(context),
       mayDelete: !isDbRestoreUnconfirmed(state),
     }
-    state.hostCopies.isDeleted = pass.isDeleted
+    hostCopyStateOf(state).isDeleted = pass.isDeleted
     trackHolders(pass)
-    publishLocations(context, pass, state.hostCopies.localHosts)
+    publishLocations(context, pass, hostCopyStateOf(state).localHosts)
     await sendOrders(context, pass)
   }
 }

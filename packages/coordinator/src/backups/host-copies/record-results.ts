@@ -16,7 +16,8 @@ import {
   type HeldCopy,
   type ProblemScope,
   recordProblem,
-} from '../../fleet/state/host-copies.ts'
+  hostCopyStateOf,
+} from './host-copy-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
 import type { OrderRow } from '../../store/orders.ts'
@@ -176,7 +177,7 @@ export const recordFalseCopy = (
   host: HostId,
   path: string,
 ): void => {
-  const holder = state.hostCopies.holders.get(host)
+  const holder = hostCopyStateOf(state).holders.get(host)
   const copy = holder?.copies.get(path)
   if (holder === undefined || copy === undefined) return
   for (const other of holder.copies.values()) other.provedAt = null

@@ -11,7 +11,7 @@ import {
 } from '../../core/backups/place-copies.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { clusterOfHost, isCloned } from '../../fleet/state/queries.ts'
-import { isHolderFailing } from '../../fleet/state/host-copies.ts'
+import { isHolderFailing, hostCopyStateOf } from './host-copy-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { unmapIpv4 } from '../../system/unmap-ipv4.ts'
@@ -72,7 +72,7 @@ const isFutureBox = (state: FleetState, { id, labels }: HostRow): boolean =>
   [...state.templates.values()].some(({ current }) => hasLabels(labels, current.select))
 
 const previousHolders = async ({ db, state }: Deps): Promise<ReadonlyMap<string, readonly HostId[]>> => {
-  const { placements } = state.hostCopies
+  const { placements } = hostCopyStateOf(state)
   return placements === null
     ? new Map(Object.entries(await readSettingOrDefault(db, 'backup-holders')))
     : new Map([...placements].map(([series, { holders }]) => [series, holders]))
@@ -109,14 +109,14 @@ export const updatePlacement = async (
     })),
     isChosenByAdmin: settings.only.length > 0,
     previous: (series) => previous.get(series) ?? [],
-    isFailing: (host, series) => isHolderFailing(state.hostCopies.holders.get(host), series, now),
+    isFailing: (host, series) => isHolderFailing(hostCopyStateOf(state).holders.get(host), series, now),
   })
   const chosen = [...placements].map(([series, { holders }]) => [series, holders] as const)
   if (chosen.some(([series, holders]) => holders.join() !== (previous.get(series) ?? []).join()))
     await context.withLock(() =>
       commit(context, { settings: [{ key: 'backup-holders', value: Object.fromEntries(chosen) }] }),
     )
-  state.hostCopies.placements = placements
-  state.hostCopies.localHosts = local
+  hostCopyStateOf(state).placements = placements
+  hostCopyStateOf(state).localHosts = local
   return placements
 }

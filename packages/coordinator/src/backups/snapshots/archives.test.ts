@@ -26,6 +26,7 @@ import { convertBackups } from './convert-backups.ts'
 import { importArchive } from './install-backup.ts'
 import { removeBackup } from './remove-backup.ts'
 import { verifyBackups } from './verify-backups.ts'
+import { coordinatorArchivesOf } from '../archives/local-archives.ts'
 
 const PLAIN = randomBytes(100_000)
 const { signal } = new AbortController()
@@ -185,7 +186,9 @@ describe('an archive from another location', () => {
         streamFile(archive.path),
       )
     await restart()
-    expect([entry('a')?.archive?.manifest.format, context().state.coordinatorBackups.size]).toEqual([1, 1])
+    expect([entry('a')?.archive?.manifest.format, coordinatorArchivesOf(context().state).size]).toEqual([
+      1, 1,
+    ])
   })
 })
 

@@ -12,7 +12,9 @@ import {
   type SnapshotFlaw,
 } from './restore-candidates.ts'
 import { filterRemoteBackups, listRemoteBackups, type RemoteBackup, requestFetch } from './remote-backups.ts'
-import { hasLocalBackup } from '../../fleet/state/backups.ts'
+import { hasLocalBackup } from './cluster-backups.ts'
+import { backupFetchesOf } from '../archives/local-archives.ts'
+import { hostCopyStateOf } from '../host-copies/host-copy-state.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
@@ -57,14 +59,14 @@ const listUnreadableBackups = async (
   { cluster, candidates, chosen }: Omit<Choice, 'name'>,
 ): Promise<readonly (RestoreCandidate & { readonly flaw: SnapshotFlaw })[]> => {
   const { state } = context
-  const onHosts = [...state.hostCopies.holders.values()].flatMap(({ copies }) =>
+  const onHosts = [...hostCopyStateOf(state).holders.values()].flatMap(({ copies }) =>
     [...copies.values()].map(({ manifest }) => manifest),
   )
   const known = [
     ...(await filterRemoteBackups(context, onHosts))
       .filter(({ isMisdated }) => !isMisdated)
       .map((one) => ({ ...one, reason: 'is only on a host that is unreachable or has a damaged copy' })),
-    ...[...state.backupFetches.values()]
+    ...[...backupFetchesOf(state).values()]
       .filter(
         ({ uid, snapshot, progress }) => progress.state === 'failed' && !hasLocalBackup(state, uid, snapshot),
       )

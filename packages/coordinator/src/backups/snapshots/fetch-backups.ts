@@ -3,12 +3,13 @@ import type { SignedManifest } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import {
   type BackupFetch,
-  type BackupLocation,
   FETCH_BACKUPS_TASK,
   fetchKeyOf,
   isFetchOpen,
-} from '../../fleet/state/archives.ts'
-import { backupsOfCluster, hasLocalBackup, newestBackupAt } from '../../fleet/state/backups.ts'
+  backupFetchesOf,
+} from '../archives/local-archives.ts'
+import type { BackupLocation } from '../../fleet/state/backup-location.ts'
+import { backupsOfCluster, hasLocalBackup, newestBackupAt } from './cluster-backups.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readIsDeleted } from './deleted-backups.ts'
@@ -104,14 +105,14 @@ const nextToFetch = (
     ...remote.filter(({ snapshot, isMisdated }) => !isMisdated && snapshot.at > newestAt),
     ...remote.filter(({ isMisdated }) => isMisdated && hasNone),
   ].find(({ uid, snapshot }) =>
-    isRetryDue('coordinator', state.backupFetches.get(fetchKeyOf(uid, snapshot))?.attempts, now()),
+    isRetryDue('coordinator', backupFetchesOf(state).get(fetchKeyOf(uid, snapshot))?.attempts, now()),
   )
 }
 
 const queueNewerBackups = async (context: Deps): Promise<void> => {
   const { state } = context
   const remote = Map.groupBy(await listRemoteBackups(context), ({ uid }) => uid)
-  const busy = new Set([...state.backupFetches.values()].filter(isFetchOpen).map(({ uid }) => uid))
+  const busy = new Set([...backupFetchesOf(state).values()].filter(isFetchOpen).map(({ uid }) => uid))
   for (const cluster of state.clusters.values()) {
     const own = remote.get(cluster.uid)
     const next = own === undefined || busy.has(cluster.uid) ? undefined : nextToFetch(context, cluster, own)
@@ -127,7 +128,7 @@ const queueNewerBackups = async (context: Deps): Promise<void> => {
 export const createFetchTask = () => {
   const running = new Set<Promise<void>>()
   const run = async (context: Deps, signal: AbortSignal): Promise<void> => {
-    const { backupFetches } = context.state
+    const backupFetches = backupFetchesOf(context.state)
     for (const [key, fetch] of backupFetches)
       if (!isFetchOpen(fetch) && context.now() - fetch.attempts.at >= ENTRY_TTL_MS) backupFetches.delete(key)
     await queueNewerBackups(context)

@@ -23,7 +23,7 @@ import {
 import type { BackupRef, BackupStore } from '../../fleet/backup-store.ts'
 import { assignLegacyFiles, listLegacyFiles } from './legacy-files.ts'
 import { isDiskFullError, withStorageErrorHints } from './storage-errors.ts'
-import type { LocalArchive } from '../../fleet/state/archives.ts'
+import type { LocalArchive } from '../archives/local-archives.ts'
 import { type BackupFile, backupKey } from '../../store/backups/backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 

@@ -3,9 +3,9 @@ import type { SignedManifest } from '@drover/protocol/backups'
 import { commitHostReport } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
-import type { LocalArchive } from '../../fleet/state/archives.ts'
-import { backupOfClusterUid, hasLocalBackup } from '../../fleet/state/backups.ts'
-import { putBackup } from '../../fleet/state/patch-state.ts'
+import { type LocalArchive, coordinatorArchivesOf } from '../archives/local-archives.ts'
+import { backupOfClusterUid, hasLocalBackup } from './cluster-backups.ts'
+import { putBackup } from '../../fleet/state/apply-changes.ts'
 import { saveArchive } from '../archives/archive-files.ts'
 import { verifyOwnManifest } from '../archives/signed-manifest.ts'
 import { archiveFolderOf } from './backup-folders.ts'
@@ -87,7 +87,7 @@ export const importArchive = async (
   await context.backups.requireSpace(bytes)
   const archive = await saveArchive(await archiveFolderOf(context.dataDir, signed.manifest), signed, source)
   if (cluster === null) {
-    context.state.coordinatorBackups.set(id, archive)
+    coordinatorArchivesOf(context.state).set(id, archive)
     return archive
   }
   const { uid, snapshot } = cluster

@@ -3,7 +3,7 @@ import type { Context } from '../../fleet/context.ts'
 import type { BackupProvenance } from '../../core/backups/choose-backups.ts'
 import { backupKey } from '../../store/backups/backups.ts'
 import { readExistingRequestIds } from '../../store/requests.ts'
-import { countServersWithSnapshot } from '../../fleet/state/reported-snapshots.ts'
+import { countServersWithSnapshot } from './reported-snapshots.ts'
 
 const MANUAL_PREFIX = 'manual-'
 

@@ -8,9 +8,9 @@ import {
 } from '../../core/backups/choose-backups.ts'
 import { mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
 import { RECENT_DAYS } from '../../core/backups/retention.ts'
-import { fetchKeyOf } from '../../fleet/state/archives.ts'
+import { fetchKeyOf, backupFetchesOf } from '../archives/local-archives.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { backupsOfCluster } from '../../fleet/state/backups.ts'
+import { backupsOfCluster } from './cluster-backups.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import { removeBackup } from './remove-backup.ts'
 
@@ -69,7 +69,8 @@ export const judgeBackups = (
   ])
   const reasonsToHold = ({ snapshot, checkedAt }: CachedBackup): readonly RetentionReason[] => {
     if (needed.includes(snapshot.name)) return ['restore']
-    if (state.backupFetches.get(fetchKeyOf(cluster.uid, snapshot))?.isRequested === true) return ['fetched']
+    if (backupFetchesOf(state).get(fetchKeyOf(cluster.uid, snapshot))?.isRequested === true)
+      return ['fetched']
     if (checkedAt === undefined) return ['unchecked']
     return isReplaced ? [] : ['damaged']
   }

@@ -2,11 +2,17 @@ import { DroverError, type Snapshot, type Time } from '@drover/protocol'
 import type { BackupManifest } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
-import { type BackupFetch, FETCH_BACKUPS_TASK, fetchKeyOf, isFetchOpen } from '../../fleet/state/archives.ts'
+import {
+  type BackupFetch,
+  FETCH_BACKUPS_TASK,
+  fetchKeyOf,
+  isFetchOpen,
+  backupFetchesOf,
+} from '../archives/local-archives.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { assertNotSuperseded } from '../../fleet/leadership/supersede.ts'
 import { readIsDeleted } from './deleted-backups.ts'
-import { hasLocalBackup } from '../../fleet/state/backups.ts'
+import { hasLocalBackup } from './cluster-backups.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
@@ -64,7 +70,7 @@ export const findRemoteBackup = async (
 /** Queues a fetch, unless it is queued or running. */
 export const queueFetch = ({ state, now }: Deps, { uid, snapshot, bytes }: RemoteBackup): BackupFetch => {
   const key = fetchKeyOf(uid, snapshot)
-  const before = state.backupFetches.get(key)
+  const before = backupFetchesOf(state).get(key)
   if (before !== undefined && isFetchOpen(before)) return before
   const fetch: BackupFetch = {
     uid,
@@ -73,7 +79,7 @@ export const queueFetch = ({ state, now }: Deps, { uid, snapshot, bytes }: Remot
     progress: { state: 'queued', from: null, bytes, receivedBytes: 0, error: before?.progress.error ?? null },
     attempts: { failed: before?.attempts.failed ?? 0, at: now() },
   }
-  state.backupFetches.set(key, fetch)
+  backupFetchesOf(state).set(key, fetch)
   return fetch
 }
 

@@ -2,8 +2,8 @@ import { createMessage } from '@drover/protocol'
 import { commitHostReport } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
-import { backupOfClusterUid, currentBackupEntry } from '../../fleet/state/backups.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { backupOfClusterUid, currentBackupEntry } from './cluster-backups.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import type { EarlierClusterBackup } from '../../store/backups/backups.ts'
 import { rememberDeletion } from './deleted-backups.ts'
 
@@ -32,14 +32,14 @@ export const removeBackup = (
     const withdrawn = await context.withLock(async () => {
       const current = currentBackupEntry(state, backup)
       if (current === undefined || mayDrop?.() === false) return null
-      patchState(state, { deletedCopies })
+      applyChanges(state, { deletedCopies })
       return current
     })
     if (withdrawn === null) return
     try {
       await context.backups.remove(withdrawn)
     } catch (error) {
-      await context.withLock(async () => patchState(state, { backups: [withdrawn] }))
+      await context.withLock(async () => applyChanges(state, { backups: [withdrawn] }))
       throw error
     }
     const message = createMessage('snapshot.copy-dropped', { cluster, name, why })

@@ -3,8 +3,8 @@ import { CLUSTER_ARCHIVE_FILES } from '@drover/protocol/backups'
 import { commitHostReport } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
-import { currentBackupEntry } from '../../fleet/state/backups.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { currentBackupEntry } from './cluster-backups.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { openBackup, readCompanionFiles, verifyBackup } from './open-backup.ts'
 import { encryptedSizeOf } from './receive-upload.ts'
 import { hasSize } from '../archives/archive-files.ts'
@@ -42,7 +42,7 @@ export const recordBackupCheck = (
     if (current === undefined || current.archive?.path !== backup.archive?.path) return
     const { damage: before, ...rest } = current
     const at = context.now()
-    patchState(context.state, {
+    applyChanges(context.state, {
       backups: [
         {
           ...rest,

@@ -23,7 +23,7 @@ import { CONNECTION_SETTINGS, storedWrongly, type TargetStore } from './target-s
 import { hasChecksum } from '../archives/archive-files.ts'
 import { uploadOfBytes } from './upload.ts'
 import { withTimeLimit } from '../../system/time-limit.ts'
-import { targetLocationKey } from '../../fleet/state/archives.ts'
+import { targetLocationKey } from '../../fleet/state/backup-location.ts'
 
 const PREFIX = 'drover-test-'
 const HOUR_MS = 3_600_000

@@ -3,7 +3,7 @@ import { toVerifyKey } from '@drover/protocol/node'
 import { hasChecksum, isDamage, streamFile } from '../archives/archive-files.ts'
 import { installationIdOf } from '../archives/archive-keys.ts'
 import { type ManifestKeys, verifyManifest, verifyOwnManifest } from '../archives/signed-manifest.ts'
-import type { LocalArchive } from '../../fleet/state/archives.ts'
+import type { LocalArchive } from '../archives/local-archives.ts'
 import {
   mapInBatches,
   pairFiles,

@@ -8,8 +8,8 @@ import { confirmActive } from '../../fleet/leadership/epochs.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { assertNotSuperseded, supersedeOnNewerBackup } from '../../fleet/leadership/supersede.ts'
 import { judgeTarget } from './select-copies.ts'
-import { listTargets, type TargetLocation } from '../../fleet/state/backup-index.ts'
-import { targetLocationKey } from '../../fleet/state/archives.ts'
+import { listTargets, type TargetLocation } from '../backup-index.ts'
+import { targetLocationKey } from '../../fleet/state/backup-location.ts'
 
 export type PruneTargetDeps = ChangeDeps & Pick<Context, 'epoch' | 'keys' | 'log' | 'hub'>
 

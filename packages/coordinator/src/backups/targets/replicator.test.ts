@@ -31,6 +31,7 @@ import { createUploadTask } from './replicator.ts'
 import { createThrottle } from './upload.ts'
 import { openOwnBackups } from './own-backups.ts'
 import { TargetDownError, unusable } from './target-store.ts'
+import { coordinatorArchivesOf } from '../archives/local-archives.ts'
 
 const fixture = {} as {
   coordinator: TestCoordinator
@@ -50,7 +51,7 @@ const add = (name: string, more = {}) => {
 const newArchive = async (options: Parameters<typeof writeTestArchive>[2] = {}) => {
   const { keys, state } = fixture.coordinator.context
   const archive = await writeTestArchive(join(fixture.root, 'local'), keys, options)
-  state.coordinatorBackups.set(archive.manifest.id, archive)
+  coordinatorArchivesOf(state).set(archive.manifest.id, archive)
   return archive
 }
 const location = () => {
@@ -230,7 +231,7 @@ it.each([
   await newArchive({ at: 2 })
   const { keys } = fixture.coordinator.context
   const folder = createFolderStore({ url: join(fixture.root, 'nas'), bandwidth: null })
-  for (const archive of fixture.coordinator.context.state.coordinatorBackups.values())
+  for (const archive of coordinatorArchivesOf(fixture.coordinator.context.state).values())
     await openOwnBackups(folder, keys).upload(archive, signal)
   const read: typeof folder.read = (file, reading) => {
     if (file.path.includes(first.manifest.id)) throw error

@@ -7,13 +7,19 @@ import {
 } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
 import { type CopyVerdict, judgeCopies } from '../../core/backups/copy-retention.ts'
-import { fetchKeyOf, isFetchOpen, type LocalArchive, localArchives } from '../../fleet/state/archives.ts'
-import { backupOfClusterUid } from '../../fleet/state/backups.ts'
+import {
+  fetchKeyOf,
+  isFetchOpen,
+  type LocalArchive,
+  localArchives,
+  backupFetchesOf,
+} from '../archives/local-archives.ts'
+import { backupOfClusterUid } from '../snapshots/cluster-backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { readIsDeleted } from '../snapshots/deleted-backups.ts'
 import { filterRequestedSnapshots } from '../snapshots/provenance.ts'
 import { RECENT_DAYS } from '../../core/backups/retention.ts'
-import { isTargetFor, type TargetLocation } from '../../fleet/state/backup-index.ts'
+import { isTargetFor, type TargetLocation } from '../backup-index.ts'
 
 type JudgeDeps = Pick<Context, 'db' | 'state' | 'now'>
 
@@ -73,7 +79,7 @@ const readIsRequested = async (context: JudgeDeps, copies: readonly BackupManife
 
 const isBeingFetched = ({ state }: JudgeDeps, { cluster }: BackupManifest): boolean => {
   const fetch =
-    cluster === null ? undefined : state.backupFetches.get(fetchKeyOf(cluster.uid, cluster.snapshot))
+    cluster === null ? undefined : backupFetchesOf(state).get(fetchKeyOf(cluster.uid, cluster.snapshot))
   return fetch !== undefined && isFetchOpen(fetch)
 }
 

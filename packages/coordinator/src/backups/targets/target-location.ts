@@ -1,6 +1,6 @@
 import { type BackupTarget, type SignedManifest, targetKindOf } from '@drover/protocol/backups'
 import type { Context } from '../../fleet/context.ts'
-import { type BackupLocation, targetLocationKey } from '../../fleet/state/archives.ts'
+import { type BackupLocation, targetLocationKey } from '../../fleet/state/backup-location.ts'
 import type { OwnBackups } from './own-backups.ts'
 import { isDamage } from '../archives/archive-files.ts'
 

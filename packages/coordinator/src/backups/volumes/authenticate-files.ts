@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { DroverError } from '@drover/protocol'
 import { repositoryHashOf } from '@drover/protocol/volumes'
 import type { Context } from '../../fleet/context.ts'
-import { markDamaged } from '../../fleet/state/volumes.ts'
+import { markDamaged } from './volume-state.ts'
 import { repositoryPasswordOf } from '../../hosts/orders/secrets/repository-keys.ts'
 import { openRecord } from './records.ts'
 import {

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { repositoryHashOf } from '@drover/protocol/volumes'
-import { markDamaged } from '../../fleet/state/volumes.ts'
+import { markDamaged } from './volume-state.ts'
 import { quarantineForeignFiles } from './authenticate-files.ts'
 import { writeOwnFiles } from './open-repository.ts'
 import { runOwnRestic } from './own-restic.ts'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { writeFileDurably } from '@drover/protocol/node'
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
-import { volumesOf } from '../../fleet/state/volumes.ts'
+import { volumesOf, volumeStatesOf } from './volume-state.ts'
 import type { ResticDeps } from '../../hosts/releases/restic-artifact.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
 import { runOwnRestic } from './own-restic.ts'
@@ -18,7 +18,7 @@ export const repositoryOf = (
   { state, dataDir }: Pick<Context, 'state' | 'dataDir'>,
   uid: string,
 ): Repository | null => {
-  const volumes = state.volumes.get(uid)
+  const volumes = volumeStatesOf(state).get(uid)
   const stored = volumes?.repository ?? null
   return volumes === undefined || stored === null
     ? null
@@ -33,7 +33,7 @@ export const updateRepository = (
   context.withLock(async () => {
     const volumes = volumesOf(context.state, { uid })
     const changed = change(volumes.repository)
-    const all = [...context.state.volumes].flatMap(([id, { repository }]) => {
+    const all = [...volumeStatesOf(context.state)].flatMap(([id, { repository }]) => {
       const stored = id === uid ? changed : repository
       return stored === null ? [] : [[id, stored] as const]
     })

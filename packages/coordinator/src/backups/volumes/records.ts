@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises'
 import { claimNameOf } from '@drover/protocol/volumes'
 import { newestFirst } from '../../core/volumes/history.ts'
 import type { Context } from '../../fleet/context.ts'
-import { markDamaged, type VolumeBackup } from '../../fleet/state/volumes.ts'
+import { markDamaged, type VolumeBackup } from './volume-state.ts'
 import { recordKeyOf } from '../../hosts/orders/secrets/repository-keys.ts'
 import { addFile, deleteFiles, listFiles, pathIn, readDeleted, type Repository } from './repository-files.ts'
 

@@ -13,7 +13,7 @@ import {
   repositoryPathOf,
 } from '@drover/protocol/volumes'
 import type { Context } from '../../fleet/context.ts'
-import { type ClusterVolumes, markDamaged } from '../../fleet/state/volumes.ts'
+import { type ClusterVolumes, markDamaged } from './volume-state.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import { uploadOfFile } from '../targets/upload.ts'

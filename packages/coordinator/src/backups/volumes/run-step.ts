@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { Context } from '../../fleet/context.ts'
-import { volumesOf } from '../../fleet/state/volumes.ts'
+import { volumesOf } from './volume-state.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 import { awaitOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'

@@ -8,12 +8,13 @@ import { stepParamsOf } from '../../fleet/state/orders.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
 import { workingRunOf } from '../../fleet/state/run-progress.ts'
-import { type CopyLocation, copyLocationsOf, isRecoveringVolumes } from '../../fleet/state/volume-copies.ts'
-import type { VolumeStatus } from '../../fleet/state/volume-status.ts'
-import { type ClusterVolumes, type VolumeBackup, volumesOf } from '../../fleet/state/volumes.ts'
+import { type CopyLocation, copyLocationsOf, isRecoveringVolumes } from './volume-copies.ts'
+import type { VolumeStatus } from './volume-status.ts'
+import { type ClusterVolumes, type VolumeBackup, volumesOf, volumeStatesOf } from './volume-state.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { OrderRow } from '../../store/orders.ts'
+import { hostCopyStateOf } from '../host-copies/host-copy-state.ts'
 
 type Deps = Pick<Context, 'state' | 'now'>
 
@@ -60,14 +61,14 @@ export const backupHoldOf = ({ state, now }: Deps, cluster: ClusterRow): string 
   if (isRecoveringVolumes(state, cluster, now())) return 'the earlier backups are fetched from their copies'
   if (volumesOf(state, cluster).needsRepair) return 'the damaged backups are repaired'
   if (hasOpenBackup(state, cluster)) return 'an earlier backup has ended'
-  const running = [...state.volumes.values()].filter(({ active }) => active !== null).length
+  const running = [...volumeStatesOf(state).values()].filter(({ active }) => active !== null).length
   return running >= MAX_BACKUPS ? 'a backup of another cluster has ended' : null
 }
 
 export type LocatedCopy = HostedCopy & { readonly location: CopyLocation }
 
 const copiesOf = (state: FleetState, cluster: ClusterRow): readonly LocatedCopy[] => {
-  const reserved = new Set([...state.volumes.values()].map(({ active }) => active?.reserved))
+  const reserved = new Set([...volumeStatesOf(state).values()].map(({ active }) => active?.reserved))
   return copyLocationsOf(state, cluster).map((location) => {
     const { host, isChosen, copy } = location
     const row = host === null ? undefined : state.hosts.get(host)
@@ -113,7 +114,7 @@ export const volumeInputOf = (
   return {
     now: context.now(),
     repository: volumes,
-    copies: state.hostCopies.placements === null ? null : copiesOf(state, cluster),
+    copies: hostCopyStateOf(state).placements === null ? null : copiesOf(state, cluster),
     mayDelete: isConfirmed && workingRunOf(state, cluster.name) === null,
     claims: statuses.map((status) => claimStateOf(state, cluster, status)),
     retention: volumePolicyOf(cluster.spec).retention,
@@ -122,7 +123,7 @@ export const volumeInputOf = (
       backUp: work === null && read?.error === null && backupHoldOf(context, cluster) === null,
       followSchedule: isConfirmed,
       stopWorkloads: volumes.startFailure === undefined,
-      maintain: work === null && ![...state.volumes.values()].some(isMaintaining),
+      maintain: work === null && ![...volumeStatesOf(state).values()].some(isMaintaining),
     },
     maintenance: repository && {
       prunedAt: repository.prunedAt,

@@ -4,14 +4,15 @@ import { decideVolumeWork, type VolumeWork } from '../../core/volumes/decide-wor
 import { volumeSettingsOf } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
 import { confirmActive } from '../../fleet/leadership/epochs.ts'
-import { type VolumeStatus, volumeStatusesOf } from '../../fleet/state/volume-status.ts'
+import { type VolumeStatus, volumeStatusesOf } from './volume-status.ts'
 import {
   queueWork,
   type VolumeBackup,
   VOLUMES_TASK,
   volumesOf,
   type WorkKind,
-} from '../../fleet/state/volumes.ts'
+  volumeStatesOf,
+} from './volume-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { Task } from '../../fleet/task.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -162,7 +163,7 @@ export const createVolumeTask = (): Task => {
     atStart: true,
     heldWhenSuperseded: true,
     isDue: ({ state }, { spec, uid }) =>
-      volumeSettingsOf(spec) !== null || (state.volumes.get(uid)?.repository ?? null) !== null,
+      volumeSettingsOf(spec) !== null || (volumeStatesOf(state).get(uid)?.repository ?? null) !== null,
     perCluster,
   }
 }

@@ -8,13 +8,14 @@ import {
   restartAsTakeover,
   restoreDatabaseBackup,
 } from '@drover/test/kit/coordinator/restore-backup.ts'
-import { disconnectHost, type ScriptedNodes } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedNodes } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { nodeNameOf } from '@drover/test/kit/coordinator/scripted-orders.ts'
 import { useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { advanceRollouts } from '../../automation/rollouts/advance-rollouts.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { REINSTATE_TASK } from './reinstate-task.ts'
 
@@ -165,7 +166,7 @@ describe('drover declare-off', () => {
     it("the command is refused if the servers' Drover agents are too old", async () => {
       await cutPower('node-2')
       const { state } = fixture.coordinator.context
-      patchState(state, { hosts: [...state.hosts.values()].map((one) => ({ ...one, capability: 13 })) })
+      applyChanges(state, { hosts: [...state.hosts.values()].map((one) => ({ ...one, capability: 13 })) })
       expect((await site.drover('declare-off node-2 --yes')).err).toContain(
         'is too old to declare a host off',
       )

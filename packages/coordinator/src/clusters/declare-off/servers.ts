@@ -1,7 +1,7 @@
 import { onlineServersOf } from '../../backups/drills/servers.ts'
 import { requireDeclaringServers } from '../../core/health/declare-off.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { reportedIncarnationOf } from '../../fleet/state/host-incarnation.ts'
+import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { servedIncarnationOf } from '../kubeconfigs/records.ts'
 

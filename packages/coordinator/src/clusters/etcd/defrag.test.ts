@@ -6,17 +6,19 @@ import {
   enrolThreeServersAndWorker,
   LARGE_SPEC,
 } from '@drover/test/kit/coordinator/drive.ts'
-import { disconnectHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 import { findLowEtcdSpace } from '../../health/findings/etcd-space.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { AUTOMATIC_DEFRAG_TASK, DEFRAG_TASK } from './tasks.ts'
-import { loadFleetState } from '../../fleet/state/load.ts'
+import { loadFleetState } from '../../app/startup/load-state.ts'
+import { etcdDefragsOf } from './defrag-state.ts'
 
 const PATH = '/api/v1/clusters/home/etcd'
 const fixture = useSite(enrolThreeServersAndWorker)
@@ -44,7 +46,7 @@ const fill = (liveMb: number, full: boolean): Promise<void> => {
 
 /** Lets the hosts work until the defragmentation has ended. */
 const finish = async (afterEachTick: () => unknown = () => undefined): Promise<EtcdDefrag> => {
-  for (let tick = 0; tick < 7 && context().state.etcdDefrags.get('home')?.state === 'running'; tick += 1) {
+  for (let tick = 0; tick < 7 && etcdDefragsOf(context().state).get('home')?.state === 'running'; tick += 1) {
     await runTask(context(), DEFRAG_TASK)
     await afterEachTick()
     await second()
@@ -70,8 +72,8 @@ it('compacts once and defragments the leader last, sending each step once across
   const { state, db } = context()
   const defrag = await defragment(async () => {
     const { etcdDefrags: stored } = await loadFleetState(db, 0, context().backups)
-    state.etcdDefrags.clear()
-    for (const [name, one] of stored) state.etcdDefrags.set(name, one)
+    etcdDefragsOf(state).clear()
+    for (const [name, one] of stored) etcdDefragsOf(state).set(name, one)
   })
   expect(steps).toEqual(['etcd.compact node-3', ...FOLLOWERS_THEN_LEADER])
   expect(defrag).toMatchObject({ state: 'done', wasFull: false })
@@ -86,7 +88,7 @@ it('clears the alarm after the last member, also while k3s keeps exiting and a r
     host.facts = { ...host.facts, k3s, etcd: 'none', etcdFull: { sizeMb: 2060, quotaMb: 2048 } }
   }
   const run = context().state.runs.get('home') as RunRow
-  patchState(context().state, { runs: [{ ...run, state: { kind: 'running' }, endedAt: null }] })
+  applyChanges(context().state, { runs: [{ ...run, state: { kind: 'running' }, endedAt: null }] })
   await second()
   const status = (await api(`GET ${PATH}`)).json as EtcdStatusResponse
   expect([status.alarms, status.members[0]?.state, status.refusal]).toEqual([['NOSPACE'], 'restarting', null])
@@ -128,7 +130,7 @@ it('refuses while a member is unhealthy, stopped, too old or unreachable, and gi
   await fill(50, false)
   await api(`POST ${PATH}/defrag`)
   const row = context().state.hosts.get(host.id) as HostRow
-  patchState(context().state, { hosts: [{ ...row, capability: Capability.etcdMaintenance - 1 }] })
+  applyChanges(context().state, { hosts: [{ ...row, capability: Capability.etcdMaintenance - 1 }] })
   expect((await api(`GET ${PATH}/defrag`)).json['progress']).toContain('node-4 is too old')
   await disconnectHost(fixture.coordinator, host)
   await runTask(context(), DEFRAG_TASK)
@@ -145,7 +147,7 @@ it('starts by itself after two minutes without compacting, and not again within 
     fixture.coordinator.clock.advance(ms)
     await second()
     await runTask(context(), AUTOMATIC_DEFRAG_TASK)
-    return context().state.etcdDefrags.get('home')?.state
+    return etcdDefragsOf(context().state).get('home')?.state
   }
   await fill(50, false)
   expect([await checkAfter(0), await checkAfter(60_000), await checkAfter(60_000)]).toEqual([

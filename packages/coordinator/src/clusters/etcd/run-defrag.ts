@@ -24,6 +24,7 @@ import { memoizeByIdentity } from '../../system/memoize.ts'
 import { readEtcdCluster } from './read-cluster.ts'
 import { orderFailureOf, readOrderOutcome } from '../../hosts/orders/await-order.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
+import { etcdDefragsOf } from './defrag-state.ts'
 
 const START_MESSAGES = {
   request: 'etcd.defrag.requested',
@@ -49,7 +50,7 @@ const save = async (
   { defrag, ...changes }: Changes & { readonly defrag: Defrag },
 ): Promise<void> => {
   await commit(context, { ...changes, settings: [{ key: `etcd-defrag/${name}`, value: defrag }] })
-  context.state.etcdDefrags.set(name, defrag)
+  etcdDefragsOf(context.state).set(name, defrag)
 }
 
 /** Stores a new defragmentation, which the background task then carries out. Call it while holding the lock. */
@@ -144,7 +145,7 @@ const wait = async (
   cluster: ClusterRow,
   { defrag, failure }: { readonly defrag: Defrag; readonly failure: EtcdProblem | null },
 ): Promise<void> => {
-  if (defrag !== context.state.etcdDefrags.get(cluster.name)) await save(context, cluster, { defrag })
+  if (defrag !== etcdDefragsOf(context.state).get(cluster.name)) await save(context, cluster, { defrag })
   const since = blockedSince(defrag)
   since.at ??= context.now()
   if (context.now() - since.at >= MAX_WAIT_MS) await end(context, cluster, { ...defrag, failure })

@@ -1,7 +1,7 @@
 import type { Time } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import { automaticDefragTrigger, type Defrag } from '../../core/etcd/defrag.ts'
-import { defragOf } from '../../fleet/state/etcd-defrags.ts'
+import { defragOf, etcdDefragsOf } from './defrag-state.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -22,13 +22,13 @@ const isRunning = (state: FleetState, cluster: ClusterRow): boolean =>
 
 const advanceAll = async (context: Context): Promise<void> => {
   const { state } = context
-  for (const [name, defrag] of state.etcdDefrags) {
+  for (const [name, defrag] of etcdDefragsOf(state)) {
     if (defrag.state !== 'running') continue
     await context.withLock(async () => {
       const cluster = state.clusters.get(name)
       if (cluster !== undefined && defragOf(state, cluster) === defrag)
         await advanceDefrag(context, cluster, defrag)
-      else if (state.etcdDefrags.get(name) === defrag) state.etcdDefrags.delete(name)
+      else if (etcdDefragsOf(state).get(name) === defrag) etcdDefragsOf(state).delete(name)
     })
     wakeTask(state, DEFRAG_TASK_NAME)
   }

@@ -6,7 +6,7 @@ import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { advanceOneSecond } from '@drover/test/kit/coordinator/drive.ts'
 import { processOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { runTask } from '../../fleet/task-runner.ts'
 import { KUBECONFIG_TASK } from './revoke.ts'
 import { readSettingOrDefault } from '../../store/settings.ts'
@@ -118,7 +118,7 @@ it('a kubeconfig ends with its token, and is forgotten once it has expired and i
 it("a host's policy and an old Drover agent each give their own error, and no kubeconfig", async () => {
   server().script = () => ({ code: 'order.policy', message: 'deny_types includes kubeconfig.issue' })
   expect((await issue()).json).toMatchObject({ code: 'kubeconfig.denied' })
-  patchState(context().state, {
+  applyChanges(context().state, {
     hosts: [...context().state.hosts.values()].map((one) => ({ ...one, capability: 5 })),
   })
   expect((await issue()).json).toMatchObject({ code: 'kubeconfig.old-agent' })

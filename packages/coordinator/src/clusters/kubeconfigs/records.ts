@@ -4,14 +4,18 @@ import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { serverIdsIn } from '../../fleet/state/queries.ts'
-import { reportedIncarnationOf } from '../../fleet/state/host-incarnation.ts'
+import { reportedIncarnationOf } from '../../hosts/orders/host-incarnation.ts'
 import type { KubeconfigRecord } from '../../store/setting-values.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
 type Deps = Pick<Context, 'state' | 'removals' | 'wallTime'>
 
-export const recordsOf = ({ kubeconfigs }: FleetState, { uid }: ClusterRow): readonly KubeconfigRecord[] =>
-  kubeconfigs.get(uid) ?? []
+/** Each cluster's personal kubeconfigs, by its UID. They are stored, and changed only after a commit. */
+export const kubeconfigRecordsOf = defineFeatureState(() => new Map<string, readonly KubeconfigRecord[]>())
+
+export const recordsOf = (state: FleetState, { uid }: ClusterRow): readonly KubeconfigRecord[] =>
+  kubeconfigRecordsOf(state).get(uid) ?? []
 
 /** Replaces a cluster's records under the lock, and drops those of deleted clusters. */
 export const updateRecords = (
@@ -20,7 +24,8 @@ export const updateRecords = (
   update: (records: readonly KubeconfigRecord[]) => readonly KubeconfigRecord[],
 ): Promise<void> =>
   context.withLock(async () => {
-    const { kubeconfigs, clusters } = context.state
+    const { clusters } = context.state
+    const kubeconfigs = kubeconfigRecordsOf(context.state)
     const uids = new Set([...clusters.values()].map(({ uid }) => uid))
     const all = new Map(kubeconfigs).set(cluster.uid, update(recordsOf(context.state, cluster)))
     const next = new Map([...all].filter(([uid, records]) => uids.has(uid) && records.length > 0))

@@ -7,9 +7,9 @@ import {
   connectHost,
   disconnectHost,
   processOrders,
-  type ScriptedHost,
   unstartedOrdersOf,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { useHealth } from '@drover/test/kit/coordinator/use-health.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'

@@ -8,19 +8,19 @@ import {
   type RotatableCredential,
 } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { reportedIncarnationOf, withHostIncarnation } from '../../fleet/state/host-incarnation.ts'
+import { reportedIncarnationOf, withHostIncarnation } from '../../hosts/orders/host-incarnation.ts'
 import {
   hostsWithClusterTokens,
   type NamedClusterConfig,
   serverNeedingAgentUpdate,
   type TokenHolder,
   withReportedRotations,
-} from '../../fleet/state/token-holders.ts'
+} from '../../hosts/orders/token-holders.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { requiredTokenNames } from '../../hosts/orders/secrets/cluster-tokens.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../../hosts/orders/secrets/missing-tokens.ts'
-import { backupsOfCluster } from '../../fleet/state/backups.ts'
+import { backupsOfCluster } from '../../backups/snapshots/cluster-backups.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { finding } from '../../core/planner/finding.ts'
 

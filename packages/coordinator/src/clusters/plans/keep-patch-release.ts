@@ -4,7 +4,8 @@ import { finding } from '../../core/planner/finding.ts'
 import { runningVersionOf } from '../../core/planner/upgrade/check-upgrade.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
-import { hasGivenUp, isReleaseSkipped, minorVersionOf } from '../../fleet/state/patch-releases.ts'
+import { isReleaseSkipped, minorVersionOf, patchReleasesOf } from '../../hosts/releases/patch-releases.ts'
+import { hasGivenUp } from '../../fleet/state/skipped-releases.ts'
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 
@@ -17,7 +18,7 @@ type NotedSpec = { readonly spec: ClusterSpec; readonly notes: readonly Finding[
 const reachedVersionOf = (state: FleetState, cluster: ClusterRow, minor: string): string | undefined => {
   const approved = cluster.spec.k3s.version
   const run = state.specRuns.get(cluster.name)
-  const isSkipped = (version: string): boolean => isReleaseSkipped(state.patchReleases, cluster, version)
+  const isSkipped = (version: string): boolean => isReleaseSkipped(patchReleasesOf(state), cluster, version)
   const running = memberHostsOf(state, cluster.resolved.roles)
     .flatMap((host) => runningVersionOf(plannerFactsOf(host)) ?? [])
     .filter((version) => compareK3sVersions(version, approved) <= 0 || !isSkipped(version))
@@ -35,7 +36,7 @@ const warningsOf = (state: FleetState, cluster: ClusterRow, spec: ClusterSpec): 
   const change = compareK3sVersions(want, have)
   if (change < 0 && wantsAutoPatch(cluster.spec) && !wantsAutoPatch(spec))
     return [finding('asks', createMessage('finding.patch-off', { cluster: cluster.name, have, want }))]
-  return change > 0 && wantsAutoPatch(spec) && isReleaseSkipped(state.patchReleases, cluster, want)
+  return change > 0 && wantsAutoPatch(spec) && isReleaseSkipped(patchReleasesOf(state), cluster, want)
     ? [finding('asks', createMessage('finding.patch-again', { cluster: cluster.name, version: want }))]
     : []
 }

@@ -2,7 +2,8 @@ import type { ToAgentBody } from '@drover/protocol'
 import { answerPortProbes } from '@drover/test/kit/coordinator/answer-probes.ts'
 import { callApi } from '@drover/test/kit/coordinator/call-api.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
-import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 
 const spec = (datastore: 'etcd' | 'sqlite'): string => `cluster: home

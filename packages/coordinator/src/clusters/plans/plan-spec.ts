@@ -8,7 +8,7 @@ import {
 } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
 import { withRemovedAsLost } from '../../core/planner/membership/leave-out-removed.ts'
-import { removedMembersOf } from '../../fleet/state/removed-members.ts'
+import { removedMembersOf } from '../reconciler/removed-members.ts'
 import { waitForLeftoverOrders } from '../requests/plan-request.ts'
 import { findBlockedJoins } from '../../hosts/queries/check-network.ts'
 import { type SubmittedSpec, writeSpecText } from '../../store/plan-notes.ts'

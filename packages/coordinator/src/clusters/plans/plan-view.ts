@@ -15,7 +15,7 @@ import type * as z from 'zod'
 import { targetRolesOf } from '../../core/planner/cluster-state/role-changes.ts'
 import type { PlanRow } from '../../store/plans.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { isNoOpPlan } from '../../fleet/state/no-op-plan.ts'
+import { isNoOpPlan } from './no-op-plan.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 
 /** Converts a condition that a run is waiting for to its API response, replacing host IDs with names. */

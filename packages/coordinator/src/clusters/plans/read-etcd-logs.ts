@@ -1,7 +1,7 @@
 import { Capability, type ClusterSpec, type HostId, type RaftPosition } from '@drover/protocol'
 import { membersToMoveTogether } from '../../core/planner/membership/choose-cluster-move.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
-import { openOrders } from '../../fleet/state/open-orders.ts'
+import { openOrders } from '../open-orders.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
 import { inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import type { HostRow } from '../../store/hosts.ts'

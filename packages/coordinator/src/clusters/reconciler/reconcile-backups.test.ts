@@ -23,6 +23,7 @@ import { pruneBackups } from '../../backups/snapshots/prune-backups.ts'
 import { finalizeBackupUpload } from '../../backups/snapshots/receive-upload.ts'
 import { readEvents } from '../../store/events.ts'
 import type { RequestRow } from '../../store/requests.ts'
+import { uploadAttemptsOf } from '../../hosts/orders/snapshot-uploads.ts'
 
 const fixture = {} as { coordinator: TestCoordinator; site: ScriptedFleet; admin: string; brings: boolean }
 
@@ -176,7 +177,7 @@ describe('snapshot backups', () => {
     expect(uploadOrders()).toHaveLength(3)
     expect(fixture.coordinator.context.state.backups.size).toBe(1)
     await advanceSeconds(5)
-    expect(fixture.coordinator.context.state.backupAttempts.size).toBe(0)
+    expect(uploadAttemptsOf(fixture.coordinator.context.state).size).toBe(0)
   })
 
   it('no backup upload is requested from an offline server until it reconnects', async () => {

@@ -16,10 +16,11 @@ import {
 } from '../../backups/snapshots/prune-backups.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
-import { countServersWithSnapshot, reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
+import { countServersWithSnapshot, reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
 import { countFailure, isRetryDue } from '../../core/backups/backoff.ts'
+import { uploadAttemptsOf, uploadRefusalsOf } from '../../hosts/orders/snapshot-uploads.ts'
 
 type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
@@ -30,7 +31,7 @@ type Deps = OrderDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 const canUpload = ({ state, now }: Deps, host: HostId): boolean =>
   state.hosts.get(host)?.state === 'active' &&
   state.live.get(host)?.online === true &&
-  isRetryDue('refused', state.backupRefusals.get(host), now())
+  isRetryDue('refused', uploadRefusalsOf(state).get(host), now())
 
 const inputOf = async (context: Deps, cluster: ClusterRow): Promise<BackupSelectionInput> => {
   const { state } = context
@@ -45,7 +46,7 @@ const inputOf = async (context: Deps, cluster: ClusterRow): Promise<BackupSelect
     held,
     clockOf: (host) => retention.now + Math.max(0, state.live.get(host)?.clockOffsetMs ?? 0),
     asked: await filterRequestedSnapshots(context, cluster.name, others),
-    failed: (one) => state.backupAttempts.get(keyOf(one))?.failed ?? 0,
+    failed: (one) => uploadAttemptsOf(state).get(keyOf(one))?.failed ?? 0,
   }
 }
 
@@ -78,19 +79,22 @@ export const reconcileBackups = async (context: Deps, cluster: ClusterRow): Prom
     .some((order) => order.kind === 'snapshot.copy' && order.endedAt === null)
   if (isBusy) return
   const next = missing.find((one) =>
-    isRetryDue('coordinator', state.backupAttempts.get(keyOf(one)), context.now()),
+    isRetryDue('coordinator', uploadAttemptsOf(state).get(keyOf(one)), context.now()),
   )
   if (next === undefined) return
   const { opens: _opens, ...snapshot } = next.snapshot
   const action = makeAction(['snapshot.copy', next.host], { snapshot }, createMessage('why.snapshot.copy'))
   // Count the attempt when it is sent, so that an upload that reports success without a backup arriving also
   // backs off.
-  state.backupAttempts.set(keyOf(next), countFailure(state.backupAttempts.get(keyOf(next)), context.now()))
+  uploadAttemptsOf(state).set(
+    keyOf(next),
+    countFailure(uploadAttemptsOf(state).get(keyOf(next)), context.now()),
+  )
   await submitOrder(context, action, { cluster, by: 'snapshots' })
 }
 
 /** Drops the attempt counters of snapshots that are now backed up or no longer available. */
 const pruneUploadAttempts = ({ state }: Deps, cluster: string, missing: ReadonlySet<string>): void => {
-  for (const key of state.backupAttempts.keys())
-    if (key.startsWith(`${cluster} `) && !missing.has(key)) state.backupAttempts.delete(key)
+  for (const key of uploadAttemptsOf(state).keys())
+    if (key.startsWith(`${cluster} `) && !missing.has(key)) uploadAttemptsOf(state).delete(key)
 }

@@ -29,7 +29,7 @@ import { commit } from '../../fleet/commit.ts'
 import { advanceRoleChanges } from '../../core/planner/membership/advance-role-changes.ts'
 import { withdrawRequest } from '../../store/requests.ts'
 import { type HostRow, readHosts } from '../../store/hosts.ts'
-import { nodesWithoutHost } from '../../fleet/state/hostless-nodes.ts'
+import { nodesWithoutHost } from '../hostless-nodes.ts'
 import { removedHostName } from '../../fleet/state/host-name.ts'
 
 /**

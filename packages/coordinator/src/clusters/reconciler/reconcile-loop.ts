@@ -4,8 +4,8 @@ import { createMessage, pacedMs, type Round } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { reconcileCluster } from './reconcile-cluster.ts'
-import { recheckIntervalOf } from '../../fleet/state/cache-entry.ts'
-import { isReconnecting } from '../../fleet/state/reconnecting.ts'
+import { recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
+import { isReconnecting } from '../../hosts/sessions/reconnecting.ts'
 
 /** Lets only a few idle clusters wait for the global lock, so that thousands can't delay hosts and runs. */
 type IdleQueue = {

@@ -3,7 +3,11 @@ import type { RoundDecision } from '../../core/reconciler/decide-round.ts'
 import { makeAction } from '../../core/planner/actions/action.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { isDbRestoreUnconfirmed } from '../../fleet/state/recovery.ts'
-import { canReportTokens, type TokenHolder, hostsWithClusterTokens } from '../../fleet/state/token-holders.ts'
+import {
+  canReportTokens,
+  type TokenHolder,
+  hostsWithClusterTokens,
+} from '../../hosts/orders/token-holders.ts'
 import { awaitServers } from '../../failover/takeover/await-servers.ts'
 import { explainUnknownToken, findHostWithUnknownToken } from '../../hosts/orders/secrets/missing-tokens.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'

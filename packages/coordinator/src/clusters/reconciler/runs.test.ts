@@ -15,7 +15,7 @@ import {
 } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 
 const state = useSite()
 const { approve, startRun, forecast: fullPlan, ledger, until } = state
@@ -73,7 +73,7 @@ describe('a run', () => {
     const fixture = state.coordinator.context.state
     const suspend = (state: 'suspended' | 'active'): void => {
       const row = fixture.hosts.get(server.id)
-      if (row !== undefined) patchState(fixture, { hosts: [{ ...row, state }] })
+      if (row !== undefined) applyChanges(fixture, { hosts: [{ ...row, state }] })
     }
     suspend('suspended')
     await until('waiting')

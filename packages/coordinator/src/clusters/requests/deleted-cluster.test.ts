@@ -8,6 +8,7 @@ import { handleOrderReport } from '../../hosts/orders/handle-order-report.ts'
 import { readOrder } from '../../store/orders.ts'
 import { readSecretIds } from '../../store/secrets.ts'
 import { tokenSealingPublicKey } from '../../hosts/orders/secrets/adopted-tokens.ts'
+import { uploadErrorsOf } from '../../hosts/orders/snapshot-uploads.ts'
 
 const fixture = useSite()
 const deleteCluster = async (): Promise<void> => {
@@ -21,7 +22,8 @@ const deleteCluster = async (): Promise<void> => {
 it("clears a deleted cluster's errors, so that a new cluster with its name doesn't inherit them", async () => {
   await fixture.startRun()
   await fixture.until('done')
-  const { backupErrors, recovery, tasks } = fixture.coordinator.context.state
+  const { recovery, tasks } = fixture.coordinator.context.state
+  const backupErrors = uploadErrorsOf(fixture.coordinator.context.state)
   const failures = new Map([['home', { message: 'no spare', since: 0, count: 1, retryAt: Infinity }]])
   const task = { summary: '', everyMs: 1, nextRunAt: 0, lastRun: null, lastError: null }
   tasks.set('repair', { ...task, state: 'idle', failures })

@@ -6,7 +6,8 @@ import {
   runStateOf,
   advanceOneSecond,
 } from '@drover/test/kit/coordinator/drive.ts'
-import { connectHost, disconnectHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 

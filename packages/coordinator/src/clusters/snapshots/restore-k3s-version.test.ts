@@ -3,7 +3,7 @@ import { callApi, type TestResponse } from '@drover/test/kit/coordinator/call-ap
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 import { writeArtifact } from '../../store/artifacts.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 
 const OLD = 'v1.35.4+k3s1'
 const fixture = useSite()
@@ -25,7 +25,7 @@ const addBackup = (name: string, version: string): void => {
     token: '0123456789ab',
   }
   const snapshot = { ...taken, ...file } as Snapshot
-  patchState(context.state, { backups: [{ snapshot, since: context.now(), from: null, word: 'asked' }] })
+  applyChanges(context.state, { backups: [{ snapshot, since: context.now(), from: null, word: 'asked' }] })
 }
 
 beforeEach(async () => {

@@ -5,12 +5,8 @@ import {
   LARGE_SPEC,
   runStateOf,
 } from '@drover/test/kit/coordinator/drive.ts'
-import {
-  disconnectHost,
-  enrolHost,
-  makeScriptedHost,
-  type ScriptedHost,
-} from '@drover/test/kit/coordinator/scripted-host.ts'
+import { disconnectHost, enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { planFindingsOf, useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'

@@ -5,7 +5,7 @@ import { advanceOneSecond, SMALL_SPEC } from '@drover/test/kit/coordinator/drive
 import { disconnectHost, enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it, vi } from 'vitest'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { readSecret, secretId } from '../../store/secrets.ts'
 import { pauseAfterDatabaseRestore } from '../../fleet/database-restore-hold.ts'
 
@@ -45,7 +45,7 @@ const createCluster = async (spec = SMALL_SPEC): Promise<void> => {
     version: 'v1.36.2+k3s1',
   } as Snapshot
   for (const host of fixture.site.hosts) Object.assign(host, { snapshotToken: snapshot.token })
-  patchState(context.state, { backups: [{ snapshot, since: context.now(), from: null, word: 'asked' }] })
+  applyChanges(context.state, { backups: [{ snapshot, since: context.now(), from: null, word: 'asked' }] })
 }
 
 const loseFirstHost = async (): Promise<void> => {
@@ -68,7 +68,7 @@ it.each(['sqlite', 'etcd'])(
     await loseFirstHost()
     const { state } = fixture.coordinator.context
     const k3s = { version: 'v1.36.2+k3s1', origin: 'cache' } as const
-    patchState(state, {
+    applyChanges(state, {
       clusters: [...state.clusters.values()].map((one) => ({ ...one, spec: { ...one.spec, k3s } })),
     })
     const { ledger } = fixture.site.hosts[1]

@@ -12,7 +12,7 @@ import { disconnectHost, enrolHost, makeScriptedHost } from '@drover/test/kit/co
 import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, vi } from 'vitest'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 
 /** Adds one spare host, which belongs to no cluster, to a site. */
 const withSpare =
@@ -48,7 +48,7 @@ describe.each([
       token: '0123456789ab',
     }
     const snapshot = { ...taken, ...file, version: 'v1.36.2+k3s1' } as Snapshot
-    patchState(context.state, { backups: [{ snapshot, since: context.now(), from: null, word: 'asked' }] })
+    applyChanges(context.state, { backups: [{ snapshot, since: context.now(), from: null, word: 'asked' }] })
   }
   const loseServers = async (): Promise<void> => {
     for (const host of fixture.site.hosts)
@@ -66,13 +66,13 @@ describe.each([
       ...cluster,
       spec: { ...cluster.spec, k3s: { version: cluster.spec.k3s.version, origin: 'release' as const } },
     }))
-    patchState(context.state, { clusters })
+    applyChanges(context.state, { clusters })
     const sums = Promise.withResolvers<Awaited<ReturnType<typeof context.releases.read>>>()
     const read = vi.spyOn(context.releases, 'read').mockReturnValue(sums.promise)
     const planned = restore({ onto: 'node-9' })
     await vi.waitUntil(() => read.mock.calls.length > 0, { timeout: 30_000 })
     const deletedCopies = [{ cluster: 'home', name: 'snapshot-1' }]
-    const dropped = context.withLock(async () => patchState(context.state, { deletedCopies }))
+    const dropped = context.withLock(async () => applyChanges(context.state, { deletedCopies }))
     sums.resolve({ url: '', text: '', failure: null })
     await dropped
     expect((await planned).json).toMatchObject({ code: 'snapshot.unknown' })

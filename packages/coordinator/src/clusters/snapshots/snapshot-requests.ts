@@ -7,8 +7,8 @@ import {
 } from '../../core/planner/encryption/change-encryption.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { intactBackupOf } from '../../fleet/state/backups.ts'
-import { snapshotsOnHost } from '../../fleet/state/reported-snapshots.ts'
+import { intactBackupOf } from '../../backups/snapshots/cluster-backups.ts'
+import { snapshotsOnHost } from '../../backups/snapshots/reported-snapshots.ts'
 import {
   assertNoActiveRun,
   planWhenIdle,

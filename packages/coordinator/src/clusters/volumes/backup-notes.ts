@@ -4,14 +4,15 @@ import { finding } from '../../core/planner/finding.ts'
 import { exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { type VolumeStatus, volumeStatusesOf } from '../../fleet/state/volume-status.ts'
+import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { isRecoveringVolumes } from '../../fleet/state/volume-copies.ts'
+import { isRecoveringVolumes } from '../../backups/volumes/volume-copies.ts'
+import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 
 const MAX_LISTED = 20
 
-const hasRepository = ({ volumes }: Context['state'], { uid }: ClusterRow): boolean =>
-  (volumes.get(uid)?.repository ?? null) !== null
+const hasRepository = (state: Context['state'], { uid }: ClusterRow): boolean =>
+  (volumeStatesOf(state).get(uid)?.repository ?? null) !== null
 
 export const noteVolumesOfRestore = (
   { state }: Pick<Context, 'state'>,

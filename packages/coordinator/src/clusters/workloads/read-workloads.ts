@@ -2,7 +2,7 @@ import type { HostId, WorkloadReading } from '@drover/protocol'
 import type { LateWorkloads } from '@drover/protocol/inspections'
 import type { ChangeDeps } from '../../fleet/context.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
-import { type WorkloadWatch, WORKLOADS_TASK } from '../../fleet/state/workload-watches.ts'
+import { type WorkloadWatch, WORKLOADS_TASK, workloadWatchesOf } from './workload-watches.ts'
 import type { Task } from '../../fleet/task.ts'
 import { type InspectDeps, inspectingServersOf, inspectServer } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -75,7 +75,7 @@ const refresh = async (context: Deps, subject: Subject, asked: WorkloadReading):
   const reading = await read(context, subject, asked)
   if (reading === null) return
   await context.withLock(async () => {
-    if (context.state.workloadWatches.get(cluster.name) !== watch || watch.readings[id] !== asked) return
+    if (workloadWatchesOf(context.state).get(cluster.name) !== watch || watch.readings[id] !== asked) return
     if (reading.phase === 'back' && reading.late !== undefined)
       await forgetRecovered(context, subject, reading.late)
     if (reading.phase === 'before' && reading.error !== undefined) watch.unreadable.add(id)
@@ -100,7 +100,7 @@ const refreshCluster = (context: Deps, name: string, watch: WorkloadWatch): read
 /** Asks servers for the reports on workloads that runs are waiting for. */
 export const readWorkloads = async (context: Deps): Promise<void> =>
   void (await Promise.all(
-    [...context.state.workloadWatches].flatMap(([name, watch]) => refreshCluster(context, name, watch)),
+    [...workloadWatchesOf(context.state)].flatMap(([name, watch]) => refreshCluster(context, name, watch)),
   ))
 
 export const READ_WORKLOADS_TASK: Task = {

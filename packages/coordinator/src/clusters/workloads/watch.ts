@@ -9,7 +9,7 @@ import type { RoundDecision } from '../../core/reconciler/decide-round.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
-import { type WorkloadWatch, WORKLOADS_TASK } from '../../fleet/state/workload-watches.ts'
+import { type WorkloadWatch, WORKLOADS_TASK, workloadWatchesOf } from './workload-watches.ts'
 import { inspectingServersOf } from '../../hosts/queries/inspect-cluster.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { RunRow } from '../../store/runs.ts'
@@ -19,7 +19,7 @@ const watchOf = async (
   { db, state, now }: CommitDeps,
   { id: run, cluster }: RunRow,
 ): Promise<WorkloadWatch> => {
-  const cached = state.workloadWatches.get(cluster)
+  const cached = workloadWatchesOf(state).get(cluster)
   if (cached?.run === run) return cached
   const stored = await readSetting(db, `workload-waits/${cluster}`)
   const interrupted = stored?.run === run ? stored.interrupted : {}
@@ -31,7 +31,7 @@ const watchOf = async (
     readAt: new WeakMap(),
     unreadable: new Set(),
   }
-  state.workloadWatches.set(cluster, watch)
+  workloadWatchesOf(state).set(cluster, watch)
   return watch
 }
 
@@ -41,7 +41,7 @@ export const saveInterrupted = async (
   cluster: string,
   interrupted: RunWorkloads['interrupted'],
 ): Promise<void> => {
-  const watch = context.state.workloadWatches.get(cluster)
+  const watch = workloadWatchesOf(context.state).get(cluster)
   if (watch === undefined) return
   await commit(context, {
     settings: [{ key: `workload-waits/${cluster}`, value: { run: watch.run, interrupted } }],
@@ -69,7 +69,7 @@ export const recordWorkloads = async (
 ): Promise<void> => {
   const { state } = context
   const { cluster } = input.spec
-  const watch = state.workloadWatches.get(cluster)
+  const watch = workloadWatchesOf(state).get(cluster)
   if (watch === undefined) return
   const begun = decision.send.flatMap((action) => {
     const id = hostInterruptedBy(action)
@@ -84,7 +84,7 @@ export const recordWorkloads = async (
   watch.readings = begun.length > 0 ? {} : readingsWantedBy(input, decision.round.waits)
   if (Object.values(watch.readings).some((reading) => !watch.readAt.has(reading)))
     wakeTask(state, WORKLOADS_TASK)
-  if (decision.run?.state.kind === 'done') state.workloadWatches.delete(cluster)
+  if (decision.run?.state.kind === 'done') workloadWatchesOf(state).delete(cluster)
 }
 
 const UNCHECKED: InterruptedHost = {

@@ -15,7 +15,7 @@ import {
 } from '../../../../../test/kit/coordinator/restore-backup.ts'
 import { useSite } from '../../../../../test/kit/coordinator/use-site.ts'
 import { advanceRollouts } from '../../automation/rollouts/advance-rollouts.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { readWorkloads } from './read-workloads.ts'
 
 const WEB = 'Deployment shop/web'
@@ -225,7 +225,7 @@ describe('a server and three agents in one batch', () => {
     )
 
     const { state } = fixture.coordinator.context
-    patchState(state, {
+    applyChanges(state, {
       hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: Capability.hostLoss - 1 })),
     })
     const old = await plan()
@@ -254,7 +254,7 @@ describe('a server and three agents in one batch', () => {
     await site.restartCoordinator()
     await site.pass()
     const { state } = fixture.coordinator.context
-    patchState(state, {
+    applyChanges(state, {
       hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: Capability.reboot })),
     })
     expect(await plan()).toContain("Drover can't check or wait for the workloads of home")

@@ -3,7 +3,12 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { createFollower, type Follower } from '../shared-files/follower.ts'
 import { checkKek, syncSmallFiles, WrongKekError } from '../shared-files/small-files.ts'
-import { type KnownCoordinator, lastActiveOf, urlsOf, withStates } from '../../fleet/state/coordinators.ts'
+import {
+  type KnownCoordinator,
+  lastActiveOf,
+  urlsOf,
+  withStates,
+} from '../../fleet/leadership/coordinators.ts'
 import type { Db } from '../../store/db.ts'
 import { connectAsStandby, readCoordinators, writeCoordinator } from '../../store/postgres/coordinators.ts'
 import { type DataDir, readKeyEncryptionKey } from '../../system/data-dir.ts'

@@ -5,7 +5,13 @@ import { createMessage, DroverError, type RouteResponse } from '@drover/protocol
 import { writeFileDurably } from '@drover/protocol/node'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
-import { type KnownCoordinator, lastActiveOf, urlsOf, withStates } from '../../fleet/state/coordinators.ts'
+import {
+  type KnownCoordinator,
+  lastActiveOf,
+  urlsOf,
+  withStates,
+  knownCoordinatorsOf,
+} from '../../fleet/leadership/coordinators.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import {
   type CoordinatorDetails,
@@ -60,8 +66,8 @@ export const refreshCoordinators = async ({ db, state }: Deps, machine: Machine)
   const id = coordinatorIdOf(machine.settings)
   await writeCoordinator(db, id, detailsOf(machine, true))
   const all = withStates(await readCoordinators(db), id)
-  state.coordinators.clear()
-  for (const one of all) state.coordinators.set(one.id, one)
+  knownCoordinatorsOf(state).clear()
+  for (const one of all) knownCoordinatorsOf(state).set(one.id, one)
 }
 
 /** For startup. It records an event if another coordinator was the active one. */
@@ -78,19 +84,21 @@ export const loadCoordinators = async (context: CommitDeps, machine: Machine): P
 /** Returns settings and a location that include the other coordinators, also those that are added later. */
 export const withStandbys = (
   { settings, addresses }: Machine,
-  { coordinators }: FleetState,
+  state: FleetState,
 ): { readonly settings: Settings; readonly location: Context['location'] } => ({
   settings: {
     ...settings,
     get advertise() {
-      return coordinators.size === 0 ? settings.advertise : urlsOf(coordinators.values())
+      return knownCoordinatorsOf(state).size === 0
+        ? settings.advertise
+        : urlsOf(knownCoordinatorsOf(state).values())
     },
   },
   location: {
     addresses,
     port: settings.listen.port,
     get standbys() {
-      return [...coordinators.values()].filter(({ state }) => state !== 'active')
+      return [...knownCoordinatorsOf(state).values()].filter(({ state }) => state !== 'active')
     },
   },
 })
@@ -110,7 +118,7 @@ export const coordinatorView = (
 })
 
 export const forgetCoordinator = async ({ db, state }: Deps, id: string): Promise<KnownCoordinator> => {
-  const found = state.coordinators.get(id)
+  const found = knownCoordinatorsOf(state).get(id)
   if (found === undefined)
     throw new DroverError(
       'resource.unknown',
@@ -122,6 +130,6 @@ export const forgetCoordinator = async ({ db, state }: Deps, id: string): Promis
       `the coordinator at ${found.urls.join(', ')} is running; stop it there first: sudo systemctl disable --now drover-coordinator`,
     )
   await deleteCoordinator(db, id)
-  state.coordinators.delete(id)
+  knownCoordinatorsOf(state).delete(id)
   return found
 }

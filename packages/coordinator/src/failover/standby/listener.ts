@@ -5,7 +5,7 @@ import { createServer } from 'node:https'
 import { Server } from 'node:net'
 import { ERRORS, type Problem, ROUTES } from '@drover/protocol'
 import { COORDINATORS_HEADER, STANDBY_HEADER } from '@drover/protocol/wire'
-import { type KnownCoordinator, urlsOf } from '../../fleet/state/coordinators.ts'
+import { type KnownCoordinator, urlsOf } from '../../fleet/leadership/coordinators.ts'
 import type { CoordinatorKeys, Settings } from '../../system/data-dir.ts'
 
 export type StandbyStatus = {

@@ -1,11 +1,9 @@
 import type {
   ClusterResponse,
   Fact,
-  Finding,
   HostId,
   HostMeasurements,
   HostResponse,
-  NetworkCheck,
   Plan,
   ResolvedConfig,
   Round,
@@ -13,7 +11,6 @@ import type {
   Schedule,
   Time,
 } from '@drover/protocol'
-import type { BackupAttempts, BackupFailure } from '../../core/backups/backoff.ts'
 import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import type { PlanChange } from '../../core/planner/outline.ts'
 import type { Rollout } from '../../core/rollouts/rollout.ts'
@@ -25,26 +22,15 @@ import type { ScheduledJob } from '../../store/backups/scheduled-job.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import type { RequestRow } from '../../store/requests.ts'
 import type { RunRow } from '../../store/runs.ts'
-import type { BackupFetch, BackupLocation, LocalArchive } from './archives.ts'
-import { emptyHostCopyState, type HostCopyState } from './host-copies.ts'
-import type { BackupDelays } from './backup-delays.ts'
-import type { BackupIndex } from './backup-index.ts'
-import type { ConditionMemory, K3sChange } from './condition-memory.ts'
-import { type DrillState, emptyDrillState } from './drills.ts'
-import type { EtcdDefrags } from './etcd-defrags.ts'
-import type { FreeSpaceSample, KubeconfigRecord, Mute } from '../../store/setting-values.ts'
-import type { CacheEntry } from './cache-entry.ts'
-import type { KnownCoordinator } from './coordinators.ts'
-import type { OutageReading } from './outages.ts'
-import { emptyPatchReleases, type PatchReleases } from './patch-releases.ts'
+import type { K3sChange } from './k3s-changes.ts'
+import type { CacheEntry } from '../../system/cache-entry.ts'
 import { emptyRecoveryState, type RecoveryState } from './recovery.ts'
-import type { TaskFailure, TaskStatus } from './tasks.ts'
-import type { WebTlsState } from './web-tls.ts'
-import type { WorkloadWatch } from './workload-watches.ts'
+import type { TaskStatus } from './tasks.ts'
 import type { FirewallTrials } from './firewall-trial.ts'
 import { IndexedMap, type ReadonlyIndexedMap } from '../../system/indexed-map.ts'
 import { createPartSharer, type PartSharer } from '../../system/share-parts.ts'
-import type { ClusterVolumes } from './volumes.ts'
+import type { FeatureStates } from './feature-state.ts'
+import type { BackupLocation } from './backup-location.ts'
 
 /** A host's connection state, kept only in memory. `onlineAt` is when `online` last changed. */
 export type HostConnection = {
@@ -64,11 +50,6 @@ export type HostConnection = {
   readonly factsAskedAt?: Time | undefined
 }
 
-/** The result of probing the network paths between a cluster's hosts. */
-export type NetworkCheckResult = Omit<NetworkCheck, 'cluster' | 'findings'> & {
-  readonly findings: readonly Finding[]
-}
-
 /**
  * Everything that planning reads, held in memory and loaded from the database at startup. The stored parts
  * are read-only here, and `commit` changes them in both places. The mutable maps last only as long as this
@@ -78,8 +59,6 @@ export type FleetState = {
   /** Without removed hosts. */
   readonly hosts: ReadonlyIndexedMap<HostId, HostRow, 'name'>
   readonly live: Map<HostId, HostConnection>
-  /** When a host last connected for the first time since the coordinator's start. */
-  readonly arrivals: { lastAt: Time }
   readonly clusters: ReadonlyIndexedMap<string, ClusterRow, 'host'>
   /** The open run of a cluster, or its last one. */
   readonly runs: ReadonlyMap<string, RunRow>
@@ -91,11 +70,7 @@ export type FleetState = {
   readonly requests: ReadonlyMap<string, RequestRow>
   /** The rollouts that are approved and haven't ended. */
   readonly rollouts: ReadonlyMap<string, Rollout>
-  /** The IDs of the rollouts that a task is advancing right now. */
-  readonly advancingRollouts: Set<string>
   readonly templates: ReadonlyMap<string, TemplateRecord>
-  /** Why a template has last failed to create a cluster on a host. */
-  readonly templateFailures: Map<HostId, TaskFailure & { readonly input: string }>
   /** Since when each cluster's run has been waiting for each condition, by cluster name and wait key. */
   readonly waiting: ReadonlyMap<string, ReadonlyMap<string, Time>>
   /** Each host's latest scheduled snapshot results, by scheduled time and then by attempt, newest first. */
@@ -109,65 +84,26 @@ export type FleetState = {
    * and no restore picks them automatically.
    */
   readonly earlierBackups: ReadonlyMap<string, EarlierClusterBackup>
-  /** The intact backups of the coordinator's own state that are on its disk, by id. */
-  readonly coordinatorBackups: Map<string, LocalArchive>
   /** The hosts and targets that hold copies of backups, by `host/ID` and `target/NAME`. */
   readonly backupLocations: Map<string, BackupLocation>
-  /** The last day's transfers from those locations to this disk, by `fetchKeyOf`. */
-  readonly backupFetches: Map<string, BackupFetch>
-  readonly hostCopies: HostCopyState
-  /** Since when copies and drills have been outstanding. */
-  readonly backupDelays: BackupDelays
   /** New firewall rules that are being tested from outside, by host. */
   readonly trials: FirewallTrials
-  /** By cluster, for those with an unfinished run. */
-  readonly workloadWatches: Map<string, WorkloadWatch>
-  /** By cluster, for those that have lost a host. */
-  readonly outages: Map<string, OutageReading>
-  /** The members that have lost their node address, with their new addresses and since when they have them. */
-  readonly movedHosts: Map<HostId, { readonly addresses: string; readonly since: Time }>
-  /** Each cluster's latest network check result. */
-  readonly networkChecks: Map<string, NetworkCheckResult>
-  /** Upload attempts for snapshots that aren't backed up yet. */
-  readonly backupAttempts: Map<string, BackupAttempts>
-  /** Why the last upload of a snapshot failed, by cluster. */
-  readonly backupErrors: Map<string, string>
-  /** Hosts that refuse backup uploads because of their policy file or /etc/drover/VETO. */
-  readonly backupRefusals: Map<HostId, BackupFailure>
-  /** Each host's disconnect times within the last hour. */
-  readonly disconnectTimes: Map<HostId, readonly Time[]>
-  /** Each host's daily free disk space samples. */
-  readonly freeSpace: Map<HostId, readonly FreeSpaceSample[]>
-  /** The history of each cluster's conditions. */
-  readonly conditions: Map<string, ConditionMemory>
-  /** Each cluster's muted conditions, by its UID. They are stored, and changed only after a commit. */
-  readonly mutes: Map<string, readonly Mute[]>
-  /** Each cluster's personal kubeconfigs, by its UID. They are stored, and changed only after a commit. */
-  readonly kubeconfigs: Map<string, readonly KubeconfigRecord[]>
   readonly k3sChanges: Map<HostId, K3sChange>
-  /** Hosts that were asked to run their health checks and haven't answered yet. */
-  readonly awaitedChecks: Set<HostId>
   /** The background tasks, by name. */
   readonly tasks: Map<string, TaskStatus>
   /** Hosts whose latest report hasn't been flushed to the database yet; see `host-reports.ts`. */
   readonly unflushedHosts: Set<HostId>
-  readonly drills: DrillState
-  /** By cluster UID. */
-  readonly volumes: Map<string, ClusterVolumes>
-  readonly etcdDefrags: EtcdDefrags
-  readonly patchReleases: PatchReleases
   readonly recovery: RecoveryState
-  /** By ID, the active one first. Empty on SQLite. */
-  readonly coordinators: Map<string, KnownCoordinator>
   /** Whether the last write failed because the disk is full. */
   readonly disk: { isFull: boolean }
-  readonly webTls: WebTlsState
   /** The planner's latest result for each cluster, shown in the status. */
   readonly plans: Map<string, Round>
   /** Callbacks that are called with the id of every host whose row is patched, or that sends a heartbeat. */
   readonly hostWatchers: Set<(id: HostId) => void>
   /** Callbacks that are called with every order that is patched. */
   readonly orderWatchers: Set<(order: OrderRow) => void>
+  /** What only one feature needs; see `defineFeatureState`. */
+  readonly features: FeatureStates
   /** Caches of derived data, each checked against its source on use. */
   readonly cache: StateCaches
 }
@@ -197,7 +133,6 @@ export type StateCaches = {
    */
   readonly hosts: Map<HostId, CacheEntry<HostResponse>>
   readonly observations: Map<string, CacheEntry<null>>
-  backupIndex: CacheEntry<BackupIndex> | undefined
   pendingPlans: CacheEntry<Promise<ReadonlyMap<string, string>>> | undefined
   /** The API views of finished runs' steps, by run id. */
   readonly steps: Map<string, RunResponse['orders']>
@@ -207,7 +142,7 @@ export type StateCaches = {
   readonly due: Map<string, { readonly from: Time; readonly next: Time | null }>
 }
 
-/** The fleet state with all maps writable, for `load.ts`, `patch-state.ts` and tests. */
+/** The fleet state with all maps writable, for `load-state.ts`, `apply-changes.ts` and tests. */
 export type MutableFleetState = {
   readonly [N in keyof FleetState]: FleetState[N] extends ReadonlyMap<infer K, infer V>
     ? Map<K, V> & Omit<FleetState[N], keyof Map<K, V>>
@@ -217,7 +152,6 @@ export type MutableFleetState = {
 export const emptyFleetState = (): MutableFleetState => ({
   hosts: new IndexedMap<HostId, HostRow, 'name'>({ name: ({ name }) => [name] }),
   live: new Map(),
-  arrivals: { lastAt: 0 },
   clusters: new IndexedMap<string, ClusterRow, 'host'>({
     host: ({ resolved }) => Object.keys(resolved.roles),
   }),
@@ -229,47 +163,23 @@ export const emptyFleetState = (): MutableFleetState => ({
   }),
   requests: new Map(),
   rollouts: new Map(),
-  advancingRollouts: new Set(),
   templates: new Map(),
-  templateFailures: new Map(),
   waiting: new Map(),
   scheduledJobs: new Map(),
   trials: new Map(),
-  workloadWatches: new Map(),
-  outages: new Map(),
-  movedHosts: new Map(),
-  networkChecks: new Map(),
   backups: new IndexedMap<string, CachedBackup, 'cluster'>({ cluster: ({ snapshot }) => [snapshot.cluster] }),
   backupOwners: new Map(),
   earlierBackups: new Map(),
-  coordinatorBackups: new Map(),
   backupLocations: new Map(),
-  backupFetches: new Map(),
-  hostCopies: emptyHostCopyState(),
-  backupDelays: new Map(),
-  backupAttempts: new Map(),
-  backupErrors: new Map(),
-  backupRefusals: new Map(),
-  disconnectTimes: new Map(),
-  freeSpace: new Map(),
-  conditions: new Map(),
-  mutes: new Map(),
-  kubeconfigs: new Map(),
   k3sChanges: new Map(),
-  awaitedChecks: new Set(),
   tasks: new Map(),
   unflushedHosts: new Set(),
-  patchReleases: emptyPatchReleases(),
   recovery: emptyRecoveryState(),
-  coordinators: new Map(),
-  drills: emptyDrillState(),
-  volumes: new Map(),
-  etcdDefrags: new Map(),
   disk: { isFull: false },
-  webTls: { served: null, problem: null },
   plans: new Map(),
   hostWatchers: new Set(),
   orderWatchers: new Set(),
+  features: new Map(),
   cache: {
     changes: new Map(),
     shareParts: createPartSharer(),
@@ -280,7 +190,6 @@ export const emptyFleetState = (): MutableFleetState => ({
     view: new Map(),
     hosts: new Map(),
     observations: new Map(),
-    backupIndex: undefined,
     pendingPlans: undefined,
     steps: new Map(),
     schedules: new Map(),

@@ -1,6 +1,7 @@
 import type { Context } from '../context.ts'
 import { readPendingPlans } from '../../store/plans.ts'
-import { recheckIntervalOf, validCacheEntry } from './cache-entry.ts'
+import { validCacheEntry } from '../../system/cache-entry.ts'
+import { recheckIntervalOf } from './recheck-interval.ts'
 import type { FleetState } from './fleet-state.ts'
 
 /** Call it after a plan or a cluster has been stored. */

@@ -39,3 +39,5 @@ export const wakeTask = ({ tasks }: WithTasks, name: string): void => {
   const status = tasks.get(name)
   if (status !== undefined) status.nextRunAt = 0
 }
+
+export const HOST_COPIES_TASK = 'copy-backups-to-hosts'

@@ -7,6 +7,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, expect, it } from 'vitest'
 import { rememberDeletion } from '../../backups/snapshots/deleted-backups.ts'
 import { commit } from '../../fleet/commit.ts'
+import { hostCopyStateOf } from '../../backups/host-copies/host-copy-state.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
 const { api, pass } = useHealth(fixture)
@@ -26,7 +27,7 @@ beforeEach(async () => {
   )
   await fixture.until('done')
   const { context } = fixture.coordinator
-  context.state.hostCopies.localHosts = new Set([seed.idOf('node-1')])
+  hostCopyStateOf(context.state).localHosts = new Set([seed.idOf('node-1')])
   const settings = [{ key: 'recovery-keys', value: [{ recipient: TEST_RECIPIENT, addedAt: 0, by: 'anna' }] }]
   await context.withLock(() => commit(context, { settings }))
 })

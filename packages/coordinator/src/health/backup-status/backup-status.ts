@@ -9,26 +9,23 @@ import {
 } from '@drover/protocol/backups'
 import { compareNames } from '@drover/protocol/summary'
 import { seriesOfCluster } from '../../backups/host-copies/update-placement.ts'
-import { type BackupLocation, hostLocationKey } from '../../fleet/state/archives.ts'
-import {
-  indexBackups,
-  isTargetFor,
-  type KnownBackup,
-  newestBackupOf,
-} from '../../fleet/state/backup-index.ts'
-import { backupOwnerOf } from '../../fleet/state/backups.ts'
+import { type BackupLocation, hostLocationKey } from '../../fleet/state/backup-location.ts'
+import { indexBackups, isTargetFor, type KnownBackup, newestBackupOf } from '../../backups/backup-index.ts'
+import { backupOwnerOf } from '../../backups/snapshots/cluster-backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { FOREIGN_HOST, withoutForeignHost } from '../foreign-hosts.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { createExposureReader, type ExposureSource } from './exposure.ts'
 import { summarizeBackupStatus } from './summary.ts'
+import { type HostCopyState, hostCopyStateOf } from '../../backups/host-copies/host-copy-state.ts'
+import { drillStateOf } from '../../backups/drills/drill-state.ts'
 
 export type BackupStatusOptions = {
   readonly now: Time
   readonly recipients: readonly string[]
   /** Replaces the test for deleted snapshots, which may be a few seconds old. */
-  readonly isDeleted?: FleetState['hostCopies']['isDeleted']
+  readonly isDeleted?: HostCopyState['isDeleted']
   /** Only this cluster's entries, or for null only the coordinator's. */
   readonly only?: string | null | undefined
   /** The reader's token is for this cluster, so other hosts and the errors of locations are hidden. */
@@ -68,7 +65,7 @@ const expectedLocations = (
   { state, index }: Source,
   { series, cluster }: Subject,
 ): readonly BackupLocation[] => [
-  ...(state.hostCopies.placements?.get(series)?.holders ?? []).flatMap(
+  ...(hostCopyStateOf(state).placements?.get(series)?.holders ?? []).flatMap(
     (host) => state.backupLocations.get(hostLocationKey(host)) ?? [],
   ),
   ...index.targets.filter((target) => isTargetFor(target, cluster)),
@@ -96,7 +93,7 @@ const drillsOf = (
   { state, isScoped }: Source,
   { row }: Subject,
 ): Pick<BackupStatus, 'lastDrill' | 'lastProved'> => {
-  const record = row && state.drills.records.get(row.uid)
+  const record = row && drillStateOf(state).records.get(row.uid)
   const visible = (drill: DrillResult | null = null): DrillResult | null =>
     drill !== null && row !== undefined && isScoped ? withoutForeignHost(state, row, drill) : drill
   return { lastDrill: visible(record?.last), lastProved: visible(record?.lastProved) }

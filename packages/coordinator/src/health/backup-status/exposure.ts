@@ -9,11 +9,12 @@ import {
   worstMachineLoss,
 } from '../../core/backups/exposure.ts'
 import { seriesOfCluster } from '../../backups/host-copies/update-placement.ts'
-import type { BackupCopy, BackupIndex } from '../../fleet/state/backup-index.ts'
-import { hasWrongDate } from '../../fleet/state/backups.ts'
+import type { BackupCopy, BackupIndex } from '../../backups/backup-index.ts'
+import { hasWrongDate } from '../../backups/snapshots/cluster-backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
+import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { hostCopyStateOf } from '../../backups/host-copies/host-copy-state.ts'
 
 export type ExposureSource = {
   readonly state: FleetState
@@ -25,8 +26,8 @@ export type ExposureSource = {
 
 type Exposure = NonNullable<BackupStatus['exposure']>
 
-const machineOf = ({ hostCopies }: FleetState, host: HostId): string =>
-  hostCopies.localHosts.has(host) ? COORDINATOR_MACHINE : host
+const machineOf = (state: FleetState, host: HostId): string =>
+  hostCopyStateOf(state).localHosts.has(host) ? COORDINATOR_MACHINE : host
 
 const machineOfCopy = (state: FleetState, { location }: BackupCopy): string | null => {
   if (location === null) return COORDINATOR_MACHINE
@@ -80,7 +81,7 @@ export const createExposureReader = (source: ExposureSource, nameOf: (host: Host
     const input = { ...(cluster === null ? own : clusterInput(source, cluster)), coordinatorBackups }
     const { machine, loss } = worstMachineLoss(input)
     const isCoordinator = machine === COORDINATOR_MACHINE
-    const hosts = isCoordinator ? [...source.state.hostCopies.localHosts] : [machine ?? []].flat()
+    const hosts = isCoordinator ? [...hostCopyStateOf(source.state).localHosts] : [machine ?? []].flat()
     const [host = null] = hosts.flatMap((id) => nameOf(id as HostId) ?? [])
     return { host: { ...loss, host, isCoordinator }, site: siteLoss(input) }
   }

@@ -4,6 +4,7 @@ import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import { hostByName } from '../../fleet/state/queries.ts'
 import { isMuteInForce, type Mute } from '../../store/setting-values.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { storedMutesOf } from './condition-memory.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'wallTime'>
 
@@ -27,7 +28,8 @@ const updateMutes = (
   update: (mutes: readonly Mute[]) => readonly Mute[],
 ): Promise<void> =>
   context.withLock(async () => {
-    const { mutes, clusters } = context.state
+    const { clusters } = context.state
+    const mutes = storedMutesOf(context.state)
     const next = update((mutes.get(uid) ?? []).filter((mute) => isMuteInForce(mute, context.wallTime())))
     const uids = new Set([...clusters.values()].map((cluster) => cluster.uid))
     const all = new Map([...mutes].filter(([one]) => uids.has(one))).set(uid, next)

@@ -11,8 +11,8 @@ import { describeStep } from '../../clusters/plans/plan-view.ts'
 import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
 import type { Context } from '../../fleet/context.ts'
 import { isRunActive } from '../../core/run/run.ts'
-import type { K3sChange } from '../../fleet/state/condition-memory.ts'
-import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
+import type { K3sChange } from '../../fleet/state/k3s-changes.ts'
+import { isRebootExpected } from '../../hosts/sessions/expected-reboot.ts'
 import type { FleetState, HostConnection } from '../../fleet/state/fleet-state.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { isWaitingForUpgradeWindow } from '../../fleet/state/run-progress.ts'
@@ -21,7 +21,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { blockingUploadRefusal } from '../findings/backups.ts'
-import { newestBackupAt } from '../../fleet/state/backups.ts'
+import { newestBackupAt } from '../../backups/snapshots/cluster-backups.ts'
 import { firstSnapshotDueAt } from '../findings/snapshots.ts'
 import type { ConditionInput, MemberInput } from '../../core/health/input.ts'
 import {
@@ -33,6 +33,8 @@ import {
   UNREACHABLE,
   type Verdict,
 } from '../../core/health/verdict.ts'
+import { conditionMemoriesOf } from './condition-memory.ts'
+import { drillStateOf } from '../../backups/drills/drill-state.ts'
 
 /** How long after a restart of k3s its pods may take to return, and the checks to notice. */
 const SETTLE_MS = 120_000
@@ -84,7 +86,7 @@ type RunPhase = {
 }
 
 const runPhaseOf = (state: FleetState, run: RunRow | undefined, now: number): RunPhase => {
-  if (run === undefined || state.conditions.get(run.cluster)?.verifiedRun === run.id)
+  if (run === undefined || conditionMemoriesOf(state).get(run.cluster)?.verifiedRun === run.id)
     return { isOpen: false, isChanging: false, recentChangeOf: () => undefined }
   const isOpen = run.endedAt === null || run.state.kind === 'failed'
   const isWorking = isRunActive(run) && !isWaitingForUpgradeWindow(state, run.cluster)
@@ -196,7 +198,7 @@ export const readConditionInput = (
     hasRestorePoint: hasRestorePoint(context, cluster),
     isFirstSnapshotOverdue: now >= (firstSnapshotDueAt(cluster) ?? Infinity) + SNAPSHOT_GRACE_MS,
     hasBackup: newestBackupAt(state, cluster, now) !== null,
-    hasProvedRestore: (state.drills.records.get(cluster.uid)?.lastProved ?? null) !== null,
+    hasProvedRestore: (drillStateOf(state).records.get(cluster.uid)?.lastProved ?? null) !== null,
     uploadRefusal: blockingUploadRefusal(state, cluster, now),
     isRunOpen: run.isOpen,
     ...changesOf(state, { hosts, roles, run, now }),

@@ -17,6 +17,7 @@ import { type ClusterWork, findPrerequisite } from '../../core/health/prerequisi
 import type { MemberInput } from '../../core/health/input.ts'
 import { isFalse, isTrue, PASSED, type Verdict } from '../../core/health/verdict.ts'
 import { isMuteInForce, type Mute } from '../../store/setting-values.ts'
+import { storedMutesOf } from './condition-memory.ts'
 
 type Deps = Pick<Context, 'state' | 'wallTime'>
 
@@ -40,7 +41,7 @@ export const conditionEntriesOf = (
   { row, cluster, hosts }: ClusterHealth,
   include: (verdict: Verdict) => boolean,
 ): readonly ConditionEntry[] => {
-  const mutes = (state.mutes.get(row.uid) ?? []).filter((mute) => isMuteInForce(mute, wallTime()))
+  const mutes = (storedMutesOf(state).get(row.uid) ?? []).filter((mute) => isMuteInForce(mute, wallTime()))
   const entries: ConditionEntry[] = []
   const add = (type: Condition['type'], verdict: Verdict, member: MemberInput | null): void => {
     if (include(verdict))

@@ -1,8 +1,8 @@
 import { createMessage, type Finding, formatMessage, type Time } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
 import { seriesOfCluster } from '../../backups/host-copies/update-placement.ts'
-import { timeDelays } from '../../fleet/state/backup-delays.ts'
-import { recentBackupIndex, type TargetLocation } from '../../fleet/state/backup-index.ts'
+import { timeDelays, backupDelaysOf } from './backup-delays.ts'
+import { recentBackupIndex, type TargetLocation } from '../../backups/backup-index.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { FOREIGN_HOST } from '../foreign-hosts.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -41,7 +41,7 @@ type Protection = Pick<MissingCopies, 'behind'> & { readonly findings: readonly 
 export const checkBackupProtection = (state: FleetState, cluster: ClusterRow, now: Time): Protection => {
   const index = recentBackupIndex(state, now)
   const series = seriesOfCluster(cluster)
-  return timeDelays(state.backupDelays, { series, now }, (delayOf) => {
+  return timeDelays(backupDelaysOf(state), { series, now }, (delayOf) => {
     const { single, behind } = findMissingCopies(state, { index, series, cluster: cluster.name, delayOf })
     const backups = index.backupsOf(series).flatMap(({ copies }) => copies[0]?.signed ?? [])
     const findings = [

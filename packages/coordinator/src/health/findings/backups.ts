@@ -5,12 +5,13 @@ import { serverIdsOf } from '../../backups/snapshots/restore-candidates.ts'
 import { isSnapshotFutureDated } from '../../core/backups/retention.ts'
 import type { UploadRefusal } from '../../core/health/input.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { backupsOfCluster, hasWrongDate, newestBackupAt } from '../../fleet/state/backups.ts'
+import { backupsOfCluster, hasWrongDate, newestBackupAt } from '../../backups/snapshots/cluster-backups.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { reportedSnapshotsOf } from '../../fleet/state/reported-snapshots.ts'
+import { reportedSnapshotsOf } from '../../backups/snapshots/reported-snapshots.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { nextSnapshotAfter } from './snapshots.ts'
+import { uploadErrorsOf, uploadRefusalsOf } from '../../hosts/orders/snapshot-uploads.ts'
 
 /**
  * How long a backup may be overdue before it is reported. This allows for an upload's first retries, and for
@@ -29,7 +30,8 @@ const backupDueSince = (state: FleetState, cluster: ClusterRow, now: Time): Time
   const copied = new Set(intact.map(({ snapshot }) => snapshot.name))
   const pending = reportedSnapshotsOf(state, cluster)
     .filter(
-      ({ host, snapshot }) => !state.backupRefusals.has(host) && isRestorableSnapshot(snapshot, cluster.name),
+      ({ host, snapshot }) =>
+        !uploadRefusalsOf(state).has(host) && isRestorableSnapshot(snapshot, cluster.name),
     )
     .filter(({ snapshot }) => !copied.has(snapshot.name) && !hasWrongDate(state, snapshot, now))
     .map(({ snapshot }) => snapshot.at)
@@ -42,7 +44,7 @@ const findLateBackup = (state: FleetState, cluster: ClusterRow, now: Time): read
   const due = backupDueSince(state, cluster, now)
   if (due === null || now - due < UPLOAD_GRACE_MS) return []
   const newest = newestBackupAt(state, cluster, now)
-  const reason = state.backupErrors.get(cluster.name) ?? 'no upload has finished'
+  const reason = uploadErrorsOf(state).get(cluster.name) ?? 'no upload has finished'
   const args = { cluster: cluster.name, reason }
   const message =
     newest === null
@@ -91,7 +93,7 @@ export const findBackupProblems = (state: FleetState, cluster: ClusterRow, now: 
 /** Reports each server of a cluster that refuses to upload its snapshots to the coordinator. */
 export const findRefusedBackupUploads = (state: FleetState, { resolved: { roles } }: ClusterRow): Finding[] =>
   memberHostsOf(state, roles).flatMap(({ id, name }) => {
-    const refusal = state.backupRefusals.get(id)
+    const refusal = uploadRefusalsOf(state).get(id)
     if (refusal === undefined || roles[id] !== 'server') return []
     const message = createMessage('finding.copies-refused', { host: name, message: refusal.message })
     return [finding('note', message, [id])]
@@ -104,7 +106,7 @@ export const blockingUploadRefusal = (
   now: Time,
 ): UploadRefusal | null => {
   const servers = serverIdsOf(cluster)
-  const refusals = servers.flatMap((id) => state.backupRefusals.get(id) ?? [])
+  const refusals = servers.flatMap((id) => uploadRefusalsOf(state).get(id) ?? [])
   const [first] = refusals
   if (first === undefined || refusals.length < servers.length) return null
   const newest = newestBackupAt(state, cluster, now)

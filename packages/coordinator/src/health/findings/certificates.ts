@@ -1,7 +1,7 @@
 import { compareNames, createMessage, type Finding, type Message } from '@drover/protocol'
 import { finding } from '../../core/planner/finding.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { type CertificateExpiry, certificatesNearExpiry } from '../../fleet/state/expiring-certificates.ts'
+import { type CertificateExpiry, certificatesNearExpiry } from '../expiring-certificates.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'

@@ -7,6 +7,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import type { RunRow } from '../../store/runs.ts'
 import { emptyFleetState, type FleetState } from '../../fleet/state/fleet-state.ts'
 import { findClusterProblems } from './cluster-findings.ts'
+import { freeSpaceSamplesOf } from '../free-space-samples.ts'
 
 const HOUR = 3_600_000
 const DAY = 86_400_000
@@ -42,7 +43,7 @@ const stateWith = (
   { taken = [1], left = {}, authority = 3600, run, free = [], k3s }: Scenario,
 ): FleetState => {
   const state = emptyFleetState()
-  state.freeSpace.set(
+  freeSpaceSamplesOf(state).set(
     TWO,
     free.map((mb, index) => [NOON - (free.length - 1 - index) * DAY, mb]),
   )

@@ -1,7 +1,7 @@
 import type { ClusterResponse, Finding } from '@drover/protocol'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { findRemovedMembers } from '../../fleet/state/removed-members.ts'
+import { findRemovedMembers } from '../../clusters/reconciler/removed-members.ts'
 import { findAddonProblems, findStuckCharts } from './addons.ts'
 import { checkBackupProtection } from './backup-protection.ts'
 import { findBackupProblems } from './backups.ts'

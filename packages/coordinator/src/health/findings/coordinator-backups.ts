@@ -3,8 +3,8 @@ import { COORDINATOR_SERIES } from '@drover/protocol/backups'
 import { formatNameList } from '@drover/protocol/summary'
 import { finding } from '../../core/planner/finding.ts'
 import { isCopyable } from '../../backups/host-copies/copy-status.ts'
-import { type DelayTimer, timeDelays } from '../../fleet/state/backup-delays.ts'
-import { type BackupIndex, newestBackupOf, recentBackupIndex } from '../../fleet/state/backup-index.ts'
+import { type DelayTimer, timeDelays, backupDelaysOf } from './backup-delays.ts'
+import { type BackupIndex, newestBackupOf, recentBackupIndex } from '../../backups/backup-index.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
@@ -79,7 +79,7 @@ const findTargetProblems = (state: FleetState, input: Input, own: MissingCopies)
 
 /** Finds the problems with the coordinator's own backups and with the targets. Its warnings alert. */
 export const findCoordinatorBackupProblems = (state: FleetState, now: Time): Finding[] =>
-  timeDelays(state.backupDelays, { series: COORDINATOR_SERIES, now }, (delayOf) => {
+  timeDelays(backupDelaysOf(state), { series: COORDINATOR_SERIES, now }, (delayOf) => {
     const input = { index: recentBackupIndex(state, now), delayOf, now }
     const missing = findMissingCopies(state, { ...input, series: COORDINATOR_SERIES, cluster: null })
     return [

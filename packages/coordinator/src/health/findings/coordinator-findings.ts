@@ -13,8 +13,8 @@ import { COORDINATOR_BACKUP_TASK, MIN_REPORTED_FAILURE_MS } from '../../fleet/st
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { findCoordinatorBackupProblems } from './coordinator-backups.ts'
 import { findJoinTokenProblems } from './join-tokens.ts'
-import type { ServedWebTls, WebTlsState } from '../../fleet/state/web-tls.ts'
-import type { KnownCoordinator } from '../../fleet/state/coordinators.ts'
+import { type ServedWebTls, type WebTlsState, webTlsStateOf } from '../web-tls-state.ts'
+import { type KnownCoordinator, knownCoordinatorsOf } from '../../fleet/leadership/coordinators.ts'
 
 /** Longer than a restart of the service takes. */
 const MISSING_AFTER_MS = 15_000
@@ -30,8 +30,8 @@ const problemOf = (standby: KnownCoordinator, active: KnownCoordinator): Message
 }
 
 /** Reports the other coordinators that couldn't take over properly. */
-export const findStandbyProblems = ({ coordinators }: FleetState): Finding[] => {
-  const [active, ...others] = coordinators.values()
+export const findStandbyProblems = (state: FleetState): Finding[] => {
+  const [active, ...others] = knownCoordinatorsOf(state).values()
   return others
     .flatMap((standby) => (active && problemOf(standby, active)) ?? [])
     .map((message) => finding('asks', message))
@@ -137,7 +137,7 @@ export const findCoordinatorFindings = async (context: Deps): Promise<Finding[]>
   ...findUnusedSigningKey(context),
   ...findCoordinatorBackupProblems(context.state, context.now()),
   ...findFailingTasks(context.state, context.now()),
-  ...findWebCertificateProblems(context.state.webTls, context.wallTime()),
+  ...findWebCertificateProblems(webTlsStateOf(context.state), context.wallTime()),
 ]
 
 /** The failures of these tasks have findings of their own. */

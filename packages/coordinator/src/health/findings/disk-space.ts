@@ -13,6 +13,7 @@ import type { FreeSpaceSample } from '../../store/setting-values.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import { formatUtcDate } from '../../system/format-date.ts'
+import { freeSpaceSamplesOf } from '../free-space-samples.ts'
 
 /** Obsolete data on a disk: its description, its size in MB, and the command that deletes it. */
 type ReclaimableData = { readonly what: string; readonly size: number; readonly command: string }
@@ -84,10 +85,10 @@ export const findFillingDisks = (
   { resolved: { roles } }: ClusterRow,
   now: Time,
 ): readonly Finding[] =>
-  state.freeSpace.size === 0
+  freeSpaceSamplesOf(state).size === 0
     ? []
     : memberHostsOf(state, roles).flatMap(({ id, name, inventory }) => {
-        const at = predictDiskFullAt(state.freeSpace.get(id) ?? [])
+        const at = predictDiskFullAt(freeSpaceSamplesOf(state).get(id) ?? [])
         const { data } = inventory.sections.state ?? {}
         if (at === null || at > now + NOTICE_MS || data === undefined) return []
         const args = {

@@ -2,7 +2,7 @@ import { etcdQuotaMb, type Finding, createMessage, type Message, STALE_AFTER_MS 
 import { finding } from '../../core/planner/finding.ts'
 import { describeQuotaChange, overfullMemberOf } from '../../core/etcd/defrag.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { defragOf } from '../../fleet/state/etcd-defrags.ts'
+import { defragOf } from '../../clusters/etcd/defrag-state.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 

@@ -2,7 +2,7 @@ import type { HostId, ObservedNode } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { serverNodesWithoutHost } from '../../fleet/state/hostless-nodes.ts'
+import { serverNodesWithoutHost } from '../../clusters/hostless-nodes.ts'
 import { emptyFleetState, type FleetState } from '../../fleet/state/fleet-state.ts'
 import { findDeadNodes } from './hosts.ts'
 

@@ -1,7 +1,7 @@
 import { createMessage, type Finding, type HostId, type Time } from '@drover/protocol'
 import { formatNameList } from '@drover/protocol/summary'
 import type { ClusterRow } from '../../store/clusters.ts'
-import { flappingDisconnectTimes } from '../../fleet/state/flapping.ts'
+import { flappingDisconnectTimes, disconnectTimesOf } from '../../hosts/sessions/flapping.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import {
@@ -11,9 +11,10 @@ import {
   volumesReportedSinceLoss,
 } from '../../core/planner/cluster-state/local-volumes.ts'
 import { buildPlannerView } from '../../fleet/state/planner-view.ts'
-import { nodesWithoutHost } from '../../fleet/state/hostless-nodes.ts'
+import { nodesWithoutHost } from '../../clusters/hostless-nodes.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { formatAddresses } from '../../core/planner/resolve/network/choose-address.ts'
+import { networkChecksOf } from '../../hosts/queries/network-checks.ts'
 
 const minuteOf = (at: Time): string => new Date(at).toISOString().slice(11, 16)
 
@@ -23,7 +24,7 @@ export const findFlappingHosts = (
   { resolved: { roles } }: ClusterRow,
   now: Time,
 ): readonly Finding[] =>
-  state.disconnectTimes.size === 0
+  disconnectTimesOf(state).size === 0
     ? []
     : memberHostsOf(state, roles).flatMap(({ id, name }) => {
         const times = flappingDisconnectTimes(state, id, now)
@@ -99,10 +100,10 @@ export const findDeadNodes = (state: FleetState, cluster: ClusterRow): readonly 
 
 /** Returns the problems from the last network check as warnings, because none of them blocks Drover. */
 export const findBlockedNetworkPaths = (
-  { networkChecks }: FleetState,
+  state: FleetState,
   { name, createdAt }: ClusterRow,
 ): readonly Finding[] => {
-  const { at = 0, findings = [] } = networkChecks.get(name) ?? {}
+  const { at = 0, findings = [] } = networkChecksOf(state).get(name) ?? {}
   return at < createdAt
     ? []
     : findings.filter(({ level }) => level !== 'note').map((found) => ({ ...found, level: 'asks' }))

@@ -1,14 +1,15 @@
 import type { HostId, Message, Ms } from '@drover/protocol'
 import { hostCopyStatusOf } from '../../backups/host-copies/copy-status.ts'
-import type { DelayTimer } from '../../fleet/state/backup-delays.ts'
+import type { DelayTimer } from './backup-delays.ts'
 import {
   type BackupIndex,
   isTargetFor,
   type KnownBackup,
   newestBackupOf,
   type TargetLocation,
-} from '../../fleet/state/backup-index.ts'
+} from '../../backups/backup-index.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { hostCopyStateOf } from '../../backups/host-copies/host-copy-state.ts'
 
 /** How long a copy may be missing. It is longer than Drover takes to replace an unreachable host. */
 export const COPY_GRACE_MS = 20 * 60_000
@@ -42,7 +43,7 @@ const hasTwoLocations = ({ copies, isMisdated }: KnownBackup): boolean =>
 /** Says why the newest backup isn't on another host, without regard to how long that has been so. */
 const explainNoHostCopy = (state: FleetState, series: string, newest: KnownBackup): SingleLocation | null => {
   const status = hostCopyStatusOf(state, series, newest.copies[0]?.signed)
-  const placement = state.hostCopies.placements?.get(series)
+  const placement = hostCopyStateOf(state).placements?.get(series)
   if (placement === undefined || status === null || status.missing === null) return null
   if (!status.isPossible) return { kind: 'no-other-host' }
   const { holders, missing: reason } = status

@@ -2,12 +2,13 @@ import { createMessage, type Finding, type Time } from '@drover/protocol'
 import type { SignedManifest } from '@drover/protocol/backups'
 import { finding } from '../../core/planner/finding.ts'
 import { drillDueAt, drillPeriodOf } from '../../backups/drills/schedule.ts'
-import type { DelayTimer } from '../../fleet/state/backup-delays.ts'
+import type { DelayTimer } from './backup-delays.ts'
 import type { DrillRecord } from '../../store/setting-values.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { withoutForeignHost } from '../foreign-hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { COPY_GRACE_MS } from './missing-copies.ts'
+import { drillStateOf } from '../../backups/drills/drill-state.ts'
 
 const DAY_MS = 86_400_000
 const MAX_SKIPPED_MS = 7 * DAY_MS
@@ -33,14 +34,14 @@ const hasNotStarted = (state: FleetState, cluster: ClusterRow, input: Input): bo
   const dueAt = drillDueAt(state, cluster, input) ?? Infinity
   return (
     input.now - dueAt >= DAY_MS &&
-    !state.drills.active.has(cluster.uid) &&
+    !drillStateOf(state).active.has(cluster.uid) &&
     input.delayOf('drill') >= COPY_GRACE_MS
   )
 }
 
 /** Reports a restore drill that failed, is long overdue, or was skipped. A failure lasts until one passes. */
 export const findDrillProblems = (state: FleetState, cluster: ClusterRow, input: Input): Finding[] => {
-  const record = state.drills.records.get(cluster.uid)
+  const record = drillStateOf(state).records.get(cluster.uid)
   if (record?.unresolved !== undefined) {
     const { backup, location, reason } = withoutForeignHost(state, cluster, record.unresolved)
     const args = { cluster: cluster.name, backup, location, reason: reason ?? '' }

@@ -17,7 +17,7 @@ import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { etcdReportsOf, isCurrentVoter } from '../../fleet/state/etcd-reports.ts'
-import { newNodeAddressesOf } from '../../fleet/state/new-addresses.ts'
+import { newNodeAddressesOf } from '../../clusters/new-addresses.ts'
 
 type State = Pick<FleetState, 'runs' | 'plans' | 'hosts' | 'live'>
 

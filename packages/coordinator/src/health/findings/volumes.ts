@@ -12,7 +12,7 @@ import {
   OVERDUE_MS,
   type VolumeStatus,
   volumeStatusesOf,
-} from '../../fleet/state/volume-status.ts'
+} from '../../backups/volumes/volume-status.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { COPY_GRACE_MS } from './missing-copies.ts'
 import {
@@ -20,6 +20,7 @@ import {
   findRepositoryProblems,
   type VolumeFindingInput as Input,
 } from './volume-repository.ts'
+import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 
 const MAX_NAMED_CLAIMS = 50
 const RECREATED_NOTICE_MS = 7 * 86_400_000
@@ -149,7 +150,7 @@ const CHECKS = [
 ]
 
 export const findVolumeProblems = (state: FleetState, cluster: ClusterRow, now: Time): readonly Finding[] => {
-  const volumes = state.volumes.get(cluster.uid)
+  const volumes = volumeStatesOf(state).get(cluster.uid)
   const input = volumes && { state, cluster, volumes, now, all: volumeStatusesOf(state, cluster, now) }
   return [
     ...findUnprotected(state, cluster),

@@ -11,8 +11,8 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { buildClaim } from '@drover/test/kit/coordinator/volume-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { needsAlert, type TrackedAlert, updateAlerts } from '../../core/notify/alerts.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
-import { type VolumeBackup, volumesOf } from '../../fleet/state/volumes.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
+import { type VolumeBackup, volumesOf } from '../../backups/volumes/volume-state.ts'
 import { inspectingServersOf } from '../../hosts/queries/inspect-cluster.ts'
 import { readOutages } from './read-outages.ts'
 
@@ -75,7 +75,7 @@ const cutPower = async (name: string): Promise<void> => {
 }
 const makeAgentsOld = (): void => {
   const { state } = fixture.coordinator.context
-  patchState(state, {
+  applyChanges(state, {
     hosts: [...state.hosts.values()].map((row) => ({ ...row, capability: Capability.hostLoss - 1 })),
   })
 }
@@ -231,7 +231,7 @@ describe('drover what-if', () => {
     const { context } = fixture.coordinator
     const row = context.state.hosts.get(host('node-2').id)
     await cutPower('node-2')
-    patchState(context.state, { hosts: row === undefined ? [] : [{ ...row, address: '10.0.0.12' }] })
+    applyChanges(context.state, { hosts: row === undefined ? [] : [{ ...row, address: '10.0.0.12' }] })
     Object.assign(context, { location: { ...context.location, addresses: ['10.0.0.12'] } })
     const { hosts } = JSON.parse((await drover('what-if node-2 -o json')).out) as WhatIf
     expect(servers.asked).toEqual([{ nodes: ['node-2'], together: false }])

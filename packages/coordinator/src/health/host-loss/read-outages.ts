@@ -4,10 +4,11 @@ import { isReadingDue, mayHaveLostPods, outageFrom } from '../../core/health/out
 import type { Context } from '../../fleet/context.ts'
 import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
-import { isReconnecting } from '../../fleet/state/reconnecting.ts'
+import { isReconnecting } from '../../hosts/sessions/reconnecting.ts'
 import type { Task } from '../../fleet/task.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
 import { inspectHostLoss } from './inspect-host-loss.ts'
+import { outageReadingsOf } from './outage-readings.ts'
 
 /** Limits the clusters that are asked in one round. The others follow in the next. */
 const MAX_CONCURRENT = 100
@@ -49,9 +50,9 @@ const readOutage = async (
   })
   const nodes = hosts.map(({ node }) => node)
   const outage = outageFrom(name, hosts, await inspectHostLoss(context, cluster, { nodes, together: true }))
-  const before = state.outages.get(name)
+  const before = outageReadingsOf(state).get(name)
   const subject = subjectOf(suspects)
-  state.outages.set(name, {
+  outageReadingsOf(state).set(name, {
     subject,
     since: before?.subject === subject ? before.since : context.now(),
     at: context.now(),
@@ -61,7 +62,7 @@ const readOutage = async (
 
 /** Asks the servers of each cluster that has lost a host which workloads are affected. Others aren't asked. */
 export const readOutages = async (context: Context): Promise<void> => {
-  const { outages } = context.state
+  const outages = outageReadingsOf(context.state)
   const suspects = findSuspects(await overviewFeedOf(context).latest(), context.now())
   for (const name of outages.keys()) if (!suspects.has(name)) outages.delete(name)
   const isDue = (name: string, hosts: readonly HostOverview[]): boolean => {

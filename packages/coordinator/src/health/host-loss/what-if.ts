@@ -8,13 +8,15 @@ import { workloadsOn } from '../../core/health/outage.ts'
 import { isCopyCurrent } from '../../core/volumes/copies.ts'
 import type { Context } from '../../fleet/context.ts'
 import { hostByName } from '../../fleet/state/queries.ts'
-import { copyLocationsOf } from '../../fleet/state/volume-copies.ts'
-import { isSaved, volumeStatusesOf } from '../../fleet/state/volume-status.ts'
+import { copyLocationsOf } from '../../backups/volumes/volume-copies.ts'
+import { isSaved, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { readMachineIdHash } from '../../system/machine-id.ts'
 import { cachedClusterView } from '../status/cached-clusters.ts'
 import { pendingPlansOf } from '../../fleet/state/pending-plans.ts'
 import { inspectHostLoss } from './inspect-host-loss.ts'
+import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
+import { knownCoordinatorsOf } from '../../fleet/leadership/coordinators.ts'
 
 type Member = ClusterResponse['members'][number]
 
@@ -32,7 +34,7 @@ const readBackupTimes = async (
   context: Context,
   cluster: ClusterRow,
 ): Promise<ReadonlyMap<string, number>> => {
-  if ((context.state.volumes.get(cluster.uid)?.backups?.size ?? 0) === 0) return new Map()
+  if ((volumeStatesOf(context.state).get(cluster.uid)?.backups?.size ?? 0) === 0) return new Map()
   await readClaims(context, cluster, context.now() - CLAIMS_MAX_AGE_MS)
   return new Map(
     volumeStatusesOf(context.state, cluster, context.now()).flatMap(({ name, claim, backups }) =>
@@ -44,7 +46,7 @@ const readBackupTimes = async (
 }
 
 const hasCopyBeyond = ({ state }: Context, cluster: ClusterRow, local: ReadonlySet<string>): boolean => {
-  const volumes = state.volumes.get(cluster.uid)
+  const volumes = volumeStatesOf(state).get(cluster.uid)
   return (
     volumes !== undefined &&
     copyLocationsOf(state, cluster).some(
@@ -72,7 +74,7 @@ export const simulateHostLoss = async (
   ])
   const { workloads = [], volumes = [] } = report ?? {}
   const local: ReadonlySet<string> = findLocalHosts(context, await readMachineIdHash())
-  const hasStandby = [...state.coordinators.values()].some((one) => one.state === 'standby')
+  const hasStandby = [...knownCoordinatorsOf(state).values()].some((one) => one.state === 'standby')
   const coordinator = hasStandby ? 'fails-over' : 'stops'
   const effectsOf = (member: Member): Omit<HostWhatIf, 'lines'> => {
     const isLocal = local.has(hostByName(state, member.host)?.id ?? '')

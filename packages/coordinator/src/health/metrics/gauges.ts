@@ -24,6 +24,7 @@ import {
   withLabels,
 } from './measure.ts'
 import { VOLUME_GAUGES } from './volume-gauges.ts'
+import { networkChecksOf } from '../../hosts/queries/network-checks.ts'
 
 const MB = 1_048_576
 const scaled = (value: number | null | undefined, by: number): number | null =>
@@ -75,7 +76,7 @@ const certificates = perOwner(({ context: { state, keys }, cluster }) => {
 
 const roundTrips = perCluster(({ row }, source) => {
   const servers = new Set(serversOf(source, row).map((host) => host.name))
-  return (source.context.state.networkChecks.get(row.name)?.paths ?? [])
+  return (networkChecksOf(source.context.state).get(row.name)?.paths ?? [])
     .filter(
       ({ from, to, secondFamily }) => servers.has(from) && servers.has(to) && secondFamily === undefined,
     )

@@ -9,7 +9,7 @@ import { type OverviewDeps, overviewFeedOf } from '../overview/feed.ts'
 import { isSteadyView } from '../status/cached-clusters.ts'
 import { GAUGES } from './gauges.ts'
 import type { Labels, MeasuredCluster, Sample, Source } from './measure.ts'
-import { recheckIntervalOf } from '../../fleet/state/cache-entry.ts'
+import { recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 

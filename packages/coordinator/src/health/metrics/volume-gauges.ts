@@ -1,4 +1,4 @@
-import { type VolumeStatus, volumeStatusesOf } from '../../fleet/state/volume-status.ts'
+import { type VolumeStatus, volumeStatusesOf } from '../../backups/volumes/volume-status.ts'
 import { type Gauges, type Measure, perCluster, type Sample, withLabels } from './measure.ts'
 
 /** A cluster without volume backups has samples only if somebody has listed its volumes. */

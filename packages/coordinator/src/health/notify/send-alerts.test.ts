@@ -11,6 +11,7 @@ import { connectHost, disconnectHost } from '@drover/test/kit/coordinator/script
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { sendDueAlerts } from './send-alerts.ts'
+import { arrivalsOf } from '../../hosts/sessions/reconnecting.ts'
 
 const fixture = useSite()
 const request = async (line: Parameters<typeof callApi>[1], body?: object) =>
@@ -169,7 +170,7 @@ it('after a restart with 10,000 hosts, one that needs two minutes to reconnect c
   await connectHost(fixture.coordinator, fixture.site.hosts[0], fixture.site.nodes)
   await pass(150)
   await connectAllHosts(fixture.coordinator, fixture.site)
-  const { arrivals } = fixture.coordinator.context.state
+  const arrivals = arrivalsOf(fixture.coordinator.context.state)
   expect(arrivals.lastAt).toBe(clock.now())
   await pass(120)
   expect(got).toEqual([])

@@ -40,12 +40,12 @@ import {
   updateNotificationChannel,
 } from '../../store/notification-channels.ts'
 import { findStandbyProblems } from '../findings/coordinator-findings.ts'
-import { withoutUpdateAlerts } from '../../fleet/state/agent-updates.ts'
+import { withoutUpdateAlerts } from '../../hosts/agent-updates/update-progress.ts'
 import { supersededAlertCauses } from '../../fleet/leadership/supersede.ts'
 import { deliverAlert } from './deliver.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { COPY_GRACE_MS } from '../findings/missing-copies.ts'
-import { isFleetReconnecting } from '../../fleet/state/reconnecting.ts'
+import { isFleetReconnecting } from '../../hosts/sessions/reconnecting.ts'
 
 /**
  * Turns the coordinator's own warnings into causes of alerts. Warnings with the same subject count as one

@@ -6,9 +6,10 @@ import { firstSnapshotDueAt } from '../findings/snapshots.ts'
 import { summarizePlanChanges } from '../../clusters/plans/plan-outline.ts'
 import { readPlanRow } from '../../store/plans.ts'
 import type { RunRow } from '../../store/runs.ts'
-import { newestBackupAt } from '../../fleet/state/backups.ts'
+import { newestBackupAt } from '../../backups/snapshots/cluster-backups.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { type ObservedCluster, votingStatusOf } from './membership.ts'
+import { drillStateOf } from '../../backups/drills/drill-state.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
@@ -70,7 +71,7 @@ export const buildClusterEntry = async (
     votes: votingStatusOf(observed),
     restorePoint: (await restorePointOf(context, row))?.snapshot.at ?? null,
     backupAt: newestBackupAt(context.state, row, observed.now),
-    provedAt: context.state.drills.records.get(row.uid)?.lastProved?.at ?? null,
+    provedAt: drillStateOf(context.state).records.get(row.uid)?.lastProved?.at ?? null,
     snapshotDueAt: firstSnapshotDueAt(row),
     nextSnapshots: view.schedules.flatMap(({ host, name, nextAt, offsetS }) =>
       name === 'snapshot' && nextAt !== null ? [{ host, at: nextAt + offsetS * 1000 }] : [],

@@ -10,7 +10,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { buildClusterEntry, pendingPlanEntry } from './cluster-entry.ts'
 import { buildHostEntry, hostEntrySourcesOf, type HostMembership } from './host-entry.ts'
 import { hostMembershipsOf } from './membership.ts'
-import { isSameSources } from '../../fleet/state/cache-entry.ts'
+import { isSameSources } from '../../system/cache-entry.ts'
 
 /** A host's overview entry, and the inputs it was built from. */
 type CachedEntry = {

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Context } from '../../fleet/context.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { emptyFleetState } from '../../fleet/state/fleet-state.ts'
 import { startRefreshLoop } from './refresh-loop.ts'
 
@@ -26,7 +26,8 @@ const begin = (onRefresh: () => void = () => undefined) => {
     (cluster) => marked.push(cluster),
   )
   onTestFinished(stop)
-  const touch = (...ids: string[]): void => patchState(state, { hosts: ids.map((id) => ({ id }) as HostRow) })
+  const touch = (...ids: string[]): void =>
+    applyChanges(state, { hosts: ids.map((id) => ({ id }) as HostRow) })
   return { state, listeners, refreshes, marked, errors, touch, stop }
 }
 

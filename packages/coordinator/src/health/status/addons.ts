@@ -4,7 +4,7 @@ import { resolvedChartOf } from '../../core/planner/addons/resolve-charts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { plannedManifests } from '../../fleet/state/planned-manifests.ts'
+import { plannedManifests } from '../../clusters/plans/planned-manifests.ts'
 
 type ManifestReport = ReportedFacts['manifests'][string]
 type AddonView = NonNullable<ClusterResponse['addons']>[number]
@@ -98,6 +98,8 @@ export const addonsView = (state: FleetState, cluster: ClusterRow, now: Time): A
   const servers = serversOf(state, cluster)
   const manifests = plannedManifests(state, cluster, now)
   return addons.map((addon) =>
-    addon.managed === false ? handedOverView(addon) : addonView(cluster, servers, [addon, manifests.filter((one) => one.addon === addon.name)]),
+    addon.managed === false
+      ? handedOverView(addon)
+      : addonView(cluster, servers, [addon, manifests.filter((one) => one.addon === addon.name)]),
   )
 }

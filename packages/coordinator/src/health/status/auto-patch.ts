@@ -3,16 +3,17 @@ import { autoPatchDelayMs, type AutoPatchStatus } from '@drover/protocol/mainten
 import { formatWindowTime, nextOpening } from '../../core/planner/upgrade/maintenance-window.ts'
 import { isAutoPatchRun } from '../../core/run/purpose.ts'
 import { isRunActive } from '../../core/run/run.ts'
-import { validCacheEntry } from '../../fleet/state/cache-entry.ts'
+import { validCacheEntry } from '../../system/cache-entry.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
-import { findPatchHold } from '../../fleet/state/patch-holds.ts'
+import { findPatchHold } from '../../clusters/auto-patch/release-holds.ts'
 import {
   isReleaseSkipped,
   minorVersionOf,
   offerKeyOf,
   type PatchSchedule,
-} from '../../fleet/state/patch-releases.ts'
-import { findPatchRollout } from '../../fleet/state/patch-rollouts.ts'
+  patchReleasesOf,
+} from '../../hosts/releases/patch-releases.ts'
+import { findPatchRollout } from '../../clusters/auto-patch/release-rollouts.ts'
 import { MIN_REPORTED_FAILURE_MS } from '../../fleet/state/tasks.ts'
 import { describeReleaseSource } from '../../hosts/releases/check-releases.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
@@ -43,7 +44,7 @@ const outlookOfRun = ({ state, cluster: { name, spec } }: Subject): PatchOutlook
   const run = state.specRuns.get(name)
   const { version } = spec.k3s
   if (run === undefined || !isAutoPatchRun(run) || run.state.kind === 'done') return null
-  const seen = state.patchReleases.offers.get(offerKeyOf(spec.k3s))?.release
+  const seen = patchReleasesOf(state).offers.get(offerKeyOf(spec.k3s))?.release
   const release = seen?.version === version ? seen : { version, since: null }
   const args = { cluster: name, version, run: run.id }
   return isRunActive(run)
@@ -52,7 +53,7 @@ const outlookOfRun = ({ state, cluster: { name, spec } }: Subject): PatchOutlook
 }
 
 const scheduleOf = ({ state, cluster, now }: Subject, release: Release): PatchSchedule => {
-  const { schedules } = state.patchReleases
+  const { schedules } = patchReleasesOf(state)
   const cached = validCacheEntry(schedules.get(cluster), [release], now)
   if (cached !== null) return cached.made
   const earliest = Math.max(now, release.since + (autoPatchDelayMs(cluster.spec) ?? 0))
@@ -67,7 +68,7 @@ const scheduleOf = ({ state, cluster, now }: Subject, release: Release): PatchSc
 const outlookOfNewer = (subject: Subject, release: Release): PatchOutlook => {
   const { state, cluster, now } = subject
   const { version } = release
-  if (isReleaseSkipped(state.patchReleases, cluster, version))
+  if (isReleaseSkipped(patchReleasesOf(state), cluster, version))
     return { state: 'skipped', release, message: createMessage('finding.patch-skipped', { version }) }
   const { installAt, at, since } = scheduleOf(subject, release)
   const args = { version, have: cluster.spec.k3s.version, since }
@@ -107,7 +108,7 @@ const outlookOfOffer = (subject: Subject, { release, failure }: ReleaseOffer): P
 export const patchOutlookOf = (state: FleetState, cluster: ClusterRow, now: Time): PatchOutlook | null => {
   const { spec } = cluster
   if (autoPatchDelayMs(spec) === null) return null
-  const { offers, checkedAt } = state.patchReleases
+  const { offers, checkedAt } = patchReleasesOf(state)
   const key = offerKeyOf(spec.k3s)
   const subject = { state, cluster, now }
   const offer = checkedAt.has(key) ? offers.get(key) : undefined

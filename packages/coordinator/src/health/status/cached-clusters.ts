@@ -3,17 +3,26 @@ import { type ClusterResponse, type HostId, STALE_AFTER_MS, type Time } from '@d
 import { checkBackupProtection } from '../findings/backup-protection.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { POLICY_TASKS } from '../../core/run/purpose.ts'
-import { offerKeyOf } from '../../fleet/state/patch-releases.ts'
-import { findPatchRollout } from '../../fleet/state/patch-rollouts.ts'
+import { offerKeyOf, patchReleasesOf } from '../../hosts/releases/patch-releases.ts'
+import { findPatchRollout } from '../../clusters/auto-patch/release-rollouts.ts'
 import { policyFailure } from '../../fleet/state/tasks.ts'
-import { backupsOfCluster } from '../../fleet/state/backups.ts'
-import { validCacheEntry, MAX_RECHECK_INTERVAL_MS, recheckIntervalOf } from '../../fleet/state/cache-entry.ts'
+import { backupsOfCluster } from '../../backups/snapshots/cluster-backups.ts'
+import { validCacheEntry } from '../../system/cache-entry.ts'
+import { MAX_RECHECK_INTERVAL_MS, recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 import { clusterView } from './cluster.ts'
 import type { HostRow, StoredFacts } from '../../store/hosts.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import { findVolumeProblems } from '../findings/volumes.ts'
+import { outageReadingsOf } from '../host-loss/outage-readings.ts'
+import { networkChecksOf } from '../../hosts/queries/network-checks.ts'
+import { uploadErrorsOf, uploadRefusalsOf } from '../../hosts/orders/snapshot-uploads.ts'
+import { disconnectTimesOf } from '../../hosts/sessions/flapping.ts'
+import { freeSpaceSamplesOf } from '../free-space-samples.ts'
+import { drillStateOf } from '../../backups/drills/drill-state.ts'
+import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
+import { etcdDefragsOf } from '../../clusters/etcd/defrag-state.ts'
 
 // A cluster is steady while no run has touched it lately and all its hosts report on time. Its view and
 // conditions then depend on what the hosts report, and not on when.
@@ -83,20 +92,20 @@ const sourcesOf = (
   const { roles, lost } = cluster.resolved
   const members = Object.keys(roles) as HostId[]
   const offerKey = offerKeyOf(cluster.spec.k3s)
-  const patchRollout = findPatchRollout(state, state.patchReleases.offers.get(offerKey)?.release?.version)
+  const patchRollout = findPatchRollout(state, patchReleasesOf(state).offers.get(offerKey)?.release?.version)
   const sources: unknown[] = [
     cluster,
     pending,
     state.plans.get(cluster.name),
     state.waiting.get(cluster.name),
     state.runs.get(cluster.name),
-    state.networkChecks.get(cluster.name),
-    state.outages.get(cluster.name)?.outage,
-    state.backupErrors.get(cluster.name),
+    networkChecksOf(state).get(cluster.name),
+    outageReadingsOf(state).get(cluster.name)?.outage,
+    uploadErrorsOf(state).get(cluster.name),
     backupsOfCluster(state, cluster),
-    state.drills.records.get(cluster.uid),
-    state.etcdDefrags.get(cluster.name),
-    state.patchReleases.checkedAt.has(offerKey) && state.patchReleases.offers.get(offerKey),
+    drillStateOf(state).records.get(cluster.uid),
+    etcdDefragsOf(state).get(cluster.name),
+    patchReleasesOf(state).checkedAt.has(offerKey) && patchReleasesOf(state).offers.get(offerKey),
     patchRollout && `${patchRollout.id} ${patchRollout.state}`,
     ...POLICY_TASKS.map((task) => policyFailure(state, task, cluster.name)),
     ...rowsOf(state, Object.keys(lost ?? {})),
@@ -104,15 +113,16 @@ const sourcesOf = (
   for (const id of members)
     sources.push(
       state.scheduledJobs.get(id),
-      state.backupRefusals.get(id),
-      state.disconnectTimes.get(id),
-      state.freeSpace.get(id),
+      uploadRefusalsOf(state).get(id),
+      disconnectTimesOf(state).get(id),
+      freeSpaceSamplesOf(state).get(id),
       state.k3sChanges.get(id),
     )
   if (steady !== null) return sources.concat(steady)
   // These depend on the whole fleet's copies and on time, so the result itself is compared.
   const protection = JSON.stringify(checkBackupProtection(state, cluster, now).findings)
-  const volumes = state.volumes.has(cluster.uid) && JSON.stringify(findVolumeProblems(state, cluster, now))
+  const volumes =
+    volumeStatesOf(state).has(cluster.uid) && JSON.stringify(findVolumeProblems(state, cluster, now))
   return sources.concat(protection, volumes, rowsOf(state, members))
 }
 

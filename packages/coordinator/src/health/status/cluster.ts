@@ -10,11 +10,7 @@ import {
 import { apiUrl } from '../../core/api-url.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
-import {
-  confirmedNodeLookup,
-  newestServerReportAt,
-  type NodeLookup,
-} from '../../fleet/state/confirmed-node.ts'
+import { confirmedNodeLookup, newestServerReportAt, type NodeLookup } from '../../clusters/confirmed-node.ts'
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import { type ObservedCluster, observedClusterOf } from '../../fleet/state/observed-cluster.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -30,6 +26,7 @@ import { findClusterProblems } from '../findings/cluster-findings.ts'
 import { hasFreshReport } from '../../core/planner/cluster-state/freshness.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { firewallView } from './ports.ts'
+import { outageReadingsOf } from '../host-loss/outage-readings.ts'
 
 type Member = ClusterResponse['members'][number]
 type ViewInputs = {
@@ -110,8 +107,8 @@ const reasonsView = memoizeByIdentity((why: ResolvedConfig['why']): ClusterRespo
 const apiStateOf = (api: ObservedCluster['api'], now: number): ClusterResponse['api'] =>
   api !== undefined && now - api.seenAt <= STALE_AFTER_MS.host ? api.value : 'unknown'
 
-const outageView = ({ outages }: FleetState, { name }: ClusterRow): Pick<ClusterResponse, 'outage'> => {
-  const reading = outages.get(name)
+const outageView = (state: FleetState, { name }: ClusterRow): Pick<ClusterResponse, 'outage'> => {
+  const reading = outageReadingsOf(state).get(name)
   return reading === undefined ? {} : { outage: reading.outage }
 }
 

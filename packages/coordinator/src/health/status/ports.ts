@@ -21,6 +21,7 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { plannerFactsOf } from '../../fleet/state/planner-view.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { networkChecksOf } from '../../hosts/queries/network-checks.ts'
 
 type OpeningResponse = PortsResponse['openings'][number]
 
@@ -141,7 +142,7 @@ export const portsView = (state: FleetState, cluster: ClusterRow, from?: string)
   const { spec } = cluster
   const closed = spec.firewall !== undefined
   const is = from === undefined ? FIREWALL_SOURCES : sourcesMatching(cluster, from)
-  const checked = state.networkChecks.get(cluster.name)
+  const checked = networkChecksOf(state).get(cluster.name)
   const paths = checked?.paths ?? []
   return {
     cluster: spec.cluster,

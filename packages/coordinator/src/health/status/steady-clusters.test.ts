@@ -7,6 +7,8 @@ import { beforeEach, expect, it, vi } from 'vitest'
 import { currentHealth } from '../cluster-health.ts'
 import { overviewFeedOf } from '../overview/feed.ts'
 import { renderMetrics, updateMetrics } from '../metrics/metrics-text.ts'
+import { networkChecksOf } from '../../hosts/queries/network-checks.ts'
+import { etcdDefragsOf } from '../../clusters/etcd/defrag-state.ts'
 
 const fixture = useSite()
 const health = useHealth(fixture)
@@ -92,7 +94,7 @@ const unhealthy = async () =>
 
 it('in a large fleet, reading the overview or a filtered list evaluates only the clusters that changed', async () => {
   const feed = await refreshSlowly()
-  const checks = vi.spyOn(fixture.coordinator.context.state.etcdDefrags, 'get')
+  const checks = vi.spyOn(etcdDefragsOf(fixture.coordinator.context.state), 'get')
   await report()
   await feed.latest()
   await report()
@@ -118,7 +120,7 @@ it("in a large fleet, a steady cluster's metrics are measured ahead of a scrape,
   const { context, clock } = fixture.coordinator
   const read = async () => String(await renderMetrics(context))
   expect(await read()).toContain('drover_cluster_healthy{cluster="home"} 1\n')
-  const measured = vi.spyOn(context.state.networkChecks, 'get')
+  const measured = vi.spyOn(networkChecksOf(context.state), 'get')
   await health.pass(130)
   await overviewFeedOf(context).current()
   await updateMetrics(context)

@@ -6,7 +6,7 @@ import {
   type KeyRotation,
 } from '@drover/protocol/agent-update'
 import type { Context } from '../../fleet/context.ts'
-import { isUpdatingAgent, MAX_UPDATE_ABSENCE_MS } from '../../fleet/state/agent-updates.ts'
+import { isUpdatingAgent, MAX_UPDATE_ABSENCE_MS } from './update-progress.ts'
 import { clusterOfHost, isCloned, isHostOnline } from '../../fleet/state/queries.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { HostRow } from '../../store/hosts.ts'

@@ -18,7 +18,7 @@ import type {
 } from '@drover/protocol/node'
 import { commit, commitHostReport } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { hostIdOf } from '../../system/ids.ts'
 import { readJoinRightExpiry } from '../../store/auth/api-tokens.ts'
 import type { Changes } from '../../store/changes.ts'
@@ -214,7 +214,7 @@ const resume = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDe
   const events = findings.map((message) => ({ at: context.now(), host: row.name, said: message }))
   // After a restart of the coordinator, a whole fleet reconnects with nothing new to store.
   if (isDeepStrictEqual({ ...row, lastSeen: known.lastSeen }, known))
-    patchState(context.state, { hosts: [row] })
+    applyChanges(context.state, { hosts: [row] })
   else await commitHostReport(context, { hosts: [row], events })
   return admitted(row)
 }

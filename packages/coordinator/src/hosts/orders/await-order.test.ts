@@ -2,7 +2,7 @@ import { orderBackupUpload, snapshotMetadataFor } from '@drover/test/kit/coordin
 import { enrolThreeServersAndWorker } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
-import { evictOrders } from '../../fleet/state/patch-state.ts'
+import { evictOrders } from '../../fleet/state/apply-changes.ts'
 import { awaitOrder } from './await-order.ts'
 import { handleOrderReport } from './handle-order-report.ts'
 

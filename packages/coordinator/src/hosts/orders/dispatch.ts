@@ -5,7 +5,7 @@ import type { HubSession } from '../../fleet/hub/index.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { isClusterOrder } from '../../fleet/state/orders.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { isCloned } from '../../fleet/state/queries.ts'
 import { isSuperseded } from '../../fleet/state/recovery.ts'
 import { encodeOrder } from './create-order.ts'
@@ -50,7 +50,7 @@ export const sendOrder = async (context: OrderDeps, order: OrderRow): Promise<vo
     state: transitionOrder(order.state, { kind: 'sent', at: context.now() }),
   }
   if (order.state.kind === 'queued') await commitOrderState(context, sent, 'order.sent')
-  else patchState(context.state, { orders: [sent] })
+  else applyChanges(context.state, { orders: [sent] })
   session.send('order', encodeOrder(order)).catch((error: unknown) => {
     context.log.warn(
       { host: order.host, order: order.id, error },

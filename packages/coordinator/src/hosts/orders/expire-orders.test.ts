@@ -12,12 +12,12 @@ import {
   enrolHost,
   makeScriptedHost,
   unstartedOrdersOf,
-  type ScriptedHost,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 import { readOrder } from '../../store/orders.ts'
-import { openOrders } from '../../fleet/state/open-orders.ts'
+import { openOrders } from '../../clusters/open-orders.ts'
 import { expireOrders } from './expire-orders.ts'
 
 const MINUTE_MS = 60_000

@@ -24,12 +24,13 @@ import { readOwningCluster } from '../../store/cluster-identities.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { readRun, type RunRow } from '../../store/runs.ts'
 import { hostNameOf } from '../../fleet/state/host-name.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { isClusterOrder } from '../../fleet/state/orders.ts'
-import { HOST_COPIES_TASK } from '../../fleet/state/host-copies.ts'
+import { HOST_COPIES_TASK } from '../../fleet/state/tasks.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { recordScheduledJob } from '../sessions/record-scheduled-job.ts'
 import { findOrder } from './await-order.ts'
+import { uploadErrorsOf, uploadRefusalsOf } from './snapshot-uploads.ts'
 
 /** Whether a host is online and last reported a healthy, voting etcd member. */
 const canTakeSnapshot = ({ hosts, live }: FleetState, host: HostId): boolean => {
@@ -70,7 +71,7 @@ export const handleOrderReport = (context: Deps, host: HostId, report: OrderRepo
     const state = transitionOrder(order.state, { kind: 'reported', at: context.now(), report })
     if (state === order.state) return
     if (isOrderEnded(state)) await commitOrderResult(context, { ...order, state, endedAt: context.now() })
-    else patchState(context.state, { orders: [{ ...order, state }] })
+    else applyChanges(context.state, { orders: [{ ...order, state }] })
   })
 
 /**
@@ -189,13 +190,13 @@ const orderResultMessage = (context: Deps, order: OrderRow): Message => {
 const FORBIDDEN_CODES: readonly string[] = ['order.policy', 'order.veto']
 
 /** Records why a cluster's last backup upload failed, and whether its host forbids uploads. */
-const recordUploadResult = ({ backupRefusals, backupErrors }: FleetState, order: OrderRow): void => {
+const recordUploadResult = (fleet: FleetState, order: OrderRow): void => {
   const { cluster, host, state, endedAt } = order
-  if (state.kind === 'refused' || state.kind === 'failed') backupErrors.set(cluster, state.message)
-  else backupErrors.delete(cluster)
+  if (state.kind === 'refused' || state.kind === 'failed') uploadErrorsOf(fleet).set(cluster, state.message)
+  else uploadErrorsOf(fleet).delete(cluster)
   const isForbidden =
     (state.kind === 'refused' || state.kind === 'failed') && FORBIDDEN_CODES.includes(state.code)
-  if (!isForbidden) return void backupRefusals.delete(host)
-  const failed = (backupRefusals.get(host)?.failed ?? 0) + 1
-  backupRefusals.set(host, { failed, at: endedAt ?? state.at, message: state.message })
+  if (!isForbidden) return void uploadRefusalsOf(fleet).delete(host)
+  const failed = (uploadRefusalsOf(fleet).get(host)?.failed ?? 0) + 1
+  uploadRefusalsOf(fleet).set(host, { failed, at: endedAt ?? state.at, message: state.message })
 }

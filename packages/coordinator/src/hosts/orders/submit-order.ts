@@ -1,7 +1,7 @@
 import { type Action, NO_CLUSTER } from '@drover/protocol'
 import { commit } from '../../fleet/commit.ts'
 import type { OrderDeps } from '../../fleet/context.ts'
-import { orderIncarnation } from '../../fleet/state/host-incarnation.ts'
+import { orderIncarnation } from './host-incarnation.ts'
 import { createOrder, type OrderInput } from './create-order.ts'
 import { sendOrder } from './dispatch.ts'
 import type { Changes } from '../../store/changes.ts'

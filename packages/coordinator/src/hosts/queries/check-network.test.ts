@@ -13,7 +13,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { checkNetwork, findBlockedJoins, isNetworkCheckDue } from './check-network.ts'
 import { previewResolvedConfig } from '../../clusters/plans/resolve-spec.ts'
 import { requireCluster } from '../../api/routes/helpers/lookups.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 
 /** Simulates a rejecting firewall: k3s reports that it listens, but connections are refused. */
 const REJECTING = { hasK3s: async () => true, openTcpPorts: async () => new Set([6_443, 10_250]) }
@@ -34,7 +34,7 @@ describe('network check between hosts', () => {
   const enableProbes = (...changes: readonly Parameters<typeof enablePathProbes>[2][]) => {
     const endpoints = fixture.site.hosts.map(({ id }, at) => ({ id, ip: `127.0.72.${String(at + 1)}` }))
     const node = Object.fromEntries(endpoints.map(({ id, ip }) => [id, { ip, iface: 'eth0' }]))
-    patchState(fixture.coordinator.context.state, {
+    applyChanges(fixture.coordinator.context.state, {
       clusters: [{ ...cluster(), resolved: { ...cluster().resolved, node } }],
     })
     for (const [at, endpoint] of endpoints.entries())

@@ -19,7 +19,7 @@ import { externalAddressOf } from '../../core/planner/cluster-state/addresses.ts
 import type { HostRow } from '../../store/hosts.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
-import type { NetworkCheckResult } from '../../fleet/state/fleet-state.ts'
+import { type NetworkCheckResult, networkChecksOf } from './network-checks.ts'
 import { type PathProbeOptions, type PathProbeResults, probeNetworkPaths } from './probe-paths.ts'
 import type { Context, QueryDeps } from '../../fleet/context.ts'
 
@@ -126,7 +126,7 @@ export const checkNetwork = async (
       ...all.flatMap((endpoint) => findingsOfHost(context, spec, { ...endpoint, listening })),
     ],
   }
-  if (context.state.clusters.has(name)) context.state.networkChecks.set(name, checked)
+  if (context.state.clusters.has(name)) networkChecksOf(context.state).set(name, checked)
   return checked
 }
 
@@ -179,7 +179,7 @@ export const isNetworkCheckDue = (
 ): boolean => {
   const endedAt = state.runs.get(name)?.endedAt ?? null
   if (endedAt === null || now() - endedAt < CHECK_DELAY_MS.run) return false
-  const last = state.networkChecks.get(name)
+  const last = networkChecksOf(state).get(name)
   if (last === undefined || last.at < endedAt) return true
   return (
     now() - last.at >=

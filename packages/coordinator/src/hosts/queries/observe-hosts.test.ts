@@ -7,7 +7,7 @@ import {
 import { processOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 import { noteFactsReport, requestEtcdFacts, updateWatches } from './observe-hosts.ts'
 
 const fixture = useSite(enrolThreeServersAndWorker)
@@ -48,7 +48,7 @@ describe('on a running cluster', () => {
     'a watch is sent, renewed after 10 s and ended in the terms of capability %i',
     (capability, [start, ...end]) => {
       const { context, clock } = fixture.coordinator
-      patchState(context.state, { hosts: [{ ...rowOf(id), capability }] })
+      applyChanges(context.state, { hosts: [{ ...rowOf(id), capability }] })
       for (const ms of [0, 9000, 1000]) {
         clock.advance(ms)
         updateWatches(context, [id], { everyMs: 250, hosts: new Map([[id, ['etcd']]]) })
@@ -69,7 +69,9 @@ it('only the first report after a step wakes the planner, and one that is too ea
     context.state.orders.where('host', host.id).find((order) => order.endedAt !== null)?.endedAt ?? 0
   const report = (seenAt: number) => {
     const before = rowOf(host.id)
-    patchState(context.state, { hosts: [{ ...before, facts: before.facts && { ...before.facts, seenAt } }] })
+    applyChanges(context.state, {
+      hosts: [{ ...before, facts: before.facts && { ...before.facts, seenAt } }],
+    })
     requestsTo(host.id)
     return [noteFactsReport(context, before), requestsTo(host.id).length]
   }

@@ -3,17 +3,21 @@ import type { Context } from '../../fleet/context.ts'
 import { waitUntil } from '../../fleet/wait-until.ts'
 import { memberHostsOf } from '../../fleet/state/queries.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
+import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
 type Deps = Pick<Context, 'state' | 'log' | 'hub'>
 
 const MAX_WAIT_MS = 20_000
+
+/** Hosts that were asked to run their health checks and haven't answered yet. */
+export const awaitedChecksOf = defineFeatureState(() => new Set<HostId>())
 
 /** Asks a cluster's connected members to run their health checks now, and returns those that were asked. */
 export const requestHealthChecks = ({ state, log, hub }: Deps, cluster: ClusterRow): readonly HostId[] =>
   memberHostsOf(state, cluster.resolved.roles).flatMap(({ id, name, capability }) => {
     const session = hub().session(id)
     if (session?.state !== 'active' || capability < Capability.healthChecks) return []
-    state.awaitedChecks.add(id)
+    awaitedChecksOf(state).add(id)
     session
       .send('check-health', {})
       .catch((error: unknown) => log.warn({ host: name, error }, "couldn't ask a host to check its health"))
@@ -25,7 +29,8 @@ export const runHealthChecks = async (
   context: Deps & Pick<Context, 'hostWaitTimeoutMs'>,
   cluster: ClusterRow,
 ): Promise<void> => {
-  const { awaitedChecks, live } = context.state
+  const { live } = context.state
+  const awaitedChecks = awaitedChecksOf(context.state)
   const asked = requestHealthChecks(context, cluster)
   // Checks wait for their own timeouts, so they get longer than other queries to hosts.
   await waitUntil({ hostWaitTimeoutMs: Math.min(MAX_WAIT_MS, 4 * context.hostWaitTimeoutMs) }, () =>

@@ -3,7 +3,7 @@ import { type ClusterSpec, compareK3sVersions, createMessage, type Time } from '
 import { wantsAutoPatch } from '@drover/protocol/maintenance'
 import { commit } from '../../fleet/commit.ts'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
-import { minorVersionOf, offerKeyOf } from '../../fleet/state/patch-releases.ts'
+import { minorVersionOf, offerKeyOf, patchReleasesOf } from './patch-releases.ts'
 import type { Task } from '../../fleet/task.ts'
 import { readArtifacts } from '../../store/artifacts.ts'
 import type { ReleaseOffer } from '../../store/setting-values.ts'
@@ -46,7 +46,7 @@ const nextOffer = ({ release, failure }: ReleaseOffer, answer: Answer, now: Time
 }
 
 const record = async (context: Deps, source: Source, answer: Answer): Promise<void> => {
-  const { offers, checkedAt } = context.state.patchReleases
+  const { offers, checkedAt } = patchReleasesOf(context.state)
   const key = offerKeyOf(source)
   const at = context.now()
   const before = offers.get(key) ?? { release: null, failure: null }
@@ -66,7 +66,8 @@ const record = async (context: Deps, source: Source, answer: Answer): Promise<vo
 }
 
 const checkReleases = async (context: Deps): Promise<void> => {
-  const { clusters, patchReleases } = context.state
+  const { clusters } = context.state
+  const patchReleases = patchReleasesOf(context.state)
   const followers = [...clusters.values()].filter(({ spec }) => wantsAutoPatch(spec))
   const sources = new Map(followers.map(({ spec: { k3s } }) => [offerKeyOf(k3s), k3s]))
   for (const key of patchReleases.checkedAt.keys()) if (!sources.has(key)) patchReleases.checkedAt.delete(key)

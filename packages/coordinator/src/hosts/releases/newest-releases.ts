@@ -1,6 +1,6 @@
 import { type ClusterSpec, compareK3sVersions, parseK3sVersion, type RouteResponse } from '@drover/protocol'
 import type { Context } from '../../fleet/context.ts'
-import { minorVersionOf } from '../../fleet/state/patch-releases.ts'
+import { minorVersionOf } from './patch-releases.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 import type { ReleaseChannels } from '../../system/releases/release-channels.ts'
 import { readArtifacts } from '../../store/artifacts.ts'

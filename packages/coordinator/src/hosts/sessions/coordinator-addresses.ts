@@ -7,7 +7,7 @@ import { coordinatorUrlSchema, type HelloBody, type SignedEpochStatement } from 
 import { commit } from '../../fleet/commit.ts'
 import type { ChangeDeps, Context } from '../../fleet/context.ts'
 import type { HubSession } from '../../fleet/hub/index.ts'
-import { urlsOf } from '../../fleet/state/coordinators.ts'
+import { urlsOf, knownCoordinatorsOf } from '../../fleet/leadership/coordinators.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
 import { isSuperseded } from '../../fleet/state/recovery.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
@@ -39,7 +39,7 @@ const keepsTakeoverInfo = ({ takes }: HelloBody): boolean => takes?.includes('ta
 export const sendTakeoverInfo = (context: Deps, session: HubSession): void => {
   if (!keepsTakeoverInfo(session.hello)) return
   const holders = session.state === 'pending' ? [] : context.state.recovery.holderUrls
-  const standbys = urlsOf([...context.state.coordinators.values()].slice(1))
+  const standbys = urlsOf([...knownCoordinatorsOf(context.state).values()].slice(1))
   const fallbacks = [...[...standbys, ...holders].slice(0, MAX_ENDPOINTS - 1), urlAt(context, '127.0.0.1')]
   const checked = readCapabilityLevel(session.hello) >= Capability.standbyChecks ? { standbys } : {}
   session

@@ -8,15 +8,15 @@ import type { HubEvents, HubSession } from '../../fleet/hub/index.ts'
 import { hostBootIdOf, resendOpenOrders } from '../orders/dispatch.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { isDiskFault } from '../../store/is-disk-fault.ts'
-import { isRebootExpected } from '../../fleet/state/expected-reboot.ts'
-import { isUpdatingAgent } from '../../fleet/state/agent-updates.ts'
-import { recordDisconnect } from '../../fleet/state/flapping.ts'
+import { isRebootExpected } from './expected-reboot.ts'
+import { isUpdatingAgent } from '../agent-updates/update-progress.ts'
+import { recordDisconnect } from './flapping.ts'
 import { clusterOfHost } from '../../fleet/state/queries.ts'
-import { isAwaitedBack } from '../../fleet/state/reconnecting.ts'
+import { isAwaitedBack, arrivalsOf } from './reconnecting.ts'
 import { shouldRedirectHost, sendTakeoverInfo } from './coordinator-addresses.ts'
 import { recordBootAndDetectClone } from './detect-clone.ts'
 import type { Changes } from '../../store/changes.ts'
-import { patchState } from '../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../fleet/state/apply-changes.ts'
 
 type Deps = ChangeDeps & OrderDeps & Pick<Context, 'wallTime' | 'settings' | 'startedAt'>
 
@@ -84,7 +84,7 @@ const handleOpen = async (context: Deps, session: HubSession): ReturnType<Sessio
   await recordNewerEpoch(context, host, session.hello.maxEpochSeen)
   if (shouldRedirectHost(context, session.hello)) return turnAway(session, 1001)
   await recordBootAndDetectClone(context, host, boot)
-  if (isAwaitedBack(context, id)) context.state.arrivals.lastAt = now
+  if (isAwaitedBack(context, id)) arrivalsOf(context.state).lastAt = now
   context.state.live.set(id, {
     online: false,
     onlineAt: now,
@@ -136,7 +136,7 @@ const handleClose = (
   })
   const row: HostRow = { ...host, lastSeen: lastMessageAt }
   const message = createMessage('host.offline', { host: host.name })
-  patchState(context.state, { hosts: [row] })
+  applyChanges(context.state, { hosts: [row] })
   // The coordinator's own stop says nothing about a host, and a large fleet's events would displace the history.
   if (isStopping) return { hosts: [row] }
   context.log.info({ host: host.name, code }, 'host disconnected')

@@ -179,7 +179,7 @@ export const ADDON_MESSAGES = {
     fix: 'manage its objects with your own tool from now on',
   },
   'finding.chart-handed-over': {
-    text: "add-on {name} keeps its objects, and Drover no longer updates or checks it. k3s still manages its Helm release, through the HelmChart {release}",
+    text: 'add-on {name} keeps its objects, and Drover no longer updates or checks it. k3s still manages its Helm release, through the HelmChart {release}',
     fix: 'manage that HelmChart with your own tool: kubectl -n kube-system get helmchart {release} -o yaml',
   },
   'finding.hand-over-unfinished': {

@@ -95,7 +95,9 @@ const checkHelmController = (spec: ClusterSpec): readonly SpecIssue[] => {
   if (k3sOptionsFor(spec, 'server')['disable-helm-controller'] !== true) return []
   const reason = "is a Helm chart, which k3s can't install with disable-helm-controller: remove that option"
   return (spec.addons ?? []).flatMap(({ name, manifest, managed }, at) =>
-    manifest === undefined && managed !== false ? [{ path: ['addons', at, 'name'], value: name, reason }] : [],
+    manifest === undefined && managed !== false
+      ? [{ path: ['addons', at, 'name'], value: name, reason }]
+      : [],
   )
 }
 

@@ -17,7 +17,7 @@ import {
 } from '../../middleware/web-session.ts'
 import type { Handlers } from '../../types.ts'
 import type { FleetState } from '../../../fleet/state/fleet-state.ts'
-import { trustedWebUrl } from '../../../fleet/state/web-tls.ts'
+import { trustedWebUrl, webTlsStateOf } from '../../../health/web-tls-state.ts'
 
 const LINK_LIFETIME_MS = 5 * 60_000
 const MAX_SESSION_MS = 12 * 3_600_000
@@ -87,7 +87,7 @@ export const webSessionHandlers: Handlers<'session'> = {
       hasIdleTimeout,
       until: now + LINK_LIFETIME_MS,
     })
-    const trusted = trustedWebUrl(context.state.webTls, wallNow)
+    const trusted = trustedWebUrl(webTlsStateOf(context.state), wallNow)
     return {
       url: `${context.settings.advertise[0] ?? ''}/sign-in#${secret}`,
       expiresAt: wallNow + LINK_LIFETIME_MS,

@@ -5,8 +5,8 @@ import { checkArchiveSize } from '../../../backups/snapshots/open-backup.ts'
 import { findRemoteBackup, requestFetch } from '../../../backups/snapshots/remote-backups.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { damageReasonOf } from '../../../backups/snapshots/verify-backups.ts'
-import type { LocalArchive } from '../../../fleet/state/archives.ts'
-import { findBackupByName, requireBackupByName } from '../../../fleet/state/find-backup.ts'
+import type { LocalArchive } from '../../../backups/archives/local-archives.ts'
+import { findBackupByName, requireBackupByName } from '../../../backups/snapshots/find-backup.ts'
 import type { Handlers, RouteRequest } from '../../types.ts'
 
 const requireArchive = async (

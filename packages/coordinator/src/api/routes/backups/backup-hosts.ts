@@ -2,11 +2,12 @@ import { open } from 'node:fs/promises'
 import { DroverError, type StepParams } from '@drover/protocol'
 import { verifyOrderTicket } from '../../../hosts/orders/secrets/transfer-ticket.ts'
 import { backupHostsView, setBackupHosts } from '../../../backups/host-copies/backup-hosts.ts'
-import { localArchives } from '../../../fleet/state/archives.ts'
+import { localArchives } from '../../../backups/archives/local-archives.ts'
 import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import { stepParamsOf } from '../../../fleet/state/orders.ts'
 import type { OrderRow } from '../../../store/orders.ts'
 import type { Handlers } from '../../types.ts'
+import { hostCopyStateOf } from '../../../backups/host-copies/host-copy-state.ts'
 
 const wrongTicket = (): DroverError => new DroverError('copy.ticket', 'the ticket is for another request')
 
@@ -18,7 +19,7 @@ const orderedFileOf = (state: FleetState, order: OrderRow, sha256: string): stri
   if (order.kind === 'copies.store' && add?.sha256 === sha256)
     return localArchives(state).find(({ manifest }) => manifest.sha256 === sha256)?.path
   if (order.kind === 'release.store' && files?.some((file) => file.sha256 === sha256) === true)
-    return state.hostCopies.releaseFiles.get(sha256)
+    return hostCopyStateOf(state).releaseFiles.get(sha256)
   throw wrongTicket()
 }
 
@@ -45,7 +46,7 @@ export const backupHostHandlers: Handlers<'backup-host'> = {
     if (order.kind !== 'archive.read' || sha256 !== params.sha256) throw wrongTicket()
     if (Number(headers['content-length']) !== bytes)
       throw new DroverError('copy.range', `the backup has ${String(bytes)} bytes`)
-    const receive = context.state.hostCopies.receivers.get(reader)
+    const receive = hostCopyStateOf(context.state).receivers.get(reader)
     if (receive === undefined) throw new DroverError('copy.cut', 'the coordinator no longer needs this copy')
     await receive(body).catch(() => {
       throw new DroverError('copy.cut', 'the upload ended early')

@@ -15,11 +15,12 @@ import {
   encryptBackupFile,
   snapshotMetadataFor,
 } from '@drover/test/kit/coordinator/backup-order.ts'
-import { enrolHost, makeScriptedHost, type ScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 import { readStoredBackup } from '@drover/test/kit/coordinator/stored-backups.ts'
 import { readEvents } from '../../../store/events.ts'
 import type { OrderRow } from '../../../store/orders.ts'
-import { patchState } from '../../../fleet/state/patch-state.ts'
+import { applyChanges } from '../../../fleet/state/apply-changes.ts'
 
 const PLAIN = randomBytes(1_048_576 + 500)
 const SNAPSHOT = snapshotMetadataFor(PLAIN)
@@ -251,7 +252,7 @@ describe('backup tickets', () => {
   const change = (to: Partial<OrderRow>): void => {
     const held = fixture.coordinator.context.state
     const row = held.orders.get(fixture.order.id)
-    if (row !== undefined) patchState(held, { orders: [{ ...row, ...to }] })
+    if (row !== undefined) applyChanges(held, { orders: [{ ...row, ...to }] })
   }
 
   it("a host's upload credential (ticket) allows one upload, and expires when its step ends", async () => {

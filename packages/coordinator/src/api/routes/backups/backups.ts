@@ -17,7 +17,7 @@ import {
   requireBackupOfSnapshot,
   type FoundBackup,
   requireBackupByName,
-} from '../../../fleet/state/find-backup.ts'
+} from '../../../backups/snapshots/find-backup.ts'
 import type { RouteRequest, Handlers } from '../../types.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'keys' | 'backups' | 'uploads' | 'log'>

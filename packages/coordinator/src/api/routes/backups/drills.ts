@@ -6,6 +6,7 @@ import { streamSnapshot } from '../../../backups/drills/open-backup.ts'
 import { createDrillReader, runningDrillView } from '../../../backups/drills/schedule.ts'
 import type { Handlers } from '../../types.ts'
 import { requireCluster } from '../helpers/lookups.ts'
+import { drillStateOf } from '../../../backups/drills/drill-state.ts'
 
 /** Handlers that start and report restore drills, and serve a drill's snapshot to its host. */
 export const drillHandlers: Handlers<'drill'> = {
@@ -23,7 +24,7 @@ export const drillHandlers: Handlers<'drill'> = {
   'drill.fetch': async (context, { headers, params }, reply) => {
     const { order, snapshot } = verifyTransferTicket(context, headers.authorization)
     const opened =
-      [...context.state.drills.active.values()].find((one) => one.order === order.id)?.opened ?? null
+      [...drillStateOf(context.state).active.values()].find((one) => one.order === order.id)?.opened ?? null
     if (opened === null || snapshot.cluster !== params.cluster || snapshot.name !== params.snapshot)
       throw new DroverError('copy.ticket', 'no drill of this snapshot is running with this ticket')
     const body = Readable.from(streamSnapshot(context, opened.archive), { objectMode: false })

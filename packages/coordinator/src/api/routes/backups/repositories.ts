@@ -13,6 +13,7 @@ import { stepParamsOf } from '../../../fleet/state/orders.ts'
 import { verifyOrderTicket } from '../../../hosts/orders/secrets/transfer-ticket.ts'
 import type { OrderRow } from '../../../store/orders.ts'
 import type { Handlers } from '../../types.ts'
+import { volumeStatesOf } from '../../../backups/volumes/volume-state.ts'
 
 /** The types of files that each step may add. No route deletes or changes a file. */
 const WRITABLE: Readonly<Partial<Record<StepKind, readonly string[]>>> = {
@@ -28,7 +29,7 @@ const wrongTicket = (): DroverError => new DroverError('copy.ticket', 'the ticke
 const uidOf = ({ state }: Context, order: OrderRow): string | undefined => {
   if (order.kind !== 'volume.copy') return state.clusters.get(order.cluster)?.uid
   const { repository } = stepParamsOf(order) as StepParams<'volume.copy'>
-  return [...state.volumes].find(([, one]) => one.repository?.name === repository)?.[0]
+  return [...volumeStatesOf(state)].find(([, one]) => one.repository?.name === repository)?.[0]
 }
 
 /** The ticket's order selects the repository, so a host can't name another cluster's. */

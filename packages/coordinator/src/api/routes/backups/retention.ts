@@ -3,6 +3,7 @@ import { pruneNow } from '../../../backups/prune-now.ts'
 import { retentionView } from '../../../backups/retention-view.ts'
 import type { Handlers } from '../../types.ts'
 import { requireCluster } from '../helpers/lookups.ts'
+import { backupFetchesOf } from '../../../backups/archives/local-archives.ts'
 
 /** The errors of targets and hosts name buckets and addresses, which belong to no cluster. */
 const HIDDEN_ERROR = 'a token for all clusters shows the cause'
@@ -31,7 +32,7 @@ export const retentionHandlers: Handlers<'retention'> = {
   },
 
   'retention.fetches': async ({ state }, { principal }) =>
-    [...state.backupFetches.values()]
+    [...backupFetchesOf(state).values()]
       .filter(({ uid, snapshot }) => (state.backupOwners.get(snapshot.cluster) ?? uid) === uid)
       .map(({ snapshot, progress }) => ({
         cluster: snapshot.cluster,

@@ -3,7 +3,7 @@ import { planSnapshotRestore, planSnapshotDeletion } from '../../../clusters/sna
 import { withoutQueuedBackups } from '../../../backups/snapshots/deletion-queue.ts'
 import { restorePointsView } from '../../views/restore-points.ts'
 import { snapshotsView } from '../../views/snapshots.ts'
-import { findEarlierClusterBackup } from '../../../fleet/state/find-backup.ts'
+import { findEarlierClusterBackup } from '../../../backups/snapshots/find-backup.ts'
 import { requireCluster, newPlanResponse } from '../helpers/lookups.ts'
 import type { Handlers } from '../../types.ts'
 import { rejectScopedRestoreOnto } from '../../middleware/cluster-scope.ts'

@@ -7,9 +7,13 @@ import { planVolumeRestore } from '../../../clusters/volumes/plan-restore.ts'
 import { requestVolumeBackups } from '../../../clusters/volumes/select-volumes.ts'
 import { isCopyCurrent } from '../../../core/volumes/copies.ts'
 import type { Context } from '../../../fleet/context.ts'
-import { copyLocationsOf, isRecoveringVolumes } from '../../../fleet/state/volume-copies.ts'
-import { earlierBackupOf, type VolumeStatus, volumeStatusesOf } from '../../../fleet/state/volume-status.ts'
-import { volumesOf } from '../../../fleet/state/volumes.ts'
+import { copyLocationsOf, isRecoveringVolumes } from '../../../backups/volumes/volume-copies.ts'
+import {
+  earlierBackupOf,
+  type VolumeStatus,
+  volumeStatusesOf,
+} from '../../../backups/volumes/volume-status.ts'
+import { volumesOf } from '../../../backups/volumes/volume-state.ts'
 import { databaseIn } from '../../../health/findings/volumes.ts'
 import { FOREIGN_HOST } from '../../../health/foreign-hosts.ts'
 import type { ClusterRow } from '../../../store/clusters.ts'

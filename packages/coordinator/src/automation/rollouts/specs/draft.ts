@@ -27,7 +27,7 @@ import {
 } from './params.ts'
 import { planSpecs } from './plan-specs.ts'
 import { templateApprovalOf, templateErrorsOf } from './template-approval.ts'
-import { type TemplateDraft, templateDraftOf } from '../../../fleet/state/templates.ts'
+import { type TemplateDraft, templateDraftOf } from '../../../clusters/templates.ts'
 import { finding } from '../../../core/planner/finding.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
 

@@ -15,6 +15,7 @@ import { openOwnBackups } from '../own-backups.ts'
 import { createUploadTask } from '../replicator.ts'
 import { uploadOfBytes } from '../upload.ts'
 import { locateBucket } from './client.ts'
+import { coordinatorArchivesOf } from '../../archives/local-archives.ts'
 
 const { signal } = new AbortController()
 const keys = newManifestKeys()
@@ -110,7 +111,7 @@ describe.skipIf(findS3Tool('weed') === null && process.env['CI'] === undefined)(
       expect(await call('POST /api/v1/backup-targets/far/test')).toBe(200)
       expect(await call('PUT /api/v1/backup-targets/far', { credentials: TEST_S3_CREDENTIALS })).toBe(200)
       const archive = await writeTestArchive(s3.folder, context.keys, { cluster: null })
-      context.state.coordinatorBackups.set(archive.manifest.id, archive)
+      coordinatorArchivesOf(context.state).set(archive.manifest.id, archive)
       const task = createUploadTask()
       const copies = () =>
         task.run(context, signal).then(() => context.state.backupLocations.get('target/far')?.copies.size)

@@ -15,9 +15,9 @@ import {
   connectHost,
   enrolHost,
   makeScriptedHost,
-  type ScriptedHost,
   processOrders,
 } from '@drover/test/kit/coordinator/scripted-host.ts'
+import type { ScriptedHost } from '@drover/test/kit/coordinator/scripted-host-types.ts'
 
 type Fixture = { coordinator: TestCoordinator; site: ScriptedFleet; third: ScriptedHost; admin: string }
 const fixture = {} as Fixture

@@ -234,14 +234,20 @@ it("warns that an old Drover agent loses Traefik's CRDs when the add-on replaces
 })
 
 describe('an add-on with managed: false', () => {
-  const VOLUME = { name: 'data', manifest: '{ apiVersion: v1, kind: PersistentVolumeClaim, metadata: { name: a } }' }
+  const VOLUME = {
+    name: 'data',
+    manifest: '{ apiVersion: v1, kind: PersistentVolumeClaim, metadata: { name: a } }',
+  }
   const handedOver = ({ name }: AddonSpec): AddonSpec => ({ name, managed: false })
 
-  it.each([WEB, VOLUME, { name: 'longhorn' }])('is handed over with a note, and no warning: $name', (addon) => {
-    expect(findingsOf(changeOf(clusterWith(addon), [handedOver(addon)]))).toMatch(
-      /^note: add-on \S+ keeps its objects[^\n]*$/,
-    )
-  })
+  it.each([WEB, VOLUME, { name: 'longhorn' }])(
+    'is handed over with a note, and no warning: $name',
+    (addon) => {
+      expect(findingsOf(changeOf(clusterWith(addon), [handedOver(addon)]))).toMatch(
+        /^note: add-on \S+ keeps its objects[^\n]*$/,
+      )
+    },
+  )
 
   it("has all its files deleted, also a built-in add-on's further ones", () => {
     const input = clusterWith({ name: 'cert-manager', email: 'me@lab.test' })
@@ -253,11 +259,15 @@ describe('an add-on with managed: false', () => {
 
   it("can't leave the spec until every server has deleted its files, as after a cancelled run", () => {
     const unfinished = { ...clusterWith(WEB), spec: buildSpec({ addons: [handedOver(WEB)] }) }
-    expect(findingsOf(changeOf(unfinished, []))).toMatch(/^fatal: the hand-over of add-on web hasn't reached one/)
+    expect(findingsOf(changeOf(unfinished, []))).toMatch(
+      /^fatal: the hand-over of add-on web hasn't reached one/,
+    )
     expect(findingsOf(changeOf(clusterWith(handedOver(WEB)), []))).toBe('')
   })
 
   it('is taken back with a warning', () => {
-    expect(findingsOf(changeOf(clusterWith(handedOver(WEB)), [WEB]))).toMatch(/^asks: Drover installs add-on web again/)
+    expect(findingsOf(changeOf(clusterWith(handedOver(WEB)), [WEB]))).toMatch(
+      /^asks: Drover installs add-on web again/,
+    )
   })
 })

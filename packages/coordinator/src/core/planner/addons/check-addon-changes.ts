@@ -13,7 +13,9 @@ import {
   chartNamespaceOf,
   disabledComponentsOf,
   knownAddon,
-  summarizeApprovedManifest, managedAddonsOf } from '@drover/protocol/spec'
+  summarizeApprovedManifest,
+  managedAddonsOf,
+} from '@drover/protocol/spec'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { installedChartOf } from './check-chart-changes.ts'
 import { checkHandOvers, handedOverAddonsOf } from './hand-over.ts'
@@ -53,7 +55,9 @@ const checkDataLoss = ({ approved, spec }: ResolveInput): readonly Finding[] => 
   if (approved?.addons === undefined) return []
   const stays = dataObjectsIn(spec)
   const handedOver = new Set(handedOverAddonsOf(spec).map(({ name }) => name))
-  const gone = [...dataObjectsIn(approved)].filter(([what, name]) => !stays.has(what) && !handedOver.has(name))
+  const gone = [...dataObjectsIn(approved)].filter(
+    ([what, name]) => !stays.has(what) && !handedOver.has(name),
+  )
   return [...new Set(gone.map(([, name]) => name))].map((name) => {
     const what = gone.flatMap(([one, of]) => (of === name ? [one] : [])).join(', ')
     return finding(
@@ -97,7 +101,11 @@ const isChart = ({ manifest }: AddonSpec): boolean => manifest === undefined
 
 /** Objects removed from a spec are deleted. Warns if that deletes data, and says what stays of a chart. */
 export const checkRemovedAddons = (input: ResolveInput): readonly Finding[] => {
-  const staying = new Set((input.spec.addons ?? []).filter((addon) => isChart(addon) || addon.managed === false).map(({ name }) => name))
+  const staying = new Set(
+    (input.spec.addons ?? [])
+      .filter((addon) => isChart(addon) || addon.managed === false)
+      .map(({ name }) => name),
+  )
   const removed = managedAddonsOf(input.approved ?? {}).filter(
     (addon) =>
       isChart(addon) && !staying.has(addon.name) && installedChartOf(input, addon.name) !== undefined,

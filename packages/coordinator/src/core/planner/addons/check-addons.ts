@@ -6,7 +6,13 @@ import {
   parseCidr,
   type PlannerInput,
 } from '@drover/protocol'
-import { type AddressPool, checkPoolIsFree, knownAddon, parseAddressPool, managedAddonsOf } from '@drover/protocol/spec'
+import {
+  type AddressPool,
+  checkPoolIsFree,
+  knownAddon,
+  parseAddressPool,
+  managedAddonsOf,
+} from '@drover/protocol/spec'
 import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { agentTooOldFinding } from '../agent-support.ts'
 import { finding } from '../finding.ts'

@@ -4,7 +4,9 @@ import {
   chartNamespaceOf,
   type ChartSource,
   chartSourceOf,
-  knownAddon, managedAddonsOf } from '@drover/protocol/spec'
+  knownAddon,
+  managedAddonsOf,
+} from '@drover/protocol/spec'
 import { finding } from '../finding.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { approvedChartAddon, resolveCharts, resolvedChartOf } from './resolve-charts.ts'

@@ -19,8 +19,8 @@ export const handedOverAddonsOf = ({ addons = [] }: Pick<ClusterSpec, 'addons'>)
   addons.filter(({ managed }) => managed === false)
 
 /**
- * True if a manifest file belongs to the add-on. It goes by the file's name, because the entry of an add-on that
- * is handed over may no longer say what was installed.
+ * True if a manifest file belongs to the add-on. It goes by the file's name, because the entry of an add-on
+ * that is handed over may no longer say what was installed.
  */
 export const isFileOf = (addon: AddonSpec, file: string): boolean =>
   ['', ...PREREQUISITE_SUFFIXES].some((suffix) => file === `${addon.name}${suffix}`) ||

@@ -84,7 +84,10 @@ const unwantedFiles = (
   const unwanted = [...present].filter((name) => !wanted.has(name)).toSorted()
   const isHandedOver = (name: string): boolean =>
     handedOverAddonsOf(input.spec).some((addon) => isFileOf(addon, name))
-  return { handedOver: unwanted.filter(isHandedOver), removed: unwanted.filter((name) => !isHandedOver(name)) }
+  return {
+    handedOver: unwanted.filter(isHandedOver),
+    removed: unwanted.filter((name) => !isHandedOver(name)),
+  }
 }
 
 /**

@@ -9,7 +9,7 @@ import {
   type TokenHolder,
   hostsWithClusterTokens,
   withReportedRotations,
-} from '../../../fleet/state/token-holders.ts'
+} from '../token-holders.ts'
 import { tokenSecretName } from './order-secret.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
 import { hasServerToken } from './cluster-tokens.ts'

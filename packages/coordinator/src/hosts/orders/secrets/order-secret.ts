@@ -5,7 +5,7 @@ import { namedSecretOf, type SecretRevisions } from '@drover/protocol/secrets'
 import type { Context } from '../../../fleet/context.ts'
 import { deriveBackupKey } from './backup-keys.ts'
 import { createTransferTicket } from './transfer-ticket.ts'
-import { drillTokenOf } from '../../../fleet/state/drills.ts'
+import { drillTokensOf } from './drill-tokens.ts'
 import { clusterSecretId, readAvailableSecrets } from '../../../store/cluster-secrets.ts'
 import { encryptSecret, readSecret, secretId, type SecretRow } from '../../../store/secrets.ts'
 import { repositoryPasswordOf } from './repository-keys.ts'
@@ -30,9 +30,9 @@ export const resolveOrderSecret = async (
   if (named !== null)
     return readSecret(db, await namedSecretIdOf({ db, state }, { cluster, action, name: named }), keys.kek)
   if (name === 'ticket') return utf8(createTransferTicket(keys.kek, order))
-  if (name === 'backup-token') return utf8(drillTokenOf(state.drills, cluster))
-  if (name === 'repository-password')
-    return utf8(repositoryPasswordOf(keys.kek, state.clusters.get(cluster)?.uid ?? ''))
+  const uid = state.clusters.get(cluster)?.uid ?? ''
+  if (name === 'backup-token') return utf8(drillTokensOf(state).get(uid) ?? '')
+  if (name === 'repository-password') return utf8(repositoryPasswordOf(keys.kek, uid))
   if (action.kind === 'snapshot.copy')
     return utf8(toBase64Url(deriveBackupKey(keys.kek, action.params.snapshot)))
   return readSecret(db, secretId(cluster, tokenSecretName(name, tokenRevisionOf(action, name))), keys.kek)

@@ -1,0 +1,41 @@
+import type { Snapshot, Time } from '@drover/protocol'
+import type { SignedManifest } from '@drover/protocol/backups'
+import type { LocalArchive } from '../archives/local-archives.ts'
+import type { BackupLocation } from '../../fleet/state/backup-location.ts'
+import type { DrillRecord } from '../../store/setting-values.ts'
+import { defineFeatureState } from '../../fleet/state/feature-state.ts'
+
+/** One copy of a cluster's backup: on the coordinator's disk, or in another location. */
+export type DrillSource = { readonly snapshot: Snapshot } & (
+  | { readonly backup: LocalArchive; readonly location: null }
+  | { readonly backup: SignedManifest; readonly location: BackupLocation }
+)
+
+/** A checked, still encrypted archive on the coordinator's disk, and the token that it contains. */
+export type OpenedBackup = { readonly archive: LocalArchive; readonly token: string }
+
+/** A drill that is waiting or running. It isn't stored: after a restart, the drill is due again. */
+export type ActiveDrill = {
+  readonly id: string
+  readonly cluster: string
+  readonly source: DrillSource
+  readonly requestedBy: string
+  /** Null while it waits for other drills to end. */
+  startedAt: Time | null
+  opened: OpenedBackup | null
+  order: string | null
+}
+
+/** Each map is by cluster UID. Only `records` is stored, and it is changed only after a commit. */
+export type DrillState = {
+  readonly records: Map<string, DrillRecord>
+  readonly active: Map<string, ActiveDrill>
+  /** When the oldest backup seen since the start was made. Retention may have deleted it since. */
+  readonly firstBackupAt: Map<string, Time>
+}
+
+export const drillStateOf = defineFeatureState((): DrillState => ({
+  records: new Map(),
+  active: new Map(),
+  firstBackupAt: new Map(),
+}))

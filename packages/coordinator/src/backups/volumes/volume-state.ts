@@ -1,0 +1,147 @@
+import type { HostId, Time } from '@drover/protocol'
+import type { Claim, ClaimTemplate, PodCommand } from '@drover/protocol/volumes'
+import type { BackupFailure } from '../../core/backups/backoff.ts'
+import type { BackupRecord } from '../../core/volumes/history.ts'
+import type { VolumeWork } from '../../core/volumes/decide-work.ts'
+import type { StoredRepository } from '../../store/setting-values.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { defineFeatureState } from '../../fleet/state/feature-state.ts'
+
+export const VOLUMES_TASK = 'back-up-volumes'
+
+export type WorkKind = VolumeWork<unknown>['kind'] | 'other'
+
+/** A backup of one claim. `file` is its record in the repository. */
+export type VolumeBackup = BackupRecord & {
+  readonly file: string
+  readonly claim: ClaimTemplate
+  readonly isRestoredVolume: boolean
+  readonly host: HostId
+  readonly hostName: string
+  /** The volume's folder. Records from before 0.17.0 lack it. */
+  readonly path?: string | undefined
+  /** The command that reads a dump. */
+  readonly load: PodCommand | null
+  readonly addedBytes: number
+  readonly database: string | null
+}
+
+/** A host's or a target's copy of a repository. `CopyState` explains the fields. */
+export type RepositoryCopy = {
+  returned: number | null
+  synced: { readonly revision: number; readonly at: Time } | null
+  failure: BackupFailure | undefined
+  isSyncing: boolean
+}
+
+/**
+ * What the coordinator knows about a cluster's volumes. Only `repository` is stored in the database.
+ * `RepositoryState` explains the fields from `revision` to `isPruning`.
+ */
+export type ClusterVolumes = {
+  repository: StoredRepository | null
+  /** By `NAMESPACE/CLAIM`, newest first. Null until the records were read. */
+  backups: ReadonlyMap<string, readonly VolumeBackup[]> | null
+  revision: number
+  additions: number
+  checked: { readonly additions: number; readonly at: Time } | null
+  damageRevision: number
+  needsRepair: boolean
+  incomplete: ReadonlySet<string>
+  isPruning: boolean
+  /** By the key of the location. */
+  readonly copies: Map<string, RepositoryCopy>
+  /** The files that don't have their checksum, and the indexes that refer to missing packs. */
+  readonly damaged: Set<string>
+  /** Counts the files that were added since the start. */
+  storedFiles: number
+  scrubbedAt: Time
+  /** restic's key, once a file had to be authenticated. */
+  masterKey: Promise<Readonly<Record<'encrypt' | 'k' | 'r', Buffer>>> | null
+  /** Set from a failed check, repair, expiry or prune until the same kind of work succeeds. */
+  maintenanceFailure: (BackupFailure & { readonly kind: WorkKind }) | undefined
+  /** The cluster's one piece of work. `ended` never rejects. */
+  work: { readonly kind: WorkKind; readonly ended: Promise<unknown> } | null
+  /** The share of the coordinator's disk that is free. */
+  freeShare: number
+
+  /** Null until a server has reported them. */
+  claims: ReadonlyMap<string, Claim> | null
+  /** The PersistentVolumes whose host lacks their folder. */
+  missingFolders: ReadonlySet<string>
+  hasStoppedWorkloads: boolean
+  /** Set while a workload that a backup has stopped can't be started. */
+  startFailure: BackupFailure | undefined
+  read: { readonly at: Time; readonly error: string | null } | null
+  reading: Promise<void> | null
+
+  /** The claims whose backup a user has asked for, until an attempt has ended. */
+  readonly requested: Set<string>
+  readonly failures: Map<string, BackupFailure & { readonly isDiskFull: boolean; readonly isOwned: boolean }>
+  /** The claim that is being backed up, and its current order. For the mode `stop`, `reserved` is its host. */
+  active: { readonly claim: string; readonly reserved: HostId | undefined; order: string | null } | null
+}
+
+/** By cluster UID. */
+export const volumeStatesOf = defineFeatureState(() => new Map<string, ClusterVolumes>())
+
+/** Returns a cluster's entry, which is created on first use. */
+export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }): ClusterVolumes => {
+  const entry = volumeStatesOf(state).get(uid) ?? {
+    repository: null,
+    backups: null,
+    revision: 0,
+    additions: 0,
+    checked: null,
+    damageRevision: 0,
+    needsRepair: false,
+    incomplete: new Set(),
+    copies: new Map(),
+    damaged: new Set(),
+    storedFiles: 0,
+    scrubbedAt: 0,
+    masterKey: null,
+    isPruning: false,
+    maintenanceFailure: undefined,
+    work: null,
+    freeShare: 1,
+    claims: null,
+    missingFolders: new Set(),
+    hasStoppedWorkloads: false,
+    startFailure: undefined,
+    read: null,
+    reading: null,
+    requested: new Set(),
+    failures: new Map(),
+    active: null,
+  }
+  volumeStatesOf(state).set(uid, entry)
+  return entry
+}
+
+export const repositoryCopyOf = ({ copies }: ClusterVolumes, key: string): RepositoryCopy => {
+  const copy = copies.get(key) ?? { returned: null, synced: null, failure: undefined, isSyncing: false }
+  copies.set(key, copy)
+  return copy
+}
+
+/** Makes every copy return what it has, and a repair follow. */
+export const markDamaged = (volumes: ClusterVolumes, file?: string): void => {
+  if (file !== undefined && volumes.damaged.has(file)) return
+  if (file !== undefined) volumes.damaged.add(file)
+  volumes.needsRepair = true
+  volumes.revision += 1
+  volumes.damageRevision = volumes.revision
+}
+
+/** Runs a piece of work as the cluster's only one. It begins at once if there is no other. */
+export const queueWork = async <T>(
+  volumes: ClusterVolumes,
+  kind: WorkKind,
+  work: () => Promise<T>,
+): Promise<T> => {
+  while (volumes.work !== null) await volumes.work.ended
+  const result = work().finally(() => (volumes.work = null))
+  volumes.work = { kind, ended: Promise.allSettled([result]) }
+  return result
+}

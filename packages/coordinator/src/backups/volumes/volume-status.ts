@@ -1,0 +1,148 @@
+import { type ClusterSpec, nextCronTime, parseCron, type Time, wallClockOf } from '@drover/protocol'
+import { formatSize } from '@drover/protocol/summary'
+import type { Claim, Volume } from '@drover/protocol/volumes'
+import { dueTimeOf, fullBackupsOf } from '../../core/volumes/history.ts'
+import { claimRuleOf, exclusionOf, volumePolicyOf, whyNotCovered } from '../../core/volumes/policy.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { memoizeByIdentity } from '../../system/memoize.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { memberHostsOf } from '../../fleet/state/queries.ts'
+import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import { type ClusterVolumes, type VolumeBackup, volumeStatesOf } from './volume-state.ts'
+
+/** A claim that exists or has backups. `host` is the member that has its folder. */
+export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & {
+  readonly claim: Claim | undefined
+  readonly host: HostRow | undefined
+  /** The complete backups, newest first. `history` also has the incomplete ones. */
+  readonly backups: readonly VolumeBackup[]
+  readonly history: readonly VolumeBackup[]
+  /** The last full backup, while the newer ones are far smaller and nobody has accepted that. */
+  readonly lastFull: VolumeBackup | undefined
+  /** When its next backup is due, or null if it gets none. */
+  readonly dueAt: Time | null
+}
+
+/** Allows for a run that holds backups back, and for the claims before this one. */
+export const OVERDUE_MS = 2 * 3_600_000
+
+/** The conversion of time zones is slow, and the status is computed often. */
+const nextTimeAfter = memoizeByIdentity((spec: ClusterSpec) => {
+  const { schedule, timeZone } = volumePolicyOf(spec)
+  const cron = parseCron(schedule)
+  const clock = wallClockOf(timeZone)
+  return memoizeByIdentity(({ at }: VolumeBackup) => cron && clock && nextCronTime(cron, clock, at))
+})
+
+export const hostOfClaim = (
+  state: FleetState,
+  { resolved }: ClusterRow,
+  claim: Claim | undefined,
+): HostRow | undefined =>
+  memberHostsOf(state, resolved.roles).find(
+    (host) => nodeNameOfHost(resolved, host) === claim?.volume?.local?.node,
+  )
+
+type Subject = Pick<VolumeStatus, 'name' | 'host' | 'backups' | 'history' | 'lastFull'> & {
+  readonly claim: Claim
+}
+type Verdict = Pick<VolumeStatus, 'state' | 'reason'>
+
+/** A lost volume gets no scheduled backups, because an empty one would become the newest. */
+const lossOf = (
+  { missingFolders }: ClusterVolumes,
+  { claim: { volume }, host, backups: [newest] }: Subject,
+): string | null => {
+  if (volume === null || volume.local === null) return null
+  if (host === undefined) return `its host ${volume.local.node} has left the cluster`
+  if (missingFolders.has(volume.name)) return `${host.name} doesn't have its folder`
+  if (newest?.volume === volume.name)
+    return newest.host === host.id ? null : `${host.name} was replaced by another machine`
+  return volume.restore === 'incomplete' ? "the dump of its restore hasn't been loaded" : null
+}
+
+/** Returns null for a claim that is backed up on schedule. */
+const whyUnscheduled = ({ spec }: ClusterRow, volumes: ClusterVolumes, subject: Subject): Verdict | null => {
+  const { template, volume, isDeleting } = subject.claim
+  const obstacle = whyNotCovered(spec, subject.claim)
+  if (obstacle !== null) return { state: 'not-covered', reason: obstacle }
+  const loss = lossOf(volumes, subject)
+  const exclusion = exclusionOf(spec, template)
+  if (loss !== null && (exclusion === null || subject.backups.length > 0))
+    return { state: 'lost', reason: loss }
+  if (exclusion !== null) return { state: 'excluded', reason: exclusion }
+  if (volume === null) return { state: 'pending', reason: 'it has no volume until a pod uses it' }
+  return isDeleting ? { state: 'pending', reason: "it is being deleted, so it isn't backed up" } : null
+}
+
+/** A restored volume counts as saved, because the backup that filled it is still there. */
+export const isSaved = ({
+  claim: { uid, volume },
+  backups: [newest],
+}: Pick<Subject, 'claim' | 'backups'>): boolean =>
+  newest !== undefined && (newest.claimUid === uid || volume?.restore === 'complete')
+
+const backupsOf = ({ backups: all, incomplete }: ClusterVolumes, name: string) => {
+  const history = all?.get(name) ?? []
+  const isComplete = ({ snapshot }: VolumeBackup): boolean => !incomplete.has(snapshot)
+  const full = fullBackupsOf(history)
+  const lastFull = full[0] === history[0] ? undefined : (full.find(isComplete) ?? full[0])
+  return { history, backups: history.filter(isComplete), lastFull }
+}
+
+export const describeShrinking = ({ history, lastFull }: Pick<Subject, 'history' | 'lastFull'>): string => {
+  const bytes = history[0]?.bytes ?? 0
+  const now = bytes === 0 ? 'it is empty' : `it has only ${formatSize(bytes)}`
+  return `${now}, and had ${formatSize(lastFull?.bytes ?? 0)} in backup ${lastFull?.snapshot.slice(0, 8) ?? ''}`
+}
+
+const verdictOf = ({ failures }: ClusterVolumes, subject: Subject, lateMs: number): Verdict => {
+  const failure = failures.get(subject.name)
+  if (failure !== undefined) return { state: 'failed', reason: failure.message }
+  if (lateMs > OVERDUE_MS) return { state: 'failed', reason: 'its scheduled backup is overdue' }
+  if (subject.lastFull !== undefined) return { state: 'shrunk', reason: describeShrinking(subject) }
+  return isSaved(subject)
+    ? { state: 'saved', reason: null }
+    : { state: 'pending', reason: 'it awaits its first backup' }
+}
+
+/** Lists a cluster's claims, and the deleted ones that have backups, by name. */
+export const volumeStatusesOf = (
+  state: FleetState,
+  cluster: ClusterRow,
+  now: Time,
+): readonly VolumeStatus[] => {
+  const volumes = volumeStatesOf(state).get(cluster.uid)
+  if (volumes === undefined) return []
+  const statusOf = (name: string): VolumeStatus => {
+    const claim = volumes.claims?.get(name)
+    const { backups, history, lastFull } = backupsOf(volumes, name)
+    const host = hostOfClaim(state, cluster, claim)
+    const common = { name, claim, host, backups, history, lastFull, mode: null, dueAt: null }
+    if (volumes.claims === null)
+      return { ...common, state: 'pending', reason: "the cluster hasn't reported its claims" }
+    if (claim === undefined) return { ...common, state: 'deleted', reason: 'the claim no longer exists' }
+    const subject = { ...common, claim }
+    const unscheduled = whyUnscheduled(cluster, volumes, subject)
+    if (unscheduled !== null) return { ...common, ...unscheduled }
+    const mode = claimRuleOf(cluster.spec, claim.template)?.mode ?? 'live'
+    const schedule = { mode, now, volume: claim.volume?.name ?? '', incomplete: volumes.incomplete }
+    const dueAt = dueTimeOf(history, { ...schedule, nextTimeAfter: nextTimeAfter(cluster.spec) })
+    return { ...common, mode, dueAt, ...verdictOf(volumes, subject, now - (dueAt ?? now)) }
+  }
+  return [...new Set([...(volumes.claims?.keys() ?? []), ...(volumes.backups?.keys() ?? [])])]
+    .toSorted()
+    .map(statusOf)
+}
+
+/**
+ * Returns the newest backup of an earlier claim with this name, unless the claim was restored since. A
+ * StatefulSet replaces a deleted claim with an empty one at once.
+ */
+export const earlierBackupOf = ({ claim, backups }: VolumeStatus): VolumeBackup | undefined => {
+  const isRestored =
+    claim === undefined ? backups[0]?.isRestoredVolume : (claim.volume?.restore ?? null) !== null
+  const uid = claim?.uid ?? backups[0]?.claimUid
+  return isRestored === true ? undefined : backups.find(({ claimUid }) => claimUid !== uid)
+}

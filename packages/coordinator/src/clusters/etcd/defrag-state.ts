@@ -1,0 +1,18 @@
+import type { Defrag } from '../../core/etcd/defrag.ts'
+import type { ClusterRow } from '../../store/clusters.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { defineFeatureState } from '../../fleet/state/feature-state.ts'
+
+/** The running or last defragmentation of each cluster, by name. It is changed only after a commit. */
+export type EtcdDefrags = Map<string, Defrag>
+
+/** The running or last defragmentation of each cluster, by name. It is changed only after a commit. */
+export const etcdDefragsOf = defineFeatureState(() => new Map<string, Defrag>())
+
+/** Ignores what an earlier cluster of the same name has left, and what was begun before a restore. */
+export const defragOf = (state: FleetState, { name, uid, resolved }: ClusterRow): Defrag | undefined => {
+  const defrag = etcdDefragsOf(state).get(name)
+  return defrag !== undefined && defrag.uid === uid && defrag.incarnation === resolved.incarnation
+    ? defrag
+    : undefined
+}

@@ -1,0 +1,43 @@
+import type { HostId, HostView, PlannerInput, Time } from '@drover/protocol'
+import type { HostRow } from '../../store/hosts.ts'
+import { activeRunOf } from '../../fleet/state/queries.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { nodeNameOfHost } from '../../fleet/state/host-name.ts'
+import { observedClusterOf } from '../../fleet/state/observed-cluster.ts'
+
+/** Returns the hosts that the cluster's active run has drained since a time. */
+const evictedHosts = (state: FleetState, cluster: string, since: Time): ReadonlySet<unknown> => {
+  const run = activeRunOf(state, cluster)
+  if (run === null) return new Set()
+  const drains = [...state.orders.values()].filter(
+    (order) => order.run === run.id && order.kind === 'node.drain' && order.createdAt >= since,
+  )
+  return new Set(drains.filter((order) => order.state.kind === 'done').map(({ change }) => change))
+}
+
+/** A Node stays Ready throughout a quick reboot, so only the host's own check proves that its kubelet is back. */
+const passesNodeCheck = ({ facts }: HostRow): boolean => {
+  const health = facts?.value.facts.health ?? null
+  return health === null || health.node?.status === 'passed' || health.node?.status === 'notApplicable'
+}
+
+/** Adds the facts that only drains and reboots read, for a request that was made at `askedAt`. */
+export const withMaintenanceFacts = (state: FleetState, input: PlannerInput, askedAt: Time): PlannerInput => {
+  const cluster = state.clusters.get(input.view.cluster)
+  if (cluster === undefined) return input
+  const { nodes } = observedClusterOf(state, cluster)
+  const evicted = evictedHosts(state, cluster.name, askedAt)
+  const extend = (id: HostId, view: HostView): HostView => {
+    const host = state.hosts.get(id)
+    if (host === undefined) return view
+    const boot = host.facts?.boot
+    const node = nodes[nodeNameOfHost(cluster.resolved, host)]
+    const healthy = node?.ready === true && node.declaredOff !== true && passesNodeCheck(host)
+    const facts = { ...(boot === undefined ? {} : { boot }), healthy, evicted: evicted.has(id) }
+    return { ...view, external: { ...view.external, ...facts } }
+  }
+  const hosts = Object.entries(input.view.hosts).map(
+    ([id, view]) => [id, extend(id as HostId, view)] as const,
+  )
+  return { ...input, view: { ...input.view, hosts: Object.fromEntries(hosts) } }
+}

@@ -1,0 +1,52 @@
+import type { InFlightOrder } from '@drover/protocol'
+import type { OrderRow } from '../store/orders.ts'
+import type { FleetState } from '../fleet/state/fleet-state.ts'
+import { isBackgroundOrder, stepParamsOf } from '../fleet/state/orders.ts'
+
+/**
+ * Converts an order for the planner. Its params are parsed lazily, because they can be large and are rarely
+ * read.
+ */
+const toOpenOrder = (order: OrderRow): InFlightOrder =>
+  ({
+    key: order.actionKey,
+    kind: order.kind,
+    get params() {
+      return stepParamsOf(order)
+    },
+    host: order.host,
+    class: order.class,
+    change: order.change,
+    endedAt: order.endedAt,
+  }) as InFlightOrder
+
+/**
+ * True for a reboot from which the host hasn't returned, once another run has replaced the one that waited
+ * for it. The host then counts as offline like any other.
+ */
+const isUnawaitedReboot = ({ runs, live }: FleetState, { kind, run, cluster, host }: OrderRow): boolean =>
+  kind === 'host.reboot' && run !== runs.get(cluster)?.id && live.get(host)?.online !== true
+
+/** Such a host will never report what its last step has changed. */
+const isGone = ({ clusters, live }: FleetState, { cluster, host }: OrderRow): boolean => {
+  const { roles = {}, lost = {} } = clusters.get(cluster)?.resolved ?? {}
+  return live.get(host)?.online !== true && (!Object.hasOwn(roles, host) || Object.hasOwn(lost, host))
+}
+
+const awaitsFacts = (fleet: FleetState, order: OrderRow): boolean =>
+  order.state.kind !== 'abandoned' &&
+  (order.endedAt ?? 0) >= (fleet.hosts.get(order.host)?.facts?.seenAt ?? 0) &&
+  !isGone(fleet, order)
+
+/**
+ * Returns the steps that the planner must treat as in progress on a cluster's hosts. A finished step counts
+ * until its host has reported newer facts, and an abandoned one only while it may still be running.
+ */
+export const openOrders = (fleet: FleetState, cluster: string): InFlightOrder[] =>
+  fleet.orders
+    .where('cluster', cluster)
+    .filter(
+      (order) => fleet.hosts.has(order.host) && !isBackgroundOrder(order) && !isUnawaitedReboot(fleet, order),
+    )
+    .filter((order) => order.endedAt === null || awaitsFacts(fleet, order))
+    .map(toOpenOrder)

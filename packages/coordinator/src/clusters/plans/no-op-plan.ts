@@ -1,0 +1,33 @@
+import { isDeepStrictEqual } from 'node:util'
+import { canonicalJson, type Plan, type Json, type Run } from '@drover/protocol'
+import { haveSameRevisions } from '@drover/protocol/secrets'
+import { isRunActive } from '../../core/run/run.ts'
+import { openRequests } from '../../fleet/state/queries.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+
+/**
+ * Whether approving a plan would change nothing: it has no steps, the cluster already has its spec, and no
+ * deletion is pending. Going back to an earlier spec or cancelling a deletion needs approval even when no
+ * host has to change.
+ */
+export const isNoOpPlan = (state: FleetState, plan: Plan): boolean => {
+  if (plan.phases.some((phase) => phase.lines.length > 0)) return false
+  const cluster = state.clusters.get(plan.cluster)
+  if (cluster === undefined) return true
+  // Only a completed run lets policies change the cluster again.
+  if (hasStopped(state.specRuns.get(cluster.name))) return false
+  // Both executing a deletion and withdrawing a pending one need approval.
+  if (openRequests(state, cluster.name).some(({ kind }) => kind === 'delete-cluster')) return false
+  if (!haveSameRevisions(cluster.resolved.secrets, plan.resolved.secrets)) return false
+  if (!isDeepStrictEqual(cluster.resolved.template, plan.resolved.template)) return false
+  // A changed version alias needs approval even for the same release, because an approved alias keeps that
+  // release pinned.
+  return (
+    cluster.resolved.versionWord === plan.resolved.versionWord && textOf(cluster.spec) === textOf(plan.spec)
+  )
+}
+
+const hasStopped = (run: Run | undefined): boolean =>
+  run !== undefined && run.state.kind !== 'done' && !isRunActive(run)
+
+const textOf = (spec: Plan['spec']): string => canonicalJson(spec as unknown as Json)

@@ -1,0 +1,20 @@
+import type { HostId, RunWorkloads, Time, WorkloadReading } from '@drover/protocol'
+import { defineFeatureState } from '../../fleet/state/feature-state.ts'
+
+/** What a cluster's run knows about workloads. `interrupted` is stored, and changed only after a commit. */
+export type WorkloadWatch = {
+  readonly run: string
+  readonly loadedAt: Time
+  interrupted: RunWorkloads['interrupted']
+  /** The reports that the run waits for. A new entry replaces one whose answer would be out of date. */
+  readings: RunWorkloads['readings']
+  /** When each of them was answered. */
+  readonly readAt: WeakMap<WorkloadReading, Time>
+  /** The hosts that couldn't begin, because no server reported on their workloads. */
+  readonly unreadable: Set<HostId>
+}
+
+export const WORKLOADS_TASK = 'read-workloads'
+
+/** By cluster, for those with an unfinished run. */
+export const workloadWatchesOf = defineFeatureState(() => new Map<string, WorkloadWatch>())

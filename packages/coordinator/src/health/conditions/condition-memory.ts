@@ -1,0 +1,18 @@
+import type { ConditionHistories } from '../../core/health/history.ts'
+import { defineFeatureState, deleteKey } from '../../fleet/state/feature-state.ts'
+import type { Mute } from '../../store/setting-values.ts'
+
+/** What one evaluation of a cluster's conditions leaves for the next. */
+export type ConditionMemory = {
+  readonly history: ConditionHistories
+  /** The last run after which the cluster was found healthy. */
+  readonly verifiedRun: string | null
+}
+
+/** The history of each cluster's conditions. */
+export const conditionMemoriesOf = defineFeatureState(() => new Map<string, ConditionMemory>(), {
+  onClusterDeleted: deleteKey,
+})
+
+/** Each cluster's muted conditions, by its UID. They are stored, and changed only after a commit. */
+export const storedMutesOf = defineFeatureState(() => new Map<string, readonly Mute[]>())

@@ -1,0 +1,43 @@
+import type { HostId, ResolvedConfig } from '@drover/protocol'
+import { deletionRequestOf } from '../../core/planner/requests.ts'
+import type { NamedClusterConfig } from './token-holders.ts'
+import { approvedRequestsOf, serverIdsIn } from '../../fleet/state/queries.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+
+/**
+ * Returns a cluster's restore counter (incarnation) as a host reports it, or 0 if the host isn't in that
+ * cluster. It is higher than the database's if a snapshot was restored after the database backup was made.
+ */
+export const reportedIncarnationOf = ({ hosts }: FleetState, cluster: string, host: HostId): number => {
+  const claim = hosts.get(host)?.facts?.value.facts.claim
+  return claim?.cluster === cluster ? claim.incarnation : 0
+}
+
+/**
+ * Raises the config's restore counter (incarnation) to the one that the servers report. It is raised only if
+ * they all agree, because a server with a lower counter would lose its data.
+ */
+export const withHostIncarnation = (
+  state: FleetState,
+  { name, resolved }: NamedClusterConfig,
+): ResolvedConfig => {
+  const servers = serverIdsIn(resolved.roles)
+  const [incarnation = 0, ...others] = new Set(servers.map((id) => reportedIncarnationOf(state, name, id)))
+  return others.length === 0 && incarnation > resolved.incarnation ? { ...resolved, incarnation } : resolved
+}
+
+/**
+ * Returns the restore counter (incarnation) to send to a host with a step. For an approved cluster deletion
+ * it is raised to the host's own, so that the host doesn't refuse the step.
+ */
+export const orderIncarnation = (
+  state: FleetState,
+  { name, resolved }: NamedClusterConfig,
+  host: HostId,
+): number => {
+  const requests = approvedRequestsOf(state, name)
+  return Math.max(
+    resolved.incarnation,
+    deletionRequestOf({ requests }) === undefined ? 0 : reportedIncarnationOf(state, name, host),
+  )
+}

@@ -1,0 +1,27 @@
+import type { HostId, Time } from '@drover/protocol'
+import { isInReconnectWindow } from '../../core/health/reconnect-window.ts'
+import { recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
+import type { FleetState } from '../../fleet/state/fleet-state.ts'
+import { memberIdsIn } from '../../fleet/state/queries.ts'
+import { defineFeatureState } from '../../fleet/state/feature-state.ts'
+
+type Deps = { readonly state: FleetState; readonly startedAt: Time; readonly now: () => Time }
+
+/** When a host last connected for the first time since the coordinator's start. */
+export const arrivalsOf = defineFeatureState((): { lastAt: Time } => ({ lastAt: 0 }))
+
+/** Whether the fleet's hosts are still expected back after the coordinator's start. */
+export const isFleetReconnecting = ({ state, startedAt, now }: Deps): boolean =>
+  isInReconnectWindow({ hosts: state.hosts.size, startedAt, lastArrivalAt: arrivalsOf(state).lastAt }, now())
+
+/** Whether a host hasn't connected since the coordinator's start. */
+export const isAwaitedBack = ({ state, startedAt }: Omit<Deps, 'now'>, id: HostId): boolean =>
+  (state.live.get(id)?.onlineAt ?? Infinity) <= startedAt
+
+/** Whether a cluster of a large fleet has a member that is still expected back after the coordinator's start. */
+export const isReconnecting = (context: Deps, cluster: string): boolean =>
+  recheckIntervalOf(context.state) > 0 &&
+  isFleetReconnecting(context) &&
+  memberIdsIn(context.state.clusters.get(cluster)?.resolved.roles ?? {}).some((id) =>
+    isAwaitedBack(context, id),
+  )
