@@ -38,6 +38,7 @@ export const SLOW_TEST_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'test/lab/steps/os-updates',
   ],
   internet: ['test/lab/{first-day,lab-internet,test-online}'],
+  walkthroughs: ['test/lab/{walkthrough-*,runbook}'],
   guests: [GUESTS],
 }
 

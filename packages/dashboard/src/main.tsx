@@ -20,7 +20,7 @@ const syncUrl = (): void => {
   store.set({ url: currentUrl() })
 }
 
-const go = (url: string, isSame = false): void => {
+const navigateTo = (url: string, isSame = false): void => {
   const isOther = url.split('?')[0] !== location.pathname
   history[isSame ? 'replaceState' : 'pushState'](null, '', url)
   if (isOther) scrollTo(0, 0)
@@ -33,7 +33,7 @@ addEventListener('click', (event) => {
   const path = (event.target as Element).closest('a')?.getAttribute('href') ?? ''
   if (!path.startsWith('/') || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return
   event.preventDefault()
-  go(path)
+  navigateTo(path)
 })
 
 // Starts the page in a microtask. If an API request is made from top-level code while DevTools is open,
@@ -43,5 +43,5 @@ queueMicrotask(() => {
     history.replaceState(null, '', url)
     store.set({ url })
   })
-  render(<App store={store} connection={connection} go={go} />, root)
+  render(<App store={store} connection={connection} go={navigateTo} />, root)
 })

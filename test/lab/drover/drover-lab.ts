@@ -54,7 +54,7 @@ export type DroverLabSpec = {
 }
 
 /** The admin and outside machines reach the hosts through the first bridge. */
-const BRIDGES = [
+export const BRIDGES = [
   { name: 'br0', address: '10.0.0.1/24' },
   { name: 'br1', address: '10.10.0.1/24' },
   { name: 'br2', address: '10.20.0.1/24' },

@@ -3,6 +3,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'nod
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { runOrThrow } from '../command.ts'
+import type { Host } from '../host.ts'
 import type { Lab } from '../lab.ts'
 import { runInNamespace } from '../network.ts'
 import { until } from '../until.ts'
@@ -132,7 +133,7 @@ export const startLabInternet = async (
   mkdirSync(folder)
   const read = (name: string): string => readFileSync(join(folder, name), 'utf8')
   const names = [...new Set([...Object.values(OUTSIDE_HOSTS), ...moreNames])]
-  for (const name of ['webhooks.jsonl', 'requests.log']) writeFileSync(join(folder, name), '')
+  for (const name of ['webhooks.jsonl', 'ntfy.log', 'requests.log']) writeFileSync(join(folder, name), '')
   await makeCertificate(folder, names)
   startService(lab.stranger, folder, [process.execPath, OUTSIDE_SERVICES, folder, PEBBLE_PORT, REGISTRY_PORT])
   await Promise.all([startDns(lab, { folder, names, records }), startPebble(lab, folder)])
@@ -153,12 +154,20 @@ export const startLabInternet = async (
   }
 }
 
+/** Makes a host use the lab's DNS server, and trust the CA of the outside names. */
+export const trustLabInternet = async ({ lab, caFile }: LabInternet, host: Host): Promise<void> => {
+  await host.writeFile('/etc/resolv.conf', `nameserver ${lab.gateway}\n`)
+  await host.writeFile('/usr/local/share/ca-certificates/lab.crt', readFileSync(caFile))
+  await host.must('update-ca-certificates')
+}
+
 /**
  * Makes the hosts and the admin machine use the lab's DNS server, and gives them an IPv6 route that leads
  * nowhere. The hosts also trust the CA. The admin machine shares this machine's files, so its commands must
  * name `caFile` themselves.
  */
-export const connectToLabInternet = async ({ lab, caFile }: LabInternet): Promise<void> => {
+export const connectToLabInternet = async (internet: LabInternet): Promise<void> => {
+  const { lab } = internet
   await runInNamespace(lab.name, 'router', [
     `ip addr add ${LAN_IPV6}1/64 dev br0 nodad`,
     `ip route add blackhole ${DEAD_IPV6}`,
@@ -177,9 +186,8 @@ export const connectToLabInternet = async ({ lab, caFile }: LabInternet): Promis
     const address = `${LAN_IPV6}${host.address.split('.').at(-1) ?? ''}/64`
     const ipv6 = `[Network]\nAddress=${address}\nGateway=${LAN_IPV6}1\n`
     await host.writeFile('/etc/systemd/network/10-eth0.network.d/ipv6.conf', ipv6)
-    await host.writeFile('/etc/resolv.conf', `nameserver ${lab.gateway}\n`)
-    await host.writeFile('/usr/local/share/ca-certificates/lab.crt', readFileSync(caFile))
-    await host.must('networkctl reload; update-ca-certificates')
+    await trustLabInternet(internet, host)
+    await host.must('networkctl reload')
     await until(`the routes of ${host.name}`, async () => {
       const { code } = await host.sh(
         `ip route get ${lab.stranger.address}; ip route get ${DEAD_IPV6} | grep 'src ${LAN_IPV6}'`,

@@ -1,12 +1,16 @@
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
 import { NEWEST_KNOWN_K3S_MINOR } from '@drover/protocol'
-import type { LabSpec } from '../lab.ts'
 import { type K3sBinary, nextK3sBinary } from './k3s-binary.ts'
 import { connectToLabInternet, type LabInternet, startLabInternet } from './lab-internet.ts'
 import { pushArchives, startRegistry } from './mock-registry.ts'
 import { publishK3s, setChannel } from './mock-releases.ts'
 import { openQuickStart, type QuickStart } from './quick-start.ts'
+
+export type OnlineSpec = Parameters<typeof openQuickStart>[0] & {
+  /** Further DNS names with their addresses. */
+  readonly records?: Readonly<Record<string, string>>
+}
 
 export type OnlineQuickStart = QuickStart & { readonly internet: LabInternet }
 
@@ -31,11 +35,17 @@ const publishReleases = async (internet: LabInternet, k3s: K3sBinary): Promise<v
  * Like `openQuickStart`, but `drover up` has no k3s options and the hosts have no images. Both come from the
  * lab's Internet, whose registry has the `registryArchives`.
  */
-export const openOnlineQuickStart = async (spec: LabSpec): Promise<OnlineQuickStart> => {
+export const openOnlineQuickStart = async ({
+  records = {},
+  ...spec
+}: OnlineSpec): Promise<OnlineQuickStart> => {
   const hosts = (spec.hosts ?? []).map((host) => ({ ...host, images: false }))
   const tour = await openQuickStart({ ...spec, hosts })
   try {
-    const internet = await startLabInternet(tour.lab, { folder: join(tour.laptop.home, '../internet') })
+    const internet = await startLabInternet(tour.lab, {
+      folder: join(tour.laptop.home, '../internet'),
+      records,
+    })
     await publishReleases(internet, tour.k3s)
     await Promise.all([connectToLabInternet(internet), startRegistry(internet)])
     await pushArchives(internet, registryArchives())

@@ -7,4 +7,10 @@ export const OUTSIDE_HOSTS = {
   letsEncrypt: 'acme-v02.api.letsencrypt.org',
   letsEncryptStaging: 'acme-staging-v02.api.letsencrypt.org',
   webhook: 'chat.lab.test',
+  ntfy: 'ntfy.sh',
+  heartbeat: 'hc-ping.com',
+  s3: 's3.example.com',
+  githubRegistry: 'ghcr.io',
+  quay: 'quay.io',
+  certManagerCharts: 'charts.jetstack.io',
 } as const

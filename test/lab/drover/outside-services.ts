@@ -4,8 +4,12 @@
 //   channels/NAME      the version that a k3s channel names
 //   www/HOST/PATH      files to download
 //   rate-limited       while it exists, the registry answers 429 for manifests, as Docker Hub does
+//   git/OWNER/NAME.git GitHub's repositories, which anybody may push to
+//   s3-endpoint        the URL of the S3 server that answers as s3.example.com
+//   ntfy.log           receives each message to ntfy.sh
 //   webhooks.jsonl     receives each webhook's body
 //   requests.log       receives each request's status, method and URL
+import { spawn } from 'node:child_process'
 import { appendFileSync, createReadStream, existsSync, readFileSync, statSync } from 'node:fs'
 import { type IncomingMessage, request as sendHttp, type ServerResponse } from 'node:http'
 import { createServer, request as sendHttps } from 'node:https'
@@ -51,8 +55,31 @@ const serveChannel: Handler = (_, response, { pathname }) => {
   redirect(response, `https://${OUTSIDE_HOSTS.github}/k3s-io/k3s/releases/tag/${version}`)
 }
 
+/** Serves a repository with Git's smart HTTP protocol. */
+const serveGit: Handler = (request, response, { pathname, searchParams }) => {
+  const [repository = '', action = ''] = pathname.split('.git/')
+  const isListing = action === 'info/refs'
+  const service = (isListing ? searchParams.get('service') : action) ?? ''
+  if (!/^git-(?:upload|receive)-pack$/.test(service)) return notFound(response)
+  response.writeHead(200, {
+    'content-type': `application/x-${service}-${isListing ? 'advertisement' : 'result'}`,
+  })
+  const banner = `# service=${service}\n`
+  if (isListing) response.write(`${(banner.length + 4).toString(16).padStart(4, '0')}${banner}0000`)
+  const options = ['--stateless-rpc', ...(isListing ? ['--advertise-refs'] : [])]
+  const git = spawn('git', [
+    service.slice('git-'.length),
+    ...options,
+    join(folder, 'git', `${repository}.git`),
+  ])
+  pipeline(request, git.stdin, () => {})
+  pipeline(git.stdout, response, () => {})
+}
+
 /** GitHub serves no asset itself. It redirects to a signed URL on another host, whose path hides the name. */
-const serveGithub: Handler = (_, response, { host, pathname }) => {
+const serveGithub: Handler = (request, response, url) => {
+  const { host, pathname } = url
+  if (pathname.includes('.git/')) return serveGit(request, response, url)
   if (pathname.includes('/releases/tag/')) return void response.end('<!DOCTYPE html>')
   if (!isFile(fileOf(host, pathname))) return notFound(response)
   const signature = Buffer.from(pathname).toString('base64url')
@@ -64,14 +91,16 @@ const serveGithubAsset: Handler = (request, response, { searchParams }) => {
   sendFile(request, response, fileOf(OUTSIDE_HOSTS.github, path))
 }
 
-const receiveWebhook: Handler = (request, response) =>
-  void text(request).then(
-    (body) => {
-      appendFileSync(join(folder, 'webhooks.jsonl'), `${body.trim()}\n`)
-      return response.end()
-    },
-    () => response.destroy(),
-  )
+const appendBodyTo =
+  (file: string): Handler =>
+  (request, response) =>
+    void text(request).then(
+      (body) => {
+        appendFileSync(join(folder, file), `${body.trim()}\n`)
+        return response.end()
+      },
+      () => response.destroy(),
+    )
 
 const relayTo =
   (response: ServerResponse) =>
@@ -100,11 +129,22 @@ const forwardToRegistry: Handler = (request, response, { pathname }) => {
   request.pipe(sendHttp(options, relayTo(response)).on('error', () => response.destroy()))
 }
 
+const forwardToS3: Handler = (request, response) => {
+  const { url: path, method, headers } = request
+  const endpoint = readFileSync(join(folder, 's3-endpoint'), 'utf8')
+  request.pipe(
+    sendHttp(endpoint, { path, method, headers }, relayTo(response)).on('error', () => response.destroy()),
+  )
+}
+
 const HANDLERS: Readonly<Record<string, Handler>> = {
   [OUTSIDE_HOSTS.channels]: serveChannel,
   [OUTSIDE_HOSTS.github]: serveGithub,
   [OUTSIDE_HOSTS.githubAssets]: serveGithubAsset,
-  [OUTSIDE_HOSTS.webhook]: receiveWebhook,
+  [OUTSIDE_HOSTS.webhook]: appendBodyTo('webhooks.jsonl'),
+  [OUTSIDE_HOSTS.ntfy]: appendBodyTo('ntfy.log'),
+  [OUTSIDE_HOSTS.heartbeat]: (_, response) => void response.end('OK'),
+  [OUTSIDE_HOSTS.s3]: forwardToS3,
   [OUTSIDE_HOSTS.letsEncrypt]: forwardToPebble,
   [OUTSIDE_HOSTS.letsEncryptStaging]: forwardToPebble,
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { stdoutOrThrow } from '../command.ts'
 import type { Host } from '../host.ts'
 import type { HostSpec } from '../host-spec.ts'
+import type { Lab } from '../lab.ts'
 import { createLaptop, type Laptop } from './laptop.ts'
 import { ensureSharedReleaseBuild } from './release.ts'
 import { openSite, type Site } from './site.ts'
@@ -39,15 +40,22 @@ export const readTemplateExample = (name: string): string => readFileSync(new UR
 export const labShopTemplate = (): string =>
   `${readTemplateExample('shops.yaml').replace('v1.36.2+k3s1', 'VERSION')}options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }\n`
 
+const onRouter = async (lab: Lab, argv: readonly string[], stdin = ''): Promise<void> =>
+  void stdoutOrThrow(argv, await lab.router.exec(argv, { stdin }))
+
+const loadRules = (lab: Lab, rules: string): Promise<void> => onRouter(lab, ['nft', '-f', '-'], `${rules}\n`)
+
+/** Puts the second and third bridge behind NAT, so that nothing can connect to their hosts. */
+export const putShopsBehindNat = async (lab: Lab): Promise<void> => {
+  for (const address of ['10.0.0.101/24', '10.0.0.102/24'])
+    await onRouter(lab, ['ip', 'addr', 'add', address, 'dev', 'br0'])
+  await loadRules(lab, NAT)
+}
+
 export const openShops = async (name: string): Promise<Shops> => {
   const site = await openSite({ name, hosts: {}, nics: 3 })
   const { lab, k3s, adminDir } = site
-  const onRouter = async (argv: readonly string[], stdin = ''): Promise<void> =>
-    void stdoutOrThrow(argv, await lab.router.exec(argv, { stdin }))
-  const nft: Shops['nft'] = (rules) => onRouter(['nft', '-f', '-'], `${rules}\n`)
-  for (const address of ['10.0.0.101/24', '10.0.0.102/24'])
-    await onRouter(['ip', 'addr', 'add', address, 'dev', 'br0'])
-  await nft(NAT)
+  await putShopsBehindNat(lab)
   const release = await ensureSharedReleaseBuild(join(adminDir, 'out'))
   const laptop = createLaptop(lab, { home: join(adminDir, 'laptop'), k3s, release })
   await laptop.must(await site.must(['token', 'create', '--role', 'admin', '--ssh', '--name', 'anna']))
@@ -60,5 +68,5 @@ export const openShops = async (name: string): Promise<Shops> => {
     appendFileSync(join(laptop.home, '.ssh/known_hosts'), `${box.name}.drover ${key}`)
     return box
   }
-  return { site, laptop, addBox, nft }
+  return { site, laptop, addBox, nft: (rules) => loadRules(lab, rules) }
 }

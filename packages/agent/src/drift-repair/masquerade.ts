@@ -8,7 +8,7 @@ import { FLANNEL_SUBNET_ENV } from '../host/read/flannel.ts'
 import { type NatChain, readNatChain } from '../host/read/nat-chain.ts'
 
 const CHAIN = 'FLANNEL-POSTRTG'
-const JUMP = `-A POSTROUTING -m comment --comment "flanneld masq" -j ${CHAIN}`
+const JUMP_RULE = `-A POSTROUTING -m comment --comment "flanneld masq" -j ${CHAIN}`
 /** Uninstalling or killing k3s deletes this bridge, and then flannel's rules. */
 const POD_BRIDGE = absolutePath('/sys/class/net/cni0')
 
@@ -43,7 +43,7 @@ export const findMissingMasquerading = async (host: HostReader): Promise<readonl
 /** Recreates the chains. If flannel was faster, creating the chain fails and nothing is added twice. */
 export const restoreMasquerading = async (host: HostWriter, chains: readonly NatChain[]): Promise<void> => {
   for (const { tool, rules } of chains) {
-    const input = `*nat\n${rules.trimEnd()}\n${JUMP}\nCOMMIT\n`
+    const input = `*nat\n${rules.trimEnd()}\n${JUMP_RULE}\nCOMMIT\n`
     const { code, stderr } = await host.tools.change(`${tool}-restore`, ['--noflush'], input)
     if (code !== 0) throw new DroverError('step.tool', `${tool}-restore failed`, { evidence: stderr })
   }

@@ -19,7 +19,7 @@ import { listObjects, patchUnlessChanged } from './objects.ts'
 
 type Tools = { readonly host: HostWriter; readonly log: (line: string) => void }
 
-const CORE = '/api/v1/namespaces/kube-system'
+const KUBE_SYSTEM_API = '/api/v1/namespaces/kube-system'
 /** Far more than any component has replicas, and few enough for the resident process's memory. */
 const MAX_NODES = 100
 
@@ -29,7 +29,7 @@ const ChartConfigSchema = z.object({
 
 const deploymentPathOf = ({ name }: SpreadComponent): `/${string}` =>
   `/apis/apps/v1/namespaces/kube-system/deployments/${name}`
-const servicePathOf = ({ service }: SpreadComponent): `/${string}` => `${CORE}/services/${service}`
+const servicePathOf = ({ service }: SpreadComponent): `/${string}` => `${KUBE_SYSTEM_API}/services/${service}`
 
 const readChartValues = async (host: HostWriter, { name }: SpreadComponent): Promise<string> => {
   const path = `/apis/helm.cattle.io/v1/namespaces/kube-system/helmchartconfigs/${name}` as const
@@ -57,7 +57,7 @@ const spreadComponent = async (
   if (deployment === null) return false
   const labels = Object.entries(deployment.spec.selector.matchLabels).map((pair) => pair.join('='))
   const selector = encodeURIComponent(labels.join(','))
-  const pods = await listObjects(host, `${CORE}/pods?labelSelector=${selector}`, WorkloadPodSchema)
+  const pods = await listObjects(host, `${KUBE_SYSTEM_API}/pods?labelSelector=${selector}`, WorkloadPodSchema)
   const chartValues = await readChartValues(host, component)
   const input = { component, deployment, nodes, pods, chartValues }
   if (await patchUnlessChanged(host, path, deploymentPatchOf(input)))

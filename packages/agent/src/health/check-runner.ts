@@ -41,17 +41,25 @@ const toReported = ({ status, reason, subject, evidence }: CheckResult): HealthR
 const identityOf = (result: HealthResult | undefined): string =>
   JSON.stringify({ ...result, evidence: result?.evidence?.replaceAll(/\d[\dhms.]*/g, '') })
 
-type Miss = { readonly status: CheckResult['status']; readonly since: number; readonly count: number }
+type FailureStreak = {
+  readonly status: CheckResult['status']
+  readonly since: number
+  readonly count: number
+}
 
 /** One result of a check: what counts for now, and the current series of misses. */
-type Part = { readonly confirmed: CheckResult; readonly miss: Miss | null; readonly isPending: boolean }
+type CheckProgress = {
+  readonly confirmed: CheckResult
+  readonly miss: FailureStreak | null
+  readonly isPending: boolean
+}
 
 type Moment = { readonly now: number; readonly isRequested: boolean }
 
-const isConfirmed = ({ graceMs }: CheckResult, miss: Miss, { now, isRequested }: Moment): boolean =>
+const isConfirmed = ({ graceMs }: CheckResult, miss: FailureStreak, { now, isRequested }: Moment): boolean =>
   graceMs === 0 || ((miss.count > 1 || isRequested) && now - miss.since >= (graceMs ?? 0))
 
-const nextPart = (before: Part | undefined, result: CheckResult, at: Moment): Part => {
+const nextPart = (before: CheckProgress | undefined, result: CheckResult, at: Moment): CheckProgress => {
   const { status } = result
   if (status === 'passed' || status === 'notApplicable')
     return { confirmed: result, miss: null, isPending: false }
@@ -73,7 +81,7 @@ const combine = (results: readonly CheckResult[]): CheckResult => {
 
 export const createCheckRunner = (options: CheckRunnerOptions): CheckRunner => {
   let reported: HealthResult | undefined
-  let parts: readonly Part[] = []
+  let parts: readonly CheckProgress[] = []
   let running: Promise<void> | null = null
   let generation = 0
 

@@ -184,7 +184,7 @@ export const runSession = <M extends LinkMessageSchemas>(
     heartbeat: heartbeats.send,
     send: async (t, body, sendOptions = {}) => send(running, { t, body, options: sendOptions }),
     bye: async () => {
-      await bye(running)
+      await sendBye(running)
     },
     ended,
     hasTimedOut: () => hasTimedOut,
@@ -281,7 +281,7 @@ const acknowledge = async <M extends LinkMessageSchemas>(
   }).catch(() => undefined)
 }
 
-const bye = async <M extends LinkMessageSchemas>(running: SessionState<M>): Promise<void> => {
+const sendBye = async <M extends LinkMessageSchemas>(running: SessionState<M>): Promise<void> => {
   const frame: FrameContent = {
     kind: 'bye',
     header: { t: 'bye', id: randomUUID() },

@@ -36,8 +36,8 @@ export type Failover = {
 }
 
 type Session = { profile: Profile; readonly hooks: FailoverHooks }
-type Miss = { readonly error: CliError; readonly isStandby: boolean }
-type Outcome<T> = { readonly value: T } | Miss
+type FailedAttempt = { readonly error: CliError; readonly isStandby: boolean }
+type Outcome<T> = { readonly value: T } | FailedAttempt
 
 const MAX_URLS = 17
 const PAUSE_MS = 250
@@ -90,7 +90,7 @@ const connectTo = async (session: Session, url: string, timeoutMs: number): Prom
   return socket
 }
 
-const standbyMiss = (session: Session, url: string, response: IncomingMessage): Miss => {
+const standbyMiss = (session: Session, url: string, response: IncomingMessage): FailedAttempt => {
   response.destroy()
   const urls = [...new Set([...urlsOf(session.profile), ...listedUrls(response)])].slice(0, 2 * MAX_URLS)
   session.profile = { ...session.profile, urls }
@@ -121,7 +121,7 @@ const leaveIfReplaced = async (
   return true
 }
 
-const replacedMiss = (url: string): Miss => ({
+const replacedMiss = (url: string): FailedAttempt => ({
   error: new CliError(1, `the coordinator at ${url} has been replaced`, { remedy: 'Run the command again.' }),
   isStandby: true,
 })
@@ -153,8 +153,8 @@ const tryAll = async <T>(
   session: Session,
   exchange: Exchange<T>,
   timeoutMs: number,
-): Promise<{ readonly value: T } | { readonly misses: readonly Miss[] }> => {
-  const misses = new Map<string, Miss>()
+): Promise<{ readonly value: T } | { readonly misses: readonly FailedAttempt[] }> => {
+  const misses = new Map<string, FailedAttempt>()
   for (;;) {
     const url = urlsOf(session.profile).find((one) => !misses.has(one))
     if (url === undefined) return { misses: [...misses.values()] }

@@ -6,7 +6,7 @@ import { type Release, sendRelease, unpackScript } from '../up/install-coordinat
 import { awaitStart, type CoordinatorPlace } from '../up/login.ts'
 import { HOST_LOCK, outputExcerpt, type Session, withOutputAtEnd } from '../up/session.ts'
 
-const OPT = '/opt/drover-coordinator'
+const INSTALL_DIR = '/opt/drover-coordinator'
 const BACKUPS = '/var/lib/drover-coordinator/backups'
 
 /** The installer keeps two releases, each named VERSION-HASH. */
@@ -15,7 +15,7 @@ export type InstalledReleases = { readonly current: string; readonly other: stri
 export const versionOf = (release: string): string => release.replace(/-[0-9a-f]{12}$/, '')
 
 export const readReleases = async ({ root }: SshHost): Promise<InstalledReleases> => {
-  const { stdout } = await root.run(`basename "$(readlink ${OPT}/current)"; ls ${OPT}/releases`)
+  const { stdout } = await root.run(`basename "$(readlink ${INSTALL_DIR}/current)"; ls ${INSTALL_DIR}/releases`)
   const [current = '', ...all] = stdout.trim().split('\n')
   const others = all
     .filter((name) => name !== current)
@@ -40,7 +40,7 @@ export const rollBack = async (
   const restore = `drover-coordinator restore --yes "$(ls ${BACKUPS}/before-${shellQuote(from)}-*.db | tail -n 1)"`
   ifInterrupted(`If the coordinator then doesn't start, run this on ${host.label}: ${restore}`)
   progress.stage(`Rolling the coordinator back to ${versionOf(to)}`)
-  let result = await run(`sh ${shellQuote(`${OPT}/releases/${to}/install-coordinator.sh`)}`)
+  let result = await run(`sh ${shellQuote(`${INSTALL_DIR}/releases/${to}/install-coordinator.sh`)}`)
   if ((await readReleases(host)).current === to) {
     if (await doesStart(place)) return false
     progress.stage('Restoring the database from before the upgrade')

@@ -13,7 +13,7 @@ const POLL_INTERVAL_MS = 1000
 const HEARTBEAT_MS = 30_000
 
 /** What is worth a line about an item. Items with the same news share the line. */
-type News = { readonly label: string; readonly why?: string }
+type StatusChange = { readonly label: string; readonly why?: string }
 
 const LABELS: Readonly<Partial<Record<RolloutItemResponse['state'], string>>> = {
   pending: 'Not started',
@@ -23,7 +23,7 @@ const LABELS: Readonly<Partial<Record<RolloutItemResponse['state'], string>>> = 
   skipped: 'Skipped',
 }
 
-const newsOf = ({ state, message, wave, isCanary }: RolloutItemResponse): News | null => {
+const newsOf = ({ state, message, wave, isCanary }: RolloutItemResponse): StatusChange | null => {
   if (state === 'watching' || state === 'done') return { label: 'Done' }
   if (message === null) {
     const label = isCanary ? 'Canary started' : `Wave ${String(wave)} started`

@@ -5,12 +5,12 @@ import type { Entry, KubeconfigEntries, Section, Settings } from './kubeconfig-d
 export type NewEntries = Readonly<Record<Section, Entry>>
 
 /** Marks the clusters that Drover added, so that a rebuilt cluster replaces its predecessor. */
-const MARK = { name: 'drover', extension: { provider: 'drover' } }
+const DROVER_EXTENSION = { name: 'drover', extension: { provider: 'drover' } }
 
 const extensionsOf = ({ extensions }: Settings): readonly unknown[] =>
   Array.isArray(extensions) ? extensions : []
 const isMarked = (cluster: Settings): boolean =>
-  extensionsOf(cluster).some((one) => isDeepStrictEqual(one, MARK))
+  extensionsOf(cluster).some((one) => isDeepStrictEqual(one, DROVER_EXTENSION))
 
 const certificatesOf = ({ 'certificate-authority-data': data }: Settings): readonly string[] =>
   Buffer.from(typeof data === 'string' ? data : '', 'base64')
@@ -65,7 +65,7 @@ export const chooseEntries = (existing: KubeconfigEntries, added: NewEntries): N
     'insecure-skip-tls-verify': _insecure,
     ...kept
   } = find(existing, 'clusters', clusters.name) ?? {}
-  const mark = isMarked(kept) ? {} : { extensions: [...extensionsOf(kept), MARK] }
+  const mark = isMarked(kept) ? {} : { extensions: [...extensionsOf(kept), DROVER_EXTENSION] }
   return {
     clusters: { ...clusters, settings: { ...kept, ...clusters.settings, ...mark } },
     users,

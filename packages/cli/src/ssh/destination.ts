@@ -9,7 +9,7 @@ export type Destination = { readonly text: string; readonly args: readonly strin
  * ssh expands user and host names into the shell lines of `ProxyCommand` and `Match exec`, so neither may
  * contain a shell's special characters, or begin like an option.
  */
-const FORM = /^(?:(\w[\w.@+-]*)@)?(\w[\w.+-]*|\[[\da-f:.]+(?:%\w+)?\])(?::([1-9]\d{0,4}))?$/i
+const DESTINATION_PATTERN = /^(?:(\w[\w.@+-]*)@)?(\w[\w.+-]*|\[[\da-f:.]+(?:%\w+)?\])(?::([1-9]\d{0,4}))?$/i
 
 const withBrackets = (text: string): string => {
   const host = text.slice(text.lastIndexOf('@') + 1)
@@ -18,7 +18,8 @@ const withBrackets = (text: string): string => {
 
 /** Parses `[user@]host[:port]`, with or without `ssh://`. The host may be an alias of the ssh config. */
 export const parseDestination = (text: string): Destination => {
-  const [, user, host, port] = FORM.exec(withBrackets(text.replace(/^ssh:\/\/(.*?)\/?$/, '$1'))) ?? []
+  const [, user, host, port] =
+    DESTINATION_PATTERN.exec(withBrackets(text.replace(/^ssh:\/\/(.*?)\/?$/, '$1'))) ?? []
   if (host === undefined || Number(port) > 65_535)
     throw new CliError(2, `${sanitizeLine(JSON.stringify(text.slice(0, 100)))} isn't a host`, {
       remedy:

@@ -19,9 +19,10 @@ export type NewSpec = {
 /** Two servers would tolerate no more failures than one, and more than three are rarely needed. */
 export const defaultServerCount = (hosts: number): number => (hosts < 3 ? 1 : 3)
 
-const FLOW = { flowCollectionPadding: false, lineWidth: 0 } as const
+const FLOW_STYLE_OPTIONS = { flowCollectionPadding: false, lineWidth: 0 } as const
 /** Quotes what YAML would read as something else, such as a host called `true` or `007`. */
-const flow = (value: unknown): string => stringify(value, { ...FLOW, collectionStyle: 'flow' }).trim()
+const toFlowYaml = (value: unknown): string =>
+  stringify(value, { ...FLOW_STYLE_OPTIONS, collectionStyle: 'flow' }).trim()
 const commented = (line: string, comment: string): string => `${line} # ${comment}`
 
 const imageLines = (files: readonly K3sFile[]): readonly string[] => {
@@ -31,7 +32,10 @@ const imageLines = (files: readonly K3sFile[]): readonly string[] => {
   )
   const lines = [...byArch].flatMap(([arch, images]) => [
     `    ${arch}:`,
-    ...images.flatMap(({ name, sha256 }) => [`      - name: ${flow(name)}`, `        sha256: '${sha256}'`]),
+    ...images.flatMap(({ name, sha256 }) => [
+      `      - name: ${toFlowYaml(name)}`,
+      `        sha256: '${sha256}'`,
+    ]),
   ])
   return lines.length === 0 ? [] : ['  images:', ...lines]
 }
@@ -47,7 +51,7 @@ const networkLines = (
     : []),
   ...(nodeNetwork === null
     ? []
-    : [commented(`  node: ${flow(nodeNetwork)}`, 'the network on which the hosts reach each other')]),
+    : [commented(`  node: ${toFlowYaml(nodeNetwork)}`, 'the network on which the hosts reach each other')]),
   ...(wireguard ? [commented('  flannel: wireguard-native', 'encrypts pod traffic between hosts')] : []),
 ]
 
@@ -58,8 +62,8 @@ const firewallLines = ({
 }: NonNullable<NewSpec['firewall']>): readonly string[] => [
   "# Closes every port that isn't listed here, except those that the nodes need between each other.",
   'firewall:',
-  commented(`  admins: ${flow(admins)}`, 'who may reach SSH and the coordinator'),
-  `  ssh: ${flow(ssh)}`,
+  commented(`  admins: ${toFlowYaml(admins)}`, 'who may reach SSH and the coordinator'),
+  `  ssh: ${toFlowYaml(ssh)}`,
   commented('  window: 180', 'seconds until untested rules roll back; a slow host needs over a minute'),
   '  expose:',
   commented('    - {ports: [6443], to: admins, on: servers}', 'the Kubernetes API'),
@@ -88,17 +92,19 @@ export const renderSpec = ({
   [
     SPEC_SCHEMA_COMMENT,
     '# To change the cluster, edit this file and run: drover apply -f FILE',
-    `cluster: ${flow(cluster)}`,
+    `cluster: ${toFlowYaml(cluster)}`,
     'k3s:',
-    commented(`  version: ${flow(version)}`, 'a release tag, or a channel such as stable or 1.36'),
+    commented(`  version: ${toFlowYaml(version)}`, 'a release tag, or a channel such as stable or 1.36'),
     ...(files.some(({ kind }) => kind === 'k3s')
       ? [commented('  origin: cache', 'hosts get k3s from the coordinator')]
       : []),
     ...imageLines(files),
     '# Servers run the control plane, and workloads too. Three tolerate the failure of one.',
     'servers:',
-    `  names: ${flow(servers)}`,
-    ...(agents.length === 0 ? [] : ['# Agents only run workloads.', 'agents:', `  names: ${flow(agents)}`]),
+    `  names: ${toFlowYaml(servers)}`,
+    ...(agents.length === 0
+      ? []
+      : ['# Agents only run workloads.', 'agents:', `  names: ${toFlowYaml(agents)}`]),
     ...(servers.length + agents.length > 1
       ? [commented('workloadFailover: true', 'DNS, ingress and applications outlive a dead host')]
       : []),
@@ -106,17 +112,17 @@ export const renderSpec = ({
     ...networkLines({ nodeNetwork, wireguard }, servers.length + agents.length === 1),
     ...(tlsSans.length === 0
       ? []
-      : [commented(`tlsSans: ${flow(tlsSans)}`, 'more addresses at which kubectl may reach the API')]),
+      : [commented(`tlsSans: ${toFlowYaml(tlsSans)}`, 'more addresses at which kubectl may reach the API')]),
     ...(firewall === null ? [] : firewallLines(firewall)),
     '',
   ].join('\n')
 
 const quotedIfNeeded = (name: string): Scalar =>
-  Object.assign(new Scalar(name), flow(name) === name ? {} : { type: Scalar.QUOTE_DOUBLE })
+  Object.assign(new Scalar(name), toFlowYaml(name) === name ? {} : { type: Scalar.QUOTE_DOUBLE })
 
 /** Writes an edited spec with the line endings of its original text. */
 export const editedText = (doc: Document, original: string): string => {
-  const edited = doc.toString(FLOW)
+  const edited = doc.toString(FLOW_STYLE_OPTIONS)
   return original.includes('\r\n') ? edited.replaceAll(/\r?\n/g, '\r\n') : edited
 }
 

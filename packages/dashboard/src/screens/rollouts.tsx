@@ -8,7 +8,11 @@ import { Section } from '../parts/section.tsx'
 import { Table } from '../parts/table.tsx'
 import { Time } from '../parts/text.tsx'
 
-const MARKS: Partial<Record<RolloutState, StatusIconKind>> = { running: 'work', stopped: 'ask', done: 'done' }
+const STATE_ICONS: Partial<Record<RolloutState, StatusIconKind>> = {
+  running: 'work',
+  stopped: 'ask',
+  done: 'done',
+}
 
 const progressOf = ({ counts }: RolloutSummary): string =>
   Object.entries(counts)
@@ -91,7 +95,7 @@ export const RolloutScreen = () => {
   return (
     <>
       <StatusHeadline
-        mark={MARKS[value.state] ?? 'wait'}
+        mark={STATE_ICONS[value.state] ?? 'wait'}
         sentence={`${capitalize(value.title)}: ${value.state}.`}
         lines={[progressOf(value), ...(value.message?.text === undefined ? [] : [value.message.text])]}
       >

@@ -43,7 +43,7 @@ export const extractFileSecrets = (path: string, text: string, option: string): 
 }
 
 type Fields = Readonly<Record<string, unknown>>
-type Hide = (name: string, value: string) => string
+type SecretExtractor = (name: string, value: string) => string
 
 const fieldsOf = (value: unknown): Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : {}
@@ -65,7 +65,7 @@ const plain = (value: unknown): string | undefined => {
   return text === undefined ? undefined : escaped(text)
 }
 
-const authOf = (value: unknown, registry: string, hide: Hide): Fields | undefined =>
+const authOf = (value: unknown, registry: string, hide: SecretExtractor): Fields | undefined =>
   section(value, (inner, key) => {
     if (key === 'username') return plain(inner)
     const text = ['password', 'auth', 'identity_token'].includes(key) ? textOf(inner) : undefined
@@ -78,7 +78,7 @@ const tlsOf = (value: unknown): Fields | undefined =>
     return ['ca_file', 'cert_file', 'key_file'].includes(key) ? plain(inner) : undefined
   })
 
-const mirrorOf = (value: unknown, registry: string, hide: Hide): Fields | undefined =>
+const mirrorOf = (value: unknown, registry: string, hide: SecretExtractor): Fields | undefined =>
   section(value, (inner, key) => {
     if (key === 'rewrite') return section(inner, (text) => escaped(String(text)))
     if (key !== 'endpoint' || !Array.isArray(inner)) return undefined
@@ -89,7 +89,7 @@ const mirrorOf = (value: unknown, registry: string, hide: Hide): Fields | undefi
     )
   })
 
-const registriesOf = (data: unknown, hide: Hide): Fields | undefined =>
+const registriesOf = (data: unknown, hide: SecretExtractor): Fields | undefined =>
   section(data, (all, key) => {
     // A mirror without settings counts, because it turns the embedded registry on for that name.
     if (key === 'mirrors') return section(all, (mirror, name) => mirrorOf(mirror, name, hide) ?? {})
@@ -109,7 +109,7 @@ const registriesOf = (data: unknown, hide: Hide): Fields | undefined =>
  */
 export const extractRegistrySecrets = (text: string): ExtractedFile | null => {
   const secrets = new Map<string, string>()
-  const hide: Hide = (what, value) => {
+  const hide: SecretExtractor = (what, value) => {
     const usual = secretNameOf(`registry-${what.replace(/^\*/, 'any')}`)
     const name =
       (secrets.get(usual) ?? value) === value ? usual : secretNameOf(`${usual}-${String(secrets.size)}`)

@@ -59,13 +59,14 @@ export const readHandshakeReply = (
   key: VerifyKey,
 ): HandshakeReply => {
   const end = bytes.length - SIGNATURE_LENGTH
-  if (end < MAGIC_LENGTH || end > WIRE_LIMITS.acceptBody + MAGIC_LENGTH) return bad('malformed', 'length')
+  if (end < MAGIC_LENGTH || end > WIRE_LIMITS.acceptBody + MAGIC_LENGTH)
+    return invalidReply('malformed', 'length')
   const isAccept = startsWith(bytes, HANDSHAKE_MAGIC.accept)
-  if (!isAccept && !startsWith(bytes, HANDSHAKE_MAGIC.refuse)) return bad('malformed', 'magic')
+  if (!isAccept && !startsWith(bytes, HANDSHAKE_MAGIC.refuse)) return invalidReply('malformed', 'magic')
   const domain = isAccept ? SIGNATURE_DOMAINS.accept : SIGNATURE_DOMAINS.refuse
   const unsigned = bytes.subarray(0, end)
   if (!verify(domain, [transcript, unsigned], { signature: bytes.subarray(end), key }))
-    return bad('signature', 'signature')
+    return invalidReply('signature', 'signature')
   const body = unsigned.subarray(MAGIC_LENGTH)
   return isAccept
     ? answer(acceptSchema, body, (accept) => ({ kind: 'accept', accept }))
@@ -78,10 +79,10 @@ const answer = <T>(
   make: (value: T) => HandshakeReply,
 ): HandshakeReply => {
   const read = parseJsonBytesAs(schema, body)
-  return read.ok ? make(read.value) : bad('malformed', read.reason)
+  return read.ok ? make(read.value) : invalidReply('malformed', read.reason)
 }
 
-const bad = (fault: 'malformed' | 'signature', reason: string): HandshakeReply => ({
+const invalidReply = (fault: 'malformed' | 'signature', reason: string): HandshakeReply => ({
   kind: 'bad',
   fault,
   reason,

@@ -22,8 +22,8 @@ export type PinnedIdentity = { readonly key: VerifyKey; readonly pin: string; re
  * certificate pin.
  */
 export const signKeyRotationRecord = (record: KeyRotationRecord, key: SigningKey): string => {
-  const { serial, key: next, pin } = record
-  const bytes = encodeJsonBytes({ serial, key: next, pin })
+  const { serial, key: successorOf, pin } = record
+  const bytes = encodeJsonBytes({ serial, key: successorOf, pin })
   return toBase64Url(concatBytes([sign(SIGNATURE_DOMAINS.rotateCoordinator, [bytes], key), bytes]))
 }
 
@@ -38,7 +38,7 @@ const verifyKeyRotationRecord = (blob: string, key: VerifyKey): KeyRotationRecor
   return read.ok ? read.value : null
 }
 
-const next = (current: PinnedIdentity, blob: string): PinnedIdentity | null => {
+const successorOf = (current: PinnedIdentity, blob: string): PinnedIdentity | null => {
   const record = verifyKeyRotationRecord(blob, current.key)
   const key = record === null ? null : toVerifyKey(fromBase64Url(record.key) ?? new Uint8Array())
   return record === null || key === null || record.serial < current.serial
@@ -56,7 +56,7 @@ export const listCoordinatorIdentities = (
 ): readonly [PinnedIdentity, ...PinnedIdentity[]] => {
   const all: [PinnedIdentity, ...PinnedIdentity[]] = [from]
   for (const blob of chain) {
-    const after = next(all.at(-1) ?? from, blob)
+    const after = successorOf(all.at(-1) ?? from, blob)
     if (after !== null) all.push(after)
   }
   return all

@@ -3,19 +3,19 @@ type Labels = Readonly<Record<string, string>>
 /** A parsed label selector, in the syntax of kubectl. */
 export type LabelSelector = { readonly text: string; readonly matches: (labels: Labels) => boolean }
 
-type Test = (value: string | undefined) => boolean
+type LabelMatcher = (value: string | undefined) => boolean
 
 const KEY = String.raw`[A-Za-z0-9][\w./-]*`
 const VALUE = String.raw`\s*[\w.-]*\s*`
 
 const valuesIn = (list: string): readonly string[] => list.split(',').map((value) => value.trim())
 
-const isOneOf = (list: string): Test => {
+const isOneOf = (list: string): LabelMatcher => {
   const values = new Set<string | undefined>(valuesIn(list))
   return (value) => values.has(value)
 }
 
-const isNoneOf = (list: string): Test => {
+const isNoneOf = (list: string): LabelMatcher => {
   const isListed = isOneOf(list)
   return (value) => !isListed(value)
 }
@@ -23,7 +23,7 @@ const isNoneOf = (list: string): Test => {
 const integerOf = (value = ''): number => (/^\d+$/.test(value) ? Number(value) : Number.NaN)
 
 /** Each pattern captures the key and then the operand. As in Kubernetes, `!=` and `notin` match a missing key. */
-const FORMS: readonly (readonly [pattern: string, test: (operand: string) => Test])[] = [
+const FORMS: readonly (readonly [pattern: string, test: (operand: string) => LabelMatcher])[] = [
   [`(${KEY})`, () => (value) => value !== undefined],
   [String.raw`!\s*(${KEY})`, () => (value) => value === undefined],
   [String.raw`(${KEY})\s*==?(${VALUE})`, isOneOf],

@@ -35,18 +35,18 @@ export type ParsedTemplate = {
 }
 
 /** A label's value is text, even if it looks like a number. */
-const wordOf = (node: unknown): unknown => (isScalar(node) ? (node.source ?? node.value) : node)
+const scalarTextOf = (node: unknown): unknown => (isScalar(node) ? (node.source ?? node.value) : node)
 
 const headerOf = ({ doc }: YamlSource) => {
   const select: unknown = doc.get('select', true)
   return {
-    name: NameSchema.safeParse(wordOf(doc.get('template', true))).data,
+    name: NameSchema.safeParse(scalarTextOf(doc.get('template', true))).data,
     select: LabelsSchema.safeParse(
       isMap(select)
-        ? Object.fromEntries(select.items.map(({ key, value }) => [wordOf(key), wordOf(value)]))
+        ? Object.fromEntries(select.items.map(({ key, value }) => [scalarTextOf(key), scalarTextOf(value)]))
         : null,
     ).data,
-    cluster: wordOf(doc.get('cluster', true)) ?? HOST_NAME_PLACEHOLDER,
+    cluster: scalarTextOf(doc.get('cluster', true)) ?? HOST_NAME_PLACEHOLDER,
   }
 }
 

@@ -1,6 +1,6 @@
 import type { FirewallAllowance } from './allowances.ts'
 
-const MARK = '-m comment --comment drover -j ACCEPT'
+const DROVER_RULE_SUFFIX = '-m comment --comment drover -j ACCEPT'
 /** `iptables-save -c` starts a rule with its counters. */
 const withoutCounters = (line: string): string => line.trim().replace(/^\[\d+:\d+\] /, '')
 const chainOf = (rule: string): string => rule.split(' ')[1] ?? ''
@@ -13,7 +13,7 @@ const matchAddress = (flag: string, cidr: string): readonly string[] => {
 /** Returns the rules that allow the given traffic, exactly as iptables-save prints them. */
 export const iptablesRulesOf = (allowance: FirewallAllowance): readonly string[] => {
   const accept = (chain: string, ...matches: readonly string[]): string =>
-    ['-A', chain, ...matches, MARK].join(' ')
+    ['-A', chain, ...matches, DROVER_RULE_SUFFIX].join(' ')
   const source = matchAddress('-s', allowance.from)
   if (allowance.kind === 'pods')
     return [
@@ -57,7 +57,7 @@ export const parseOwnIptablesRules = (text: string): readonly string[] =>
   text
     .split('\n')
     .map(withoutCounters)
-    .filter((line) => line.startsWith('-A ') && line.endsWith(MARK))
+    .filter((line) => line.startsWith('-A ') && line.endsWith(DROVER_RULE_SUFFIX))
 
 /** Adds rules to a rules file, each just ahead of its chain's final reject, so that the admin's denials win. */
 export const withIptablesRules = (text: string, rules: readonly string[]): string => {

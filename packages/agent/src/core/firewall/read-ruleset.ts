@@ -52,7 +52,7 @@ const isForPods = (expr: NftExpr): boolean =>
   expr.some((part) => jsonField(part, 'match', 'left', 'fib') !== undefined)
 
 /** Parses an nft rule that opens ports. Returns null for any other rule. */
-const admitOf = (expr: NftExpr): ParsedAdmit | null => {
+const parseAdmitRule = (expr: NftExpr): ParsedAdmit | null => {
   const matches = matchesOf(expr)
   const [port, ...others] = matches.filter(({ field }) => field === 'dport')
   if (
@@ -131,7 +131,7 @@ export const reconstructRuleset = (table: NftTable, id: string): Ruleset | null 
   const plannedNetworks = all.flatMap(plannedNetworksOf)
   const found = rules
     .filter((expr) => !isForPods(expr))
-    .map(admitOf)
+    .map(parseAdmitRule)
     .filter((one) => one !== null)
   const outside = [...outsideOf(rules)]
   const ruleset = canonicalRuleset({

@@ -14,11 +14,13 @@ export const parseUnitFile = (text: string): readonly UnitDirective[] =>
       return key === undefined ? [] : [{ key, value: value.trim() }]
     })
 
-const PART = /"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|((?:[^\s"'\\]|\\.)+)/g
-const WORD = new RegExp(`(?:${PART.source.replace(/\+\)$/, ')')})+`, 'g')
+const QUOTED_OR_PLAIN_PART = /"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|((?:[^\s"'\\]|\\.)+)/g
+const WORD = new RegExp(`(?:${QUOTED_OR_PLAIN_PART.source.replace(/\+\)$/, ')')})+`, 'g')
 
 const unquote = (word: string): string =>
-  [...word.matchAll(PART)].map((match) => match.slice(1).join('').replaceAll(/\\(.)/g, '$1')).join('')
+  [...word.matchAll(QUOTED_OR_PLAIN_PART)]
+    .map((match) => match.slice(1).join('').replaceAll(/\\(.)/g, '$1'))
+    .join('')
 
 /** Splits the value of `ExecStart=` or `Environment=` into words, without their quotes. */
 const splitUnitWords = (value: string): readonly string[] => (value.match(WORD) ?? []).map(unquote)

@@ -70,7 +70,7 @@ const DHCP_SERVERS = [
   { units: ['kea-dhcp4-server', 'kea-dhcp4'], at: ['/etc/kea/kea-dhcp4.conf'] },
 ] as const
 
-const rangesAt = async ({ files }: Host, configPath: string): Promise<readonly string[]> => {
+const readRangesFromConfig = async ({ files }: Host, configPath: string): Promise<readonly string[]> => {
   const path = absolutePath(configPath)
   const names = (await files.stat(path))?.kind === 'folder' ? await files.list(path) : null
   const paths = names?.map((name) => joinPath(path, name)) ?? [path]
@@ -82,7 +82,7 @@ const rangesAt = async ({ files }: Host, configPath: string): Promise<readonly s
 export const readDhcpRanges = async ({ host }: CollectorContext): Promise<string[] | null> => {
   const found: string[] = []
   for (const { units, at } of DHCP_SERVERS) {
-    const ranges = (await Promise.all(at.map((configPath) => rangesAt(host, configPath)))).flat()
+    const ranges = (await Promise.all(at.map((configPath) => readRangesFromConfig(host, configPath)))).flat()
     const states = ranges.length === 0 ? [] : await Promise.all(units.map((unit) => host.units.state(unit)))
     if (states.some(({ active }) => active === 'active')) found.push(...ranges)
   }

@@ -27,13 +27,13 @@ export type FactsReporter = {
   readonly stop: () => void
 }
 
-type Pace = Omit<ToAgentBody<'observe'>, 'forMs'> & { readonly until: number }
+type ReportingInterval = Omit<ToAgentBody<'observe'>, 'forMs'> & { readonly until: number }
 
 type ReporterState = {
   readonly sender: FactsSender
   /** The pace of full readings that the coordinator has asked for, and that of its watch. */
-  observed: Pace
-  watched: Pace
+  observed: ReportingInterval
+  watched: ReportingInterval
   nextReadingAt: number
   /** The next reading is confirmed, even if nothing has changed. */
   isOwed: boolean

@@ -11,7 +11,7 @@ import { createNodesReporter } from './nodes-reporter.ts'
  */
 const CONFIRM_AFTER_MS = 20_000
 /** Unchanged facts are sent in full this often, in case the coordinator has dropped the Nodes. */
-const FULL_REPORT_EVERY_MS = 600_000
+const FULL_REPORT_INTERVAL_MS = 600_000
 
 /** `send` resolves once written, and rejects if there is no session. */
 export type FactsSenderOptions = {
@@ -65,7 +65,7 @@ export const createFactsSender = (options: FactsSenderOptions): FactsSender => {
     const everyMs = options.link?.()?.confirmEveryMs() ?? null
     const confirmMs = Math.min(CONFIRM_AFTER_MS, ((everyMs ?? Infinity) * 2) / 3)
     if (now - sent.at < confirmMs && !isOwed) return 'nothing'
-    return everyMs === null || now - sent.inFullAt >= FULL_REPORT_EVERY_MS ? 'facts' : 'heartbeat'
+    return everyMs === null || now - sent.inFullAt >= FULL_REPORT_INTERVAL_MS ? 'facts' : 'heartbeat'
   }
   const chooseForm = (read: HostPollResult, request: Request): 'nothing' | 'heartbeat' | 'facts' => {
     const { storedDigest } = session

@@ -31,17 +31,17 @@ const evict = async (host: HostWriter, { metadata: { name, namespace } }: Worklo
 }
 
 /** A workload's last ready pod, and why it has to stay. */
-type Held = { readonly pod: string; readonly reason: string }
+type HeldPod = { readonly pod: string; readonly reason: string }
 
 /** Evicts all but one ready pod of each workload that has none elsewhere, and returns those that stay. */
 const evictAllButLast = async (
   host: HostWriter,
   node: string,
   workloads: readonly string[],
-): Promise<readonly Held[]> => {
+): Promise<readonly HeldPod[]> => {
   const api = createClusterApi(host)
   const all = await listPodsBeside(api, workloads)
-  const held: Held[] = []
+  const held: HeldPod[] = []
   for (const workload of workloads) {
     const pods = podsOfWorkload(all, workload, node)
     const serving = pods.filter(isServing)

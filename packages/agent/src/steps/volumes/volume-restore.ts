@@ -13,7 +13,7 @@ const stagingOf = ({ params }: Context): AbsolutePath =>
   absolutePath(`${params.storage}/.restore-${params.volume}`)
 
 /** Returns the folder with the verified data. */
-const fill = async (host: HostWriter, context: Context, into: AbsolutePath): Promise<AbsolutePath> => {
+const restoreIntoFolder = async (host: HostWriter, context: Context, into: AbsolutePath): Promise<AbsolutePath> => {
   const folder = joinPath(into, VOLUME_MOUNT.slice(1))
   if (context.params.empty) {
     // restic checks the hash of all that it reads.
@@ -34,7 +34,7 @@ const restore = async (host: HostWriter, context: Context): Promise<void> => {
   const staging = stagingOf(context)
   if (!(await host.files.has(storage))) await host.files.makeFolder(storage, 0o700)
   await host.files.makeFolder(staging, 0o700)
-  const folder = await fill(host, context, (await host.files.realPath(staging)) ?? staging)
+  const folder = await restoreIntoFolder(host, context, (await host.files.realPath(staging)) ?? staging)
   // restic doesn't flush what it restores.
   const synced = await host.tools.change('sync', ['--file-system', folder])
   if (synced.code !== 0)

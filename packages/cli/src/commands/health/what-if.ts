@@ -7,9 +7,9 @@ import { printResult } from '../../output.ts'
 import { explainMissingRoute, fetchClusters } from '../../queries/resources.ts'
 import { renderLines } from '../../render/text/wrap-line.ts'
 
-type Subject = { readonly cluster: string; readonly host?: string }
+type WhatIfTarget = { readonly cluster: string; readonly host?: string }
 
-const onlyCluster = async (io: Io): Promise<Subject> => {
+const onlyCluster = async (io: Io): Promise<WhatIfTarget> => {
   const names = (await fetchClusters(io, undefined)).map(({ name }) => name)
   const [cluster] = names
   if (cluster === undefined) throw new CliError(1, 'there is no cluster yet')
@@ -20,7 +20,7 @@ const onlyCluster = async (io: Io): Promise<Subject> => {
 }
 
 /** A cluster wins over a host of the same name, and its report includes its hosts. */
-const resolveName = async (io: Io, name: string): Promise<Subject> => {
+const resolveName = async (io: Io, name: string): Promise<WhatIfTarget> => {
   const params = { name }
   if ((await io.client().call('cluster.read', { params }).catch(nullIfNotFound)) !== null)
     return { cluster: name }

@@ -12,7 +12,7 @@ import {
 import { clusterAddressRanges } from './topology.ts'
 
 type Host = Topology['hosts'][number]
-type Use = Host['links'][number]['use']
+type LinkUse = Host['links'][number]['use']
 /** SVG elements and the y coordinate of their bottom edge. */
 type Drawing = { readonly parts: readonly string[]; readonly bottom: number }
 
@@ -20,7 +20,7 @@ type Drawing = { readonly parts: readonly string[]; readonly bottom: number }
  * The x coordinates, from left to right: traffic sources, their ports, the hosts of a role, and the hosts'
  * networks.
  */
-const X = {
+const COLUMN_X = {
   source: 20,
   ports: 110,
   hosts: 400,
@@ -33,7 +33,7 @@ const GAP = 12
 /** Only this many hosts per role are drawn. */
 const MAX_DRAWN_HOSTS = 12
 const BOLD = { 'font-weight': 'bold' }
-const COLOURS: Readonly<Record<FirewallSource | Use, string>> = {
+const COLOURS: Readonly<Record<FirewallSource | LinkUse, string>> = {
   anyone: '#b3261e',
   admins: '#8a5a00',
   nodes: '#0b57d0',
@@ -66,21 +66,21 @@ const drawArrows = (topology: Topology, role: Role, top: number): Drawing => {
   const parts: string[] = []
   let y = top
   for (const source of FIREWALL_SOURCES) {
-    const lines = wrapItems(portsFor(topology, role, source), X.hosts - X.ports - GAP)
+    const lines = wrapItems(portsFor(topology, role, source), COLUMN_X.hosts - COLUMN_X.ports - GAP)
     if (lines.length === 0) continue
     const first = y + LINE_HEIGHT_PX + 6
     const colour = COLOURS[source]
     y += lines.length * LINE_HEIGHT_PX + GAP
     parts.push(
-      ...lines.map((words, at) => svgText([X.ports, first + at * LINE_HEIGHT_PX], words)),
-      svgText([X.source, y + 4], source, { ...BOLD, fill: colour }),
+      ...lines.map((words, at) => svgText([COLUMN_X.ports, first + at * LINE_HEIGHT_PX], words)),
+      svgText([COLUMN_X.source, y + 4], source, { ...BOLD, fill: colour }),
       svgLine(
         [
-          [X.ports - 2 * GAP, y],
-          [X.hosts, y],
-          [X.hosts - 8, y - 4],
-          [X.hosts - 8, y + 4],
-          [X.hosts, y],
+          [COLUMN_X.ports - 2 * GAP, y],
+          [COLUMN_X.hosts, y],
+          [COLUMN_X.hosts - 8, y - 4],
+          [COLUMN_X.hosts - 8, y + 4],
+          [COLUMN_X.hosts, y],
         ],
         colour,
       ),
@@ -104,12 +104,12 @@ const drawHosts = (hosts: readonly Host[], top: number): Drawing => {
   const longest = Math.max(
     ...hosts.flatMap(({ name, links }) => [name, ...links.map(linkText)]).map(({ length }) => length),
   )
-  const room = X.hostsEnd - X.hosts - GAP
+  const room = COLUMN_X.hostsEnd - COLUMN_X.hosts - GAP
   const columns = [3, 2].find((count) => room / count >= longest * CHAR_WIDTH_PX + 2 * GAP) ?? 1
   const width = room / columns
   const height = (Math.max(...hosts.map(({ links }) => links.length)) + 1) * LINE_HEIGHT_PX + 2 * GAP
   const positionOf = (at: number): Point => [
-    X.hosts + GAP + (at % columns) * width,
+    COLUMN_X.hosts + GAP + (at % columns) * width,
     top + Math.floor(at / columns) * height,
   ]
   return {
@@ -118,7 +118,7 @@ const drawHosts = (hosts: readonly Host[], top: number): Drawing => {
   }
 }
 
-const usesOf = (hosts: readonly Host[]): readonly Use[] => [
+const usesOf = (hosts: readonly Host[]): readonly LinkUse[] => [
   ...new Set(hosts.flatMap(({ links }) => links.map(({ use }) => use))),
 ]
 
@@ -139,25 +139,29 @@ const drawRole = (topology: Topology, role: Role, top: number): Drawing => {
     const y = top + (at + 3) * LINE_HEIGHT_PX
     return svgLine(
       [
-        [X.hostsEnd, y],
-        [X[use], y],
+        [COLUMN_X.hostsEnd, y],
+        [COLUMN_X[use], y],
       ],
       COLOURS[use],
       2,
     )
   })
-  const frame = svgBox([X.hosts, top], [X.hostsEnd - X.hosts, bottom - top], {
+  const frame = svgBox([COLUMN_X.hosts, top], [COLUMN_X.hostsEnd - COLUMN_X.hosts, bottom - top], {
     fill: '#f3f5f7',
     stroke: '#57606a',
   })
-  const heading = svgText([X.hosts + GAP, top + 2 * GAP], headingOf(topology, role, hosts.length), BOLD)
+  const heading = svgText(
+    [COLUMN_X.hosts + GAP, top + 2 * GAP],
+    headingOf(topology, role, hosts.length),
+    BOLD,
+  )
   return { parts: [frame, heading, ...cards.parts, ...arrows.parts, ...cables], bottom: bottom + 2 * GAP }
 }
 
 /** Draws a network as a vertical line beside all hosts, ending at its label. */
 const drawNetwork = (
   { hosts }: Topology,
-  use: Use,
+  use: LinkUse,
   [top, y]: readonly [number, number],
 ): readonly string[] => {
   const all = [
@@ -169,21 +173,21 @@ const drawNetwork = (
   return [
     svgLine(
       [
-        [X[use], top],
-        [X[use], y],
-        [X.hostsEnd + 8, y],
+        [COLUMN_X[use], top],
+        [COLUMN_X[use], y],
+        [COLUMN_X.hostsEnd + 8, y],
       ],
       COLOURS[use],
       4,
     ),
-    svgText([X.hostsEnd, y + 4], name, { ...BOLD, fill: COLOURS[use], 'text-anchor': 'end' }),
+    svgText([COLUMN_X.hostsEnd, y + 4], name, { ...BOLD, fill: COLOURS[use], 'text-anchor': 'end' }),
   ]
 }
 
 const notesOf = (topology: Topology): readonly string[] => {
   const { closed, admins, outside } = topology.ports
   const [first = '', ...more] = admins
-  const width = X.hostsEnd - X.source
+  const width = COLUMN_X.hostsEnd - COLUMN_X.source
   return [
     ...wrapItems(clusterAddressRanges(topology), width),
     ...(closed
@@ -206,13 +210,15 @@ export const renderTopologySvg = (topology: Topology): string => {
   const below = agents.bottom + uses.length * 2 * GAP
   return svgDocument(
     title,
-    [X.end, below + notes.length * LINE_HEIGHT_PX],
+    [COLUMN_X.end, below + notes.length * LINE_HEIGHT_PX],
     [
-      svgText([X.source, 34], title, { ...BOLD, 'font-size': 18 }),
+      svgText([COLUMN_X.source, 34], title, { ...BOLD, 'font-size': 18 }),
       ...servers.parts,
       ...agents.parts,
       ...uses.flatMap((use, at) => drawNetwork(topology, use, [top, agents.bottom + at * 2 * GAP])),
-      ...notes.map((note, at) => svgText([X.source, below + at * LINE_HEIGHT_PX], note, { fill: '#57606a' })),
+      ...notes.map((note, at) =>
+        svgText([COLUMN_X.source, below + at * LINE_HEIGHT_PX], note, { fill: '#57606a' }),
+      ),
     ],
   )
 }

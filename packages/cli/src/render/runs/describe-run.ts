@@ -11,7 +11,7 @@ import { joinLines, sanitizeText } from '../../sanitize-text.ts'
 import { alignAndIndentRows, failureOutputLines, runHeaderLines, runWaitLines } from './run.ts'
 import { wrapLines } from '../text/wrap-line.ts'
 
-type View = { readonly now: number; readonly columns: number; readonly steps: boolean }
+type RenderOptions = { readonly now: number; readonly columns: number; readonly steps: boolean }
 
 const progressText = ({ steps, done, orders }: PlanStepGroup): string => {
   if (done === steps) return 'done'
@@ -44,7 +44,7 @@ const orderLines = (run: RunResponse, now: number): readonly string[] =>
  * Renders `drover describe run`: every step of the plan and its progress. With `steps`, lists each attempt on
  * each host separately.
  */
-export const describeRun = (run: RunResponse, plan: PlanResponse, view: View): string => {
+export const describeRun = (run: RunResponse, plan: PlanResponse, view: RenderOptions): string => {
   const { now, columns, steps } = view
   const lines = buildPlanStepGroups(plan, run)
   const rows = lines.map((line) => [

@@ -1,6 +1,6 @@
 import stringWidth from 'string-width'
 import { sanitizeLine } from '../../sanitize-text.ts'
-import { GLUE, wrapText } from './wrap-line.ts'
+import { NO_BREAK_MARKER, wrapText } from './wrap-line.ts'
 
 type Rows = readonly (readonly string[])[]
 
@@ -16,7 +16,7 @@ const wordsOf = (text: string): readonly string[] => text.match(WORDS) ?? []
 /** Wraps text at spaces into lines of at most `width` columns. Longer words are split. */
 export const wrapWords = (text: string, width: number): readonly string[] => {
   if (stringWidth(text) <= width) return [text]
-  const glued = text.replaceAll(WORDS, (word) => word.replaceAll(' ', GLUE))
+  const glued = text.replaceAll(WORDS, (word) => word.replaceAll(' ', NO_BREAK_MARKER))
   return wrapText(glued, width)
 }
 

@@ -7,17 +7,18 @@ const COMMAND =
   /`[^`]+`|(?<![\w-])drover(?: (?!(?:again|and|at|for|if|in|lists|on|or|shows|then|to|when|with) )[\w./:=+@-]*[\w/-])+/g
 
 /** A placeholder for a space at which the line must not break. */
-export const GLUE = '\ue000'
+export const NO_BREAK_MARKER = '\ue000'
 
 /**
  * Wraps text at spaces into rows of at most `width` columns. Longer words are split. A command stays in one
  * row even if it is too long, so that it can be copied.
  */
 export const wrapText = (text: string, width: number): readonly string[] => {
-  const glued = text.replaceAll(COMMAND, (command) => command.replaceAll(' ', GLUE))
+  const glued = text.replaceAll(COMMAND, (command) => command.replaceAll(' ', NO_BREAK_MARKER))
   const hasLongCommand =
-    glued !== text && glued.split(' ').some((word) => word.includes(GLUE) && stringWidth(word) > width)
-  return wrapAnsi(glued, width, { hard: !hasLongCommand }).replaceAll(GLUE, ' ').split('\n')
+    glued !== text &&
+    glued.split(' ').some((word) => word.includes(NO_BREAK_MARKER) && stringWidth(word) > width)
+  return wrapAnsi(glued, width, { hard: !hasLongCommand }).replaceAll(NO_BREAK_MARKER, ' ').split('\n')
 }
 
 const HANGING_INDENT = 4

@@ -2,7 +2,7 @@ import type { EventEmitter } from 'node:events'
 
 /** Lists of at least this many characters are written to a pooled buffer. */
 const LONG_LIST_CHARS = 32_768
-const OPEN = 0x5b
+const OPENING_BRACKET = 0x5b
 const COMMA = 0x2c
 const CLOSE = 0x5d
 /** The maximum UTF-8 size of one UTF-16 code unit. */
@@ -38,7 +38,7 @@ export const buildJsonArrayBody = (items: readonly string[], response: EventEmit
   response.once('finish', () => releaseBuffer(buffer))
   let end = 0
   for (const item of items) {
-    buffer[end] = end === 0 ? OPEN : COMMA
+    buffer[end] = end === 0 ? OPENING_BRACKET : COMMA
     end += 1 + buffer.write(item, end + 1)
   }
   buffer[end] = CLOSE

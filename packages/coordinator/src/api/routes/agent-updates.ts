@@ -5,7 +5,7 @@ import {
   hostUpdateView,
   readHostUpdateStatuses,
 } from '../../hosts/agent-updates/host-states.ts'
-import { manifestOf, ownAgentsOf } from '../../hosts/agent-updates/releases.ts'
+import { manifestOf, bundledAgentReleasesOf } from '../../hosts/agent-updates/releases.ts'
 import { changeAgentUpdates, setReleaseKey } from '../../hosts/agent-updates/settings.ts'
 import type { Context } from '../../fleet/context.ts'
 import { policyHoldOf, startAgentUpdate } from '../../automation/rollouts/start-agent-update.ts'
@@ -28,7 +28,7 @@ const settingsView = async (context: Context): Promise<AgentUpdateSettings> => {
     policy: settings.policy,
     policyHeld: settings.policy === 'auto' ? await policyHoldOf(context, settings) : null,
     signed: signatureView(settings),
-    releases: [...ownAgentsOf(context.assets).values()].map(toAgentRelease),
+    releases: [...bundledAgentReleasesOf(context.assets).values()].map(toAgentRelease),
   }
 }
 
@@ -37,7 +37,7 @@ export const agentUpdateHandlers: Handlers<'agent-update'> = {
 
   'agent-update.list': async (context, { query }) => {
     const { key, rotations } = await readSettingOrDefault(context.db, 'agent-updates')
-    const target = { agents: ownAgentsOf(context.assets), key: query.key ?? key, rotations }
+    const target = { agents: bundledAgentReleasesOf(context.assets), key: query.key ?? key, rotations }
     return (await readHostUpdateStatuses(context, activeHostIds(context.state), target))
       .map((standing) => hostUpdateView(context.state, standing))
       .toSorted((a, b) => compareNames(a.name, b.name))

@@ -115,7 +115,7 @@ const boxViewOf = (sources: Sources, box: Box): TemplateBox => {
   }
 }
 
-const healthWordOf = ({ isHealthy, cluster }: ClusterHealth): TemplateBox['health'] => {
+const boxHealthOf = ({ isHealthy, cluster }: ClusterHealth): TemplateBox['health'] => {
   if (isHealthy) return 'healthy'
   return Object.values(cluster).some(isFalse) ? 'unhealthy' : 'checking'
 }
@@ -150,7 +150,7 @@ export const templateView = async (context: Context, name: string): Promise<Temp
     rollout,
     items: new Map(rollout?.items.map((item) => [item.name, item])),
     secrets: await readClusterSecrets(db, sharedSecretOwner(name)),
-    health: new Map(health.map((one) => [one.row.name, healthWordOf(one)])),
+    health: new Map(health.map((one) => [one.row.name, boxHealthOf(one)])),
   }
   const boxes = await mapYielding(all, (box) => boxViewOf(sources, box))
   const { revision, select, version, text, files } = current

@@ -55,14 +55,15 @@ export async function* encryptAge(
   }
 }
 
-const damaged = (reason: string, cause?: unknown): DroverError =>
+const damagedArchiveError = (reason: string, cause?: unknown): DroverError =>
   new DroverError('copy.damaged', `the backup can't be decrypted: ${reason}`, { cause })
 
 const readHeader = async (reader: ByteReader): Promise<Uint8Array> => {
   let text = ''
   while (!END_OF_HEADER.test(text.slice(-64))) {
     const [byte] = await reader.some(1)
-    if (byte === undefined || text.length > MAX_HEADER_BYTES) throw damaged("it isn't an age file")
+    if (byte === undefined || text.length > MAX_HEADER_BYTES)
+      throw damagedArchiveError("it isn't an age file")
     text += String.fromCharCode(byte)
   }
   return Buffer.from(text, 'latin1')
@@ -76,7 +77,7 @@ const unwrapFileKey = async (header: Uint8Array, identities: readonly string[]):
   } catch (error) {
     if (String(error).includes('no identity matched'))
       throw new DroverError('backup.key', "the backup isn't encrypted to this key")
-    throw damaged('its header was changed', error)
+    throw damagedArchiveError('its header was changed', error)
   }
 }
 
@@ -110,6 +111,6 @@ const decryptChunk = (chunk: Uint8Array, key: Uint8Array, nonce: Uint8Array): Ui
     decipher.final()
     return plain
   } catch (error) {
-    throw damaged('it was changed or truncated', error)
+    throw damagedArchiveError('it was changed or truncated', error)
   }
 }

@@ -47,7 +47,7 @@ type Target = { readonly host: HostId; readonly holder: CopyHolder }
 /** An order to send, and what its failure is recorded under. */
 export type CopyWork = { readonly action: Action; readonly scope: ProblemScope }
 
-const WHY = createMessage('why.copies')
+const COPY_REASON = createMessage('why.copies')
 
 /** A server with a wrong clock can date a snapshot later than the coordinator received it. */
 export const credibleTimeOf = (manifest: BackupManifest): Time =>
@@ -69,7 +69,7 @@ const nextRead = (pass: CopyPass, target: Target): CopyWork | null => {
   const challenges = dueChallenges(holder, pass)
   if (holder.listedAt !== null && challenges.length === 0 && !isListOutdated(pass, target)) return null
   const params = { installation: pass.installation, manifests: holder.unread, challenges }
-  return { action: makeAction(['copies.read', host], params, WHY), scope: 'read' }
+  return { action: makeAction(['copies.read', host], params, COPY_REASON), scope: 'read' }
 }
 
 const storeAction = (pass: CopyPass, host: HostId, change: CopyChange): Action => {
@@ -85,7 +85,7 @@ const storeAction = (pass: CopyPass, host: HostId, change: CopyChange): Action =
           manifest: own.text,
         }
   const [drop, spare] = mayDelete ? [change.drop, change.spare] : [[], []]
-  return makeAction(['copies.store', host], { installation, budgetBytes, add, drop, spare }, WHY)
+  return makeAction(['copies.store', host], { installation, budgetBytes, add, drop, spare }, COPY_REASON)
 }
 
 const changeOf = (pass: CopyPass, holder: CopyHolder, series: string): CopyChange => {
@@ -190,7 +190,7 @@ const nextRelease = (pass: CopyPass, target: Target): CopyWork | null => {
   const files = wantedRelease(pass, target)
   if (files === null || isBackingOff(target.holder, ['policy', 'release'], pass.now)) return null
   const params = { installation: pass.installation, budgetBytes: pass.budgetBytes, files }
-  return { action: makeAction(['release.store', target.host], params, WHY), scope: 'release' }
+  return { action: makeAction(['release.store', target.host], params, COPY_REASON), scope: 'release' }
 }
 
 /** Returns the most urgent order for a host. Nothing is changed on it until it has listed its copies. */

@@ -24,7 +24,7 @@ async function* decryptBackupFrames(
 ): AsyncGenerator<Uint8Array> {
   const reader = createByteReader(data)
   try {
-    const start = await fill(reader, new Uint8Array(Math.min(MAX_BACKUP_HEADER_BYTES, bytes)))
+    const start = await readInto(reader, new Uint8Array(Math.min(MAX_BACKUP_HEADER_BYTES, bytes)))
     const openers = keys.map((key) => createBackupDecryptor(start, key)).filter((opener) => opener !== null)
     const [{ layout } = { layout: null }] = openers
     if (layout === null) throw damagedError('it has no header')
@@ -36,7 +36,7 @@ async function* decryptBackupFrames(
     sealed.set(start.subarray(layout.head))
     for (let index = 0; index < layout.frames; index += 1) {
       const frame = sealed.subarray(0, backupFrameAt(layout, index).plain + BACKUP_TAG_BYTES)
-      await fill(reader, frame.subarray(filled))
+      await readInto(reader, frame.subarray(filled))
       filled = 0
       const plain = decryptFrame(openers, index, frame)
       if (plain === null)
@@ -60,7 +60,7 @@ const decryptFrame = (openers: BackupDecryptor[], index: number, sealed: Uint8Ar
 }
 
 /** Fills a buffer, and throws `copy.damaged` if the source ends early. */
-const fill = async (reader: ByteReader, into: Uint8Array): Promise<Uint8Array> => {
+const readInto = async (reader: ByteReader, into: Uint8Array): Promise<Uint8Array> => {
   for (let filled = 0; filled < into.length;) {
     const part = await reader.some(into.length - filled)
     if (part.length === 0) throw damagedError('it ends early')

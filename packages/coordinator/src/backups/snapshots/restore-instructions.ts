@@ -43,9 +43,13 @@ const restoreCommands = ({ datastore }: Snapshot, spec: ClusterSpec | null): rea
   ]
 }
 
-type Subject = { readonly snapshot: Snapshot; readonly spec: ClusterSpec | null; readonly hasToken: boolean }
+type InstructionsInput = {
+  readonly snapshot: Snapshot
+  readonly spec: ClusterSpec | null
+  readonly hasToken: boolean
+}
 
-const missingParts = ({ snapshot, spec, hasToken }: Subject): string =>
+const missingParts = ({ snapshot, spec, hasToken }: InstructionsInput): string =>
   (hasToken
     ? ''
     : `
@@ -60,7 +64,7 @@ to the settings in step 1, if they weren't the defaults of k3s.
     : '')
 
 /** Returns the RESTORE.txt of a cluster's backup. Its indented lines, in order, form a shell script. */
-export const clusterRestoreInstructions = (subject: Subject): string => {
+export const clusterRestoreInstructions = (subject: InstructionsInput): string => {
   const { name, cluster, at, datastore, version, objects, sha256 } = subject.snapshot
   return `Restore the k3s cluster ${cluster} without Drover
 

@@ -63,14 +63,14 @@ const requireNewSnapshot = async (repository: Repository, snapshot: string): Pro
     throw new DroverError('volume.failed', "the host reported a snapshot that it hasn't stored")
 }
 
-type Subject = { readonly claim: Claim; readonly host: HostRow }
+type ClaimOnHost = { readonly claim: Claim; readonly host: HostRow }
 
 const folderOf = ({ cluster }: VolumeJob, { volume }: Claim): StepParams<'volume.backup'>['source'] => {
   const path = volume?.local?.path ?? ''
   return { storage: parentFolderOf(cluster.spec, path) ?? storageFolderOf(cluster.spec), path }
 }
 
-const describeSubject = ({ claim: { template, uid, volume }, host }: Subject) => ({
+const describeSubject = ({ claim: { template, uid, volume }, host }: ClaimOnHost) => ({
   claim: template,
   claimUid: uid,
   volume: volume?.name ?? '',
@@ -80,7 +80,7 @@ const describeSubject = ({ claim: { template, uid, volume }, host }: Subject) =>
   path: volume?.local?.path,
 })
 
-const backUp = async (job: VolumeJob, subject: Subject): Promise<void> => {
+const backUp = async (job: VolumeJob, subject: ClaimOnHost): Promise<void> => {
   const { context, cluster } = job
   const { claim, host } = subject
   const { template } = claim

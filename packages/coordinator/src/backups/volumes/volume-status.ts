@@ -44,7 +44,7 @@ export const hostOfClaim = (
     (host) => nodeNameOfHost(resolved, host) === claim?.volume?.local?.node,
   )
 
-type Subject = Pick<VolumeStatus, 'name' | 'host' | 'backups' | 'history' | 'lastFull'> & {
+type ClaimHistory = Pick<VolumeStatus, 'name' | 'host' | 'backups' | 'history' | 'lastFull'> & {
   readonly claim: Claim
 }
 type Verdict = Pick<VolumeStatus, 'state' | 'reason'>
@@ -52,7 +52,7 @@ type Verdict = Pick<VolumeStatus, 'state' | 'reason'>
 /** A lost volume gets no scheduled backups, because an empty one would become the newest. */
 const lossOf = (
   { missingFolders }: ClusterVolumes,
-  { claim: { volume }, host, backups: [newest] }: Subject,
+  { claim: { volume }, host, backups: [newest] }: ClaimHistory,
 ): string | null => {
   if (volume === null || volume.local === null) return null
   if (host === undefined) return `its host ${volume.local.node} has left the cluster`
@@ -63,7 +63,11 @@ const lossOf = (
 }
 
 /** Returns null for a claim that is backed up on schedule. */
-const whyUnscheduled = ({ spec }: ClusterRow, volumes: ClusterVolumes, subject: Subject): Verdict | null => {
+const whyUnscheduled = (
+  { spec }: ClusterRow,
+  volumes: ClusterVolumes,
+  subject: ClaimHistory,
+): Verdict | null => {
   const { template, volume, isDeleting } = subject.claim
   const obstacle = whyNotCovered(spec, subject.claim)
   if (obstacle !== null) return { state: 'not-covered', reason: obstacle }
@@ -80,7 +84,7 @@ const whyUnscheduled = ({ spec }: ClusterRow, volumes: ClusterVolumes, subject: 
 export const isSaved = ({
   claim: { uid, volume },
   backups: [newest],
-}: Pick<Subject, 'claim' | 'backups'>): boolean =>
+}: Pick<ClaimHistory, 'claim' | 'backups'>): boolean =>
   newest !== undefined && (newest.claimUid === uid || volume?.restore === 'complete')
 
 const backupsOf = ({ backups: all, incomplete }: ClusterVolumes, name: string) => {
@@ -91,13 +95,16 @@ const backupsOf = ({ backups: all, incomplete }: ClusterVolumes, name: string) =
   return { history, backups: history.filter(isComplete), lastFull }
 }
 
-export const describeShrinking = ({ history, lastFull }: Pick<Subject, 'history' | 'lastFull'>): string => {
+export const describeShrinking = ({
+  history,
+  lastFull,
+}: Pick<ClaimHistory, 'history' | 'lastFull'>): string => {
   const bytes = history[0]?.bytes ?? 0
   const now = bytes === 0 ? 'it is empty' : `it has only ${formatSize(bytes)}`
   return `${now}, and had ${formatSize(lastFull?.bytes ?? 0)} in backup ${lastFull?.snapshot.slice(0, 8) ?? ''}`
 }
 
-const verdictOf = ({ failures }: ClusterVolumes, subject: Subject, lateMs: number): Verdict => {
+const verdictOf = ({ failures }: ClusterVolumes, subject: ClaimHistory, lateMs: number): Verdict => {
   const failure = failures.get(subject.name)
   if (failure !== undefined) return { state: 'failed', reason: failure.message }
   if (lateMs > OVERDUE_MS) return { state: 'failed', reason: 'its scheduled backup is overdue' }

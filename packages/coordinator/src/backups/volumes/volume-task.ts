@@ -29,7 +29,7 @@ import { hasOpenBackup, repositoryOrdersOf, volumeInputOf } from './volume-input
 
 const MINUTE_MS = 60_000
 /** Each reading is a process on a server, and on every host with a volume. */
-const READ_EVERY_MS = {
+const READ_INTERVALS_MS = {
   idle: 10 * MINUTE_MS,
   withStops: 2 * MINUTE_MS,
   failing: MINUTE_MS / 4,
@@ -40,9 +40,9 @@ type Work = (() => Promise<unknown>) | null
 
 const readPeriodOf = ({ context, cluster }: VolumeJob): number => {
   const { read, startFailure } = volumesOf(context.state, cluster)
-  if (read?.error !== null || startFailure !== undefined) return READ_EVERY_MS.failing
+  if (read?.error !== null || startFailure !== undefined) return READ_INTERVALS_MS.failing
   const hasStops = volumeSettingsOf(cluster.spec)?.claims?.some(({ mode }) => mode === 'stop') === true
-  return hasStops ? READ_EVERY_MS.withStops : READ_EVERY_MS.idle
+  return hasStops ? READ_INTERVALS_MS.withStops : READ_INTERVALS_MS.idle
 }
 
 /** After a failure, the next attempt follows the next reading of the claims. */
@@ -79,7 +79,7 @@ const scrubWork = ({ context, cluster, signal }: VolumeJob, repository: Reposito
 }
 
 /** Returns the work that brings the state up to date, which comes before any decision. */
-const readingWork = (job: VolumeJob, repository: Repository | null): Work => {
+const nextReadJob = (job: VolumeJob, repository: Repository | null): Work => {
   if (repository?.volumes.backups === null) return () => openRepository(job.context, repository)
   return claimWork(job) ?? (repository && scrubWork(job, repository))
 }
@@ -114,7 +114,7 @@ const carryOut = (
   const repository = repositoryOf(context, cluster.uid)
   if (work.kind !== 'backup') return repository && (() => maintain(job, repository, work))
   const readAt = volumesOf(context.state, cluster).read?.at ?? 0
-  if (context.now() - readAt > READ_EVERY_MS.beforeBackup) return () => readClaims(context, cluster)
+  if (context.now() - readAt > READ_INTERVALS_MS.beforeBackup) return () => readClaims(context, cluster)
   const status = statuses.find(({ name }) => name === work.claim)
   return status === undefined ? null : () => backUpClaim(job, status)
 }
@@ -148,7 +148,7 @@ export const createVolumeTask = (): Task => {
     if (before !== null && volumes.backups !== null)
       await requireSpace(context, before, 0).catch(() => undefined)
     const repository = repositoryOf(context, cluster.uid)
-    if (volumes.work === null) start('other', readingWork(job, repository))
+    if (volumes.work === null) start('other', nextReadJob(job, repository))
     if (repository?.volumes.backups === null) return
     const statuses = volumeStatusesOf(context.state, cluster, context.now())
     forgetUnscheduled(job, statuses)

@@ -69,7 +69,7 @@ export const startDefrag = async (
   return defrag
 }
 
-const end = (context: OrderDeps, cluster: ClusterRow, before: Defrag): Promise<void> => {
+const finishDefrag = (context: OrderDeps, cluster: ClusterRow, before: Defrag): Promise<void> => {
   const at = context.now()
   const defrag: Defrag = {
     ...before,
@@ -148,7 +148,7 @@ const wait = async (
   if (defrag !== etcdDefragsOf(context.state).get(cluster.name)) await save(context, cluster, { defrag })
   const since = blockedSince(defrag)
   since.at ??= context.now()
-  if (context.now() - since.at >= MAX_WAIT_MS) await end(context, cluster, { ...defrag, failure })
+  if (context.now() - since.at >= MAX_WAIT_MS) await finishDefrag(context, cluster, { ...defrag, failure })
 }
 
 /** Returns what a running defragmentation has to wait for between two steps, or null. */
@@ -168,13 +168,13 @@ export const advanceDefrag = async (
 ): Promise<void> => {
   const collected = await collectResult(context, cluster, before)
   if (collected === null) return
-  if (collected.failure !== null) return end(context, cluster, collected)
+  if (collected.failure !== null) return finishDefrag(context, cluster, collected)
   const etcd = readEtcdCluster(context.state, cluster, context.now())
   const defrag = etcd.isFull && !collected.wasFull ? { ...collected, wasFull: true } : collected
   const step = nextDefragStep(defrag, etcd, cluster.spec)
   const blocker = findDefragBlocker(context.state, etcd, defrag)
   if ('failure' in step && (blocker === null || !defrag.isDisarmed))
-    return end(context, cluster, { ...defrag, ...step })
+    return finishDefrag(context, cluster, { ...defrag, ...step })
   if ('kind' in step && blocker === null) return send(context, cluster, { defrag, step })
   return wait(context, cluster, { defrag, failure: blocker })
 }

@@ -12,10 +12,13 @@ import { findServers, runOnAnyServer } from './run-on-server.ts'
 /** The most IDs that each list of the step takes. */
 const BATCH_SIZE = 200
 
-type Work = { readonly remove: readonly KubeconfigRecord[]; readonly find: readonly KubeconfigRecord[] }
+type RevocationWork = {
+  readonly remove: readonly KubeconfigRecord[]
+  readonly find: readonly KubeconfigRecord[]
+}
 
 /** Returns the kubeconfigs whose binding has to go, and those whose binding a restore may have removed. */
-const dueWorkOf = (context: Context, cluster: ClusterRow): Work => {
+const dueWorkOf = (context: Context, cluster: ClusterRow): RevocationWork => {
   const records = recordsOf(context.state, cluster)
   const inState = (state: string) => records.filter((one) => stateOf(context, cluster, one) === state)
   const isUnchecked = ({ boundIn }: KubeconfigRecord): boolean =>
@@ -26,10 +29,14 @@ const dueWorkOf = (context: Context, cluster: ClusterRow): Work => {
   }
 }
 
-type Done = Work & { readonly missing: readonly string[]; readonly incarnation: number; readonly now: number }
+type RevocationResult = RevocationWork & {
+  readonly missing: readonly string[]
+  readonly incarnation: number
+  readonly now: number
+}
 
 /** Records are compared by identity, so that one that changed during the step is handled again. */
-const recordAfter = (record: KubeconfigRecord, done: Done): KubeconfigRecord[] => {
+const recordAfter = (record: KubeconfigRecord, done: RevocationResult): KubeconfigRecord[] => {
   const { incarnation, now } = done
   if (done.remove.includes(record)) {
     const revoked = record.revokedAt === null ? { revokedAt: now, revokedBy: 'drover' } : {}

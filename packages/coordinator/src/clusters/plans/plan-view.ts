@@ -42,11 +42,11 @@ export const findingView = (state: FleetState, finding: Finding): z.infer<typeof
 
 type Member = { readonly host: string; readonly role: 'server' | 'agent' }
 
-const rank = { server: 0, agent: 1 } as const
+const ROLE_ORDER = { server: 0, agent: 1 } as const
 
 /** Sorts members for display: servers first, then by name, comparing numbers in names by value. */
 export const serversFirst = (a: Member, b: Member): number =>
-  rank[a.role] - rank[b.role] || compareNames(a.host, b.host)
+  ROLE_ORDER[a.role] - ROLE_ORDER[b.role] || compareNames(a.host, b.host)
 
 /** Converts a stored plan to its API response. */
 export const planView = (

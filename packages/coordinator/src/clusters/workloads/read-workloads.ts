@@ -10,7 +10,7 @@ import type { HostRow } from '../../store/hosts.ts'
 import { saveInterrupted } from './watch.ts'
 
 type Deps = ChangeDeps & InspectDeps
-type Subject = { readonly cluster: ClusterRow; readonly watch: WorkloadWatch; readonly id: HostId }
+type WatchedHost = { readonly cluster: ClusterRow; readonly watch: WorkloadWatch; readonly id: HostId }
 
 const REFRESH_MS = 4_000
 /** How long servers get to reconnect to a coordinator that has just started. */
@@ -20,7 +20,7 @@ const MAX_CONCURRENT = 4
 
 const askServer = async (
   context: Deps,
-  { cluster, watch, id }: Subject,
+  { cluster, watch, id }: WatchedHost,
   { server, phase }: { readonly server: HostRow; readonly phase: WorkloadReading['phase'] },
 ): Promise<WorkloadReading> => {
   const host = context.state.hosts.get(id)
@@ -41,7 +41,7 @@ const askServer = async (
 
 const read = async (
   context: Deps,
-  { cluster, watch, id }: Subject,
+  { cluster, watch, id }: WatchedHost,
   { phase, error: lastError }: WorkloadReading,
 ): Promise<WorkloadReading | null> => {
   const servers = inspectingServersOf(context, cluster)
@@ -57,7 +57,7 @@ const read = async (
 /** Forgets a host's workloads once they are back, and the host once its volumes are too. */
 const forgetRecovered = async (
   context: Deps,
-  { cluster, watch, id }: Subject,
+  { cluster, watch, id }: WatchedHost,
   late: LateWorkloads,
 ): Promise<void> => {
   const { [id]: host, ...others } = watch.interrupted
@@ -70,7 +70,7 @@ const forgetRecovered = async (
     })
 }
 
-const refresh = async (context: Deps, subject: Subject, asked: WorkloadReading): Promise<void> => {
+const refresh = async (context: Deps, subject: WatchedHost, asked: WorkloadReading): Promise<void> => {
   const { cluster, watch, id } = subject
   const reading = await read(context, subject, asked)
   if (reading === null) return

@@ -41,7 +41,7 @@ export type RetentionInput = {
   readonly now: Time
 }
 
-type Kept<T> = readonly (readonly [T, RetentionReason])[]
+type RetainedItems<T> = readonly (readonly [T, RetentionReason])[]
 
 const dayOf = (at: Time): number => Math.floor(at / DAY_MS)
 
@@ -58,7 +58,8 @@ const newestFirst = <T extends RetentionItem>(all: readonly T[]): readonly T[] =
 
 const hasWrongDate = (item: RetentionItem): boolean => isSnapshotFutureDated(item, item.since)
 
-const keep = <T>(items: readonly T[], reason: RetentionReason): Kept<T> => items.map((item) => [item, reason])
+const retainWithReason = <T>(items: readonly T[], reason: RetentionReason): RetainedItems<T> =>
+  items.map((item) => [item, reason])
 
 /** Returns the newest backup of a period. One that was stored late doesn't displace one that was on time. */
 const bestOf = <T extends RetentionItem>(period: readonly T[]): readonly T[] =>
@@ -68,11 +69,11 @@ const bestOf = <T extends RetentionItem>(period: readonly T[]): readonly T[] =>
 export const selectByCounts = <T extends RetentionItem>(
   good: readonly T[],
   policy: RetentionPolicy,
-): Kept<T> => [
-  ...keep(good.slice(0, Math.max(1, policy.last ?? 0)), 'last'),
+): RetainedItems<T> => [
+  ...retainWithReason(good.slice(0, Math.max(1, policy.last ?? 0)), 'last'),
   ...PERIODS.filter(([rule]) => (policy[rule] ?? 0) > 0).flatMap(([rule, periodOf]) => {
     const periods = [...Map.groupBy(good, ({ at }) => periodOf(at)).values()]
-    return keep(periods.slice(0, policy[rule]).flatMap(bestOf), rule)
+    return retainWithReason(periods.slice(0, policy[rule]).flatMap(bestOf), rule)
   }),
 ]
 
@@ -81,7 +82,10 @@ export const selectByCounts = <T extends RetentionItem>(
  * damaged one stays while it would be selected, because the fault may be a key's or a mount's. A misdated one
  * stays until enough backups have followed it.
  */
-const selectAmong = <T extends RetentionItem>(all: readonly T[], policy: RetentionPolicy): Kept<T> => {
+const selectAmong = <T extends RetentionItem>(
+  all: readonly T[],
+  policy: RetentionPolicy,
+): RetainedItems<T> => {
   const intact = all.filter(({ isDamaged }) => isDamaged !== true)
   const good = intact.filter((item) => !hasWrongDate(item))
   const wouldBeSelected = (one: T): boolean =>
@@ -94,11 +98,11 @@ const selectAmong = <T extends RetentionItem>(all: readonly T[], policy: Retenti
   }
   return [
     ...selectByCounts(good, policy),
-    ...keep(
+    ...retainWithReason(
       all.filter((item) => item.isDamaged === true && !hasWrongDate(item) && wouldBeSelected(item)),
       'damaged',
     ),
-    ...keep(
+    ...retainWithReason(
       all.filter((item) => hasWrongDate(item) && !isFollowed(item)),
       'misdated',
     ),
@@ -141,13 +145,13 @@ export const applyRetention = <T extends RetentionItem>(
   for (const [item, reason] of selectAmong(counted, input.policy))
     reasons.set(item, [...(reasons.get(item) ?? []), reason])
   const safeguards = [
-    ...keep(
+    ...retainWithReason(
       items.filter(({ isRequested }) => isRequested === true),
       'requested',
     ),
-    ...keep(automatic.filter(isAhead), 'misdated'),
-    ...keep(selectDisplaced(counted, input), 'other-server'),
-    ...keep(selectRecent(counted, input.recentDays), 'recent'),
+    ...retainWithReason(automatic.filter(isAhead), 'misdated'),
+    ...retainWithReason(selectDisplaced(counted, input), 'other-server'),
+    ...retainWithReason(selectRecent(counted, input.recentDays), 'recent'),
   ]
   for (const [item, reason] of safeguards) if (!reasons.has(item)) reasons.set(item, [reason])
   return reasons

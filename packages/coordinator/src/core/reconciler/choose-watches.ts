@@ -14,7 +14,7 @@ export type Watches = {
 const MAX_WATCH_MS = 300_000
 /** Between two steps, a cluster does nothing but wait, and most such waits end within seconds. */
 const HAND_OVER = { everyMs: 250, forMs: 10_000 } as const
-const EVERY_MS = 1000
+const WATCH_INTERVAL_MS = 1000
 
 /** The facts that change while k3s starts. They are watched for a wait that assumes nothing about its host. */
 const STARTUP_FACTS: readonly Watchable[] = ['k3s', 'etcd', 'trust']
@@ -56,5 +56,5 @@ export const chooseWatches = (input: PlannerInput, all: readonly Wait[]): Watche
   for (const wait of waits) for (const id of wait.on) add(id, ownFactsAwaited(wait, id))
   if (waits.some(needsNodes)) add(nodeWatcherOf(input), ['cluster'])
   const isHandOver = input.open.length === 0 && waits.some((wait) => ageOf(wait) < HAND_OVER.forMs)
-  return { everyMs: isHandOver ? HAND_OVER.everyMs : EVERY_MS, hosts }
+  return { everyMs: isHandOver ? HAND_OVER.everyMs : WATCH_INTERVAL_MS, hosts }
 }

@@ -33,7 +33,11 @@ export type BackupStatusOptions = {
 }
 
 /** `row` is missing for the coordinator and for a deleted cluster. */
-type Subject = { readonly series: string; readonly cluster: string | null; readonly row?: ClusterRow }
+type BackupSeriesOwner = {
+  readonly series: string
+  readonly cluster: string | null
+  readonly row?: ClusterRow
+}
 
 type Source = ExposureSource & {
   readonly isScoped: boolean
@@ -63,7 +67,7 @@ const listedBackup = (source: Source, backup: KnownBackup): ListedBackup => {
 
 const expectedLocations = (
   { state, index }: Source,
-  { series, cluster }: Subject,
+  { series, cluster }: BackupSeriesOwner,
 ): readonly BackupLocation[] => [
   ...(hostCopyStateOf(state).placements?.get(series)?.holders ?? []).flatMap(
     (host) => state.backupLocations.get(hostLocationKey(host)) ?? [],
@@ -91,7 +95,7 @@ const locationStatus = (
 
 const drillsOf = (
   { state, isScoped }: Source,
-  { row }: Subject,
+  { row }: BackupSeriesOwner,
 ): Pick<BackupStatus, 'lastDrill' | 'lastProved'> => {
   const record = row && drillStateOf(state).records.get(row.uid)
   const visible = (drill: DrillResult | null = null): DrillResult | null =>
@@ -99,10 +103,10 @@ const drillsOf = (
   return { lastDrill: visible(record?.last), lastProved: visible(record?.lastProved) }
 }
 
-const isEarlierCluster = (state: FleetState, { series, cluster, row }: Subject): boolean =>
+const isEarlierCluster = (state: FleetState, { series, cluster, row }: BackupSeriesOwner): boolean =>
   cluster !== null && row === undefined && series !== seriesOfCluster({ uid: backupOwnerOf(state, cluster) })
 
-const statusOf = (source: Source, subject: Subject): BackupFacts => {
+const statusOf = (source: Source, subject: BackupSeriesOwner): BackupFacts => {
   const { series, cluster, row = null } = subject
   const backups = source.index.backupsOf(series)
   const isDeleted = cluster !== null && row === null
@@ -119,11 +123,15 @@ const statusOf = (source: Source, subject: Subject): BackupFacts => {
   }
 }
 
-const COORDINATOR_SUBJECT: Subject = { series: COORDINATOR_SERIES, cluster: null }
+const COORDINATOR_SUBJECT: BackupSeriesOwner = { series: COORDINATOR_SERIES, cluster: null }
 
-const subjectOf = (row: ClusterRow): Subject => ({ series: seriesOfCluster(row), cluster: row.name, row })
+const subjectOf = (row: ClusterRow): BackupSeriesOwner => ({
+  series: seriesOfCluster(row),
+  cluster: row.name,
+  row,
+})
 
-const subjectsOf = ({ state, index }: ExposureSource): readonly Subject[] => {
+const subjectsOf = ({ state, index }: ExposureSource): readonly BackupSeriesOwner[] => {
   const existing = [...state.clusters.values()]
     .toSorted((a, b) => compareNames(a.name, b.name))
     .map(subjectOf)

@@ -27,7 +27,7 @@ export type MissingCopies = {
   readonly behind: readonly TargetLocation[]
 }
 
-type Subject = {
+type CopiesToCheck = {
   readonly index: BackupIndex
   readonly series: string
   readonly cluster: string | null
@@ -53,7 +53,7 @@ const explainNoHostCopy = (state: FleetState, series: string, newest: KnownBacku
 
 const findSingleLocation = (
   state: FleetState,
-  { index, series, cluster, delayOf }: Subject,
+  { index, series, cluster, delayOf }: CopiesToCheck,
   newest: KnownBackup,
 ): SingleLocation | null => {
   const single = hasTwoLocations(newest) ? null : explainNoHostCopy(state, series, newest)
@@ -64,7 +64,7 @@ const findSingleLocation = (
 }
 
 /** Finds the locations that should have the newest backup of a series and don't. */
-export const findMissingCopies = (state: FleetState, subject: Subject): MissingCopies => {
+export const findMissingCopies = (state: FleetState, subject: CopiesToCheck): MissingCopies => {
   const { index, series, cluster, delayOf } = subject
   const backups = index.backupsOf(series)
   const newest = newestBackupOf(backups)

@@ -20,7 +20,7 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import type { ReleaseOffer } from '../../store/setting-values.ts'
 
 type Release = NonNullable<ReleaseOffer['release']>
-type Subject = { readonly state: FleetState; readonly cluster: ClusterRow; readonly now: Time }
+type AutoPatchInput = { readonly state: FleetState; readonly cluster: ClusterRow; readonly now: Time }
 
 /** `due` includes a release that the policy has tried and failed to start, because it tries again. */
 export type PatchOutlook = {
@@ -40,7 +40,7 @@ const formatTime = ({ spec }: ClusterRow, at: Time): string => {
   return `${formatWindowTime(zone, at)} (${zone})`
 }
 
-const outlookOfRun = ({ state, cluster: { name, spec } }: Subject): PatchOutlook | null => {
+const outlookOfRun = ({ state, cluster: { name, spec } }: AutoPatchInput): PatchOutlook | null => {
   const run = state.specRuns.get(name)
   const { version } = spec.k3s
   if (run === undefined || !isAutoPatchRun(run) || run.state.kind === 'done') return null
@@ -52,7 +52,7 @@ const outlookOfRun = ({ state, cluster: { name, spec } }: Subject): PatchOutlook
     : { state: 'stopped', release, message: createMessage('finding.patch-stopped', args) }
 }
 
-const scheduleOf = ({ state, cluster, now }: Subject, release: Release): PatchSchedule => {
+const scheduleOf = ({ state, cluster, now }: AutoPatchInput, release: Release): PatchSchedule => {
   const { schedules } = patchReleasesOf(state)
   const cached = validCacheEntry(schedules.get(cluster), [release], now)
   if (cached !== null) return cached.made
@@ -65,7 +65,7 @@ const scheduleOf = ({ state, cluster, now }: Subject, release: Release): PatchSc
   return made
 }
 
-const outlookOfNewer = (subject: Subject, release: Release): PatchOutlook => {
+const outlookOfNewer = (subject: AutoPatchInput, release: Release): PatchOutlook => {
   const { state, cluster, now } = subject
   const { version } = release
   if (isReleaseSkipped(patchReleasesOf(state), cluster, version))
@@ -85,7 +85,7 @@ const outlookOfNewer = (subject: Subject, release: Release): PatchOutlook => {
     : { state: 'due', release, message: createMessage('finding.patch-due', args) }
 }
 
-const outlookOfOffer = (subject: Subject, { release, failure }: ReleaseOffer): PatchOutlook => {
+const outlookOfOffer = (subject: AutoPatchInput, { release, failure }: ReleaseOffer): PatchOutlook => {
   const { cluster, now } = subject
   const { version: have } = cluster.spec.k3s
   const source = describeReleaseSource(cluster.spec.k3s)

@@ -15,7 +15,7 @@ import { memoizeByIdentity } from '../../system/memoize.ts'
 export type OwnAgent = BundledRelease & { readonly id: string }
 
 /** The coordinator's Drover agent, by architecture. */
-export const ownAgentsOf = memoizeByIdentity(
+export const bundledAgentReleasesOf = memoizeByIdentity(
   ({ bundles }: Assets): ReadonlyMap<string, OwnAgent> =>
     new Map(
       bundles.flatMap(({ release }) =>
@@ -52,7 +52,7 @@ export const signatureFault = (
   const manifest = manifestOf(signed)
   if (manifest === null) return new DroverError('update.signature', "the release's signature isn't valid")
   const other = manifest.releases.find((release) => {
-    const own = ownAgentsOf(assets).get(release.arch)
+    const own = bundledAgentReleasesOf(assets).get(release.arch)
     return own?.version !== release.version || digestOf(own) !== digestOf(release)
   })
   if (other !== undefined)

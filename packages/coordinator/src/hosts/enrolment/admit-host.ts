@@ -54,15 +54,18 @@ const uniqueHostName = (others: readonly HostRow[], hostname: string): string =>
 const duplicateMachineFindings = (others: readonly HostRow[], hello: HelloBody): Message[] => {
   const host = hello.hostname
   return others
-    .filter((other) => other.state !== 'revoked' && same(other.machine.machineId, hello.machine.machineId))
+    .filter(
+      (other) => other.state !== 'revoked' && isSameAndSet(other.machine.machineId, hello.machine.machineId),
+    )
     .map((other) =>
-      other.machine.productUuid === hello.machine.productUuid && same(other.machine.macs, hello.machine.macs)
+      other.machine.productUuid === hello.machine.productUuid &&
+      isSameAndSet(other.machine.macs, hello.machine.macs)
         ? createMessage('host.reinstalled', { host, other: other.name })
         : createMessage('host.same-machine', { host, other: other.name }),
     )
 }
 
-const same = (a: string | null, b: string | null): boolean => a !== null && a === b
+const isSameAndSet = (a: string | null, b: string | null): boolean => a !== null && a === b
 
 type Deps = ChangeDeps & Pick<Context, 'epoch' | 'startedAt' | 'log' | 'wallTime' | 'hub'>
 

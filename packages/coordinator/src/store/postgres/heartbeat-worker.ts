@@ -8,7 +8,7 @@ import type { HeartbeatInput, HeartbeatReport } from './heartbeat.ts'
 const { target, setUp, ticks, timing } = workerData as HeartbeatInput
 const report = (message: HeartbeatReport): void => parentPort?.postMessage(message)
 
-const beat = async (client: Client): Promise<never> => {
+const sendHeartbeats = async (client: Client): Promise<never> => {
   client.on('error', ({ message }) => report({ stopped: message }))
   const query = (text: string) => client.query({ text, query_timeout: timing.answerMs } as QueryConfig)
   await query(setUp)
@@ -23,7 +23,7 @@ const beat = async (client: Client): Promise<never> => {
 }
 
 connect(target)
-  .then((client) => beat(client).finally(() => client.connection.stream.destroy()))
+  .then((client) => sendHeartbeats(client).finally(() => client.connection.stream.destroy()))
   .catch(({ message, code = '' }: NodeJS.ErrnoException) =>
     report({ stopped: message === 'Query read timeout' ? "it doesn't answer" : message || code }),
   )

@@ -95,10 +95,10 @@ const pause = async (ms: number, signal: AbortSignal | undefined): Promise<void>
   await wait(ms, null, signal === undefined ? {} : { signal }).catch(() => signal?.throwIfAborted())
 }
 
-type Held = { readonly session: Session; readonly close: () => Promise<void> }
+type OpenSession = { readonly session: Session; readonly close: () => Promise<void> }
 
 /** Connects once, and waits for the lock as long as that connection lasts. */
-const takeLock = async (target: PostgresTarget, options: PostgresOptions): Promise<Held> => {
+const takeLock = async (target: PostgresTarget, options: PostgresOptions): Promise<OpenSession> => {
   const { onWaiting, signal, timing = HEARTBEAT_TIMING } = options
   const session = await openSession(target)
   let stopHeartbeat = async (): Promise<void> => undefined
@@ -123,7 +123,7 @@ const takeLock = async (target: PostgresTarget, options: PostgresOptions): Promi
 }
 
 /** Like `takeLock`, but connects again while the server is down, restarting or failing over. */
-const waitForLock = async (target: PostgresTarget, options: PostgresOptions): Promise<Held> => {
+const waitForLock = async (target: PostgresTarget, options: PostgresOptions): Promise<OpenSession> => {
   const { signal } = options
   const seen = { message: '', hasStoodBy: false }
   const onWaiting = (reason: WaitReason): void => {

@@ -21,7 +21,16 @@ export type PostgresTarget = {
 }
 
 const TLS_FILES = { sslrootcert: 'ca', sslcert: 'cert', sslkey: 'key' } as const
-const USED = ['host', 'port', 'user', 'password', 'dbname', 'options', 'sslmode', ...Object.keys(TLS_FILES)]
+const SUPPORTED_PARAMETERS = [
+  'host',
+  'port',
+  'user',
+  'password',
+  'dbname',
+  'options',
+  'sslmode',
+  ...Object.keys(TLS_FILES),
+]
 /** Providers put these into their URLs. Drover makes its own choice for each. */
 const IGNORED = ['application_name', 'channel_binding', 'connect_timeout', 'target_session_attrs']
 
@@ -55,8 +64,10 @@ const splitUrl = (text: string): URL => {
   const url = URL.parse(text.replaceAll('+', '%2B').replace(/^([^/]*\/\/[^/]*@)\//, `$1${NO_HOST}/`))
   if (url === null || text.includes('#') || `${url.pathname}${url.search}`.includes('@'))
     return refuse("can't be parsed", ENCODE_HINT)
-  if ([...url.searchParams.keys()].some((key) => !USED.includes(key) && !IGNORED.includes(key)))
-    refuse('has an unknown parameter', `After a ?, it can have ${USED.join(', ')}.`)
+  if (
+    [...url.searchParams.keys()].some((key) => !SUPPORTED_PARAMETERS.includes(key) && !IGNORED.includes(key))
+  )
+    refuse('has an unknown parameter', `After a ?, it can have ${SUPPORTED_PARAMETERS.join(', ')}.`)
   return url
 }
 

@@ -11,17 +11,17 @@ import { managedAddonsOf } from '../known-addons.ts'
 
 type AddonCheck = (spec: ClusterSpec, addon: AddonSpec) => readonly Finding[]
 
-const when = (applies: boolean, level: Finding['level'], said: Message): readonly Finding[] =>
+const findingIf = (applies: boolean, level: Finding['level'], said: Message): readonly Finding[] =>
   applies ? [{ level, said, on: [] }] : []
 
 const positionOf = ({ addons = [] }: ClusterSpec, name: string): number =>
   addons.findIndex((addon) => addon.name === name)
 
-const has = (spec: ClusterSpec, name: string): boolean => positionOf(spec, name) !== -1
+const hasAddon = (spec: ClusterSpec, name: string): boolean => positionOf(spec, name) !== -1
 
 /** True if Longhorn is installed before this add-on, which can then have its volumes there. */
 export const isLonghornBefore = (spec: ClusterSpec, name: string): boolean =>
-  has(spec, 'longhorn') && positionOf(spec, 'longhorn') < positionOf(spec, name)
+  hasAddon(spec, 'longhorn') && positionOf(spec, 'longhorn') < positionOf(spec, name)
 
 const valuesText = ({ values = {} }: AddonSpec): string => JSON.stringify(values)
 
@@ -31,12 +31,12 @@ const checkMetallb: AddonCheck = (_spec, { pool: texts = [] }) => {
     return pool === null ? [] : [{ text, pool }]
   })
   return [
-    ...when(texts.length === 0, 'asks', createMessage('finding.metallb-no-pool', {})),
+    ...findingIf(texts.length === 0, 'asks', createMessage('finding.metallb-no-pool', {})),
     ...pools.flatMap(({ text, pool }, at) => {
       const other = pools.slice(0, at).find((one) => poolsOverlap(one.pool, pool))?.text
       return other === undefined
         ? []
-        : when(true, 'fatal', createMessage('finding.pools-overlap', { one: other, other: text }))
+        : findingIf(true, 'fatal', createMessage('finding.pools-overlap', { one: other, other: text }))
     }),
   ]
 }
@@ -46,24 +46,28 @@ const EXAMPLE_ADDRESS = /[@.](?:example\.(?:com|net|org)|example|invalid|localho
 
 const checkCertManager: AddonCheck = (spec, { email }) => {
   if (email === undefined) return []
-  const hasIngress = has(spec, 'traefik') || !disabledComponentsOf(spec).includes('traefik')
+  const hasIngress = hasAddon(spec, 'traefik') || !disabledComponentsOf(spec).includes('traefik')
   return [
-    ...when(EXAMPLE_ADDRESS.test(email), 'fatal', createMessage('finding.example-email', { email })),
-    ...when(!hasIngress, 'asks', createMessage('finding.issuers-no-ingress', {})),
+    ...findingIf(EXAMPLE_ADDRESS.test(email), 'fatal', createMessage('finding.example-email', { email })),
+    ...findingIf(!hasIngress, 'asks', createMessage('finding.issuers-no-ingress', {})),
   ]
 }
 
 const checkMonitoringVolume: AddonCheck = (spec, addon) => {
   if (isLonghornBefore(spec, addon.name) || valuesText(addon).includes('"storageSpec"')) return []
   const hasDefaultClass = !disabledComponentsOf(spec).includes('local-storage')
-  return has(spec, 'longhorn')
-    ? when(true, hasDefaultClass ? 'asks' : 'fatal', createMessage('finding.monitoring-before-longhorn', {}))
-    : when(!hasDefaultClass, 'asks', createMessage('finding.monitoring-no-class', {}))
+  return hasAddon(spec, 'longhorn')
+    ? findingIf(
+        true,
+        hasDefaultClass ? 'asks' : 'fatal',
+        createMessage('finding.monitoring-before-longhorn', {}),
+      )
+    : findingIf(!hasDefaultClass, 'asks', createMessage('finding.monitoring-no-class', {}))
 }
 
 const checkMonitoring: AddonCheck = (spec, addon) => [
   ...checkMonitoringVolume(spec, addon),
-  ...when(
+  ...findingIf(
     addon.values?.['alertmanager'] === undefined,
     'note',
     createMessage('finding.monitoring-no-receiver', {}),
@@ -75,9 +79,9 @@ const KUBE_VIP_SERVICES = /\bsvc_enable["']?(?:\s*:|[\s,]+["']?value["']?\s*:)\s
 
 const checkKubeVip: AddonCheck = (spec, addon) => {
   if (!KUBE_VIP_SERVICES.test(addon.manifest ?? valuesText(addon))) return []
-  const isClash = has(spec, 'metallb') || !disabledComponentsOf(spec).includes('servicelb')
-  const other = has(spec, 'metallb') ? 'MetalLB' : "k3s's ServiceLB"
-  return when(isClash, 'asks', createMessage('finding.two-load-balancers', { name: addon.name, other }))
+  const isClash = hasAddon(spec, 'metallb') || !disabledComponentsOf(spec).includes('servicelb')
+  const other = hasAddon(spec, 'metallb') ? 'MetalLB' : "k3s's ServiceLB"
+  return findingIf(isClash, 'asks', createMessage('finding.two-load-balancers', { name: addon.name, other }))
 }
 
 const CHECKS = new Map([

@@ -29,7 +29,7 @@ it.each([
   [
     "another one's field",
     ['{ name: metallb, email: a@example.com, version: 0.16.1 }'],
-    "10:22 addons.0.email: isn't for metallb, which takes repository, chart, version, namespace, values",
+    "10:22 addons.0.email: isn't for metallb, which takes managed, repository, chart, version, namespace, values",
   ],
   [
     'what a chart has no use for',

@@ -23,7 +23,7 @@ export const checkCni = (spec: ClusterSpec): readonly SpecIssue[] => {
 const isDisabled = (spec: ClusterSpec, component: string): boolean =>
   String(k3sOptionsFor(spec, 'server')[`disable-${component}`]) === 'true'
 
-const when = (isFound: boolean, message: Message): readonly Message[] => (isFound ? [message] : [])
+const messageIf = (isFound: boolean, message: Message): readonly Message[] => (isFound ? [message] : [])
 
 /** Every k3s server and agent serves the API at this local port. */
 const KUBE_PROXY_VALUES = 'kubeProxyReplacement: true, k8sServiceHost: 127.0.0.1 and k8sServicePort: 6444'
@@ -39,11 +39,14 @@ const ciliumWarnings = (spec: ClusterSpec, addon: AddonSpec): readonly Message[]
   const name = addon.name
   const hasApi = isSet('k8sServiceHost') || isSet('k8s.apiServerURLs')
   return [
-    ...when(
+    ...messageIf(
       isDisabled(spec, 'kube-proxy') && !(isReplacing && hasApi),
       createMessage('finding.cni-kube-proxy', { name, values: KUBE_PROXY_VALUES }),
     ),
-    ...when(isOwnPool && !hasRanges, createMessage('finding.cni-pool', { name, pods: spec.network.pods })),
+    ...messageIf(
+      isOwnPool && !hasRanges,
+      createMessage('finding.cni-pool', { name, pods: spec.network.pods }),
+    ),
   ]
 }
 
@@ -52,7 +55,7 @@ const addonWarnings = (spec: ClusterSpec, { name, addon }: OtherCni): readonly M
   const isChart = addon.manifest === undefined
   const isLate = addon.bootstrap !== true && (isChart || spec.addons?.[0] !== addon)
   return [
-    ...when(isLate, createMessage('finding.cni-bootstrap', { name: addon.name })),
+    ...messageIf(isLate, createMessage('finding.cni-bootstrap', { name: addon.name })),
     ...(name === 'cilium' && isChart ? ciliumWarnings(spec, addon) : []),
   ]
 }
@@ -64,8 +67,8 @@ const warningsOf = (spec: ClusterSpec): readonly Message[] => {
       createMessage('finding.cni-and-flannel', { name: addon.name }),
     )
   return [
-    ...when(!isDisabled(spec, 'network-policy'), createMessage('finding.cni-network-policy')),
-    ...when(spec.firewall !== undefined && cni.name === undefined, createMessage('finding.cni-unknown')),
+    ...messageIf(!isDisabled(spec, 'network-policy'), createMessage('finding.cni-network-policy')),
+    ...messageIf(spec.firewall !== undefined && cni.name === undefined, createMessage('finding.cni-unknown')),
     ...addonWarnings(spec, cni),
   ]
 }

@@ -33,7 +33,7 @@ type Located = readonly [SpecPath, Finding]
 /** Where a name is written, and the k3s version that has to accept it. */
 type Place = { readonly field: string; readonly version: string }
 
-type Use = {
+type SettingUse = {
   readonly what: string
   readonly name: string
   readonly lifetime: Lifetime | undefined
@@ -42,7 +42,10 @@ type Use = {
 
 const minorName = (minor: number): string => `v1.${String(minor)}`
 
-const judge = ({ what, name, lifetime = {}, isOn }: Use, { field, version }: Place): readonly Finding[] => {
+const judge = (
+  { what, name, lifetime = {}, isOn }: SettingUse,
+  { field, version }: Place,
+): readonly Finding[] => {
   const { added = 0, locked, removed = Infinity } = lifetime
   const [, minor] = parseK3sVersion(version)
   if (removed <= minor) {
@@ -59,14 +62,14 @@ const judge = ({ what, name, lifetime = {}, isOn }: Use, { field, version }: Pla
   return [{ level: 'fatal', said: createMessage('finding.option.locked', args), on: [] }]
 }
 
-const gateUse = ([name, value]: readonly [string, unknown]): Use => ({
+const gateUse = ([name, value]: readonly [string, unknown]): SettingUse => ({
   what: 'feature gate',
   name,
   lifetime: FEATURE_GATES.get(name),
   isOn: /^[tT1]/.test(String(value)),
 })
 
-const usesInValue = ({ flag, value }: OptionSetting): readonly Use[] => {
+const usesInValue = ({ flag, value }: OptionSetting): readonly SettingUse[] => {
   if (flag === 'feature-gates') return [...new Map(parseFeatureGates(value))].map(gateUse)
   const names = value.split(',').map((item) => item.replace(/=.*/, '').trim())
   if (flag === 'enable-admission-plugins' || flag === 'disable-admission-plugins')
@@ -157,7 +160,7 @@ const findingsInOption = (spec: ClusterSpec, section: OptionSection, key: string
   return [[path, { level, said: createMessage('finding.option.k3s-removed', args), on: [] }]]
 }
 
-const kubeletGatesIn = (content: string): readonly Use[] => {
+const kubeletGatesIn = (content: string): readonly SettingUse[] => {
   const parsed = content.includes('KubeletConfiguration') ? createDocumentParser()(content) : { value: null }
   const gates = 'value' in parsed ? fieldAt(parsed.value, 'featureGates') : undefined
   return isObject(gates) ? Object.entries(gates).map(gateUse) : []

@@ -78,7 +78,7 @@ const refusedOptionNames = (role: Role | null): readonly string[] => [
   ...TABLE.filter(([, option]) => !isFor(role, option)).map(([name]) => name),
 ]
 
-type Form = (node: SchemaNode) => SchemaNode
+type SchemaTransform = (node: SchemaNode) => SchemaNode
 
 /** A string's pattern with the message that editors show in its place. */
 const matching = (pattern: string, what: string): SchemaNode => ({
@@ -88,7 +88,7 @@ const matching = (pattern: string, what: string): SchemaNode => ({
 
 /** Adds a short form of the given types, and names it in the description. */
 const shortForm =
-  (example: string, types: readonly string[], keywords: SchemaNode): Form =>
+  (example: string, types: readonly string[], keywords: SchemaNode): SchemaTransform =>
   (node) => ({
     ...withTypes(node, ...types),
     ...keywords,
@@ -97,7 +97,7 @@ const shortForm =
 
 /** Replaces a field's rules, and keeps what it says about itself. */
 const replacedBy =
-  (rules: SchemaNode): Form =>
+  (rules: SchemaNode): SchemaTransform =>
   (node) => ({ ...withoutKeywords(node, 'anyOf', 'type', 'pattern', 'format'), ...rules })
 
 const VERSION = matching(
@@ -112,8 +112,11 @@ const HOST_NAMES = {
   minItems: 1,
 }
 
-const PAIR = '[^=, ]+ *==? *[^=, ]*'
-const PAIRS = matching(`${PAIR}(?: *, *${PAIR})*`, 'labels such as role=server,site=a')
+const LABEL_PAIR_PATTERN = '[^=, ]+ *==? *[^=, ]*'
+const PAIRS = matching(
+  `${LABEL_PAIR_PATTERN}(?: *, *${LABEL_PAIR_PATTERN})*`,
+  'labels such as role=server,site=a',
+)
 const labels = shortForm('role=server,site=a', ['string', 'array'], {
   ...PAIRS,
   items: { type: 'string', ...PAIRS },
@@ -132,7 +135,7 @@ const claimSelector = shortForm(
 )
 
 /** A section that can also be turned on or off as a whole. */
-const optionalFeature: Form = (node) => ({
+const optionalFeature: SchemaTransform = (node) => ({
   ...withoutKeywords(node, 'anyOf'),
   ...node.anyOf?.find(({ type }) => type === 'object'),
   type: ['object', 'boolean', 'string'],
@@ -143,12 +146,12 @@ const IPV4 = '\\d{1,3}(?:\\.\\d{1,3}){3}'
 const ADDRESS = `(?:${IPV4}|[0-9A-Fa-f]*:[0-9A-Fa-f:.]+)`
 const CIDR = `${ADDRESS}[/ ](?:\\d{1,3}|${IPV4})`
 const VIP = matching(`${IPV4}(?:/\\d{1,2})?`, 'an IPv4 address such as 192.168.20.225')
-const text = (rules: SchemaNode): Form => replacedBy({ type: 'string', ...rules })
+const text = (rules: SchemaNode): SchemaTransform => replacedBy({ type: 'string', ...rules })
 const CIDR_OR_INTERFACE = `${CIDR}|(?!-|\\d+\\.\\d+\\.)[^ /:]{1,15}`
 const NETWORK = 'a CIDR such as 10.0.0.0/24 or the name of an interface'
 
 /** One value, or one of each IP family: as a list, or with a comma between. */
-const perFamily = (one: string, what: string): Form =>
+const perFamily = (one: string, what: string): SchemaTransform =>
   replacedBy({
     type: ['string', 'array'],
     ...matching(`(?:${one})(?: *, *(?:${one}))?`, what),
@@ -160,7 +163,7 @@ const cidrs = perFamily(CIDR, 'a CIDR such as 10.42.0.0/16, or one of each IP fa
 const reason = text(matching('.{3,200}', 'a reason of 3 to 200 characters on one line'))
 
 const options =
-  (role: Role | null): Form =>
+  (role: Role | null): SchemaTransform =>
   (node) => ({
     ...node,
     propertyNames: { not: { enum: refusedOptionNames(role) } },
@@ -169,7 +172,7 @@ const options =
   })
 
 /** The written form of each field that has one, by path. `*` stands for any list index. */
-export const WRITTEN_FORMS: Readonly<Record<string, Form>> = {
+export const WRITTEN_FORMS: Readonly<Record<string, SchemaTransform>> = {
   cluster: (node) => ({ ...node, not: { const: 'local' } }),
   k3s: shortForm('k3s: stable', ['string'], VERSION),
   'k3s.version': replacedBy({

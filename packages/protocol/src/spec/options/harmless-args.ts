@@ -17,7 +17,7 @@ const gate =
 const gates = new RegExp(`^${gate}=(?:true|false)(?:,${gate}=(?:true|false))*$`)
 
 const flag = /^(?:true|false)$/
-const off = /^false$/
+const onlyFalse = /^false$/
 const size = /^\d{1,5}(?:Ki|Mi|Gi)$/
 const scheduler = /^[a-z]{2,8}$/
 const proxyMode = /^(?:iptables|ipvs|nftables)$/
@@ -31,7 +31,7 @@ type Args = Readonly<Record<string, RegExp>>
 
 const API_SERVER_ARGS: Args = {
   'admission-control-config-file': serverFile,
-  'anonymous-auth': off,
+  'anonymous-auth': onlyFalse,
   'audit-log-compress': flag,
   'audit-log-maxage': count,
   'audit-log-maxbackup': count,
@@ -52,7 +52,7 @@ const API_SERVER_ARGS: Args = {
   'oidc-issuer-url': https,
   'oidc-username-claim': claim,
   'oidc-username-prefix': claim,
-  profiling: off,
+  profiling: onlyFalse,
   'request-timeout': duration,
   'service-account-extend-token-expiration': flag,
   'tls-cipher-suites': suites,
@@ -70,7 +70,7 @@ const CONTROLLER_ARGS: Args = {
   'node-cidr-mask-size-ipv6': count,
   'node-monitor-grace-period': duration,
   'node-monitor-period': duration,
-  profiling: off,
+  profiling: onlyFalse,
   'terminated-pod-gc-threshold': count,
   'tls-cipher-suites': suites,
   'tls-min-version': tlsVersion,
@@ -82,14 +82,14 @@ const SCHEDULER_ARGS: Args = {
   'leader-elect-lease-duration': duration,
   'leader-elect-renew-deadline': duration,
   'leader-elect-retry-period': duration,
-  profiling: off,
+  profiling: onlyFalse,
   'tls-cipher-suites': suites,
   'tls-min-version': tlsVersion,
   v: verbosity,
 }
 
 const KUBELET_ARGS: Args = {
-  'anonymous-auth': off,
+  'anonymous-auth': onlyFalse,
   'cloud-provider': /^external$/,
   'container-log-max-files': count,
   'container-log-max-size': size,
@@ -162,7 +162,7 @@ const TYPES = new Map([
   [count, INTEGER],
   [duration, DURATION],
   [flag, BOOLEAN],
-  [off, BOOLEAN],
+  [onlyFalse, BOOLEAN],
 ])
 
 /** Returns why a component couldn't parse a flag's value, or null if it could or the type isn't known. */

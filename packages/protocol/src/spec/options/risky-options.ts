@@ -2,8 +2,8 @@ import { type OptionSetting, settingNameOf } from './option-names.ts'
 
 type Risk = readonly [value: RegExp, effect: string]
 
-const ANY = /^/
-const ON = /^(?:true|t|1)$/i
+const ANY_VALUE = /^/
+const TRUE_VALUE = /^(?:true|t|1)$/i
 const OFF = /^(?:false|f|0)$/i
 const NOT_LOOPBACK = /^(?!127\.|localhost|\[?::1\b)/
 
@@ -13,31 +13,40 @@ const OWN_RUNTIME: Risk = [
   "each host needs that runtime installed, and registries and imported images don't reach it",
 ]
 const ALLOWS_ALL: Risk = [/AlwaysAllow/, 'every client that authenticates may do anything']
-const PROFILES: Risk = [ON, "profiles can reveal the process's memory"]
+const PROFILES: Risk = [TRUE_VALUE, "profiles can reveal the process's memory"]
 
 const RISKS: ReadonlyMap<string, Risk> = new Map([
   ['write-kubeconfig-mode', [/[4-7]$/, 'every user of a server can read the admin kubeconfig']],
-  ['write-kubeconfig-group', [ANY, 'members of that group are cluster admins if the mode lets them read it']],
-  ['etcd-expose-metrics', [ON, "other machines can read etcd's metrics on port 2381 without a login"]],
-  ['etcd-s3-insecure', [ON, 'snapshots travel to S3 without TLS']],
-  ['etcd-s3-skip-ssl-verify', [ON, "k3s doesn't check to whom it sends snapshots"]],
+  [
+    'write-kubeconfig-group',
+    [ANY_VALUE, 'members of that group are cluster admins if the mode lets them read it'],
+  ],
+  [
+    'etcd-expose-metrics',
+    [TRUE_VALUE, "other machines can read etcd's metrics on port 2381 without a login"],
+  ],
+  ['etcd-s3-insecure', [TRUE_VALUE, 'snapshots travel to S3 without TLS']],
+  ['etcd-s3-skip-ssl-verify', [TRUE_VALUE, "k3s doesn't check to whom it sends snapshots"]],
   ['enable-pprof', PROFILES],
   ['docker', OWN_RUNTIME],
   ['container-runtime-endpoint', OWN_RUNTIME],
   ['apiserver-bind-address', listens("kube-apiserver's internal port")],
-  ['disable-controller-manager', [ON, 'workloads stop changing unless another server runs the controllers']],
+  [
+    'disable-controller-manager',
+    [TRUE_VALUE, 'workloads stop changing unless another server runs the controllers'],
+  ],
   ['service-node-port-range', [/^\d{1,3}-/, "a NodePort Service can take over a host's port, such as SSH's"]],
   [
     'etcd-arg:listen-metrics-urls',
     [/\/\/(?!127\.|localhost|\[::1\])/, "other machines can read etcd's metrics"],
   ],
-  ['etcd-arg:unsafe-no-fsync', [ON, 'a power cut can corrupt the datastore']],
+  ['etcd-arg:unsafe-no-fsync', [TRUE_VALUE, 'a power cut can corrupt the datastore']],
   ['etcd-arg:enable-pprof', PROFILES],
-  ['kube-apiserver-arg:anonymous-auth', [ON, 'the API accepts requests without a login']],
+  ['kube-apiserver-arg:anonymous-auth', [TRUE_VALUE, 'the API accepts requests without a login']],
   ['kube-apiserver-arg:authorization-mode', ALLOWS_ALL],
   ['kube-apiserver-arg:bind-address', listens("kube-apiserver's internal port")],
   ['kube-apiserver-arg:disable-admission-plugins', [/NodeRestriction|PodSecurity/, 'a protection is off']],
-  ['kube-apiserver-arg:encryption-provider-config', [ANY, "backups can't be read without that file"]],
+  ['kube-apiserver-arg:encryption-provider-config', [ANY_VALUE, "backups can't be read without that file"]],
   ['kube-apiserver-arg:feature-gates', [/AllAlpha=true/, 'all unfinished features are on']],
   ['kube-apiserver-arg:profiling', PROFILES],
   ['kube-controller-manager-arg:bind-address', listens("the controller manager's metrics on port 10257")],
@@ -46,8 +55,11 @@ const RISKS: ReadonlyMap<string, Risk> = new Map([
   ['kube-scheduler-arg:bind-address', listens("the scheduler's metrics on port 10259")],
   ['kube-scheduler-arg:profiling', PROFILES],
   ['kube-proxy-arg:metrics-bind-address', listens("kube-proxy's metrics without a login")],
-  ['kubelet-arg:allowed-unsafe-sysctls', [ANY, 'pods can change kernel parameters that affect the host']],
-  ['kubelet-arg:anonymous-auth', [ON, 'the kubelet accepts requests without a login']],
+  [
+    'kubelet-arg:allowed-unsafe-sysctls',
+    [ANY_VALUE, 'pods can change kernel parameters that affect the host'],
+  ],
+  ['kubelet-arg:anonymous-auth', [TRUE_VALUE, 'the kubelet accepts requests without a login']],
   ['kubelet-arg:authentication-token-webhook', [OFF, "the kubelet rejects ServiceAccounts' tokens"]],
   ['kubelet-arg:authorization-mode', ALLOWS_ALL],
   ['kubelet-arg:read-only-port', [/^[1-9]/, "other machines can read the host's pods without a login"]],

@@ -78,7 +78,7 @@ const CODE = /[$([{`]|^[A-Za-z_]+\.[A-Za-z_.]+$/
 const EXAMPLE_PASSWORD = /^(?:pass(?:word|wd)?|pwd|secret)$/i
 
 /** In prose and programs, a key is followed by all sorts of words. A secret has letters and digits. */
-const isUnlikeWord = (value: string): boolean => /^(?=.*\d)(?=.*[A-Za-z])\S{6,}$/.test(value)
+const hasLettersAndDigits = (value: string): boolean => /^(?=.*\d)(?=.*[A-Za-z])\S{6,}$/.test(value)
 
 const isSetting = (line: string, { 0: found, 2: separator, 5: bare, index }: RegExpExecArray): boolean =>
   STARTS_LINE.test(line.slice(0, index)) &&
@@ -91,7 +91,7 @@ const assignmentIn = (line: string, isExempt: IsExempt): RegExpExecArray | undef
     const isCertain = isSetting(line, found) && !/^(?:\$|\{|\[)|\(/.test(bare)
     return (
       isSecretAssignment(key, value) &&
-      (isCertain || (isUnlikeWord(value) && !CODE.test(bare))) &&
+      (isCertain || (hasLettersAndDigits(value) && !CODE.test(bare))) &&
       !isExempt(value)
     )
   })

@@ -21,15 +21,15 @@ export type AdoptedConfigDamage = {
 const isSplitArg = ({ key, values }: ConfigEntry): boolean =>
   isComponentArg(key) && values?.includes('true') === true
 
-const has = (entries: readonly ConfigEntry[], name: string): boolean =>
+const hasEntry = (entries: readonly ConfigEntry[], name: string): boolean =>
   entries.some(({ key }) => key === name)
 
 const repeatsNodeId = (entries: readonly ConfigEntry[]): boolean =>
-  !has(entries, 'node-name') &&
+  !hasEntry(entries, 'node-name') &&
   entries.some(({ key, values }) => key === 'with-node-id' && values?.[0] === 'true')
 
 const lacksSecondAddress = (entries: readonly ConfigEntry[]): boolean =>
-  !has(entries, 'node-ip') &&
+  !hasEntry(entries, 'node-ip') &&
   entries.some(({ key, values }) => key === 'cluster-cidr' && values?.length === 2)
 
 /**

@@ -17,7 +17,7 @@ import {
   targetAgentOf,
   type UpdateTarget,
 } from '../../../hosts/agent-updates/host-states.ts'
-import { manifestOf, ownAgentsOf, signatureFault } from '../../../hosts/agent-updates/releases.ts'
+import { manifestOf, bundledAgentReleasesOf, signatureFault } from '../../../hosts/agent-updates/releases.ts'
 import type { RolloutKind } from './kind.ts'
 import type { Setting } from '../../../store/settings.ts'
 import { submitOrders } from '../../../hosts/orders/submit-order.ts'
@@ -41,7 +41,7 @@ export const targetOf = (
   { signed, rotations }: UpdateParams,
 ): UpdateTarget => ({
   agents: new Map(
-    [...ownAgentsOf(assets)].filter(([arch]) =>
+    [...bundledAgentReleasesOf(assets)].filter(([arch]) =>
       manifestOf(signed)?.releases.some((one) => one.arch === arch),
     ),
   ),

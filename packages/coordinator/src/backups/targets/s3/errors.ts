@@ -27,13 +27,13 @@ export const PORTAL_STATUS = 511
 const MAX_SKEW_MS = 600_000
 const WRONG_CREDENTIALS =
   /^(?:InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|Unauthorized)$/
-const FULL = /quota|StorageFull|InsufficientStorage|no space left|cap exceeded/i
+const STORAGE_FULL_PATTERN = /quota|StorageFull|InsufficientStorage|no space left|cap exceeded/i
 const TRANSIENT = /^(?:RequestTimeout|SlowDown|InternalError|BadDigest|IncompleteBody)$/
 
 export const errorCodeOf = ({ text }: S3Response): string => textOf(text, 'Code')
 
 const isFull = ({ status, text }: S3Response): boolean =>
-  status === 507 || FULL.test(`${textOf(text, 'Code')} ${textOf(text, 'Message')}`)
+  status === 507 || STORAGE_FULL_PATTERN.test(`${textOf(text, 'Code')} ${textOf(text, 'Message')}`)
 
 /** Whether the same request may succeed if it is sent again. */
 export const isTransient = (response: S3Response): boolean => {

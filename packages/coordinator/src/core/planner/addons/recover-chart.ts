@@ -18,7 +18,7 @@ type Status = HostFacts['manifests'][string]
 type Report = { readonly server: Member; readonly status: Status }
 
 /** A manifest, the reachable servers' reports on files of its name, and the run's wait for it. */
-type Subject = {
+type FailingChart = {
   readonly input: PlannerInput
   readonly manifest: AddonManifest
   readonly reports: readonly Report[]
@@ -32,7 +32,11 @@ const ROLLBACK_MS = 10 * 60_000
 /** A change counts as the run's own if its manifest was written at most this long before the wait began. */
 const RECENT_CHANGE_MS = 10 * 60_000
 
-const subjectOf = (input: PlannerInput, servers: readonly Member[], manifest: AddonManifest): Subject => {
+const subjectOf = (
+  input: PlannerInput,
+  servers: readonly Member[],
+  manifest: AddonManifest,
+): FailingChart => {
   const { name, addon } = manifest
   const wait = waitForManifest(input, servers, { name, addon, said: null, isLeaving: false })
   const reports = servers.flatMap((server) => {
@@ -49,7 +53,7 @@ const causeOf = ({ said }: Status): string => said?.replace(/\.$/, '') ?? "k3s h
 const stopRun = (wait: Wait, reason: Message): RuleResult => ruleResult([], [{ ...wait, reason, limit: 0 }])
 
 const restart = (
-  { input, manifest: { name } }: Subject,
+  { input, manifest: { name } }: FailingChart,
   { server, status }: Report,
   job: string,
 ): Action => ({
@@ -61,16 +65,16 @@ const restart = (
   authority: { kind: 'spec' },
 })
 
-const isRolledBack = ({ manifest }: Subject, { chart }: Status): boolean =>
+const isRolledBack = ({ manifest }: FailingChart, { chart }: Status): boolean =>
   chart?.rolledBack?.sha256 === manifest.sha256
 
-const hasRollbackInFlight = ({ input, manifest }: Subject, { server }: Report): boolean =>
+const hasRollbackInFlight = ({ input, manifest }: FailingChart, { server }: Report): boolean =>
   input.open.some(
     (order) =>
       order.kind === 'chart.rollback' && order.host === server.id && order.params.name === manifest.name,
   )
 
-const rollBack = (subject: Subject, why: string): RuleResult => {
+const rollBack = (subject: FailingChart, why: string): RuleResult => {
   const { input, manifest, reports, wait } = subject
   const { name, sha256 } = manifest
   const actions = reports
@@ -93,11 +97,11 @@ const rollBack = (subject: Subject, why: string): RuleResult => {
 }
 
 /** Longhorn can't be downgraded. */
-const allowsRollback = ({ input, manifest }: Subject): boolean =>
+const allowsRollback = ({ input, manifest }: FailingChart): boolean =>
   input.spec.addons?.find(({ name }) => name === manifest.addon)?.rollback ?? manifest.addon !== 'longhorn'
 
 /** Every server needs the working copy, because each applies its own file when k3s starts. */
-const canRollBack = (subject: Subject, since: number): boolean =>
+const canRollBack = (subject: FailingChart, since: number): boolean =>
   allowsRollback(subject) &&
   subject.reports.every(({ status }) => (status.chart?.changedAt ?? -Infinity) >= since - RECENT_CHANGE_MS)
 
@@ -122,7 +126,7 @@ export const recoverChart = (
     : giveUp(subject, report.status, since)
 }
 
-const giveUp = (subject: Subject, status: Status, since: number): RuleResult | null => {
+const giveUp = (subject: FailingChart, status: Status, since: number): RuleResult | null => {
   const why = causeOf(status)
   if (canRollBack(subject, since)) return rollBack(subject, why)
   return status.chart?.failed === undefined
@@ -130,7 +134,7 @@ const giveUp = (subject: Subject, status: Status, since: number): RuleResult | n
     : stopRun(subject.wait, createMessage('wait.chart.failed', { name: subject.manifest.name, why }))
 }
 
-const followRollback = (subject: Subject): RuleResult | null => {
+const followRollback = (subject: FailingChart): RuleResult | null => {
   const {
     manifest: { name },
     reports,

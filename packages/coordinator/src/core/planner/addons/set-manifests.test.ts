@@ -109,7 +109,7 @@ it('no manifests are written while a server is starting, and an offline server i
 })
 
 it("deletes a handed-over add-on's files without emptying them, and still empties a removed one's", () => {
-  const present = { a: file(A), 'a-crds': file(B), 'a-other': file(B), b: file(B) }
+  const present = { a: file(A), 'a-crds': file(B), b: file(B) }
   const handedOver = [{ name: 'a', managed: false }, ...addons.slice(1)]
   const stepsFor = (files: Files) => stepsOf({ ...having(files), spec: { ...spec, addons: handedOver } })
   const deleted = JSON.stringify(['a', 'a-crds'].map((name) => ({ name, sha256: null })))

@@ -116,12 +116,12 @@ const filesToWrite = ({ own: { manifests } }: Member, due: readonly DueFile[]): 
     return isGone || has?.sha256 === file.sha256 ? [] : [file]
   })
 
-type Why = (args: { readonly host: string; readonly names: string }) => Message
+type ReasonBuilder = (args: { readonly host: string; readonly names: string }) => Message
 
 const setFiles = (
   input: PlannerInput,
   server: Member,
-  of: { due: readonly DueFile[]; why: Why },
+  of: { due: readonly DueFile[]; why: ReasonBuilder },
 ): HostDecision => {
   const { files, ...secrets } = nextStepFiles(input, filesToWrite(server, of.due))
   if (files.length === 0) return null
@@ -133,9 +133,9 @@ const setFiles = (
   }
 }
 
-const whyWanted: Why = (args) => createMessage('why.manifests', args)
-const whyLeaving: Why = ({ names }) => createMessage('why.manifests.leaving', { names })
-const whyHandedOver: Why = ({ names }) => createMessage('why.manifests.handed-over', { names })
+const whyWanted: ReasonBuilder = (args) => createMessage('why.manifests', args)
+const whyLeaving: ReasonBuilder = ({ names }) => createMessage('why.manifests.leaving', { names })
+const whyHandedOver: ReasonBuilder = ({ names }) => createMessage('why.manifests.handed-over', { names })
 
 /** Waits for the first file that isn't ready, which also blocks the files after it. */
 const awaitFirst = (input: PlannerInput, servers: readonly Member[], due: readonly DueFile[]): RuleResult => {

@@ -26,7 +26,7 @@ const CACHE = new WeakMap<ResolvedConfig, Map<string, ResolvedConfig>>()
 
 type RemovedHosts = { readonly gone: readonly HostId[]; readonly cleaned: readonly HostId[] }
 
-const drop = (resolved: ResolvedConfig, { gone, cleaned }: RemovedHosts): ResolvedConfig => {
+const dropHosts = (resolved: ResolvedConfig, { gone, cleaned }: RemovedHosts): ResolvedConfig => {
   const { leaving = [], lost = {}, roles, node, ...rest } = resolved
   const without = <T>(of: Readonly<Record<HostId, T>>): Readonly<Record<HostId, T>> =>
     Object.fromEntries(Object.entries(of).filter(([id]) => !gone.includes(id as HostId))) as Readonly<
@@ -53,7 +53,7 @@ export const resolvedWithoutRemovedHosts = (input: RemovalState): ResolvedConfig
   const cached = CACHE.get(input.resolved) ?? new Map<string, ResolvedConfig>()
   CACHE.set(input.resolved, cached)
   const key = `${gone.join()} ${cleaned.join()}`
-  const made = cached.get(key) ?? drop(input.resolved, { gone, cleaned })
+  const made = cached.get(key) ?? dropHosts(input.resolved, { gone, cleaned })
   cached.set(key, made)
   return made
 }

@@ -5,13 +5,13 @@ import { decideForEachMember, type HostDecision } from '../actions/rule-results.
 import { isFirewallUnreadable, waitFirewallReadable } from './firewall-state.ts'
 import { hasDroverFirewall } from '../cluster-state/host-state.ts'
 
-type Why = 'why.firewall.remove' | 'why.firewall.gone' | 'why.firewall.released'
+type RemovalReason = 'why.firewall.remove' | 'why.firewall.gone' | 'why.firewall.released'
 
-const removal = (member: Member, why: Why): Action =>
+const removal = (member: Member, why: RemovalReason): Action =>
   makeAction(['firewall.remove', member.id], {}, createMessage(why, { host: member.name }))
 
 /** Removes Drover's firewall rules and their persistence from a host, or waits until the host can read them. */
-export const decideFirewallRemoval = (member: Member, why: Why): HostDecision =>
+export const decideFirewallRemoval = (member: Member, why: RemovalReason): HostDecision =>
   isFirewallUnreadable(member) ? { wait: waitFirewallReadable(member) } : { action: removal(member, why) }
 
 /** Removes Drover's firewall when the spec has none. Rules made by others aren't touched. */

@@ -14,10 +14,10 @@ import { finding } from '../finding.ts'
 import { restoreRequestOf } from '../requests.ts'
 import { runningVersionOf } from './check-upgrade.ts'
 
-type Use = readonly [feature: K3sFeature, what: string]
+type FeatureUse = readonly [feature: K3sFeature, what: string]
 
 /** Refuses a feature that the spec's k3s release lacks. */
-export const checkK3sFeature = (version: string, [feature, what]: Use): readonly Finding[] => {
+export const checkK3sFeature = (version: string, [feature, what]: FeatureUse): readonly Finding[] => {
   const first = firstReleaseWith(feature, version)
   return first === null
     ? []
@@ -25,7 +25,7 @@ export const checkK3sFeature = (version: string, [feature, what]: Use): readonly
 }
 
 /** The options that an adopted k3s already has stay: it ignores those that it doesn't know. */
-const featuresInSpec = (input: PlannerInput): readonly Use[] => {
+const featuresInSpec = (input: PlannerInput): readonly FeatureUse[] => {
   const members = remainingMembersOf(input)
   const names = members.flatMap((member) =>
     Object.keys(optionsOfHost(input, member)).filter(
@@ -42,13 +42,13 @@ const featuresInSpec = (input: PlannerInput): readonly Use[] => {
     ({ values }) => findSecretReferences(JSON.stringify(values ?? {})).length > 0,
   )
   return [
-    ...charts.map(({ name }): Use => [
+    ...charts.map(({ name }): FeatureUse => [
       'secret chart values',
       `named secrets in the values of add-on ${name}`,
     ]),
-    ...[...new Set(names)].map((name): Use => [`option ${name}`, `the option ${name}`]),
+    ...[...new Set(names)].map((name): FeatureUse => [`option ${name}`, `the option ${name}`]),
     ...(hasCgroupArg ? [['kubelet-arg fail-cgroupv1', 'the kubelet argument fail-cgroupv1'] as const] : []),
-    ...dropIns.map(({ path }): Use => ['kubelet drop-ins', `kubelet drop-ins such as ${path}`]),
+    ...dropIns.map(({ path }): FeatureUse => ['kubelet drop-ins', `kubelet drop-ins such as ${path}`]),
   ]
 }
 
