@@ -60,9 +60,22 @@ describe('every command', () => {
     expect(pathsWith('--wait')).toEqual(
       expect.arrayContaining(
         [
-          ...['up', 'apply', 'approve', 'delete', 'snapshot', 'restore', 'retry', 'rollout approve'],
-          ...['add host', 'declare-off', 'upgrade coordinator', 'coordinator restore'],
-          ...['backup verify', 'backup prune', 'volume backup', 'volume delete-backups'],
+          'up',
+          'apply',
+          'approve',
+          'delete',
+          'snapshot',
+          'restore',
+          'retry',
+          'rollout approve',
+          'add host',
+          'declare-off',
+          'upgrade coordinator',
+          'coordinator restore',
+          'backup verify',
+          'backup prune',
+          'volume backup',
+          'volume delete-backups',
         ].map((path) => `drover ${path}`),
       ),
     )

@@ -6,6 +6,8 @@ import type { LocalArchive } from '../../../packages/coordinator/src/backups/arc
 import type { BackupLocation } from '../../../packages/coordinator/src/fleet/state/backup-location.ts'
 import { putBackup } from '../../../packages/coordinator/src/fleet/state/apply-changes.ts'
 import type { SiteFixture } from './use-site.ts'
+import { coordinatorArchivesOf } from '../../../packages/coordinator/src/backups/archives/local-archives.ts'
+import { hostCopyStateOf } from '../../../packages/coordinator/src/backups/host-copies/host-copy-state.ts'
 
 export const TEST_RECIPIENT = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p'
 
@@ -66,7 +68,7 @@ export const backupSeederOf = (fixture: SiteFixture) => {
       const archive = describeTestBackup(ownerOf(cluster), since, recipients)
       const { id, cluster: of } = archive.manifest
       if (isRemote) return archive
-      if (of === null) state().coordinatorBackups.set(id, archive)
+      if (of === null) coordinatorArchivesOf(state()).set(id, archive)
       else
         putBackup(state(), of.uid, {
           snapshot: of.snapshot,
@@ -90,7 +92,7 @@ export const backupSeederOf = (fixture: SiteFixture) => {
     /** Chooses the same hosts for `home` and for the coordinator. */
     place: (holders: readonly string[], blocked: SeriesPlacement['blocked'] = null): void => {
       const series = ['coordinator', `clusters/${ownerOf('home')?.uid ?? ''}`]
-      state().hostCopies.placements = new Map(
+      hostCopyStateOf(state()).placements = new Map(
         series.map((one) => [one, { holders: holders.map(idOf), blocked }]),
       )
     },

@@ -11,7 +11,8 @@ export const readSections = (path: string): ReadonlyMap<string, readonly CodeBlo
 }
 
 /** A word that differs between runs: a number with its unit, an ID, or a generated name. */
-const VARIABLE_WORD = /\d[\d.,]*\s?(?:ms|s|min|h|[kMG]?B)\b|\b(?:run|fc|ro)-[a-z2-7]{16}|[\w-]*\d[\w.:+-]*/g
+const VARIABLE_WORD =
+  /\d[\d.,]*\s?(?:ms|s|min|h|[kMG]?B)\b|\b(?:run|fc|ro)-[a-z2-7]{16}|\b[a-f]{8}\b|[\w-]*\d[\w.:+-]*/g
 
 const normalize = (line: string): string => line.replaceAll(VARIABLE_WORD, '#').replaceAll(/\s+/g, ' ').trim()
 

@@ -15,7 +15,9 @@ export type InstalledReleases = { readonly current: string; readonly other: stri
 export const versionOf = (release: string): string => release.replace(/-[0-9a-f]{12}$/, '')
 
 export const readReleases = async ({ root }: SshHost): Promise<InstalledReleases> => {
-  const { stdout } = await root.run(`basename "$(readlink ${INSTALL_DIR}/current)"; ls ${INSTALL_DIR}/releases`)
+  const { stdout } = await root.run(
+    `basename "$(readlink ${INSTALL_DIR}/current)"; ls ${INSTALL_DIR}/releases`,
+  )
   const [current = '', ...all] = stdout.trim().split('\n')
   const others = all
     .filter((name) => name !== current)

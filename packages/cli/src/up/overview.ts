@@ -73,7 +73,7 @@ export const renderOverview = (overview: Overview, columns: number): string => {
     ...(overview.options.alertUrl === undefined
       ? []
       : [
-          "send alerts to your URL, and give it to two hosts, which alert when they can't reach the coordinator",
+          "send alerts to your URL, and give it to up to two other hosts, which alert when they can't reach the coordinator",
         ]),
   ]
   const table = alignColumns([['HOST', 'HOSTNAME', 'ARCH', 'ROLE'], ...rows], columns)

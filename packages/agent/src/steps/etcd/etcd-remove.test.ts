@@ -8,7 +8,7 @@ import {
   STEP_TEST_PARAMS,
 } from '@drover/test/contracts/step/step-case.ts'
 import { readK3sEventLog } from '@drover/test/kit/fake-host/fake-host.ts'
-import type { SimEtcd } from '@drover/test/kit/fake-host/sim-etcd.ts'
+import type { SimEtcd } from '@drover/test/kit/fake-host/host-state.ts'
 import { simSystemctl } from '@drover/test/kit/fake-host/sim-systemd.ts'
 import { updateHostState } from '@drover/test/kit/fake-host/host-state.ts'
 import { withHostOverrides } from '@drover/test/kit/fake-host/override-host.ts'

@@ -13,7 +13,11 @@ const stagingOf = ({ params }: Context): AbsolutePath =>
   absolutePath(`${params.storage}/.restore-${params.volume}`)
 
 /** Returns the folder with the verified data. */
-const restoreIntoFolder = async (host: HostWriter, context: Context, into: AbsolutePath): Promise<AbsolutePath> => {
+const restoreIntoFolder = async (
+  host: HostWriter,
+  context: Context,
+  into: AbsolutePath,
+): Promise<AbsolutePath> => {
   const folder = joinPath(into, VOLUME_MOUNT.slice(1))
   if (context.params.empty) {
     // restic checks the hash of all that it reads.

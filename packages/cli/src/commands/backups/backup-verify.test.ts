@@ -17,13 +17,45 @@ const passed = {
 }
 const earlier = { cluster: 'home', running, last: { ...passed, id: 'old' }, lastProved: null, dueAt: null }
 
-const verify = (last: object, ...flags: readonly string[]) =>
+const verifyWith = (snapshots: unknown, last: object, flags: readonly string[]) =>
   runCliCommand(['backup', 'verify', 'home', ...flags], {
     answers: {
+      'GET /api/v1/snapshots': snapshots,
       [`POST ${PATH}`]: running,
       [`GET ${PATH}`]: responsesInSequence(earlier, earlier, { ...earlier, running: null, last }),
     },
   })
+const verify = (last: object, ...flags: readonly string[]) => verifyWith([], last, flags)
+
+const SNAPSHOT = {
+  name: 'manual-aaaaaaaaaaaaaaaa',
+  cluster: 'home',
+  incarnation: 1,
+  datastore: 'sqlite',
+  at: FAKE_CLOCK_START,
+  bytes: 5_120_000,
+  sha256: 'c'.repeat(64),
+  grade: 'consistent',
+  objects: 357,
+  version: 'v1.36.2+k3s1',
+  token: '0123456789ab',
+  opens: true,
+  host: 'node-1',
+  copied: null,
+}
+
+it.each([
+  [
+    'until a new snapshot is backed up',
+    responsesInSequence([SNAPSHOT], [SNAPSHOT], [{ ...SNAPSHOT, copied: 1 }]),
+    3,
+  ],
+  ['a minute at most for that', [SNAPSHOT], 61],
+  ['not at all for an old snapshot without a backup', [{ ...SNAPSHOT, at: FAKE_CLOCK_START - 600_000 }], 1],
+])('`drover backup verify` waits %s', async (_, snapshots, polls) => {
+  const { code, sent } = await verifyWith(snapshots, passed, [])
+  expect([code, sent.indexOf(`POST ${PATH}`)]).toEqual([0, polls])
+})
 
 it('`drover backup verify` sends the backup and location, shows progress once, and waits for its drill', async () => {
   const { code, bodies, said } = await verify(passed, '--backup', 's', '--from', 'offsite')

@@ -1,6 +1,6 @@
 import type { DrillRequest, DrillResult, RunningDrill } from '@drover/protocol/backups'
 import { formatDuration, pluralize } from '@drover/protocol/summary'
-import { CliError } from '../../cli-error.ts'
+import { CliError, nullOnCliError } from '../../cli-error.ts'
 import type { CliCommand } from '../../command.ts'
 import { nameArgument } from '../../input/arguments.ts'
 import type { Io } from '../../io.ts'
@@ -11,6 +11,8 @@ import { sanitizeLines } from '../../sanitize-text.ts'
 import { alwaysWaitsOption } from '../../input/shared-options.ts'
 
 const POLL_INTERVAL_MS = 1000
+const NEW_SNAPSHOT_AGE_MS = 300_000
+const BACKUP_WAIT_MS = 60_000
 
 const HELP = `
 Starts a second, isolated k3s on the backup, on one of the cluster's servers, and restores a sample of the
@@ -26,6 +28,23 @@ const start = (io: Io, name: string, body: DrillRequest): Promise<RunningDrill> 
     .client()
     .call('drill.start', { params: { name }, body })
     .catch(explainMissingRoute(io, tooOld, name))
+}
+
+/** True if the cluster's newest good snapshot was just taken, and isn't backed up yet. */
+const isBackupPending = async (io: Io, name: string): Promise<boolean> => {
+  const all = (await io.client().call('snapshot.list').catch(nullOnCliError)) ?? []
+  const good = all.filter(({ cluster, grade }) => cluster === name && grade === 'consistent')
+  const [newest] = good.toSorted((a, b) => b.at - a.at)
+  if (newest === undefined || io.now() - newest.at > NEW_SNAPSHOT_AGE_MS) return false
+  return !good.some((one) => one.name === newest.name && one.copied !== null)
+}
+
+/** Otherwise a drill right after `drover snapshot create` would test an older backup, or find none. */
+const waitForPendingBackup = async (io: Io, name: string): Promise<void> => {
+  if (!(await isBackupPending(io, name))) return
+  io.err('Waiting for the backup of the newest snapshot …\n')
+  const deadline = io.now() + BACKUP_WAIT_MS
+  while (io.now() < deadline && (await isBackupPending(io, name))) await io.sleep(POLL_INTERVAL_MS)
 }
 
 const waitForResult = async (io: Io, name: string, { id }: RunningDrill): Promise<DrillResult> => {
@@ -73,6 +92,7 @@ export const backupVerify: CliCommand = (command, io) => {
     .addOption(alwaysWaitsOption())
     .addHelpText('after', HELP)
     .action(async (name: string, { backup, from }: DrillRequest) => {
+      if (from === undefined) await waitForPendingBackup(io, name)
       const drill = await start(io, name, { backup, from })
       const taken = formatAge(io.now(), drill.takenAt)
       io.err(`Testing backup ${drill.backup} of ${name} (snapshot ${drill.snapshot}, taken ${taken})\n`)

@@ -11,7 +11,7 @@ import { judgeCoordinatorBackups } from './coordinator-backups.ts'
 import { runRotateKeyCommand } from '../../app/commands/rotate-key.ts'
 import { commit } from '../../fleet/commit.ts'
 import { openDatabase } from '../../app/startup/open-database.ts'
-import { type LocalArchive, localArchives } from './local-archives.ts'
+import { type LocalArchive, localArchives, coordinatorArchivesOf } from './local-archives.ts'
 import type { BackupLocation } from '../../fleet/state/backup-location.ts'
 import { createCoordinatorBackupTask } from './coordinator-backup-task.ts'
 import { runTask } from '../../fleet/task-runner.ts'
@@ -108,7 +108,8 @@ it('retention keeps the newest five and one for each of 24 hours', () => {
     (_, at) =>
       ({ manifest: { id: String(at), cluster: null, createdAt: (199 - at) * 900_000 } }) as LocalArchive,
   )
-  const state = { ...context().state, coordinatorBackups: new Map(all.map((one) => [one.manifest.id, one])) }
+  const state = { ...context().state, features: new Map() }
+  for (const one of all) coordinatorArchivesOf(state).set(one.manifest.id, one)
   expect(judgeCoordinatorBackups({ ...context(), state }).filter(({ isKept }) => isKept)).toHaveLength(27)
 })
 

@@ -127,7 +127,7 @@ describe('restore drills', () => {
     expect(lastProved).toEqual(last)
     expect([(await fetch()).status, readdirSync(drillFolderOf(context()))]).toEqual([401, []])
     expect(await drillEvents()).toEqual([expect.stringContaining('from offsite restored on node-')])
-    const { drills: loaded } = await loadFleetState(context().db, 0, context().backups)
+    const loaded = drillStateOf(await loadFleetState(context().db, 0, context().backups))
     expect(loaded.records.get(home().uid)).toEqual({ last, lastProved })
   })
 

@@ -71,7 +71,7 @@ it('compacts once and defragments the leader last, sending each step once across
   await fill(50, false)
   const { state, db } = context()
   const defrag = await defragment(async () => {
-    const { etcdDefrags: stored } = await loadFleetState(db, 0, context().backups)
+    const stored = etcdDefragsOf(await loadFleetState(db, 0, context().backups))
     etcdDefragsOf(state).clear()
     for (const [name, one] of stored) etcdDefragsOf(state).set(name, one)
   })

@@ -21,7 +21,7 @@ it('polls idle clusters every 15 s and busy ones every 5 s, spread over the inte
   const loop = createReconcileLoop(
     () =>
       ({
-        state: { clusters, runs, requests, hosts: new Map(), arrivals: { lastAt: 0 } },
+        state: { clusters, runs, requests, hosts: new Map(), features: new Map() },
         withLock,
         ...STARTED,
       }) as unknown as Context,
@@ -60,7 +60,7 @@ it("in a large fleet, few idle clusters wait for the lock, a run doesn't queue b
     requests: new Map(),
     plans,
     hosts: new Map(),
-    arrivals: { lastAt: 0 },
+    features: new Map(),
   }
   const lock = Promise.withResolvers<void>()
   const withLock = vi.fn<() => Promise<void>>(() => lock.promise)
@@ -98,7 +98,7 @@ it.each([
       runs,
       requests: new Map(),
       hosts: new Map([['host', {}]]),
-      arrivals: { lastAt: 0 },
+      features: new Map(),
       live: new Map([['host', { onlineAt }]]),
     }
     const withLock = vi.fn<() => Promise<void>>(() => Promise.resolve())

@@ -3,6 +3,7 @@ import type { FileSpec } from '@drover/protocol/files'
 import type { ApprovedConfig } from '../planner/desired-state/addon-file.ts'
 import { diffLines, limitDiffs, type Line } from './diff-lines.ts'
 import { dataLines, fileLines, manifestLines } from './yaml-lines.ts'
+import { managedAddonsOf } from '@drover/protocol/spec'
 
 /**
  * Leaves out the manifests and the files' contents, which get diffs of their own, and adds the channel that
@@ -50,7 +51,7 @@ export const diffSpec = (approved: ApprovedConfig, planned: ApprovedConfig): Dif
   limitDiffs(
     [
       diffLines('spec', specLines(approved), specLines(planned)),
-      ...(planned.spec.addons ?? []).map((addon) => diffManifest(addon, approved)),
+      ...managedAddonsOf(planned.spec).map((addon) => diffManifest(addon, approved)),
       ...(planned.spec.files ?? []).map((file) => diffFile(file, approved)),
     ].filter((diff) => diff !== null),
   )

@@ -87,6 +87,14 @@ it('changed manifests and Helm values are shown without their secrets', () => {
   expect(JSON.stringify(plan.diffs)).not.toContain('hunter')
 })
 
+it("a hand-over doesn't show the add-on's manifest as deleted", () => {
+  const manifest = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n'
+  const plan = change(running({ addons: [{ name: 'web', manifest }] }), {
+    addons: [{ name: 'web', managed: false }],
+  })
+  expect(plan.diffs?.spec?.map(({ name }) => name)).toEqual(['spec'])
+})
+
 it('changed firewall rules, schedules and kernel values have diffs', () => {
   const plan = change(running({ firewall: { admins: ['192.168.0.0/16'] } }), {
     firewall: { admins: ['192.168.0.0/16', '172.16.0.0/12'] },
