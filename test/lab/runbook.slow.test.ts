@@ -101,6 +101,10 @@ describe.skipIf(skipWalkthrough('runbook'))(
       editSpec('servers: { names: [one, two, three] }')
       await typeAndAgree(tour, apply)
       editSpec('agents: { names: [] }')
+      expect(await tour.type('drover plan -f home.yaml 2>&1 || true')).toContain(
+        'remove the whole agents section',
+      )
+      await tour.type("sed -i '/^agents:/,+1d' home.yaml")
       await runRow('remove a node')
       expect(await readyNodes()).toBe('one three two')
       expect((await runRow('see whether a server may go down')).match(/voter/g)?.length).toBeGreaterThan(2)

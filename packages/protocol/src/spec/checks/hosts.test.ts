@@ -37,7 +37,7 @@ describe('host selection in a spec', () => {
     [
       'agents that nothing selects',
       validSpecReplacing('{ select: { role: worker } }', '{}'),
-      '5:1 agents: needs names or select, to say which hosts are agents',
+      '5:1 agents: needs names or select, to say which hosts are agents; to have none, remove this section',
     ],
     [
       'a host name that is none',

@@ -30,7 +30,12 @@ const checkServers = ({ servers: { names, select, count } }: ClusterSpec): reado
 const checkAgents = ({ agents }: ClusterSpec): readonly SpecIssue[] => {
   if (agents === undefined) return []
   if (isEmpty(agents))
-    return [{ path: ['agents'], reason: 'needs names or select, to say which hosts are agents' }]
+    return [
+      {
+        path: ['agents'],
+        reason: 'needs names or select, to say which hosts are agents; to have none, remove this section',
+      },
+    ]
   return duplicates(agents.names ?? [], ['agents', 'names'])
 }
 

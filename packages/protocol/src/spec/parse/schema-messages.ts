@@ -82,6 +82,12 @@ const KINDS: Readonly<Record<string, string>> = {
   boolean: 'must be true or false',
 }
 
+/** An empty list is what remains after the last agent is taken out of the spec. */
+const emptyAgentsMessage = ({ code, path }: Issue): string | null =>
+  code === 'too_small' && path.join('.') === 'agents.names'
+    ? 'is empty; to have no agents, remove the whole agents section'
+    : null
+
 const boundsMessage = (issue: Issue): string | null => {
   if (issue.code === 'too_small') {
     const min = String(issue.minimum)
@@ -142,7 +148,7 @@ export const describeSchemaIssue = (issue: Issue): string => {
     issue.code === 'invalid_union'
   )
     return 'must be true or false, a whole number, a word or a list of words'
-  const message = boundsMessage(issue) ?? defaultMessage(issue)
+  const message = emptyAgentsMessage(issue) ?? boundsMessage(issue) ?? defaultMessage(issue)
   const example = EXAMPLES[pathPattern(issue.path)]
   const needsExample = issue.code === 'invalid_type' || message === 'has the wrong form'
   return needsExample && example !== undefined ? `${message}, such as ${example}` : message
