@@ -12,10 +12,13 @@ export const describeSpaceShortage = (
 const DEFAULT_BUDGET = { shareOfDisk: 0.1, maxBytes: 5_000_000_000 } as const
 /** k3s evicts pods when less than 5 % of the disk is free, and a kubelet with its own defaults at 10 %. */
 const RESERVED_SHARE_OF_DISK = 0.1
-/** k3s evicts pods below 5%. Files that are about to replace others may use the disk down to this share. */
+/**
+ * k3s evicts pods when less than 5 % of the disk is free. Files that are about to replace other files may
+ * fill the disk until only this share is free.
+ */
 export const MIN_FREE_SHARE_OF_DISK = 0.06
 
-/** All values are bytes. `used` is what the copies and the release take now. */
+/** All values are in bytes. `used` is the space that the stored backups and the stored release take now. */
 export type CopySpace = {
   readonly used: number
   readonly free: number

@@ -1,11 +1,14 @@
 import { HOST_COPY_LAYOUT } from '@drover/protocol'
 
-/** Tells this command from the real one. install.sh looks for it too. */
+/**
+ * Distinguishes the recovery script from the real `drover-coordinator`. install.sh checks for this line too.
+ */
 export const RECOVERY_COMMAND_MARK = '# Written by the Drover agent for a recovery.'
 
 /**
- * The `drover-coordinator` command of a host that only stores the release. The release has no Node of its
- * own: it takes the one in the agent archive for this machine, so it also runs on the other architecture.
+ * The `drover-coordinator` command of a host that only stores the release. The stored release has no Node.js
+ * binary of its own. The script unpacks Node.js from the agent archive for this host's architecture, so the
+ * release runs on both amd64 and arm64.
  */
 export const RECOVERY_COMMAND = `#!/bin/sh
 ${RECOVERY_COMMAND_MARK}

@@ -1,11 +1,12 @@
-// Helm, k3s and the API server quote what they refuse: escaped, encoded, cut short or spread over lines.
+// Helm, k3s and the API server quote rejected input in their errors. A secret may appear there escaped,
+// encoded, truncated or spread over several lines.
 
 declare const btoa: (text: string) => string
 
 const MASK = '[secret]'
-/** Any piece of this length is masked, so that a value is found also where only a part of it is quoted. */
+/** Any substring of a secret with this length is masked, so that a partly quoted secret is found too. */
 const PIECE_LENGTH = 12
-/** A shorter value would mask parts of ordinary words. */
+/** Shorter secrets aren't masked, because they would match parts of ordinary words. */
 const MIN_LENGTH = 4
 
 export type SecretMask = (text: string) => string
@@ -16,7 +17,10 @@ const jsonEscaped = (text: string): string => JSON.stringify(text).slice(1, -1)
 const goEscaped = (text: string): string =>
   jsonEscaped(text).replaceAll(/[<>&]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`)
 
-/** Inside a longer text, a value's base64 depends on its offset, and its ends depend on its neighbours. */
+/**
+ * Returns the base64 strings that can reveal a value. When the value is encoded as part of a longer text, its
+ * base64 depends on its offset, and the first and last characters depend on the neighbouring bytes.
+ */
 const base64Forms = (text: string): readonly string[] => {
   const bytes = encodeURIComponent(text).replaceAll(/%(..)/g, (_found, hex: string) =>
     String.fromCharCode(Number.parseInt(hex, 16)),

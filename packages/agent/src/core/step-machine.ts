@@ -3,7 +3,10 @@ import type { JournalRecord, JournalRecordType, UndoOutcome } from './journal-re
 
 export type StepFailure = { readonly code: ErrorCode; readonly message: string; readonly evidence: string }
 
-/** What an undo has to say. `code` replaces the failure's code, and `outcome` is appended to its message. */
+/**
+ * The result of undoing a step. `code` replaces the failure's code, and `outcome` is appended to the
+ * failure's message.
+ */
 export type UndoReport = { readonly undone: UndoOutcome; readonly code: ErrorCode; readonly outcome: string }
 
 /** How far a step has got on this host, derived from its on-disk journal. */

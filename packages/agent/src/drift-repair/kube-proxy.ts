@@ -1,5 +1,5 @@
-// kube-proxy doesn't retry if firewalld flushes iptables again while it recreates its chains. The host's pods
-// then reach no Service until one changes, or for an hour.
+// kube-proxy doesn't retry if firewalld flushes iptables again while kube-proxy is recreating its chains. The
+// host's pods then can't reach any Service until a Service changes or an hour has passed.
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { type NatChain, readNatChain } from '../host/read/nat-chain.ts'
 import { podFamiliesUnderFirewalld } from './masquerade.ts'
@@ -18,7 +18,10 @@ export const findStalledKubeProxy = async (host: HostReader): Promise<readonly N
   return canaries
 }
 
-/** kube-proxy watches the table mangle, so that comes last. A chain that is gone already is no error. */
+/**
+ * Deletes the canary chain from each table, which makes kube-proxy rewrite its rules. The mangle table comes
+ * last, because kube-proxy watches that table. A chain that is already missing isn't an error.
+ */
 export const resyncKubeProxy = async (host: HostWriter, canaries: readonly NatChain[]): Promise<void> => {
   for (const { tool } of canaries)
     for (const table of ['filter', 'nat', 'mangle'])

@@ -12,7 +12,7 @@ const JUMP_RULE = `-A POSTROUTING -m comment --comment "flanneld masq" -j ${CHAI
 /** Uninstalling or killing k3s deletes this bridge, and then flannel's rules. */
 const POD_BRIDGE = absolutePath('/sys/class/net/cni0')
 
-/** The chain as last seen complete, by family. Flannel accepts an exact copy as its own. */
+/** The last complete copy of flannel's chain, by address family. Flannel accepts an exact copy as its own. */
 const LAST_SEEN = new WeakMap<HostReader, Map<4 | 6, NatChain>>()
 
 /** Returns the address families of flannel's pods, if this host has pods and firewalld. */

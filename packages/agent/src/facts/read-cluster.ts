@@ -19,7 +19,10 @@ const RETRY_DELAY_MS = 2_000
 /** Fetches a path from the API server. Resolves with the body on success, and null otherwise. */
 type FetchKubeApiBody = (path: string) => Promise<string | null>
 
-/** Adds to a list of Nodes what takes another query. Returns the list unchanged until that first succeeds. */
+/**
+ * Adds data from a separate query to a list of Nodes. Returns the list unchanged until that query has
+ * succeeded once.
+ */
 type AddToNodes = (
   get: FetchKubeApiBody,
   nodes: readonly ObservedNode[],
@@ -69,8 +72,8 @@ const createLabelEnricher = (): AddToNodes => {
 const DECLARED_OFF_PATH = `/api/v1/nodes?labelSelector=${encodeURIComponent(DECLARED_OFF_LABEL)}`
 
 /**
- * Creates a function that flags the Nodes that are declared off. It asks when a refresh is due, and on every
- * poll while a Node isn't Ready or is flagged. If that fails, the previous result is used.
+ * Creates a function that flags the Nodes that are declared off. It queries the API when a refresh is due,
+ * and on every poll while a Node isn't Ready or is flagged. If the query fails, the previous result is used.
  */
 const createDeclaredOffEnricher = (): AddToNodes => {
   let names: ReadonlySet<string> = new Set()

@@ -9,7 +9,10 @@ import { createUnitStateCache } from '../host/unit-state-cache.ts'
 
 /** The fields of facts that quote k3s, Helm or Kubernetes. */
 const MESSAGE_FIELDS: ReadonlySet<string> = new Set(['said', 'lastFatal', 'evidence'])
-/** A mask can be longer than what it hides, and no message's limit is lower than this. */
+/**
+ * Masking can lengthen a message, so the result is cut to this length or the original length, whichever is
+ * greater. Every message field allows at least this length.
+ */
 const SAFE_LENGTH = 400
 
 /** Masks named secrets in the messages of a fact. */
@@ -41,8 +44,8 @@ export type ReadFactsOptions = {
 }
 
 /**
- * Reads this host's facts. `refresh` bypasses the cache. With `only`, all others are those of the last
- * reading.
+ * Reads this host's facts. `refresh` bypasses the cache. If `only` is given, the facts that it doesn't list
+ * are taken from the previous reading.
  */
 export type ReadFacts = (refresh: boolean, only?: readonly Watchable[]) => Promise<HostPollResult>
 
@@ -66,7 +69,10 @@ const CACHE_MS_BY_FACT: Partial<Record<SelfReportedFactName | Watchable, number>
   installable: 60_000,
 }
 
-/** A watch reads its facts anew each time, except those that are cached longer because they start a process. */
+/**
+ * Returns how old a cached fact may be. The facts in `only` are read again each time, except for facts that
+ * are cached longer because reading them starts a process.
+ */
 const maxAgeOf = (name: SelfReportedFactName | Watchable, only: readonly string[] | undefined): number => {
   const cacheMs = CACHE_MS_BY_FACT[name] ?? DEFAULT_CACHE_MS
   if (only === undefined) return cacheMs
@@ -110,7 +116,7 @@ export const createHostFactsReader = ({
     const pending = new Map(
       OWN_FACT_NAMES.map((name) => [name, cached(name, maxAgeOf(name, only), () => readFact(name))]),
     )
-    // The API is asked while etcd is, so that their delays don't add up.
+    // Query the API in parallel with etcd, so that their delays don't add up.
     const readCluster = async (): Promise<KubeApiStatus | null> =>
       isApiExpected((await pending.get('k3s')) as ReportedFacts['k3s'])
         ? ((await cached('cluster', maxAgeOf('cluster', only), () =>

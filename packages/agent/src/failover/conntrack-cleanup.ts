@@ -6,11 +6,14 @@ import {
 } from '../core/failover/stale-connections.ts'
 import type { ToolsWriter } from '../host/tools.ts'
 
-/** Each backend costs one run of conntrack. The others follow in the next rounds. */
+/** Each backend costs one run of conntrack. Backends beyond this limit are handled in later rounds. */
 const MAX_BACKENDS_PER_ROUND = 16
 const UNANSWERED = ['-p', 'tcp', '--state', 'SYN_SENT']
 
-/** Resolves with the current listing, which the next round compares its own with. */
+/**
+ * Deletes the entries for dead backends. Resolves with the current listing, which is the next round's
+ * `before`.
+ */
 const deleteStaleEntries = async (
   tools: ToolsWriter,
   before: readonly PendingConnection[],

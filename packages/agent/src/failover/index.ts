@@ -12,16 +12,22 @@ const WATCH_INTERVAL_MS = 2_000
 /** A probe ends within its round, and lasts long enough for a second SYN packet. */
 export const PROBE_TIMEOUT_MS = 1_800
 const SPREAD_INTERVAL_MS = 10_000
-/** Each round lists the Leases of all Nodes, so each further group of this many lengthens the interval. */
+/**
+ * Each round lists the Leases of all Nodes, so the pause between rounds grows by one interval per this many
+ * Nodes.
+ */
 const NODES_PER_INTERVAL = 100
 
-/** A server also loses the file when it leaves its cluster, so only the API can tell that failover is off. */
+/**
+ * Asks the API whether failover is off. A missing settings file doesn't prove that, because a server also
+ * loses the file when it leaves its cluster.
+ */
 const isTurnedOff = async (host: HostReader): Promise<boolean> => {
   const path = `/api/v1/namespaces/kube-system/configmaps/${k3sAddonName(FAILOVER_MANIFEST)}` as const
   return (await readObject(host, path, z.object({}))) === null
 }
 
-/** One round of work. Resolves with the time in ms from its start to that of the next. */
+/** One round of work. Resolves with the time in ms from the start of this round to the start of the next. */
 export type FailoverRound = () => Promise<number>
 
 type Gaps = NonNullable<ReportedFacts['failoverGaps']>
@@ -91,7 +97,7 @@ export type WorkloadFailover = {
   readonly stop: () => void
 }
 
-/** On a host without the settings, it only checks for their file. */
+/** Starts the failover loops. On a host without failover settings, they only poll for the settings file. */
 export const startWorkloadFailover = (watchTools: NodeWatchTools): WorkloadFailover => {
   let gaps: Gaps = { unwatched: [], singleReplica: [] }
   const tools: RoundTools = {

@@ -13,7 +13,7 @@ import type { HostWriter } from '../host/host.ts'
 import { changeObject, readObject } from '../steps/kubernetes/admin-api.ts'
 import { listObjects, patchUnlessChanged } from './objects.ts'
 
-/** Resolves with the line to log once it is complete, and with null if it must be repeated. */
+/** Resolves with the line to log if the action is complete, or with null if the action must be repeated. */
 type Action = (host: HostWriter, node: string) => Promise<string | null>
 
 const listPods = (host: HostWriter, node: string): Promise<readonly SilentPod[]> =>
@@ -22,7 +22,10 @@ const listPods = (host: HostWriter, node: string): Promise<readonly SilentPod[]>
 const podPathOf = ({ metadata }: SilentPod): `/${string}` =>
   `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`
 
-/** The pods come first: the node controller marks them only if it changes the Node's condition itself. */
+/**
+ * Marks the pods as not ready, and then the Node. Kubernetes's node controller marks the pods only if it has
+ * changed the Node's condition itself.
+ */
 const markNotReady: Action = async (host, node) => {
   const time = new Date().toISOString().replace(/\.\d+Z$/, 'Z')
   let isComplete = true

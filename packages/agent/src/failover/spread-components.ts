@@ -20,7 +20,10 @@ import { listObjects, patchUnlessChanged } from './objects.ts'
 type Tools = { readonly host: HostWriter; readonly log: (line: string) => void }
 
 const KUBE_SYSTEM_API = '/api/v1/namespaces/kube-system'
-/** Far more than any component has replicas, and few enough for the resident process's memory. */
+/**
+ * The limit for listing Nodes. It is far above any component's replica count, and small enough for the
+ * resident process's memory.
+ */
 const MAX_NODES = 100
 
 const ChartConfigSchema = z.object({
@@ -37,7 +40,10 @@ const readChartValues = async (host: HostWriter, { name }: SpreadComponent): Pro
   return config === null ? '' : `${config.spec.valuesContent}\n${JSON.stringify(config.spec.values ?? {})}`
 }
 
-/** Someone else's Deployment of the same name, as after `disable: [coredns]`, isn't k3s's and stays as it is. */
+/**
+ * True if k3s deploys the component. A user's Deployment of the same name, as after `disable: [coredns]`, is
+ * left unchanged.
+ */
 const isPackaged = async (host: HostWriter, { name }: SpreadComponent): Promise<boolean> =>
   (await readObject(host, `/apis/k3s.cattle.io/v1/namespaces/kube-system/addons/${name}`, z.object({}))) !==
   null
@@ -78,7 +84,7 @@ export const spreadComponents = async (tools: Tools): Promise<SpreadComponent['n
   return stuck
 }
 
-/** Returns them to k3s's defaults. Resolves with true once nothing was left to change. */
+/** Resets CoreDNS and Traefik to k3s's defaults. Resolves with true if there was nothing left to change. */
 export const resetComponents = async (host: HostWriter): Promise<boolean> => {
   const patches: (object | null)[] = []
   for (const component of SPREAD_COMPONENTS) {

@@ -46,7 +46,10 @@ const probeNode = async (tools: NodeWatchTools, name: string, watch: NodeWatch):
   return observeProbe(watch, { address, isAnswered, startedAt, endedAt: tools.monotonic() })
 }
 
-/** Records each completed action in `watches`. One that fails is thrown only after the others have run. */
+/**
+ * Runs the due actions, and records each completed action in `watches`. If an action fails, its error is
+ * thrown only after the other actions have run.
+ */
 const actOnSilentNodes = async (
   { host, log }: NodeWatchTools,
   watches: Map<string, NodeWatch>,

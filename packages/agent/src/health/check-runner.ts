@@ -6,11 +6,11 @@ import { ApiUnavailableError } from '../host/kube.ts'
 /** Runs one check repeatedly, and decides what to report for it. */
 export type CheckRunner = {
   /**
-   * Runs the check, or joins a run that hasn't finished. Resolves by the timeout at the latest. With
-   * `isRequested`, one miss is enough, because the user who asked is waiting for it.
+   * Runs the check, or joins an unfinished run, and resolves by the timeout at the latest. With
+   * `isRequested`, a result that didn't pass needs no second run to confirm it, because a user is waiting.
    */
   readonly run: (check: () => Promise<CheckOutcome>, isRequested: boolean) => Promise<void>
-  /** Replaces the result, and discards that of an unfinished run. */
+  /** Replaces the result, and discards the result of any unfinished run. */
   readonly reset: (result?: HealthResult) => void
   readonly result: () => HealthResult | undefined
 }
@@ -18,7 +18,10 @@ export type CheckRunner = {
 export type CheckRunnerOptions = {
   readonly timeoutMs: number
   readonly monotonic: () => number
-  /** Called when the reported result changes, and at a first miss, which is worth checking again soon. */
+  /**
+   * `onChange` is called when the reported result changes. `onMiss` is called while a result that didn't pass
+   * is still unconfirmed, so that the check can run again soon.
+   */
   readonly onChange: () => void
   readonly onMiss: () => void
 }
@@ -47,7 +50,9 @@ type FailureStreak = {
   readonly count: number
 }
 
-/** One result of a check: what counts for now, and the current series of misses. */
+/**
+ * The state of one part of a check: its confirmed result, and its current series of results that didn't pass.
+ */
 type CheckProgress = {
   readonly confirmed: CheckResult
   readonly miss: FailureStreak | null
@@ -72,7 +77,7 @@ const nextPart = (before: CheckProgress | undefined, result: CheckResult, at: Mo
   return { confirmed, miss, isPending: true }
 }
 
-/** A part with a reason says more than one that is still being checked. */
+/** Returns the worst result of a check's parts. A part with a specific reason wins over a pending part. */
 const combine = (results: readonly CheckResult[]): CheckResult => {
   const [only, second] = results
   if (only !== undefined && second === undefined) return only
@@ -110,7 +115,7 @@ export const createCheckRunner = (options: CheckRunnerOptions): CheckRunner => {
         resolve()
       }, options.timeoutMs)
       timer.unref()
-      // A check that hangs keeps `running` set, so that no second one piles up behind it.
+      // A check that hangs keeps `running` set, so that further runs don't pile up behind it.
       void check()
         .catch(toResult)
         .then((result) => {

@@ -10,7 +10,10 @@ import type { HealthProbes } from './probes.ts'
  */
 export type CheckResult = HealthResult & { readonly graceMs?: number }
 
-/** A check of several independent things has one result for each, in a fixed order. They are timed apart. */
+/**
+ * A check of several independent things returns one result for each, in a fixed order. Each result has its
+ * own grace period.
+ */
 export type CheckOutcome = CheckResult | readonly CheckResult[]
 
 /** What every check can use. */

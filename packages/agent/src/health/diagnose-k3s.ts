@@ -26,7 +26,9 @@ const MAX_LINE_LENGTH = 1000
 type Outage = {
   /** systemd's restart counter at that time. */
   restarts: number
-  /** The current process, whether it is up, and since when both hold. */
+  /**
+   * `state` identifies the current k3s process and whether it is up. `since` is when `state` last changed.
+   */
   state: string
   since: number
   cursor: string
@@ -96,7 +98,7 @@ const diagnoseStarting = async (
   const { lines } = outage
   const isDown = isCrashLooping(unit, outage)
   const isWaiting = isWaitingForEtcd(lines) && (await hasEtcdPeers(host, role))
-  // A server exits when etcd loses its quorum, so earlier exits don't count against one that is now waiting.
+  // A server exits when etcd loses quorum, so ignore earlier exits if the server is now waiting for etcd.
   const fault = await faultInLog(host, lines, isDown && !isWaiting)
   if (fault !== null) return fault
   if (isWaiting) return { status: 'unknown', reason: 'WaitingForPeers' }
@@ -134,7 +136,9 @@ export const createK3sDiagnosis = (now: () => number = () => performance.now()):
   const outage: Outage = { restarts: Infinity, state: '', since: 0, ...logFrom('') }
   let last = STARTING
   let startCursor: string | undefined
-  /** What k3s did before a step started it anew says nothing about it now. */
+  /**
+   * Forgets k3s's earlier log and restarts once a step has started k3s again, because they no longer apply.
+   */
   const forgetEarlierStarts = async (host: HostReader): Promise<void> => {
     const cursor = (await readK3sStartRecord(host))?.cursor ?? ''
     if (cursor !== (startCursor ?? cursor)) Object.assign(outage, { restarts: Infinity, ...logFrom(cursor) })

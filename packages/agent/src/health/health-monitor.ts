@@ -54,9 +54,9 @@ const createRepeatedErrorReader = (monotonic: () => number): RepeatedErrorReader
 }
 
 /**
- * In ms. Rounds are `soon` apart while k3s isn't up, and for `watch` after a change or a miss. `request`
- * leaves time to report within the 20 s that the coordinator waits. `timeout` outlasts the admission check's
- * request.
+ * All values are in ms. Rounds are normally `rest` apart, but `soon` apart while k3s isn't up and for a
+ * period of `watch` after a change or a miss. `request` leaves time to report within the coordinator's 20 s
+ * wait, and `timeout` outlasts the admission check's request.
  */
 const TIMING = { rest: 15_000, soon: 5_000, watch: 12_000, timeout: 40_000, request: 16_000, notify: 200 }
 
@@ -235,7 +235,7 @@ export const startHealthMonitor = (options: HealthMonitorOptions): HealthMonitor
   const round = (isRequested: boolean): Promise<void> => {
     lastRoundAt = monotonic()
     return runRound(state, isRequested).catch((error: unknown) => {
-      // Without a round, the old results would be reported as current.
+      // The round has failed, so reset the old results, which would otherwise be reported as current.
       for (const name of HEALTH_CHECKS) if (runners[name].result()) runners[name].reset(unknown('CheckError'))
       options.onError(error)
     })

@@ -10,7 +10,10 @@ const STARTING: ReadonlySet<string | undefined> = new Set(['K3sStarting', 'Start
 export type WarmUp = {
   /** Takes each result of the `k3s` check, to measure how long k3s takes to start. */
   readonly observe: (k3s: HealthResult | undefined, now: number) => void
-  /** Makes a failure unknown if it is of the kind that a start causes, which has a grace period. */
+  /**
+   * During the warm-up, turns a failure into `unknown` if it has a grace period, as failures caused by a
+   * start do.
+   */
   readonly excuse: (result: CheckResult, now: number) => CheckResult
 }
 

@@ -48,11 +48,11 @@ export type FilesReader = {
   readonly sha256: (path: AbsolutePath, prefix?: string) => Promise<string | null>
   /** Bytes free for root on the file system that holds the path or its nearest existing parent. */
   readonly freeBytes: (path: AbsolutePath) => Promise<number>
-  /** The size of that file system. */
+  /** The size of the file system that holds the path or its nearest existing parent. */
   readonly diskBytes: (path: AbsolutePath) => Promise<number>
   /**
-   * Returns the folder that has the first of these programs that is installed. Without any, it is where they
-   * belong: /usr/local/bin, or /opt/bin if that is read-only.
+   * Returns the folder of the first of these programs that is installed. If none is installed, returns the
+   * folder to install them in: /usr/local/bin, or /opt/bin if /usr/local/bin is read-only.
    */
   readonly binFolder: (names: readonly string[]) => BinFolder
 }

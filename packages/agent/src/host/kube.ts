@@ -136,8 +136,8 @@ const cordonStateOf = (response: LoopbackResponse | null): NodeCordonState | nul
 }
 
 /**
- * Creates a reader that queries the API server and the kubelet over loopback. `asKubelet` may also reach a
- * server.
+ * Creates a reader that queries the API server and the kubelet over loopback. `asKubelet` sends the requests
+ * that use the kubelet's certificate, which may also go to a server on another host.
  */
 export const createKubeReader = (loopback: LoopbackClient, asKubelet = loopback): KubeReader => {
   const getAsAdmin: KubeReader['getAsAdmin'] = (path) =>

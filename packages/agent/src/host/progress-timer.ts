@@ -12,8 +12,8 @@ export const REAL_CLOCK: TimerClock = {
 export type ProgressTimer = {
   readonly signal: AbortSignal
   /**
-   * Starts the limit again if this status is new. One that comes back is a loop, and not progress. Text in
-   * parentheses, such as a count of restarts, is ignored.
+   * Restarts the time limit if this status hasn't been seen before. A status that recurs indicates a loop,
+   * not progress. Text in parentheses, such as a count of restarts, is ignored.
    */
   readonly advance: (status: string) => void
 }

@@ -50,7 +50,7 @@ const MIN_SHARE = 0.9
 
 /**
  * Returns the number of restored objects, and throws `drill.failed` if some are missing. `exact` is the count
- * of the data as it was recorded, which etcd can't give once it has compacted that revision.
+ * at the snapshot's revision, and is null if etcd has compacted that revision. `now` is the current count.
  */
 export const requireRecordedObjects = (
   { objects: recorded }: Pick<Snapshot, 'objects'>,

@@ -34,7 +34,10 @@ type Size = Pick<Snapshot, 'bytes'>
 /** The drill's memory limit, which the host must have available. */
 export const drillMemoryBytes = ({ bytes }: Size): number => 640 * MIB + 2 * bytes
 
-/** Room for k3s, unpacked too, and for the snapshot, the datastore made from it and etcd's log. */
+/**
+ * The disk space that a drill needs: for the k3s binary and its unpacked files, the snapshot, the restored
+ * datastore and etcd's log.
+ */
 export const drillDiskBytes = ({ bytes }: Size): number => 1024 * MIB + 3 * bytes
 
 /** How long k3s gets: five minutes, and a second for each MiB, but less than the step's timeout. */
@@ -90,7 +93,9 @@ const INHERITED_FLAGS: ReadonlySet<string> = new Set([
 /** Addresses that are reserved for documentation. */
 const ADDRESSES = { 4: '192.0.2.1', 6: '2001:db8::1' } as const
 
-/** k3s wants a node address of each family that its networks have, in the same order. */
+/**
+ * k3s needs one node address for each IP family of its pod and service CIDRs, in the same order as the CIDRs.
+ */
 const nodeAddressesOf = (live: readonly K3sFlag[]): readonly string[] => {
   const networks = live
     .filter(([name]) => name === 'cluster-cidr' || name === 'service-cidr')
@@ -141,7 +146,10 @@ export const renderDrillConfig = (live: readonly K3sFlag[]): string => {
 /** `/registry/` and the first key after that prefix, in base64. */
 const OBJECT_RANGE = '"key":"L3JlZ2lzdHJ5Lw==","range_end":"L3JlZ2lzdHJ5MA==","count_only":true'
 
-/** The reset drops the agent token from `passwd`, and k3s refuses such a file if it is newer than the data. */
+/**
+ * Restores etcd from the snapshot. `--cluster-reset` drops the agent token from `passwd`, and k3s refuses a
+ * changed `passwd` that is newer than the datastore, so the script deletes the file.
+ */
 const RESTORE_ETCD = `stage restore
 cp ${DRILL_LAYOUT.token} server/token
 ./k3s server --config ${DRILL_LAYOUT.config} --cluster-reset --cluster-reset-restore-path=${DRILL_LAYOUT.etcd}
@@ -157,9 +165,9 @@ count ${String(etcd?.revision.before ?? 0)} >${DRILL_LAYOUT.countThen} || true
 count 0 >${DRILL_LAYOUT.countNow}`
 
 /**
- * Renders the script that the unit runs. systemd starts a unit without its namespaces where it can't create
- * them, so the script checks them first. Secrets pass only through a pipe. It asks for several, because k3s
- * has just written one or two itself.
+ * Renders the script that the unit runs. The script first checks its isolation, because systemd starts a unit
+ * even if it can't create the unit's namespaces. Secrets pass only through a pipe, and the script reads
+ * several because k3s has just written one or two new Secrets itself.
  */
 export const renderDrillScript = (
   snapshot: Pick<Snapshot, 'datastore' | 'etcd'>,
@@ -192,7 +200,9 @@ api '/api/v1/secrets?limit=20' | grep -c '"data"' >/dev/null
 stage done
 `
 
-/** Runs however the unit ends, so that the token and the data don't depend on the step to be deleted. */
+/**
+ * Runs whenever the unit stops, so that the token and the data are deleted even if the step doesn't clean up.
+ */
 export const DRILL_STOP_SCRIPT = `echo "$SERVICE_RESULT" >${DRILL_LAYOUT.stopReason}
 tail -n 2000 ${DATA}/log | tail -c 500000 >${DRILL_LAYOUT.log}
 rm -rf ${DATA}

@@ -25,7 +25,10 @@ export const parseEtcdPeers = (text: string): readonly EtcdPeer[] | null =>
     learner: isLearner,
   })) ?? null
 
-/** True for a member that may be the one called `own`. k3s picks a new suffix if it loses its name file. */
+/**
+ * True if the member may be this server's, which is named `own`. The suffix of the name is ignored, because
+ * k3s picks a new suffix if it loses its name file.
+ */
 export const mayBeOwnMember = (member: Pick<EtcdPeer, 'name'>, own: string): boolean =>
   member.name === own || nameMatchesNode(member, own.replace(/-[0-9a-f]{8}$/, ''))
 

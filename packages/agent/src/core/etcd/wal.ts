@@ -55,7 +55,9 @@ const paddingOf = (bytes: number): number => -bytes & 7
 export type WalSegment = {
   /** Where the log ends. Null if the segment has neither an entry nor a snapshot. */
   readonly position: RaftPosition | null
-  /** Without one, an earlier segment may end later than this one's snapshot. */
+  /**
+   * If the segment has no entry, an earlier segment may end at a later position than this segment's snapshot.
+   */
   readonly hasEntry: boolean
   /** The member's current term, which may be later than that of its last entry. */
   readonly term: number
@@ -73,7 +75,10 @@ type WalRecord = {
 
 const SECTOR_BYTES = 512
 
-/** A torn write leaves an unwritten sector in its record, or nothing after it. Any other bad record is damage. */
+/**
+ * Throws unless a bad record is a torn write. A torn record contains an all-zero sector, or is followed only
+ * by zeros. Any other bad record means that the log is damaged.
+ */
 const requireTornWrite = (segment: Uint8Array, start: number, end: number): void => {
   const isZero = (from: number, to?: number): boolean =>
     segment.subarray(from, to).every((byte) => byte === 0)
@@ -82,7 +87,10 @@ const requireTornWrite = (segment: Uint8Array, start: number, end: number): void
   if (!isZero(end)) throw new Error(`etcd's log is damaged at byte ${String(start)} of a segment`)
 }
 
-/** Ends at the preallocated zeros, or at a write that a power cut has torn, which was never acknowledged. */
+/**
+ * Yields a segment's records up to the preallocated zeros, or up to a write torn by a power cut. etcd never
+ * acknowledged a torn write.
+ */
 function* intactRecords(segment: Uint8Array): Generator<WalRecord> {
   const view = new DataView(segment.buffer, segment.byteOffset, segment.length)
   let at = 0
@@ -111,8 +119,9 @@ const stateIn = (record: WalRecord | undefined): { readonly term: number; readon
 }
 
 /**
- * A later entry replaces those with the same or a higher index, so the last one written ends the log. A
- * snapshot from the leader ends it instead, once the member has recorded it as committed.
+ * Parses a segment and finds where the log ends. That is normally at the last entry written, because an entry
+ * replaces earlier entries with the same or a higher index. A later snapshot from the leader ends the log
+ * instead, once the member has recorded the snapshot as committed.
  */
 export const parseWalSegment = (segment: Uint8Array): WalSegment => {
   const lastOfType = new Map<number, WalRecord>()

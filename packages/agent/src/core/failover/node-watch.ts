@@ -6,7 +6,7 @@ import { renewalIntervalMs } from '../kubernetes/node-lease.ts'
 const RENEWAL_JITTER_MS = 1_000
 /** How often a working Node is probed, to learn whether this server can reach it at all. */
 const BASELINE_INTERVAL_MS = { reachable: 300_000, unreachable: 60_000 }
-/** One probe may time out only because this process was kept waiting. */
+/** A single miss isn't enough, because a probe can time out just because this process was delayed. */
 const MIN_MISSES = 2
 
 export type NodeLease = { readonly renewTime: string; readonly durationSeconds: number }
@@ -18,10 +18,10 @@ export type NodeWatch = {
   readonly lease: NodeLease
   /** When the Lease was last seen to change. */
   readonly renewedAt: number
-  /** True in the round in which it was seen to change. */
+  /** True during the round in which the Lease was seen to change. */
   readonly isJustRenewed: boolean
   readonly probedAt: number | null
-  /** The address that has answered a probe. Null for a Node behind NAT, or behind a firewall that drops them. */
+  /** The address that has answered a probe. Null for a Node behind NAT or a firewall that drops probes. */
   readonly reachableAt: string | null
   /** The probes that have gone unanswered since the last answer or renewal. */
   readonly silence: { readonly since: number; readonly until: number; readonly misses: number } | null
@@ -33,14 +33,17 @@ export const observeLease = (watch: NodeWatch | undefined, lease: NodeLease, now
   if (watch === undefined) return { ...working, isJustRenewed: false, probedAt: null, reachableAt: null }
   if (watch.lease.renewTime === lease.renewTime) return { ...watch, isJustRenewed: false }
   if (watch.silence === null) return { ...watch, ...working, isJustRenewed: true }
-  // The Node works although it hasn't answered, so its silence means nothing until it answers again.
+  // The Node renewed its Lease despite missed probes, so ignore its misses until it answers a probe again.
   return { ...working, isJustRenewed: true, probedAt: null, reachableAt: null }
 }
 
 const isOverdue = ({ lease, renewedAt }: NodeWatch, now: number): boolean =>
   now - renewedAt > renewalIntervalMs(lease.durationSeconds) + RENEWAL_JITTER_MS
 
-/** A working Node is probed right after a renewal, so that a later renewal disproves a miss. */
+/**
+ * True if the Node should be probed now. A working Node is probed right after it renews its Lease, so that
+ * the next renewal can show that a missed probe was a false alarm.
+ */
 export const needsProbe = (watch: NodeWatch, now: number): boolean => {
   const isReachable = watch.reachableAt !== null
   if (!watch.isJustRenewed) return isReachable && isOverdue(watch, now) && !watch.done.includes('evict')
@@ -48,7 +51,7 @@ export const needsProbe = (watch: NodeWatch, now: number): boolean => {
   return watch.probedAt === null || now - watch.probedAt > intervalMs
 }
 
-/** True for a Node that works but doesn't answer probes, so that its death wouldn't be noticed. */
+/** True for a Node that works but doesn't answer probes. This server couldn't detect that Node's failure. */
 export const isUnwatched = (watch: NodeWatch, now: number): boolean =>
   watch.probedAt !== null && watch.reachableAt === null && !isOverdue(watch, now)
 
@@ -84,7 +87,7 @@ export const decideFailover = (
 ): readonly DueAction[] => {
   const silent = [...watches].filter(([, watch]) => watch.silence !== null && isOverdue(watch, now))
   if (silent.length * 2 > watches.size) return []
-  // A Node is marked first, or the scheduler could put the replacements of its pods on it.
+  // Mark the Node as not ready before evicting, or the scheduler could put the replacement pods on it.
   const stages: readonly { readonly action: FailoverAction; readonly seconds: number }[] = [
     { action: 'mark-not-ready', seconds: timing.notReadySeconds },
     { action: 'evict', seconds: timing.evictSeconds },

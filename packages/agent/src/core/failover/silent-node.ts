@@ -60,7 +60,10 @@ export const notReadyPatchOf = (
 const STATELESS_VOLUME_KEYS = ['name', 'configMap', 'secret', 'projected', 'downwardAPI', 'emptyDir', 'image']
 const DEFAULT_TOLERATION_SECONDS = 300
 
-/** Any other toleration than the one that the API server adds is the user's own choice. */
+/**
+ * True if the pod has the default `unreachable` toleration that the API server adds. Any other toleration is
+ * the user's own choice.
+ */
 const hasDefaultToleration = ({ spec: { tolerations } }: PlacedPod): boolean =>
   tolerations.some(
     ({ key, tolerationSeconds }) =>

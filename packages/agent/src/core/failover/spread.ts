@@ -22,7 +22,7 @@ export type SpreadComponent = {
   readonly env: typeof FAST_RECONNECT_ENV
 }
 
-/** Each replica watches all Services, so a large cluster doesn't get one on every Node. */
+/** Replica counts are capped, because each replica watches all Services. */
 export const SPREAD_COMPONENTS: readonly SpreadComponent[] = [
   { name: 'coredns', service: 'kube-dns', maxReplicas: 16, env: [] },
   { name: 'traefik', service: 'traefik', maxReplicas: 3, env: FAST_RECONNECT_ENV },
@@ -30,7 +30,9 @@ export const SPREAD_COMPONENTS: readonly SpreadComponent[] = [
 
 const MetadataSchema = OwnedMetadataSchema.extend({ resourceVersion: z.string() })
 
-/** A merge patch replaces lists, so their items keep all fields, and get no defaults. */
+/**
+ * A merge patch replaces whole lists, so this schema keeps every field of a list item and adds no defaults.
+ */
 const PodSpecSchema = z.looseObject({
   containers: z.array(
     z.looseObject({
@@ -76,11 +78,14 @@ export type SpreadInput = {
   readonly deployment: SpreadDeployment
   readonly nodes: readonly SpreadNode[]
   readonly pods: readonly WorkloadPod[]
-  /** The user's values for its Helm chart, as text. */
+  /** The user's values for the component's Helm chart, as text. */
   readonly chartValues: string
 }
 
-/** Each Helm upgrade sets the chart's default again. */
+/**
+ * True if the user has chosen the replica count. A single replica set by Helm isn't the user's choice,
+ * because each Helm upgrade restores the chart's default.
+ */
 const hasOwnReplicas = ({ deployment: { metadata, spec }, chartValues }: SpreadInput): boolean => {
   if (/^[^#\n]*replicas/im.test(chartValues)) return true
   const recorded = metadata.annotations[REPLICAS] ?? '1'
@@ -88,7 +93,10 @@ const hasOwnReplicas = ({ deployment: { metadata, spec }, chartValues }: SpreadI
   return recorded !== String(spec.replicas) && !isChartDefault
 }
 
-/** Traefik's own ACME client needs a single replica, and so may a volume. Host ports would block its updates. */
+/**
+ * True if the component must keep a single replica. Traefik's ACME client needs a single replica, and a
+ * persistent volume may too. With host ports, more replicas would block the Deployment's updates.
+ */
 const needsSingleReplica = ({ containers, volumes = [] }: PodSpec): boolean =>
   volumes.some((volume) => 'persistentVolumeClaim' in volume) ||
   containers.some(
@@ -97,7 +105,10 @@ const needsSingleReplica = ({ containers, volumes = [] }: PodSpec): boolean =>
       ports.some(({ hostPort }) => hostPort !== undefined),
   )
 
-/** True if its settings keep a component on one of several Nodes, and the user hasn't named that number. */
+/**
+ * True if the cluster has several Nodes, but the component's settings limit it to one replica and the user
+ * hasn't chosen the replica count.
+ */
 export const isStuckOnOneNode = (input: SpreadInput): boolean =>
   !hasOwnReplicas(input) && needsSingleReplica(input.deployment.spec.template.spec) && input.nodes.length > 1
 
@@ -111,9 +122,10 @@ const asInService = (node: SpreadNode): SpreadNode => ({
 })
 
 /**
- * Counts the Nodes that take a replica or still have one. A Node that is down or drained counts too, so that
- * maintenance waits for its replica before it takes the next host. The count falls only once a pod has left
- * its Node, so that Kubernetes removes that pod's Pending replacement, and not a working replica.
+ * Counts the Nodes that can run a replica or still have one. A Node that is down or drained counts too, so
+ * that maintenance waits for that Node's replica before moving on to the next host. The count falls only
+ * after a pod has left its Node, so that Kubernetes removes the pod's Pending replacement and not a working
+ * replica.
  */
 const countReplicas = ({ component, deployment, nodes, pods }: SpreadInput): number => {
   const template = PlacedPodSchema.parse({
@@ -128,7 +140,10 @@ const countReplicas = ({ component, deployment, nodes, pods }: SpreadInput): num
   return Math.max(1, Math.min(length, component.maxReplicas))
 }
 
-/** Without `matchLabelKeys`, the old pods count during an update, which often ends with two on one Node. */
+/**
+ * Returns the patch that spreads the pods over the Nodes. Without `matchLabelKeys`, the scheduler also counts
+ * the old pods during an update, and often puts two new pods on one Node.
+ */
 const spreadConstraintsPatch = ({ spec: { selector, template } }: SpreadDeployment): Partial<PodSpec> => {
   const { topologySpreadConstraints: all = [] } = template.spec
   const byHost = all.find(({ topologyKey }) => topologyKey === HOSTNAME)
@@ -155,7 +170,7 @@ export const deploymentPatchOf = (input: SpreadInput): object | null => {
   const { metadata, spec, status } = input.deployment
   if (hasOwnReplicas(input) || needsSingleReplica(spec.template.spec)) return null
   const replicas = countReplicas(input)
-  // A new pod template restarts the pods, and CoreDNS's update strategy would stop its only one first.
+  // A template change restarts the pods, and CoreDNS's update strategy would stop its only ready pod first.
   const mayRestart = status.readyReplicas !== 1
   const podSpec = mayRestart ? { ...spreadConstraintsPatch(input.deployment), ...envPatch(input) } : {}
   const hasNewTemplate = Object.keys(podSpec).length > 0
@@ -183,7 +198,9 @@ export const servicePatchOf = (service: SpreadService, nodes: readonly SpreadNod
   }
 }
 
-/** Returns the merge patch that restores k3s's single replica, or null if Drover has set no number. */
+/**
+ * Returns the merge patch that restores k3s's single replica, or null if Drover hasn't set the replica count.
+ */
 export const deploymentResetOf = ({ metadata, spec }: SpreadDeployment): object | null => {
   const recorded = metadata.annotations[REPLICAS]
   if (recorded === undefined) return null

@@ -214,8 +214,9 @@ const tunnelProtocolRules = (ruleset: FirewallRules, id: string): readonly NftEx
   )
 
 /**
- * Lets the local network in as admins once a new router has given the host an address in another private one.
- * These rules match nothing until then, and need neither the Drover agent nor the coordinator.
+ * Returns rules that open the admin ports to private networks if the host gets a private address outside the
+ * planned networks, as with a new router. The rules match nothing until then, and work without the Drover
+ * agent or the coordinator.
  */
 const newNetworkRules = ({ plannedNetworks, admit }: FirewallRules): readonly NftExpr[] =>
   plannedNetworks === undefined

@@ -78,8 +78,8 @@ export const withoutIptablesRules = (text: string, rules: readonly string[]): st
     .join('\n')
 
 /**
- * Returns the commands that put missing rules at the same place in the kernel. `listed` is from `iptables
- * -S`.
+ * Returns the commands that add missing rules to the kernel, each just ahead of its chain's catch-all reject.
+ * `listed` is the output of `iptables -S`.
  */
 export const iptablesInsertions = (listed: string, rules: readonly string[]): readonly string[] => {
   const lines = listed.split('\n')
@@ -93,7 +93,7 @@ export const iptablesInsertions = (listed: string, rules: readonly string[]): re
     })
 }
 
-/** Returns the commands that delete those of the rules that the kernel has. */
+/** Returns the commands that delete the given rules from the kernel, skipping rules that aren't loaded. */
 export const iptablesDeletions = (listed: string, rules: readonly string[]): readonly string[] =>
   listed
     .split('\n')

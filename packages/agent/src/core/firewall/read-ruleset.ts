@@ -107,7 +107,10 @@ const podTrafficOf = (rules: readonly NftExpr[]): Pick<Ruleset, 'routed' | 'prot
   return { ...(routed.length === 0 ? {} : { routed }), ...(protocols.length === 0 ? {} : { protocols }) }
 }
 
-/** Only the rules for a new network begin by excluding destinations. */
+/**
+ * Recovers the planned networks from a rule made by `newNetworkRules`. No other rule begins by excluding
+ * destinations.
+ */
 const plannedNetworksOf = (expr: NftExpr): readonly string[] =>
   jsonField(expr[0], 'match', 'op') === '!=' ? destinationsOf([expr.slice(0, 1)]) : []
 

@@ -71,7 +71,7 @@ export const messageOf = (line: string): string => {
   if (message === undefined) return line.replace(KLOG_HEADER, '').replace(/^time="[^"]*" /, '')
   const error = ERROR_FIELD.exec(line)?.[1]
   const text = unescape(error === undefined ? message : `${message}: ${error}`)
-  // k3s quotes the reason of a shutdown once more.
+  // k3s quotes the reason for a shutdown twice.
   return text.startsWith('Shutdown request received') ? unescape(text) : text
 }
 

@@ -1,9 +1,9 @@
 import { isRetryLine, messageOf } from './log-lines.ts'
 
 type LoggedError = {
-  /** Its first wording, so that what is reported doesn't change with each read. */
+  /** The error's text when it was first seen, so that the report doesn't change with each read of the log. */
   readonly message: string
-  /** k3s's start is known to wait for this one. */
+  /** True if this error is known to block k3s's startup. */
   readonly isBlocking: boolean
   readonly reads: number
   readonly firstAt: number
@@ -13,7 +13,10 @@ type LoggedError = {
 /** The errors that k3s has logged lately, by their text without numbers. */
 export type ErrorHistory = ReadonlyMap<string, LoggedError>
 
-/** Which lines count, how long they must recur, and after how long a pause they are over. */
+/**
+ * Defines which log lines are errors, how long an error must recur before it is reported (`minSpanMs`), and
+ * how long it must be absent before it is forgotten (`quietMs`).
+ */
 export type RepeatRule = {
   readonly isError: (line: string) => boolean
   readonly minSpanMs: number
@@ -26,14 +29,20 @@ const LOGRUS_LINE = /level=\w+ msg=/
 const TROUBLE =
   /\b(?:fail(?:ed|ure)|err(?:or)?|unable|cannot|refused|denied|timed out|not ready|waiting|retrying)\b/i
 
-/** A healthy etcd or kubelet keeps warning about clients and pods. SQLite is compacted every five minutes. */
+/**
+ * The rule for a running k3s. Warnings from etcd and the kubelet are ignored, because both keep warning about
+ * clients and pods when healthy. `quietMs` is long because SQLite is compacted only every five minutes.
+ */
 export const WHILE_UP: RepeatRule = {
   isError: (line) => ERROR_LEVEL.test(line) || (LOGRUS_LINE.test(line) && TROUBLE.test(line)),
   minSpanMs: 0,
   quietMs: 660_000,
 }
 
-/** A normal start also repeats errors, while its components wait for each other, but not for a minute. */
+/**
+ * The rule for a starting k3s. A normal start also repeats errors while the components wait for each other,
+ * but for less than a minute.
+ */
 export const WHILE_STARTING: RepeatRule = {
   isError: (line) => ERROR_LEVEL.test(line) || TROUBLE.test(line),
   minSpanMs: 60_000,
@@ -44,13 +53,16 @@ const MIN_READS = 3
 const MAX_ERRORS = 100
 const MAX_MESSAGE_LENGTH = 2_000
 
-/** klog puts an error of several lines below its header. */
+/**
+ * Appends the first line of a multi-line error to its header, because klog prints the error below the header.
+ */
 const withFirstDetail = (line: string, at: number, lines: readonly string[]): string =>
   line.endsWith('=<') ? `${line.slice(0, -1)}${lines[at + 1]?.trim() ?? ''}` : line
 
 /**
- * Adds the errors among the lines of one read. Errors that differ only in numbers and IDs are the same. Each
- * counts once per read, because every start of k3s logs some errors in bursts.
+ * Adds the errors from one read of the log to the history. Errors that differ only in numbers and IDs are
+ * treated as the same error. Each error counts once per read, because every start of k3s logs some errors in
+ * bursts.
  */
 export const withErrorsIn = (
   history: ErrorHistory,
@@ -65,7 +77,7 @@ export const withErrorsIn = (
     next.set(id, { ...earlier, reads: earlier.reads + 1, lastAt: now })
   }
   const recent = [...next].filter(([, { lastAt }]) => now - lastAt < rule.quietMs)
-  // One-off errors must not crowd out a new one that goes on.
+  // Rank by count and then by recency, so that one-off errors can't crowd out a new recurring error.
   const ranked = recent.toSorted(([, a], [, b]) => b.reads - a.reads || b.lastAt - a.lastAt)
   return new Map(ranked.slice(0, MAX_ERRORS))
 }

@@ -1,5 +1,6 @@
-// A manifest with named secrets differs from what the coordinator planned, and its hash would let anyone test
-// guesses of a value. So its first line records what it was made from, and the host reports that.
+// A manifest with named secrets filled in differs from the template that the coordinator planned, and its
+// hash would let anyone test guesses of a secret. So the manifest's first line records the template and the
+// secret revisions, and the host reports those instead.
 import { canonicalJson, textDigest } from '@drover/protocol'
 import { type SecretRevisions, SecretRevisionsSchema } from '@drover/protocol/secrets'
 import * as z from 'zod'
@@ -11,22 +12,25 @@ const HeaderSchema = z.lazy(() =>
   z.strictObject({ template: z.string(), secrets: SecretRevisionsSchema, sha256: z.string() }),
 )
 
-/** A manifest with its references, and the revisions that were put in their place. */
+/** A manifest that still has its secret references, and the revisions of the secrets that replaced them. */
 export type ManifestTemplate = { readonly template: string; readonly secrets: SecretRevisions }
 
 const digestOf = ({ template, secrets }: ManifestTemplate, body: string): string =>
   textDigest(`${canonicalJson([template, secrets])}\n${body}`)
 
-/** Equal inputs give equal bytes on all servers, as k3s's one checksum for the file requires. */
+/**
+ * Equal inputs must give equal bytes on all servers, because k3s keeps one checksum per manifest for the
+ * whole cluster.
+ */
 export const renderSecretManifest = (source: ManifestTemplate, body: string): string => {
-  // YAML also ends a comment at some characters that JSON doesn't escape.
+  // Percent-encode the template, because some characters that JSON doesn't escape would end a YAML comment.
   const encoded = { ...source, template: encodeURI(source.template).replaceAll('%20', ' ') }
   return `${PREFIX}${canonicalJson({ ...encoded, sha256: digestOf(encoded, body) })}\n${body}`
 }
 
 export const isSecretManifest = (text: string): boolean => text.startsWith(PREFIX)
 
-/** Returns what a manifest with secrets was made from, or null if it was edited. */
+/** Returns the template and secret revisions that a manifest was rendered from, or null if it was edited. */
 export const parseSecretManifest = (text: string): ManifestTemplate | null => {
   const end = text.indexOf('\n')
   const header = parseJsonAs(HeaderSchema, text.slice(PREFIX.length, end))

@@ -18,7 +18,10 @@ type FaultPattern = Pick<K3sStartFault, 'reason'> & {
   readonly pattern: RegExp
   /** Defaults to `k3s.start`. */
   readonly code?: ErrorCode | null
-  /** How often k3s must log it before it counts. Defaults to 1, or to 3 for an error that k3s retries. */
+  /**
+   * How often k3s must log the message before it counts as a fault. Defaults to 1, or to 3 for an error that
+   * k3s retries.
+   */
   readonly min?: number
   /** Builds the subject from the pattern's group and the process's other messages. */
   readonly subject?: (group: string, messages: readonly string[]) => string
@@ -45,7 +48,7 @@ const dataFolder = (): string => K3S_LAYOUT.data
 
 /** The errors of k3s v1.36 and systemd. If one k3s process logs several, the first in this list is the cause. */
 const FAULT_PATTERNS: readonly FaultPattern[] = [
-  // The host. These come first, because they also cause most of the errors below.
+  // Faults of the host. These come first, because they also cause most of the errors below.
   { reason: 'OutOfMemory', pattern: /result 'oom-kill'/, min: 2 },
   { reason: 'InotifyExhausted', pattern: /inotify.*(?:too many open files|no space left)/ },
   {

@@ -28,7 +28,7 @@ const STAGES: readonly (readonly [RegExp, string])[] = [
   [/^Adding member /, 'joining etcd'],
   [/^Migrating /, 'moving the data from SQLite to etcd'],
   [/^(?:ETCD server is now running|Running kube-apiserver )/, 'waiting for its API server'],
-  // With the archive's name, each one counts as progress and renews the step's time limit.
+  // The message names the archive, so each new archive counts as progress and renews the step's time limit.
   [/^Importing images from (?:.*\/)?([^/]{0,100})/, 'importing images from $1'],
   [/^Running kubelet /, 'starting the kubelet'],
   [/^Kube API server is now running/, 'its API server is up; the rest is starting'],

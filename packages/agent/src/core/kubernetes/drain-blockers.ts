@@ -100,7 +100,7 @@ export const parseEvictedPods = (pods: string, volumes: string): readonly Evicte
   const local = localVolumes(volumes)
   return rowsOf(pods).flatMap(
     ([name = '', phase = '', owners, dirs, claims, labels, due = '', finalizers]) => {
-      // A pod that a finalizer holds has usually ended, and still blocks the drain.
+      // Keep an ended pod that is being deleted, because a finalizer may hold it and block the drain.
       if (
         (['Succeeded', 'Failed'].includes(phase) && due === '') ||
         wordsOf(owners).some((kind) => UNEVICTED_OWNER_KINDS.includes(kind))

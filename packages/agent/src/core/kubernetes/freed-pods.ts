@@ -43,11 +43,17 @@ const claimsOf = ({ metadata, spec }: StrandedPod): readonly string[] =>
     claim === undefined ? [] : [`${metadata.namespace}/${claim.claimName}`],
   )
 
-/** Kubernetes replaces any other pod without waiting for the old one to go. */
+/**
+ * True for a pod that belongs to a StatefulSet or has a volume claim. Kubernetes replaces any other pod
+ * without waiting for the old pod to be deleted.
+ */
 const isStateful = (pod: StrandedPod): boolean =>
   controllerOf(pod)?.kind === 'StatefulSet' || claimsOf(pod).length > 0
 
-/** A pod that is terminating already is deleted whatever it tolerates. */
+/**
+ * True if the pod tolerates the out-of-service taint indefinitely. A pod that is already terminating is
+ * deleted regardless of its tolerations.
+ */
 const staysDespiteTaint = ({ metadata, spec }: StrandedPod): boolean =>
   metadata.deletionTimestamp === undefined &&
   spec.tolerations.some(
@@ -58,7 +64,10 @@ const staysDespiteTaint = ({ metadata, spec }: StrandedPod): boolean =>
       tolerationSeconds === undefined,
   )
 
-/** Counts what Kubernetes has yet to delete or detach. A pod that stays may keep any of the volumes. */
+/**
+ * Counts the pods and volumes that Kubernetes has yet to delete or detach. No volume is counted if a pod with
+ * a claim stays on the Node, because that pod may be using any of them.
+ */
 export const countPending = ({ pods, volumes }: NodeContents): number => {
   const keepsVolumes = pods.some((pod) => staysDespiteTaint(pod) && claimsOf(pod).length > 0)
   return (
@@ -85,7 +94,7 @@ export const describeFreed = (
   }
   const pods = before.pods.filter(isStateful).map((pod) => ({ name: podNameOf(pod), state: stateOf(pod) }))
   const volumes = before.volumes.map((name) => ({ name, isDetached: !after.volumes.includes(name) }))
-  // What wasn't freed comes first, so that it is never among the omitted.
+  // List remaining pods and attached volumes first, so that truncation drops the freed ones first.
   return {
     pods: pods
       .toSorted((a, b) => Number(b.state === 'remains') - Number(a.state === 'remains'))

@@ -1,4 +1,5 @@
-// Finds what stops without a Node. It serves both a Node that is dead and one that is only assumed to be.
+// Finds the workloads that stop when a Node is lost. This works both for a Node that is already down and for
+// a hypothetical failure.
 import type { InspectionParams, InspectionReport } from '@drover/protocol/inspections'
 import * as z from 'zod'
 import { isStateless } from '../failover/silent-node.ts'
@@ -27,7 +28,10 @@ type Objects = {
   readonly volumes: readonly BoundVolume[]
   readonly longhorn: readonly LonghornVolume[]
   readonly jobs: readonly Job[]
-  /** With `workloadFailover`: how long stateless pods stay on a silent Node, and the Deployments it spares. */
+  /**
+   * Set if `workloadFailover` is on. `seconds` is how long stateless pods stay on an unreachable Node, and
+   * `spared` lists the Deployments that aren't evicted early.
+   */
   readonly earlyEviction: { readonly seconds: number; readonly spared: ReadonlySet<string> } | null
 }
 
@@ -48,7 +52,10 @@ const serviceOf = ({ metadata: { namespace, labels }, spec }: JobPod): string | 
   return spec.restartPolicy === 'Always' && INGRESS_CONTROLLERS.has(app) ? app : null
 }
 
-/** Other DaemonSets serve only their own Node. */
+/**
+ * Names the Job or workload under which a pod is reported. A DaemonSet is reported only if it provides DNS or
+ * ingress, because other DaemonSets serve only their own Node.
+ */
 const nameOf = (pod: JobPod): string | null =>
   jobOf(pod) ?? (serviceOf(pod) === null ? subjectOf(pod) : (workloadOf(pod) ?? subjectOf(pod)))
 
@@ -100,7 +107,10 @@ const scenarioWithout = (index: Index, nodes: readonly string[]): Scenario => {
 const survives = (pod: JobPod, { gone, lostClaims }: Scenario): boolean =>
   isLive(pod) && !gone.has(pod.spec.nodeName ?? '') && !claimsOf(pod).some((claim) => lostClaims.has(claim))
 
-/** Once a dead Node's pods are deleted, only their unschedulable replacements show what depends on it. */
+/**
+ * Returns the pods that depend on a Node. After a dead Node's pods are deleted, only their unschedulable
+ * replacements still show the dependency.
+ */
 const podsDependingOn = (
   node: LossNode,
   claims: readonly string[],
@@ -123,11 +133,17 @@ const stoppedServiceOf = (pod: JobPod, scenario: Scenario): Workload['service'] 
   return service === 'dns' ? service : 'ingress'
 }
 
-/** A ReplicaSet replaces an evicted pod at once. Without any other pod, it was scaled down or deleted. */
+/**
+ * True if a ReplicaSet has no live pod left. A ReplicaSet replaces an evicted pod at once, so it must have
+ * been scaled down or deleted.
+ */
 const isAbandoned = (all: readonly JobPod[]): boolean =>
   all.every((pod) => !isLive(pod) && controllerOf(pod)?.kind === 'ReplicaSet')
 
-/** Each pod of a StatefulSet or Job has its own work, so one that doesn't return matters beside ready ones. */
+/**
+ * True if other pods make up for a lost pod. Each pod of a StatefulSet or Job has its own work, so a pod that
+ * doesn't return is a loss even if other pods are ready.
+ */
 const isReplaced = (pod: JobPod, outcome: Workload['outcome'], readyElsewhere: number): boolean => {
   if (readyElsewhere === 0) return outcome === 'moves' && !isLive(pod)
   const isDistinct = ['StatefulSet', 'Job'].includes(controllerOf(pod)?.kind ?? '')
@@ -166,7 +182,9 @@ const lossOf = (target: LossNode, scenario: Scenario): Omit<Losses, 'notReady'> 
   return { workloads, volumes }
 }
 
-/** A deleted Node stands in as one that isn't Ready, because volumes and pods may still be tied to its name. */
+/**
+ * Adds a not-Ready placeholder for each deleted Node, because volumes and pods may still be tied to its name.
+ */
 const withDeletedNodes = (objects: Objects, names: readonly string[]): Objects => {
   const known = new Set(objects.nodes.map(({ metadata }) => metadata.name))
   const deleted = names

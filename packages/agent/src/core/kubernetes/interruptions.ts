@@ -28,7 +28,10 @@ export type ClusterObjects = {
 
 const LONG_GRACE_SECONDS = 300
 
-/** Names what a drain would evict with the pod. Longhorn's own pods are covered by its volumes. */
+/**
+ * Names the workload, or the bare pod, that evicting this pod would interrupt. Longhorn's instance managers
+ * are skipped, because Longhorn's volumes are reported instead.
+ */
 export const subjectOf = (pod: PlacedPod): string | null => {
   if (controllerOf(pod) === undefined) return `Pod ${podNameOf(pod)}`
   const workload = workloadOf(pod)

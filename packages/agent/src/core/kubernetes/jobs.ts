@@ -85,7 +85,7 @@ const survivesReboot = (job: Job, pods: readonly JobPod[]): boolean => {
   return containers.reduce((sum, { restartCount }) => sum + restartCount + 1, 0) < job.spec.backoffLimit
 }
 
-/** Lists the Jobs that have a pod on each of the Nodes, which is null for all. */
+/** Lists the running Jobs, once for each of `nodes` on which they have a pod. Null means all Nodes. */
 export const findRunningJobs = (
   jobs: readonly Job[],
   pods: readonly JobPod[],

@@ -102,7 +102,7 @@ const NODE_READER_ROLE: WantedObject = {
   fields: { rules: [{ apiGroups: [''], resources: ['nodes'], verbs: ['get', 'list', 'watch'] }] },
 }
 
-/** Kubernetes's `view` and `edit` can't list Nodes, so they get a second binding. */
+/** Kubernetes's `view` and `edit` roles can't list Nodes, so non-admin kubeconfigs get a second binding. */
 export const rbacObjectsOf = (issue: Issue): readonly WantedObject[] => [
   bindingOf(`drover-${issue.id}`, CLUSTER_ROLES[issue.role], issue),
   ...(issue.role === 'admin'

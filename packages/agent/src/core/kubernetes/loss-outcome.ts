@@ -8,7 +8,7 @@ import { controllerOf, isLive, isUnschedulable } from './workload-pods.ts'
 export type LostPods = {
   /** The workload's pods that depend on the Node. */
   readonly pods: readonly [JobPod, ...JobPod[]]
-  /** Its other pods that aren't ready, among them the replacements of evicted ones. */
+  /** The workload's other pods that aren't ready, including the replacements of evicted pods. */
   readonly unready: readonly JobPod[]
   readonly job: Job | undefined
 }
@@ -34,14 +34,20 @@ export const evictionSecondsOf = ({ spec }: JobPod): number => {
 const usesAny = (pods: readonly JobPod[], claims: ReadonlySet<string>): boolean =>
   pods.flatMap(claimsOf).some((claim) => claims.has(claim))
 
-/** An evicted pod stays Terminating, because no kubelet confirms its end. These wait for that. */
+/**
+ * True if the replacement must wait until the old pod has ended. On a dead Node an evicted pod stays
+ * Terminating, because no kubelet confirms that it has stopped.
+ */
 const isHeld = ({ pods, job }: LostPods, { exclusiveClaims }: Remainder): boolean =>
   pods.some(({ spec }) => spec.nodeName !== undefined) &&
   (controllerOf(pods[0])?.kind === 'StatefulSet' ||
     job?.spec.podReplacementPolicy === 'Failed' ||
     usesAny(pods, exclusiveClaims))
 
-/** The scheduler's verdict on a replacement is better than an estimate. */
+/**
+ * Predicts whether a replacement pod finds a Node. If the scheduler has already placed or rejected a
+ * replacement, that result is used instead of an estimate.
+ */
 const placementOf = ({ pods, unready }: LostPods, { candidates }: Remainder): LossOutcome => {
   const isEvicted = !pods.some(isLive)
   if (isEvicted && unready.some(({ spec }) => spec.nodeName !== undefined)) return 'starting'

@@ -78,14 +78,20 @@ export const buildReinstatePatch = (node: ServiceNode): object =>
 const readinessOf = ({ status }: ServiceNode): string | undefined =>
   status.conditions.find(({ type }) => type === 'Ready')?.status
 
-/** Returns why a Node's kubelet may be running, or null. Only `Unknown` means that it has stopped reporting. */
+/**
+ * Returns why a Node's kubelet may be running, or null. Only a Ready condition of `Unknown` means that the
+ * kubelet has stopped reporting.
+ */
 export const findSignOfLife = (node: ServiceNode, isLeaseRenewed: boolean): string | null => {
   if (isLeaseRenewed) return 'its kubelet is renewing its Lease'
   if (readinessOf(node) === 'Unknown') return null
   return readinessOf(node) === 'True' ? 'its Node is Ready' : 'its kubelet still reports to Kubernetes'
 }
 
-/** Returns why the taint must stay, or null. A restored Node may be Ready without a kubelet, hence the Lease. */
+/**
+ * Returns why the taint must stay, or null. The Lease is checked too, because a Node restored from a snapshot
+ * may be Ready without a running kubelet.
+ */
 export const findReasonToStayOff = (node: ServiceNode, isLeaseRenewed: boolean): string | null => {
   if (readinessOf(node) !== 'True') return "its Node isn't Ready"
   if (!isLeaseRenewed) return "its kubelet isn't renewing its Lease"

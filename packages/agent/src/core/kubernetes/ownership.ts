@@ -21,7 +21,7 @@ export const controllerIn = ({ ownerReferences }: OwnedMetadata): string | undef
   return owner && `${owner.kind} ${owner.name}`
 }
 
-/** Names the field manager of a field in `spec`. Whoever changes a value takes it over from all others. */
+/** Names the field manager of a field in `spec`. A manager that changes a field becomes its only owner. */
 export const managerOf = ({ managedFields }: OwnedMetadata, field: string): string | undefined =>
   managedFields.find(({ manager, fieldsV1 }) => manager !== '' && `f:${field}` in fieldsV1['f:spec'])?.manager
 

@@ -76,7 +76,10 @@ const hasRoom = (pod: PlacedPod, { node, pods }: Candidate): boolean =>
     .flatMap(({ resources }) => Object.keys(resources.requests))
     .every((name) => requestOf([pod, ...pods], name) <= amountOf(node.status.allocatable[name]))
 
-/** A Node that isn't Ready has taints too, which the default tolerations cover only for running pods. */
+/**
+ * True if the pod tolerates the Node's taints. This also rules out a Node that isn't Ready, because the
+ * default tolerations for its taints apply only to pods that already run there.
+ */
 const toleratesTaints = ({ spec: { tolerations } }: PlacedPod, { spec }: PlacementNode): boolean =>
   spec.taints.every(
     (taint) =>

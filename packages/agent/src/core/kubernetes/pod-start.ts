@@ -30,22 +30,31 @@ export const PodEventSchema = z.lazy(() =>
 )
 type PodEvent = z.infer<typeof PodEventSchema>
 
-/** A poor line may cost a few attempts. After these, each new attempt would only hide a lasting failure. */
+/**
+ * A pull over a poor connection may need a few attempts. Later attempts don't count as pulling, because that
+ * would hide a lasting failure.
+ */
 const MAX_PULL_ATTEMPTS = 3
 const PULL_OUTCOMES: readonly string[] = ['Pulled', 'Failed', 'BackOff']
 
-/** Leaves out what differs between attempts, and the layers of a runtime's error before its cause. */
+/**
+ * Formats a warning without the parts that differ between attempts. Only the end of a long message is kept,
+ * because a container runtime puts the cause last.
+ */
 const describeWarning = ({ reason, message }: PodEvent): string =>
   `${reason}: ${message.replaceAll(/\(combined from similar events\): |[\da-f]{64}/g, '').slice(-300)}`
 
-/** What the kubelet is doing for a pending pod. `warning` is its last complaint, if it isn't pulling. */
+/**
+ * What the kubelet is doing for a pending pod. `warning` is from the pod's latest event, if that is a
+ * warning.
+ */
 export type PodStart =
   | { readonly kind: 'pulling'; readonly image: string }
   | { readonly kind: 'creating'; readonly warning: string | null }
 
 /**
- * Reads a pending pod's events. Its status doesn't show a pull, and keeps the error of the last attempt
- * during the next one.
+ * Works out from a pending pod's events what the kubelet is doing. The pod's status isn't enough: it doesn't
+ * show a pull, and it keeps the previous attempt's error during the next attempt.
  */
 export const podStartOf = (events: readonly PodEvent[]): PodStart => {
   const latest =
@@ -53,7 +62,7 @@ export const podStartOf = (events: readonly PodEvent[]): PodStart => {
       .map(({ lastTimestamp }) => lastTimestamp ?? '')
       .toSorted()
       .at(-1) ?? ''
-  // The times are in seconds, so several events can be the last.
+  // Timestamps have whole seconds, so several events can share the latest time.
   const last = events.filter(({ lastTimestamp }) => (lastTimestamp ?? '') === latest)
   const pull = last.find(({ reason, count }) => reason === 'Pulling' && count <= MAX_PULL_ATTEMPTS)
   if (pull !== undefined && !last.some(({ reason }) => PULL_OUTCOMES.includes(reason)))

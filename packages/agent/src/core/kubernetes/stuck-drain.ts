@@ -13,7 +13,10 @@ export type DrainObstacle = {
   readonly remedy: string
 }
 
-/** What would undo an edit: of each PodDisruptionBudget by name, and of the replicas of each pod by name. */
+/**
+ * The owners, such as Helm releases, that would undo a manual edit. `budgets` is keyed by PodDisruptionBudget
+ * name. `replicas` is keyed by pod name, and gives the owner of the replica count of the pod's workload.
+ */
 export type DrainOwners = Readonly<Record<'budgets' | 'replicas', ReadonlyMap<string, string | undefined>>>
 
 /** A Node's remaining pods. `blocked` names those whose eviction a budget has refused. */
@@ -40,7 +43,7 @@ const explainTermination = ({ name, terminating }: EvictedPod, now: number): rea
   const pod = `pod ${kubectlTargetOf(name)}`
   if (now < Date.parse(due) + CLEANUP_MS) {
     const reason = `${name} is shutting down, and its grace period lasts until ${due}`
-    // Deleting it again with a shorter grace period has no effect, because the kubelet keeps the first one.
+    // Deleting the pod again with a shorter grace period has no effect: the kubelet keeps the first period.
     const remedy = `wait, or drop it although it may still run: kubectl delete ${pod} --force`
     return [{ kind: 'grace', reason, remedy }]
   }
@@ -121,7 +124,7 @@ const explainLonghorn = ({ blocked, lastReplicas }: DrainState): readonly DrainO
   ]
 }
 
-/** Lists what keeps pods on the Node. What needs a person comes first. */
+/** Lists what keeps pods on the Node. Obstacles that need attention come before grace periods. */
 export const findDrainObstacles = (state: DrainState): readonly DrainObstacle[] =>
   [
     ...explainBudgets(state),

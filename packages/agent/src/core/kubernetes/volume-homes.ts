@@ -17,7 +17,7 @@ export const BoundVolumeSchema = z.object({
 })
 export type BoundVolume = z.infer<typeof BoundVolumeSchema>
 
-/** `name` is `NAMESPACE/CLAIM`. The data is lost once all of `nodes` are. */
+/** `name` is `NAMESPACE/CLAIM`. The volume's data is lost if all of `nodes` are lost. */
 export type VolumeHome = {
   readonly name: string
   readonly kind: 'local' | 'longhorn'
@@ -36,13 +36,19 @@ export const claimsOf = ({ metadata, spec }: PlacedPod): readonly string[] =>
     claim === undefined ? [] : `${metadata.namespace}/${claim.claimName}`,
   )
 
-/** A released volume goes by its own name, because a new claim may have its claim's. */
+/**
+ * Names a bound volume after its claim. A released volume keeps its own name, because a new claim may have
+ * reused the old claim's name.
+ */
 const nameOf = ({ metadata, spec: { claimRef }, status }: BoundVolume): string =>
   claimRef === undefined || status.phase !== 'Bound'
     ? metadata.name
     : `${claimRef.namespace}/${claimRef.name}`
 
-/** A CSI driver for local disks, such as TopoLVM, names the Node. One for a cloud's disks names a zone. */
+/**
+ * Returns the Nodes that hold a volume's data. A CSI driver for local disks, such as TopoLVM, names the Node
+ * in the volume's affinity. A driver for cloud disks names a zone instead, so no Node holds that data.
+ */
 const nodesWithData = (
   { spec }: BoundVolume,
   { nodes }: Objects,
@@ -81,7 +87,10 @@ export const findVolumeHomes = (objects: Objects): readonly VolumeHome[] => {
   return [...local.filter(({ name, nodes }) => nodes.length > 0 && !names.has(name)), ...replicated]
 }
 
-/** Returns the claims that no other Node can attach while one has them. `attached` is from the Nodes' status. */
+/**
+ * Returns the claims whose volumes can be attached to only one Node at a time. `attached` has the names of
+ * the attached volumes, from the Nodes' status.
+ */
 export const findExclusiveClaims = (
   volumes: readonly BoundVolume[],
   attached: ReadonlySet<string>,

@@ -73,7 +73,10 @@ export const parseWorkloadName = (workload: string) => {
 
 export const isDaemonSet = (workload: string): boolean => parseWorkloadName(workload).kind === 'DaemonSet'
 
-/** Returns a workload's pods. Of a DaemonSet only the pod on `node` counts, because it has no replacement. */
+/**
+ * Returns a workload's pods. For a DaemonSet only the pod on `node` is returned, because no other pod
+ * replaces it.
+ */
 export const podsOfWorkload = <P extends WorkloadPod>(
   pods: readonly P[],
   workload: string,

@@ -43,7 +43,10 @@ export const findConflictingRoute = (routes: readonly ProcRoute[]): string | nul
 export type DesiredServiceRoute = {
   readonly services: string
   readonly iface: string
-  /** The dummy interface and its default route stay beside a real one, and there is no service route. */
+  /**
+   * If set, the dummy interface and its default route stay even when the host has a real default route. No
+   * service route is added.
+   */
   readonly always?: true | undefined
 }
 
@@ -62,7 +65,9 @@ ExecStart=ip link set dev ${FALLBACK_ROUTE.link} up
 ExecStart=ip -4 address replace ${FALLBACK_ROUTE.address} dev ${FALLBACK_ROUTE.link}
 ExecStart=ip -4 route replace default via ${FALLBACK_ROUTE.gateway} dev ${FALLBACK_ROUTE.link} metric ${String(FALLBACK_ROUTE.metric)} proto static`
 
-/** It has no `ExecStop`, because a restart mustn't take the Node's address and flannel's interface away. */
+/**
+ * This unit has no `ExecStop`, because a restart mustn't remove the Node's address and flannel's interface.
+ */
 const PERMANENT_LINK_UNIT = `${DROVER_FILE_HEADER}
 [Unit]
 Description=Address and default route for k3s that need no network

@@ -43,7 +43,9 @@ const APT_INSTALL = [
 ] as const
 const DNF = ['/usr/bin/dnf', '-y', '--setopt=exit_on_lock=True'] as const
 
-/** Finishes what a power cut interrupted. apt refuses to work until then. */
+/**
+ * Finishes installations that were interrupted, as by a power cut. apt refuses to work until this has run.
+ */
 export const CONFIGURE_PENDING: PackageCommand = {
   title: 'finishing interrupted installations',
   command: ['/usr/bin/dpkg', ...KEEP_CONFIG, '--configure', '-a'],
@@ -55,7 +57,10 @@ export const FIX_DEPENDENCIES: PackageCommand = {
   command: [...APT_INSTALL, '--fix-broken'],
 }
 
-/** These fail if a source is unreachable, because old lists would report that there is nothing to update. */
+/**
+ * Commands that refresh the package lists. They fail if a source is unreachable, because stale lists would
+ * wrongly show that there is nothing to update.
+ */
 export const REFRESH_SOURCES: Readonly<Record<UpdatingManager, PackageCommand>> = {
   'apt-get': { ...REFRESH, command: [APT_GET, 'update', '-o', 'APT::Update::Error-Mode=any'] },
   dnf: { ...REFRESH, command: [...DNF, '--setopt=skip_if_unavailable=False', 'makecache', '--refresh'] },

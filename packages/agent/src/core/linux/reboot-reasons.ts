@@ -26,8 +26,8 @@ const compareReleases = (a: string, b: string): number => {
 }
 
 /**
- * Returns why the kernel needs a reboot, or null. A newer kernel that was already there at boot doesn't
- * count: the host is set to boot another one, so it would be rebooted again and again.
+ * Returns why the kernel needs a reboot, or null. A newer kernel that was already installed at boot doesn't
+ * count. Such a host is configured to boot a different kernel, so Drover would reboot it again and again.
  */
 export const kernelRebootReason = (state: KernelState): string | null => {
   const { running, bootedAt, bootFiles } = state

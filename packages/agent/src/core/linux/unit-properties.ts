@@ -1,9 +1,10 @@
 import { OLDEST_SYSTEMD } from '@drover/protocol/systems'
 
 /**
- * The first systemd whose `systemd-run` accepts each property that Drover gives to a transient unit. Unlike a
- * unit file, `systemd-run` fails on a property that it doesn't know. Those of the oldest supported systemd
- * count as that version. A newer one is omitted on older hosts, so the unit must be safe without it.
+ * The first systemd version whose `systemd-run` accepts each property that Drover uses; properties that
+ * predate the oldest supported systemd are listed with that version. Unlike a unit file, `systemd-run` fails
+ * on an unknown property. Newer properties are therefore omitted on older hosts, and the unit must be safe
+ * without them.
  */
 export const FIRST_SYSTEMD_WITH = {
   BindPaths: OLDEST_SYSTEMD,
@@ -46,18 +47,20 @@ export const FIRST_SYSTEMD_WITH = {
 
 type PropertyName = keyof typeof FIRST_SYSTEMD_WITH
 
-/** `Name=value`. The compiler refuses a name whose first version isn't listed. */
+/** `Name=value`. The compiler rejects a name that isn't listed in `FIRST_SYSTEMD_WITH`. */
 export type UnitProperty = `${PropertyName}=${string}`
 
 export const isKnownTo = (version: number, property: UnitProperty): boolean =>
   FIRST_SYSTEMD_WITH[property.slice(0, property.indexOf('=')) as PropertyName] <= version
 
-/** Parses `systemctl --version`. Other output counts as the newest version, which omits nothing. */
+/**
+ * Parses `systemctl --version`. Unrecognized output counts as the newest version, so no property is omitted.
+ */
 export const parseSystemdVersion = (text: string): number =>
   Number(/^systemd (\d+)/.exec(text)?.[1] ?? Infinity)
 
 /**
- * A fifth of k3s's share of a busy CPU, because k3s exits when it can't renew its leases in time. `Nice`
- * alone counts only within a cgroup.
+ * Gives a unit a fifth of k3s's CPU weight, because k3s exits if it can't renew its leases in time. `Nice`
+ * isn't enough, because it applies only within a cgroup.
  */
 export const YIELD_TO_K3S = 'CPUWeight=20'

@@ -25,8 +25,8 @@ export const workloadNameOf = ({ kind, metadata }: ClaimWorkload): string =>
   `${kind} ${claimNameOf(metadata)}`
 
 /**
- * True if a workload of the claim's namespace has or would create a pod that uses the claim. One that a
- * backup has stopped counts with the replicas that it had.
+ * True if a workload in the claim's namespace has or would create a pod that uses the claim. A workload that
+ * a backup has scaled to zero counts with its previous number of replicas.
  */
 export const createsPodFor = ({ metadata, spec }: ClaimWorkload, { name }: ClaimRef): boolean => {
   const replicas = spec.replicas || Number(metadata.labels[STOPPED_LABEL] ?? 0)

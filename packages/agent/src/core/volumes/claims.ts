@@ -6,7 +6,7 @@ import { controllerOf, WorkloadPodSchema } from '../kubernetes/workload-pods.ts'
 
 export const PROVISIONER = { 'pv.kubernetes.io/provisioned-by': 'rancher.io/local-path' } as const
 export const HOSTNAME_LABEL = 'kubernetes.io/hostname'
-/** On a workload that is scaled to zero for a backup. Its value is the number of replicas before. */
+/** Labels a workload that is scaled to zero for a backup. The value is its previous number of replicas. */
 export const STOPPED_LABEL = 'drover.io/stopped-replicas'
 /** On a restored PersistentVolume: `complete`, or `empty` and then `loading` while it awaits its dump. */
 export const RESTORE_ANNOTATION = 'drover.io/restore'
@@ -88,8 +88,9 @@ const onlyOf = (names: readonly string[]): string | undefined =>
   new Set(names).size === 1 ? names[0] : undefined
 
 /**
- * Returns the one Node that has a volume's folder. Where the affinity allows several, as for most `hostPath`
- * volumes, it is the Node of the claim's pods. One that has left the cluster is known only by its name.
+ * Returns the Node that has a volume's folder. If the affinity allows several Nodes, as for most `hostPath`
+ * volumes, this is the Node of the claim's pods. If the Node has left the cluster, its name is taken from the
+ * affinity.
  */
 const nodeOf = ({ spec }: Pv, { pods, nodes }: Surroundings): string | undefined => {
   const terms = spec.nodeAffinity?.required.nodeSelectorTerms ?? []

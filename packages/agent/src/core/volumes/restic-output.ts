@@ -37,8 +37,9 @@ const messageIn = (line: string): string => {
 }
 
 /**
- * The path is gone, or it or a folder above it has become another type. `readlink` isn't listed, because
- * restic then stores a link without a target, which fails every restore of that snapshot.
+ * Errors for a path that was deleted during the backup, or that changed its type, or whose parent folder did.
+ * `readlink` errors aren't listed, because restic then stores a link without a target, which fails every
+ * restore of that snapshot.
  */
 const VANISHED = [
   /(?:^|: )(?:open|lstat|readdirent|xattr\.list) ITEM ?: (?:no such file or directory|not a directory|too many levels of symbolic links)$/,
@@ -46,7 +47,10 @@ const VANISHED = [
   /" changed type, refusing to archive$/,
 ]
 
-/** A repair has dropped data of the previous snapshot from the index, so restic reads it from the volume. */
+/**
+ * Errors that follow a repair which dropped data of the previous snapshot from the index. restic then reads
+ * that data from the volume again.
+ */
 const STORED_AGAIN = [
   /^parts of ITEM not found in the repository index; storing the file again$/,
   /(?:^|: )tree \w+ is not known; the repository could be damaged, run `repair index` to try to repair it$/,
@@ -56,7 +60,7 @@ const STORED_AGAIN = [
 export const classifyBackupLine = (line: string): 'harmless' | 'error' | 'other' => {
   if (!line.includes('"message_type":"error"')) return 'other'
   const { item = '', error } = parseJsonAs(ErrorLineSchema, line) ?? {}
-  // A pod chooses the names, so they must not take part in the match.
+  // Replace the path before matching, because a pod can give its files names that look like errors.
   const message = error?.message.replaceAll(item, 'ITEM') ?? ''
   const isInsideVolume = item.lastIndexOf('/') > 0
   const patterns = isInsideVolume ? [...VANISHED, ...STORED_AGAIN] : STORED_AGAIN
@@ -66,7 +70,9 @@ export const classifyBackupLine = (line: string): 'harmless' | 'error' | 'other'
 const DAMAGE =
   /ciphertext verification failed|invalid data returned|hash does not match|wrong hash|not found in (?:repository|index)|unexpected EOF|too short/i
 
-/** Makes an error of what a failed restic has printed. Its last line is only a count, so two are quoted. */
+/**
+ * Converts a failed restic's output to an error. It quotes two lines, because the last line is only a count.
+ */
 export const resticErrorOf = (stderr: string): DroverError => {
   const messages = stderr.trim().split('\n').map(messageIn)
   const text = `restic failed: ${messages.slice(-2).join('; ').slice(-600)}`

@@ -17,7 +17,7 @@ export const readDeniedOptions: FactReader<'deniedOptions'> = async (host) => {
   return file.is === 'policy' ? (file.policy.deny_options ?? []) : []
 }
 
-/** A fault in the folder of copies mustn't keep the host from reporting its other facts. */
+/** An error in the backup folder mustn't keep the host from reporting its other facts. */
 export const readBackupCopies: FactReader<'backupCopies'> = (host) =>
   readCopiesFingerprint(host).catch(() => 'unreadable')
 

@@ -7,7 +7,9 @@ import { HOST_PATHS, readClaim } from '../../host/read/k3s-markers.ts'
 import { readMemberRole } from './k3s.ts'
 import type { FactReader } from './reader.ts'
 
-/** How long after a start of k3s every health check has run again, and its Node has been reported. */
+/**
+ * Within this time after k3s starts, every health check has run again and the host's Node has been reported.
+ */
 const RECENT_START_MS = 60_000
 
 const readLostDatastore = async (
@@ -20,7 +22,10 @@ const readLostDatastore = async (
   return { datastore: (await host.files.has(DATASTORE_PATHS.etcd)) ? 'partial' : 'missing' }
 }
 
-/** Drover writes the first of these files when it starts k3s, and the unit touches the second when k3s is up. */
+/**
+ * Reports whether k3s started recently. Drover writes the `started` file when it starts k3s, and the unit
+ * touches the `wasActive` file when k3s is up.
+ */
 const readStartAge = async (host: HostReader, now: number): Promise<Pick<HostDrift, 'start'>> => {
   const stats = await Promise.all(
     [HOST_PATHS.started, HOST_PATHS.wasActive].map((path) => host.files.stat(path)),

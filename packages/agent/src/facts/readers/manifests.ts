@@ -52,7 +52,7 @@ const readCachedStatus = async (
   return status
 }
 
-/** A rollback deletes what the change has added, so it isn't offered once that includes a volume claim. */
+/** False if the change has created a volume claim, because a rollback deletes what the change has added. */
 const isRollbackSafe = async (
   api: ClusterApi,
   { release }: ChartStatus,

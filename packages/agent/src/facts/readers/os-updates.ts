@@ -49,7 +49,10 @@ const readOtherMarkerReasons = async ({ files }: HostReader): Reasons =>
     await Promise.all(OTHER_MARKERS.map(async ([path, reason]) => ((await files.has(path)) ? [reason] : [])))
   ).flat()
 
-/** dnf leaves no marker, but the Drover agent itself still has the old glibc mapped. */
+/**
+ * dnf writes no reboot marker, so this checks whether the Drover agent itself still has a replaced glibc
+ * mapped.
+ */
 const readLibcReasons = async ({ files }: HostReader): Reasons =>
   (await files.has(absolutePath('/usr/bin/dnf'))) &&
   hasReplacedLibc((await files.text(absolutePath('/proc/self/maps'))) ?? '')

@@ -6,7 +6,9 @@ import { describeResponse } from '../kube-api.ts'
 import { type KubeNode, NodeListSchema, StatusSchema } from '../kube-objects.ts'
 import { readOwnNode } from './node.ts'
 
-/** A larger cluster passes, so that the cost doesn't grow with its size. */
+/**
+ * A cluster with more Nodes passes without being checked, so that the cost doesn't grow with cluster size.
+ */
 const MAX_NODES = 6
 
 /** Long enough to cordon one Node before uncordoning another. */
@@ -19,8 +21,8 @@ const blockingTaintsOf = ({ spec }: KubeNode): readonly string[] =>
   spec.taints.filter(({ effect }) => effect !== 'PreferNoSchedule').map(({ key }) => key)
 
 /**
- * Checks that some Node takes new pods. It lists the Nodes only if this host's own was cordoned or tainted by
- * hand, and not by the spec or by a drain of Drover's.
+ * Checks that at least one Node accepts new pods. It lists the Nodes only if this host's Node was cordoned or
+ * tainted by hand, rather than by the spec or by a Drover drain.
  */
 const checkSchedulable = async (context: K3sContext): Promise<CheckResult> => {
   const own = await readOwnNode(context)
@@ -43,7 +45,9 @@ const ADMISSION_TIMEOUT_MS = 36_000
 const METADATA = { name: 'drover-health-check' }
 const LABELS = { app: METADATA.name }
 
-/** It meets the restricted Pod Security Standard, so that it gets as far as the validating webhooks. */
+/**
+ * The dry-run pod. It meets the restricted Pod Security Standard, so that it reaches the validating webhooks.
+ */
 const POD = {
   apiVersion: 'v1',
   kind: 'Pod',
@@ -85,12 +89,12 @@ const dryRun = ({ api }: K3sContext, object: { readonly apiVersion: string; read
 
 const FAILED_WEBHOOK = /failed calling webhook "([^"]+)"/
 
-/** A webhook chooses the status code of its refusal. */
+/** Refusals are recognized by their message, because a webhook can choose any status code. */
 const REFUSAL = /^admission webhook "[^"]+" (?:denied the request|does not support dry run)/
 
 const isAnswer = (status: number): boolean => status < 500 && status !== 401 && status !== 429
 
-/** Checks that the API decides on a new pod, with a dry run. A policy's denial is a decision too. */
+/** Checks with a dry run that the API server can admit or deny a new pod. A denial by a policy passes too. */
 const checkPod: K3sCheck = async (context) => {
   const response = await dryRun(context, POD)
   if (response === null) throw new ApiUnavailableError('a dry-run pod got no response')
@@ -98,7 +102,7 @@ const checkPod: K3sCheck = async (context) => {
   if (REFUSAL.test(evidence)) return PASSED
   const webhook = FAILED_WEBHOOK.exec(evidence)?.[1]
   if (webhook !== undefined) return failed('WebhookFailing', { subject: webhook, evidence })
-  // The controller manager creates it some seconds after the first start.
+  // The controller manager creates this ServiceAccount some seconds after the cluster first starts.
   if (evidence.includes('serviceaccount "default" not found'))
     return failed('ServiceAccountMissing', { evidence, graceMs: 40_000 })
   if (isAnswer(response.status)) return PASSED
@@ -128,7 +132,7 @@ export const createAdmissionCheck = (): K3sCheck => {
     const other = await checkWebhooks(context, next)
     if (other.status !== 'passed') return other
     next += 1
-    // The checks of the API and the Node report why a Node can't be read.
+    // Ignore errors here, because the API and Node checks already report why a Node can't be read.
     return checkSchedulable(context).catch(() => PASSED)
   }
 }

@@ -33,7 +33,7 @@ const checkCredentials = async (
   return response === null ? null : failed('ClientCertificateRejected', { subject, evidence: 'HTTP 401' })
 }
 
-/** This asks neither etcd nor the disk, so an API server that answers it is slow, and not down. */
+/** `/livez/ping` uses neither etcd nor the disk, so an API server that answers it is only slow, not down. */
 const isAlive = async ({ api }: K3sContext): Promise<boolean> =>
   (await api.send('/livez/ping', { timeoutMs: TIME_LIMITS_MS.response / 2 }))?.status === 200
 
@@ -88,7 +88,8 @@ const checkEndpoint = async (context: K3sContext, { url, reason }: Endpoint): Pr
 
 /**
  * Checks that the API answers at the cluster's endpoint, and on an agent through k3s's load balancer. An
- * `apiEndpoint` may be reachable only from outside the cluster, so it counts once it has answered here.
+ * `apiEndpoint` may be reachable only from outside the cluster, so a failure counts only after the endpoint
+ * has answered this host once.
  */
 export const createEndpointCheck = (): K3sCheck => {
   const answered = new Set<string>()
@@ -117,7 +118,10 @@ const API_SERVER_LEASES = `${LEASE_NAMESPACES}/kube-system/leases?labelSelector=
 /** Kubelets and API servers renew their Leases every 10 s. */
 const WRITES_STALLED_MS = 25_000
 
-/** This host's kubelet writes the time with this host's clock, which spares waiting for a second renewal. */
+/**
+ * True if this host's own Lease was renewed recently. Its kubelet uses this host's clock, so the timestamp
+ * can be trusted without waiting for a second renewal.
+ */
 const isRecent = (ownRenewTime = ''): boolean =>
   Math.abs(Date.now() - Date.parse(ownRenewTime)) < WRITES_STALLED_MS
 

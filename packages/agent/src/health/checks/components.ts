@@ -23,7 +23,10 @@ const readLease = ({ api }: K3sContext, name: string) =>
 
 const disableOptionOf = (name: string): string => `disable-${name.replace('kube-', '')}`
 
-/** Disabling it is fine if the spec does so, or if another server or a replacement renews its Lease. */
+/**
+ * Checks a component that is disabled on this server. That is fine if the spec disables it, or if another
+ * server or a replacement renews the component's Lease.
+ */
 const checkDisabled = async (context: K3sContext, name: string, watch: ChangeWatch): Promise<CheckResult> => {
   const option = disableOptionOf(name)
   for (const file of [K3S_LAYOUT.dropIn, K3S_LAYOUT.adopted])
@@ -75,7 +78,7 @@ export const createComponentsCheck = (): ((context: K3sContext) => Promise<reado
     const results: CheckResult[] = []
     for (const { name, watch } of leaders) results.push(await checkLeader(context, name, watch))
     for (const check of components) results.push(await check(context))
-    // Until metrics-server is ready, its own result says why its API doesn't answer.
+    // Until metrics-server is ready, skip the metrics API, because metrics-server's result gives the cause.
     const lacksMetrics = results.some(({ subject }) => subject === 'metrics-server')
     return [...results, await checkApiServices(context, lacksMetrics ? [METRICS_API] : [])]
   }

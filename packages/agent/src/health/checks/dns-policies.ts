@@ -45,7 +45,7 @@ const PolicySchema = z.lazy(() => {
 const PolicyListSchema = listOf(PolicySchema)
 type Policy = z.infer<typeof PolicySchema>['spec']
 
-/** A named port may be any. */
+/** True if the policy may admit UDP port 53. A named port counts, because it could stand for any port. */
 const mayAdmitDns = ({ ingress }: Policy): boolean =>
   ingress.some(
     ({ ports }) =>
@@ -62,7 +62,10 @@ const mayHaveItems = async (api: K3sContext['api'], path: string): Promise<boole
   return response?.status !== 200 || parseJsonAs(ObjectListSchema, response.body)?.items.length !== 0
 }
 
-/** An agent may not list these kinds, so there it counts that their API group exists. */
+/**
+ * True if policies of other kinds may exist. A k3s agent isn't allowed to list these kinds, so on an agent it
+ * is enough that their API group exists.
+ */
 const mayHaveOtherPolicies = async ({ api }: K3sContext): Promise<boolean> => {
   for (const [group, kinds] of Object.entries(OTHER_POLICIES)) {
     if ((await api.send(`/apis/${group}`))?.status === 404) continue
@@ -72,8 +75,8 @@ const mayHaveOtherPolicies = async ({ api }: K3sContext): Promise<boolean> => {
 }
 
 /**
- * What network policies do to queries for a DNS pod. `blocksAll`: they admit nobody. `mayBlockHost`: they may
- * admit pods and still not this host.
+ * The effect of network policies on queries to a DNS pod. `blocksAll` means that the policies admit no
+ * queries. `mayBlockHost` means that they may block this host while still admitting pods.
  */
 export type PolicyEffect = 'none' | 'mayBlockHost' | 'blocksAll'
 
@@ -88,7 +91,11 @@ export const readPolicyEffect = async (context: K3sContext, podAddress: string):
   return effectOf(listed?.items.map(({ spec }) => spec) ?? [], pod?.metadata.labels)
 }
 
-/** Policies add up. One with `matchExpressions` may select the pod, so it can excuse a fault but not be one. */
+/**
+ * Returns the combined effect of the policies. `matchExpressions` aren't evaluated, so a policy that has them
+ * may or may not select the pod. Such a policy can lead to `mayBlockHost`, but can't cause `blocksAll` by
+ * itself.
+ */
 const effectOf = (
   policies: readonly Policy[],
   podLabels?: Readonly<Record<string, string>>,

@@ -40,8 +40,9 @@ const lacksNftablesRules = async (context: K3sContext): Promise<boolean> => {
 }
 
 /**
- * True only if kube-proxy runs on this host and its rules were seen to be missing, because the next apply
- * restarts k3s for that. kube-proxy may be disabled or replaced, which an agent's own settings don't show.
+ * True only if kube-proxy runs on this host and its rules were seen to be missing. The test is strict because
+ * this fault makes the next apply restart k3s. kube-proxy is asked directly, because an agent's own settings
+ * don't show whether it is disabled or replaced.
  */
 const lacksServiceRules = async (context: K3sContext, family: 4 | 6): Promise<boolean> => {
   const mode = (await context.probes.request({ url: PROXY_MODE_URL, timeoutMs: 2_000 }))?.body
@@ -132,7 +133,10 @@ const lacksRoute = async ({ host }: K3sContext, { server }: DnsQuery): Promise<b
 const serviceFault = (reason: string, { server }: DnsQuery): CheckResult =>
   failed(reason, { subject: server, evidence: `no answer from ${server}`, graceMs: 15_000 })
 
-/** The host's queries aren't a pod's, so their failure counts only where no policy may tell them apart. */
+/**
+ * Explains a failed lookup by querying the DNS pods directly. The queries come from the host, so a failure
+ * counts only if no network policy could treat the host differently from a pod.
+ */
 const explainPods = async (
   context: K3sContext,
   query: DnsQuery,
@@ -166,7 +170,10 @@ const explainNoAnswer = async (context: K3sContext, query: DnsQuery): Promise<Ch
     : explainPods(context, query, pods)
 }
 
-/** Returns a result if there is no cluster DNS to query. Only a server knows whether there should be one. */
+/**
+ * Returns a result if there is no cluster DNS to query, and otherwise null. Only a server knows whether
+ * cluster DNS should be deployed.
+ */
 const checkDeployed = async (context: K3sContext): Promise<CheckResult | null> => {
   const isServer = context.role === 'server'
   if (isServer && !(await isComponentEnabled(context, { option: 'coredns', manifest: 'coredns' })))
@@ -177,7 +184,10 @@ const checkDeployed = async (context: K3sContext): Promise<CheckResult | null> =
     : notApplicable('the cluster has no kube-dns Service')
 }
 
-/** Checks that the cluster DNS resolves the Kubernetes API's name. While it does, the API isn't needed. */
+/**
+ * Checks that the cluster DNS resolves the Kubernetes API's name. While lookups succeed, the check makes no
+ * API requests.
+ */
 export const createDnsCheck = (): K3sCheck => {
   let isWorking = false
   return async (context) => {

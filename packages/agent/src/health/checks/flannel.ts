@@ -36,9 +36,10 @@ export const flannelPartMissing = (subject: string): CheckResult =>
   failed('FlannelInterfaceMissing', { subject, graceMs: START_MS })
 
 /**
- * Returns flannel's networks, or null if k3s runs without flannel. k3s writes net-conf.json at each start,
- * after the kubeconfig, so an older one is left over from before `flannel-backend: none`. A flannel or Canal
- * that the user installed writes subnet.env too, but a restart of k3s doesn't repair it.
+ * Returns flannel's networks, or null if k3s runs without flannel. k3s writes net-conf.json after the
+ * kubeconfig at each start, so an older net-conf.json is left over from before `flannel-backend: none`.
+ * subnet.env isn't proof, because a flannel or Canal that the user installed writes it too, and restarting
+ * k3s wouldn't repair those.
  */
 export const readPodNetworks = async (host: HostReader): Promise<readonly PodNetwork[] | null> => {
   if (await isFlannelOff(host)) return null

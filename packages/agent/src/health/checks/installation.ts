@@ -14,8 +14,8 @@ const readVersion = async (host: HostReader, file: FileStat): Promise<string | n
 }
 
 /**
- * Checks that the running k3s is the release that is on disk. The process can't tell, because k3s runs an
- * unpacked copy of itself, so the running version is the one that its kubelet reports.
+ * Checks that the running k3s is the release that is on disk. The running version is taken from the kubelet's
+ * report. The process's executable doesn't show it, because k3s runs an unpacked copy of itself.
  */
 export const createInstallationCheck = (): K3sCheck => {
   let known: { readonly file: string; readonly version: string | null } | null = null

@@ -17,7 +17,7 @@ const CONTAINERD_SOCKET = absolutePath('/run/k3s/containerd/containerd.sock')
 /** k3s's own containerd creates this folder when it starts. */
 const CONTAINERD_TASKS = absolutePath('/run/k3s/containerd/io.containerd.runtime.v2.task')
 
-/** The kubelet takes over two minutes to report a containerd that hangs, so it is asked directly. */
+/** Pings containerd directly, because the kubelet takes over two minutes to report that containerd hangs. */
 const isContainerdDown = async ({ host, probes, settings }: K3sContext): Promise<boolean> =>
   settings['container-runtime-endpoint'] === undefined &&
   settings['docker']?.[0] !== 'true' &&

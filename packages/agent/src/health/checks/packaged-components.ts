@@ -37,7 +37,10 @@ const HELM_JOB_MS = 180_000
  * waits up to five minutes for its next attempt.
  */
 const STAGE_LIMITS_MS = { creating: 180_000, installing: 420_000, pulling: 300_000 }
-/** A component that has never run isn't missed yet. containerd itself gives up on a pull that stalls. */
+/**
+ * The time limit for an image pull if the component has never been available. It can be long, because nothing
+ * relies on the component yet, and containerd itself gives up on a stalled pull.
+ */
 const FIRST_PULL_MS = 3_000_000
 
 const TRAEFIK_JOBS = 'helmcharts.helm.cattle.io/chart in (traefik,traefik-crd)'
@@ -80,7 +83,7 @@ const findImageError = (subject: string, pods: readonly unknown[]): CheckResult 
   return failed(RATE_LIMIT.test(reason) ? 'ImagePullRateLimited' : 'ImagePullFailing', { subject, evidence })
 }
 
-/** A stage of a component's start. `warning` says why it may not end. */
+/** A stage of a component's start. `warning` says why the stage may be stuck. */
 type Stage = {
   readonly kind: keyof typeof STAGE_LIMITS_MS
   readonly text: string
@@ -101,7 +104,10 @@ const readStage = async ({ api }: K3sContext, pods: readonly unknown[]): Promise
   return creating
 }
 
-/** A component without a ready pod: its fault, which doesn't count while a stage of its start is young. */
+/**
+ * The diagnosis of a component without a ready pod. `fault` isn't reported while `stage` is within its time
+ * limit.
+ */
 type Diagnosis = { readonly fault: CheckResult; readonly stage: Stage | null }
 
 const diagnosePods = async (
@@ -161,7 +167,10 @@ const diagnose = async (context: K3sContext, name: string): Promise<Diagnosis | 
 const limitOf = ({ kind }: Stage, wasAvailable: boolean): number =>
   kind === 'pulling' && !wasAvailable ? FIRST_PULL_MS : STAGE_LIMITS_MS[kind]
 
-/** Checks that a component has a ready pod. It is reported as starting while each stage ends in time. */
+/**
+ * Checks that a component has a ready pod. The component is reported as starting as long as no stage of its
+ * start exceeds its time limit.
+ */
 export const createComponentCheck = (component: Component): K3sCheck => {
   const watch = createChangeWatch()
   let wasAvailable = false

@@ -36,7 +36,10 @@ const checkPlugins = async ({ files }: HostReader): Promise<CheckResult | null> 
   return isUsed ? failed('CNIPluginMissing', { subject: missing.join(' ') }) : null
 }
 
-/** Reservations can outlast a reboot, and another runtime may have namespaces, so it takes both. */
+/**
+ * True if the host has both IP reservations and CNI network namespaces. Neither is proof alone: reservations
+ * can outlast a reboot, and the namespaces may belong to another container runtime.
+ */
 const hasPods = async ({ files }: HostReader): Promise<boolean> =>
   ((await files.list(RESERVATIONS)) ?? []).some((name) => /^[\d.]+$|:/.test(name)) &&
   ((await files.list(absolutePath('/run/netns'))) ?? []).some((name) => name.startsWith('cni-'))
@@ -91,7 +94,10 @@ type Path = { readonly peer: Peer; readonly subnet: Cidr; readonly tunnel: Tunne
 
 const SMALL_PACKET_BYTES = 100
 
-/** Checks that packets of the tunnel's full size reach a peer, and otherwise finds the largest that does. */
+/**
+ * Checks that packets of the tunnel's full size reach a peer. If they don't, it finds the largest size that
+ * does.
+ */
 const checkPacketSize = async (
   { host, probes }: K3sContext,
   { peer, tunnel, family }: Path,
@@ -99,7 +105,7 @@ const checkPacketSize = async (
 ): Promise<CheckResult> => {
   const mtu = Number(await host.files.text(absolutePath(`/sys/class/net/${tunnel.link}/mtu`)))
   const passes = (bytes: number): Promise<boolean> => probes.reaches({ ip, port: DISCARD_PORT }, bytes)
-  // A peer that doesn't answer small packets either filters the refusals, so nothing can be measured.
+  // If small packets get no answer either, the peer filters its refusals and nothing can be measured.
   if (!(mtu > SMALL_PACKET_BYTES) || (await passes(mtu)) || !(await passes(SMALL_PACKET_BYTES))) return PASSED
   let largest = SMALL_PACKET_BYTES
   let lost = mtu

@@ -22,7 +22,10 @@ const FOLDERS = [
 const HOST_MOUNTS = absolutePath('/proc/1/mountinfo')
 const POD_MOUNT = /\/kubelet\/p|\/run\/(?:k3s|netns)\//
 
-/** A resource is exhausted below 5 %, where k3s's kubelet evicts pods, unless this much is still free. */
+/**
+ * A resource is exhausted when less than 5 % is free, unless the free amount still reaches these values.
+ * k3s's kubelet evicts pods at 5 %.
+ */
 const ENOUGH = { bytes: 2048 * MIB, inodes: 10_000, memory: 256 * MIB } as const
 
 const minFree = ({ total }: Capacity, enough: number): number => Math.min(Math.floor(total / 20), enough)

@@ -81,7 +81,10 @@ const run = async (host: BaseHostWriter, commands: readonly NftCommand[]): Promi
   }
 }
 
-/** Returns false if there was no table. It writes no file, because /etc is read-only for the agent's service. */
+/**
+ * Deletes Drover's table, and returns false if there was none. It uses no transaction file, because /etc is
+ * read-only for the Drover agent's service.
+ */
 const dropTable = async (host: BaseHostWriter): Promise<boolean> => {
   if ((await read(host)) === EMPTY_FIREWALL_STATE) return false
   const ran = await host.tools.change('nft', ['delete', ...TABLE])

@@ -30,7 +30,10 @@ type Host = Pick<HostReader, 'files'>
 
 type ReportedFile = NonNullable<ExistingK3s['files']>[number]
 
-/** What an existing k3s reads beside its settings. Only `secrets` has values that must stay on the host. */
+/**
+ * The files and secrets that an existing k3s reads besides its settings. Only `secrets` has values that must
+ * stay on the host.
+ */
 export type AdoptableFiles = {
   readonly files: readonly ReportedFile[]
   readonly secrets: Readonly<Record<string, string>>
@@ -54,7 +57,10 @@ const listDropIns = async (source: FileSource, config: K3sConfig): Promise<reado
     .map((path) => ({ option: 'drop-in', path }))
 }
 
-/** Files that a file names, as an admission config names those of its plugins, and registries.yaml a CA. */
+/**
+ * Finds the files that a config file refers to, such as the plugin configs in an admission config or a CA in
+ * registries.yaml.
+ */
 const namedIn = (text: string): readonly NamedFile[] => [
   ...[...text.matchAll(/"((?:ca|cert|key)_file)":"(\/[^"]+)"/g)].map(([, key = '', path = '']) => ({
     option: `registries: ${key}`,
@@ -75,7 +81,10 @@ const extract = ({ path, option }: NamedFile, text: string): ExtractedFile | nul
   return Object.values(file?.secrets ?? {}).every((value) => secretValueError(value) === null) ? file : null
 }
 
-/** Returns undefined if there is no such file, and null if a spec couldn't write it, as with a link. */
+/**
+ * Reads a file for adoption. Returns undefined if the file doesn't exist, and null if a spec couldn't write
+ * such a file, for example a symlink.
+ */
 const readWritableFile = async (
   host: Host,
   path: string,

@@ -27,7 +27,10 @@ export const listFilesBelow = async (host: HostReader, folder: AbsolutePath): Pr
   return files
 }
 
-/** Whether npm has installed the real command in /usr/bin. One in /usr/local/bin would hide it. */
+/**
+ * True if npm has installed the real `drover-coordinator` in /usr/bin. A recovery script in /usr/local/bin
+ * would hide that command.
+ */
 export const hasSystemCommand = async (host: HostReader): Promise<boolean> =>
   (await host.files.realPath(absolutePath('/usr/bin/drover-coordinator'))) !== null
 

@@ -38,7 +38,7 @@ export const hashOfK3sFile = (path: string, text: string): string =>
 const isRecorded = ({ path }: DesiredFile): boolean =>
   path === HOST_PATHS.dropIn || TOKEN_PATHS.includes(path) || path.endsWith('.env')
 
-/** Adds the record of their hashes to a host's k3s files. The last file, the claim, stays last. */
+/** Adds a file that records the hashes of a host's k3s files. claim.json stays last in the list. */
 export const withFileHashes = (files: readonly DesiredFile[]): readonly DesiredFile[] => {
   const hashes = files
     .filter(isRecorded)
@@ -84,8 +84,8 @@ const wasStartedWithTheseFiles = async (host: HostReader, role: Role): Promise<b
 
 /**
  * Lists the drop-in, token, unit, environment and spec files that were changed or deleted outside Drover. A
- * masked unit reads as empty, so it counts as deleted. Files that Drover itself last started k3s with, as
- * after a rollback, are intact; that record doesn't cover the last two kinds.
+ * masked unit reads as empty, so it counts as deleted. The drop-in, tokens and unit count as intact if Drover
+ * itself last started k3s with them, as after a rollback.
  */
 export const readChangedFiles = async (host: HostReader, role: Role): Promise<readonly AbsolutePath[]> => {
   if ((await readClaimFile(host)) === null) return []

@@ -11,9 +11,9 @@ const BOOT_MARKER = absolutePath('/run/drover/agent-state.json.boot')
 const BootCountSchema = z.object({ bootId: z.string(), count: z.int() })
 
 /**
- * Returns this boot as the Drover agent reports it: a boot ID and its boot count. The agent's record comes
- * first, because in a container, its sandbox sees another boot ID than a step does. A boot that `countBoot`
- * hasn't recorded, as on a full disk, has the next count.
+ * Returns this boot as the Drover agent reports it: a boot ID and its boot count. The agent's record takes
+ * precedence, because in a container the agent's sandbox sees a different boot ID than a step does. A boot
+ * that `countBoot` hasn't recorded, as on a full disk, gets the next count.
  */
 export const readCurrentBoot = async ({ files }: Pick<HostReader, 'files'>): Promise<string> => {
   const isCounted = await files.has(BOOT_MARKER)

@@ -22,8 +22,9 @@ const findPathIn = async (api: ClusterApi, version: string, workload: string): P
 }
 
 /**
- * Searches all API groups, several of which may have the kind. Returns null if only one that doesn't answer
- * can have it. An aggregated API such as metrics-server's is often down during a drain.
+ * Searches all API groups for the workload's kind, which several groups may have. Returns null if the kind
+ * wasn't found and some group didn't answer. An aggregated API such as metrics-server's is often down during
+ * a drain.
  */
 const searchPaths = async (api: ClusterApi, workload: string): Promise<readonly Path[] | null> => {
   const listed = await api.object('/apis', ApiGroupsSchema)

@@ -76,7 +76,7 @@ export const ETCD_DATABASE = joinPath(DATASTORE_PATHS.member, 'snap', 'db')
 /** etcd raises its alarm when a request would pass the quota, and a request may have 1.5 MB. */
 const MAX_REQUEST_MB = 2
 
-/** Reads the quota that etcd was last started with. Before 3.6, its status doesn't have it. */
+/** Reads the quota that etcd was last started with. Before etcd 3.6, the status response omits the quota. */
 export const readEtcdQuotaMb = async ({ files }: Host): Promise<number> =>
   parseEtcdQuotaMb((await files.text(ETCD_CONFIG)) ?? '')
 
@@ -87,8 +87,9 @@ const acceptsWrites = (status: EtcdStatus | null, quotaMb: number): boolean =>
   status.space.disk < quotaMb * MIB
 
 /**
- * Returns the member's size and quota if it has reached that quota, and otherwise null. The file is up to 16
- * MB larger than the size that counts, so etcd's own figure is used when it responds.
+ * Returns the member's size and quota if it has reached that quota, and otherwise null. The database file can
+ * be 16 MB larger than the size that etcd compares with the quota, so etcd's own figure is used if etcd
+ * responds.
  */
 export const readFullEtcd = async (host: Host): Promise<{ sizeMb: number; quotaMb: number } | null> => {
   const file = await host.files.stat(ETCD_DATABASE)

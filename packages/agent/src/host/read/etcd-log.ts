@@ -30,7 +30,10 @@ export const readLogPosition = async (
   return positions.toSorted(compareRaftPositions).at(-1) ?? null
 }
 
-/** Returns the new incarnation for which `etcd.stop` has stopped this host's member, while it stays stopped. */
+/**
+ * If `etcd.stop` has stopped this host's member for a restore and k3s is still stopped, returns the cluster's
+ * new incarnation (its restore counter).
+ */
 export const readEtcdStopped = async (host: HostReader): Promise<number | undefined> => {
   const incarnation = Number(await host.files.text(HOST_PATHS.etcdStopped))
   if (!(incarnation > 1) || incarnation <= ((await readClaim(host))?.incarnation ?? incarnation))

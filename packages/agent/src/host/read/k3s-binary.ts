@@ -60,12 +60,15 @@ export const readBinaryOnDisk = async (host: HostReader, inspect: BinaryInspecto
   if (sha256 === record.sha256) return { binary: recorded, isChanged }
   return {
     binary: sha256 === null || version === null ? null : { version, sha256 },
-    // An upgrade records the new binary just before it stages it.
+    // An upgrade records the new binary's hash just before staging it, so also accept the last started hash.
     isChanged: isChanged || sha256 !== (await readK3sStartRecord(host))?.binary,
   }
 }
 
-/** False only if the binary is missing, or the server has stayed up since before the file was written. */
+/**
+ * True if k3s may already have run the binary that is on disk. False if the binary is missing, if k3s has
+ * never been up, or if the server has stayed up since before the binary was written.
+ */
 export const mayHaveRunBinary = async (host: HostReader): Promise<boolean> => {
   const [binary, activated] = await Promise.all([
     host.files.stat(k3sPrograms(host).binary),

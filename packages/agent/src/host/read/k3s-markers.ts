@@ -29,11 +29,14 @@ import { tokenHash } from './tokens.ts'
 import { yamlTopKeys } from '../../core/k3s/settings/config-file.ts'
 import { type K3sPrograms, k3sProgramsIn } from '../../core/k3s/install/programs.ts'
 
-/** Returns where this host has k3s's programs, or would get them. The script decides if the binary is gone. */
+/**
+ * Returns where this host has k3s's programs, or would install them. If the k3s binary is missing, the
+ * location of k3s-killall.sh decides.
+ */
 export const k3sPrograms = ({ files }: Pick<HostReader, 'files'>): K3sPrograms<AbsolutePath> =>
   k3sProgramsIn(files.binFolder(['k3s', 'k3s-killall.sh'])) as K3sPrograms<AbsolutePath>
 
-/** Converts standard paths, among them those of k3s's programs, to this host's. */
+/** Maps the standard paths of k3s's programs to their paths on this host. Other paths are unchanged. */
 export const onHost = (host: Pick<HostReader, 'files'>, paths: readonly string[]): readonly string[] => {
   const { folder } = k3sPrograms(host)
   return paths.map((path) => inBinFolder(path, folder))

@@ -134,7 +134,7 @@ const FileHashesSchema = z.record(z.string().max(200), z.array(Sha256Schema).max
 
 /**
  * The hashes of the k3s files that Drover wrote, by path (/var/lib/drover/k3s-files.json). A file has two
- * while a token rotation replaces it.
+ * hashes while a token rotation is replacing it.
  */
 export type FileHashes = Readonly<Record<string, readonly string[]>>
 
@@ -143,7 +143,10 @@ export const parseFileHashes = (text: string): FileHashes => parseJsonAs(FileHas
 
 export const renderFileHashes = (hashes: FileHashes): string => `${JSON.stringify(hashes)}\n`
 
-/** Removes the keys that the move from SQLite to etcd adds to the drop-in. The planner compares those itself. */
+/**
+ * Removes the keys that the move from SQLite to etcd adds to the drop-in. The planner compares these keys
+ * separately.
+ */
 export const withoutEtcdKeys = (dropIn: string): string =>
   dropIn.replaceAll(/^(?:server|cluster-init|etcd-[a-z-]+):.*\n(?: {2}- .*\n)*/gm, '')
 

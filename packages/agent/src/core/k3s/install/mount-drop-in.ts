@@ -20,8 +20,9 @@ export const findMissingMount = (
 const escaped = (path: string): string => path.replaceAll('%', '%%')
 
 /**
- * Renders the drop-in that makes k3s wait for the mounts of its folders, given as real paths. systemd knows
- * nothing of a disk that was mounted by hand, so the assertion keeps k3s from starting empty without it.
+ * Renders the drop-in that makes k3s wait for the mounts of its folders, given as real paths. systemd can't
+ * wait for a disk that was mounted by hand, so `AssertPathIsMountPoint` keeps k3s from starting with an empty
+ * folder when that disk is missing.
  */
 export const renderMountDropIn = (folders: readonly string[], mounts: readonly string[]): string => {
   const points = new Set(mounts.filter((point) => folders.some((folder) => holds(point, folder))))

@@ -2,7 +2,10 @@
 import { mergeK3sConfigFiles, parseK3sConfigFile, rewriteConfigEntries } from './config-file.ts'
 import { isComponentArg, type K3sSettings, longName, normalizeK3sFlags } from './flags.ts'
 
-/** The settings that the file replaces in Drover's drop-in. A `key+` only adds to them, so it is left out. */
+/**
+ * Parses the settings with which 60-adopted.yaml overrides Drover's drop-in. A `key+` entry only appends to a
+ * setting, so it is left out.
+ */
 export const parseKeptSettings = (text: string): K3sSettings =>
   normalizeK3sFlags(
     parseK3sConfigFile(text).flatMap(({ key, appends, values }) =>

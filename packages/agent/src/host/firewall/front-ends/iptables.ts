@@ -53,9 +53,9 @@ const CHANGES = {
 } as const
 
 /**
- * Changes the kernel's rules and the file separately: loading the file would flush k3s's rules, and saving
- * the kernel's would keep them for ever. The file comes last, because it tells whether the change is
- * complete.
+ * Changes the kernel's rules and the rules file separately. Loading the file would flush k3s's rules, and
+ * saving the kernel's rules would make k3s's rules permanent. The file is changed last, because Drover reads
+ * it to tell whether the change is complete.
  */
 const change = async (
   host: BaseHostWriter,
@@ -71,7 +71,7 @@ const change = async (
     await runUnconfined(host, [`${tool}-restore`, '-w', '--noflush'], {
       stdin: ['*filter', ...commands, 'COMMIT', ''].join('\n'),
     })
-    // The resident agent's sandbox can't write there. The copy keeps the file's owner, mode and label.
+    // The agent's sandbox can't write the rules file. The draft copy keeps its owner, mode and label.
     const draft = `${path}.drover`
     const replace = `cp -aL ${path} ${draft} && cat >${draft} && sync ${draft} && mv ${draft} ${path}`
     await runUnconfined(host, ['sh', '-c', replace], { stdin: edit(text, rules) })

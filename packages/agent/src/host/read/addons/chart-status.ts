@@ -58,8 +58,8 @@ const readJobProgress = async ({ api, helmErrors }: Sources, job: HelmJob): Prom
 }
 
 /**
- * The revision counts too, because k3s's job exits successfully when it finds a revision that it didn't
- * expect.
+ * Reads Helm's progress from both the job and the release's revision. The job alone isn't enough, because it
+ * exits successfully when it finds a revision that it didn't expect.
  */
 const readHelmProgress = async (
   sources: Sources,

@@ -124,11 +124,17 @@ export const readNewestRevision = async (
     (a, b) => numberOf(b) - numberOf(a),
   )[0]
 
-/** A record is gzipped JSON in two layers of base64. It holds the whole chart, but starts with the outcome. */
+/**
+ * How much of a release record is decoded to find its outcome, which comes first. A record is gzipped JSON in
+ * two layers of base64, and holds the whole chart.
+ */
 const RECORD_HEAD_CHARS = 8_192
 
 const MAX_RECORD_BYTES = 67_108_864
-/** Accepts truncated input. Importing zlib's `constants` would load that module into the idle agent. */
+/**
+ * This flush mode makes gunzip accept truncated input. The value is hard-coded, because importing zlib's
+ * `constants` would load zlib into the idle agent.
+ */
 const Z_SYNC_FLUSH = 2
 
 /** Decodes a record or its start. Returns an empty text if that fails. */

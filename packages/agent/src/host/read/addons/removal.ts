@@ -23,7 +23,8 @@ const uninstallProgress = async (api: ClusterApi, chart: HelmChart): Promise<str
   const job = await readHelmJob(api, chart.metadata, 'delete')
   if (job !== null && hasJobCondition(job, 'Failed'))
     return `the job that uninstalls its chart has failed; to run it again: kubectl -n kube-system delete job ${job.metadata.name}`
-  // k3s v1.36.2 can replace a finished job, and doubles its pause each time. Any change to the HelmChart ends the pause.
+  // k3s v1.36.2 can replace a finished job, and doubles its retry delay each time. Any change to the
+  // HelmChart ends the delay.
   if (
     (job === null || hasJobCondition(job, 'Complete')) &&
     chart.metadata.deletionTimestamp !== undefined &&
