@@ -2,11 +2,14 @@ import { DROVER_LAYOUT } from '@drover/protocol'
 import { type AbsolutePath, absolutePath, joinPath } from './path.ts'
 import type { HostSubsystem } from './subsystem.ts'
 
-/** restic's root folder. Beside its program and cache, it sees only the folder of one command. */
+/**
+ * The folder that restic is chrooted into. Besides its program and cache, restic sees only the current
+ * command's `folder`.
+ */
 export const RESTIC_ROOT = absolutePath(`${DROVER_LAYOUT.state}/restic`)
 export const RESTIC_PROGRAM = joinPath(RESTIC_ROOT, 'restic')
 
-/** Where restic sees that folder, and so the path in every snapshot. */
+/** Where a command's `folder` is mounted in the chroot. Every snapshot therefore records this path. */
 export const VOLUME_MOUNT = '/volume'
 export const DUMP_FILE = `${VOLUME_MOUNT}/dump`
 
@@ -24,22 +27,28 @@ export type ResticCommand = {
   readonly isLowPriority: boolean
   /** The path must have no symbolic link in it. */
   readonly folder?: { readonly path: AbsolutePath; readonly isReadOnly: boolean }
-  /** restic is stopped once the disk that it writes to has less space left. */
+  /** restic is stopped once the disk that it writes to has less than this much free space. */
   readonly reserveBytes: number
-  /** Arguments of a kubectl whose output is restic's input. It must end with `trailer`, which is cut off. */
+  /**
+   * Arguments of a kubectl command whose output becomes restic's input. The output must end with `trailer`,
+   * which is cut off.
+   */
   readonly from?: { readonly kubectl: readonly string[]; readonly trailer: string }
-  /** Arguments of a kubectl that gets restic's output, or a function that gets each line. Default: dropped. */
+  /**
+   * Arguments of a kubectl command that reads restic's output, or a function that is called with each line.
+   * By default, the output is discarded.
+   */
   readonly to?: readonly string[] | ((line: string) => void)
 }
 
 export type RepositoryCopy = {
   readonly access: RepositoryAccess
   readonly folder: AbsolutePath
-  /** False only returns the files that the coordinator has lost. */
+  /** If false, the copy isn't updated. It is only used to upload the files that the coordinator has lost. */
   readonly updates: boolean
   /**
-   * Throws unless the copy may have `total` bytes, of which `growth` are new. `isBrief` allows less free
-   * space.
+   * Throws unless there is room for a copy of `total` bytes, of which `growth` are new. With `isBrief`, the
+   * growth is temporary, so less space has to stay free.
    */
   readonly checkSpace: (bytes: {
     readonly total: number

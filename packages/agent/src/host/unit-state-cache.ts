@@ -4,8 +4,8 @@ import { HOST_PATHS } from './read/k3s-markers.ts'
 import type { UnitState } from './units.ts'
 
 /**
- * For how long a state is reused, by the unit's sub-state. An adopted k3s may come up without its marker
- * file.
+ * How long a cached state is reused, by the unit's sub-state. Starting units expire sooner, because an
+ * adopted k3s may come up without touching the marker file.
  */
 const MAX_AGE_MS: Readonly<Record<string, number>> = { running: 10_000, start: 3_000 }
 
@@ -14,8 +14,9 @@ type Entry = { readonly state: UnitState; readonly until: number; readonly marke
 export type UnitStateCache = { readonly state: HostReader['units']['state']; readonly clear: () => void }
 
 /**
- * Reuses a unit's state while its main process lives and k3s hasn't come up since, because asking systemd
- * starts a process. Whether the unit is enabled may be ten seconds old, so steps don't use this.
+ * Caches unit states, because each query to systemd starts a process. An entry is dropped when the unit's
+ * main process exits or k3s comes up. Steps don't use the cache, because its `enabled` value may be ten
+ * seconds old.
  */
 export const createUnitStateCache = (
   { units, files }: Pick<HostReader, 'units' | 'files'>,

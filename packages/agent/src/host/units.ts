@@ -37,7 +37,7 @@ export type UnitsReader = {
 
 /** A command to run to its end in a transient unit. */
 export type UnitCommand = {
-  /** What it is, for the unit's description. */
+  /** A short name for the command, used in the unit's description. */
   readonly title: string
   readonly command: readonly string[]
   readonly limitSeconds: number
@@ -63,8 +63,8 @@ export type UnitsWriter = UnitsReader & {
   /** Runs `systemctl daemon-reload`. */
   readonly reload: () => Promise<void>
   /**
-   * Runs a command outside the caller's sandbox. It goes on if the caller is killed. Without an exit code,
-   * `stderr` starts with the reason.
+   * Runs a command outside the caller's sandbox. The command keeps running if the caller is killed. If there
+   * is no exit code, `stderr` starts with the reason.
    */
   readonly run: (command: UnitCommand) => Promise<RunResult>
 }

@@ -142,7 +142,10 @@ const tryOnce = async <M extends LinkMessageSchemas>(
   }
 }
 
-/** Takes nothing from a coordinator that another has replaced, and shows it the proof, so that it stops. */
+/**
+ * Disconnects from a coordinator that has been replaced, without accepting anything from it. Then sends it
+ * the signed proof of the takeover, so that the old coordinator stops.
+ */
 const leaveOldCoordinator = async <M extends LinkMessageSchemas>(
   { options, times, search, stop }: ConnectionLoop<M>,
   url: string,
@@ -160,8 +163,8 @@ const leaveOldCoordinator = async <M extends LinkMessageSchemas>(
 }
 
 /**
- * Ends a session whose coordinator doesn't answer, if a standby has taken over. A slow coordinator or link
- * alone isn't left before the session's time limit, because reconnecting would add to its load.
+ * Ends a session whose coordinator doesn't answer, if a standby has taken over. Otherwise the session stays
+ * open until it times out, because reconnecting would add load to a slow coordinator or link.
  */
 const leaveForStandby = async <M extends LinkMessageSchemas>(
   { options, times, search, stop }: ConnectionLoop<M>,

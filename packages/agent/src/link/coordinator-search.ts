@@ -2,9 +2,9 @@ import { openPinnedSocket, searchLan } from '@drover/protocol/node'
 import type { DisconnectCause, LinkCoordinator, LinkStore } from './types.ts'
 
 /**
- * Looks for the coordinator's certificate at all of its possible addresses while the host is disconnected,
- * and on the host's own network if it was there. It runs beside the usual attempts, so it never delays them,
- * and they delay it with neither timeouts nor backoff.
+ * Looks for the coordinator's certificate at all of its possible addresses while the host is disconnected. If
+ * the coordinator was last on the host's own network, that network is searched too. The search runs in
+ * parallel with the usual connection attempts, so neither delays the other.
  */
 export type CoordinatorSearch = {
   /**
@@ -17,8 +17,9 @@ export type CoordinatorSearch = {
   /** Returns the URL that was found, once. */
   readonly takeFound: () => string | null
   /**
-   * If a coordinator ended an attempt, the search skips that URL until the retry is due. One that turned the
-   * host away is skipped for several rounds, so that it doesn't hide another.
+   * If a coordinator ended an attempt, the search skips that URL until the retry is due. A coordinator that
+   * refused the host or was replaced is skipped for several rounds, so that the search can find another
+   * coordinator.
    */
   readonly noteFailure: (url: string, cause: DisconnectCause, retryInMs: number) => void
   readonly stop: () => void
@@ -44,7 +45,10 @@ const probe = async (coordinator: LinkCoordinator, url: string, signal: AbortSig
   return url
 }
 
-/** A coordinator that only restarts is back before the second round, and one that is off may be so for days. */
+/**
+ * True for the rounds that also search the host's own network. They start at round 2, by which a restarting
+ * coordinator is back. They then become rare, because a coordinator may stay off for days.
+ */
 const isLanRound = (round: number): boolean => [2, 4, 8].includes(round) || round % 16 === 0
 
 const searchOwnNetwork = async (sources: Sources, signal: AbortSignal): Promise<string | null> => {

@@ -63,8 +63,9 @@ export const createWriteLimiter = (monotonic: () => number): WriteLimiter => {
 type SessionTimes = Pick<LinkTimeouts, 'heartbeat' | 'dead'>
 
 /**
- * A coordinator with many hosts asks for fewer heartbeats. Its acknowledgements then come as rarely, so the
- * time limit grows too. Both at most double, whatever it asks for.
+ * A coordinator with many hosts asks for fewer heartbeats. Its acknowledgements then become rarer too, so the
+ * session timeout grows with the heartbeat interval. Neither value more than doubles, whatever the
+ * coordinator asks for.
  */
 export const sessionTimesOf = (
   { heartbeat, dead }: SessionTimes,
@@ -81,7 +82,7 @@ export type AgentSession = {
   heartbeat: (fields: object) => Promise<void>
   bye: () => Promise<void>
   ended: Promise<number>
-  /** Whether it ended because nothing arrived any more, as from a frozen coordinator. */
+  /** True if the session ended because no more data arrived, as when the coordinator is frozen. */
   hasTimedOut: () => boolean
 }
 
@@ -96,7 +97,10 @@ type SessionState<M extends LinkMessageSchemas> = {
   inbox: Promise<void>
 }
 
-/** The timer is this much later than the interval, so that it leaves the heartbeat to a reading of the facts. */
+/**
+ * The heartbeat timer's interval is stretched by this factor, so that the heartbeat that confirms the host's
+ * facts normally comes first and resets the timer.
+ */
 const HEARTBEAT_SLACK = 1.05
 
 const createHeartbeats = <M extends LinkMessageSchemas>(

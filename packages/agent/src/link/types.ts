@@ -66,8 +66,8 @@ export type TakeoverStore = {
   /** The highest epoch that the host has accepted, or 0 before it enrols. */
   readonly epoch: () => number
   /**
-   * `url` is the address that worked last, or that an operator has set. `lanInterface` is set if that was on
-   * one of this host's own networks.
+   * `url` is the address that worked last, or that an operator has set. `lanInterface` is set if that address
+   * was on one of this host's own networks.
    */
   readonly read: () => Partial<TakeoverInfo> & {
     readonly url?: string

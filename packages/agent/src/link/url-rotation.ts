@@ -30,8 +30,8 @@ const isUnanswered = ({ openMs, cause: { code } }: AttemptOutcome): boolean =>
   openMs === 0 && code !== 'refused' && code !== 'superseded'
 
 /**
- * Tries all URLs before it backs off, because a standby may have taken over at one of them. The backoff
- * starts again after a session that lasted `stableMs`, or was at another URL than the one before.
+ * Tries all URLs before backing off, because a standby may have taken over at one of them. The backoff is
+ * reset after a session that lasted `stableMs` or used a different URL than the previous session.
  */
 export const createUrlRotation = (stableMs: number): UrlRotation => {
   let index = 0

@@ -42,7 +42,10 @@ const pingGrpc: HealthProbes['pingGrpc'] = (path) =>
     socket.write(HTTP2_PREFACE)
   })
 
-/** A kernel sends about one refusal a second to a host, so the attempts span more than that. */
+/**
+ * A kernel sends a host only about one ICMP "port unreachable" per second, so the attempts span more than a
+ * second.
+ */
 const reaches: HealthProbes['reaches'] = async (to, bytes) => {
   const echo = openEchoClient({ ...to, key: '', from: to.ip.includes(':') ? '::' : '0.0.0.0' })
   try {

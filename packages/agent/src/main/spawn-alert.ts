@@ -3,7 +3,10 @@ import type { UnitsWriter } from '../host/units.ts'
 import type { WatchAlert } from '../resident/coordinator-watch.ts'
 import { childInvocation } from '../runner/launcher.ts'
 
-/** Sends an alert from a child process (`program`), because the resident one has no CAs and unseals nothing. */
+/**
+ * Sends an alert from a child process (`program`), because the long-running agent process loads no CA
+ * certificates and decrypts no secrets.
+ */
 export const createAlertSender =
   (units: Pick<UnitsWriter, 'run'>, program: string) =>
   (alert: WatchAlert): Promise<string | null> =>

@@ -44,7 +44,7 @@ export const createInventoryCollector = (
     const lines = result.stdout.trimEnd().split('\n')
     if (result.code !== 0 || lines.length !== 1) {
       const exit = result.code === null ? '' : ` with exit code ${String(result.code)}`
-      // One line, because `drover up` finds it in the journal by its first words.
+      // Keep the error on one line, because `drover up` greps the journal for the first words of the message.
       const cause = result.stderr.trim().replaceAll(/\s+/g, ' ').slice(0, 400)
       throw new Error(`the inventory failed${exit}: ${cause}`)
     }

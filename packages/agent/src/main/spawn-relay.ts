@@ -3,7 +3,7 @@ import type { Readable, Writable } from 'node:stream'
 import type { ToAgentBody, ToCoordinatorBody } from '@drover/protocol'
 import { childInvocation } from '../runner/launcher.ts'
 
-/** One line of the relay process's standard input. It answers with a line that is a `RelayResult`. */
+/** One line of the relay process's standard input. The process answers each with a `RelayResult` line. */
 export type RelayRequest = ToAgentBody<'relay.open'> & { readonly url: string; readonly pin: string }
 export type RelayResult = ToCoordinatorBody<'relay.opened'>
 
@@ -45,8 +45,8 @@ type RelayLauncher = {
 }
 
 /**
- * Runs streams in a child process (`program`), so that their buffers and CPU time stay out of the resident
- * one. A child whose input is closed exits with its last stream.
+ * Runs streams in a child process (`program`), so that they cost the long-running agent no memory or CPU
+ * time. Once its input is closed, the child exits when its last stream ends.
  */
 export const createRelayLauncher = (program: string): RelayLauncher => {
   const children = new Set<RelayProcess>()

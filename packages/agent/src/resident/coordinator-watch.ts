@@ -5,7 +5,7 @@ import { readWatchFile, type StoredWatch, writeWatchFile } from './state/watch-f
 
 type Watch = ToAgentBody<'coordinator.watch'>
 
-/** One alert or resolution for one channel, which is still sealed. */
+/** An alert or its resolution for one notification channel. The channel's settings are still encrypted. */
 export type WatchAlert = Omit<Watch, 'channels'> & {
   readonly type: 'begun' | 'over'
   readonly cause: string
@@ -19,7 +19,10 @@ type Options = {
   readonly log: (line: string) => void
 }
 
-/** Alerts when the coordinator stops renewing its request, and sends a resolution when it is back. */
+/**
+ * Sends an alert when the coordinator stops renewing its `coordinator.watch` request, and a resolution when
+ * the coordinator is back.
+ */
 export type CoordinatorWatch = {
   readonly renew: (watch: Watch) => void
   readonly onLink: (state: LinkState) => void
@@ -99,7 +102,8 @@ export const startCoordinatorWatch = (options: Options): CoordinatorWatch => {
   }
   const enqueue = (): void => void (queue = queue.then(reconcile))
   const expire = (): void => {
-    // A coordinator that answers and doesn't renew has chosen another host, or has removed this one.
+    // If the coordinator responds but doesn't renew the watch, it has chosen another host to watch it, or has
+    // removed this host.
     if (seen.isAnswering) return store.update({ watch: undefined })
     seen.hasExpired = true
     enqueue()

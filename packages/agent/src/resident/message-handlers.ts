@@ -78,7 +78,8 @@ export const createMessageHandlers = ({
       if (orders.open() > 0) paths.close()
     },
     observe: async (body) => facts.observe(body),
-    // The coordinator also sends this when a run is done, which is when its steps' inventory is due.
+    // The coordinator also sends this when a run is done, so collect the inventory that the run's steps may
+    // have changed.
     'check-health': async () => {
       inventory.collectPending()
       void health.checkNow().then(facts.healthChecked)

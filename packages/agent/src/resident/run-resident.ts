@@ -156,7 +156,8 @@ const assemble = (options: AgentDaemonOptions) => {
   const outbox = createReportOutbox({
     orders,
     send: (report, ack) => send('report', report, ack),
-    // The coordinator counts a step as ended only after a reading that began once its result was stored.
+    // The coordinator counts a step as ended only once it has facts that were read after it stored the
+    // result.
     onStored: facts.now,
   })
   const onSessionOpen = (digests: AcceptMessage['digests'] = {}): void => {

@@ -77,7 +77,8 @@ export const createUnitLauncher = (
       ],
       properties: [
         ...UNIT_PROPERTIES,
-        // A start of k3s mostly waits, and each of its delays holds up the next host.
+        // k3s.start keeps its full CPU share, because the step mostly waits and any delay in it holds up the
+        // next host.
         ...(kind === 'k3s.start' ? [] : ([YIELD_TO_K3S] as const)),
         ...HARDENING_PROPERTIES,
         `RuntimeMaxSec=${String(Math.ceil(limitMs / 1000))}`,

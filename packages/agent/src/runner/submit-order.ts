@@ -54,7 +54,10 @@ const queueOf = (state: ExecutorState, order: Order | null): AttemptQueue => {
   return state.queues[chosen ?? (order.cluster === NO_CLUSTER ? 'side' : 'main')]
 }
 
-/** An uncordon may be in either queue, so an attempt that is sent again stays where it is. */
+/**
+ * Queues an attempt unless any queue already has it. All queues are checked, because the queue chosen for an
+ * uncordon can change between deliveries.
+ */
 export const requeue = (state: ExecutorState, entry: JournaledAttempt): void => {
   if (!Object.values(state.queues).some((queue) => queue.has(entry.id)))
     queueOf(state, orderOf(state, entry)).push(entry.id)
@@ -133,8 +136,8 @@ const journalOrder = async (state: ExecutorState, order: Order, signed: SignedOr
     store.append(id, [
       { type: 'RECEIVED', order: signed.order, signature: signed.signature, at: nextArrivalTime(state) },
     ])
-    // Counted afterwards, because the coordinator takes an order that was counted twice for a sign that its
-    // database was restored. One that isn't counted does no harm.
+    // Count the order only after journaling it, because the coordinator takes a double count as a sign that
+    // its database was restored. An uncounted order does no harm.
     await advanceJournalHead(options.host, signed.order).catch((error: unknown) =>
       options.onWarning(`couldn't count order ${order.id}: ${String(error)}`),
     )

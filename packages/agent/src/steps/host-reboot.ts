@@ -36,7 +36,10 @@ export const awaitIdlePackageManager = async (
 
 type Context = StepContext<'host.reboot'>
 
-/** systemd stops this process early in a shutdown, so a host that still runs it by then isn't rebooting. */
+/**
+ * systemd stops this process early in a shutdown. If the process is still running after this many polls, the
+ * host isn't rebooting.
+ */
 const SHUTDOWN_POLLS = 480
 
 const hasRebooted = async (host: HostReader, { params }: Context): Promise<boolean> =>
@@ -55,7 +58,7 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 
 const awaitSafeReboot = async (host: HostReader, context: Context): Promise<void> => {
   await awaitIdlePackageManager(host, context.reportProgress)
-  // That may have taken minutes, in which another server may have failed.
+  // Check the quorum again, because another server may have failed during the wait.
   const refusal = await checkQuorumForRestart(host)
   if (refusal !== null) throw new DroverError(refusal.code, refusal.message)
 }

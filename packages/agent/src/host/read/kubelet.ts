@@ -8,8 +8,9 @@ import { type ListedPod, parsePodList } from '../../core/kubernetes/pods.ts'
 export const KUBELET_KUBECONFIG = absolutePath(`${K3S_LAYOUT.data}/agent/kubelet.kubeconfig`)
 
 /**
- * Returns where a host's kubelet reaches the API. An agent uses k3s's local load balancer, which
- * `lb-server-port` moves and `disable-apiserver-lb` replaces by a server.
+ * Returns the URL at which a host's kubelet reaches the API. A k3s agent normally uses k3s's local load
+ * balancer. `lb-server-port` changes that port, and `disable-apiserver-lb` makes the kubelet connect directly
+ * to a server.
  */
 export const readKubeletApiUrl = async (
   { files }: Pick<HostReader, 'files'>,

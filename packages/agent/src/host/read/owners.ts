@@ -15,11 +15,14 @@ const readOwner = async (api: ClusterApi, path: `/${string}`): Promise<string | 
   return found === null ? undefined : ownerOf(found.metadata)
 }
 
-/** Names what would undo an edit of the PodDisruptionBudget `namespace/name`. */
+/** Names the controller or tool that would undo an edit of the PodDisruptionBudget `namespace/name`. */
 export const readBudgetOwner = (api: ClusterApi, budget: string): Promise<string | undefined> =>
   readOwner(api, `/apis/policy/v1/namespaces/${budget.replace('/', '/poddisruptionbudgets/')}`)
 
-/** Names what decides on the replicas of the pod `namespace/name`, unless that is its own Deployment or such. */
+/**
+ * Names the autoscaler, controller or tool that sets the replica count for the pod `namespace/name`. Returns
+ * undefined if nothing but the pod's own built-in workload, such as a Deployment, sets the count.
+ */
 export const readReplicasOwner = async (api: ClusterApi, podName: string): Promise<string | undefined> => {
   const pod = await api.object(`/api/v1/namespaces/${podName.replace('/', '/pods/')}`, WorkloadPodSchema)
   const workload = pod === null ? null : workloadOf(pod)

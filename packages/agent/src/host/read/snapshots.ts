@@ -89,7 +89,8 @@ const readFacts = async (
   const names = await snapshotNames(host)
   if (names.length === 0) return []
   const [tokens, ...all] = await Promise.all([knownTokenFingerprints(host), ...names.map(read)])
-  // A member without a token file gets it back before a restore, which then checks the snapshot's token.
+  // If a cluster member has lost its token file, all snapshots count as decryptable. The file is rewritten
+  // before a restore, and the restore then checks the snapshot's token.
   const isTokenLost = tokens[0] === '' && (await host.files.has(HOST_PATHS.claim))
   return newestFirst(
     all.flatMap((snapshot) =>

@@ -25,7 +25,7 @@ export const readChangedSpecFiles = async (host: Host): Promise<readonly Absolut
   return paths.filter((path, at) => hashes[at] !== record.files[path]?.onDisk)
 }
 
-/** True if a file was written after k3s last came up, when its unit touches the marker. */
+/** True if a file was written after k3s last came up. The k3s unit touches a marker file at that moment. */
 export const isNewerThanK3sStart = async (host: Host, path: AbsolutePath): Promise<boolean> => {
   const [file, marker] = await Promise.all(
     [path, absolutePath(DROVER_LAYOUT.wasActive)].map((one) => host.files.stat(one)),

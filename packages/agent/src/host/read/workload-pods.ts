@@ -62,8 +62,8 @@ const isCustom = (workload: string, apiVersion = 'apps/v1'): boolean =>
   scaledPathOf(workload) === undefined || !['apps/v1', 'v1'].includes(apiVersion)
 
 /**
- * Returns how many pods the workload with these pods is meant to have: 0 if it is gone, and null if it
- * doesn't say.
+ * Returns the desired replica count of the workload that owns these pods. Returns 0 if the workload is gone,
+ * and null if it has no replica count.
  */
 export const readDesiredReplicas = async (
   api: ClusterApi,
@@ -77,7 +77,7 @@ export const readDesiredReplicas = async (
   return found && found.metadata.deletionTimestamp === undefined ? found.spec.replicas : 0
 }
 
-/** Says why a workload with these pods lacks a ready one. */
+/** Explains why a workload lacks a ready pod, given its current pods. */
 export const explainMissingPods = async (
   api: ClusterApi,
   workload: string,

@@ -40,7 +40,8 @@ const writeNewFile = async (path: string, content: AsyncIterable<Uint8Array>): P
     for await (const chunk of content) {
       bytes += chunk.length
       hash.update(chunk)
-      // Only steps download, so this may block. It writes everything, whereas write may stop short on a full disk.
+      // Blocking is fine here, because only step processes download. writeFileSync writes the entire chunk,
+      // whereas `write` may stop short on a full disk.
       writeFileSync(file.fd, chunk)
     }
     await file.sync()

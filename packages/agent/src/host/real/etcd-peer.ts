@@ -5,7 +5,10 @@ import type { LoopbackResponse } from '../loopback.ts'
 import { absolutePath, type AbsolutePath } from '../path.ts'
 import { readBody, readCertificates } from './loopback.ts'
 
-/** A peer's kernel accepts the connection however busy the peer is, so a host that is off costs only this. */
+/**
+ * A short timeout is safe, because even a busy peer's kernel accepts connections promptly. It limits the wait
+ * for a host that is off.
+ */
 const CONNECT_TIMEOUT_MS = 1_500
 const TLS = `${K3S_LAYOUT.data}/server/tls/etcd`
 

@@ -18,7 +18,7 @@ const textOf = (path: string): string => (existsSync(path) ? readFileSync(path, 
 const nearestRealPath = (path: string): string =>
   existsSync(path) ? realpathSync(path) : nearestRealPath(dirname(path))
 
-/** Reads the mounts of PID 1, because the Drover agent's sandbox makes its own read-only. */
+/** Reads the mounts of PID 1, because the Drover agent's sandbox makes the agent's own mounts read-only. */
 const isReadOnly = (root: string, folder: string): boolean => {
   const real = nearestRealPath(`${root}${folder}`).slice(root.length)
   return findMountOfPath(textOf(`${root}/proc/1/mountinfo`), real)?.options.includes('ro') === true
@@ -79,8 +79,9 @@ const SYNC_FILE_CALLS: FileCalls = {
 }
 
 /**
- * The files that are in memory, or on the disk that the Drover agent runs from. Handing their reads to a
- * thread costs several times the read. Others need one, because k3s's data disk or another process may hang.
+ * Matches files that are in memory or on the disk that the Drover agent runs from. They are read
+ * synchronously, because using the thread pool costs several times as much as the read. Other files need the
+ * thread pool, because k3s's data disk or another process may hang.
  */
 const LOCAL_PATH = /^\/(?:etc|run|usr|var\/lib\/drover)\/|^\/proc\/(?!\d+\/)/
 
@@ -132,7 +133,8 @@ const readToEnd = async (
   for (let length = 0; ;) {
     const bytesRead = await callsFor(path).read(file, bytes.subarray(length))
     length += bytesRead
-    // Each call may be a round trip to another thread. A read that ends at the known size needs no second one.
+    // Stop at the known size without another read to detect EOF, because each read may be a round trip to
+    // another thread.
     if (bytesRead === 0 || length === size) return bytes.slice(0, length)
     if (length > maxBytes) throw new Error(`${path} has grown beyond ${String(maxBytes)} bytes`)
     if (length === bytes.length) bytes = grown(bytes)
@@ -147,8 +149,8 @@ const grown = (bytes: Uint8Array): Uint8Array<ArrayBuffer> => {
 
 /**
  * Returns a file's SHA-256, reading through one reused buffer. A stream would use more memory on a large
- * file, because its chunks are garbage-collected late. On a busy host each read waits for a CPU, so they are
- * few.
+ * file, because its chunks are garbage-collected late. The buffer is large, because on a busy host each read
+ * waits for a CPU.
  */
 const hashOf = async (path: string, size: number, prefix = ''): Promise<string> => {
   const hash = createHash('sha256').update(prefix)

@@ -28,7 +28,10 @@ import { getUploadStatus, sendFile, uploadFile } from './upload.ts'
 import { createFileWriter } from './write-files.ts'
 import { k3sPrograms } from '../read/k3s-markers.ts'
 
-/** Its pause ignores a step's signal, because a command's files are needed until its unit has ended. */
+/**
+ * This `pause` ignores a step's abort signal, because a command's files must stay until the command's unit
+ * has ended.
+ */
 const SYSTEMD = { tools: { read: runTool, change: runTool }, units: { state: readUnitState }, pause: wait }
 
 /** Returns a request whose certificates are read from `data`. */
@@ -43,8 +46,8 @@ const withCertificatesIn = (data: string, request: LoopbackRequest): LoopbackReq
 }
 
 /**
- * Creates the host implementation for this machine. `signal` aborts pauses and downloads. `data` is the data
- * folder of a k3s that Drover hasn't linked the standard path to.
+ * Creates the host implementation for this machine. `signal` aborts pauses and downloads. `data` is k3s's
+ * data folder, for hosts where Drover hasn't linked the standard path to that folder.
  */
 export const createRealHost = (
   signal: AbortSignal = new AbortController().signal,
@@ -106,7 +109,7 @@ export const createRealHost = (
       upload: (wanted) => uploadFile('', wanted, signal),
       send: (wanted) => sendFile('', wanted, signal),
     },
-    // Loaded on demand, so that the resident agent doesn't pay for it.
+    // The restic modules are loaded on demand, so that they use no memory in the long-running agent.
     restic: {
       run: async (command) => {
         const kubectl = [k3sPrograms({ files }).binary, 'kubectl'] as const

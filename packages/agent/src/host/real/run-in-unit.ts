@@ -9,7 +9,7 @@ import type { RunResult } from '../tools.ts'
 import { isUnitStopped, type UnitCommand } from '../units.ts'
 import { errnoOf, nullIfMissing } from './errno.ts'
 
-/** Has a root-only folder for each running command. Its name starts with the caller's process ID. */
+/** Holds a root-only subfolder for each running command, whose name starts with the caller's process ID. */
 const COMMANDS_FOLDER = '/run/drover/commands'
 const POLL_MS = 250
 const STOP_SECONDS = 5
@@ -21,12 +21,13 @@ type Systemd = {
 }
 
 /**
- * The unit opens its own files, because SELinux may deny them to PID 1. The command gets only pipes, because
- * one that enters a domain of its own may not use inherited files either. `done` appears last, and only if
- * all output was stored. In a script, systemd doesn't expand the `$` in arguments, nor show them to all
- * users.
+ * Renders the unit's script, which opens the input and output files itself because SELinux may deny them to
+ * PID 1. The command gets only pipes, because SELinux may also deny inherited files to a command that enters
+ * its own domain. `done` is created last, and only if all output was stored.
  */
 const renderScript = (folder: string, { command, env = {} }: UnitCommand): string => {
+  // Arguments go in the script, because on the unit's command line systemd would expand `$` in them and show
+  // them to all users.
   const at = (name: string): string => shellQuote(`${folder}/${name}`)
   const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`)
   return `{
@@ -46,7 +47,10 @@ const isRunning = (pid: number): boolean => {
 
 const remove = (folder: string): Promise<void> => rm(folder, { recursive: true, force: true, maxRetries: 3 })
 
-/** Deletes the files of callers that were killed. The inventory gets here at each start and every ten minutes. */
+/**
+ * Deletes the files of callers that were killed. This runs regularly, because the inventory is collected in a
+ * unit at each agent start and every ten minutes.
+ */
 const removeLeftovers = async (parent: string): Promise<void> => {
   for (const name of await readdir(parent))
     if (!isRunning(Number.parseInt(name, 10))) await remove(`${parent}/${name}`)

@@ -2,10 +2,14 @@ import { closeSync, constants, fstatSync, lstatSync, openSync, readlinkSync, rea
 import { opendir } from 'node:fs/promises'
 import type { FoundFile } from '../files.ts'
 
-// Any path may become a symlink or a device between two calls. So each name is resolved alone, relative to its
-// open folder. Node has no openat, but /proc/self/fd does the same.
+// Any path may become a symlink or a device between two system calls. So each path component is resolved
+// separately, relative to its open parent folder. Node has no openat, but paths under /proc/self/fd have the
+// same effect.
 
-/** Refers to a file without opening it. Node doesn't export it; it is the same on x64 and arm64. */
+/**
+ * A flag that gets a descriptor for a file without opening its content. Node doesn't export the flag, whose
+ * value is the same on x64 and arm64.
+ */
 const O_PATH = 0o10_000_000
 
 type Limits = { entries: number; reads: number; depth: number }
@@ -15,14 +19,14 @@ type Search = { readonly identify: (file: FoundFile) => string | null; readonly 
 
 const pathOf = (descriptor: number): string => `/proc/self/fd/${String(descriptor)}`
 
-/** Names are read as Latin-1, which keeps those that aren't valid UTF-8. */
+/** File names are read as Latin-1, which preserves names that aren't valid UTF-8. */
 const pathIn = (folder: number, name: string): Buffer => Buffer.from(`${pathOf(folder)}/${name}`, 'latin1')
 
 const readStart = (path: Buffer, bytes: number): string => {
   const handle = openSync(path, O_PATH | constants.O_NOFOLLOW)
   try {
     if (!fstatSync(handle).isFile()) return ''
-    // A lease on the file would otherwise delay this.
+    // Without O_NONBLOCK, another process's lease on the file would delay the open.
     const file = openSync(pathOf(handle), constants.O_RDONLY | constants.O_NONBLOCK)
     try {
       const buffer = Buffer.alloc(bytes)

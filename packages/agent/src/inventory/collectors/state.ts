@@ -53,10 +53,13 @@ export const readPortConflicts = async ({
 const FOLDER = 'net/ipv6/conf'
 const MAX_INTERFACES = 32
 
-/** Each pod has an interface, and none of them gets router advertisements. */
+/** Interfaces to skip. Each pod adds an interface, and pod interfaces get no router advertisements. */
 const IGNORED = /^(?:(?:all|default|lo)$|veth|cali|lxc|cni|flannel)/
 
-/** Reads `accept_ra` of the host's interfaces. The names have slashes, because an interface's may have dots. */
+/**
+ * Reads `accept_ra` of the host's interfaces. The sysctl names use slashes as separators, because an
+ * interface name may contain dots.
+ */
 const readAcceptRa = async (): Promise<readonly (readonly [sysctl: string, value: number])[]> => {
   const interfaces = await readdir(`/proc/sys/${FOLDER}`).catch(() => [])
   return Promise.all(

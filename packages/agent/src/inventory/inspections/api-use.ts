@@ -13,7 +13,10 @@ import { listDeployedRevisions, readRevisionManifest } from '../../host/read/add
 
 const shorten = (name: string): string => name.replaceAll(/[^ -~]|["\\]/g, '?').slice(0, MAX_API_NAME_LENGTH)
 
-/** Reports the objects of some APIs in the cluster's Helm releases. Nothing else of a release leaves the host. */
+/**
+ * Reports the objects in the cluster's Helm releases that use the given APIs. No other content of a release
+ * leaves the host.
+ */
 export const inspectHelmObjects = async (
   host: HostReader,
   { apis }: InspectionParams<'helm-objects'>,
@@ -26,7 +29,8 @@ export const inspectHelmObjects = async (
   for (const revision of await listDeployedRevisions(createClusterApi(host))) {
     const namespace = revision.namespace
     const release = shorten(revision.labels['name'] ?? revision.name)
-    // A client keeps its responses, and all records together may not fit into memory.
+    // Use a new client for each release, because a client caches its responses and all releases together may
+    // not fit into memory.
     const manifest = await readRevisionManifest(createClusterApi(host), revision)
     if (manifest === null) unread.push(shorten(`${namespace}/${release}`))
     const objects = objectsInManifest(manifest ?? '').filter(({ apiVersion, kind }) =>

@@ -20,7 +20,7 @@ import { takeFitting } from './report-budget.ts'
 
 type Report = InspectionReport<'host-loss'>
 
-/** DNS and ingress come first, and what still has a ready pod last. */
+/** Ranks DNS and ingress first, and workloads that still have a ready pod elsewhere last. */
 const rankOf = ({ service, readyElsewhere, outcome }: Report['workloads'][number]): number =>
   LOSS_OUTCOMES.indexOf(outcome) +
   LOSS_OUTCOMES.length * (Number(service === null) + Number(readyElsewhere > 0))
@@ -34,7 +34,10 @@ const readEarlyEviction = async (host: HostReader, api: ClusterApi) => {
   return { seconds: timing.evictSeconds - timing.notReadySeconds, spared: new Set(spared) }
 }
 
-/** Reports what stops without Nodes. The volumes get at most half of a report that is too long. */
+/**
+ * Reports what would stop if the given Nodes were lost. Volumes may use at most half of the report's size
+ * limit.
+ */
 export const inspectHostLoss = async (
   host: HostReader,
   params: InspectionParams<'host-loss'>,

@@ -16,7 +16,7 @@ import { inspectLateWorkloads, inspectNodeWorkloads } from './node-workloads.ts'
 import { inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
 import { inspectClaims, inspectVolumeFolders } from './volumes.ts'
 
-/** Each throws if it can't read what it needs. The error's message is shown to the user. */
+/** An inspector throws if it can't read what it needs. The error's message is shown to the user. */
 const INSPECTORS: {
   readonly [T in InspectionTopic]: (
     host: HostReader,

@@ -11,7 +11,7 @@ export const listJobs = (api: ClusterApi): Promise<readonly Job[]> =>
 const safetyOf = ({ survivesEviction, survivesReboot }: RunningJob): number =>
   Number(survivesEviction) + Number(survivesReboot)
 
-/** Reports the Jobs that run on Nodes, those that wouldn't be retried first. */
+/** Reports the Jobs that run on the given Nodes. Jobs that wouldn't be retried come first. */
 export const inspectRunningJobs = async (
   host: HostReader,
   { nodes }: InspectionParams<'running-jobs'>,

@@ -56,8 +56,9 @@ type LateParams = InspectionParams<'late-workloads'>
 const MAX_EXPLAINED = 3
 
 /**
- * A workload without a number of replicas is expected to have as many pods as before, because its operator
- * may not have replaced an evicted one yet. Only a DaemonSet decides at once whether the Node gets a pod.
+ * Returns how many ready pods a workload should have. A workload without a replica count is expected to have
+ * as many as before, because its operator may not have replaced an evicted pod yet. A DaemonSet's current
+ * pods are counted instead, because it decides immediately whether a Node gets a pod.
  */
 const countExpected = async (
   api: ClusterApi,
@@ -95,7 +96,10 @@ const findLateWorkloads = async (
   return late
 }
 
-/** Reports what is less healthy than before. What was deleted, scaled down or detached since doesn't count. */
+/**
+ * Reports the workloads and volumes that are less healthy than in `params.before`. Anything that has since
+ * been deleted, scaled down or detached is ignored.
+ */
 export const inspectLateWorkloads = async (host: HostReader, params: LateParams): Promise<LateWorkloads> => {
   const healthy = new Set(params.before.volumes.filter(({ isHealthy }) => isHealthy).map(({ name }) => name))
   return {

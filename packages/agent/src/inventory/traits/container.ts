@@ -7,7 +7,10 @@ import type { CollectorContext } from '../collector.ts'
 import { readText } from '../read-files.ts'
 import { findKubeletSetting } from './kubelet-settings.ts'
 
-/** Only an open shows what AppArmor or a device cgroup denies. /dev/kmsg is often a link to the console. */
+/**
+ * Opens the file, because nothing else reveals a denial by AppArmor or a device cgroup. O_NOCTTY is needed
+ * because /dev/kmsg is often a link to the console.
+ */
 const canOpen = (path: string, mode: number): Promise<boolean> =>
   open(path, mode + constants.O_NOCTTY + constants.O_NONBLOCK).then(
     (file) => file.close().then(() => true),
@@ -27,7 +30,10 @@ const findLockedSysctls = async (root: string): Promise<string[]> => {
   return locked.flat()
 }
 
-/** Reads what a container denies the kubelet. Returns null if it denies nothing, or the host isn't one. */
+/**
+ * Reads the restrictions that a container puts on the kubelet. Returns null if there are none, or if the host
+ * isn't a container.
+ */
 export const readContainerLimits = async (
   tools: CollectorContext,
   root = '',

@@ -143,7 +143,10 @@ const isNonEmpty = async (folder: string): Promise<boolean> => (await readdir(fo
 
 const claimOf = (folder: string): string => folder.replace(VOLUME_FOLDER_PATTERN, '$2/$3').slice(0, 200)
 
-/** After a restore, a claim has several folders. Each of those is named with its PersistentVolume. */
+/**
+ * After a restore, one PersistentVolumeClaim can have several folders. Their names then also include the
+ * PersistentVolume.
+ */
 const volumeNamesOf = (folders: readonly string[]): readonly string[] =>
   [...Map.groupBy(folders, claimOf)].flatMap(([claim, group]) =>
     group.length === 1

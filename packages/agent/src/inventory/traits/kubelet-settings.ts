@@ -7,7 +7,10 @@ import type { CollectorContext } from '../collector.ts'
 const filesIn = async (files: FileSource, folder: string): Promise<readonly string[]> =>
   (await files.list(folder)).map((name) => `${folder}/${name}`)
 
-/** The files that the kubelet gets settings from, with k3s's config last, because a spec may override that. */
+/**
+ * Lists the files that the kubelet gets settings from. k3s's config files come last, because a spec may
+ * override them.
+ */
 const kubeletSources = async ({ host, data }: CollectorContext): Promise<readonly string[]> => {
   const files = fileSourceOf(host)
   const args = (await readConfiguredFlags(host)).flatMap(([name, value]) =>

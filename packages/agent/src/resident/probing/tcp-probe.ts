@@ -14,7 +14,10 @@ const PROBE_LIMITS = { tryMs: 2_000, pauseMs: 50, timeouts: 3, concurrency: 32 }
 
 const RANKS: Readonly<Record<Result['outcome'], number>> = { open: 0, refused: 1, unreachable: 2, timeout: 3 }
 
-/** No result below this makes a difference, and each further connection to port 22 makes sshd fork and log. */
+/**
+ * Probing stops at a connect time below this, because a faster result would change nothing. Each further
+ * connection to port 22 would make sshd fork and log.
+ */
 const FAST_ENOUGH_US = 1_000
 
 const isFastEnough = ({ connectUs }: DialResult): boolean => (connectUs ?? Infinity) < FAST_ENOUGH_US
@@ -27,7 +30,8 @@ const probeOne = async (target: Target, { from, tries }: ToAgentBody<'probe'>): 
     !done.some(isFastEnough) &&
     done.filter(({ outcome }) => outcome === 'timeout').length < PROBE_LIMITS.timeouts
   ) {
-    // A busy host slows down individual attempts. Spacing several out makes it likely that one finds it idle.
+    // A busy host slows down individual attempts. With pauses between them, one attempt is likely to find the
+    // host idle.
     if (done.length > 0) await pause(PROBE_LIMITS.pauseMs)
     done.push(await dial(target))
   }

@@ -3,7 +3,10 @@ import type { ReadFacts } from '../../facts/read-facts.ts'
 import { withTimeout } from '../../host/poll.ts'
 import { createFactsSender, type FactsSender, type FactsSenderOptions } from './facts-sender.ts'
 
-/** In ms: the idle polling interval, from the start of a read, and the timeouts of a full read and a watch's. */
+/**
+ * `restMs` is the idle polling interval, measured from the start of a read. `readMs` is the timeout for
+ * reading all facts, and `watchMs` for reading only the watched facts.
+ */
 const FACTS_TIMING = { restMs: 15_000, readMs: TIME_LIMITS_MS.program, watchMs: 5_000 } as const
 
 export type FactsReporterOptions = FactsSenderOptions & {
@@ -17,7 +20,10 @@ export type FactsReporterOptions = FactsSenderOptions & {
 export type FactsReporter = {
   /** Reads and sends immediately, even if nothing changed. Called after a step. */
   readonly now: () => void
-  /** Like `now`, for a new session. Facts that have the digest of the stored ones are only confirmed. */
+  /**
+   * Like `now`, for a new session. If the facts match the digest that the coordinator has stored, they are
+   * only confirmed with a heartbeat.
+   */
   readonly resend: (storedDigest: string | undefined) => void
   /** Reads everything immediately, and sends if something changed. */
   readonly poll: () => void
@@ -31,11 +37,13 @@ type ReportingInterval = Omit<ToAgentBody<'observe'>, 'forMs'> & { readonly unti
 
 type ReporterState = {
   readonly sender: FactsSender
-  /** The pace of full readings that the coordinator has asked for, and that of its watch. */
+  /**
+   * The intervals that the coordinator has requested: `observed` for all facts, `watched` for selected facts.
+   */
   observed: ReportingInterval
   watched: ReportingInterval
   nextReadingAt: number
-  /** The next reading is confirmed, even if nothing has changed. */
+  /** True if the next reading must be confirmed to the coordinator, even if nothing has changed. */
   isOwed: boolean
   forced: boolean
   due: boolean
@@ -125,7 +133,10 @@ const pauseAfterReading = (options: FactsReporterOptions, state: ReporterState, 
     : idleMs
 }
 
-/** A watch that fails or hangs counts as a change, so that the full reading reports why. */
+/**
+ * A failed or hanging read of the watched facts counts as a change, so that a full reading follows and
+ * reports the cause.
+ */
 const hasWatchedChange = async (
   { read, monotonic }: FactsReporterOptions,
   state: ReporterState,
@@ -137,8 +148,8 @@ const hasWatchedChange = async (
   )
 
 /**
- * Makes a full reading if one is due, or if a watched fact has changed. Returns the least pause of a watch
- * after that.
+ * Reads all facts if a reading is due or a watched fact has changed. Returns the minimum pause before the
+ * watched facts are read again.
  */
 const pollOnce = async (options: FactsReporterOptions, state: ReporterState): Promise<number> => {
   const { monotonic } = options
@@ -153,7 +164,8 @@ const pollOnce = async (options: FactsReporterOptions, state: ReporterState): Pr
     await report(options, state)
     state.nextReadingAt = monotonic() + pauseAfterReading(options, state, monotonic() - startedAt)
   }
-  // Time spent waiting for a busy k3s counts only once, or a hand-over would be slowest just when k3s starts.
+  // The pause is a multiple of the CPU time, but time spent waiting for a busy k3s isn't multiplied.
+  // Otherwise a run would be slowest to move on to its next step just when k3s starts.
   const { user, system } = process.cpuUsage(cpu)
   return pacedMs(monotonic() - startedAt, (user + system) / 1000)
 }

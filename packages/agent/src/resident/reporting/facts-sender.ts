@@ -6,8 +6,8 @@ import type { Link } from '../../link/index.ts'
 import { createNodesReporter } from './nodes-reporter.ts'
 
 /**
- * Unchanged facts are confirmed at this age, which counts from the start of a read. The coordinator calls
- * them stale after 45 s, so reads of up to 20 s keep them fresh.
+ * Unchanged facts are confirmed at this age, measured from the start of a read. The coordinator treats facts
+ * as stale after 45 s, so they stay fresh even if a read takes 20 s.
  */
 const CONFIRM_AFTER_MS = 20_000
 /** Unchanged facts are sent in full this often, in case the coordinator has dropped the Nodes. */
@@ -25,7 +25,7 @@ export type FactsSenderOptions = {
   readonly onError: (error: unknown) => void
 }
 
-/** A `forced` reading is sent in full, and one that `isOwed` is at least confirmed. */
+/** A `forced` reading is sent in full. With `isOwed`, even an unchanged reading is confirmed. */
 type Request = {
   readonly startedAt: number
   readonly forced: boolean
@@ -53,11 +53,14 @@ export const createFactsSender = (options: FactsSenderOptions): FactsSender => {
   const { monotonic, onError } = options
   const reportNodes = createNodesReporter({ send: options.sendNodes, monotonic, onError })
   /**
-   * The last reading that the coordinator has, and when the last one began that was confirmed or sent in
-   * full.
+   * `text` is the last reading that the coordinator has. `at` is the start time of the last reading that was
+   * sent or confirmed, and `inFullAt` of the last reading that was sent in full.
    */
   const sent = { text: '', at: -Infinity, inFullAt: -Infinity }
-  /** The digest holds until the session's first report. No report can refer to Nodes that it hasn't had. */
+  /**
+   * `storedDigest` is only valid until the session's first report. `hasNodes` is true once the node list has
+   * been sent in this session, which must happen before a report refers to the list.
+   */
   const session = { storedDigest: undefined as string | undefined, hasNodes: false }
 
   const formOfUnchanged = (isOwed: boolean): 'nothing' | 'heartbeat' | 'facts' => {
@@ -78,7 +81,8 @@ export const createFactsSender = (options: FactsSenderOptions): FactsSender => {
   }
   const ageOf = ({ startedAt }: Request): number => Math.round(monotonic() - startedAt)
   const sendInFull = async (read: HostPollResult, request: Request): Promise<void> => {
-    // Whatever a failure leaves at the coordinator must not be confirmed.
+    // Forget the last reading first. If sending fails, a heartbeat must not confirm whatever the coordinator
+    // is left with.
     sent.text = ''
     const list = read.cluster?.nodes ?? null
     const nodes = list && (await reportNodes(list, request.forced || !session.hasNodes))

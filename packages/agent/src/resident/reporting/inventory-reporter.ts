@@ -26,7 +26,10 @@ export type InventoryReporterOptions = {
 export type InventoryReporter = {
   /** Queues a collection of these sections (all if empty). */
   readonly collect: (sections: readonly InventorySectionName[], fresh?: boolean) => void
-  /** Sends every cached section to a new session: only its age, if it has the digest of the stored one. */
+  /**
+   * Sends every cached section to a new session. If a section matches the digest that the coordinator has
+   * stored, only its age is sent.
+   */
   readonly resend: (storedDigests?: Readonly<Record<string, string>>) => void
   readonly stop: () => void
 }
@@ -52,7 +55,10 @@ type CollectRequest = {
 type ReporterState = {
   readonly cached: Map<InventorySectionName, CachedSection>
   readonly unsent: Set<InventorySectionName>
-  /** What the coordinator had when the session opened. A section's digest holds until it is first sent. */
+  /**
+   * The digests of the sections that the coordinator had when the session opened. A digest is dropped once
+   * its section has been reported.
+   */
   storedDigests: Map<string, string>
   wanted: CollectRequest | null
   busy: boolean

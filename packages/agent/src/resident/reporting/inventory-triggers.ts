@@ -1,11 +1,11 @@
-// Decides when the inventory is collected between its regular turns.
+// Decides when the inventory is collected outside its regular interval.
 import { debounce } from './debounce.ts'
 import type { InventoryReporter } from './inventory-reporter.ts'
 import { createInventoryWatch, readCertificateTimes, readNetwork } from './inventory-watch.ts'
 
 /**
- * These events come in bursts, and each collection starts a process. After a step, the end of its run usually
- * comes first.
+ * Debounce delays, because these events come in bursts and each collection starts a process. After a step,
+ * the end of the run usually triggers the collection before the delay is over.
  */
 const COLLECT_AFTER_MS = { step: 60_000, certificate: 10_000, network: 2_000 } as const
 
@@ -13,7 +13,7 @@ type InventoryTriggers = {
   /** Checks for a changed network or certificate. */
   readonly poll: () => void
   readonly onStepEnd: () => void
-  /** Collects now what a step or a certificate has changed. */
+  /** Starts the collection that is pending after a step or a certificate change, without further delay. */
   readonly flush: () => void
 }
 
@@ -24,7 +24,7 @@ type Options = {
 }
 
 export const createInventoryTriggers = ({ inventory, monotonic, isStepOpen }: Options): InventoryTriggers => {
-  // The end of an open step asks for this again.
+  // Skip the collection while a step is open, because the end of that step schedules another collection.
   const state = debounce(() => isStepOpen() || inventory.collect(['state']), monotonic)
   const network = debounce(() => inventory.collect(['network']), monotonic)
   const watches = [

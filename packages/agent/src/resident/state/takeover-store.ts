@@ -26,9 +26,9 @@ export const writeTakeoverFile = (path: string, stored: Stored): void =>
   writeFileDurably(path, `${JSON.stringify(stored)}\n`, 0o600)
 
 /**
- * Opens the file with which this host follows a recovered coordinator. It is separate from the enrolment
- * record, in which older agents accept no new fields. A host that isn't enrolled ignores it, because it is
- * left over from another coordinator.
+ * Opens the file that this host uses to find a recovered coordinator. The file is separate from the enrolment
+ * record, because older agents accept no new fields in that record. A host that isn't enrolled ignores the
+ * file as a leftover from another coordinator.
  */
 export const openTakeoverStore = (path: string, { epoch, log }: Options): TakeoverStore => {
   let stored = epoch() === 0 ? {} : readTakeoverFile(path, log)

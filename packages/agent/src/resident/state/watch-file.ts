@@ -9,7 +9,9 @@ const storedSchema = () => {
   return z.object({
     /** The coordinator's last request. */
     watch: watch.optional(),
-    /** The alert that this host has raised. Its channels are those that have received it. */
+    /**
+     * The alert that this host has raised. Its `watch` lists only the channels that have received the alert.
+     */
     alert: z.object({ cause: z.string(), watch }).optional(),
   })
 }

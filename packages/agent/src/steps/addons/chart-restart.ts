@@ -20,7 +20,8 @@ export const chartRestartStep: StepModule<'chart.restart'> = {
       ? { is: 'needed', message: 'the failed job is still there' }
       : { is: 'satisfied', message: 'the failed job is gone' }),
   apply: async (host, { params: { name } }) => {
-    // First, because k3s tells the new job which revision to expect.
+    // Forget the failed revisions before deleting the job, because k3s tells the new job which revision to
+    // expect.
     await forgetFailedRevisions(host, name)
     await changeObject(host, {
       method: 'DELETE',

@@ -3,7 +3,7 @@ import { archiveFileOf } from './stored-copies.ts'
 import { blocked, type StepModule } from '../shared/step.ts'
 import { sendTicketRequest } from './ticket-requests.ts'
 
-/** Uploads a copy as it is. The coordinator checks the bytes against their manifest. */
+/** Uploads a backup that this host stores, unchanged. The coordinator checks it against its manifest. */
 export const archiveReadStep: StepModule<'archive.read'> = {
   kind: 'archive.read',
   check: async (host, { params: { path, bytes } }) =>

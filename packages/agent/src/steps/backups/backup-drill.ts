@@ -54,7 +54,10 @@ const describeShortage = async (host: HostReader, { params }: Context): Promise<
   })
 }
 
-/** An interrupted drill still holds memory and disk, so `apply` measures again once it has removed it. */
+/**
+ * An interrupted drill still holds memory and disk space. In that case, `apply` checks for a shortage after
+ * it has removed the leftovers.
+ */
 const check = async (host: HostReader, context: Context): Promise<StepCheckResult> => {
   if (await hasLeftovers(host)) return { is: 'partial', message: 'an earlier drill was interrupted' }
   const shortage = await describeShortage(host, context)
@@ -102,8 +105,8 @@ const readEtcdCount = async (host: HostReader, path: string): Promise<number | n
   parseEtcdCount(await readText(host, path))?.count ?? null
 
 /**
- * A running k3s adds and expires objects, so SQLite is counted before it starts, and etcd at the old
- * revision.
+ * A running k3s adds and expires objects. So objects in SQLite are counted before k3s starts, and objects in
+ * etcd are counted at the snapshot's revision.
  */
 const apply = async (host: HostWriter, context: Context): Promise<{ objects: number }> => {
   const { snapshot } = context.params

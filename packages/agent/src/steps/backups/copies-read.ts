@@ -28,7 +28,7 @@ export const copiesReadStep: StepModule<'copies.read'> = {
   verify: async (host, { params: { installation, manifests, challenges } }) => {
     const proofs: Record<string, string> = {}
     for (const { path, nonce } of challenges) {
-      // A file that the disk can't read has no proof, and is stored again.
+      // An unreadable file gets no proof, so the coordinator stores that backup again.
       const proof = await host.files.sha256(archiveFileOf(path), nonce).catch(() => null)
       if (proof !== null) proofs[path] = proof
     }

@@ -30,7 +30,7 @@ const removeCopies = async (host: HostWriter, copies: readonly string[]): Promis
   }
 }
 
-/** Throws step.space unless the new copy fits. The spare copies are deleted only if that makes it fit. */
+/** Throws step.space unless the new backup fits. Spare backups are deleted only if that makes enough room. */
 const makeRoom = async (host: HostWriter, { params }: Context, add: NewCopy): Promise<void> => {
   const space = await readCopySpace(host, COPY_PATHS.copies, params.budgetBytes)
   const { copies } = await listCopies(host, params.installation)
@@ -42,7 +42,7 @@ const makeRoom = async (host: HostWriter, { params }: Context, add: NewCopy): Pr
     return describeCopySpaceShortage(space, add.bytes + add.manifest.length - freed)
   }
   if (shortageWithout([]) === null) return
-  // A copy under the new one's name is damaged, so it can go too.
+  // An existing backup with the new backup's name must be damaged, so it can be deleted too.
   const spare = [...params.spare, add.path]
   const shortage = shortageWithout(spare)
   if (shortage !== null) throw new DroverError('step.space', shortage)

@@ -18,7 +18,7 @@ type Context = StepContext<'backup.drill'>
 
 const BINARY = absolutePath(DRILL_LAYOUT.binary)
 
-/** Hashes the copy too, because an upgrade may replace the original meanwhile. */
+/** Hashes the copy too, because an upgrade may replace the original binary while it is being copied. */
 const copyLocalBinary = async (host: HostWriter, sha256: string): Promise<boolean> => {
   for (const path of [k3sPrograms(host).binary, HOST_PATHS.previousBinary]) {
     if ((await host.files.sha256(path)) !== sha256) continue

@@ -33,8 +33,9 @@ const hasIntactSnapshot = async (host: HostReader, { params: { snapshot } }: Con
   (await isSnapshotIntact(host, snapshot))
 
 /**
- * Refuses a snapshot that couldn't be restored on this host. A k3s agent is taken down next, so it must also
- * have room for the restored copy. It has no server token yet, so the coordinator checks that.
+ * Refuses a snapshot that couldn't be restored on this host. On a k3s agent, the space for the restored data
+ * is checked too, because the agent is taken down next. An agent has no server token yet, so the coordinator
+ * checks the snapshot's token instead.
  */
 const checkPreconditions = async (
   host: HostReader,

@@ -36,7 +36,10 @@ const isApiReady = async (host: HostReader): Promise<boolean> => {
   return response?.status === 200 && response.body.trim() === 'ok'
 }
 
-/** A scheduled snapshot of a server without etcd data gets here too, so the reason doesn't assume SQLite. */
+/**
+ * This also runs for a scheduled snapshot on a server that has lost its etcd data, so the message doesn't
+ * assume SQLite.
+ */
 const sqliteUnavailableReason = async (host: HostReader): Promise<string | null> => {
   if (await host.files.has(DATASTORE_PATHS.sqlite)) return null
   return (await host.files.has(DATASTORE_PATHS.member))

@@ -41,7 +41,7 @@ export const readCopySpace = async (
   budget,
 })
 
-/** Lists one coordinator's copies that have both files. */
+/** Lists one coordinator's backups that have both an archive and a manifest on this host. */
 export const listCopies = async (host: HostReader, installation: string): Promise<HostCopyList> => {
   const schema = copyPathSchema()
   const copies: HostCopyList['copies'][number][] = []
@@ -82,7 +82,7 @@ type Wanted = {
   readonly partial: AbsolutePath
 }
 
-/** Downloads a file from the coordinator, and gives it its name only if it is the wanted one. */
+/** Downloads a file from the coordinator, and renames it into place only if its size and hash match. */
 export const fetchFile = async (
   host: HostWriter,
   context: TicketContext,

@@ -10,9 +10,11 @@ const compactTo = async (
   full: boolean,
 ): Promise<StepResult<'etcd.compact'> | null> => {
   const isCompacted =
-    // A full etcd can't record it until `etcd.disarm`, and may be up for less than a second.
+    // A full etcd can't record the compaction until `etcd.disarm`, and may stay up for less than a second, so
+    // the request is skipped.
     (full || (await tryMaintenance(host, { action: 'record-compaction', revision }, /space exceeded/))) &&
-    // etcd counts freed pages only at its next commit, and a full one has no writes that would cause it.
+    // Compact twice, because etcd counts freed pages only at its next commit. A full etcd accepts no writes
+    // that would cause a commit.
     (await tryCompaction(host, Math.max(1, revision - 1))) &&
     (await tryCompaction(host, revision))
   const status = isCompacted ? await host.etcd.status() : null

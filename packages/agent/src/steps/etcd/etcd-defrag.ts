@@ -26,7 +26,7 @@ const assess = async (
   status: EtcdStatus,
 ): Promise<StepCheckResult> => {
   const sizes = await sizesOf(host, status)
-  // All members hold the same data, but this one may not have counted what the compaction freed.
+  // All members hold the same data, but this member's size may not yet reflect the compaction.
   const usedMb = Math.min(sizes.usedMb, params.compacted?.usedMb ?? Infinity)
   const message = `${String(usedMb)} MB of ${String(sizes.sizeMb)} MB are in use`
   if (!isWorthDefragmenting({ ...sizes, usedMb })) return { is: 'satisfied', message }

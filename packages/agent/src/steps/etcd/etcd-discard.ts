@@ -22,8 +22,8 @@ const check = async (host: HostReader, { params }: StepContext<'etcd.discard'>):
 }
 
 /**
- * Stops a server that has lost its etcd data. It stays disabled, because a k3s that joined by itself between
- * the removal of its old member and of its Node would lose its new member too.
+ * Stops and disables a server that has lost its etcd data. Otherwise k3s could rejoin after its old member is
+ * removed but before its Node is deleted. Deleting the Node would then remove the new member too.
  */
 export const etcdDiscardStep: StepModule<'etcd.discard'> = {
   kind: 'etcd.discard',

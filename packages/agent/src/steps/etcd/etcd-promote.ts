@@ -29,7 +29,10 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
 
 /** Slightly longer than the time that k3s itself gives a learner to catch up. */
 const PROMOTE_TIMEOUT_MS = 360_000
-/** A learner catches up within moments, but its server takes seconds to add it. */
+/**
+ * Poll quickly once the learner exists, because it catches up within moments. Before that, the joining server
+ * takes seconds to add the learner.
+ */
 const POLL_INTERVAL_MS = { learner: 100, absent: 400 } as const
 
 /** The outcome of one promotion request: whether etcd accepted it, and a progress message. */

@@ -24,7 +24,9 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
     : { is: 'needed', message: "its etcd log hasn't been checked" }
 }
 
-/** The first server must still have the planned log, and no other server a newer one. */
+/**
+ * The first server must still have the etcd log that the plan saw, and no other server may have a newer log.
+ */
 const checkLog = async (host: HostReader, { params, order }: Context): Promise<void> => {
   const own = await readLogPosition(host, DATASTORE_PATHS.wal)
   const direction = params.seed === order.audience ? -1 : 1
@@ -40,7 +42,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   return null
 }
 
-/** Stops a server for the move of its cluster, without losing a write that only it has. */
+/** Stops a server so that its cluster can be moved, without losing a write that only this server has. */
 export const etcdStopStep: StepModule<'etcd.stop'> = {
   kind: 'etcd.stop',
   check,

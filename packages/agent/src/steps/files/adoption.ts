@@ -73,7 +73,9 @@ export const clearOriginalConfig = async (host: HostWriter, role: Role): Promise
 
 type Context = StepContext<'k3s.adopt'>
 
-/** The values of the secrets that the host is to report. Throws if it no longer has one. */
+/**
+ * Reads the values of the secrets that the host must report. Throws if a secret is no longer in k3s's files.
+ */
 export const readReportedSecrets = async (host: HostReader, { params }: Context): Promise<SecretValues> => {
   const names = Object.keys(params.reports ?? {})
   if (names.length === 0) return {}
@@ -91,7 +93,10 @@ export const readReportedSecrets = async (host: HostReader, { params }: Context)
   )
 }
 
-/** The drop-in with the secret options, and the record of the spec's files, which stay as they are. */
+/**
+ * Returns the files to write: the drop-in with the secret options, and the record that lists the spec's
+ * files. The spec's files themselves aren't changed.
+ */
 export const filesForSpecFiles = async (
   host: HostReader,
   context: Context,

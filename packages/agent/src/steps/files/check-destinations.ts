@@ -14,8 +14,8 @@ import type { StepContext } from '../shared/step.ts'
 type Context = StepContext<'k3s.config'>
 
 /**
- * Returns what lies between a file and its allowed folder, other than plain folders, or null. The allowed
- * folder itself may be a link, as when k3s's data was moved to another disk.
+ * Describes the first symlink or wrong file type on the path from the allowed folder to a file, or returns
+ * null. The allowed folder itself may be a link, as when k3s's data was moved to another disk.
  */
 const findObstacle = async (host: HostReader, path: string, root: string): Promise<string | null> => {
   const ways = [absolutePath(path)]

@@ -28,14 +28,14 @@ const checkLocation = async (host: HostReader, folder: string): Promise<string |
   return point === undefined ? null : `the disk of ${folder} isn't mounted: run sudo mount ${point}`
 }
 
-/** What people put into a data folder before k3s first starts, and what Drover does. */
+/** The entries that users or Drover may create in a data folder before k3s first starts. */
 const PREPARED_ENTRIES: Readonly<Record<string, readonly string[]>> = {
   '': ['agent', 'data', 'server', 'storage'],
   '/agent': ['containerd', 'etc', 'images'],
   '/server': ['manifests', 'static', 'logs'],
 }
 
-/** Lists the entries of a new host's data folder that are the user's, or those of an earlier cluster. */
+/** Lists the entries in a new host's data folder that belong to the user or to an earlier cluster. */
 const foreignDataEntries = async (host: HostReader, data: string): Promise<readonly string[]> => {
   const found: string[] = []
   for (const sub of ['', '/agent', '/server', '/data', '/storage']) {
@@ -87,7 +87,7 @@ const findPathInUse = async (host: HostReader, data: string): Promise<string | u
   return undefined
 }
 
-/** True if something other than a way to the data folder, or Drover's link, is at /var/lib/rancher/k3s. */
+/** True if /var/lib/rancher/k3s exists, and neither leads to the data folder nor is Drover's link. */
 export const isStandardPathTaken = async (host: HostReader, data: string): Promise<boolean> => {
   if (!(await host.files.has(HOST_PATHS.data))) return false
   const target = await host.files.readLink(HOST_PATHS.data)

@@ -11,7 +11,10 @@ const innerFoldersOf = (path: AbsolutePath): readonly AbsolutePath[] => {
   return /^\/(?:etc\/rancher\/k3s)?$|\/agent\/etc$/.test(folder) ? [] : [folder, ...innerFoldersOf(folder)]
 }
 
-/** False if someone has put a link or a folder in the way, so that the path leads to something of theirs. */
+/**
+ * True if the path is a regular file, reached only through real folders. If someone has put a link or a
+ * folder in the way, the path no longer leads to Drover's file.
+ */
 export const isPlainFile = async (host: HostReader, path: AbsolutePath): Promise<boolean> => {
   for (const folder of innerFoldersOf(path).toReversed())
     if ((await host.files.stat(folder))?.kind !== 'folder') return false
@@ -45,7 +48,10 @@ export const unlinkFolders = async ({ files }: HostWriter): Promise<void> => {
   }
 }
 
-/** Unlinks the folders after a wipe, and removes those that it left empty. The inner one goes first. */
+/**
+ * After a wipe, removes the linked folders if they are empty, and then the links. The kubelet's folder goes
+ * first, because it may be inside the data folder.
+ */
 export const removeLinkedFolders = async (host: HostWriter): Promise<void> => {
   const targets = await Promise.all([KUBELET_LINK, DATA_LINK].map((link) => host.files.readLink(link)))
   for (const folder of targets) if (folder !== null) await host.files.removeEmpty(absolutePath(folder))

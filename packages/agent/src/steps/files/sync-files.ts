@@ -97,7 +97,10 @@ export const prepareSpecFiles = async (
   return prepared
 }
 
-/** k3s keeps its `agent` folder private, but doesn't correct one that exists. */
+/**
+ * Creates missing folders at or below `agent` with mode 0700. k3s creates that folder as private, but doesn't
+ * correct the mode of an existing folder.
+ */
 const makePrivateFolders = async (host: HostWriter, path: AbsolutePath): Promise<void> => {
   const folder = parentFolderOf(path)
   if (!/\/agent(?:\/|$)/.test(folder) || (await host.files.has(folder))) return
@@ -122,8 +125,9 @@ const recordOf = (prepared: readonly PreparedFile[]): FileRecord['files'] =>
   )
 
 /**
- * Removes and writes files, and returns their paths. The record is written between the two, so that it names
- * every file of Drover's whenever the step is interrupted.
+ * Removes obsolete files, writes changed files, and returns the paths of both. The file record is written
+ * after the removals and before the writes, so that it lists all of Drover's files even if the step is
+ * interrupted.
  */
 export const syncSpecFiles = async (
   host: HostWriter,

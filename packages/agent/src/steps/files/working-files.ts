@@ -12,12 +12,15 @@ export const WorkingFilesSchema = z.object({
   record: z.string().nullable(),
   files: z.record(z.string(), z.object({ base64: z.string(), mode: z.int() }).nullable()),
 })
-/** The text of the record, and each file that a change may replace. Null stands for one that didn't exist. */
+/**
+ * The text of the file record, and the content of each file that a change may replace. Null means that the
+ * file didn't exist.
+ */
 export type WorkingFiles = z.infer<typeof WorkingFilesSchema>
 
 /**
- * k3s copies the file of `kubelet-arg: config` among the kubelet's drop-ins, and leaves the copy there when
- * the argument is gone. A rollback must remove it.
+ * k3s copies the file named by `kubelet-arg: config` into the kubelet's drop-in folder, and leaves the copy
+ * there when the argument is removed. A rollback must delete that copy.
  */
 export const kubeletConfigCopyOf = (config: K3sConfig): readonly AbsolutePath[] =>
   filesNamedBy(config).some(({ option }) => option === 'kubelet-arg: config')

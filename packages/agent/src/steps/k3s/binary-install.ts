@@ -162,7 +162,7 @@ const findInstalled = async (host: HostReader, context: Context): Promise<Absolu
 const isUnstartedBinary = async (host: HostReader): Promise<boolean> =>
   !(await host.files.has(HOST_PATHS.started)) && host.files.has(k3sPrograms(host).binary)
 
-/** Makes a binary that the host already has the one for k3s's next start. */
+/** Sets up a binary that is already on the host to be used at k3s's next start. */
 const reuseBinary = async (
   host: HostWriter,
   context: Context,
@@ -176,9 +176,9 @@ const reuseBinary = async (
 }
 
 /**
- * Beside the binary that Drover last started, the new one is staged until the planned restart, so that a
- * reboot or crash still starts the old version and no node upgrades out of turn. A binary that was deleted or
- * replaced by hand is overwritten at once.
+ * If the installed binary is the one that Drover last started, the new binary is staged next to it until the
+ * planned restart. A reboot or crash then still starts the old version, so no node upgrades out of turn. A
+ * binary that was deleted or replaced by hand is overwritten at once.
  */
 const installBinary = async (host: HostWriter, context: Context): Promise<number | null> => {
   const { params } = context

@@ -17,7 +17,7 @@ const DROP_INS = MOUNT_DROP_INS.map(absolutePath)
 const foldersOf = ({ params: { data, kubelet } }: Context): readonly AbsolutePath[] =>
   [data, kubelet].flatMap((folder) => (folder === undefined ? [] : [absolutePath(folder)]))
 
-/** Where what was at /var/lib/rancher/k3s is kept. */
+/** The path to which an existing /var/lib/rancher/k3s is moved. */
 const oldFolderOf = ({ order }: Context): AbsolutePath =>
   absolutePath(`${K3S_LAYOUT.data}.before-${order.id}`)
 

@@ -16,7 +16,10 @@ import { checkClusterClaim } from '../preconditions/claim.ts'
 type Context = StepContext<'k3s.merge-settings'>
 type Texts = readonly [dropIn: string, kept: string]
 
-/** Both files as they are, and as they are to be. A missing file is empty. */
+/**
+ * Returns the current and the desired text of Drover's drop-in and 60-adopted.yaml. A missing file counts as
+ * empty.
+ */
 const readTexts = async (host: HostReader, { params }: Context): Promise<{ now: Texts; next: Texts }> => {
   const now = [
     (await host.files.text(HOST_PATHS.dropIn)) ?? '',
@@ -31,13 +34,16 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   if (mismatch !== null) return mismatch
   const { now, next } = await readTexts(host, context)
   if (now.join() === next.join()) return { is: 'satisfied', message: "the settings are in Drover's drop-in" }
-  // This also keeps the step from setting an option that the host's policy denies.
+  // Requiring the same settings also keeps the step from adding an option that the host's policy denies.
   return haveSameSettings(now, next)
     ? { is: 'needed', message: `to be moved: ${keys.join(', ')}` }
     : blocked('k3s.adopt', `the files in ${K3S_LAYOUT.dropIns} have changed since the plan was made`)
 }
 
-/** If k3s runs with the present drop-in, records that it runs with the new one, which means the same. */
+/**
+ * If k3s was started with the current drop-in, updates the start record to match the new drop-in. The
+ * effective settings are the same, so no restart is needed.
+ */
 const recordStartWith = async (
   host: HostWriter,
   { params: { role } }: Context,
@@ -52,7 +58,10 @@ const recordStartWith = async (
   await host.files.write(HOST_PATHS.started, renderStateFile({ ...started, settings: digest }), 0o644)
 }
 
-/** The records come first, because a second attempt can no longer read the old drop-in. */
+/**
+ * The start record and file hashes are written before the drop-in, because a retry could no longer read the
+ * old drop-in.
+ */
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const [dropIn, kept] = (await readTexts(host, context)).next
   await recordStartWith(host, context, dropIn)

@@ -35,9 +35,9 @@ const UNIT = k3sUnitOf('server')
 const rollbackDirOf = ({ params }: Context): AbsolutePath => rollbackCopyPath(params.incarnation)
 
 /**
- * Returns null if the restore is still to do on this host. Otherwise returns the check result: blocked, as on
- * any host but the first server, or already restored. The host's membership record (claim) shows that,
- * because it gets the new restore generation only once the snapshot is in place.
+ * Returns null if this host still needs the restore. Otherwise returns the check result: blocked, as on any
+ * host but the first server, or already restored. A host counts as restored once its membership record
+ * (claim) has the new restore generation, which is written only after the snapshot is in place.
  */
 const checkClaim = async (host: HostReader, context: Context): Promise<StepCheckResult | null> => {
   const { params, order } = context

@@ -28,8 +28,8 @@ import { checkExpectedClaim } from '../preconditions/claim.ts'
 const CONFIG = joinPath(K3S_SERVER_FOLDER, 'cred', 'encryption-config.json')
 
 /**
- * Stores an encryption config without a key in the datastore. k3s does that only while it has no such file,
- * so the file of an interrupted attempt is removed first.
+ * Makes k3s store an encryption config that has no key yet in the datastore. k3s only does so if its local
+ * config file doesn't exist, so a file left by an interrupted attempt is removed first.
  */
 const storeEmptyConfig = async (host: HostWriter): Promise<void> => {
   const config = await host.files.text(CONFIG)
@@ -47,15 +47,15 @@ const storeEmptyConfig = async (host: HostWriter): Promise<void> => {
     })
 }
 
-/** Runs stage 1 or 2 of turning on the encryption of Secrets. The second adds a key and rewrites them all. */
+/** Runs stage 1 or 2 of turning on the encryption of Secrets. Stage 2 adds a key and rewrites all Secrets. */
 const advanceEncryption = (host: HostWriter, context: StageContext, to: number): Promise<void> =>
   to === 1
     ? storeEmptyConfig(host)
     : runEncryptionStage(host, context, { stage: 'rotate_keys', done: ['reencrypt_finished'] })
 
 /**
- * Replaces one of the files whose hash Drover records. Both hashes are on record meanwhile, so that the file
- * never looks changed by hand.
+ * Replaces one of the files whose hash Drover records. The old and the new hash are both recorded during the
+ * write, so that the file never looks changed by hand.
  */
 const writeRecordedFile = async (host: HostWriter, path: AbsolutePath, text: string): Promise<void> => {
   const hashes = await readFileHashes(host)

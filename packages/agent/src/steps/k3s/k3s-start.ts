@@ -85,7 +85,10 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
   return { seconds: Math.round(context.elapsed() / 1000), cured: await wasFirstStartReset(host, context) }
 }
 
-/** A k3s that this step didn't start needs no watching. After a first start, its kubelet only has to respond. */
+/**
+ * Returns how many polls must find k3s stable. None are needed if this step didn't start k3s, and one
+ * response from the kubelet is enough after a first start.
+ */
 const pollsToWatch = async (host: HostReader, { order }: Context): Promise<number> => {
   const started = await readK3sStartRecord(host)
   if (started?.order !== order.id) return 0

@@ -15,7 +15,10 @@ const wasDisabled = async (host: HostWriter): Promise<boolean> =>
     ({ key, values }) => key === 'disable' && values?.includes('traefik') === true,
   )
 
-/** k3s's Helm controller ignores an unmanaged chart, so it also leaves its finalizer and its job's rights. */
+/**
+ * Marks the chart as unmanaged, so that k3s's Helm controller ignores it. The controller then no longer
+ * removes the chart's finalizer or its job's ClusterRoleBinding, so both are removed here.
+ */
 const detachChart = async ({ kube }: HostWriter): Promise<void> => {
   const metadata = { annotations: { [UNMANAGED]: 'true' }, finalizers: null }
   const response = await kube.change({ method: 'PATCH', path: CRD_CHART, body: { metadata } })

@@ -26,8 +26,8 @@ export const removePreUnpackedK3s = async (host: HostWriter): Promise<void> => {
 
 /**
  * Unpacks a staged k3s binary before its restart, because unpacking is a large part of the downtime. If this
- * fails, k3s unpacks at startup and reports the error then. So it does under SELinux, where files get their
- * labels from the folder that they are unpacked in.
+ * fails, k3s unpacks at startup and reports the error then. Nothing is unpacked in advance under SELinux,
+ * because files get their labels from the folder that they are unpacked in.
  */
 export const preUnpackK3s = async (
   host: HostWriter,

@@ -7,8 +7,9 @@ import { hasK3sSelinuxPolicy, readSelinuxMode } from '../../host/read/selinux.ts
 const RUNTIME_LABEL = ['-u', 'system_u', '-r', 'object_r', '-t', 'container_runtime_exec_t']
 
 /**
- * Labels a k3s binary so that it runs in the container runtime's domain. A step lacks CAP_MAC_ADMIN, which
- * only a label that the policy doesn't know would need. Without k3s's policy, the plan has already warned.
+ * Labels a k3s binary so that it runs in the container runtime's domain. A step lacks CAP_MAC_ADMIN, so it
+ * can only set labels that the loaded policy knows. A failure is ignored if k3s's SELinux policy is missing,
+ * because the plan has already warned about that.
  */
 export const labelK3sBinary = async (host: HostWriter, path: AbsolutePath): Promise<void> => {
   const mode = await readSelinuxMode(host)
@@ -24,7 +25,9 @@ const restoreLabels = async (host: HostWriter, paths: readonly string[]): Promis
   if ((await readSelinuxMode(host)) !== 'off') await host.tools.change('restorecon', ['-R', '-i', ...paths])
 }
 
-/** Labels the folders that Drover created before k3s first ran. What k3s unpacks inherits from them. */
+/**
+ * Labels the folders that Drover created before k3s first ran. Files that k3s unpacks inherit these labels.
+ */
 export const labelNewDataFolder = async (host: HostWriter): Promise<void> => {
   const folder = await host.files.realPath(HOST_PATHS.data)
   if (folder !== null && !(await host.files.has(HOST_PATHS.wasActive))) await restoreLabels(host, [folder])

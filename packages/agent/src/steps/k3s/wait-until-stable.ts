@@ -79,7 +79,8 @@ export const waitUntilK3sStable = async (
   let good = 0
   let polledAt = 0
   const until = (): boolean => good >= Math.max(1, target.polls)
-  // The watch begins when the first good poll has ended. Later polls' own time counts towards it.
+  // The observation period begins when the first successful poll ends. The duration of each later poll is
+  // subtracted from the pause that follows it.
   const intervalMs = (): number =>
     good === 0
       ? POLL_INTERVAL_MS.waiting
@@ -92,8 +93,8 @@ export const waitUntilK3sStable = async (
     if (found !== null) report(withStartProgress(found, log.lines))
     return found
   })
-  // A kubelet that fails ends k3s. One that only stays silent may be importing images or have no health port,
-  // and the run still waits for its Node.
+  // An unresponsive kubelet isn't an error, because k3s exits if its kubelet fails. The kubelet may be
+  // importing images or have no health port, and the run still waits for the Node.
   if (problem === null || problem === NO_KUBELET) return
   throw new DroverError('k3s.start', withStartProgress(problem, log.lines), {
     evidence: log.lines.slice(-40).join('\n'),

@@ -81,7 +81,8 @@ const readNames = async (host: HostReader): Promise<{ cluster: string; host: str
 /** Describes a fault with the same cause and remedy as `drover status`, and adds k3s's own words. */
 const failureMessage = async (host: HostReader, role: Role, found: K3sStartFault): Promise<string> => {
   const { reason, subject, message: logged } = await completeFault(host, found)
-  // The other members still have the data, so restoring a snapshot would lose writes for nothing.
+  // If there are other etcd members, they still have the data, so advising a snapshot restore would lose
+  // writes needlessly.
   const isOneMember = reason === 'DatastoreDamaged' && (await hasEtcdPeers(host, role))
   const { message, remedy } = describeCause(isOneMember ? 'EtcdDataDamaged' : reason, {
     ...(await readNames(host)),

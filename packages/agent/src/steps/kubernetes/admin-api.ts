@@ -26,7 +26,7 @@ export const readObject = async <T>(
   return value
 }
 
-/** The status with which a repeated change fails. */
+/** For each method, the HTTP status that means that the change has already been made. */
 const ALREADY_DONE = { POST: 409, PUT: null, PATCH: null, DELETE: 404 } as const
 
 /** Changes an object as the cluster admin. Creating one that exists, or deleting a missing one, succeeds. */

@@ -26,8 +26,9 @@ const copyCharts = async (
 }
 
 /**
- * A file that k3s no longer shows as applied counts as working, because another server may have got the
- * change first. That server has judged the file, and a rollback needs a copy on every server.
+ * A manifest that k3s no longer shows as applied counts as working, because another server may have received
+ * the change first. That server has already checked whether the manifest worked, and a rollback needs a copy
+ * on every server.
  */
 const isWorking = async (host: HostReader, file: ManifestFile): Promise<boolean> => {
   try {
@@ -39,7 +40,10 @@ const isWorking = async (host: HostReader, file: ManifestFile): Promise<boolean>
   }
 }
 
-/** Call this before a manifest is replaced by the one with `sha256`. Keeps a copy of a chart that works. */
+/**
+ * Saves a rollback copy of an add-on's manifest and chart if they work. Call this before replacing the
+ * manifest. `sha256` is the hash of the new manifest.
+ */
 export const saveWorkingCopy = async (
   host: HostWriter,
   { name, sha256 }: { readonly name: string; readonly sha256: string | null },

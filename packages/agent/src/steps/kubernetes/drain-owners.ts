@@ -5,7 +5,10 @@ import { ApiUnavailableError } from '../../host/kube.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
 import { readBudgetOwner, readReplicasOwner } from '../../host/read/owners.ts'
 
-/** Reads the owners that a stuck drain's remedies name. They only add detail, so a failed request is ignored. */
+/**
+ * Reads the owners of the budgets and the pod that block a drain, for the error's advice. The owners only add
+ * detail, so a failed request is ignored.
+ */
 export const readDrainOwners = async (
   host: HostReader,
   state: Pick<DrainState, 'pods' | 'budgets' | 'blocked'>,

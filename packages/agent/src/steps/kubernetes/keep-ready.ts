@@ -17,7 +17,7 @@ import type { StepContext } from '../shared/step.ts'
 import { cordon } from './nodes.ts'
 
 const POLL_MS = 2_000
-/** Leaves the step enough of its time for the other pods. */
+/** Short enough that the drain step still has time to evict the other pods. */
 const MAX_WAIT_MS = 840_000
 
 /** Returns false if a PodDisruptionBudget refuses. The drain then reports that budget. */
@@ -33,7 +33,10 @@ const evict = async (host: HostWriter, { metadata: { name, namespace } }: Worklo
 /** A workload's last ready pod, and why it has to stay. */
 type HeldPod = { readonly pod: string; readonly reason: string }
 
-/** Evicts all but one ready pod of each workload that has none elsewhere, and returns those that stay. */
+/**
+ * For each workload whose ready pods are all on this Node, evicts all but one of them. Returns the pods that
+ * stay.
+ */
 const evictAllButLast = async (
   host: HostWriter,
   node: string,

@@ -29,7 +29,10 @@ const SIGNER_POLLING = { intervalMs: 200, retries: 75 }
 
 const decode = (base64: string): string => Buffer.from(base64, 'base64').toString()
 
-/** Checks the subject again, so that this step signs nothing else whatever the coordinator sends. */
+/**
+ * Checks the certificate request's subject again, so that this step only signs for the named user, whatever
+ * the coordinator sends.
+ */
 const objectsOf = (params: StepParams<'kubeconfig.issue'>): Objects => {
   const id = readKubeconfigId(params.csr, params.user)
   if (id === null)
@@ -38,7 +41,10 @@ const objectsOf = (params: StepParams<'kubeconfig.issue'>): Objects => {
   return { request: signingRequestOf(issue), rbac: rbacObjectsOf(issue) }
 }
 
-/** Reads an object. Throws if it has other content, which must be neither approved nor bound. */
+/**
+ * Reads an object. Throws if its content differs from the wanted fields, because the step must not approve or
+ * bind such an object.
+ */
 const find = async (host: HostReader, { path, name, fields }: WantedObject): Promise<FoundObject | null> => {
   const found = await readObject(host, `${path}/${name}`, ObjectSchema)
   if (found !== null && !hasFields(found, fields))

@@ -25,7 +25,9 @@ import type { StepCheckResult, StepContext, StepModule } from '../shared/step.ts
 
 type Context = StepContext<'node.declare-off'>
 
-/** Kubernetes collects such pods every 20 s, and detaches their volumes afterwards. */
+/**
+ * Kubernetes garbage-collects the pods of out-of-service Nodes every 20 s, and then detaches their volumes.
+ */
 const FREEING = { intervalMs: 2_000, retries: 45 } as const
 
 const NOTHING: Freed = { pods: [], volumes: [], omitted: 0 }

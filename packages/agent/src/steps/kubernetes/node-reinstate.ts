@@ -14,7 +14,10 @@ const isStillOff = async (host: HostReader, name: string): Promise<boolean> => {
   return node !== null && isDeclaredOff(node)
 }
 
-/** While the Lease is watched, a kubelet that has just returned learns which of its pods are gone. */
+/**
+ * Watching the Lease also gives a kubelet that has just returned the time to learn which of its pods were
+ * deleted.
+ */
 const apply = async (host: HostWriter, { params }: StepContext<'node.reinstate'>): Promise<true> => {
   const { node: name, always = false } = params
   const isLeaseRenewed = !always && (await watchLease(host, name))

@@ -13,7 +13,7 @@ import { readObject } from './admin-api.ts'
 
 const LeaseSchema = z.object({ spec: NodeLeaseSpecSchema })
 
-/** Covers the jitter of a renewal, and its request. */
+/** Extra time for the jitter of a Lease renewal, and for the renewal request itself. */
 const RENEWAL_MARGIN_MS = 2_000
 const MAX_WATCH_MS = 60_000
 /** A patch can conflict with the writes of the kubelet and of controllers. */
@@ -23,8 +23,9 @@ export const readServiceNode = (host: HostReader, name: string): Promise<Service
   readObject(host, `/api/v1/nodes/${name}`, ServiceNodeSchema)
 
 /**
- * Watches a Node's Lease for one interval of its kubelet, which is a quarter of its duration. Returns true if
- * it was renewed. Comparing its time with this host's would depend on both clocks.
+ * Returns true if a Node's Lease is renewed within one renewal interval, which is a quarter of the Lease's
+ * duration. The Lease is read twice, because comparing its `renewTime` with this host's time would depend on
+ * two clocks.
  */
 export const watchLease = async (host: HostReader, node: string): Promise<boolean> => {
   const path = `${NODE_LEASES_PATH}/${node}` as const

@@ -17,14 +17,18 @@ import { changeObject } from './admin-api.ts'
 import type { StepModule } from '../shared/step.ts'
 import { listClaimPods } from '../volumes/claim-pods.ts'
 
-// The number of replicas is kept on the workload itself, so that any server can start it again.
+// The original replica count is stored in a label on the workload, so that any server can start the workload
+// again.
 
 type ClaimUsers = { readonly pods: readonly ClaimPod[]; readonly workloads: readonly ClaimWorkload[] }
 
 const listPathOf = (kind: string, namespace: string) =>
   `/apis/apps/v1/namespaces/${namespace}/${kind.toLowerCase()}s` as const
 
-/** The pods are read last, so they include any that a controller created before it saw the scaling. */
+/**
+ * Pods are listed after workloads, so that the list includes any pod that a controller created before it saw
+ * the scale-down.
+ */
 const readUsers = async (host: HostReader, claim: ClaimRef): Promise<ClaimUsers> => {
   const api = createClusterApi(host)
   const lists = SCALABLE_KINDS.map(async (kind) =>
@@ -64,7 +68,10 @@ const assertPodStoppable = (pod: ClaimPod): void => {
     throw unstoppable('volume.owner', `the pod ${name} belongs to ${workload}, which would start it again`)
 }
 
-/** Autoscalers and GitOps tools aren't owners, and many leave zero replicas alone, so they are tried. */
+/**
+ * Throws if a workload can't safely be scaled to zero. Scaling is still attempted under an autoscaler or
+ * GitOps tool, because these aren't owners and many of them leave zero replicas alone.
+ */
 const assertScalable = (workload: ClaimWorkload): void => {
   const name = workloadNameOf(workload)
   const owner = controllerIn(workload.metadata)
@@ -135,7 +142,7 @@ export const workloadStartStep: StepModule<'workload.start'> = {
       : { is: 'needed', message: 'workloads are stopped' },
   apply: async (host) => {
     for (const { kind, metadata, spec } of await listStopped(host)) {
-      // Somebody may have scaled it meanwhile.
+      // Keep the current replica count if somebody has scaled the workload up in the meantime.
       const replicas = spec.replicas > 0 ? spec.replicas : Number(metadata.labels[STOPPED_LABEL]) || 1
       await changeObject(host, {
         method: 'PATCH',

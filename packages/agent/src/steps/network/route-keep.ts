@@ -32,7 +32,7 @@ const isPersisted = async (host: HostReader, { params }: Context): Promise<boole
   return unit.enabled && !unit.stale && (await host.files.text(ROUTE_UNIT_FILE)) === renderRouteUnit(params)
 }
 
-/** With `always`, a real default route doesn't count. */
+/** With `always`, only Drover's dummy default route counts, and a real default route is ignored. */
 const readRouteState = async (host: HostReader, { params }: Context): Promise<HostFacts['route']> => {
   const routes = await readRoutes(host)
   return defaultRouteState(params.always === true ? routes.filter(isDummyDefaultRoute) : routes)

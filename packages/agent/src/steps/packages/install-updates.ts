@@ -27,7 +27,10 @@ type Update = PackageRun & { readonly host: HostWriter; readonly install: OsUpda
 /** How many packages one `apt-cache policy` covers, so that its output stays within the cap of 256 KiB. */
 const POLICY_BATCH = 100
 
-/** Runs a command, and throws `code` if it fails. With null, only a lock is an error. */
+/**
+ * Runs a command, and throws `code` if it fails. If `code` is null, it only throws when another process holds
+ * the package manager's lock.
+ */
 const runOrThrow = async (update: Update, wanted: PackageCommand, code: ErrorCode | null): Promise<void> => {
   const { isOk, output, holder } = await runPackageCommand(update.host, update, wanted)
   const evidence = output.slice(-40).join('\n')
@@ -64,9 +67,11 @@ const updateWithApt = async (update: Update): Promise<void> => {
   const all = parseAptUpgrades(await runUnconfined(host, SIMULATE_APT_UPGRADE))
   const command = aptUpgradeCommand(install === 'all' ? all : await selectSecurityUpdates(host, all))
   const automatic = new Set((await runUnconfined(host, [APT_MARK, 'showauto'])).split('\n'))
-  // A newer version may repair a package that can't be configured. Without one, that is a failure.
+  // A newer version may repair a package that can't be configured. If there are no updates, FIX_DEPENDENCIES
+  // runs again, and this time its failure fails the step.
   await runOrThrow(update, command ?? FIX_DEPENDENCIES, 'packages.upgrade')
-  // Naming a package that nothing depends on marks it as manually installed, which hides it from autoremove.
+  // apt marks a package as manually installed if the command names it and nothing depends on it. Restore the
+  // automatic marks, so that autoremove still finds such packages.
   const named = all.filter((name) => automatic.has(name))
   if (named.length > 0) await runUnconfined(host, [APT_MARK, 'auto', ...named])
 }
@@ -76,7 +81,9 @@ const updateWithDnf = async (update: Update): Promise<void> => {
   await runOrThrow(update, dnfUpgradeCommand(update.install), 'packages.upgrade')
 }
 
-/** Installs a host's updates with each package manager. They may be repeated after any interruption. */
+/**
+ * The function that installs updates, for each package manager. Each is safe to repeat after an interruption.
+ */
 export const INSTALL_UPDATES: Readonly<Record<UpdatingManager, (update: Update) => Promise<void>>> = {
   'apt-get': updateWithApt,
   dnf: updateWithDnf,

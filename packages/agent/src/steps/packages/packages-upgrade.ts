@@ -26,14 +26,23 @@ const LOCK_LIMIT_MS = 10 * 60_000
 /** Shorter than the step's timeout, so that the error can say that the package manager is still running. */
 const RUN_LIMIT_MS = 55 * 60_000
 const UNSUPPORTED = 'the host is image-based, or has neither apt nor dnf'
-/** The request's ID and the packages before its first attempt, so that a retry reports all that it updated. */
+/**
+ * Stores the request's ID and the packages from before the first attempt, so that a retry reports the updates
+ * of all attempts.
+ */
 const PACKAGES_BEFORE = absolutePath('/var/lib/drover/os-update-before')
 
-/** Measured on the coordinator's clock, from which both times come. */
+/**
+ * Returns how long to wait for the package manager's lock. `closesAt` and `createdAt` both come from the
+ * coordinator's clock, so the host's clock doesn't matter.
+ */
 const lockLimitOf = ({ order, params: { closesAt = Infinity } }: Context): number =>
   Math.min(LOCK_LIMIT_MS, closesAt - order.createdAt)
 
-/** Marks the host as Ubuntu does, because Debian and the dnf family leave no trace of these updates. */
+/**
+ * Writes the reboot-required files that Ubuntu uses, because Debian and the dnf family don't record that
+ * these updates need a reboot.
+ */
 const markRebootRequired = async ({ files }: HostWriter, updated: readonly string[]): Promise<void> => {
   const names = updated.filter(needsRebootAfterUpdate)
   if (names.length === 0) return

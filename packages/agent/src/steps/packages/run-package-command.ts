@@ -23,9 +23,9 @@ export type PackageOutcome = {
 }
 
 /**
- * The package manager runs in a unit of its own. It outlives the step, and has neither the step's sandbox nor
- * its umask, which would break maintainer scripts. A daemon that such a script leaves behind keeps the unit's
- * name in use, so there are several.
+ * The names for the package manager's own unit, which outlives the step. The unit has neither the step's
+ * sandbox nor its umask, because those would break maintainer scripts. There are several names, because a
+ * daemon that such a script leaves behind keeps a name in use.
  */
 const UNITS = Array.from({ length: 20 }, (_, at) => `drover-packages${at === 0 ? '' : `-${String(at + 1)}`}`)
 const LOCK_RETRY_MS = 5_000

@@ -13,8 +13,8 @@ const nextQuotaMb = async ({ files }: Pick<HostReader, 'files'>): Promise<number
   parseEtcdQuotaMb((await files.text(HOST_PATHS.dropIn)) ?? '')
 
 /**
- * True if this member is full, and its next start has a quota that gives it room. Each full member must
- * restart so before etcd accepts writes again, so nothing may hold that restart back.
+ * True if this member is full, and its next start will use a quota that gives it room. Nothing may block that
+ * restart, because etcd accepts no writes until every full member runs with the larger quota.
  */
 const isQuotaBeingRaised = async (host: Pick<HostReader, 'files' | 'etcd'>): Promise<boolean> => {
   const full = await readFullEtcd(host)

@@ -24,7 +24,8 @@ const TOKEN_FILES = { server: HOST_PATHS.serverToken, agent: HOST_PATHS.agentTok
  * A k3s agent doesn't, so it must be up, with its settings unchanged since it started.
  */
 const isWorking = async (host: HostReader, role: Role, [kind, token]: [Kind, string]): Promise<boolean> => {
-  // A server starts with any agent token, so one that was put there by hand proves nothing.
+  // A server starts with any agent token, so a successful start proves nothing about a token that was edited
+  // by hand.
   if (kind === 'agent' && (await readChangedFiles(host, role)).includes(TOKEN_FILES.agent)) return false
   if (role === 'server') return (await readClusterTokens(host))?.[kind] === token
   const isUp = await isK3sUp(host, role, await host.units.state(k3sUnitOf(role)))

@@ -26,7 +26,10 @@ type Context = StepContext<'k3s.restore'>
 /** etcd keeps five segments of its log, and preallocates another. */
 const LOG_BYTES = 6 * 64 * MIB
 
-/** k3s copies the member once more to read its certificates, so there are two copies at a time. */
+/**
+ * Requires space for two copies of the member's data, because k3s makes a second copy to read the
+ * certificates.
+ */
 export const checkRestoreFromLog = async (
   host: HostReader,
   { params }: Context,

@@ -13,12 +13,18 @@ export type StageContext = Pick<StepContext<'k3s.rotate'>, 'elapsed' | 'signal' 
 
 const UNIT = k3sUnitOf('server')
 
-/** Two minutes of polls. k3s logs an event for every 50 Secrets, which take it about ten seconds. */
+/**
+ * Two minutes of polls without an event. k3s normally logs an event for every 50 Secrets, which is about
+ * every ten seconds.
+ */
 const MAX_SILENT_POLLS = 60
 
 const isEvent = (line: string): boolean => /Secrets(?:Progress|UpdateError)/.test(line)
 
-/** Only a restart returns k3s to the stage before. Forcing the request instead could remove two keys. */
+/**
+ * Only a restart returns k3s to the previous rotation stage. Forcing the re-encryption request instead could
+ * remove two keys.
+ */
 const restart = async (host: HostWriter, context: StageContext, cursor: string): Promise<void> => {
   const blocker = await checkQuorumForRestart(host)
   if (blocker !== null) throw new DroverError(blocker.code, blocker.message)
@@ -28,9 +34,9 @@ const restart = async (host: HostWriter, context: StageContext, cursor: string):
 }
 
 /**
- * Returns a function to call at each poll while k3s reports that it is re-encrypting Secrets. k3s stays in
- * that stage for ever after an error, and only logs an event. The function throws that error, and restarts a
- * k3s that makes no progress, once.
+ * Returns a function to call at each poll while k3s reports that it is re-encrypting Secrets. After an error,
+ * k3s only logs an event and stays in that stage forever, so the function throws the logged error. If k3s
+ * makes no progress, the function restarts it once.
  */
 const watchReencryption = async (host: HostWriter, context: StageContext): Promise<() => Promise<void>> => {
   let { cursor } = await host.units.log(UNIT, '')

@@ -40,7 +40,8 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
     return (await isTimerArmed(host))
       ? { is: 'partial', message: `${id} isn't confirmed yet` }
       : { is: 'satisfied', message: `${id} is installed` }
-  // The host's own clock counts, because the coordinator isn't trusted here. It can only make the time later.
+  // Expiry is checked against the host's own clock, because the coordinator isn't trusted here. The order's
+  // timestamp can only move the time forward.
   await assertInstallable(host, context.params, {
     current,
     now: Math.max(Date.now(), context.order.createdAt),
@@ -48,7 +49,10 @@ const check = async (host: HostReader, context: Context): Promise<StepCheckResul
   return { is: 'needed', message: `${current} is installed` }
 }
 
-/** Steps for the cluster share this step's queue. Copies of backups and restore drills don't. */
+/**
+ * Waits for steps from the other queues, such as backup transfers and restore drills. Steps for the cluster
+ * share this step's queue, so they can't be running.
+ */
 const awaitOtherSteps = async (
   host: HostReader,
   { order, signal, reportProgress }: Context,

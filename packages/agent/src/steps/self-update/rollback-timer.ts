@@ -8,7 +8,7 @@ const TIMER = `${AGENT_LAYOUT.rollbackUnit}.timer`
 const TIMER_FILE = absolutePath(`/etc/systemd/system/${TIMER}`)
 const TIMER_LINK = absolutePath(`/etc/systemd/system/timers.target.wants/${TIMER}`)
 const SERVICE_FILE = absolutePath(`/etc/systemd/system/${AGENT_LAYOUT.rollbackUnit}.service`)
-/** When the timer fires, a release that is connected just has to prove it. */
+/** When the timer fires, how long the new release gets to show that it is connected. */
 const LAST_CHANCE_SECONDS = 10
 
 /** An update that isn't confirmed yet. A rollback by the timer leaves its reason in the file `marker`. */
@@ -25,7 +25,7 @@ Restart=on-failure
 RestartSec=30
 `
 
-// It is enabled, so that it starts to count again after a reboot.
+// The timer is enabled, so that it starts counting again after a reboot.
 const TIMER_TEXT = `[Unit]
 Description=Deadline for a new release of the Drover agent
 
@@ -62,7 +62,10 @@ export const rollBack = async (host: HostWriter, { from, to }: Trial): Promise<v
   await disarmTimer(host)
 }
 
-/** What the timer runs, from the previous release. It ignores the VETO file, like the firewall's timer. */
+/**
+ * Rolls back the update unless the new release is connected. The rollback timer runs this code from the
+ * previous release. Like the firewall's rollback timer, it ignores the VETO file.
+ */
 export const endTrial = async (host: HostWriter, trial: Trial): Promise<string> => {
   if ((await readCurrentRelease(host)) === trial.to) {
     const fault = await awaitConnection(host, LAST_CHANCE_SECONDS)

@@ -17,7 +17,10 @@ export const STAGING_FOLDER = joinPath(RELEASES, '.new.update')
 const DOWNLOAD = joinPath(STAGING_FOLDER, '.download')
 const RESERVE_BYTES = 16 * MIB
 
-/** Returns the size of the download. Only the signed size and hash count, not those of the gzip. */
+/**
+ * Downloads and unpacks one file of a release, and returns the size of the download. The unpacked file is
+ * checked against the signed size and hash, because the gzip's size and hash aren't trusted.
+ */
 const downloadFile = async (host: HostWriter, context: Context, file: ReleaseFile): Promise<number> => {
   const { params, settings, reportProgress } = context
   const gzip = params.downloads.find(({ name }) => name === file.name)

@@ -45,7 +45,7 @@ const readStatus = async (host: HostReader): Promise<z.infer<typeof StatusSchema
 
 /**
  * Waits for the Drover agent to complete a handshake, which the coordinator signs, and to stay connected.
- * Returns null if it does, and otherwise what it did instead.
+ * Returns null on success, and otherwise a description of the failure.
  */
 export const awaitConnection = async (host: HostReader, seconds: number): Promise<string | null> => {
   let stable = 0

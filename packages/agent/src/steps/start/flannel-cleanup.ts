@@ -38,13 +38,14 @@ export const mayChangeFlannelBackend = async (
   return before !== configuredFlannelBackend((await host.files.text(HOST_PATHS.dropIn)) ?? '')
 }
 
-/** How often to poll, 500 ms apart, for flannel to start, which it does after the kubelet. */
+/** The max number of polls, 500 ms apart, while waiting for flannel, which starts after the kubelet. */
 const MAX_POLLS = 120
 
 /**
- * Removes the links and routes of flannel's previous backend. Its routes are more specific than the new ones,
- * so pods on other hosts would stay unreachable until the next boot. With `isChangeExpected`, first waits for
- * flannel to start. Once flannel is off, links of its names may belong to the CNI that replaced it.
+ * Removes the links and routes of flannel's previous backend, whose more specific routes would keep pods on
+ * other hosts unreachable until the next boot. With `isChangeExpected`, first waits for flannel to start. If
+ * flannel was already off, nothing is removed, because links with flannel's names may belong to the CNI that
+ * replaced it.
  */
 export const cleanUpOldFlannelBackend = async (
   host: HostWriter,

@@ -14,7 +14,10 @@ const readMemberName = async ({ files }: HostReader): Promise<string | null> => 
   return name !== '' && (await files.has(DATASTORE_PATHS.member)) ? name : null
 }
 
-/** Asks the order's voters, and then the voters that they list, because more may have joined since. */
+/**
+ * Asks the etcd voters named in the order whether this server's member was removed. Also asks the voters in
+ * their member lists, because more servers may have joined since the order was created.
+ */
 const askVoters = async (host: HostReader, { params }: Context, own: string): Promise<RemovalVerdict> => {
   const { voters = [] } = params
   const known = voters.map(({ name }) => name)
@@ -68,7 +71,8 @@ export const createRemovalWatch =
   (host: HostReader, context: Context): ((count: number) => Promise<void>) =>
   async (count) => {
     const isDue = count % POLLS_BETWEEN_CHECKS === POLLS_BETWEEN_CHECKS - 1
-    // A slow k3s may not have reached its tombstone yet. One that writes it also logs the removal.
+    // If the tombstone file exists, a slow k3s may just not have read it yet. If k3s wrote the tombstone
+    // during this start, its log also shows the removal.
     if (!isDue || (await host.files.has(DATASTORE_PATHS.tombstone))) return
     if ((await findRemovedMember(host, context)) !== null)
       throw new DroverError('k3s.removed', 'its etcd member was removed while k3s was starting')
@@ -77,9 +81,9 @@ export const createRemovalWatch =
 const CONFIRMATION_POLLING = { intervalMs: 2_000, retries: 30 } as const
 
 /**
- * After a failed start, prepares for another one if a removed member may be the cause, and returns true. If
- * only k3s's log says so, k3s is just stopped: it has written its own tombstone, or the line is from an
- * earlier process.
+ * Prepares for a retry and returns true if the start may have failed because this server's etcd member was
+ * removed. If only k3s's log reports the removal, k3s is just stopped. In that case, either k3s has written
+ * its own tombstone or the log line is from an earlier process.
  */
 export const recoverFromRemoval = async (
   host: HostWriter,

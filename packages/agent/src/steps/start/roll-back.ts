@@ -39,10 +39,13 @@ type Rollback = {
 /** Why a change can't be rolled back. `advice` replaces the usual advice. */
 type Refusal = { readonly why: string; readonly advice?: string }
 
-/** The other start faults concern tokens, etcd membership or other hosts, which earlier settings don't cure. */
+/**
+ * The start failures that a rollback may fix. The others concern tokens, etcd membership or other hosts, so
+ * earlier settings wouldn't help.
+ */
 const CURABLE_CODES: ReadonlySet<ErrorCode | null> = new Set(['k3s.start', 'k3s.port', 'k3s.mismatch'])
 
-/** True if k3s is at fault. One that only waits for its servers or its etcd peers isn't. */
+/** True if k3s itself has failed. Waiting for its servers or its etcd peers doesn't count as a failure. */
 const hasFailed = async (host: HostReader, { params }: Context, start: K3sStartRecord): Promise<boolean> => {
   const log = openStartLog(host, params.role, start.cursor)
   await log.read()
@@ -95,7 +98,7 @@ const planBinary = async (
   }
 }
 
-/** The start records from before the step, and of its latest start. */
+/** The records of k3s's last start before the step, and of the step's own failed start. */
 type Starts = { readonly before: K3sStartRecord; readonly failed: K3sStartRecord }
 
 const planRollback = async (
@@ -125,7 +128,10 @@ const restoreBinary = async (host: HostWriter, binary: NonNullable<Rollback['bin
   await host.files.write(HOST_PATHS.installed, renderStateFile(restored), 0o644)
 }
 
-/** The order in the start record once all files are restored. It tells a resumed undo not to begin again. */
+/**
+ * The order ID that is written to the start record once all files are restored. It tells a resumed undo not
+ * to restore them again.
+ */
 const rollbackOrderOf = ({ order }: Context): string => `${order.id}-rollback`
 
 /**
@@ -134,7 +140,7 @@ const rollbackOrderOf = ({ order }: Context): string => `${order.id}-rollback`
  */
 const WAIT_MS = 100_000
 
-/** Starts k3s with the restored files. Returns what became of it. */
+/** Starts k3s with the restored files. Returns a phrase that describes k3s's state, for the undo's report. */
 const restart = async (host: HostWriter, context: Context, before: K3sStartRecord): Promise<string> => {
   const { role, datastore, certificates } = context.params
   // Stop the failing process first, so that its last errors aren't taken for those of the new one.
@@ -198,9 +204,9 @@ const hasRestoredFiles = async (
 }
 
 /**
- * Returns a host to the settings, unit and binary of the start `before`, if k3s failed after this step
- * restarted it with others. Returns null if the failure isn't of that kind. Each call continues where an
- * interrupted one stopped, and k3s is restarted only once.
+ * Restores the settings, unit and binary of the start `before`, if k3s failed after this step restarted it
+ * with different ones. Returns null for any other failure. A repeated call resumes an interrupted rollback,
+ * and k3s is restarted only once.
  */
 export const rollBackChange = async (
   host: HostWriter,

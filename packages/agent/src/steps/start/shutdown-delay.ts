@@ -7,8 +7,9 @@ import { absolutePath } from '../../host/path.ts'
 const LOGIND_FILE = absolutePath(DROVER_LAYOUT.logindFile)
 
 /**
- * Lets logind delay a shutdown as long as the kubelet is set to. The kubelet reloads logind when it starts,
- * and writes a drop-in of its own, but that of unattended-upgrades would override it.
+ * Lets logind delay a shutdown for the kubelet's graceful shutdown period. The kubelet writes its own logind
+ * drop-in, but the drop-in from unattended-upgrades would override it. No reload is needed here, because the
+ * kubelet reloads logind when it starts.
  */
 export const syncShutdownDelay = async (host: HostWriter): Promise<void> => {
   const seconds = shutdownSecondsIn((await host.files.text(absolutePath(SHUTDOWN_KUBELET_PATH))) ?? '')

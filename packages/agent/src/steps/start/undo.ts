@@ -81,8 +81,8 @@ const restoreUnitState = async (host: HostWriter, context: Context, before: Star
 }
 
 /**
- * Rolls back a change with which a running k3s didn't come up again. After any other failure, such as that of
- * a join, it only returns the unit to its earlier state.
+ * Rolls back the change if k3s was running before and didn't come up again. After any other failure, such as
+ * a failed join, only the unit's earlier state is restored.
  */
 export const undoK3sStart = async (
   host: HostWriter,

@@ -19,7 +19,10 @@ const isRestartPending = async (host: HostReader, { order, params }: Context): P
   (await readK3sStartRecord(host))?.order !== order.id &&
   isUnitRunning(await host.units.state(k3sUnitOf(params.role)))
 
-/** A password that only differs from the copy may be the right one by now, so it stays until it is rejected. */
+/**
+ * A node password that differs from Drover's copy may be the right one by now, so it only counts as lost once
+ * a server rejects it.
+ */
 const isPasswordLost = async (host: HostReader, { params }: Context): Promise<boolean> => {
   const state = await readNodePassword(host)
   return state === 'missing' || (state === 'changed' && params.restartFor === 'NodePasswordRejected')
@@ -47,7 +50,7 @@ const applyRepairs = async (host: HostWriter, context: Context): Promise<void> =
   if (copy !== null) await host.files.write(NODE_PASSWORD, copy, 0o600)
 }
 
-/** Certificates are left for a later restart, because renewing them needs a k3s that comes up. */
+/** Certificate renewal is left for a later restart, because it requires k3s to come up. */
 const startWithoutWaiting = async (host: HostWriter, { order, params: { role } }: Context): Promise<null> => {
   await host.units.enable(k3sUnitOf(role))
   await startK3sIfNeeded(host, { role, order: order.id })

@@ -70,7 +70,8 @@ export const copyRepository = async (
     const total = sum(Object.values(listing.files))
     const growth = sum(add.map((file) => listing.files[file] ?? 0))
     const freed = sum(remove.map((file) => own.get(file) ?? 0))
-    // The old files go last, because their backups need them until the files that replace them are here.
+    // Old files are removed last, because backups need them until their replacements have been downloaded.
+    // The extra disk use is therefore only temporary.
     const isBrief = freed > 0
     if (add.length > 0) await copy.checkSpace({ total, growth: growth - freed, isBrief: growth <= freed })
     if (add.length > 0 && isBrief) await copy.checkSpace({ total, growth, isBrief })

@@ -11,7 +11,7 @@ type Exchange = {
   readonly file: string
 }
 
-/** restic tries again after these, for up to 15 minutes. */
+/** The errors after which restic is left to retry, which it does for up to 15 minutes. */
 const TRANSIENT: readonly ErrorCode[] = ['copy.unreached', 'copy.cut', 'volume.busy', 'request.rate']
 
 const sendList = (response: ServerResponse, sizes: Iterable<readonly [string, number]>): void =>
@@ -19,7 +19,10 @@ const sendList = (response: ServerResponse, sizes: Iterable<readonly [string, nu
     .writeHead(200, { 'content-type': 'application/vnd.x.restic.rest.v2' })
     .end(JSON.stringify([...sizes].map(([file, size]) => ({ name: file.split('/')[1], size }))))
 
-/** The coordinator never prunes while an order is open, so locks stay here, and none can become stale. */
+/**
+ * Keeps restic's locks in this process's memory, so that no lock can become stale. The coordinator doesn't
+ * need the locks, because it never prunes while a step's order is open.
+ */
 const serveLock = async (
   locks: Map<string, Buffer>,
   { request, response, file }: Exchange,
@@ -47,7 +50,9 @@ const forward = async (client: RepositoryClient, { request, response, file }: Ex
   await pipeline(answer, response)
 }
 
-/** `onFatal` gets a refusal that restic would repeat in vain, such as that of a full disk. */
+/**
+ * `onFatal` is called with errors that restic would retry in vain, such as a full disk on the coordinator.
+ */
 export const createRestBackend = (
   client: RepositoryClient,
   onFatal: (error: DroverError) => void,

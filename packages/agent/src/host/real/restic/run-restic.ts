@@ -11,14 +11,16 @@ import { TOOL_FOLDERS } from '../../tools.ts'
 import { createRepositoryClient } from './repository-client.ts'
 import { createRestBackend } from './rest-backend.ts'
 
-/** `root` is prefixed to the host's paths. `kubectl` is the command that runs it as the cluster admin. */
+/**
+ * `root` is prefixed to the host's paths. `kubectl` is the command that runs kubectl as the cluster admin.
+ */
 export type ResticHost = {
   readonly root: string
   readonly kubectl: readonly [string, ...string[]]
   readonly signal: AbortSignal
 }
 
-/** In memory, for the password and the socket. */
+/** A folder on tmpfs for the password file and the socket. */
 const RUN_FOLDER = '/run/drover/restic'
 const ENV = { PATH: TOOL_FOLDERS.join(':'), LANG: 'C', HOME: '/nonexistent' } as const
 const RESTIC_ENV = {
@@ -30,9 +32,10 @@ const RESTIC_ENV = {
 } as const
 
 /**
- * A pod can swap a folder for a symbolic link at any moment. So the working directory is checked after it was
- * entered, and is what gets mounted. In the new root, a link leads to none of the host's files, except for
- * the loader and libraries that a distribution's build of restic needs.
+ * Runs restic in a chroot, because a pod can replace a folder with a symlink at any moment. The script checks
+ * the working directory after it has been entered, and mounts that directory instead of the path. In the
+ * chroot, a symlink can reach no host files except the loader and libraries that a distribution's build of
+ * restic needs.
  */
 const CONFINE = `set -e
 root=$1 run=$2 folder=$3 mode=$4
@@ -102,7 +105,10 @@ const startRestic = (
   })
 }
 
-/** Like `ended`, but a backup whose errors are all harmless succeeds, and they never displace another error. */
+/**
+ * Like `ended`, but a backup succeeds if all its errors are harmless. Harmless errors are left out of the
+ * output, so that they can't push out a real error.
+ */
 const awaitBackup = async ({ child, ended }: Process): Promise<string | null> => {
   const seen = new Set<ReturnType<typeof classifyBackupLine>>()
   let output = ''
@@ -142,7 +148,7 @@ const runProcesses = async (host: ResticHost, command: ResticCommand, fail: (err
   const kubectl = (args: readonly string[]): Process =>
     start([...host.kubectl, ...args], { cwd: '/', env: ENV, signal: host.signal })
   const { child, ended } = startRestic(host, command)
-  // restic's input stays open after a failure, so it is killed before it can store a snapshot.
+  // If the dump fails, restic's input stays open, so that restic is killed before it can store a snapshot.
   if (from === undefined) child.stdin.end()
   else
     pipeline(completeDump(kubectl(from.kubectl), from.trailer), child.stdin, { end: false }).then(
