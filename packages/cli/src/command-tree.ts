@@ -27,8 +27,8 @@ type Tree = {
   readonly program: Command
   readonly io: Io
   /**
-   * The top-level command whose code is loaded. The others get only a name and a summary. Null loads all, and
-   * an empty name none.
+   * The top-level command whose code is loaded. Other commands get only a name and a summary. Null loads all
+   * commands, and an empty string loads none.
    */
   readonly selected: string | null
 }
@@ -40,7 +40,10 @@ const TOP_LEVEL_NAMES = new Set([
   ...SHORT_FORMS.map(({ short }) => firstWordOf(short)),
 ])
 
-/** Returns null for an alias, a typo or anything else that only the loaded commands can tell apart. */
+/**
+ * Returns the top-level command to load. Returns null for an alias, a typo or any other word that can be
+ * resolved only with all commands loaded.
+ */
 const selectCommand = ([first, ...rest]: readonly string[]): string | null => {
   if (first === undefined || (rest.length === 0 && ['--help', '-h', '--version', '-V'].includes(first)))
     return ''
@@ -48,7 +51,10 @@ const selectCommand = ([first, ...rest]: readonly string[]): string | null => {
   return TOP_LEVEL_NAMES.has(first) ? first : null
 }
 
-/** Defines a grouped command again as a hidden top-level one, and names each form in the other's help. */
+/**
+ * Adds a grouped command's short form as a hidden top-level command. The help of each form mentions the other
+ * form.
+ */
 const addShortForm = (
   { program, io }: Tree,
   grouped: Command,
@@ -71,7 +77,7 @@ const defineEntry = async (tree: Tree, command: Command, entry: CommandEntry): P
     await defineEntry(tree, command.command(name), inner)
   if (short !== undefined) addShortForm(tree, command, { short, define })
   if (load !== undefined) return
-  // This comes last, because subcommands would inherit it.
+  // The help is configured last, because subcommands added afterwards would inherit the settings.
   command
     .configureHelp({ subcommandTerm: (one) => one.name() })
     .addHelpText('after', `\nFor a command's options and an example: ${pathOf(command)} COMMAND --help`)

@@ -16,7 +16,10 @@ export type CommandEntry = {
   readonly short?: string
 }
 
-/** A short form such as `drover label host` takes the noun that `drover host label` has as its group. */
+/**
+ * True for a top-level command, such as a short form. The short form `drover label host` takes `host` as an
+ * argument, whereas in `drover host label` the noun is the group.
+ */
 export const isTopLevel = ({ parent }: Command): boolean => parent?.parent === null
 
 /** Returns the words that select a command, such as `drover host drain`. */

@@ -29,7 +29,10 @@ const confirm = async (io: Io, count: number): Promise<void> => {
   })
 }
 
-/** Admits the free hosts that match. Only those that were shown count, even if another enrols meanwhile. */
+/**
+ * Admits the free hosts that match the selector. Only the hosts shown to the user are admitted, even if
+ * another host enrols during the prompt.
+ */
 export const admitHosts = async (
   io: Io,
   selector: LabelSelector,

@@ -23,7 +23,10 @@ export const showRolloutPlan = (
     })
 }
 
-/** Starts a rollout by the hash of the summary that the user saw, and with `follow` follows it to its end. */
+/**
+ * Approves a rollout, sending the hash of the summary that the user saw. With `follow`, prints the rollout's
+ * progress until it ends.
+ */
 export const approveRollout = async (io: Io, plan: RolloutPlan, follow: boolean): Promise<void> => {
   const { id, hash } = plan
   const rollout = await io.client().call('rollout.approve', { params: { id }, body: { hash } })
@@ -45,7 +48,10 @@ const confirmRollout = async (io: Io, { id }: RolloutPlan): Promise<void> => {
   })
 }
 
-/** Prints a rollout's summary, prompts for approval and follows it. One without changes is only printed. */
+/**
+ * Prints a rollout's summary, prompts for approval and follows the rollout. A rollout without changes is only
+ * printed.
+ */
 export const executeRollout = async (io: Io, plan: RolloutPlan, options: ApprovalOptions): Promise<void> => {
   showRolloutPlan(io, plan)
   if (plan.quiet) return

@@ -32,7 +32,7 @@ export const createRecoveryKey = async (io: Io, client: Client, file: string | u
   } catch (error) {
     await rm(file, { force: true })
     if (text === null) throw error
-    // The key is already in use, so it must not get lost.
+    // The coordinator already uses the key, so print it rather than lose it.
     show(text)
     throw new CliError(1, `can't write ${file}: ${fileErrorText(error as NodeJS.ErrnoException)}`, {
       remedy: 'Save the key above yourself.',

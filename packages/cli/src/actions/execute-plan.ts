@@ -54,7 +54,10 @@ export const throwOnPlanErrors = (plan: PlanResponse): void => {
     })
 }
 
-/** Prints a plan that the command may go on to approve. Until then, the result has no run. */
+/**
+ * Prints a plan that the command may go on to approve. Until the plan is approved, `run` is null in the JSON
+ * result.
+ */
 export const showPlan = (io: Io, plan: PlanResponse, detail: PlanDetailOptions = {}): void => {
   printPlan(io, plan, detail)
   printResult(io, { plan, run: null })
@@ -83,8 +86,8 @@ export const approvePlan = async (io: Io, plan: PlanResponse, follow: boolean): 
 }
 
 /**
- * Discards a plan that the user didn't confirm, and returns true. If there was neither an answer nor a
- * terminal to ask on, the plan waits for someone to approve it by its ID.
+ * Discards a plan that the user didn't confirm, and returns true. Without an answer and without a terminal,
+ * returns false and keeps the plan, so that someone can approve it by its ID.
  */
 export const discardIfDeclined = async (
   io: Io,

@@ -16,7 +16,7 @@ type Replacement = { readonly dead: string; readonly successor: string; readonly
 
 const CONNECT_TIMEOUT_MS = 120_000
 
-/** Returns the host's cluster if that is a template's, and has no other host. */
+/** Returns the host's cluster if the cluster comes from a template and has no other host. */
 export const findBoxCluster = async (io: Io, name: string): Promise<ClusterResponse | null> => {
   const { cluster } = await io.client().call('host.read', { params: { name } })
   const found =
@@ -29,7 +29,10 @@ export const findBoxCluster = async (io: Io, name: string): Promise<ClusterRespo
   return found?.template !== undefined && found.members.length === 1 ? found : null
 }
 
-/** A host that was pending connects again, and only then reports what a plan needs. */
+/**
+ * Waits until a host is online and has reported its firewall and network, which planning needs. A host that
+ * was pending reports them only after it reconnects.
+ */
 const waitForReports = async (io: Io, name: string): Promise<void> => {
   const deadline = io.now() + CONNECT_TIMEOUT_MS
   for (let polls = 0; io.now() < deadline; polls += 1) {
@@ -78,7 +81,10 @@ const startEmpty = async (
   )
 }
 
-/** Gives a new box the labels of a dead one, and then its cluster, from the newest backup. */
+/**
+ * Moves a dead box's labels and cluster to a new box. The cluster is restored from its newest backup, unless
+ * `restore` is false.
+ */
 export const replaceBox = async (io: Io, replacement: Replacement, options: BoxOptions): Promise<void> => {
   const { dead, successor } = replacement
   await io.client().call('template.hand-over', { params: { name: dead }, body: { with: successor } })

@@ -10,7 +10,10 @@ import { shouldFollow } from '../input/shared-options.ts'
 const POLL_INTERVAL_MS = 2000
 const POLLS_PER_MESSAGE = 15
 
-/** Lists a cluster's volumes, once a recovered coordinator has their backups again. */
+/**
+ * Lists a cluster's volumes. If the coordinator was just recovered, waits until it has fetched the volume
+ * backups.
+ */
 const listWhenRecovered = async (
   io: Io,
   name: string,
@@ -41,8 +44,8 @@ export const restoreVolumes = async (
 const AFFECTS_VOLUMES: readonly string[] = ['finding.volume-backup-ages', 'finding.volumes-not-in-snapshot']
 
 /**
- * After a run that was followed to its end, offers to restore the volumes that it has left without data.
- * `--yes` approved only that run, so it gets the command instead.
+ * After a run that was followed to its end, offers to restore the volumes that have lost their data. `--yes`
+ * approves only the run, so with `--yes` the restore command is printed instead.
  */
 export const offerVolumeRestore = async (
   io: Io,

@@ -9,7 +9,7 @@ import type { Io } from '../io.ts'
 import { sanitizeLine } from '../sanitize-text.ts'
 import { type SpecValidation, validateSpecFile } from './validate-spec.ts'
 
-/** From this many specs on, checking them takes long enough to say so. */
+/** With at least this many specs, the check is slow enough to print a progress message. */
 const MANY_SPECS = 100
 
 /** A name that only one spec of a folder may have, and where it is written. */
@@ -67,7 +67,10 @@ const createConflictCheck = (): ((file: string, text: string) => readonly FieldE
   }
 }
 
-/** Checks each spec of a folder without a coordinator, and that no two are for one cluster or name one host. */
+/**
+ * Checks each spec of a folder without a coordinator. Also checks that no two specs define the same cluster
+ * or name the same host.
+ */
 export const validateSpecFolder = async (
   io: Io,
   folder: string,

@@ -5,7 +5,7 @@ import { readSpec } from '../input/read-spec.ts'
 import type { Io } from '../io.ts'
 import { asProblem } from '../cli-error.ts'
 
-/** Only a template has `template`: its name, or null if it is invalid. */
+/** `template` is set only for a template file: the template's name, or null if the template is invalid. */
 type FileCheck = OfflineSpecCheck & { readonly template?: string | null }
 
 /** The result of checking one spec file. `file` is `-` for standard input. */
@@ -35,7 +35,7 @@ const checkFile = async (io: Io, file: string, options: OfflineCheckOptions): Pr
   const { checkSpecOffline } = await import('@drover/protocol/spec')
   const { text, folder, isTemplate } = await readSpec(io, file)
   const { files, failures } = readManifests(text, folder)
-  // This applies the limit for the spec and its manifests together.
+  // Called only to check the combined size of the spec and its manifests.
   if (failures.size === 0) readManifestFiles(text, folder)
   const checked = isTemplate ? await checkTemplate(text, files) : checkSpecOffline(text, files, options)
   const withReadFailure = (error: FieldError): FieldError => {

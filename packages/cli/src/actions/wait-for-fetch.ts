@@ -16,7 +16,9 @@ const describe = ({ snapshot, from, bytes, receivedBytes }: BackupFetchResponse)
     ? `Fetching the backup ${snapshot} (${formatSize(bytes)}) to the coordinator …`
     : `Fetching the backup ${snapshot} from ${from}: ${formatSize(receivedBytes)} of ${formatSize(bytes)}`
 
-/** Waits until the fetch that an error names has ended, and throws if it failed. */
+/**
+ * Waits until the coordinator has fetched the backup named in the error's message. Throws if the fetch fails.
+ */
 const waitForFetch = async (io: Io, cluster: string, { message }: CliError): Promise<void> => {
   for (let printedAt = -Infinity; ; await io.sleep(POLL_INTERVAL_MS)) {
     const named = (await io.client().call('retention.fetches')).filter(
@@ -34,7 +36,10 @@ const waitForFetch = async (io: Io, cluster: string, { message }: CliError): Pro
   }
 }
 
-/** Makes a request that needs a backup. If the coordinator must fetch it first, shows that and repeats it. */
+/**
+ * Makes a request that needs a backup. If the coordinator must fetch the backup first, shows the progress of
+ * the fetch and then repeats the request.
+ */
 export const withFetchedBackup = async <T>(
   io: Io,
   cluster: string,

@@ -5,7 +5,9 @@ import { isMap, isScalar, isSeq, parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
-/** A generated spec whose files are named by `from`, and their contents by that name. */
+/**
+ * A generated spec that refers to its files with `from`, and the files' contents keyed by the `from` path.
+ */
 export type SplitSpec = { readonly text: string; readonly files: Readonly<Record<string, string>> }
 
 const isFree = (path: string, content: string): boolean => {
@@ -17,8 +19,9 @@ const isFree = (path: string, content: string): boolean => {
 }
 
 /**
- * Moves the content of each of a generated spec's files into the folder `NAME-files` beside it. No name that
- * another file has is used. Content that is only a secret's reference stays in the spec.
+ * Moves the inline content of a generated spec's files into the folder `NAME-files` beside the spec. A file
+ * name that is taken gets a number as a prefix. Content that is only a reference to a secret stays in the
+ * spec.
  */
 export const splitAdoptedSpec = (text: string, specFile: string): SplitSpec => {
   const doc = parseDocument(text)
@@ -43,7 +46,10 @@ export const splitAdoptedSpec = (text: string, specFile: string): SplitSpec => {
   }
 }
 
-/** True for an error that must be fixed on the hosts. A spec written now would be outdated by then. */
+/**
+ * True if the plan has an error that must be fixed on the hosts. The fix would make a spec written now
+ * outdated.
+ */
 export const hasAdoptionObstacle = ({ findings }: PlanResponse): boolean =>
   findings.some(
     ({ level, said }) =>

@@ -14,7 +14,10 @@ import { tryParseJson } from '../input/parse-pasted-json.ts'
 
 export type ReleaseOptions = { readonly release?: string; readonly trustCoordinator?: boolean }
 
-/** What gets signed, and the folder of the operator's copy. It is null if the coordinator's word is taken. */
+/**
+ * The releases to sign. `source` is the folder of the operator's own copy, or null if the coordinator's
+ * releases are trusted without comparison.
+ */
 export type ChosenReleases = { readonly releases: readonly AgentRelease[]; readonly source: string | null }
 
 const BundlesSchema = z.array(z.object({ release: bundledReleaseSchema().optional() }))
@@ -33,8 +36,9 @@ const isSame = (a: AgentRelease, b: AgentRelease): boolean =>
   a.version === b.version && releaseDigestOf(a) === releaseDigestOf(b)
 
 /**
- * Returns the operator's own copy of the releases that the coordinator offers. A coordinator that offers
- * anything else is refused, because hosts would run it as root. `needed` lists the hosts' architectures.
+ * Returns the operator's own copy of the releases that the coordinator offers. Throws if an offered release
+ * differs from the copy, because hosts would run that release as root. `needed` lists the hosts'
+ * architectures.
  */
 export const chooseReleases = (
   offered: readonly AgentRelease[],

@@ -8,7 +8,10 @@ import { createReleaseKey, readReleaseKey, type ReleaseKey } from './release-key
 export const registerKey = (io: Io, { publicKey, rotations }: ReleaseKey): Promise<AgentUpdateSettings> =>
   io.client().call('agent-update.key', { body: { key: publicKey, rotations } })
 
-/** Whether the coordinator has no key or a predecessor of this one, so that registering it replaces nothing. */
+/**
+ * True if the coordinator has no release key, or has a predecessor of the given key. Registering the given
+ * key then replaces no unrelated key.
+ */
 export const isKeyAhead = ({ rotations }: ReleaseKey, registered: string | null): boolean =>
   registered === null || rotations.some(({ from }) => from === registered)
 
@@ -18,8 +21,9 @@ export const otherKeyWarning = ({ path, publicKey }: ReleaseKey, registered: str
 const COORDINATOR_DATA = '/var/lib/drover-coordinator'
 
 /**
- * Creates the release key before a coordinator's first host is enrolled, so that all hosts pin it. Not on a
- * coordinator's own machine, because whoever has both can run anything on the hosts.
+ * Creates the release key before a coordinator's first host is enrolled, so that all hosts pin the key. No
+ * key is created on a machine that runs a coordinator, because whoever controls both the key and the
+ * coordinator can run anything on the hosts.
  */
 export const createFirstReleaseKey = async (io: Io): Promise<void> => {
   if (readReleaseKey() !== null || (await io.client().call('host.list')).length > 0) return
@@ -34,8 +38,8 @@ export const createFirstReleaseKey = async (io: Io): Promise<void> => {
 const KEY_OPTION = / --release-key (drvr1_\w+)$/
 
 /**
- * Returns a function that makes join commands pin this machine's release key, whichever key the coordinator
- * has put in. Without one here, they stay as they are.
+ * Returns a function that makes a join command pin this machine's release key, in place of any key that the
+ * coordinator put there. If this machine has no release key, the command is returned unchanged.
  */
 export const createKeyPinner = (io: Io): ((line: string) => Promise<string>) => {
   const key = readReleaseKey()
@@ -46,7 +50,8 @@ export const createKeyPinner = (io: Io): ((line: string) => Promise<string>) => 
       io.err(otherKeyWarning(own, registered))
       return true
     }
-    // Only admins can register it. The installer of a coordinator without this route has no --release-key.
+    // Only admins can register the key, so a refusal is ignored. But if the coordinator lacks this route, its
+    // installer has no --release-key option either.
     return registerKey(io, own).then(
       () => true,
       (error: unknown) => !isNotFoundError(asCliError(error)),

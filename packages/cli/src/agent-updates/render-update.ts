@@ -50,7 +50,7 @@ const OBSTACLES: Partial<Record<HostUpdateState, Obstacle>> = {
 
 export const isBlocked = ({ state }: HostUpdate): boolean => state in OBSTACLES
 
-/** Adds to each host that can't update itself what to do about it. */
+/** Adds `nextStep` to a host: what the user must do if the host can't update itself, and otherwise null. */
 export const withNextStep = (host: HostUpdate): HostUpdate & { readonly nextStep: string | null } => ({
   ...host,
   nextStep: OBSTACLES[host.state]?.nextStep([host]) ?? null,
@@ -86,7 +86,10 @@ const obstacleLines = (hosts: readonly HostUpdate[]): readonly string[] =>
     ],
   )
 
-/** Hosts that are up to date would otherwise learn only at the next release that they lack the key. */
+/**
+ * Warns about up-to-date hosts that haven't pinned the release key. Otherwise the user would find out only at
+ * the next release.
+ */
 const unpinnedLines = (hosts: readonly HostUpdate[], keys: readonly string[]): readonly string[] => {
   const unpinned = hosts.filter(({ state, key }) => state === 'current' && !keys.includes(key ?? ''))
   return unpinned.length === 0 || keys.length === 0

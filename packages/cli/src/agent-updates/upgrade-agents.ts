@@ -39,7 +39,7 @@ const assertKnown = (noun: 'cluster' | 'host', names: readonly string[], known: 
 const selectsAllHosts = ({ cluster, host, unassigned }: HostSelection): boolean =>
   cluster.length === 0 && host.length === 0 && unassigned !== true
 
-/** Returns the hosts that match any of the options, or all without one. */
+/** Returns the hosts that match any selection option, or all hosts if no such option is given. */
 const selectHosts = (all: readonly HostUpdate[], selection: HostSelection): readonly HostUpdate[] => {
   if (selectsAllHosts(selection)) return all
   assertKnown('cluster', selection.cluster, [...new Set(all.flatMap(({ cluster }) => cluster ?? []))])
@@ -119,7 +119,9 @@ type Prepared = {
   readonly result: object
 }
 
-/** The command ends without the hosts that are offline, so they are named afterwards. */
+/**
+ * Prints how many hosts were updated and names the rest, because the command doesn't wait for offline hosts.
+ */
 const reportRemaining = async (io: Io, { key, hosts }: Prepared): Promise<void> => {
   const ids = new Set(hosts.filter(isUpdatable).map(({ id }) => id))
   const now = (await io.client().call('agent-update.list', { query: { key: key.publicKey } })).filter(
@@ -163,7 +165,10 @@ const showHosts = async (
   return hosts
 }
 
-/** A policy that waits for a signature gets one, even if no host needs it yet. */
+/**
+ * True if the releases must be signed. They are also signed when no host needs an update yet, if the
+ * automatic update policy is on hold.
+ */
 const isSignatureNeeded = ({ hosts, settings }: Omit<Found, 'key'>, { signOnly }: UpgradeOptions): boolean =>
   signOnly === true || hosts.some(isUpdatable) || settings.policyHeld !== null
 

@@ -14,7 +14,11 @@ const RepositoriesSchema = z.array(z.object({ name: z.string(), url: z.string() 
 
 const withoutSlash = (url: string): string => url.replace(/\/$/, '')
 
-/** Only hosts can read the spec's login. helm uses the user's own if the repository is given by its name. */
+/**
+ * Returns the name under which the user has added a repository to helm. Only hosts can read the repository
+ * credentials of a spec, so the pull needs the user's own. helm uses the user's credentials when the
+ * repository is given by name.
+ */
 const repositoryNameOf = async (addon: AddonSpec, url: string): Promise<string> => {
   const listed = await runTool('helm', ['repo', 'list', '-o', 'json']).catch((error: unknown) => {
     if (error instanceof MissingToolError) throw error

@@ -84,7 +84,7 @@ export const createClient = (given: Profile, hooks: FailoverHooks): Client => {
   return {
     call: (name, ...[input = {}]) => call(name, input),
     upload: async (name, input, file) => {
-      // The file can be read only once, so the active coordinator is found first.
+      // The file's stream can be read only once, so a health request finds the active coordinator first.
       if (coordinators.hasStandbys()) await exchange(buildRequest('health.read', []), readResponse)
       return parseResponse(name, await exchange({ ...buildRequest(name, [input]), file }, readResponse))
     },

@@ -18,7 +18,10 @@ import type { Profile } from './profile.ts'
 import { addressOf } from './urls.ts'
 
 const TIMEOUT_MS = 30_000
-/** A kernel accepts a connection however busy the coordinator is, so a dead machine shows sooner. */
+/**
+ * The TCP timeout is shorter, to detect a dead machine sooner. The kernel accepts a connection however busy
+ * the coordinator is.
+ */
 const TCP_TIMEOUT_MS = 10_000
 
 /** No coordinator has answered. */

@@ -23,7 +23,10 @@ export type FailoverHooks = {
   readonly onReplaced?: (profile: Profile, urls: readonly string[]) => Promise<Profile | null>
 }
 
-/** One request. `if-unread` repeats it only if no active coordinator can have received it. */
+/**
+ * A request, and when it may be repeated. With `if-unread`, it is repeated only if no active coordinator can
+ * have received it.
+ */
 export type Exchange<T> = {
   readonly repeats: 'always' | 'if-unread' | 'never'
   readonly send: (socket: TLSSocket, profile: Profile) => Promise<IncomingMessage>
@@ -43,7 +46,10 @@ const MAX_URLS = 17
 const PAUSE_MS = 250
 /** With other addresses to try, a frozen coordinator mustn't hold a command up for long. */
 const CONNECT_TIMEOUT_MS = { alone: 30_000, first: 3_000, later: 8_000 } as const
-/** How long to wait for a takeover: if a standby has answered, and if nothing has. */
+/**
+ * How long to wait for a standby to take over. `standby` applies if a standby has answered, and `unreachable`
+ * if no coordinator has.
+ */
 const PATIENCE_MS = { standby: 45_000, unreachable: 5_000 } as const
 const NOTICE_AFTER_MS = 2_000
 const PROBE_INTERVAL_MS = 5_000
@@ -56,7 +62,7 @@ const listedUrls = ({ headers }: IncomingMessage, header = COORDINATORS_HEADER):
     .split(' ')
     .filter((url) => ProfileSchema.shape.url.safeParse(url).success && URL.canParse(url))
 
-/** Remembers the coordinators that the active one lists, after the URL at which it has answered. */
+/** Saves the coordinator URLs that a response lists. The URL that answered is stored first. */
 const rememberUrls = (session: Session, url: string, response: IncomingMessage): void => {
   const { urls: before, ...rest } = session.profile
   const listed = listedUrls(response)
@@ -106,7 +112,10 @@ const interrupted = ({ message }: CliError): CliError =>
       'It may have received the request. A standby takes over within seconds: check with drover status, and run the command again if needed.',
   })
 
-/** Switches the session to the successor of a replaced coordinator. Resolves with false if it stays. */
+/**
+ * Switches the session to the successor of a replaced coordinator. Resolves with false if the session keeps
+ * its coordinator.
+ */
 const leaveIfReplaced = async (
   session: Session,
   url: string,
@@ -148,7 +157,7 @@ const tryUrl = async <T>(
   }
 }
 
-/** Tries each URL once, including those that a standby names meanwhile. */
+/** Tries each URL once, including new URLs from a standby's response. */
 const tryAll = async <T>(
   session: Session,
   exchange: Exchange<T>,
@@ -193,7 +202,10 @@ const exchangeWithActive = async <T>(session: Session, exchange: Exchange<T>): P
   }
 }
 
-/** Sends requests to the active coordinator. Until a response lists others, there is one attempt at one URL. */
+/**
+ * Sends requests to the active coordinator. Until a response lists other coordinators, each request is tried
+ * once, at the profile's URL.
+ */
 export const createFailover = (profile: Profile, hooks: FailoverHooks): Failover => {
   const session: Session = { profile, hooks }
   return {

@@ -21,7 +21,7 @@ export const ProfileSchema = z.strictObject({
    */
   epoch: z.int().min(0).exactOptional(),
 })
-/** `urls` are those of all coordinators on PostgreSQL, the one that answered last first. */
+/** `urls` lists all coordinators that share a PostgreSQL database, starting with the last to answer. */
 export type Profile = z.infer<typeof ProfileSchema> & { readonly urls?: readonly string[] }
 
 const faultOf = (json: unknown, { issues: [issue] }: z.ZodError): string =>

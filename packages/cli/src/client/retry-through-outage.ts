@@ -6,7 +6,10 @@ import { sanitizeLine } from '../sanitize-text.ts'
 const MAX_OUTAGE_MS = 600_000
 const RETRY_MS = 1000
 
-/** Any other error is the coordinator's answer, which would be the same again. */
+/**
+ * True if no active coordinator answered. Any other error is the coordinator's response, which a retry
+ * wouldn't change.
+ */
 const isOutage = (error: unknown): error is CliError =>
   error instanceof CliError && (error.code === null || error.code === 'coordinator.standby')
 

@@ -5,7 +5,10 @@ import type { Profile } from './profile.ts'
 
 type Hooks = Pick<FailoverHooks, 'err' | 'sleep'> & { readonly save: (profile: Profile) => void }
 
-/** It must have the profile's key, accept its token, and not have been replaced itself. */
+/**
+ * Verifies a candidate successor and returns its profile. The candidate must have the profile's coordinator
+ * key, accept the profile's token, and not have been replaced itself.
+ */
 const verify = async (candidate: Profile, { err, sleep }: Hooks): Promise<Profile | null> => {
   let profile = candidate
   const update = (next: Profile): void => void (profile = next)
@@ -15,7 +18,10 @@ const verify = async (candidate: Profile, { err, sleep }: Hooks): Promise<Profil
   return profile
 }
 
-/** Creates the hook that follows a replaced coordinator to its successor. It tries that once for each command. */
+/**
+ * Creates the hook that finds the successor of a replaced coordinator. The search runs at most once per
+ * command.
+ */
 export const createSuccessorFinder = (hooks: Hooks): NonNullable<FailoverHooks['onReplaced']> => {
   const find = async (
     { urls: _outdated, ...old }: Profile,

@@ -79,7 +79,7 @@ type PlanOptions = PlanDetailOptions & SpecOptions & RolloutOptions & { readonly
 const checkOptions = (command: Command): void =>
   checkSpecSource(command.name(), command.args[0], command.opts<PlanOptions>())
 
-/** A folder or a template becomes a rollout, and anything else one cluster's plan. */
+/** A folder or a template is planned as a rollout. Any other source is planned for a single cluster. */
 type Source = { readonly planRollout: () => Promise<RolloutPlan> } | { readonly spec: SpecFile | null }
 
 const readSource = async (io: Io, options: PlanOptions): Promise<Source> => {
@@ -126,7 +126,7 @@ type PlanCall = {
   readonly body: { readonly spec?: string; readonly files?: ReturnType<typeof readManifestFiles> }
 }
 
-/** Without a spec in the body, the coordinator plans the cluster's approved one. */
+/** Without a spec in the body, the coordinator plans the cluster's approved spec. */
 const planCallOf = (spec: SpecFile | null, name = ''): PlanCall => {
   if (spec === null) return { params: { name }, body: {} }
   const { text, cluster, folder } = spec

@@ -25,7 +25,7 @@ type DefragOptions = { readonly dryRun?: true; readonly yes?: true; readonly wai
 const POLL_INTERVAL_MS = 1000
 const REPEAT_PROGRESS_MS = 15_000
 const BETWEEN_STEPS = 'working'
-/** A coordinator that restarts goes on with the defragmentation. */
+/** Failed polls are retried, because the coordinator continues the defragmentation after a restart. */
 const MAX_FAILED_POLLS = 60
 
 const DEFRAG_HELP = `
@@ -84,7 +84,10 @@ const confirm = async (io: Io, name: string): Promise<void> => {
 const isTooSmall = ({ members, alarms }: EtcdStatusResponse): boolean =>
   alarms.length === 0 && members.every(({ sizeMb }) => sizeMb !== null && sizeMb < MIN_DEFRAG_GAIN_MB)
 
-/** Shows what would happen. Returns true if there is something to do, and throws if that is refused. */
+/**
+ * Shows what a defragmentation would do, and returns true if there is work to do. Throws if the coordinator
+ * refuses to defragment.
+ */
 const preview = (io: Io, status: EtcdStatusResponse): boolean => {
   const { cluster, datastore, refusal } = status
   if (refusal !== null)

@@ -60,7 +60,10 @@ const rejectUnsupportedFlags = (kind: Kind, options: Options): void => {
     throw new CliError(2, '-o svg is only for a topology: drover get topology CLUSTER -o svg')
 }
 
-/** After these words, the first argument has always been a cluster, and an unknown one an empty list. */
+/**
+ * For compatibility, these lists accept a cluster as their first argument, and are empty if that cluster is
+ * unknown.
+ */
 const CLUSTER_FIRST: readonly string[] = ['runs', 'snapshots', 'jobs', 'firings', 'audit', 'versions']
 
 /** Decides which of the arguments is the cluster, as far as that is possible without the coordinator. */
@@ -72,7 +75,8 @@ const splitArguments = (
   const { takesNames }: ListDefinition = LISTS[kind]
   const [first, ...rest] = words
   const isClusterFirst = CLUSTER_FIRST.includes(typed)
-  // The list of runs is too long to filter here, so their cluster must be known before the request.
+  // The list of runs is too long to filter in the CLI, so the request must name the cluster. The argument is
+  // therefore taken as a cluster unless it looks like a run ID.
   const mayBeName = takesNames === true && (typed !== 'runs' || /^run-[a-z2-7]{16}$/.test(first ?? ''))
   if (cluster !== undefined) return { cluster, names: words }
   if (mayBeName)

@@ -15,7 +15,10 @@ import { printResult } from '../output.ts'
 
 const COORDINATOR_BINARIES = BIN_FOLDERS.map((folder) => `${folder}/drover-coordinator`)
 const COORDINATOR_UNIT_FILE = '/etc/systemd/system/drover-coordinator.service'
-/** The deb and rpm packages have this file. Their command sets up the service at the first `init`. */
+/**
+ * A file that only the deb and rpm packages install. Their `drover-coordinator` command sets up the service
+ * at the first `init`.
+ */
 const PACKAGE_MARK = '/usr/lib/drover/PACKAGE'
 const PACKAGED_BINARY = '/usr/bin/drover-coordinator'
 const STARTUP_TIMEOUT_MS = 120_000
@@ -109,7 +112,7 @@ export const init: CliCommand = (command, io) => {
       await saveProfile(io, credentials, async (client) => {
         const hasKey = (await client.call('recovery-key.list')).length > 0
         if (hasKey) io.out('Your recovery key stays the same. To create another: drover backup key create\n')
-        // Also with -o json the key is printed as text, because the result has no secrets.
+        // The key is printed as text even with -o json, because the JSON result contains no secrets.
         else await createRecoveryKey({ ...io, json: undefined }, client, options.recoveryKeyFile)
         io.out('\n')
       })
@@ -206,7 +209,10 @@ const awaitHealth = async (io: Io, profile: Profile): Promise<number> => {
   }
 }
 
-/** The coordinator gets it on standard input, because its user may not be able to read the file. */
+/**
+ * Reads the database URL. The URL is passed to the coordinator on standard input, because the coordinator's
+ * user may not be able to read the file.
+ */
 const readDatabaseUrl = async (io: Io, file: string | undefined): Promise<string | Buffer | undefined> => {
   if (file === undefined) return undefined
   if (file.includes('://'))

@@ -81,7 +81,7 @@ type Options = {
   readonly output: 'text' | 'json'
 }
 
-/** Either of these replaces getting a kubeconfig. */
+/** With either option, the command lists or revokes kubeconfigs instead of fetching a kubeconfig. */
 type ListOptions = { readonly list?: boolean; readonly revoke?: string }
 
 /** A kubeconfig, its fields for `-o json`, and the lines to print about it. */
@@ -141,7 +141,7 @@ const fetchPersonal = async (io: Io, cluster: string, options: Options): Promise
 }
 
 /**
- * Warns if a plain kubeconfig's only address may not work: it is that of an offline server, or the cluster
+ * Warns if a plain kubeconfig's only address may not work, because that server is offline or the cluster
  * needs the relay. A failed lookup is ignored, because the kubeconfig is still valid.
  */
 const warnAboutAddress = async (io: Io, name: string, options: Options): Promise<void> => {
@@ -198,8 +198,9 @@ const allowsRelay = async (io: Io, name: string): Promise<boolean> =>
   (await fetchCluster(io, name).catch(nullOnCliError))?.spec?.relay === true
 
 /**
- * A merge keeps the failover that a kubeconfig has, because its contexts share one address. A cluster with
- * the relay gets it too, because only the forwarder can use that.
+ * Decides whether the kubeconfig gets failover. By default, a merge keeps existing failover, because a
+ * cluster's contexts share one address. A merge also adds failover if the cluster allows the relay, because
+ * only the forwarder can use the relay.
  */
 const wantsFailover = async (
   io: Io,
@@ -224,7 +225,7 @@ const store = async (
   return to === undefined ? null : saveKubeconfig(text, to)
 }
 
-/** Comes first, so that no certificate is issued that has nowhere to go. */
+/** Checks the target file before the request, so that no certificate is issued that can't be saved. */
 const checkTarget = ({ merge, failover, to }: Options): void => {
   if (merge === true || failover === true) checkMergeTarget(to)
   else if (to !== undefined) checkSaveTarget(to)

@@ -15,7 +15,10 @@ const lifetimeOf = (text: string | undefined): { readonly forMinutes?: number } 
   return { forMinutes }
 }
 
-/** The colours are fixed, because not every camera reads a code that a light terminal inverts. */
+/**
+ * The colours are fixed, because a light terminal would invert the QR code, and some cameras can't read an
+ * inverted code.
+ */
 const renderQrCode = async (url: string): Promise<string> => {
   const { renderUnicodeCompact } = await import('uqr')
   return renderUnicodeCompact(url, { border: 2 }).replaceAll(/^.+$/gm, '\u001B[97;40m$&\u001B[0m')

@@ -27,7 +27,10 @@ const confirm = async (
   return io.client().call('recovery.confirm', { body: { digest: report.digest } })
 }
 
-/** Points the profile at another address, once the coordinator there has shown its key and taken the token. */
+/**
+ * Points the profile at another address, after checking that the coordinator there has the pinned key and
+ * accepts the token.
+ */
 const connect = async (io: Io, args: readonly string[]): Promise<void> => {
   const url = args[0]?.replace(/\/$/, '') ?? ''
   if (args.length !== 1 || !ProfileSchema.shape.url.safeParse(url).success)

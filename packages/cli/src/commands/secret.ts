@@ -118,7 +118,10 @@ const setCommand = (group: Command, io: Io): void =>
       printResult(io, secret, sanitizeText(`${outcome}\n${nextStepOf(secret)}`))
     })
 
-/** Deletes a secret. Without a cluster, only one may have a secret of this name. */
+/**
+ * Deletes a secret. Without `--cluster` or `--template`, only one cluster or template may have a secret of
+ * this name.
+ */
 export const deleteSecret = async (io: Io, name: string, options: ClusterOption): Promise<void> => {
   checkName(name, [])
   const owners = (await io.client().call('secret.list')).filter((one) => one.name === name)

@@ -5,7 +5,10 @@ import { LISTS } from '../lists/index.ts'
 import type { ListDefinition } from '../lists/list-definition.ts'
 import type { ResourceNameLookup } from './complete.ts'
 
-/** The routes' response schemas, and the rule for context names, exclude shell metacharacters. */
+/**
+ * Fetches the names of each kind. The names are safe to pass to a shell, because the response schemas and the
+ * rule for context names exclude shell metacharacters.
+ */
 const NAME_FETCHERS = {
   hosts: async (io: Io) => (await io.client().call('host.list')).map(({ name }) => name),
   clusters: async (io: Io) => (await io.client().call('cluster.list')).map(({ name }) => name),
@@ -38,7 +41,10 @@ const KINDS_BY_COMMAND: Readonly<Record<string, Kind>> = {
   'release name': 'clusters',
 }
 
-/** After a noun, as in `describe host`, come its names. Other lists of `get` take a cluster. */
+/**
+ * Returns the kind of name to complete after a word: host names after `describe host`, for example. Other
+ * lists of `get` are followed by a cluster name.
+ */
 const kindAfter = (command: string, word: string): Kind | undefined => {
   const noun = findNoun(word, Object.keys(NAME_FETCHERS)) as Kind | undefined
   if (noun !== undefined) return noun

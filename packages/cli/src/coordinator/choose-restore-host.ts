@@ -5,10 +5,16 @@ import type { SshHost } from '../up/check-hosts.ts'
 import { type Release, releaseProblems } from '../up/install-coordinator.ts'
 import type { BackupHolder, FoundBackup } from './find-backup.ts'
 
-/** Where the coordinator is restored. `release` must be sent there first, and is null if the host has its own. */
+/**
+ * The host on which the coordinator is restored. `release` must be sent to the host first, and is null if the
+ * host's own release is used.
+ */
 export type RestoreHost = { readonly host: SshHost; readonly release: Release | null }
 
-/** A package is only upgraded by its package manager, and an upgrade would start a coordinator that has data. */
+/**
+ * True if the CLI may install its own release on the host. A deb or rpm package is upgraded only by its
+ * package manager. A coordinator that has data isn't upgraded either, because the upgrade would start it.
+ */
 const mayGetRelease = ({ host, version, isPackaged }: BackupHolder): boolean =>
   version === null || (!isPackaged && host.facts.coordinatorConfig === null)
 
@@ -37,9 +43,9 @@ const missingReleaseError = (
 }
 
 /**
- * Chooses among the hosts that have the backup. A host gets the release after its first backups, so a power
- * cut can leave it with none or with an older one. `release` is this command's own, which then takes its
- * place.
+ * Chooses the host to restore on, among the hosts that have the backup. A host receives the coordinator's
+ * release only after its first backups, so a power cut can leave the release missing or outdated. In that
+ * case the host is sent `release`, the CLI's own release.
  */
 export const chooseRestoreHost = (
   backup: FoundBackup,

@@ -7,7 +7,7 @@ import type { FoundBackup, NewestBackup } from './find-backup.ts'
 import { downloadFromHost } from './read-from-host.ts'
 import { type OneTimeBackup, type RecoveryKey, reencryptBackup } from './recovery-key.ts'
 
-/** Its holders leave out the hosts whose copy turned out to be bad. */
+/** A downloaded backup. `holders` excludes the hosts whose copy turned out to be bad. */
 export type FetchedBackup = FoundBackup & { readonly oneTime: OneTimeBackup }
 
 const fetchFromHolders = async (
@@ -47,7 +47,8 @@ export const fetchBackup = async (
       session.progress.print(`  Skipping backup ${backup.manifest.id}: it needs another recovery key.`)
       continue
     }
-    // A host that has withheld a newer backup comes last, also as the place of the restore.
+    // A host that failed to deliver a newer backup is tried last, both for the download and as the host to
+    // restore on.
     const holders = backup.holders.toSorted((a, b) => Number(failed.has(a.host)) - Number(failed.has(b.host)))
     const fetched = await fetchFromHolders(session, { ...backup, holders }, key)
     if (fetched !== null) return fetched

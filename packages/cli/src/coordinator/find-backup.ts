@@ -13,10 +13,15 @@ import type { SshHost } from '../up/check-hosts.ts'
 import type { Session } from '../up/session.ts'
 import { queryHost } from './read-from-host.ts'
 
-/** A host that shows a backup's manifest. Nothing else that it reports is verified. */
+/**
+ * A host that has presented a backup's manifest. Only the manifest is verified, not the host's other claims.
+ */
 export type BackupHolder = {
   readonly host: SshHost
-  /** The version of the coordinator that it can run. Null if its release is missing, incomplete or damaged. */
+  /**
+   * The coordinator version that the host can run. Null if the host's release is missing, incomplete or
+   * damaged.
+   */
   readonly version: string | null
   /** Whether that version comes from a deb or rpm package. */
   readonly isPackaged: boolean
@@ -29,10 +34,15 @@ export type FoundBackup = {
   readonly holders: readonly BackupHolder[]
 }
 
-/** `host` is its first holder. `older` are the other backups, in the order in which to try them. */
+/**
+ * `host` is the backup's first holder. `older` lists the other backups, in the order in which to try them.
+ */
 export type NewestBackup = FoundBackup & { readonly host: SshHost; readonly older: readonly FoundBackup[] }
 
-/** The coordinator's public keys: `key` is the profile's, and `fromRecoveryKey` are those in its comments. */
+/**
+ * The coordinator's public keys. `key` comes from the profile, and `fromRecoveryKey` from the comments in the
+ * recovery key's text.
+ */
 export type PinnedKeys = { readonly key?: string; readonly fromRecoveryKey?: readonly VerifyKey[] }
 
 export const listPinnedKeys = (pinned: PinnedKeys | null): readonly VerifyKey[] => [
@@ -42,7 +52,8 @@ export const listPinnedKeys = (pinned: PinnedKeys | null): readonly VerifyKey[] 
 
 /**
  * Prints the manifests of the coordinator's backups between empty lines, and the version that the host can
- * run. The command of a host that only stores the release has no `--version`.
+ * run. On a host that only stores the release, `drover-coordinator` has no `--version`, so the stored VERSION
+ * file is read.
  */
 const SURVEY_SCRIPT = String.raw`
 for file in ${HOST_COPY_LAYOUT.copies}/*/coordinator/*.manifest; do
@@ -59,8 +70,9 @@ if version=$({ drover-coordinator --version || stored_version; } 2>/dev/null </d
 type Verified = Omit<FoundBackup, 'holders'> & { readonly rank: readonly number[] }
 
 /**
- * A key may have been replaced because it was stolen, so what a later key has signed ranks higher. The epoch
- * counts before the time, so that a coordinator that was replaced can't provide the newest backup.
+ * Verifies a manifest and ranks its backup. A backup signed by a later key ranks higher, because the earlier
+ * key may have been stolen. The epoch counts before the time, so that a replaced coordinator can't provide
+ * the newest backup.
  */
 const verify = (text: string, pinned: PinnedKeys | null): Verified | { readonly reason: string } => {
   try {

@@ -23,7 +23,10 @@ export const leaveOutHosts = (
   })
 }
 
-/** A `.catch` handler for an error that rests on what hosts report. It adds the command that gets past them. */
+/**
+ * Returns a `.catch` handler for an error that is based on what these hosts report. The handler adds the
+ * command that skips the hosts with `--without`.
+ */
 export const suggestLeavingOut =
   ({ commandLine }: Pick<Session, 'commandLine'>, hosts: readonly SshHost[]) =>
   (error: unknown): never => {

@@ -8,14 +8,17 @@ import type { SshHost } from '../up/check-hosts.ts'
 import type { Session } from '../up/session.ts'
 
 const QUERY_TIMEOUT_MS = 120_000
-/** A download is given up if it takes longer than the timeout for this many bytes. */
+/** A download is aborted unless this many bytes arrive within each `PROGRESS_TIMEOUT_MS`. */
 const MIN_PROGRESS_BYTES = 65_536
 const PROGRESS_TIMEOUT_MS = 60_000
 /** The login shell's startup files may print something before the marker. */
 const START_MARKER = 'drover-file-follows\n'
 const MAX_BANNER_BYTES = 65_536
 
-/** The shared ssh connection holds the other ends of the pipes, so the process's end wouldn't close them. */
+/**
+ * Kills the process and closes its pipes. Killing alone wouldn't close the pipes, because the shared ssh
+ * connection holds their other ends.
+ */
 const abort = ({ child }: RunningProcess): void => {
   child.kill()
   child.stdout.destroy()

@@ -17,7 +17,7 @@ import type { Session } from '../up/session.ts'
 
 const MAX_KEY_BYTES = 65_536
 
-/** `coordinatorKeys` is empty if only the secret line was kept. */
+/** `coordinatorKeys` is empty if the user kept only the key's secret line, without the comments. */
 export type RecoveryKey = {
   readonly identities: readonly string[]
   readonly recipients: readonly string[]
@@ -54,7 +54,7 @@ export const readRecoveryKey = async (session: Session, file: string | undefined
 /** A backup that is encrypted and signed with keys that are used for nothing else. */
 export type OneTimeBackup = SignedManifest & {
   readonly archive: Uint8Array
-  /** Takes the place of the recovery key on the host. */
+  /** The one-time key that the host gets instead of the recovery key. */
   readonly key: string
 }
 

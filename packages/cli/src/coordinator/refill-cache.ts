@@ -22,7 +22,10 @@ const listMissing = async (io: Io): Promise<readonly Missing[]> =>
     (artifact): artifact is Missing => artifact.missing === true && artifact.kind !== 'agent',
   )
 
-/** The coordinator's own host imports its files itself, which spares them the way through this machine. */
+/**
+ * Imports the files that the coordinator's host has on that host itself, so that they needn't pass through
+ * this machine.
+ */
 const importOnHost = async (host: SshHost, missing: readonly Missing[]): Promise<void> => {
   const cases = missing.map(
     ({ sha256, version, arch, kind }) =>

@@ -27,7 +27,7 @@ export type RestoreOptions = Pick<HostOptions, 'identity' | 'sshConfig' | 'yes'>
 type Search = {
   readonly hosts: readonly SshHost[]
   readonly profile: Profile | null
-  /** Whether the user has chosen a single host. One that is merely the only one in reach doesn't count. */
+  /** Whether the user named exactly one host. A host that is merely the only reachable one doesn't count. */
   readonly isHostChosen: boolean
 }
 
@@ -126,7 +126,8 @@ export const restoreNewest = async (
 ): Promise<{ readonly host: SshHost; readonly backup: string }> => {
   await refuseIfAnsweringHosts(session, search)
   const key = await readRecoveryKey(session, options.recoveryKeyFile).catch(async (error: unknown) => {
-    // A script that gives neither a key nor --yes has not approved anything, which has its own exit code.
+    // A script that passes neither a key nor --yes hasn't approved the restore. `confirm` then throws with
+    // the exit code for a missing approval.
     const isUnattended = !session.progress.io.isTerminal && options.recoveryKeyFile === undefined
     if (isUnattended && options.yes !== true)
       await confirm(session, 'Restore the coordinator?', 'Nothing was changed.')

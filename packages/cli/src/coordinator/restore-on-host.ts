@@ -21,12 +21,15 @@ ${withOutputAtEnd('sh "$work/install-coordinator.sh" --for-restore')}`
     })
 }
 
-/** The restore finds it beside the backups of the clusters, and the Drover agent ignores hidden folders. */
+/**
+ * Where the backup is uploaded. The restore finds this folder beside the clusters' backups, and the Drover
+ * agent ignores it because it is hidden.
+ */
 const UPLOAD_FOLDER = `${HOST_COPY_LAYOUT.copies}/.restore`
 
 type HostRestore = {
   readonly backup: OneTimeBackup
-  /** The host verifies its backups of the clusters with these. */
+  /** The keys with which the host verifies the cluster backups that it stores. */
   readonly coordinatorKeys: readonly VerifyKey[]
   readonly advertise: readonly string[]
 }

@@ -34,7 +34,10 @@ const refuseIfAnswering = async ({ progress }: Session, { url }: Profile): Promi
   if (!(problem instanceof UnreachableError)) progress.print(`  ${problem.message}`)
 }
 
-/** Starts the profile's coordinator on a host that has it, unless it was turned off or another has taken over. */
+/**
+ * Starts the profile's coordinator on a host where it is installed. Returns null if the service is disabled
+ * or unreachable, or if another coordinator has taken over.
+ */
 const startExisting = async (
   session: Session,
   profile: Profile,
@@ -56,7 +59,10 @@ const startExisting = async (
   return { coordinator: login, host, backup: null }
 }
 
-/** The profile's token is missing from a backup that is older than it. */
+/**
+ * Logs in to the restored coordinator. Falls back to a new admin token, because a backup may predate the
+ * profile's token.
+ */
 const logInAgain = async (session: Session, host: SshHost, profile: Profile | null): Promise<Coordinator> => {
   const place = placeOf({ ...host, facts: (await readHostFacts(host.root, createShell(host))) ?? host.facts })
   if (place === null)
@@ -97,7 +103,7 @@ export const recoverCoordinator = async (
         : await startExisting(session, profile, host).catch(suggestLeavingOut(session, [host]))
     if (started !== null) return started
   }
-  // Only a host that the user has named may have a coordinator's data replaced.
+  // An existing coordinator's data may be replaced only on a host that the user has named.
   const hosts = reached.filter(({ facts }) => names.length > 0 || facts.coordinatorConfig === null)
   const isHostChosen = names.length > 0 && destinations.length === 1
   const { host, backup } = await restoreNewest(session, { hosts, profile, isHostChosen }, options)

@@ -22,7 +22,10 @@ type Versions = { readonly from: string; readonly to: string }
 const RECONNECT_MS = 90_000
 const SIGNATURE_MINUTES = 90 * 1440
 
-/** Finds the machine of the profile's coordinator: the one that is named, or else among the known hosts. */
+/**
+ * Finds the machine that runs the profile's coordinator. Tries the named host or, without a name, the known
+ * hosts.
+ */
 const findPlace = async (
   session: Session,
   profile: Profile,
@@ -62,7 +65,10 @@ const awaitHosts = async ({ progress }: Session, io: Io, names: readonly string[
   }
 }
 
-/** A host refuses a signed update to a lower version, so this takes the join command. */
+/**
+ * Downgrades Drover agents by running the join command again, because a host refuses a signed update to a
+ * lower version.
+ */
 const downgradeAgents = async (session: Session, io: Io): Promise<void> => {
   const listNewer = async (): Promise<readonly string[]> =>
     ((await io.client().call('agent-update.list', { query: {} }).catch(nullOnCliError)) ?? [])

@@ -29,13 +29,19 @@ import {
 const FORWARDER_TIMEOUT_MS = 15_000
 const NOTICE_AFTER_MS = 3_000
 
-/** Checks the API through a loopback port. Whoever listens there, only a server of the cluster can answer. */
+/**
+ * Checks the API through a loopback port. TLS is verified, so only a server of the cluster can pass the
+ * check, whichever process listens on the port.
+ */
 export const checkThroughPort = (port: number, trust: Trust): Promise<ServerCheck> => {
   const link = createServerLink({ name: '', urls: [urlOf('127.0.0.1', port)] }, trust, FORWARDER_TIMEOUT_MS)
   return link.check().finally(link.close)
 }
 
-/** If the relay fails, another box may have taken the server's place, so the coordinator is asked. */
+/**
+ * Checks the API through the forwarder. If a relayed cluster is unreachable, another box may have replaced
+ * its server, so the list of servers is refreshed from the coordinator.
+ */
 const checkForwarder = async (folder: string, port: number, trust: Trust): Promise<ServerCheck> => {
   const check = await checkThroughPort(port, trust)
   const servers = readKnownServers(folder)
@@ -50,7 +56,7 @@ const ensureForwarder = async (io: Io, folder: string, port: number): Promise<bo
   const isOpen = async (): Promise<boolean> => (await io.dial({ ip: '127.0.0.1', port })).outcome === 'open'
   if (await isOpen()) return true
   const [program, ...args] = ownCommand()
-  // kubectl waits until the plugin's streams are closed, so the forwarder must have none of them.
+  // kubectl waits until the plugin's streams are closed, so the forwarder must not inherit them.
   const child = spawn(program, [...args, '__forward', folder], { cwd: '/', detached: true, stdio: 'ignore' })
   child.on('error', () => undefined).unref()
   const deadline = io.now() + FORWARDER_TIMEOUT_MS
@@ -72,7 +78,8 @@ const explainFailure = async (
   const port = String(access.port)
   const answering = servers.filter(({ check }) => check.is !== 'unreachable')
   const move = `To move to a free port: ${user.renew}\nUntil then, use one of the contexts for a single server: kubectl config get-contexts`
-  // The forwarder has the permission of the app that started it, which may not be this one.
+  // On macOS, the forwarder has the Local Network permission of the app that started it, which may differ
+  // from the current app.
   if (answering.some(({ urls: [url = ''] }) => needsLocalNetwork(addressOf(url).ip)))
     return new CliError(
       1,
@@ -95,7 +102,10 @@ const explainFailure = async (
   })
 }
 
-/** Answers kubectl's plugin when no lease does: starts the forwarder, or explains why kubectl can't work. */
+/**
+ * Prints the credential for kubectl's plugin, which calls this when there is no valid lease file. Starts the
+ * forwarder if needed, and throws with an explanation if kubectl can't work.
+ */
 export const printCredential = async (io: Io, folder: string, name: string): Promise<void> => {
   const cluster = basename(folder)
   const access = readAccess(folder)

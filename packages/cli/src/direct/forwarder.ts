@@ -46,8 +46,8 @@ const refreshServers = async (folder: string, link: ServerLink): Promise<void> =
 }
 
 /**
- * Returns a function that lists a link for each server in the saved files, and keeps those that are
- * unchanged.
+ * Returns a function that lists a link for each server in the saved files. A link is reused while its server
+ * and certificate are unchanged.
  */
 const createLinkList = (folder: string): (() => readonly ServerLink[]) => {
   let links = new Map<string, ServerLink>()

@@ -91,8 +91,8 @@ export const readKnownHosts = (fleet: string): readonly KnownHost[] =>
   readSaved(join(fleet, 'hosts.json'), KnownHostsSchema) ?? []
 
 /**
- * Saves how ssh reaches these hosts. They replace hosts with the same name or login, and those that were
- * removed.
+ * Saves how ssh reaches these hosts, replacing saved entries with the same name or login. Saved hosts that
+ * are no longer enrolled are dropped.
  */
 export const rememberHosts = (
   fleet: string,
@@ -107,7 +107,7 @@ export const rememberHosts = (
 
 const LanSchema = z.object({ iface: z.string().optional() })
 
-/** Returns the interface of this machine on whose own network the coordinator last answered. */
+/** Returns the local interface whose subnet contained the coordinator when it last answered. */
 export const readLanInterface = (fleet: string): string | undefined =>
   readSaved(join(fleet, 'lan.json'), LanSchema)?.iface
 
@@ -125,7 +125,7 @@ const nodeAddressOf = (members: readonly KnownMember[], host: string): string | 
   return url === undefined ? undefined : addressOf(url).ip
 }
 
-/** Updates the logins that name a member by a node address which has changed. */
+/** Updates the saved ssh logins that use a member's old node address, after that address has changed. */
 const followMovedHosts = (
   fleet: string,
   before: readonly KnownMember[],
@@ -190,7 +190,8 @@ const rememberClusters = (fleet: string, clusters: readonly ClusterResponse[], i
       known.add(cluster.name)
       rememberCluster(fleet, cluster)
     }
-  // A credential stays: a token that is limited to one cluster lists only that one.
+  // Remove the folders of unlisted clusters, unless they hold a credential. Such a cluster may still exist,
+  // because a cluster-scoped token lists only its own cluster.
   for (const name of isComplete ? known : []) {
     const folder = clusterFolderOf(fleet, name)
     if (!clusters.some((one) => one.name === name) && listFolder(folder).join() === 'members.json')

@@ -24,7 +24,10 @@ const AccessSchema = z.object({
 export type KubectlAccess = z.infer<typeof AccessSchema>
 
 export const EXEC_API_VERSION = 'client.authentication.k8s.io/v1'
-/** Clients run the plugin again after this long, which restarts a forwarder that has ended. */
+/**
+ * Kubernetes clients run the plugin again after this long. The plugin then restarts the forwarder if it has
+ * exited.
+ */
 const LEASE_MS = 30_000
 
 export const readAccess = (folder: string): KubectlAccess | null =>
@@ -52,7 +55,10 @@ export const removeLeases = (folder: string): void => {
     if (name.endsWith('.lease')) rmSync(join(folder, name), { force: true })
 }
 
-/** Shows the plugin that this process forwards to a working server, and gives it its answer. */
+/**
+ * Writes a lease file for each user. A lease tells the plugin that this process forwards to a working server,
+ * and holds the credential for the plugin to print.
+ */
 export const writeLeases = (folder: string, { users }: KubectlAccess, now: number): void => {
   const head = `${String(process.pid)} ${String(Math.floor((now + LEASE_MS) / 1000))}`
   for (const [name, user] of Object.entries(users))
@@ -67,7 +73,10 @@ export const ownCommand = (): readonly [string, ...string[]] => {
   return existsSync(launcher) ? [launcher] : [process.execPath, program]
 }
 
-/** Starting Node would add more time to each kubectl command than the rest of it takes. */
+/**
+ * The plugin is a shell script, because starting Node would more than double the time of each kubectl
+ * command.
+ */
 const pluginScript = (command: readonly string[]): string => `#!/bin/sh
 # kubectl's credential plugin, written by Drover. It starts the forwarder unless a lease shows that one works.
 folder=\${0%/*}

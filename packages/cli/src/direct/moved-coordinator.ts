@@ -6,7 +6,8 @@ import { fleetFolderOf, readLanInterface } from './known-fleet.ts'
 
 /**
  * Searches the network of the interface through which the coordinator last answered, and updates the profile.
- * Resolves with true if it has moved. One that was reached through a router or by name isn't searched for.
+ * Resolves with true if the coordinator has moved. A coordinator that was reached through a router or by name
+ * isn't searched for.
  */
 export const followMovedCoordinator = async (
   io: Pick<Io, 'profile' | 'err'>,

@@ -39,7 +39,10 @@ const checkCluster = async (fleet: string, name: string): Promise<string> => {
   return `\n${verdict}\n${renderTable(['SERVER', 'ADDRESS', 'API'], rows)}`
 }
 
-/** Returns logins for the hosts that may hold the coordinator's backups, unless ssh has reached some before. */
+/**
+ * Guesses ssh logins for the hosts that may hold the coordinator's backups. Returns none if logins are
+ * already saved.
+ */
 const guessLogins = (profile: Profile): readonly string[] => {
   const fleet = fleetFolderOf(profile)
   if (readKnownHosts(fleet).length > 0) return []

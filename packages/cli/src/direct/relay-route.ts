@@ -36,10 +36,16 @@ export const relayClientFor = (folder: string): Client => {
   return createClient(readProfileFile(context.path), { err: () => undefined, sleep })
 }
 
-/** A loopback port whose connections each become a stream. `lastError` is why one couldn't be opened. */
+/**
+ * A loopback port that turns each connection into a relay stream. `lastError` returns why the last failed
+ * stream couldn't be opened.
+ */
 export type RelayPort = { readonly port: number; readonly lastError: () => Error | null }
 
-/** Listens until `signal` is aborted. Open streams outlive that, like the connections of other routes. */
+/**
+ * Listens until `signal` is aborted. Open streams stay open after the abort, like the connections of other
+ * routes.
+ */
 export const listenAndRelay = async (
   folder: string,
   host: string,

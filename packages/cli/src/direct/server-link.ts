@@ -25,8 +25,8 @@ export type ServerCheck =
 type Response = { readonly status: number; readonly body: string }
 
 /**
- * The way to one server's API, directly, through ssh or through the relay. It is searched again after each
- * failure.
+ * A link to one server's API: direct, through ssh or through the relay. After each failure, the link searches
+ * for a route again.
  */
 export type ServerLink = {
   readonly name: string
@@ -48,11 +48,13 @@ const TIMEOUT_MS = 5_000
 const SSH_TIMEOUT_MS = 12_000
 /** Direct addresses get this long before ssh is tried too. */
 const SSH_AFTER_MS = 700
-/** The relay needs the coordinator, so ssh gets this long too. */
+/**
+ * ssh gets this long before the relay is tried too. The relay comes last because it needs the coordinator.
+ */
 const RELAY_AFTER_SSH_MS = 2_000
 /** The host has to connect to the coordinator before a request through the relay can begin. */
 const RELAY_TIMEOUT_MS = 12_000
-/** Just over the time after which a lost SYN is repeated. */
+/** The timeout is just long enough for one retransmission of a lost SYN. */
 const dialBriefly = createTcpDialer({ from: null, withinMs: 1_200 })
 
 /** Resolves with the first success. `fallback` starts when `first` has failed, or has taken `delayMs`. */
@@ -65,7 +67,10 @@ export const hedge = <T>(first: Promise<T>, fallback: () => Promise<T>, delayMs:
   return Promise.any([first, isNeeded.then((yes) => (yes ? fallback() : first))])
 }
 
-/** Every route has failed. The cause is the failure of those before the relay. */
+/**
+ * Thrown when every route has failed. `message` is the relay's failure, and `cause` that of the earlier
+ * routes.
+ */
 class RelayError extends Error {}
 
 const reasonOf = (error: unknown): string => {
@@ -86,7 +91,7 @@ const throwRelayError = ({ errors: [cause, error] }: AggregateError): never => {
   throw new RelayError(`${reasonOf(error)}${remedy}`, { cause })
 }
 
-/** One search for a route, and the connections on it. */
+/** Searches once for a route to a server, and manages the connections on that route. */
 const openRoute = ({ name, urls, ssh, relayFolder }: KnownServer, trust: Trust | null, timeoutMs: number) => {
   // Every k3s server's certificate has the name `kubernetes`, whichever address leads to it.
   const tls = {
@@ -150,7 +155,9 @@ const stateOf = (status: number): 'ready' | 'not-ready' | 'unauthorized' => {
   return status === 401 || status === 403 ? 'unauthorized' : 'not-ready'
 }
 
-/** Without `trust`, the server isn't verified, and only shows that it answers. */
+/**
+ * Without `trust`, the server's certificate isn't verified, so a check shows only that the server answers.
+ */
 export const createServerLink = (
   server: KnownServer,
   trust: Trust | null,

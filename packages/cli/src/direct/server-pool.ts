@@ -12,9 +12,12 @@ export type ServerPool = {
 }
 
 const CHECK_INTERVAL_MS = 500
-/** The server's link may be metered. */
+/** A relayed server is checked less often, because its internet connection may be metered. */
 const RELAY_CHECK_INTERVAL_MS = 5_000
-/** A server that accepts connections may just be busy, and closing them ends `exec` and `port-forward`. */
+/**
+ * How long a server that accepts connections may be unready before its connections are closed. The server may
+ * just be busy, and closing connections ends `exec` and `port-forward`.
+ */
 const MAX_UNREADY_MS = 5_000
 
 const isUsable = ({ is }: ServerCheck): boolean => is === 'ready' || is === 'unauthorized'
@@ -24,7 +27,10 @@ const firstUsable = (links: readonly ServerLink[]): Promise<ServerLink> =>
     links.map(async (link) => (isUsable(await link.check()) ? link : Promise.reject(new Error('not ready')))),
   )
 
-/** If none is ready, one that answers at least gives kubectl the API's own error. */
+/**
+ * Chooses a ready server, preferring the last one used. If no server is ready, chooses any server that
+ * answers, so that kubectl gets the API's own error.
+ */
 const chooseServer = async (
   links: readonly ServerLink[],
   last: ServerLink | null,
@@ -38,7 +44,7 @@ const chooseServer = async (
   }
 }
 
-/** Connects to the last server while it is being checked, which saves a round trip. */
+/** Connects to the last used server while that server is still being checked, which saves a round trip. */
 const connectToServer = async (links: readonly ServerLink[], last: ServerLink | null) => {
   const early = last?.open()
   const link = await chooseServer(links, last)

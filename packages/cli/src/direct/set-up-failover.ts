@@ -69,7 +69,7 @@ type Request = {
   readonly path?: string | undefined
 }
 
-/** Saves the certificate. The port stays if it is free or the forwarder has it. */
+/** Saves a user's certificate. The saved port is kept if it is free or the forwarder listens on it. */
 const saveUser = async (
   folder: string,
   name: string,

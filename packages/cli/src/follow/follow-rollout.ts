@@ -12,7 +12,7 @@ const POLL_INTERVAL_MS = 1000
 /** After this long without news, the progress is printed again. */
 const HEARTBEAT_MS = 30_000
 
-/** What is worth a line about an item. Items with the same news share the line. */
+/** A change of a rollout item that is worth printing. Items with the same change share a line. */
 type StatusChange = { readonly label: string; readonly why?: string }
 
 const LABELS: Readonly<Partial<Record<RolloutItemResponse['state'], string>>> = {

@@ -22,7 +22,7 @@ const isBringUp = ({ phases, diffs }: PlanResponse): boolean => diffs?.spec === 
 const nextCommand = (plan: PlanResponse): string => {
   const { cluster, phases } = plan
   const reasons = phases.flatMap(({ lines }) => lines.map(({ why }) => why.code))
-  // A plan without steps may be a deletion too, after which the cluster's name is unknown.
+  // A plan without steps may also be a deletion, so don't name a cluster that may no longer exist.
   if (reasons.length === 0) return 'drover status'
   if (reasons.includes('why.delete') || reasons.includes('why.release')) return 'drover get hosts'
   if (reasons.includes('why.packages.upgrade')) return `drover get os-updates ${cluster}`
@@ -80,7 +80,10 @@ export const VERBOSE_OPTION = [
 const maxOutageMinutes = ({ phases }: PlanResponse): number =>
   phases.some(({ lines }) => lines.some(({ kind }) => kind === 'host.reboot')) ? 30 : 2
 
-/** A shutdown's run lasts until the hosts are on again, and its coordinator may go off before it can say so. */
+/**
+ * True once a shutdown has turned the hosts off. The run itself lasts until the hosts are on again. If the
+ * coordinator is shut down too, it may never report this state, so a long silence also counts.
+ */
 const isShutDown = (plan: PlanResponse, last: RunResponse, silentMs: number): boolean =>
   last.waits.some(({ reason }) => reason.code === 'wait.shutdown.off') ||
   (silentMs > SHUTDOWN_SILENCE_MS &&

@@ -68,7 +68,7 @@ const isNotable = (wait: WaitResponse, now: number): boolean =>
 
 /**
  * Returns a function that takes each new state of a run, and returns the lines that weren't printed yet.
- * Unless `isVerbose`, those are the steps that have ended, and the waits that no step will end.
+ * Without `isVerbose`, the lines cover only finished steps and the waits that no step will end.
  */
 export const createProgressLines = (
   isVerbose = false,

@@ -1,7 +1,7 @@
 import { Argument, InvalidArgumentError } from 'commander'
 import { closestMatch } from '@drover/protocol'
 
-/** Returns a question that suggests the word that the user probably meant, after a space, or else nothing. */
+/** Returns " Did you mean WORD?", with a leading space, or an empty string if no known word is similar. */
 export const didYouMean = (typed: string, known: readonly string[]): string => {
   const match = closestMatch(typed, known) ?? known.find((word) => word.startsWith(typed))
   return match === undefined ? '' : ` Did you mean ${match}?`

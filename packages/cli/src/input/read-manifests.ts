@@ -81,8 +81,9 @@ const repositoryOf = (folder: string): string | null => {
 }
 
 /**
- * `from` takes any text, and every viewer can read a spec, so someone else's spec must not get at private
- * files.
+ * Throws if a file is outside the spec's Git repository or, without a repository, the spec's folder. `from`
+ * accepts any text file and every viewer can read a spec, so someone else's spec could otherwise expose
+ * private files.
  */
 const assertNearSpec = (folder: string, path: string, subject: string): void => {
   const repository = repositoryOf(realpathSync(folder))

@@ -8,7 +8,10 @@ import type { Io } from '../io.ts'
 
 const MAX_SPEC_CHARS = 262_144
 
-/** A file that the user has given as a spec. It is a template if it has that key, even if it is invalid. */
+/**
+ * A file that the user has given as a spec. It counts as a template if it has a `template` key, even if it is
+ * invalid.
+ */
 export type SpecFile = {
   readonly text: string
   readonly cluster: string

@@ -12,8 +12,8 @@ export const shouldFollow = (io: Io, { wait }: { readonly wait?: boolean | undef
   wait === true || io.isTerminal
 
 /**
- * Makes a command that has `--yes`, `--confirm` or `--wait` accept both `--yes` and `--wait`. The added one
- * isn't in the help, because it changes nothing: the command doesn't ask, needs `--confirm`, or always
+ * Makes a command that has `--yes`, `--confirm` or `--wait` accept both `--yes` and `--wait`. An added flag
+ * is hidden from the help because it has no effect: the command doesn't prompt, needs `--confirm`, or always
  * waits.
  */
 export const acceptYesAndWait = (command: Command): void => {

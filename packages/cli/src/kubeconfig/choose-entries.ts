@@ -51,15 +51,15 @@ const withSuffix = ({ clusters, users, contexts }: NewEntries, suffix: string): 
 })
 
 /**
- * Returns the entries to write. Their names get a suffix such as `-2` if another cluster has them, and
- * settings that the user added, such as a namespace or a proxy, stay.
+ * Returns the entries to write. Their names get a suffix such as `-2` if another cluster uses the names.
+ * Settings that the user added, such as a namespace or a proxy, are kept.
  */
 export const chooseEntries = (existing: KubeconfigEntries, added: NewEntries): NewEntries => {
   let named = added
   for (let number = 2; !areNamesFree(existing, named); number += 1)
     named = withSuffix(added, `-${String(number)}`)
   const { clusters, users, contexts } = named
-  // kubectl refuses these two beside `certificate-authority-data`.
+  // kubectl rejects these two settings in combination with `certificate-authority-data`.
   const {
     'certificate-authority': _file,
     'insecure-skip-tls-verify': _insecure,

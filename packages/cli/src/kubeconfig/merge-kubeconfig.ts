@@ -53,7 +53,10 @@ export const entriesOf = (text: string): NewEntries => {
 const otherEntries = (document: KubeconfigDocument, entries: NewEntries): unknown =>
   SECTION_NAMES.map((section) => document[section].filter(({ name }) => name !== entries[section].name))
 
-/** Renders an edited file, and checks that its other entries are unchanged, which YAML anchors can prevent. */
+/**
+ * Renders an edited file, and throws if the edit has changed other entries. That can happen when entries
+ * share settings through YAML anchors.
+ */
 const renderChecked = ({ path, document }: KubeconfigFile, entries: NewEntries): string => {
   try {
     const text = renderDocument(document)
@@ -81,8 +84,8 @@ export const hasServer = (url: string, path?: string): boolean =>
 
 /**
  * Merges a kubeconfig that Drover made into the user's own. As in kubectl, an existing entry is updated in
- * the first file that has it. Returns the context's name, which has a suffix if another cluster has the usual
- * one, and its file.
+ * the first file that has it. Returns the context's file and name, which has a suffix if another cluster uses
+ * the default name.
  */
 export const mergeKubeconfig = (
   text: string,

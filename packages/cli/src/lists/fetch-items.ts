@@ -38,7 +38,10 @@ export const fetchListedHosts = (
         ...(health && { health }),
       })
 
-/** If a name is unknown, all are fetched, so that the error can suggest one. */
+/**
+ * Fetches the named clusters. If a name is unknown, fetches all clusters, so that the error can suggest a
+ * name.
+ */
 export const fetchListedClusters = async (
   io: Io,
   { names = [], health }: ListQuery,

@@ -12,7 +12,7 @@ import { fetchMatchingClusters } from '../queries/fleet-lists.ts'
 export type ListQuery = {
   readonly output: OutputFormat
   readonly cluster?: string | undefined
-  /** The names of items, or in a list of several clusters also of clusters. */
+  /** The names of items. In a list that spans several clusters, a name may also select a cluster. */
   readonly names?: readonly string[]
   readonly selector?: LabelSelector | undefined
   readonly health?: FleetQuery['health']
@@ -51,7 +51,10 @@ const unknownError = ({ noun, word, known }: Unknown): CliError =>
     remedy: suggestNames(noun, word, [...new Set(known)]),
   })
 
-/** Throws, or only warns, unless a word that matched no item is the name of a cluster. */
+/**
+ * Checks that a word which matched no item is a cluster's name. Otherwise throws, or only warns if the query
+ * tolerates an unknown cluster.
+ */
 const requireCluster = async (io: Io, query: ListQuery, item: Unknown | string): Promise<void> => {
   const word = typeof item === 'string' ? item : item.word
   if ((await fetchMatchingClusters(io, { name: word })).some(({ name }) => name === word)) return

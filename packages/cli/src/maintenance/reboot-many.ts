@@ -12,7 +12,10 @@ import { shouldFollow } from '../input/shared-options.ts'
 
 const namesOf = (all: readonly { readonly name: string }[]): string[] => all.map(({ name }) => name)
 
-/** With `--if-needed`, leaves out what needs no reboot now, so that the canary is a real one. */
+/**
+ * For `--if-needed`: leaves out the hosts and clusters that need no reboot, so that the canary really
+ * reboots.
+ */
 const pendingTargets = ({ clusters, free }: Targets): Targets => {
   const isPending = ({ rebootPending }: HostResponse): boolean => rebootPending !== undefined
   return {

@@ -17,7 +17,10 @@ export type Targets = { readonly clusters: readonly ClusterTarget[]; readonly fr
 type Kind = 'host' | 'cluster'
 type Known = Readonly<Record<Kind, ReadonlySet<string>>>
 
-/** A first word `host` or `cluster` says what the other names are, unless something has that name. */
+/**
+ * Splits off a leading `host` or `cluster`, which gives the kind of the other names. The word is treated as a
+ * name if a host or cluster has that name.
+ */
 const splitNoun = (
   words: readonly string[],
   known: Known,

@@ -16,7 +16,10 @@ export const fetchBackupStatus = (io: Io, cluster: string | undefined): Promise<
 const keyOf = ({ cluster, at, sha256 }: Pick<SnapshotResponse, 'cluster' | 'at' | 'sha256'>): string =>
   `${cluster} ${String(at)} ${sha256}`
 
-/** Adds the locations to the snapshots that the coordinator holds, and the backups that only others hold. */
+/**
+ * Lists the backups that the coordinator holds, with their locations, and the backups that exist only in
+ * other locations.
+ */
 export const backupRowsOf = (
   snapshots: readonly SnapshotResponse[],
   statuses: readonly BackupStatus[],

@@ -19,7 +19,10 @@ const MAX_NAMES = 40
 export const isUnknownParameter = (error: unknown): boolean =>
   error instanceof CliError && error.message.startsWith('there is no query parameter')
 
-/** Handles a coordinator that has no filters. Only the one for health can't be applied to the complete list. */
+/**
+ * Returns a `.catch` handler that fetches the complete list if the coordinator is too old to filter. It
+ * throws for the health filter, which is the only filter that the CLI can't apply itself.
+ */
 const orComplete =
   <T>({ health }: FleetQuery, fetchAll: () => Promise<T>) =>
   (error: unknown): Promise<T> => {
@@ -37,7 +40,7 @@ export const nameFilterOf = (names: readonly string[]): Pick<FleetQuery, 'name'>
 const pagesOf = ({ name }: FleetQuery): FleetQuery =>
   name === undefined ? { pageSize: String(MAX_PAGE_SIZE) } : {}
 
-/** Fetches the hosts that match, oldest first. An older coordinator also returns the others. */
+/** Fetches the hosts that match, oldest first. An older coordinator returns all hosts. */
 export const fetchHosts = async (io: Io, filter: HostsQuery = {}): Promise<HostResponse[]> =>
   (
     await io
@@ -56,8 +59,8 @@ export const fetchMatchingClusters = async (io: Io, filter: FleetQuery): Promise
         .catch(orComplete(filter, () => io.client().call('cluster.list')))
 
 /**
- * Fetches at least the hosts that these words name, as hosts or as clusters. If one names nothing, all are
- * fetched.
+ * Fetches at least the named hosts and the members of the named clusters. If a word matches neither a host
+ * nor a cluster, fetches all hosts.
  */
 export const fetchNamedHosts = async (io: Io, words: readonly string[]): Promise<HostResponse[]> => {
   const filter = nameFilterOf(words)

@@ -9,11 +9,17 @@ type Named = { readonly name: string }
 
 export const isLargeFleet = (clusters: readonly Named[]): boolean => clusters.length > MAX_CLUSTERS_QUERIED
 
-/** A cluster's health is unknown to a coordinator that lists no conditions. */
+/**
+ * Lists the unhealthy clusters. If the coordinator reports no `conditions` field, a cluster's health is
+ * unknown and the cluster is listed too.
+ */
 export const unhealthyClustersIn = ({ clusters }: Overview): readonly string[] =>
   clusters.filter(({ conditions }) => conditions?.length !== 0).map(({ name }) => name)
 
-/** Returns the clusters to show in detail: in a large fleet, only the first that are unhealthy or have a run. */
+/**
+ * Returns the clusters to show in detail. In a large fleet, these are only the first few clusters that have a
+ * run or are unhealthy.
+ */
 export const clustersToShow = <T extends Named>(
   clusters: readonly T[],
   overview: Overview | null,

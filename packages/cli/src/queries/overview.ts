@@ -11,8 +11,8 @@ import type { Io } from '../io.ts'
 import { isUnknownParameter } from './fleet-lists.ts'
 
 /**
- * Fetches the live overview, which has at least the given cluster and its hosts, or else all. Returns null if
- * the coordinator is unreachable or too old to have one.
+ * Fetches the live overview. It covers at least the given cluster and its hosts, or all clusters if none is
+ * given. Returns null if the coordinator is unreachable or too old to provide an overview.
  */
 export const fetchOverview = (io: Io, cluster?: string): Promise<Overview | null> =>
   io
@@ -28,7 +28,7 @@ export const summariesOf = (
 ): readonly [Summary, ...Summary[]] =>
   buildSummaries(live, { cluster, clock: utcTimeFormatter(live.at), remedy: remedyFor }, live.at + ageMs)
 
-/** Returns the most serious of those summaries. */
+/** Returns the most serious summary of one cluster, or of all clusters. */
 export const healthSummaryOf = (live: Overview, cluster: string | undefined, ageMs = 0): Summary =>
   summariesOf(live, cluster, ageMs)[0]
 

@@ -30,8 +30,8 @@ export const parseDestination = (text: string): Destination => {
 }
 
 /**
- * Returns a login for a host's new address, if it names the old one. ssh goes on checking the host key that
- * it knows for the first address, even if another machine has that now.
+ * Changes a login that names a host's old address to the new address. ssh keeps checking the host key that it
+ * saved for the original address, even if another machine has that address now.
  */
 export const withNewAddress = (
   login: Destination,

@@ -24,8 +24,8 @@ type Options = {
 }
 
 /**
- * Runs commands within sshd's MaxSessions, which a client can't read. They run in parallel until one is
- * refused. From then on they take turns, and the idle session is given up.
+ * Runs commands within sshd's MaxSessions limit, which a client can't read. Commands run in parallel until
+ * sshd refuses a session. From then on they run one at a time, and the idle session is closed.
  */
 export const shareSessions = ({ start, idle, refusedError }: Options): RunCommand => {
   const parallel = new Set<Promise<ProcessResult>>([idle.ended])

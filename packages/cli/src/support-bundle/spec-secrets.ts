@@ -40,8 +40,8 @@ const maskOptions = (options: ClusterSpec['options']): object =>
   Object.fromEntries(Object.entries(options).map(([name, value]) => [name, maskOption(name, value)]))
 
 /**
- * Returns the spec without manifests, files, Helm values and secret options. Nothing tells which values are
- * secret.
+ * Returns the spec with its manifests, files, Helm values and secret options masked. The first three are
+ * masked throughout, because nothing marks which of their values are secret.
  */
 export const maskSpec = (spec: ClusterSpec): object => ({
   ...spec,
@@ -70,7 +70,7 @@ const objectsOf = (manifest: string): readonly KubernetesObject[] => {
   try {
     return parseAllDocuments(manifest).map((document) => (document.toJS() ?? {}) as KubernetesObject)
   } catch {
-    // Unresolvable aliases. The manifest itself is left out of the bundle in any case.
+    // The manifest has YAML aliases that can't be resolved. Manifests are left out of the bundle in any case.
     return []
   }
 }

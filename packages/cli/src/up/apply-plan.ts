@@ -51,7 +51,10 @@ type Approval = {
   readonly areOwnFirewallsOpen: boolean
 }
 
-/** An approval that was given before the plan existed doesn't cover a cluster that can't work. */
+/**
+ * Throws if closed ports may keep the cluster from working. An approval given before the plan existed doesn't
+ * cover that risk.
+ */
 const checkPortsOpen = ({ commandLine }: Session, { plan, file, areOwnFirewallsOpen }: Approval): void => {
   const has = (code: string): boolean => plan.findings.some(({ said }) => said.code === code)
   const outcome = "The hosts stay enrolled, and k3s wasn't changed"

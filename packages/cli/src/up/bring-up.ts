@@ -28,8 +28,8 @@ import { readSecretValue } from '../input/read-secret-value.ts'
 import type { Io } from '../io.ts'
 
 /**
- * On a terminal, asks for the secrets that a plan lacks, because a new coordinator had no chance to get them.
- * Returns true if it stored any.
+ * On a terminal, prompts for the secrets that a plan lacks, because the user couldn't set them before a new
+ * coordinator existed. Returns true if any secret was stored.
  */
 const askForMissingSecrets = async (
   { progress }: Pick<Session, 'progress'>,
@@ -84,8 +84,9 @@ const checkRunningK3s = (hosts: readonly SshHost[], { options, commandLineFor }:
 }
 
 /**
- * There is one question. It comes before the first change if the overview tells the whole story, and returns
- * true then. An adoption, or an edited spec of a running cluster, needs the detailed plan first.
+ * Asks for approval before the first change if the overview covers everything that will happen, and returns
+ * true once approved. The user is asked only once. An adoption, or an edited spec of a running cluster, is
+ * therefore approved later, with the detailed plan.
  */
 const askUpFront = async (session: Session, overview: Overview, isInstalling: boolean): Promise<boolean> => {
   const { io } = session.progress
@@ -156,7 +157,7 @@ const enrolAndApply = async (
     plan,
     file: target.file,
     files,
-    // The overview has said nothing of a move.
+    // The overview didn't mention changed addresses, so approving it doesn't approve them.
     isApproved: options.yes === true || (isApproved && movedSpec === undefined),
     areOwnFirewallsOpen: !options.firewall,
   })
@@ -181,7 +182,7 @@ const withNewCoordinator = async (
   await createFirstReleaseKey(io)
   return withEnrolment(session, { io, hosts, label: options.label }, async (enrolment) => {
     const target = await chooseCluster(session, { io, known: [...enrolment.known.values()] }, request)
-    // Data that an earlier coordinator left may hold a cluster, of which the overview knew nothing.
+    // An earlier coordinator's data may contain a cluster that the approved overview didn't mention.
     const isApproved = options.yes === true || (wasApproved && target.approved === null)
     return enrolAndApply(session, request, { coordinator, target, isApproved, protection, enrolment })
   })

@@ -18,7 +18,7 @@ export type CheckedHosts = {
   readonly coordinator: SshHost | null
 }
 
-/** Below the ten unauthenticated connections that a jump host's sshd allows by default. */
+/** Stays below the ten unauthenticated connections that a jump host's sshd allows by default. */
 const MAX_PARALLEL_LOGINS = 8
 const AGENT_MB = 200
 const A_SUPPORTED_SYSTEM =
@@ -42,7 +42,7 @@ const systemProblem = (host: SshHost): CliError | null => {
       remedy: `Install what is missing there, as root. On Debian and Ubuntu: apt-get install ${packages}`,
     })
   }
-  // A host that already runs Drover has a policy module of its own for that.
+  // A host that already runs Drover has Drover's SELinux policy module, and needs no boolean.
   if (facts.selinuxBoolean !== '' && facts.hostId === null && !facts.hasCoordinator)
     return new CliError(1, `SELinux on ${label} forbids executable memory, which Drover's Node.js needs`, {
       remedy: `To allow it: ${rootCommandLine(host, `setsebool -P ${facts.selinuxBoolean}`)}`,
@@ -54,7 +54,7 @@ const systemProblem = (host: SshHost): CliError | null => {
     : null
 }
 
-/** Logs in to each host. On a terminal they take turns, so that their prompts don't collide. */
+/** Logs in to each host. On a terminal the logins run one at a time, so that their prompts don't collide. */
 const connectAll = (session: Session, destinations: readonly Destination[]) => {
   const { progress, ssh, canPrompt } = session
   const passwords = createSudoPasswordSource(async (prompt) => {
@@ -107,7 +107,10 @@ type CheckOptions = {
   readonly withLogins?: (typed: readonly Destination[]) => Promise<readonly Destination[]>
 }
 
-/** Connects to all hosts and reads their facts, without changing any. Throws with the problems of all. */
+/**
+ * Connects to all hosts and reads their facts, without changing any host. Throws one error that lists the
+ * problems of all hosts.
+ */
 export const checkHosts = async (
   session: Session,
   names: readonly string[],

@@ -22,7 +22,10 @@ type SpecSource = {
   readonly approved: { readonly text: string; readonly files?: Record<string, string> | undefined } | null
 }
 
-/** The plan checks an enrolled host, and a running k3s has shown that it works. */
+/**
+ * True if a host is neither enrolled nor has k3s. Other hosts needn't be checked here: the plan checks an
+ * enrolled host, and a running k3s shows that the host works.
+ */
 const isBare = ({ facts }: Host): boolean => facts.hostId === null && !facts.hasUnmanagedK3s
 
 const nameOf = ({ facts }: Host): string => facts.hostname.toLowerCase().split('.')[0] ?? ''
@@ -34,7 +37,7 @@ const problemOf = (host: Host, { code, args }: UnmetRequirement, note = ''): Cli
   })
 }
 
-/** Lists what no spec could make up for. */
+/** Lists the problems of a privileged container that no spec setting can work around. */
 export const privilegedContainerProblems = (host: Host): readonly CliError[] =>
   isBare(host) && host.facts.container?.userNamespace === undefined
     ? unmetContainerRequirements(host.facts.container, {}).map((unmet) => problemOf(host, unmet))
@@ -51,11 +54,14 @@ echo "filesystem=$(findmnt -n -o FSTYPE -T "$folder" | tail -n 1)"`)
 
 const ROLES: readonly Role[] = ['server', 'agent']
 
-/** Lists each role and name that the host may get. Unless the spec names the host, only the plan knows. */
+/**
+ * Lists each role and name that the host may get. Unless the spec names the host, its role isn't known until
+ * the plan is made.
+ */
 const possiblePlaces = (spec: ClusterSpec, name: string): readonly (readonly [Role, string])[] => {
   if (spec.servers.names?.includes(name) === true) return [['server', name]]
   if (spec.agents?.names?.includes(name) === true) return [['agent', name]]
-  // The coordinator numbers a name that is taken.
+  // The coordinator appends a number to a host name that is already taken.
   const numbered = Object.keys(spec.nodes ?? {}).filter((other) => other.replace(/-\d+$/, '') === name)
   return ROLES.flatMap((role) => [name, ...numbered].map((one) => [role, one] as const))
 }

@@ -27,9 +27,10 @@ export const firstPassing = async <T>(
 const CURL = "curl -sg --noproxy '*' --connect-timeout 3 -m 8"
 
 /**
- * Answers on the coordinator's port with a random text, until standard input ends. A closed port can't tell
- * the right machine from a firewall that rejects, or from another machine with the same private address. It
- * also tests each URL on its standard input, because sshd may allow no second session for that.
+ * Builds a script that answers on the coordinator's port with a random text, until standard input ends.
+ * Probing a closed port couldn't distinguish the right machine from a rejecting firewall, or from another
+ * machine with the same private address. The script also tests each URL on its standard input, because sshd
+ * may not allow a second session.
  */
 const listenerScript = (port: number, nonce: string): string => String.raw`
 if ! command -v systemd-socket-activate >/dev/null; then echo untested; exit; fi
@@ -132,8 +133,9 @@ export const chooseAddresses = async (
 }
 
 /**
- * Returns the network of the coordinator's first address if all hosts are on it, but some not with the
- * interface of their default route, which the planner would choose.
+ * Returns the network of the coordinator's first address, if all hosts are on that network. Returns null if
+ * each host is on it through the interface of its default route, because the planner chooses that interface
+ * anyway.
  */
 export const nodeNetworkOf = (hosts: readonly SshHost[], url: string): string | null => {
   const { ip } = addressOf(url)

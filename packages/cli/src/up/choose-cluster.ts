@@ -48,7 +48,9 @@ const readValidSpec = async (
   })
 }
 
-/** Returns an option that asks for something else than an existing spec has. Ignoring it would mislead. */
+/**
+ * Returns an option that contradicts the existing spec. Silently ignoring the option would mislead the user.
+ */
 const contradictedOption = (text: string, { k3sVersion, servers }: UpOptions, files: readonly K3sFile[]) => {
   const doc = parseDocument(text, { schema: 'failsafe' })
   const version = doc.getIn(['k3s', 'version'])

@@ -66,7 +66,7 @@ const TOKEN_MINUTES = 60
  */
 const JOIN_TIMEOUT_S = 2400
 const POLL_INTERVAL_MS = 400
-/** Longer than a host gives its inventory, so that its error arrives first. */
+/** Longer than a host's own time limit for its inventory, so that the host's error appears first. */
 const INVENTORY_TIMEOUT_MS = 2 * TIME_LIMITS_MS.program
 
 export const foreignHostProblem = (host: SshHost): CliError =>

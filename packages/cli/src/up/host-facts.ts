@@ -13,7 +13,7 @@ export type CoordinatorConfig = z.infer<typeof CoordinatorConfigSchema>
 /** What is read from a host before anything is changed. */
 export type HostFacts = {
   readonly hostname: string
-  /** Differs between cloned machines, which share a machine-id, because it includes the boot ID. */
+  /** Identifies the machine. It includes the boot ID, because cloned machines share a machine-id. */
   readonly identity: string
   readonly arch: 'amd64' | 'arm64'
   /** Why Drover can't run on this system. */
@@ -159,7 +159,7 @@ export const parseHostFacts = (output: string, sshConnection: string): HostFacts
   }
 }
 
-/** `user` is the login's own shell, because sudo drops SSH_CONNECTION. */
+/** `user` is a shell without sudo. It reads SSH_CONNECTION, which sudo drops. */
 export const readHostFacts = async (root: RemoteShell, user: RemoteShell): Promise<HostFacts | null> => {
   const connection = await user.run('echo "$SSH_CONNECTION"')
   return parseHostFacts((await root.run(FACTS_SCRIPT)).stdout, connection.stdout)

@@ -83,7 +83,7 @@ export type HostNetwork = {
   readonly interfaces: readonly InterfaceAddress[]
   /** The destinations of the IPv4 routes, other than the default. */
   readonly routes: readonly string[]
-  /** The ports that sshd listens on. That of this connection comes first. */
+  /** The ports that sshd listens on. The port of this connection comes first. */
   readonly sshPorts: readonly number[]
   /** The address that this connection comes from, as the host sees it. */
   readonly sshClient: string

@@ -13,7 +13,10 @@ import { addressOf } from '../client/urls.ts'
 import { COORDINATOR_PORT } from './options.ts'
 import { listReleaseFiles, packRelease } from './pack-release.ts'
 
-/** The release that this CLI belongs to. It has no Node: a host takes its own from an agent archive. */
+/**
+ * The release that this CLI belongs to. Its files exclude Node, which a host extracts from a Drover agent
+ * archive.
+ */
 export type Release = {
   readonly folder: string
   readonly version: string
@@ -23,7 +26,10 @@ export type Release = {
 }
 
 const BundlesSchema = z.array(z.object({ arch: z.string() }))
-/** The staged and the installed copy, each with its Node, and the installer's reserve. */
+/**
+ * The space needed under /opt: the staged and the installed copy, each with Node, plus the installer's
+ * reserve.
+ */
 const optMbFor = ({ bytes }: Release): number => 2 * Math.ceil(bytes / 2 ** 20 + 125) + 100
 const VAR_LIB_MB = 500
 /** What the coordinator's SQLite binding needs. The Drover agent runs on older systems. */
@@ -97,7 +103,10 @@ const initCommand = (advertise: readonly string[]): string => {
   ])
 }
 
-/** Runs under the host's lock, so any other staging folder is what a power cut has left. */
+/**
+ * Unpacks a release into a staging folder. The script runs under the host's lock, so any other staging folder
+ * is a leftover of a power cut and can be removed.
+ */
 export const unpackScript = ({ facts }: SshHost): string => `
 rm -rf /opt/.drover-release.*
 mkdir -p /opt && work=$(mktemp -d /opt/.drover-release.XXXXXX) || exit

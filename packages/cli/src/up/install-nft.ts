@@ -40,7 +40,10 @@ systemctl try-restart drover-agent 2>/dev/null || true`)
   })
 }
 
-/** Installs nft where the firewall needs it. This comes first, so that a failure leaves nothing of Drover's. */
+/**
+ * Installs nft where the firewall needs it. This runs before Drover is installed, so that a failure leaves no
+ * Drover files on the hosts.
+ */
 export const installNft = async (session: Session, protection: Protection): Promise<void> => {
   const hosts = hostsLackingNft(protection)
   if (hosts.length === 0) return

@@ -9,8 +9,8 @@ const minorOf = (version: string): number => Number(/^v?1\.(\d+)/.exec(version)?
 type Planned = { readonly plan: Pick<PlanResponse, 'findings'> }
 
 /**
- * Plans with the channel of the newest tested minor version. A mirror or the coordinator's cache may lack
- * that one, and then `stable` will do, unless it is untested.
+ * Plans with the channel of the newest tested minor version. If a mirror or the coordinator's cache lacks
+ * that channel, falls back to `stable`, unless `stable` is an untested version.
  */
 export const planWithDefaultVersion = async <T extends Planned>(
   planWith: (version: string, options: { readonly isDryRun: boolean }) => Promise<T>,

@@ -18,9 +18,12 @@ import { outputExcerpt, type Session } from './session.ts'
 export type Coordinator = {
   /** Its client calls this coordinator. */
   readonly io: Io
-  /** The URL in the profile. Behind a tunnel, it is the local end of the one that the user has to open. */
+  /**
+   * The URL in the profile. If a tunnel is needed, this is the local end of the tunnel that the user has to
+   * open.
+   */
   readonly url: string
-  /** Set if this machine reaches it only through the ssh connection to this host. */
+  /** Set if this machine reaches the coordinator only through the ssh connection to `host`. */
   readonly tunnel: { readonly host: SshHost; readonly forward: string } | null
   readonly isRecoveryKeyNew?: boolean
 }
@@ -36,7 +39,10 @@ type Credentials = Omit<Profile, 'url'>
 type Login = Coordinator & { readonly profile: Profile }
 
 const CredentialsSchema = z.object({ pin: z.string(), key: z.string(), token: z.string() })
-/** Only a coordinator that is still starting gets this long. Three exits end the wait. */
+/**
+ * How long to wait for a coordinator that is still starting. The wait ends early if the service restarts
+ * three times.
+ */
 const STARTUP_TIMEOUT_S = 1200
 
 const localUrlOf = ({ listen: { host, port } }: CoordinatorPlace): string =>
@@ -109,7 +115,8 @@ export const logIn = async (
       remedy: `Open TCP port ${String(place.listen.port)} to this machine, or set AllowTcpForwarding in the host's sshd_config. Then run: ${session.commandLine}`,
     })
   })
-  // The key comes before the profile, because a command that finds a profile doesn't create one.
+  // The recovery key is created before the profile is saved, because a rerun that finds a profile creates no
+  // key.
   const isRecoveryKeyNew = (await login.io.client().call('recovery-key.list')).length === 0
   if (isRecoveryKeyNew) {
     progress.print('')
@@ -162,7 +169,7 @@ const resumeLogin = async ({ progress }: Session, profile: Profile, place: Coord
   await awaitStart(place)
   const urls = addressOf(profile.url).ip === '127.0.0.1' ? place.urls : [profile.url, ...place.urls]
   const login = await reach(progress.io, profile, { ...place, urls }).catch((error: unknown) => {
-    // Another login would need the same tunnel.
+    // Don't fall back to a new login, which would need the same refused tunnel.
     if (error instanceof ForwardingRefusedError) throw error
     return nullOnCliError(error)
   })
@@ -188,8 +195,8 @@ const useProfile = async (session: Session, profile: Profile, hosts: readonly Ss
 }
 
 /**
- * Logs in to the coordinator that --coordinator names, or else that of the profile, or else one that runs on
- * a host. Returns null if there is none yet.
+ * Logs in to the coordinator that --coordinator names, or else the profile's coordinator, or else a
+ * coordinator that runs on one of the hosts. Returns null if there is no coordinator yet.
  */
 export const findCoordinator = async (
   session: Session,

@@ -25,7 +25,10 @@ const hostOf = ({ args }: Destination): string => (args.at(-1) ?? '').replace(/.
 const hasAddress = ({ inventory }: HostResponse, address: string): boolean =>
   inventory.network?.nics.some(({ addresses }) => addresses.some(({ ip }) => ip === address)) === true
 
-/** Only an address that is typed alone stands for the saved login. With a user or port, it keeps those. */
+/**
+ * If the user typed a bare address, returns the saved login with that address. If the user also typed a user
+ * name or port, keeps the typed login and adds only the saved host key alias.
+ */
 const loginAt = (typed: Destination, { ssh }: KnownHost): Destination => {
   const from = hostOf(ssh)
   const to = hostOf(typed)
@@ -36,8 +39,8 @@ const loginAt = (typed: Destination, { ssh }: KnownHost): Destination => {
 }
 
 /**
- * Returns the logins for hosts that are named by address. For one that the coordinator knows there, ssh
- * checks the host key that it has saved for that host, even if another had the address before.
+ * Returns the logins for hosts that the user named by address. If the coordinator knows which host has an
+ * address, ssh checks that host's saved key, even if another host had the address before.
  */
 export const withKnownLogins = async (
   io: Io,

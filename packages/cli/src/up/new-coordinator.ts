@@ -35,7 +35,10 @@ const withAddresses = async (
   return { ...planned, advertise, urls: fromHere === null ? [] : [fromHere] }
 }
 
-/** With `--network`, the hosts also reach a coordinator that is on that network through it. */
+/**
+ * With `--network` and without `--advertise`, advertises the coordinator's address on that network, if it has
+ * one.
+ */
 export const withAdvertiseOnNetwork = (options: UpOptions, { host, networks }: Machines): UpOptions => {
   const own = networks.get(host)
   if (options.network === undefined || options.advertise.length > 0 || own === undefined) return options

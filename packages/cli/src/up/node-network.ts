@@ -42,7 +42,10 @@ export const missingNetworkProblems = (
       })
     })
 
-/** Says which servers have leases. One that is reserved in the router looks the same, so it is no error. */
+/**
+ * Returns a note that names the servers with DHCP leases. A lease isn't an error, because an address reserved
+ * in the router looks the same.
+ */
 export const leaseNote = (
   servers: readonly NetworkedHost[],
   network: string | null | undefined,

@@ -14,8 +14,8 @@ const listPaths = (root: string, folder: string): readonly string[] =>
     )
 
 /**
- * Lists what a host needs of a release, which isn't this machine's Node. VERSION comes last. The installer
- * requires it, so it refuses an upload that was cut off between files.
+ * Lists the files of a release that a host needs, which excludes this machine's Node. VERSION comes last. The
+ * installer requires that file, and so refuses an upload that was cut off between files.
  */
 export const listReleaseFiles = (folder: string): readonly string[] => [
   ...listPaths(folder, '').filter((path) => path !== 'node' && path !== 'VERSION'),

@@ -78,8 +78,9 @@ const tlsSansOf = ({ hostname, facts }: SshHost, nodeNetwork: string | null): re
 }
 
 /**
- * The planner opens a coordinator's port to nodes and admins. That leaves out new hosts if the admins are
- * limited, and a coordinator in a container, whose host the planner can't tell.
+ * Returns the coordinator's port if the spec must expose it, because the planner opens that port only to
+ * nodes and admins. That isn't enough for new hosts if the admins are limited to certain networks. Nor does
+ * it cover a coordinator in a container, whose host the planner can't identify.
  */
 const coordinatorPortToExpose = ({ joining, chosen }: Protection, url: string): number | null => {
   const { ip, port } = addressOf(url)

@@ -7,7 +7,10 @@ import type { HostNetwork } from './host-network.ts'
 /** k3s's default networks of pods and Services, which neither nodes nor admins may overlap. */
 export const CLUSTER_RANGES = '10.42.0.0/15'
 const MAX_CANDIDATES = 4
-/** Each host tries this many others. That is all of three hosts, and doesn't flood one sshd among many. */
+/**
+ * Each host tests this many other hosts. That covers every pair among three hosts, and doesn't flood any sshd
+ * when there are many hosts.
+ */
 const PEERS_PER_HOST = 2
 
 type Addressed = Pick<HostNetwork, 'addresses' | 'routes'>
@@ -49,8 +52,9 @@ export const privateCandidates = (hosts: readonly Addressed[]): readonly Candida
 }
 
 /**
- * Succeeds if a host's sshd answers at an address. That is the one port that its firewall is known to allow,
- * and its key tells it from another machine with the same private address.
+ * Builds a script that succeeds if a host's sshd answers at an address. The SSH port is the only port that
+ * the host's firewall is known to allow. The host key distinguishes the host from another machine with the
+ * same private address.
  */
 const reachScript = (ip: string, { sshPorts: [port = 22], hostKey }: HostNetwork): string => {
   const banner = `curl -s --noproxy '*' --http0.9 -m 5 http://${ip}:${String(port)} | grep -aq ^SSH-`

@@ -23,12 +23,14 @@ const isPublicByDefault = ([{ facts }]: NetworkedHost): boolean =>
   isPublicAddress(ipOf(facts.addresses[0] ?? ''))
 
 /**
- * SSH stays open to everyone, because the user's address may change. But Drover opens the same ports in the
- * hosts' own firewalls, so where those limit SSH, it keeps to their sources.
+ * Returns the admin networks, which may use SSH. By default SSH stays open to everyone, because the user's
+ * address may change. If the hosts' own firewalls limit SSH, their sources are used instead, because Drover
+ * opens the same ports in those firewalls.
  */
 const adminsOf = (networks: readonly HostNetwork[]): readonly string[] => {
   if (networks.every(({ sshSources }) => sshSources === null)) return ANYWHERE
-  // The rules of a single host are tested by its coordinator, which has to be an admin for that.
+  // A single host's firewall rules are tested by the coordinator on that host, so the host's own address must
+  // be an admin.
   const own = networks.length === 1 ? (networks[0]?.addresses.slice(0, 1).map(ipOf) ?? []) : []
   const named = networks.flatMap(({ sshSources }) => sshSources ?? [])
   return mergeCidrs([
@@ -52,7 +54,7 @@ export const chooseProtection = (
   )
   const needsFirewall = networks.some((one) => publicAddressOf(one) !== undefined || one.firewalls.length > 0)
   const ssh = [...new Set(networks.flatMap(({ sshPorts }) => sshPorts))]
-  // A single host gets WireGuard for the sake of later ones, so it isn't refused for lacking it.
+  // A single host needs WireGuard only for hosts added later, so it may go without if it lacks support.
   const isWireguardUseful = networks.length > 1 || networks[0]?.hasWireguard === true
   return {
     nodeNetwork,

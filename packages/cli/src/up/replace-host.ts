@@ -43,7 +43,10 @@ const askForReplacement = async (io: Io, name: string): Promise<string> => {
   return answer?.trim() ?? ''
 }
 
-/** If the spec names its hosts and none was given, it asks for one. */
+/**
+ * Replaces a cluster member. Prompts for the replacement if the spec names its hosts and `--with` wasn't
+ * given.
+ */
 const replaceMember = async (io: Io, name: string, options: Options): Promise<void> => {
   const planWith = (body: { with?: string }): Promise<PlanResponse> =>
     io.client().call('host.replace', { params: { name }, body })

@@ -75,7 +75,10 @@ const channelsOf = ({
   ]
 }
 
-/** Returns a line about the test. An existing channel of that name is replaced, because its URL can't be read. */
+/**
+ * Adds and tests a notification channel, and returns a line with the result. An existing channel of that name
+ * is replaced, because its URL can't be read for comparison.
+ */
 const addChannel = async (io: Io, body: NotificationChannelBody): Promise<string> => {
   const client = io.client()
   const params = { name: body.name }

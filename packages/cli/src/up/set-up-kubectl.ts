@@ -39,8 +39,9 @@ export const checkKubeconfig = (commandLine: string): void => {
 type Kubeconfig = { readonly text: string; readonly cluster: ClusterResponse }
 
 /**
- * Merges the kubeconfig with an address that works from this machine: the cluster's own, a server's address
- * or name in ssh if the certificate has it, or else the local end of a tunnel.
+ * Merges the kubeconfig with an address that works from this machine. It tries the cluster's own address,
+ * then the servers' addresses and ssh host names that the certificate covers. The last resort is the local
+ * end of an ssh tunnel.
  */
 const mergePlain = async (
   io: Io,

@@ -230,8 +230,8 @@ const handleInventory = async (
 }
 
 /**
- * Free disk space differs in every inventory, so in a large fleet only a changed network wakes an idle
- * cluster.
+ * True if a changed inventory can wait for the cluster's next periodic check. Free disk space differs in
+ * every inventory, so in a large fleet only a network change wakes an idle cluster.
  */
 const canWaitForPoll = (
   { state }: Deps,

@@ -21,7 +21,10 @@ import type { Context } from '../fleet/context.ts'
 import { HTTP_SERVER_LIMITS } from '../fleet/hub/policy.ts'
 import { knownCoordinatorsOf } from '../fleet/leadership/coordinators.ts'
 
-/** Names the other coordinators: those on PostgreSQL to try after a failover, and one that has replaced this. */
+/**
+ * Adds response headers that name other coordinators: the failover candidates on the same PostgreSQL
+ * database, and the coordinator that has replaced this one.
+ */
 const useCoordinatorsHeaders = (app: Api, { state, settings }: Pick<Context, 'state' | 'settings'>): void => {
   app.addHook('onRequest', async (_request, { raw }) => {
     const { superseded } = state.recovery

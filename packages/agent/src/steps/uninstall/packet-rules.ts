@@ -67,7 +67,10 @@ export const findK3sPacketRules = async (host: HostReader): Promise<readonly str
 const dropTable = async (host: HostWriter, prefix: ToolPrefix, table: string): Promise<void> =>
   void (await host.tools.change(`${prefix}nft`, ['delete', 'table', ...table.split(' ')]))
 
-/** iptables creates nftables tables on demand. Those that only k3s used are removed too. */
+/**
+ * Removes the given nftables tables if they no longer do anything. iptables creates such tables on demand, so
+ * k3s's rules can leave empty tables behind.
+ */
 const dropEmptyTables = async (host: HostWriter, tables: readonly string[]): Promise<void> => {
   const prefix = await toolPrefixOf(host, 'nft')
   if (prefix === null) return
@@ -95,8 +98,8 @@ const dropOwnTables = async (host: HostWriter): Promise<void> => {
 const CNI_RULE = new RegExp(CNI_RULE_PATTERN, 'm')
 
 /**
- * Removes the rules from each front end that has Cilium's or Calico's. It doesn't verify that, because a CNI
- * that still runs may restore them.
+ * Removes the rules from each iptables front end that has rules of Cilium or Calico. The removal isn't
+ * verified, because a CNI that still runs may restore its rules.
  */
 export const removeCniPacketRules = async (host: HostWriter): Promise<readonly string[]> => {
   const removed: string[] = []
@@ -110,8 +113,8 @@ export const removeCniPacketRules = async (host: HostWriter): Promise<readonly s
 }
 
 /**
- * Removes k3s's packet filter rules and returns what was removed. Its bundled tools are deleted with its
- * data, so this runs before that and verifies the removal immediately.
+ * Removes k3s's packet filter rules, verifies the removal, and returns what was removed. This must run before
+ * k3s's data is deleted, because the tools that k3s bundles are deleted with the data.
  */
 export const removeK3sPacketRules = async (host: HostWriter): Promise<readonly string[]> => {
   const removed = await findK3sPacketRules(host)

@@ -1,6 +1,9 @@
 import type { FoundFile } from '../../host/files.ts'
 
-/** SQLite's names are for encrypted databases, which have no header. */
+/**
+ * File names that identify a database. SQLite's patterns catch encrypted databases, which have no SQLite
+ * header.
+ */
 const DATABASE_FILES = [
   [/^PG_VERSION$/, 'PostgreSQL'],
   [/^(?:ibdata1|aria_log_control)$/, 'MySQL or MariaDB'],
@@ -12,7 +15,10 @@ const DATABASE_FILES = [
 const SQLITE_HEADER = 'SQLite format 3\0'
 const SQLITE_MIN_PAGE_BYTES = 512
 
-/** A database consists of whole pages, so few other files are opened. */
+/**
+ * Checks for the SQLite header. A database consists of whole pages, so checking the size first avoids opening
+ * most other files.
+ */
 const isSqlite = ({ bytes, readStart }: FoundFile): boolean =>
   bytes > 0 && bytes % SQLITE_MIN_PAGE_BYTES === 0 && readStart(SQLITE_HEADER.length) === SQLITE_HEADER
 

@@ -11,9 +11,12 @@ import type { StepContext } from '../shared/step.ts'
 type Context = Pick<StepContext<StepKind>, 'settings' | 'secrets' | 'reportProgress'>
 type ResticContext = Context & { readonly params: { readonly restic: string } }
 
-/** A backup writes only restic's cache, and is most needed when the disk is nearly full. */
+/**
+ * The minimum disk space that restic must leave free. It is small because a backup writes only restic's
+ * cache, and is most needed when the disk is nearly full.
+ */
 const MIN_RESERVE_BYTES = 128 * MIB
-/** k3s evicts pods below this. */
+/** The share of the disk that a restore must leave free, because k3s evicts pods when less is free. */
 const RESERVED_SHARE_OF_DISK = 0.05
 
 export const accessOf = ({ settings: { coordinators, pin }, secrets }: Context): RepositoryAccess => ({

@@ -12,7 +12,10 @@ import { readOutput, runRestic } from './restic.ts'
 
 type Folder = { readonly storage: string; readonly path: string }
 
-/** Whoever can create a PersistentVolume chooses its path, so it must be a real folder below `storage`. */
+/**
+ * Resolves a volume's path, and throws unless it is a real folder below `storage`. The path is untrusted,
+ * because anyone who can create a PersistentVolume chooses it.
+ */
 const resolveFolder = async (host: HostReader, { storage, path }: Folder): Promise<AbsolutePath> => {
   const below = posix.relative(storage, posix.resolve('/', path))
   const refused = new DroverError(

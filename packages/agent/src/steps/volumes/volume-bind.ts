@@ -40,7 +40,10 @@ const setReclaimPolicy = (host: HostWriter, volume: string, policy: string): Pro
     body: { spec: { persistentVolumeReclaimPolicy: policy } },
   })
 
-/** The volume is reserved for the claim's name, so it doesn't matter whether a StatefulSet creates that first. */
+/**
+ * Creates the PersistentVolume and reserves it for the claim's name. The claim then binds to this volume even
+ * if a StatefulSet creates the claim before Drover does.
+ */
 const createVolume = async (host: HostWriter, params: Params): Promise<void> => {
   const { claim, volume, node, empty } = params
   const hostname = (await readNode(host, node))?.metadata.labels[HOSTNAME_LABEL] ?? node
@@ -83,7 +86,10 @@ const createClaim = async (
   await changeObject(host, { method: 'POST', path: claimsPathOf(namespace), body: { metadata, spec } })
 }
 
-/** A claim is deleted only once its pods are. Their replacements stay Pending until the new claim exists. */
+/**
+ * Deletes a claim and its pods, because Kubernetes removes a claim only after its pods are gone. The
+ * replacement pods stay Pending until the new claim exists.
+ */
 const removeClaim = async (host: HostWriter, params: Params, { metadata, spec }: Pvc): Promise<void> => {
   const old = await readObject(host, `${VOLUMES_PATH}/${spec.volumeName}`, PvSchema)
   if (old !== null) await setReclaimPolicy(host, spec.volumeName, 'Retain')
@@ -92,7 +98,7 @@ const removeClaim = async (host: HostWriter, params: Params, { metadata, spec }:
   for (const pod of await listClaimPods(host, params.claim)) {
     if (pod.spec.nodeName === undefined) continue
     const conditions = (await readNode(host, pod.spec.nodeName))?.status.conditions ?? []
-    // No kubelet would confirm the end of a pod on a dead Node.
+    // A pod on a dead Node is force-deleted, because no kubelet would confirm that it has stopped.
     const isNodeUp = conditions.some(({ type, status }) => type === 'Ready' && status === 'True')
     const path = `/api/v1/namespaces/${metadata.namespace}/pods/${pod.metadata.name}` as const
     await changeObject(host, { method: 'DELETE', path: isNodeUp ? path : `${path}?gracePeriodSeconds=0` })
@@ -108,7 +114,10 @@ const isBound = (pvc: Pvc | null, { volume }: Params): boolean =>
 const restoreBeside = ({ order, params: { claim } }: Context): string =>
   `To restore it beside the original: drover volume restore ${order.cluster} ${claimNameOf(claim)} --as ${claim.name}-restored`
 
-/** Deleting this claim too would only start a fight with whatever has created it. */
+/**
+ * Builds the error for a claim that something else has recreated for another volume. Drover doesn't delete
+ * the claim again, because its creator would only recreate it.
+ */
 const claimRecreated = (context: Context, { metadata, spec }: OwnedPvc): DroverError => {
   const creator = controllerIn(metadata) ?? managerOf(metadata, 'accessModes') ?? 'something'
   return new DroverError(
@@ -129,7 +138,7 @@ export const volumeBindStep: StepModule<'volume.bind'> = {
         code: 'volume.workload',
         message: `the claim ${claimNameOf(params.claim)} exists now`,
       }
-    // The new claim would keep this owner, and be garbage-collected when the pod restarts.
+    // The new claim would inherit a Pod as its owner, and be garbage-collected when that pod restarts.
     const pod = pvc?.metadata.ownerReferences.find(({ kind }) => kind === 'Pod')
     if (pod !== undefined && isOfOtherVolume(pvc, params))
       return blocked(

@@ -10,10 +10,10 @@ import { readOutput, restoreSnapshot, runRestic } from './restic.ts'
 
 const SCRATCH = joinPath(RESTIC_ROOT, 'drill')
 const SAMPLE = { files: 200, bytes: 256 * MIB } as const
-/** restic would read other names as patterns. */
+/** Matches paths without special characters. restic would interpret other paths as patterns. */
 const PLAIN_PATH = /^(?:\/[\w+@=,-][\w.+@=,-]*)+$/
 
-/** Picks random files that fit the sample's size, and at least one. */
+/** Picks random files up to the sample's total size. The smallest is kept even if it exceeds that size. */
 const chooseSample = async (host: HostWriter, context: StepContext<'volume.drill'>) => {
   const picked: ResticLine[] = []
   let seen = 0

@@ -51,7 +51,7 @@ export const volumeLoadStep: StepModule<'volume.load'> = {
     const progress = await readProgress(host, context)
     if (progress === 'complete') return { is: 'satisfied', message: 'the dump is loaded' }
     if (progress === 'empty') return { is: 'needed', message: 'the volume is empty' }
-    // Loading it twice could duplicate rows.
+    // Loading a partly loaded dump again could duplicate rows.
     const again = `drover volume restore ${context.order.cluster} ${claimNameOf(context.params.claim)}`
     return blocked(
       'volume.workload',

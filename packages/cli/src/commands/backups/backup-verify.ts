@@ -39,7 +39,10 @@ const isBackupPending = async (io: Io, name: string): Promise<boolean> => {
   return !good.some((one) => one.name === newest.name && one.copied !== null)
 }
 
-/** Otherwise a drill right after `drover snapshot create` would test an older backup, or find none. */
+/**
+ * Waits for the backup of the newest snapshot. Otherwise a drill right after `drover snapshot create` would
+ * test an older backup, or find none.
+ */
 const waitForPendingBackup = async (io: Io, name: string): Promise<void> => {
   if (!(await isBackupPending(io, name))) return
   io.err('Waiting for the backup of the newest snapshot …\n')

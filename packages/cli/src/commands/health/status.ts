@@ -39,7 +39,7 @@ const withRuns = (io: Io, clusters: readonly ClusterResponse[]): Promise<readonl
 const fetchStatuses = async (io: Io, name: string | undefined): Promise<readonly ClusterStatus[]> => {
   const clusters = await fetchClusters(io, name)
   const shown = clustersToShow(clusters, isLargeFleet(clusters) ? await fetchOverview(io) : null)
-  // The live view takes an empty list to mean that there is no cluster.
+  // Return at least one cluster, because the live view takes an empty list to mean that none exists.
   return withRuns(io, shown.length === 0 ? clusters.slice(0, 1) : shown)
 }
 

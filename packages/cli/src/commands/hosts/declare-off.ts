@@ -15,7 +15,10 @@ type Flags = { readonly yes?: boolean; readonly dryRun?: boolean; readonly undo?
 
 const POLL_INTERVAL_MS = 1000
 
-/** The coordinator ends every order at its deadline, so this needs no time limit. Throws if it has failed. */
+/**
+ * Polls until the declaration has finished, and throws if it failed. No timeout is needed, because the
+ * coordinator ends every order at its deadline.
+ */
 const awaitOutcome = async (io: Io, started: OffDeclaration): Promise<OffDeclaration> => {
   const params = { name: started.host, id: started.id ?? '' }
   let declaration = started

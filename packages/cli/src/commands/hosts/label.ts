@@ -94,7 +94,10 @@ const changeText = ({ host, from, to }: AffectedCluster['changes'][number]): str
   return from === null ? `add ${host} as ${ROLE_NAMES[to]}` : `make ${host} ${ROLE_NAMES[to]}`
 }
 
-/** Each host's response describes a cluster as a whole, so the last one counts. */
+/**
+ * Each host's response describes all pending changes of a cluster, so only the last response per cluster is
+ * used.
+ */
 const clustersText = (results: readonly HostLabelsResponse[]): string => {
   const latest = new Map(
     results.flatMap(({ clusters }) => clusters).map(({ name, changes }) => [name, changes]),

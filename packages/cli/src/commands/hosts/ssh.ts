@@ -11,7 +11,7 @@ import { ownCommand } from '../../direct/kubectl-access.ts'
 import { nameArgument } from '../../input/arguments.ts'
 import type { Io } from '../../io.ts'
 
-/** In ssh's config and known_hosts, this separates relayed hosts from others with the same name. */
+/** Distinguishes relayed hosts from other hosts with the same name in ssh's config and known_hosts. */
 const SUFFIX = '.drover'
 
 const hostNameOf = (text: string): string =>
@@ -26,7 +26,8 @@ const standardOutput = (): Writable => {
 const relayStandardStreams = async (io: Io, host: string): Promise<void> => {
   const stream = await io.client().relay(host, 'ssh')
   const output = standardOutput()
-  // ssh sees the end of its input only when this process exits, so it can't wait for ssh's own end.
+  // A text message means that the host has ended its output, so stop reading from ssh. ssh sees EOF only when
+  // this process exits, so waiting for ssh to close first would deadlock.
   stream.on('message', (_data, isBinary) => isBinary || process.stdin.destroy())
   const isComplete = await bridge(stream, { input: process.stdin, output })
   process.stdin.destroy()
@@ -41,7 +42,7 @@ type Options = { readonly stdio?: true; readonly identity?: string; readonly log
 const runSsh = async (io: Io, destination: string, args: readonly string[]): Promise<void> => {
   const at = destination.lastIndexOf('@') + 1
   const host = hostNameOf(destination.slice(at))
-  // This also passes the selected context on, in the environment.
+  // Reading the profile also sets the selected context in the environment, for the ProxyCommand.
   io.profile()
   const proxy = shellLine([...ownCommand(), 'ssh', '--stdio', host]).replaceAll('%', '%%')
   const target = `${destination.slice(0, at)}${host}${SUFFIX}`
@@ -78,7 +79,7 @@ export const ssh: CliCommand = (command, io) => {
     .action((host: string, args: readonly string[], { stdio, identity, login }: Options) => {
       const [first = ''] = args
       if (first === '--help') command.help()
-      // ssh has no long options, so this one is meant for Drover.
+      // ssh has no long options, so a long option here is a misplaced option of Drover.
       if (/^--./.test(first))
         throw new CliError(2, `ssh has no option ${first}`, {
           remedy: "Put Drover's own options before the host.",

@@ -6,12 +6,12 @@ import { jsonText, yamlText } from '../text/json-yaml.ts'
 import { type OutputFormat, renderList, type ResourceListing } from '../text/list-output.ts'
 import { renderLines } from '../text/wrap-line.ts'
 
-/** A condition of the cluster, or one that reads the same on all of `members`. */
+/** A cluster's condition, or a host condition that is the same on all hosts in `members`. */
 type ConditionGroup = Condition & { readonly cluster: string; readonly members: readonly string[] }
 
 /**
- * The order of `drover status`: faults before what is unknown, and a host or k3s that is down before the
- * rest.
+ * Ranks conditions for `drover status`: False before Unknown. Within each status, `Reachable` and
+ * `K3sRunning` come first.
  */
 const rankOf = ({ type, status }: Condition): number =>
   (status === 'False' ? 0 : 2) + (type === 'Reachable' || type === 'K3sRunning' ? 0 : 1)

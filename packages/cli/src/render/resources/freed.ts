@@ -9,7 +9,7 @@ const POD_STATES: Readonly<Record<PodState, string>> = {
   remains: 'not deleted yet',
 }
 
-/** Lists what a declaration has done to a Node's stateful pods and attached volumes. */
+/** Lists what `drover declare-off` has done to a Node's stateful pods and attached volumes. */
 export const freedLines = ({ pods, volumes, omitted }: Freed): readonly string[] => [
   ...pods.map(({ name, state }) => `  pod ${name}: ${POD_STATES[state]}`),
   ...volumes.map(({ name, isDetached }) => `  volume ${name}: ${isDetached ? 'detached' : 'still attached'}`),

@@ -57,8 +57,8 @@ export const etcdMemberLabel = (etcd: HostResponse['etcd']): string => {
 }
 
 /**
- * An enrolled host is only shown as active while it is connected. It is down once its Node isn't Ready
- * either.
+ * An enrolled host is shown as `active` only while it is connected. A disconnected host is `unreachable`, or
+ * `down` if its Node is also NotReady.
  */
 export const hostStateLabel = ({ state, online, node, rebooting }: HostResponse): string => {
   if (rebooting === true) return 'rebooting'
@@ -109,7 +109,9 @@ export const hostListing = (now: number): ResourceListing<HostResponse> => ({
   ],
 })
 
-/** A cordon hides whether the Node is Ready, so a cordoned one counts while its k3s runs. */
+/**
+ * The `cordoned` state hides whether a Node is Ready, so a cordoned Node counts as Ready while its k3s runs.
+ */
 const readyNodesLabel = ({ members }: ClusterResponse): string => {
   const cordoned = members.filter(({ node }) => node === 'cordoned')
   const ready = members.filter(

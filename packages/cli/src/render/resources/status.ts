@@ -67,10 +67,13 @@ export const renderClusterStatus = (
 
 const MAX_OTHER_PROBLEMS = 5
 
-/** The clusters' own sections show these in full. */
+/** The kinds of summary that each cluster's own section shows in full. */
 const SHOWN_BELOW: readonly Summary['kind'][] = ['asks', 'plan', 'run', 'finding', 'well']
 
-/** A notice, such as that a Drover agent is too old to run the checks, has no finding to show below. */
+/**
+ * True if a cluster's section shows the summary in full. That excludes notices, such as a Drover agent being
+ * too old to run the checks, because they have no finding in that section.
+ */
 const isShownBelow = ({ kind, mark }: Summary): boolean =>
   SHOWN_BELOW.includes(kind) && !(kind === 'finding' && mark === 'next')
 

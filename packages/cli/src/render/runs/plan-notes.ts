@@ -58,7 +58,8 @@ export const binarySourceLines = (
   const installs = phases.flatMap(({ lines }) => lines).filter(({ kind }) => kind === 'binary.install')
   const lines = installs.flatMap(({ does: { args } }) => {
     const { version = '', origin } = args
-    // A plan takes the newest binary of a version from the cache, and the command has just put these there.
+    // A plan takes a version's newest binary from the cache, and this command has just imported the given
+    // files.
     if (origin === 'cache')
       return given
         .filter((file) => file.version === version)

@@ -130,7 +130,7 @@ export const renderPlanSummary = (
           ].map((line) => [line]),
     ),
     joinLines(wrapLines(waitLines(notableWaitsOf(plan)), columns)),
-    // Without steps, no line above leads to the details, which have the next step of each note.
+    // A plan without steps prints no "Details" line, so each note's next step is shown here.
     text(findingRows(findingsOf(plan, lines), steps > 0 && !hasFatalFinding(plan))),
   ]
   return sanitizeText(parts.filter((part) => part !== '').join('\n'))

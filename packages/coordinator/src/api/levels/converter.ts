@@ -15,7 +15,7 @@ const NEAREST: Readonly<Record<string, readonly string[]>> = {
   // A rotation request is shown to old clients as a snapshot request, because a rotation begins with a
   // snapshot.
   rotate: ['snapshot'],
-  // So are the maintenance requests, for lack of a nearer kind that destroys nothing.
+  // Maintenance requests are also shown as snapshot requests, because no nearer old kind is non-destructive.
   reboot: ['snapshot'],
   drain: ['snapshot'],
   uncordon: ['snapshot'],
@@ -26,7 +26,7 @@ const NEAREST: Readonly<Record<string, readonly string[]>> = {
   // Old clients see a cached Helm chart or restic as an image archive.
   chart: ['images'],
   restic: ['images'],
-  // A heartbeat is a URL that gets requests too.
+  // Old clients see a heartbeat channel as a webhook, because both send requests to a URL.
   heartbeat: ['webhook'],
 }
 

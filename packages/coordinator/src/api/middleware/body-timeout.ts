@@ -23,7 +23,8 @@ export const useBodyTimeout = (app: Api, bodyTimeoutMs = BODY_TIMEOUT_MS): void 
       if (!raw.complete) destroyIfIncomplete(raw, bodyTimeoutMs)
     })
     if (request.routeOptions.config.route?.takes === 'file') {
-      // Node's server closes a socket that times out. A listener would stay on one that is reused.
+      // No timeout listener is needed, because Node's server closes a socket that times out. A listener would
+      // also stay attached when the socket is reused.
       raw.socket.setTimeout(UPLOAD_IDLE_TIMEOUT_MS)
       return
     }

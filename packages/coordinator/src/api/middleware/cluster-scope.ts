@@ -22,7 +22,10 @@ const ownerOfHost: OwnerLookup = ({ state }, name) => {
 const ownerOfToken: OwnerLookup = async ({ db }, id) =>
   (await readOwningCluster(db, 'api_token', id)) ?? readOwningCluster(db, 'join_token', id)
 
-/** A rollout has many clusters. It counts as the caller's if it has theirs, and its handlers hide the others. */
+/**
+ * A rollout spans many clusters, and counts as the caller's if it includes the caller's cluster. The
+ * rollout's route handlers hide the other clusters.
+ */
 const ownerOfRollout: OwnerLookup = async ({ db, state }, id, cluster) => {
   const uid = state.clusters.get(cluster ?? '')?.uid
   const rollout = uid === undefined ? null : (state.rollouts.get(id) ?? (await readRollout(db, id)))

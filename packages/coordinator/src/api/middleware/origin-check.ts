@@ -8,8 +8,8 @@ import type { Api } from '../types.ts'
 import { webTlsStateOf } from '../../health/web-tls-state.ts'
 
 /**
- * Hosts call these routes, and those with a ticket, at whichever address has the coordinator's key. None of
- * them trusts the network that a request comes from.
+ * Hosts call these routes, and the routes that take a ticket, at any address where they find the
+ * coordinator's key. None of these routes trusts the network that a request comes from.
  */
 const ANY_ADDRESS_ROUTES: readonly (RouteName | undefined)[] = [
   'artifact.download',
@@ -19,7 +19,10 @@ const ANY_ADDRESS_ROUTES: readonly (RouteName | undefined)[] = [
 
 const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '[::1]']
 
-/** DNS rebinding needs a name, so the address at which a request has arrived is safe even if it is new. */
+/**
+ * True if the Host header is the IP address at which the request arrived. Even a new address is safe, because
+ * DNS rebinding needs a name.
+ */
 const namesLocalAddress = ({ headers: { host = '' }, socket: { localAddress } }: FastifyRequest): boolean =>
   localAddress !== undefined && host.replaceAll(/:\d{1,5}$|[[\]]/g, '') === unmapIpv4(localAddress)
 

@@ -15,7 +15,10 @@ const IDLE_TIMEOUT_MS = 30 * 60_000
 export const sessionSecretDigest = (secret: string): string =>
   createHash('sha256').update(secret).digest('hex')
 
-/** A session that was opened for a fixed time stores its end as the time of its last input. */
+/**
+ * True for a wall display, and for a session that was opened for a fixed time. Such a session stores its end
+ * time in `input_at`.
+ */
 export const hasNoIdleTimeout = ({ wall, input_at, ends_at }: WebSessionRow): boolean =>
   wall === 1 || input_at >= ends_at
 

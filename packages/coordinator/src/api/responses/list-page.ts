@@ -15,7 +15,7 @@ type ListRequest<T> = {
   readonly isHealthy: (row: T) => boolean
 }
 
-/** Pages that were read further apart wouldn't describe one state of the fleet. */
+/** Cursors expire, because pages read further apart wouldn't describe the same state of the fleet. */
 const CURSOR_LIFETIME_MS = 900_000
 const DEFAULT_PAGE_SIZE = 100
 
@@ -48,8 +48,9 @@ const filterByHealth = <T>({ query: { health }, rows, isHealthy }: ListRequest<T
   health === undefined ? rows : rows.filter((row) => isHealthy(row) === (health === 'healthy'))
 
 /**
- * Returns the rows of a response, and sets the header with the next cursor. Pages are sorted by name and
- * continue after a name, so nothing is listed twice, whatever comes and goes between them.
+ * Returns the rows of a response, and sets the header with the next cursor. Rows are sorted by name and each
+ * page continues after the previous page's last name. No row is therefore listed twice, even if rows are
+ * added or removed between requests.
  */
 export const selectPage = <T extends Named>(context: Deps, request: ListRequest<T>): readonly T[] => {
   const { limit, pageSize, cursor } = request.query

@@ -110,12 +110,15 @@ const JSON_TYPE = 'application/json; charset=utf-8'
 const MAX_VALIDATED_CHARS = 262_144
 
 /**
- * A longer list is streamed, and like other large responses it isn't validated. That of 10,000 hosts has tens
- * of megabytes, so its JSON isn't cached either.
+ * A longer list is streamed, and like other large responses it isn't validated. Its JSON isn't cached either,
+ * because a list of 10,000 hosts takes tens of megabytes.
  */
 const MAX_BUFFERED_ITEMS = 1_000
 
-/** Serialises an object with lists of entries. An entry is serialised once, because most outlast the object. */
+/**
+ * Serialises an object that contains lists. Each list entry's JSON is cached, because most entries reappear
+ * unchanged in later responses.
+ */
 const createEntrySerializer = ({ convert }: ResponseFormat): ((body: object) => Promise<Buffer>) => {
   const write = (value: unknown): string => JSON.stringify(convert(value))
   const cached = memoizeByIdentity<object, string>(write)

@@ -121,7 +121,10 @@ export const artifactHandlers: Handlers<'artifact' | 'installer'> = {
   },
 }
 
-/** Finds an add-on manifest or a spec's file by its hash. They aren't cached, but come from the specs. */
+/**
+ * Finds an add-on manifest or a spec's file by its hash. These files come from the specs, not from the
+ * artifact cache.
+ */
 const findManifest = (state: FleetState, sha256: string, now: Time): string | undefined => {
   if (sha256 === textDigest(EMPTY_MANIFEST)) return EMPTY_MANIFEST
   for (const cluster of state.clusters.values()) {

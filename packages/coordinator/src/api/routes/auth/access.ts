@@ -120,7 +120,10 @@ const validatedRole = ({ role }: ApiTokenBody, principal: Principal): ApiRole =>
   )
 }
 
-/** An admin can grant the right without having it. The web page can't, for the same reason as an admin token. */
+/**
+ * An admin can grant the ssh right without having it. A web session can't grant the right, for the same
+ * reason that it can't create an admin token.
+ */
 const validatedSshRight = (
   { ssh }: ApiTokenBody,
   { role, token, session }: Principal,
