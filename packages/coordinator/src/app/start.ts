@@ -103,7 +103,10 @@ export const start = async ({
   }
 }
 
-/** After a start, these addresses have no session yet that would show them to be those of hosts. */
+/**
+ * Returns a test for the stored addresses of hosts. Just after startup no host has a session yet, so the hub
+ * can't otherwise recognise these addresses.
+ */
 const hostAddressTest = ({ state }: Context): HubLimits['isKnownAddress'] => {
   const known = new Set(
     [...state.hosts.values()].flatMap(({ address }) => (address ? rateLimitKeyOfIp(address) : [])),

@@ -76,7 +76,7 @@ export const createBackgroundTasks = (context: Deps, backup: WriteDatabaseBackup
     name: 'evaluate-conditions',
     summary: 'Evaluates the health conditions, to record when they change',
     everyMs: 5 * SECOND_MS,
-    // Refreshing the overview evaluates them, and leaves little to do for whoever reads it next.
+    // Refreshing the overview evaluates the conditions, and also makes the next read of the overview cheap.
     run: async (deps) => {
       await overviewFeedOf(deps).current()
       await updateMetrics(deps)

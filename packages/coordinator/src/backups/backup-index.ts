@@ -145,7 +145,7 @@ export const newestBackupOf = (
   isWanted: (copy: BackupCopy) => boolean = () => true,
 ): KnownBackup | undefined => backups.find(({ isMisdated, copies }) => !isMisdated && copies.some(isWanted))
 
-/** Whether a target gets the backups of a cluster, or for null those of the coordinator. */
+/** Whether a target receives a cluster's backups. A null `cluster` means the coordinator's own backups. */
 export const isTargetFor = (
   { clusters = null }: Pick<TargetLocation, 'clusters'>,
   cluster: string | null,

@@ -17,7 +17,10 @@ const TIME_LIMIT_MS = 20_000
 const keyOf = ({ target, cluster, snapshot, id }: RetentionEntry): string =>
   [target, cluster, snapshot, id].join(' ')
 
-/** Prunes each location on its own, and returns the errors by target. A call on a dead mount is left behind. */
+/**
+ * Prunes each location independently, and returns the errors by target. A call that hangs on a dead mount is
+ * abandoned at the time limit.
+ */
 const pruneLocations = async (
   context: Deps,
   scope: RetentionScope,

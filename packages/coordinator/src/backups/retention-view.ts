@@ -10,7 +10,7 @@ import { unknownTarget } from './targets/manage-targets.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
-/** Without `target`, it covers all targets and the coordinator's disk. */
+/** Without `target`, the scope covers all targets and the coordinator's disk. */
 export type RetentionScope = { readonly cluster?: string | undefined; readonly target?: string | undefined }
 
 export const targetsIn = (context: Deps, { target }: RetentionScope): readonly TargetLocation[] => {

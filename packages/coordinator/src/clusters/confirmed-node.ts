@@ -27,8 +27,9 @@ export const newestServerReportAt = (
 }
 
 /**
- * Returns a lookup of each member's Node state that leaves out what is only a last known state: everything
- * while no server is online, and Ready for a disconnected host until Kubernetes could have noticed its loss.
+ * Returns a lookup of each member's Node state that omits states that may be stale. While no server is
+ * online, all states are omitted. For a disconnected host, Ready is omitted until Kubernetes has had time to
+ * notice the loss, unless etcd peers still reach the host.
  */
 export const confirmedNodeLookup = (
   state: FleetState,

@@ -87,8 +87,8 @@ export const retryRun = (context: Deps, found: RunRow, force: string | null = nu
   })
 
 /**
- * Lets a run go on without the workloads or volumes that it waits for. One that has stopped needs a retry
- * too.
+ * Lets a run continue without the workloads or volumes that it is waiting for. A run that has stopped must
+ * also be retried.
  */
 export const skipRunWait = (context: Deps, found: RunRow): Promise<void> =>
   context.withLock(async () => {

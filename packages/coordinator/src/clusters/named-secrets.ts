@@ -31,7 +31,7 @@ const approvedUsesOf = (
   return spec === undefined ? [] : secretUsesOf(spec).filter((use) => use.name === name)
 }
 
-/** Returns the revisions of a secret that approvals name, the one that new hosts would get first. */
+/** Returns the approved revisions of a secret, starting with the revision that new hosts would get. */
 const approvedRevisionsOf = (state: Clusters, { cluster, name }: SecretKey): readonly number[] => {
   const template = templateOfOwner(cluster)
   const uses =
@@ -81,7 +81,10 @@ type Deps = Pick<Context, 'db' | 'state' | 'keys' | 'now' | 'withLock' | 'remova
 const revisionsOf = async ({ db }: Deps, { cluster, name }: SecretKey): Promise<readonly StoredSecret[]> =>
   (await readClusterSecrets(db, cluster)).filter((one) => one.name === name)
 
-/** The value becomes part of a file on the hosts, and only an admin may change those. */
+/**
+ * Throws if the secret is used in a file on the hosts and the caller isn't an admin, because only an admin
+ * may change those files.
+ */
 const assertMaySet = ({ state }: Deps, key: SecretKey, role: ApiRole): void => {
   const use = approvedUsesOf(state, key).find(({ isHostFile }) => isHostFile)
   if (use !== undefined && !hasPermission(role, 'admin'))

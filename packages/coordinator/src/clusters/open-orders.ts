@@ -21,13 +21,16 @@ const toOpenOrder = (order: OrderRow): InFlightOrder =>
   }) as InFlightOrder
 
 /**
- * True for a reboot from which the host hasn't returned, once another run has replaced the one that waited
- * for it. The host then counts as offline like any other.
+ * True for a reboot order whose host hasn't come back, once another run has replaced the order's run. The
+ * host then counts as offline like any other host.
  */
 const isUnawaitedReboot = ({ runs, live }: FleetState, { kind, run, cluster, host }: OrderRow): boolean =>
   kind === 'host.reboot' && run !== runs.get(cluster)?.id && live.get(host)?.online !== true
 
-/** Such a host will never report what its last step has changed. */
+/**
+ * Whether an order's host is offline and either lost or no longer a member. Such a host will never report
+ * what its last step changed.
+ */
 const isGone = ({ clusters, live }: FleetState, { cluster, host }: OrderRow): boolean => {
   const { roles = {}, lost = {} } = clusters.get(cluster)?.resolved ?? {}
   return live.get(host)?.online !== true && (!Object.hasOwn(roles, host) || Object.hasOwn(lost, host))

@@ -11,7 +11,10 @@ import { hostNameOf } from '../fleet/state/host-name.ts'
 import { clusterOfHost } from '../fleet/state/queries.ts'
 
 const TemplateDraftSchema = z.object({
-  /** Its text and files are left out once the rollout is approved, because the template then has them. */
+  /**
+   * The revision's text and files are dropped once the rollout is approved, because the template then stores
+   * them.
+   */
   revision: STORED_TEMPLATE_REVISION,
   /** The template's last rollout when this one was planned, or null if there was no such template. */
   after: z.string().nullable(),

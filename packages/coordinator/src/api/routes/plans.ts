@@ -38,7 +38,7 @@ export const planHandlers: Handlers<'forecast'> = {
   'forecast.outline': async (context, { params, principal }) => {
     const row = await requirePlan(context, params.id)
     const outline = await planOutlineView(context, row)
-    // The web page offers the approval by this field.
+    // The web page uses the outline's `right` field to decide whether to offer the approval.
     const mayApprove =
       (await readAdminRights(context, principal)) === 'imported-binary' &&
       parsePlanRow(row).adminOnly === IMPORTED_BINARY

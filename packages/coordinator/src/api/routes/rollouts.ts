@@ -23,7 +23,10 @@ const scopeOf = ({ state }: Context, { cluster }: Principal): TokenScope | null 
 const forbidden = (name: string, what: string): DroverError =>
   new DroverError('auth.forbidden', `your token is only for cluster ${name}, and ${what}`)
 
-/** A cluster-scoped token controls a rollout only if that changes nothing but its cluster's own hosts. */
+/**
+ * Throws if a cluster-scoped token tries to control a rollout that changes anything other than the current
+ * hosts of the token's cluster.
+ */
 const assertInScope = (context: Context, principal: Principal, { items }: Rollout): void => {
   const scope = scopeOf(context, principal)
   if (scope === null) return
@@ -35,7 +38,7 @@ const assertInScope = (context: Context, principal: Principal, { items }: Rollou
 
 /** Resuming starts changes, and skipping may remove the canary, so both need the same role as approving. */
 const assertMayRun = (rights: AdminRights, rollout: Rollout): void => {
-  // The rollout itself names only the first of its clusters' changes that need an admin.
+  // `rollout.adminOnly` names only the first admin-only change, so check each cluster's change too.
   const specs = rollout.kind === 'apply' ? rollout.items.map(specParamsOf) : []
   requireAdminRights(rights, [rollout.adminOnly, ...specs.map(({ outline }) => outline?.adminOnly ?? null)])
 }

@@ -117,7 +117,10 @@ const reportedFieldsOf = memoizeByIdentity(
   }),
 )
 
-/** What a disconnected host last reported about running services proves nothing, so it is left out. */
+/**
+ * Extracts the reported fields that stay valid while a host is disconnected. The state of running services is
+ * left out, because it may have changed since the last report.
+ */
 const lastingFieldsOf = memoizeByIdentity((value: StoredFacts['value']): ReportedFields => {
   const { firewall, k3s } = reportedFieldsOf(value)
   return { firewall, etcd: null, k3s: k3s && { ...k3s, state: 'unknown', lastFatal: null } }

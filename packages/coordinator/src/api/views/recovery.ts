@@ -9,7 +9,10 @@ import { findRemovedMembers } from '../../clusters/reconciler/removed-members.ts
 import { type FollowUpDeps, recoveryFollowUps } from './recovery-follow-ups.ts'
 import { type RestoredRecordsDeps, restoredRecordsOf } from './restored-records.ts'
 
-/** A restore of the cluster that this coordinator knows of, or ran itself, is no cause for concern. */
+/**
+ * Whether the coordinator already knows the restore counter (incarnation) that a host reports. A cluster
+ * restore that the coordinator knows of, or ran itself, is no cause for concern.
+ */
 const isIncarnationKnown = ({ clusters }: FleetState, { facts }: HostRow): boolean => {
   const claim = facts?.value.facts.claim ?? null
   return claim !== null && claim.incarnation <= (clusters.get(claim.cluster)?.resolved.incarnation ?? 0)

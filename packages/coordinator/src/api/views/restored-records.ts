@@ -53,7 +53,7 @@ const agentUpdates = async ({ db, removals }: RestoredRecordsDeps): Promise<Entr
   ]
 }
 
-/** Clusters, hosts and secrets are in the report's `differences`. */
+/** Excludes clusters, hosts and secrets, which the recovery report lists under `differences` instead. */
 type ListedKind = Exclude<KindsWithPolicy<'report'>, 'cluster' | 'host' | 'secret'>
 
 const REPORTS: Readonly<Record<ListedKind, (context: RestoredRecordsDeps) => Promise<Entries>>> = {

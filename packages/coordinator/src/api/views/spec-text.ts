@@ -28,7 +28,10 @@ export const plannedSpecView = async ({ db }: Deps, row: PlanRow): Promise<SpecT
   return written === null ? generateSpecText(parsePlanRow(row).spec) : { ...written, isOriginal: true }
 }
 
-/** With `upgrade.autoPatch`, a text that names an earlier patch release still applies as it is. */
+/**
+ * Whether the spec that the user wrote still matches the cluster's spec. With `upgrade.autoPatch`, the
+ * written spec matches even if it names an earlier patch release.
+ */
 const stillDescribes = (written: ClusterSpec, spec: ClusterSpec): boolean => {
   const { version } = spec.k3s
   const isPatched = wantsAutoPatch(spec) && compareK3sVersions(written.k3s.version, version) < 0

@@ -33,7 +33,10 @@ const LISTEN_ERRORS: Readonly<Record<string, string>> = {
   EADDRNOTAVAIL: "this machine doesn't have that address",
 }
 
-/** Opens a port that only terminates TLS. The API's server takes its connections, with all its limits. */
+/**
+ * Opens a port that only terminates TLS. Its connections are handed to the API's server, so all of that
+ * server's limits apply.
+ */
 const openPort = async (
   { listen }: WebTlsSettings,
   certificate: WebCertificate,
@@ -115,7 +118,10 @@ export const createWebListener = (
   return { reload, close }
 }
 
-/** It polls, because file watches miss renewals that replace a link or a mounted folder. */
+/**
+ * Creates the task that reloads the certificate for browsers. The task polls, because file watches miss
+ * renewals that replace a symlink or a mounted folder.
+ */
 export const createWebTlsTask = ({ reload }: WebListener): Task => ({
   name: 'reload-web-tls',
   summary: 'Loads the certificate for browsers when its files or settings change',

@@ -13,7 +13,10 @@ export const WebTlsSettingsSchema = z.object({
 })
 export type WebTlsSettings = z.infer<typeof WebTlsSettingsSchema>
 
-/** It is a file of its own, so that a change needs no restart and a mistake can't prevent one. */
+/**
+ * These settings have a separate file, so that changing them needs no restart and a mistake in them can't
+ * prevent the coordinator from starting.
+ */
 export const webTlsSettingsPath = ({ root }: DataDir): string => join(root, 'web-tls.json')
 
 export const SET_UP_COMMAND = 'drover-coordinator web-tls --url URL --cert FILE --key FILE'

@@ -19,7 +19,8 @@ const LOOPBACK_OF = new Map([
   ['::', '127.0.0.1'],
 ])
 
-// The certificate isn't checked: nothing secret is sent, and after `rotate tls` the one on disk isn't in use yet.
+// The server's certificate isn't checked, because nothing secret is sent. Also, after `rotate tls` the
+// certificate on disk isn't in use yet.
 const fetchHealth = async (host: string, port: number): Promise<Uint8Array> => {
   const signal = AbortSignal.timeout(TIMEOUT_MS)
   const options = { host, port, path: '/api/v1/health', rejectUnauthorized: false, agent: false, signal }

@@ -131,7 +131,10 @@ const writeKeyFile = (file: string, text: string): void => {
   }
 }
 
-/** Creates a recovery key if there is none. Its file is written first, so that no key is in use but lost. */
+/**
+ * Creates a recovery key if there is none. The key file is written before the key is registered, so that a
+ * failed write can't leave backups encrypted to a key that nobody has.
+ */
 const ensureRecoveryKey = async (
   target: DatabaseCommandContext,
   { file, owner, show }: NewKeyOptions,
@@ -207,7 +210,10 @@ export const chownToDataDirOwner = (root: string): void => {
   chownRecursively(realpathSync(root), statSync(root))
 }
 
-/** Doesn't follow links. A folder comes last, so that its new owner can't change it meanwhile. */
+/**
+ * Changes the owner of a tree without following symlinks. Each folder is changed after its contents, so that
+ * the new owner can't modify the folder during the walk.
+ */
 export const chownRecursively = (
   path: string,
   owner: { readonly uid: number; readonly gid: number },

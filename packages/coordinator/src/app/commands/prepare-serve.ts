@@ -30,7 +30,7 @@ const FIRST_START = {
   other: firstStartText('drover-coordinator recover'),
 }
 
-/** Returns the settings that DROVER_ADVERTISE and DROVER_LISTEN ask for, or null without the former. */
+/** Returns the settings from DROVER_ADVERTISE and DROVER_LISTEN, or null if DROVER_ADVERTISE is unset. */
 const settingsFromEnv = (env: Env): Settings | null => {
   const urls = (env['DROVER_ADVERTISE']?.match(/[^\s,]+/g) ?? []).map((url) => url.replace(/\/$/, ''))
   const listen = env['DROVER_LISTEN']?.trim() || undefined
@@ -64,7 +64,7 @@ const applySettings = async (dataDir: DataDir, wanted: Settings): Promise<void> 
     const { advertise, listen } = readSettings(dataDir)
     if (isDeepStrictEqual([advertise, listen], [wanted.advertise, wanted.listen])) return
   }
-  // Throws for a lost key, which initDataDir would replace with one that no host trusts.
+  // Throws if a key is lost. Otherwise initDataDir would generate a new key that no host trusts.
   if (existsSync(dataDir.database)) await readKeys(dataDir)
   await initDataDir(dataDir, wanted)
 }

@@ -37,7 +37,10 @@ import type { UnreadableFile } from '../../backups/targets/target-store.ts'
 
 const TIMEOUT_MS = 3_000
 
-/** Looks for a coordinator with these keys. It is shown the lowest epoch, which has no effect on it. */
+/**
+ * Looks for a running coordinator that has these keys. The probe presents the lowest epoch, so it has no
+ * effect on the coordinator that answers.
+ */
 const findRunningCoordinator = async (
   urls: readonly string[],
   keys: CoordinatorKeys,
@@ -204,7 +207,7 @@ const restoreData = async (recovery: Recovery): Promise<Restored | null> => {
   }
 }
 
-/** Two restores would share one staging folder. */
+/** Runs `restoreData` under a file lock, because two concurrent restores would share one staging folder. */
 const restoreDataAlone = async (recovery: Recovery): ReturnType<typeof restoreData> => {
   const { dataDir } = recovery
   mkdirSync(dataDir.root, { recursive: true, mode: 0o700 })
@@ -220,7 +223,10 @@ const restoreDataAlone = async (recovery: Recovery): ReturnType<typeof restoreDa
   }
 }
 
-/** The variable would outlive the restore, and lead the coordinator to other data than was restored. */
+/**
+ * Throws if DROVER_DATABASE_URL is set. The variable would still be set after the restore, and would point
+ * the coordinator at a different database than the restored one.
+ */
 const assertNoDatabaseUrl = ({ env }: RecoveryContext): void => {
   if (databaseUrlFromEnv(env) !== undefined)
     refuseCommand(

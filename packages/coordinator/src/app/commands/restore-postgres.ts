@@ -7,7 +7,10 @@ import { openStagedBackup } from '../../store/sqlite/restore-database.ts'
 import { refuseCommand } from './arguments.ts'
 import type { DatabaseCommandContext } from './init.ts'
 
-/** Refuses while coordinators other than this machine's service use the database, because one would take over. */
+/**
+ * Throws if any coordinator other than this machine's service uses the database, because that coordinator
+ * would take over during the restore.
+ */
 export const assertNoOtherCoordinator = async (url: string, isServiceRunning: boolean): Promise<void> => {
   const target = parsePostgresUrl(url)
   const others = (await countCoordinators(target)) - (isServiceRunning ? 1 : 0)

@@ -9,7 +9,10 @@ import { type DataDir, readSettings, type Settings } from '../../system/data-dir
 /** This machine's addresses: all of them, and the main one of each private network. */
 export type OwnAddresses = { readonly all: readonly string[]; readonly lan: LanAddresses }
 
-/** The interface of each advertised address that has been this machine's own. One behind NAT never was. */
+/**
+ * Maps each advertised address that this machine has had to its network interface. The public address of a
+ * NAT is never on an interface, so it has no entry.
+ */
 const InterfacesSchema = z.record(z.string(), z.string())
 type Interfaces = z.infer<typeof InterfacesSchema>
 
@@ -21,7 +24,10 @@ const readInterfaces = ({ advertisedInterfaces: path }: DataDir): Interfaces => 
 const ipOf = (cidr: string | undefined): string | undefined => cidr?.split('/')[0]
 const hostOf = (url: string): string => new URL(url).hostname
 
-/** While an interface has no address, its old one stays. */
+/**
+ * Updates the settings to the interfaces' current addresses. If an interface has no address, the settings
+ * keep its old address.
+ */
 const withCurrentAddresses = (settings: Settings, known: Interfaces, own: OwnAddresses): Settings => {
   const current = (ip: string): string => (own.all.includes(ip) ? ip : (ipOf(own.lan[known[ip] ?? '']) ?? ip))
   const advertise = settings.advertise.map((url) => url.replace(hostOf(url), current(hostOf(url))))

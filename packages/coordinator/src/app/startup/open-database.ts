@@ -46,7 +46,10 @@ const postgresOptionsOf = (
   beforeMigration: (backup) => backup(`${database}.before-${String(POSTGRES_SCHEMA_VERSION)}-${String(now)}`),
 })
 
-/** Refuses an unused PostgreSQL database if the data directory shows that there was data, as after a typo. */
+/**
+ * Refuses an unused PostgreSQL database if the data directory shows that the coordinator had data before. A
+ * typo in the database URL can cause this.
+ */
 const assertNotStartingOver = async ({ root, database, backups }: DataDir, db: Db): Promise<void> => {
   if ((await readSetting(db, 'epoch')) !== null || !(await isEmptyDatabase(db))) return
   const isOnSqlite = !isMissingOrEmpty(database)

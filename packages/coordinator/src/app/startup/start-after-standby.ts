@@ -22,7 +22,7 @@ export const startAfterStandby = async ({
   const { dataDir, log, version, addresses = [] } = options
   const settings = readSettings(dataDir)
   const status: StandbyStatus = { version, phase: 'starting', coordinators: [] }
-  // A missing or damaged key is reported later, unless the database has it.
+  // A missing or damaged key is reported later, unless the database has a copy of that key.
   const readUsableKeys = () => readKeys(dataDir).catch(() => null)
   const keys = await readUsableKeys()
   let listener = keys && (await listenAsStandby(settings.listen, keys, status))

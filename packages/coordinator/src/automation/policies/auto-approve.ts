@@ -20,8 +20,8 @@ const bringsBackNode = ({ kind, params }: Action): boolean =>
 const REPAIRING_STEPS: readonly Action['kind'][] = ['binary.install', 'k3s.config', 'k3s.start']
 
 /**
- * Returns why a standing approval doesn't cover a plan that would undo what someone did on a host by hand, or
- * null. They may have done it on purpose, and may still be at work.
+ * Returns why a plan can't be approved automatically if it would undo a manual change on a host, and
+ * otherwise null. The person may have made the change on purpose, and may still be working on the host.
  */
 export const findUndoneManualChange = ({ hosts }: FleetState, { cluster, phases }: Plan): string | null => {
   for (const { action } of phases.flatMap(({ lines }) => lines)) {
@@ -68,11 +68,17 @@ export const findUnhealthy = async (context: PolicyDeps, { name }: ClusterRow): 
 
 const RECHECK_MS = 120_000
 
-/** Health checks take a moment to confirm a run, and that isn't worth an event. */
+/**
+ * Whether the cluster's last run has only just ended. Health checks take a moment to pass after a run, and
+ * that short delay isn't worth an event.
+ */
 export const hasRunJustEnded = ({ state, now }: PolicyDeps, { name }: ClusterRow): boolean =>
   now() - (state.runs.get(name)?.endedAt ?? 0) < RECHECK_MS
 
-/** A database from a backup may predate a patch release that nobody would think of applying again. */
+/**
+ * Returns a reason to refuse a plan that would downgrade auto-patched servers, or null. A restored database
+ * may predate an automatic patch upgrade, which nobody would think of applying again.
+ */
 const findUndonePatch = ({ spec, resolved, findings, cluster }: Plan): string | null =>
   wantsAutoPatch(spec) &&
   findings.some(

@@ -26,8 +26,9 @@ const awaitedReleaseOf = ({ state, now }: Context, cluster: ClusterRow): Awaited
 }
 
 /**
- * Whether a cluster has to be put into its release's rollout. The first one that is due starts the rollout.
- * Others join at once, so that cancelling it drops the release for them too.
+ * Whether a cluster has to be added to the rollout of its next patch release. The first cluster that is due
+ * starts the rollout. The other clusters join immediately, so that cancelling the rollout drops the release
+ * for them too.
  */
 export const needsPatchRollout = (context: Context, cluster: ClusterRow): boolean => {
   const release = awaitedReleaseOf(context, cluster)
@@ -40,7 +41,10 @@ export const needsPatchRollout = (context: Context, cluster: ClusterRow): boolea
 
 const waitingItemOf = ({ name, uid }: ClusterRow): RolloutItem => newItem({ name, cluster: name, uid })
 
-/** An automatic upgrade to this release that an earlier rollout or version left unfinished is the canary. */
+/**
+ * Returns a cluster's item for a new rollout, or null. If an earlier rollout or Drover version left an
+ * automatic upgrade to this release unfinished, that cluster becomes the canary.
+ */
 const firstItemOf = (context: Context, cluster: ClusterRow, version: string): RolloutItem | null => {
   if (awaitedReleaseOf(context, cluster)?.version === version) return waitingItemOf(cluster)
   const run = context.state.specRuns.get(cluster.name)
@@ -113,6 +117,6 @@ export const joinPatchRollout = async (
     await saveRollouts(context, [{ before, after: withItem(before, waitingItemOf(cluster)) }])
     return null
   })
-  // The canary starts while the check above is fresh.
+  // Start the canary now, while the result of `assertUpgradable` is still current.
   if (started !== null) await advanceRollout(context, started.id, signal)
 }

@@ -17,7 +17,10 @@ import { isOffline } from '../../fleet/state/queries.ts'
  */
 const APPROVER = 'catch-up'
 
-/** The approved settings of such a host would name its old address, so it has to be moved instead. */
+/**
+ * Whether a host's node address has changed. The approved settings still name the old address, so the host
+ * has to be moved to its new address instead of being caught up.
+ */
 const hasMoved = ({ clusters, hosts }: PolicyDeps['state'], cluster: string, id: HostId): boolean => {
   const resolved = clusters.get(cluster)?.resolved
   const host = hosts.get(id)

@@ -12,18 +12,22 @@ import { planAndAutoApprove, type PolicyDeps } from './auto-approve.ts'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
 const APPROVER = 'network.followAddresses in the spec'
-/** A server's move costs its etcd member, so a network that keeps changing is the operator's to fix. */
+/**
+ * Moving a server to a new address replaces its etcd member. If addresses change more often than this, the
+ * operator has to fix the network.
+ */
 const MAX_MOVES_PER_DAY = 3
 const DAY_MS = 86_400_000
 
-/** The members that have lost their node address, with their new addresses and since when they have them. */
+/** The members that have lost their node address, with their new addresses and when those were first seen. */
 const addressChangesOf = defineFeatureState(
   () => new Map<HostId, { readonly addresses: string; readonly since: Time }>(),
 )
 
 /**
- * Notes since when each moved host has had its new addresses. It is only in memory and on the monotonic
- * clock, so a restart, a takeover or a restore begins the wait again, and a clock jump doesn't shorten it.
+ * Records when each moved host's new addresses were first seen. That time is kept only in memory, so a
+ * restart, takeover or restore starts the wait again. It uses the monotonic clock, so a clock jump doesn't
+ * shorten the wait.
  */
 const observeMembers = (context: PolicyDeps, cluster: ClusterRow): readonly MoveCandidate[] => {
   const { state, now } = context

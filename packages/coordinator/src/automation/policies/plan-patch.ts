@@ -48,7 +48,7 @@ const planUpgrade = async (
   const { artifacts, findings } = await findArtifacts(context, spec, archs)
   const unread = findings.find(({ said }) => said.code === 'finding.no-sums')
   if (unread !== undefined) return formatMessage(unread.said)
-  // A drain was forced only for the run that it blocked.
+  // A forced drain applies only to the run in which it was forced.
   const { forced: _forced, ...kept } = cluster.resolved
   const resolved = { ...kept, artifacts }
   if (await hasUnapprovedBinary(context, await findUnlistedBinaries(context, { spec, resolved })))

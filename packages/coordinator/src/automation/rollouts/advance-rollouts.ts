@@ -112,8 +112,8 @@ const pollItems = async (context: Context, id: string): Promise<void> => {
 }
 
 /**
- * Keeps a rollout running after its last wave if items have left out hosts. The next pass finds out why they
- * wait.
+ * Keeps a rollout running after its last wave if some items skipped hosts. Those items are postponed, and the
+ * next pass determines what they are waiting for.
  */
 const withUnfinishedItems = async (context: Context, before: Rollout, after: Rollout): Promise<Rollout> => {
   const { isUnfinished } = kindOf(after)

@@ -55,7 +55,7 @@ export class RolloutHeldError extends Error {
   override readonly name = 'RolloutHeldError'
 }
 
-/** Follows or retries an item's run. Returns null if a later attempt needs a new one. */
+/** Follows or retries an item's run. Returns null if a later attempt needs a new run. */
 const continueRun = async (
   context: Context,
   item: RolloutItem,
@@ -69,9 +69,9 @@ const continueRun = async (
 }
 
 /**
- * Implements `start` for a kind that starts runs. `plan` returns the plan to approve, or the item's outcome
- * without one. On a later attempt, a run that has stopped is retried. If another run has followed it, or it
- * is done and `hasMoreWork`, the item is planned again.
+ * Implements `start` for a rollout kind that starts runs; `plan` returns either the plan to approve or the
+ * item's outcome. On a later attempt, a stopped run is retried. The item is planned again if the cluster has
+ * had another run since, or if the item's run is done and `hasMoreWork` is set.
  */
 export const startItemRun = async (
   context: Context,

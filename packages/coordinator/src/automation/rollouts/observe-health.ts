@@ -19,7 +19,7 @@ type Deps = Pick<Context, 'db' | 'state' | 'now' | 'wallTime' | 'startedAt'>
 const JUST_CONNECTED_MS = 60_000
 const CHECK_TIMEOUT_MS = 120_000
 
-/** These follow schedules of their own, so they say nothing about a change that is minutes old. */
+/** Backups follow their own schedules, so these conditions say nothing about a change made minutes ago. */
 const BACKUP_CONDITIONS: ReadonlySet<string> = new Set<Condition['type']>([
   'SnapshotRecent',
   'BackupRecent',

@@ -64,7 +64,10 @@ export const commonObstacleOf = (context: Deps, item: RolloutItem): Obstacle | n
   return offlineObstacleOf(context, item) ?? runObstacleOf(context.state, cluster)
 }
 
-/** Marks an item that is offline when its rollout is planned as postponed, without time to return. */
+/**
+ * Postpones an item that is offline while its rollout is being planned. Its hosts get no grace period to
+ * reconnect.
+ */
 export const postponedIfOffline = (context: Deps, item: RolloutItem): RolloutItem => ({
   ...item,
   ...offlineObstacleOf(context, { ...item, state: 'postponed' }),

@@ -6,7 +6,10 @@ import type { CountedRollout } from '../../store/rollouts.ts'
 /** The one cluster that a token is limited to. */
 export type TokenScope = { readonly name: string; readonly uid: string }
 
-/** Removes the names of other clusters. A title may have some, unless the token's own scope made the rollout. */
+/**
+ * Hides the names of other clusters from a cluster-scoped token. The title may name other clusters, so it is
+ * shown only if the rollout was created with the same scope.
+ */
 const limitedTo = (rollout: CountedRollout, { name, uid }: TokenScope): CountedRollout => {
   const { id, kind, message, strategy } = rollout
   const isElsewhere = message?.code === 'rollout.stopped' && message.args['name'] !== name

@@ -96,8 +96,8 @@ const assertCanStart = (
 }
 
 /**
- * Takes from earlier rollouts the waiting items whose hosts are all in a newer one, so that each host is
- * tried once.
+ * Skips each waiting item of an earlier rollout if the newer rollout covers all its outdated hosts, so that
+ * each host is tried only once.
  */
 const takeOverItems = async (context: Context, newer: Rollout, params: UpdateParams): Promise<void> => {
   const { state } = context
@@ -115,8 +115,8 @@ const takeOverItems = async (context: Context, newer: Rollout, params: UpdatePar
 }
 
 /**
- * Stores a signature, and rolls the release out to those of the hosts that can update themselves. It replaces
- * a rollout that has stopped. Returns null if there is no such host.
+ * Stores a signature and starts a rollout of the release, cancelling any stopped agent update. The rollout
+ * includes only the hosts that can update themselves. Returns null if there are none.
  */
 export const startAgentUpdate = async (
   context: Context,
@@ -166,7 +166,10 @@ export const policyHoldOf = async (
   return last?.state === 'cancelled' ? `rollout ${settings.rollout ?? ''} was cancelled: ${again}` : null
 }
 
-/** Starts a rollout of the signed release for the connected hosts that lack it, unless it has failed there. */
+/**
+ * Starts a rollout of the signed release for the connected hosts that lack it, except hosts on which that
+ * update has already failed.
+ */
 export const applyUpdatePolicy = async (context: Context): Promise<void> => {
   const { state } = context
   const settings = await readSettingOrDefault(context.db, 'agent-updates')

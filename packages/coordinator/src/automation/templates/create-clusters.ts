@@ -33,7 +33,10 @@ export const newClusterRevisionOf = (
   record: TemplateRecord,
 ): TemplateRevision | null => revisionForNewCluster(record, rollouts.get(record.rollout))
 
-/** After a database restore, a host that looks free may run a cluster, so only a person decides about it. */
+/**
+ * Returns why a template can't create a cluster on a host, or null. After a database restore, a host that
+ * looks free may in fact run a cluster, so a host that has k3s is left to the operator.
+ */
 export const hostObstacleOf = (state: FleetState, host: HostRow): Message | null => {
   if (isCloned(host)) return createMessage('template.box.cloned', { host: host.name })
   if (host.facts === null || !isHostOnline(state, host)) return createMessage('template.box.offline')
@@ -70,7 +73,7 @@ const dueCreationsOf = (state: FleetState, name: string): readonly Creation[] =>
   })
 }
 
-/** What a plan is made from. A failure is retried at once if this changes. */
+/** Serializes the inputs of a cluster's plan. A failed creation is retried immediately if they change. */
 const inputOf = ({ revision, box }: Creation): string =>
   JSON.stringify([revision.name, revision.revision, box.host.id, box.host.labels])
 
@@ -120,7 +123,10 @@ const tryCreation = async (context: Context, creation: Creation): Promise<void> 
   await context.emitEvent({ at: context.now(), host, said })
 }
 
-/** Stores that the current revision has come through its rollout, which may be pruned later. */
+/**
+ * Records on the template that its current revision was rolled out successfully, because the rollout's own
+ * record may be pruned later.
+ */
 const recordProof = (context: Context, name: string): Promise<void> =>
   context.withLock(async () => {
     const record = context.state.templates.get(name)

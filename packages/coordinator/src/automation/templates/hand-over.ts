@@ -9,8 +9,9 @@ import type { HostRow } from '../../store/hosts.ts'
 type HandOver = { readonly dead: string; readonly successor: string; readonly by: string }
 
 /**
- * Activates a free host with the labels of a dead box. It isn't admitted, because the template would then
- * give it an empty cluster before anyone could restore the dead one's.
+ * Activates a free host with the labels of a dead host from a template's cluster. The new host isn't marked
+ * as admitted, because the template would then create an empty cluster on it before anyone could restore the
+ * dead host's cluster.
  */
 export const handOver = (context: Context, { by, ...names }: HandOver): Promise<HostRow> =>
   context.withLock(async () => {

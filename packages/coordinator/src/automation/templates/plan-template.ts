@@ -22,7 +22,9 @@ import { specParamsOf } from '../rollouts/specs/params.ts'
 import { planSpecs, unplannedItem } from '../rollouts/specs/plan-specs.ts'
 import { renderBox } from './render-box.ts'
 
-/** A channel is resolved once, so that a box that arrives next year gets the release that was approved. */
+/**
+ * Resolves a release channel only once, so that a host that joins much later still gets the approved release.
+ */
 const pinVersion = async (
   context: Context,
   template: Template,
@@ -89,10 +91,10 @@ export const createTemplateDraft = async (
   return { id: (await createDraft(context, request, creator)).id, planned: 0, total: draft.boxes.length }
 }
 
-/** Each request reads the whole draft, so their number mustn't grow with the fleet. */
+/** Each request for a batch reads the whole draft, so the number of batches must not grow with the fleet. */
 const MAX_BATCHES = 20
 
-/** An error fails only its own box. */
+/** Skips an item whose spec has an error, so that the error doesn't affect the other clusters. */
 const skippedIfInvalid = ({ now }: Context, item: RolloutItem): RolloutItem => {
   const params = specParamsOf(item)
   const [error] = params.errors

@@ -29,7 +29,10 @@ type Sources = {
   readonly health: ReadonlyMap<string, TemplateBox['health']>
 }
 
-/** Returns what a box waits for in the open rollout, or null if that has nothing more to do with it. */
+/**
+ * Returns what a box (one of the template's hosts) is waiting for in the open rollout, or null if the rollout
+ * has no more work for that box.
+ */
 const rolloutReasonOf = ({ rollout, items }: Sources, { cluster }: Box): Message | null => {
   const item = items.get(cluster ?? '')
   return rollout?.endedAt === null && item !== undefined ? itemReasonOf(rollout, item) : null

@@ -60,7 +60,7 @@ export const hasChecksum = async (
   }
 }
 
-/** False also if the file can't be examined. */
+/** Whether a file has the given size. Returns false if `stat` fails. */
 export const hasSize = (path: string, bytes: number): Promise<boolean> =>
   stat(path).then(
     ({ size }) => size === bytes,

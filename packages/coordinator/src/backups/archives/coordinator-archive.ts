@@ -36,7 +36,7 @@ type Deps = Pick<Context, 'db' | 'keys' | 'dataDir' | 'epoch' | 'version' | 'now
 
 const HOME = '/var/lib/drover-coordinator'
 
-/** Its indented lines, in order, form a shell script. */
+/** Returns the text of RESTORE.txt. Its indented lines, in order, form a shell script. */
 const instructionsOf = ({ version, settings, now }: Deps): string => `Restore the Drover coordinator by hand
 
 This is its state at ${new Date(now()).toISOString()}: keys, settings, and the database with the audit log.
@@ -66,7 +66,7 @@ const readSmallFile = async ({ dataDir, log }: Deps, path: string): Promise<read
     return [smallArchiveFile(path, await readFile(join(dataDir.root, path)))]
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
-    // systemd reads proxy.env as root, so the coordinator may not be allowed to.
+    // systemd reads proxy.env as root, so the file may be unreadable for the coordinator's user.
     const isDenied = code === 'EACCES' && path === 'proxy.env'
     if (isDenied) log.warn({}, `${path} isn't backed up, because the coordinator's user can't read it`)
     if (isDenied || (code === 'ENOENT' && OPTIONAL_FILES.includes(path))) return []

@@ -16,7 +16,10 @@ import {
 
 type Deps = Pick<Context, 'state' | 'dataDir'>
 
-/** Only the coordinator dates these backups, so the hours are a time span that no host can fill. */
+/**
+ * Only the coordinator dates these backups, so no host can fill the hourly slots with false dates. The hourly
+ * rule therefore guarantees a time span without `recentDays`.
+ */
 const RETENTION = { policy: { last: 5, hourly: 24 }, recentDays: 0 } as const
 
 /** Applies retention to the coordinator's own backups on its disk. */
@@ -51,7 +54,10 @@ export const loadCoordinatorBackups = async (
       coordinatorArchivesOf(context.state).set(archive.manifest.id, archive)
 }
 
-/** Reads the newest backup back. One that is damaged no longer counts, and the one before it is read. */
+/**
+ * Verifies backups, newest first, until one is intact, and returns whether older backups may be deleted.
+ * Damaged backups are dropped from the in-memory list.
+ */
 const mayDeleteOlder = async (context: Deps): Promise<boolean> => {
   const standings: CopyStanding[] = []
   for (const { path, manifest } of newestFirst(context)) {

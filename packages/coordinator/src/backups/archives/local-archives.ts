@@ -44,10 +44,12 @@ export const FETCH_BACKUPS_TASK = 'fetch-backups'
 export type BackupFetch = {
   readonly uid: string
   readonly snapshot: Snapshot
-  /** A user needs it, so it is safe from pruning until this entry expires. */
+  /** True if a user needs the backup, which protects it from pruning until this entry expires. */
   isRequested: boolean
   progress: Omit<BackupFetchResponse, 'cluster' | 'snapshot'>
-  /** Successes count too, so that a disk that damages each file causes no stream of downloads. */
+  /**
+   * Successful attempts count too, so that a disk that corrupts every file doesn't cause constant downloads.
+   */
   attempts: BackupAttempts
 }
 

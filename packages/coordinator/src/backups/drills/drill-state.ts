@@ -30,7 +30,10 @@ export type ActiveDrill = {
 export type DrillState = {
   readonly records: Map<string, DrillRecord>
   readonly active: Map<string, ActiveDrill>
-  /** When the oldest backup seen since the start was made. Retention may have deleted it since. */
+  /**
+   * The creation time of the oldest backup seen since the coordinator started. Retention may have deleted
+   * that backup by now.
+   */
   readonly firstBackupAt: Map<string, Time>
 }
 

@@ -22,7 +22,7 @@ type Job = { readonly cluster: ClusterRow; readonly drill: ActiveDrill; readonly
 /** What a downloaded archive must leave free on the coordinator's disk. */
 const RESERVE_BYTES = 268_435_456
 
-/** The failures that are the backup's. After any other, the next server gets its chance. */
+/** The errors that mean that the backup is bad. After any other error, the drill tries the next server. */
 const BACKUP_FAULTS: ReadonlySet<ErrorCode> = new Set(['drill.failed', 'snapshot.damaged', 'copy.damaged'])
 
 export const skippedVerdict = (reason: string): DrillVerdict => ({
@@ -61,7 +61,8 @@ const runOnServer = async (context: Context, job: Job, host: HostRow): Promise<D
     const current = context.state.clusters.get(cluster.name)
     if (signal.aborted || current?.uid !== cluster.uid || isClusterChanging(context.state, cluster.name))
       return null
-    // A restart forgets the drill, but not its order, and no second one with that key may be open.
+    // A coordinator restart forgets the drill but not its order. Reuse that order, because two open orders
+    // must not have the same key.
     const earlier = context.state.orders
       .where('host', host.id)
       .find(({ actionKey, endedAt }) => actionKey === action.key && endedAt === null)

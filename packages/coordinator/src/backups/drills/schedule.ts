@@ -15,7 +15,10 @@ export const drillPeriodOf = ({ drills = { every: '7d' } }: Pick<ClusterSpec, 'd
     ? null
     : Number.parseInt(drills.every, 10) * (drills.every.endsWith('d') ? 24 : 1) * HOUR_MS
 
-/** A newer backup ends the wait after a failure, but not before an hour, because backups may be frequent. */
+/**
+ * Returns the delay until the next drill. After a failure, a newer backup shortens the delay to an hour, but
+ * no further, because backups may be frequent.
+ */
 const delayAfter = (last: DrillResult, newest: SignedManifest): Ms =>
   last.outcome === 'failed' && newest.manifest.id !== last.backup ? HOUR_MS : RETRY_MS[last.outcome]
 

@@ -11,7 +11,10 @@ import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 export const isClusterChanging = (state: FleetState, cluster: string): boolean =>
   activeRunOf(state, cluster) !== null
 
-/** A drill would compete with the rescue of a full etcd for the servers' disks. */
+/**
+ * Whether a member reports that etcd is full. Drills don't run then, because they would compete for the
+ * servers' disks with the work that frees etcd's space.
+ */
 export const isEtcdFull = (state: FleetState, { resolved: { roles } }: ClusterRow): boolean =>
   memberHostsOf(state, roles).some(({ facts }) => facts !== null && isFullByReport(facts.value.facts))
 

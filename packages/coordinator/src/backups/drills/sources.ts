@@ -35,8 +35,8 @@ const isReachable = ({ live }: FleetState, { location }: DrillSource): boolean =
   location?.kind !== 'host' || live.get(location.host)?.online === true
 
 /**
- * Returns the copy that a drill tests: by default that of the newest backup in its furthest location. A host
- * that is unreachable is passed over unless it was asked for.
+ * Returns the copy that a drill tests: by default, the furthest copy of the newest backup. A copy on an
+ * unreachable host is skipped, unless the request names that host.
  */
 export const findDrillSource = (
   state: FleetState,

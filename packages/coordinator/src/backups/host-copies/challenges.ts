@@ -12,8 +12,9 @@ type Deps = Pick<Context, 'state' | 'log' | 'now'>
 const COPIES_PER_CHALLENGE = 4
 
 /**
- * Returns the challenges that are due for a host, for the copies that have waited longest. A copy that the
- * coordinator no longer has gets no nonce: its plain hash shows damage, but isn't a proof.
+ * Returns a host's due challenges, starting with the copies that have waited longest. If the coordinator no
+ * longer has a backup, the challenge has no nonce. The resulting plain hash reveals damage, but doesn't prove
+ * that the host has the file.
  */
 export const dueChallenges = (
   holder: CopyHolder,

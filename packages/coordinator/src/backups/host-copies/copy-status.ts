@@ -18,7 +18,10 @@ import { isReachable } from './update-placement.ts'
 const unreachableMessage = (state: FleetState, host: HostId): Message | null =>
   isReachable(state, host) ? null : createMessage('copies.unreachable', { host: hostNameOf(state, host) })
 
-/** A failure to store what the host is no longer chosen for isn't reported. */
+/**
+ * Returns the error to show for a host, or null. Failures to store a series are ignored once the host is no
+ * longer chosen for that series.
+ */
 const errorOf = ({ state, duties }: CopyPass, host: HostId, { problems }: CopyHolder): string | null => {
   const series = duties.get(host) ?? []
   const scopes: readonly ProblemScope[] = [
@@ -46,7 +49,8 @@ const locationOf = (
   const { state, local, now } = pass
   const counted = (isReachable(state, host) && holder.listedAt !== null ? [...holder.copies] : [])
     .filter(([, copy]) => standingOf(holder, copy, now) === 'proved')
-    // A recovered coordinator may run on a holder. A second file on its own machine is no second location.
+    // A recovered coordinator may run on a host that holds copies. A copy there doesn't count as a second
+    // location if the coordinator has the same backup.
     .filter(([path]) => !isLocal || !local.has(path))
   return {
     kind: 'host',
@@ -87,7 +91,10 @@ export type HostCopyStatus = {
   readonly isPossible: boolean
   /** The chosen hosts that have an intact copy of the backup. */
   readonly holders: readonly HostId[]
-  /** Why a chosen host lacks it, or why none is chosen, with the next step. Null if all chosen hosts have it. */
+  /**
+   * Why a chosen host lacks the backup, or why no host is chosen, with the next step. Null if all chosen
+   * hosts have the backup.
+   */
   readonly missing: Message | null
 }
 

@@ -19,7 +19,10 @@ export type HeldCopy = SignedManifest & {
   provedAt: Time | null
 }
 
-/** The kind of work that failed. `policy` stands for every change, and a series for adding to it. */
+/**
+ * The kind of work that failed. `policy` means that the host forbids all changes to its copies, and
+ * `series/…` means adding a copy to that series.
+ */
 export type ProblemScope = 'policy' | 'read' | 'proof' | 'drop' | 'release' | `series/${string}`
 
 export type CopyProblem = BackupAttempts & {
@@ -79,7 +82,10 @@ export const hostCopyStateOf = defineFeatureState((): HostCopyState => ({
   releaseFiles: new Map(),
 }))
 
-/** After a wrong answer, a host's report isn't enough for a day: each copy counts once it is proved. */
+/**
+ * Returns whether a copy counts as intact. For a day after a host has failed a challenge, listing a copy
+ * isn't enough: each copy counts only once it has passed a challenge.
+ */
 export const standingOf = ({ caughtAt }: CopyHolder, copy: HeldCopy, now: Time): CopyStanding => {
   if (copy.isDamaged) return 'damaged'
   const isSuspect = caughtAt !== null && now - caughtAt < DAY_MS

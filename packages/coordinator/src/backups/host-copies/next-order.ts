@@ -31,7 +31,7 @@ export type CopyPass = {
   readonly budgetBytes: number | null
   /** The backups on the coordinator's disk, by path. */
   readonly local: ReadonlyMap<string, LocalArchive>
-  /** Those of them that are worth copying, by series. */
+  /** The local backups that are worth copying, by series. */
   readonly copyable: ReadonlyMap<string, readonly LocalArchive[]>
   /** The series that each host is chosen for. */
   readonly duties: ReadonlyMap<HostId, readonly string[]>
@@ -94,7 +94,7 @@ const changeOf = (pass: CopyPass, holder: CopyHolder, series: string): CopyChang
     at: credibleTimeOf(manifest),
   })
   const available = pass.copyable.get(series) ?? []
-  // Like a damaged copy, an obsolete one takes no place from another backup.
+  // Like a damaged copy, an obsolete copy doesn't occupy a slot that another backup could use.
   const isObsolete = ({ manifest }: HeldCopy): boolean =>
     pass.isDeleted(manifest) || available.some((own) => replacesCopy(own.manifest, manifest))
   return planCopyChange({
@@ -121,8 +121,9 @@ const nextAddition = (pass: CopyPass, { host, holder }: Target): CopyWork | null
 }
 
 /**
- * Whether every holder of a series, or without any an off-site target, has a backup as new as these copies. A
- * cluster that this coordinator doesn't know has no such place, so its copies stay.
+ * Whether every holder of a series has a backup at least as new as these copies. If the series has no
+ * holders, a backup target must have such a backup instead. Always false for a cluster that this coordinator
+ * doesn't know, so its copies are kept.
  */
 const isSafeElsewhere = ({ state }: CopyPass, series: string, copies: readonly HeldCopy[]): boolean => {
   const holders = hostCopyStateOf(state).placements?.get(series)?.holders
@@ -142,7 +143,10 @@ const isSafeElsewhere = ({ state }: CopyPass, series: string, copies: readonly H
   )
 }
 
-/** Returns the copies of deleted snapshots and those that were re-encrypted, once the host has a substitute. */
+/**
+ * Returns the paths of a host's obsolete copies: copies of deleted snapshots, and copies of backups that have
+ * since been re-encrypted. A copy is returned only once the host has a replacement, or needs none.
+ */
 const obsoleteCopies = (pass: CopyPass, holder: CopyHolder, series: string): readonly string[] => {
   const copies = heldBySeries(holder).get(series) ?? []
   const live = copies.filter(({ manifest }) => !pass.isDeleted(manifest))
@@ -178,7 +182,10 @@ const nextDeletion = (pass: CopyPass, { host, holder }: Target): CopyWork | null
     : { action: storeAction(pass, host, { add: null, drop, spare: [] }), scope: 'drop' }
 }
 
-/** Returns the files of the release that a host should get, none to remove its release, or null to leave it. */
+/**
+ * Returns the files of the Drover release that a host should store. An empty list removes the host's release,
+ * and null leaves it unchanged.
+ */
 const wantedRelease = (pass: CopyPass, { host, holder }: Target): OwnRelease['files'] | null => {
   const isChosen = pass.duties.get(host)?.includes(COORDINATOR_SERIES) === true
   if (heldBySeries(holder).has(COORDINATOR_SERIES))

@@ -8,8 +8,8 @@ import type { Assets } from '../../system/assets.ts'
 const REQUIRED_FILES = ['VERSION', 'coordinator.mjs', 'install-coordinator.sh']
 
 /**
- * The files are named, because the folder may have others, even the data directory. `node` is left out: a
- * host takes the one for its architecture from an agent archive.
+ * The files are listed explicitly, because the install folder may contain other files, and even the data
+ * directory. `node` is left out, because a host takes the binary for its architecture from an agent archive.
  */
 const RELEASE_FILES = [
   ...REQUIRED_FILES,

@@ -33,14 +33,17 @@ const MINUTE_MS = 60_000
 const DAY_MS = 86_400_000
 /** Limits the load on the coordinator. An order stops counting after a while, so slow hosts hold up no others. */
 const TRANSFERS = { max: 16, countForMs: MINUTE_MS / 2 } as const
-/** Most runs end within this time. After it, copies go to the hosts that have no step of the run. */
+/**
+ * How long copying pauses for a cluster's hosts after a run starts, which is enough for most runs. After
+ * that, only the hosts that are executing a step are skipped.
+ */
 const YIELD_TO_RUN_MS = 2 * MINUTE_MS
 const FIRST_CHALLENGE_AFTER_MS = 10 * MINUTE_MS
-/** While no order is open. */
+/** How many passes run for each update of the placement, while no order is open. */
 const PASSES_PER_PLACEMENT = 4
 const DELETED_CLUSTER_RETENTION_MS = 30 * DAY_MS
 
-/** What is read once, or once a day. */
+/** The inputs of a pass that rarely change, and are read only once or once a day. */
 type Surroundings = {
   readonly at: Time
   readonly machineId: string | null
@@ -151,7 +154,7 @@ export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
     const { state } = context
     const from = context.now()
     const settings = await readSettingOrDefault(context.db, 'backup-hosts')
-    // Both the placement and the pass visit the whole fleet, so a large one repeats them less often.
+    // Placements and passes both visit every host, so they run less often in a large fleet.
     const sources = [state.hosts.size, state.clusters.size, JSON.stringify(settings)]
     placed = validCacheEntry(placed, sources, from) ?? undefined
     if (placed !== undefined && from < restUntil && !hasOpenOrders(state)) return

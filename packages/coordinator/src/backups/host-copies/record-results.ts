@@ -132,7 +132,10 @@ const recordRelease = (context: Deps, ended: Ended, result: unknown): boolean =>
   return list.data.release === (files.length === 0 ? null : textDigest(renderReleaseChecksums(files)))
 }
 
-/** Each returns false if the host reported success without having done what it was asked. */
+/**
+ * The function that records each step's result. It returns false if the host reported success without doing
+ * the work.
+ */
 const RECORDERS: Readonly<Record<string, typeof recordRead>> = {
   'copies.read': recordRead,
   'copies.store': recordStore,

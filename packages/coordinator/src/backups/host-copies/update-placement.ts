@@ -20,7 +20,7 @@ import type { SettingValue } from '../../store/setting-table.ts'
 
 type Deps = ChangeDeps & Pick<Context, 'hub' | 'location'>
 
-/** Long enough for a reboot. */
+/** How long a holder may be offline before another host replaces it. This is long enough for a reboot. */
 const REPLACE_AFTER_MS = 900_000
 
 export const seriesOfCluster = ({ uid }: Pick<ClusterRow, 'uid'>): string => `clusters/${uid}`
@@ -66,7 +66,10 @@ const placementHostsOf = (
   })
 }
 
-/** A free host that a template selects would only have to give its copies up again. */
+/**
+ * Whether a template selects this free host for a future cluster. Copies stored there would soon have to move
+ * again.
+ */
 const isFutureBox = (state: FleetState, { id, labels }: HostRow): boolean =>
   clusterOfHost(state, id) === null &&
   [...state.templates.values()].some(({ current }) => hasLabels(labels, current.select))

@@ -18,7 +18,10 @@ import { hostCopyStateOf } from '../host-copies/host-copy-state.ts'
 
 type Deps = Pick<Context, 'db' | 'state' | 'now'>
 
-/** `name` is null for `--latest`, which would otherwise restore `chosen`. */
+/**
+ * `name` is null for `--latest`. `chosen` is the snapshot that `--latest` restores if no newer backup is
+ * fetched.
+ */
 type Choice = {
   readonly cluster: ClusterRow
   readonly candidates: readonly RestoreCandidate[]

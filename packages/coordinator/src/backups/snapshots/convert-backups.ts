@@ -50,7 +50,10 @@ const needsNewArchive = async (context: Deps, backup: CachedBackup, recipients: 
   return lacksToken === true && (await findSnapshotToken(context, snapshot)) !== null
 }
 
-/** Keeps an archive's own files if they are complete, because the cluster may have changed since. */
+/**
+ * Returns the small files that accompany the datastore in a rewritten archive. The old archive's files are
+ * reused if they are complete, because the cluster may have changed since the backup.
+ */
 const companionsFor = async (context: Deps, { uid, backup }: Owned): Promise<readonly ArchiveFile[]> => {
   const old = backup.archive === undefined ? [] : await readCompanionFiles(context, backup.archive)
   const hasToken = old.some(({ path }) => path === CLUSTER_ARCHIVE_FILES.token)

@@ -71,8 +71,8 @@ const readInto = async (reader: ByteReader, into: Uint8Array): Promise<Uint8Arra
 }
 
 /**
- * Yields the datastore in an upload. Throws `copy.damaged`, at the latest at its end, unless it is the
- * snapshot.
+ * Yields the decrypted datastore in an upload. Throws `copy.damaged` if the data doesn't match the snapshot,
+ * which may become apparent only after the last chunk.
  */
 export async function* decryptSnapshot(
   backup: EncryptedBackup,

@@ -16,8 +16,9 @@ const readDeletions = async ({ db }: Pick<Context, 'db'>): Promise<readonly Dele
   (await readSetting(db, 'deleted-backups')) ?? []
 
 /**
- * Returns the setting that remembers that a user deleted these snapshots. Their copies may be locked or out
- * of reach for a long time, and must not bring them back. Call it under the global lock.
+ * Returns the setting that records that a user deleted these snapshots. Copies may stay locked or unreachable
+ * for a long time, and the record keeps those copies from bringing the snapshots back. Call it under the
+ * global lock.
  */
 export const deletionsSetting = async (
   context: Pick<Context, 'db' | 'now'>,
@@ -40,8 +41,8 @@ export const rememberDeletion = (
   })
 
 /**
- * Returns a test for the copies of deleted snapshots. A backup that is still on the coordinator's disk isn't
- * deleted yet, so an interrupted or refused deletion costs no copy.
+ * Returns a test for whether a copy belongs to a deleted snapshot. A backup that is still on the
+ * coordinator's disk doesn't count as deleted, so an interrupted or refused deletion removes no copies.
  */
 export const readIsDeleted = async (
   context: Pick<Context, 'db' | 'state'>,

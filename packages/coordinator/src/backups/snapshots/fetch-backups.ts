@@ -23,7 +23,7 @@ type Source = { readonly location: BackupLocation; readonly copy: SignedManifest
 /** Limits only the fetches that nobody is waiting for. */
 const MAX_RUNNING = 4
 const ENTRY_TTL_MS = 86_400_000
-/** Every other kind of location is off site. */
+/** Ranks the kinds of location by distance. Any kind that isn't listed is off site. */
 const DISTANCES: Partial<Record<BackupLocation['kind'], number>> = { folder: 0, host: 1 }
 
 const distanceOf = ({ kind }: BackupLocation): number => DISTANCES[kind] ?? 2
@@ -90,9 +90,9 @@ const runFetch = async (context: Deps, fetch: BackupFetch, signal: AbortSignal):
 }
 
 /**
- * Returns the newest backup that would become the cluster's newest on this disk, where retention keeps it.
- * While that backup waits for a retry, an older one is returned. A misdated one is returned only if there is
- * no other.
+ * Returns the newest remote backup that is newer than all of the cluster's local backups, so that retention
+ * will keep it. While that backup waits for a retry, the next newest is returned. A misdated backup is
+ * returned only as a last resort.
  */
 const nextToFetch = (
   { state, now }: Deps,
@@ -121,9 +121,9 @@ const queueNewerBackups = async (context: Deps): Promise<void> => {
 }
 
 /**
- * The task that brings backups back to the coordinator's disk. A run only starts the transfers, so that a
- * slow one holds up no other cluster. It isn't held after a restore of the database, which is when it is
- * needed.
+ * Creates the task that fetches backups to the coordinator's disk. Each run only starts the transfers, so
+ * that a slow transfer doesn't delay other clusters. The task isn't paused after a database restore, because
+ * that is when it is needed.
  */
 export const createFetchTask = () => {
   const running = new Set<Promise<void>>()

@@ -30,7 +30,10 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 /** `replaced` are the files that a later backup of the same name supersedes. A crash can leave them behind. */
 type Scan = { readonly backups: readonly BackupFile[]; readonly replaced: readonly BackupFile[] }
 
-/** An archive that was written again has the modification time of the backup's arrival. */
+/**
+ * When an archive is rewritten, its modification time is set to the backup's original arrival time. That is
+ * why `since` takes the modification time into account.
+ */
 const toBackupFiles = async (archive: LocalArchive): Promise<readonly BackupFile[]> => {
   const { cluster, createdAt } = archive.manifest
   if (cluster === null) return []

@@ -17,8 +17,8 @@ type Installation = {
   /** A cluster's archive, already in its folder. */
   readonly archive: LocalArchive
   /**
-   * Returns the new entry, given the one with that name. Null discards the archive. Runs under the global
-   * lock.
+   * Returns the new entry, given the current entry with the same name. Returning null discards the archive.
+   * Runs under the global lock.
    */
   readonly entryOf: (current: CachedBackup | undefined) => Promise<CachedBackup | null> | CachedBackup | null
   readonly event?: Message

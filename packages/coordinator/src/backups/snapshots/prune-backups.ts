@@ -31,8 +31,8 @@ const policyOf = ({ spec: { snapshots } }: ClusterRow): RetentionPolicy =>
       }
 
 /**
- * Returns a cluster's backups and the rules of its spec. With `keep` alone, no time span is added, because
- * that count is a released limit on disk use.
+ * Returns a cluster's backups and the retention rules of its spec. If the spec sets only `keep`, recent
+ * backups get no extra protection, because users rely on that count to limit disk use.
  */
 export const backupRetentionOf = (
   { state, now }: Pick<Deps, 'state' | 'now'>,

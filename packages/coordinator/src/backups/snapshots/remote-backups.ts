@@ -29,7 +29,10 @@ const toRemoteBackups = ({ cluster, bytes, createdAt }: BackupManifest, now: Tim
     ? []
     : [{ ...cluster, bytes, isMisdated: isSnapshotFutureDated(cluster.snapshot, Math.min(createdAt, now)) }]
 
-/** Keeps those of these copies that are neither deleted nor on the coordinator's disk, newest first. */
+/**
+ * Returns the backups among these copies that are neither deleted nor on the coordinator's disk, newest
+ * first.
+ */
 export const filterRemoteBackups = async (
   context: Deps,
   copies: readonly BackupManifest[],
@@ -56,7 +59,10 @@ export const listRemoteBackups = (context: Deps): Promise<readonly RemoteBackup[
     ),
   )
 
-/** Finds a backup of the cluster that has a name, or had it last. */
+/**
+ * Finds a remote backup by snapshot name. If several clusters have had the same name, only the latest
+ * cluster's backups match.
+ */
 export const findRemoteBackup = async (
   context: Deps,
   { cluster, name }: Pick<Snapshot, 'name'> & { readonly cluster: string },

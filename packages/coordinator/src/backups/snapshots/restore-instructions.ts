@@ -5,7 +5,9 @@ import { CLUSTER_ARCHIVE_FILES as FILES } from '@drover/protocol/backups'
 const SERVER = '/var/lib/rancher/k3s/server'
 const DROP_INS = '/etc/rancher/k3s/config.yaml.d'
 const TOKEN_FILE = '/etc/rancher/k3s/restore-token'
-/** A host reports the version, so other text must not reach a file of commands. */
+/**
+ * The version comes from a host's report, so it is validated before it goes into a file of shell commands.
+ */
 const K3S_VERSION = /^v[\w.+-]+$/
 
 /** The options that decide how k3s reads the data, or what it installs into the cluster. */
@@ -36,7 +38,8 @@ const restoreCommands = ({ datastore }: Snapshot, spec: ClusterSpec | null): rea
     ...(datastore === 'etcd'
       ? [
           `k3s server --cluster-reset --cluster-reset-restore-path="$PWD/${FILES.etcd}"`,
-          // The reset drops the agent token from this file, and k3s refuses one that is newer than the data.
+          // The reset drops the agent token from this file, and k3s refuses to start if the file is newer
+          // than the datastore.
           `rm -f ${SERVER}/cred/passwd`,
         ]
       : [`install -m 600 ${FILES.sqlite} ${SERVER}/db/state.db`]),

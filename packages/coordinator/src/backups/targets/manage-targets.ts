@@ -133,15 +133,18 @@ const rejectDuplicate = async ({ db }: Deps, target: BackupTarget): Promise<void
   rejectSamePlace(others, target)
 }
 
-/** The signal ends requests over the network, and the later limit covers a dead mount. */
+/**
+ * Limits the duration of a target's test. The signal aborts network requests, and a second, slightly longer
+ * limit covers file operations that hang on a dead mount.
+ */
 const withTestLimit = <T>({ url }: BackupTarget, work: (signal: AbortSignal) => Promise<T>): Promise<T> =>
   withTimeLimit(work(AbortSignal.timeout(TEST_LIMIT_MS)), TEST_LIMIT_MS + 2000, () => {
     throw new DroverError('target.unreachable', `${url} doesn't respond`)
   })
 
 /**
- * Tests a target, and throws if another target shows the test's file, as through a link or a second host
- * name.
+ * Tests a target, and throws if the test file also appears in another target. That means that both targets
+ * are the same place, for example through a symlink or a second host name.
  */
 const testPlace = async (
   context: Deps,
@@ -203,7 +206,10 @@ export const addTarget = async (
   return { target: targetResponseOf(context, target), notes }
 }
 
-/** A change of the connection is stored only if it passes the test. Others also work while the target is down. */
+/**
+ * Updates a target. A change to the connection settings is stored only if the target passes its test. Other
+ * changes need no test, so they work while the target is down.
+ */
 export const updateTarget = async (context: Deps, name: string, change: TargetChange): Promise<Tested> => {
   const before = await requireTarget(context, name)
   const target = applyChange(context, before, change)

@@ -76,7 +76,7 @@ export const openOwnBackups = (store: TargetStore, keys: ManifestKeys): OwnBacku
     const signed = await manifestIn(manifestFile, signal)
     if (signed === null || backupPathOf(signed.manifest) !== path) return []
     const sized = archives.filter(({ bytes }) => bytes === signed.manifest.bytes)
-    // An archive was verified before its manifest was written, so only a later one has to be read.
+    // Archives are verified before their manifest is written, so only one modified later must be read.
     if (sized.some((file) => verdicts.get(identityOf(file)) ?? file.modifiedAt <= manifestFile.modifiedAt))
       return [signed]
     for (const file of sized) if (await check(file, signed.manifest, signal)) return [signed]
@@ -125,7 +125,7 @@ export const openOwnBackups = (store: TargetStore, keys: ManifestKeys): OwnBacku
         throw error
       }
     },
-    // The archive goes first: if this is interrupted, only a small file is left that nothing lists.
+    // Delete the archive first, so that an interruption leaves only a small manifest that is never listed.
     remove: (backup, signal) => store.remove(pathsOf(backup), signal),
     discardPartial: (keep, signal) =>
       store.discardPartial(prefix, new Set(keep.flatMap(({ manifest }) => pathsOf(manifest))), signal),

@@ -37,8 +37,8 @@ const standingIn = async (
   target.kind === 's3' || (await hasChecksum(target.read(copy, signal), copy)) ? 'proved' : 'damaged'
 
 /**
- * Returns the series whose older copies must stay, because the newest one that is kept isn't intact. The
- * target then no longer lists that one, so it is uploaded again.
+ * Returns the series whose older copies must be kept, because the newest retained copy is damaged. The
+ * damaged copy drops out of the target's listing, so it is uploaded again.
  */
 const findUnprovedSeries = async (
   context: PruneTargetDeps,

@@ -25,9 +25,9 @@ type Replicator = {
 }
 
 const LIST_INTERVAL_MS = 900_000
-/** A large backup of one cluster leaves room for those of the others. */
+/** Two jobs run at a time, so that one cluster's large backup doesn't block the uploads of other clusters. */
 const MAX_JOBS = 2
-/** Keys of failures, beside the ids of backups. `TARGET` pauses all jobs. */
+/** Keys in `failures`, in addition to backup IDs. A failure stored under `TARGET` pauses all jobs. */
 const LIST = 'list'
 const TARGET = 'target'
 const SUPERSEDED = 'it holds backups of a newer coordinator, so this one uploads nothing'

@@ -49,7 +49,7 @@ export const selectUploads = (
     [...copies.values(), ...missing]
       .map(({ manifest }) => manifest)
       .filter((one) => series.has(backupSeriesOf(one))),
-    // The time span only delays pruning. It is no reason to upload.
+    // `recentDays` is 0, because that rule only delays pruning and is no reason to upload a backup.
     { policy: retention, recentDays: 0, now: now(), isRequested: (one) => isRequestedLocally(state, one) },
   )
   const kept = new Set(verdicts.filter(({ isKept }) => isKept).map(({ manifest }) => manifest))
@@ -71,7 +71,8 @@ const readIsRequested = async (context: JudgeDeps, copies: readonly BackupManife
   return (copy: BackupManifest): boolean => {
     if (copy.cluster === null) return false
     const { cluster, name } = copy.cluster.snapshot
-    // The requests of a deleted cluster expire, and it has no host left that could choose a name.
+    // Trust the name for a deleted cluster, because its requests expire and it has no host left to fake a
+    // name.
     if (!isOfExistingCluster(context, copy) && name.startsWith('manual-')) return true
     return requested.has(`${cluster}/${name}`) || isRequestedLocally(context.state, copy)
   }
@@ -84,8 +85,9 @@ const isBeingFetched = ({ state }: JudgeDeps, { cluster }: BackupManifest): bool
 }
 
 /**
- * Decides about each copy from what that target holds, so only copies that are verified there justify a
- * removal. Even the copy of a deleted snapshot stays while an existing cluster has no other.
+ * Decides which of a target's copies to keep. Only copies that are verified in the same target can justify
+ * removing another copy. Even a deleted snapshot's copy is kept while an existing cluster has no other copy
+ * there.
  */
 export const judgeTarget = async (
   context: JudgeDeps,

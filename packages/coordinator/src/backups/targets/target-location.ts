@@ -7,14 +7,17 @@ import { isDamage } from '../archives/archive-files.ts'
 /** Keeps one target's entry in `state.backupLocations` current. */
 export type TargetLocationWriter = {
   readonly current: () => BackupLocation
-  /** Whether the entry is still this one's. It isn't once the target was removed or changed. */
+  /** Whether this writer still owns the entry. False once the target has been removed or changed. */
   readonly isPublished: () => boolean
   readonly refresh: (signal: AbortSignal) => Promise<void>
   readonly add: (copy: SignedManifest) => void
   readonly setError: (error: string | null) => void
 }
 
-/** Each attempt costs several requests, and a lock lasts for days. */
+/**
+ * How long to wait before trying again to delete a copy under object lock. Each attempt costs several
+ * requests, and a lock lasts for days.
+ */
 const LOCK_RETRY_MS = 86_400_000
 
 export const publishTargetLocation = (

@@ -44,8 +44,9 @@ const notAuthentic = (file: string): DroverError =>
   new DroverError('copy.damaged', `${file} isn't an authentic file of this repository`)
 
 /**
- * Adds a file from a host or a target. Throws `copy.damaged` unless it is authentic. A file that was deleted
- * on purpose is ignored, and so is an index of missing packs, which a repair then replaces.
+ * Adds a file from a host or a target, and throws `copy.damaged` unless the file is authentic. A file that
+ * was deleted on purpose is ignored. An index that lists missing packs is ignored too, and a repair replaces
+ * it later.
  */
 export const receiveFile = async (
   context: Deps & Pick<Context, 'freeBytes'>,
@@ -66,17 +67,23 @@ export const receiveFile = async (
   return addFile(context, repository, { ...received, isWanted })
 }
 
-/** Has the files that were in the repository and aren't authentic. */
+/** The folder for files that were found in the repository but aren't authentic. */
 const QUARANTINE = 'quarantine'
 
-/** A file that lacks the checksum in its name is damaged instead, and a copy may have it intact. */
+/**
+ * Whether a file is intact but not authentic. A file that doesn't match the checksum in its name counts as
+ * damaged instead, and may be recovered from a copy.
+ */
 const isForeign = async (context: Deps, repository: Repository, file: string): Promise<boolean> => {
   const content = await readFile(pathIn(repository, file))
   if (hash('sha256', content) !== repositoryHashOf(file)) return false
   return (await authenticate(context, repository, { file, content })) === null
 }
 
-/** Takes the files of some types that aren't authentic out of the repository and its copies. Returns them. */
+/**
+ * Removes the files of the given types that aren't authentic from the repository and its copies. Returns the
+ * names of those files.
+ */
 export const quarantineForeignFiles = async (
   context: Deps & Pick<Context, 'log'>,
   repository: Repository,

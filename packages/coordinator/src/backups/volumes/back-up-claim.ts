@@ -39,7 +39,11 @@ const requireRepository = async (job: VolumeJob): Promise<Repository> => {
   return repository
 }
 
-/** The provisioner empties the folder of a deleted claim, and restic skips the files that vanish. */
+/**
+ * Throws if the claim was deleted or replaced during its backup, or if its stopped workload was started.
+ * restic wouldn't notice a deletion, because it skips the files that vanish when the provisioner empties the
+ * claim's folder.
+ */
 const assertUnchanged = async (
   { context, cluster }: VolumeJob,
   before: Claim,
@@ -56,7 +60,10 @@ const assertUnchanged = async (
     )
 }
 
-/** A host that named another backup's snapshot could have it deleted together with its own. */
+/**
+ * Throws unless the reported restic snapshot exists and is new. Otherwise a host could name another backup's
+ * snapshot, which would then be deleted together with the host's own backup.
+ */
 const requireNewSnapshot = async (repository: Repository, snapshot: string): Promise<void> => {
   const isKnown = allBackupsIn(repository).some((backup) => backup.snapshot === snapshot)
   if (isKnown || !(`snapshots/${snapshot}` in (await listFiles(repository, ['snapshots']))))

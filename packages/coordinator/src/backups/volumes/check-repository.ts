@@ -70,7 +70,10 @@ const findIncomplete = async ({ context, signal }: VolumeJob, repository: Reposi
   return new Set([...lacking.map(({ snapshot }) => snapshot), ...(await findMissingSnapshots(repository))])
 }
 
-/** Only indexes are deleted for good, because they can be rebuilt. A copy can still return any other file. */
+/**
+ * Removes the damaged files and has restic repair the repository. Only indexes are recorded as permanently
+ * deleted, because they can be rebuilt. Any other file can still be recovered from a copy.
+ */
 const salvage = async ({ context, signal }: VolumeJob, repository: Repository): Promise<void> => {
   const damaged = [...repository.volumes.damaged]
   const ofType = (type: string): readonly string[] => damaged.filter((file) => file.startsWith(type))
@@ -86,8 +89,8 @@ const salvage = async ({ context, signal }: VolumeJob, repository: Repository): 
 }
 
 /**
- * Salvages what no copy has returned, and finds the backups that are incomplete. The next backup stores the
- * lost data again if the volume still has it, which can complete them.
+ * Repairs the damage that couldn't be fixed from a copy, and finds the incomplete backups. If the volume
+ * still has the lost data, the next backup stores it again, which can make those backups complete.
  */
 export const repairRepository = async (job: VolumeJob, repository: Repository): Promise<void> => {
   const { volumes } = repository

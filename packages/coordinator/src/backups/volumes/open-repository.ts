@@ -41,7 +41,10 @@ export const updateRepository = (
     volumes.repository = changed
   })
 
-/** Writes the folders, and the two files that the database has, unless they are there. */
+/**
+ * Creates the repository's folders, and writes restic's config and key files from the database if they are
+ * missing or differ.
+ */
 export const writeOwnFiles = async ({ folder, config, key }: Repository): Promise<void> => {
   for (const name of ['keys', 'data', 'index', 'snapshots', 'locks'])
     await mkdir(join(folder, name), { recursive: true, mode: 0o700 })
@@ -62,9 +65,9 @@ export const openRepository = async (
 }
 
 /**
- * Creates a cluster's repository. Its keys go into the database, so that a recovered coordinator continues
- * it. Its name has their hash, so that a coordinator without them can't mix a second repository into its
- * copies.
+ * Creates a cluster's repository. Its keys are stored in the database, so that a recovered coordinator can
+ * keep using the repository. The repository's name includes the key file's hash, so that a coordinator
+ * without those keys can't mix a second repository into the existing copies.
  */
 export const createRepository = async (context: Deps, uid: string, signal: AbortSignal): Promise<void> => {
   const folder = join(context.dataDir.volumes, `${uid}.new`)

@@ -20,7 +20,10 @@ const setBackups = ({ volumes }: Repository, backups: readonly VolumeBackup[]): 
   volumes.backups = Map.groupBy(newestFirst(backups), ({ claim }) => claimNameOf(claim))
 }
 
-/** Accepting a backup's size records it again with a lineage, and the record without one is then deleted. */
+/**
+ * Adds records to the list of backups. Accepting a backup's size writes a second record that has a `lineage`,
+ * and the earlier record without a `lineage` is then deleted.
+ */
 const publish = async (repository: Repository, added: readonly VolumeBackup[]): Promise<void> => {
   const all = [...allBackupsIn(repository), ...added]
   const ranked = all.toSorted((a, b) => Number(a.lineage !== undefined) - Number(b.lineage !== undefined))

@@ -27,7 +27,10 @@ export type Repository = StoredRepository & {
 
 /** k3s may share the disk, and evicts pods when it is nearly full. */
 const RESERVED_SHARE_OF_DISK = 0.1
-/** Lists the files that were deleted on purpose, oldest first, so that their copies follow. */
+/**
+ * This file lists the files that were deleted on purpose, oldest first, so that they are also deleted from
+ * the repository's copies.
+ */
 const DELETED = 'deleted'
 const MAX_DELETED = 50_000
 
@@ -62,7 +65,7 @@ export const listFiles = async (
 export const readDeleted = async ({ folder }: Repository): Promise<readonly string[]> =>
   (await readFile(join(folder, DELETED), 'utf8').catch(orEmpty(''))).split('\n').filter((line) => line !== '')
 
-/** A damaged file isn't listed, so its copies return it. */
+/** Lists the repository's files. Damaged files are left out, so that the copies send them again. */
 export const listRepository = async (repository: Repository): Promise<RepositoryListing> => {
   const all = { ...(await listFiles(repository)), config: Buffer.from(repository.config, 'base64').length }
   const intact = Object.entries(all).filter(([file]) => !repository.volumes.damaged.has(file))
@@ -83,7 +86,10 @@ export const deleteFiles = async (repository: Repository, files: readonly string
   repository.volumes.revision += 1
 }
 
-/** Runs restic commands that replace files, and records the deletion of those of some types that are gone. */
+/**
+ * Runs restic commands that replace files. Files of the given types that are gone afterwards are recorded as
+ * deleted.
+ */
 export const rewriteRepository = async (
   repository: Repository,
   types: readonly string[],
@@ -128,7 +134,10 @@ export type NewFile = {
   readonly isWanted?: (path: string) => Promise<boolean>
 }
 
-/** Adds a file durably. Throws `copy.damaged` unless it has the checksum in its name, so none can be changed. */
+/**
+ * Adds a file durably. Throws `copy.damaged` unless the content matches the checksum in the file's name, so
+ * an existing file can't be overwritten with different content.
+ */
 export const addFile = async (
   context: Pick<Context, 'freeBytes'>,
   repository: Repository,

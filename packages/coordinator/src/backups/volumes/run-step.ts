@@ -48,7 +48,8 @@ export const runStep = async <K extends StepKind>(
     const current = kind === 'volume.copy' ? null : state.clusters.get(cluster.name)
     if (current === undefined || (current !== null && current.uid !== cluster.uid))
       throw new DroverError('resource.unknown', 'the cluster was deleted')
-    // A restart forgets the job, but not its order, and no second one with that key may be open.
+    // A coordinator restart forgets the job but not its order. Reuse that order, because two open orders must
+    // not have the same key.
     const earlier = state.orders
       .where('host', host.id)
       .find(({ actionKey, endedAt }) => actionKey === action.key && endedAt === null)

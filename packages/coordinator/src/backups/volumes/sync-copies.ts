@@ -50,7 +50,7 @@ const track = async (
     copy.failure = { ...countFailure(copy.failure, context.now()), message }
     throw error
   } finally {
-    // What the copy has returned can complete a backup.
+    // Files recovered from the copy may make an incomplete backup complete again.
     if (volumes.incomplete.size > 0 && volumes.storedFiles !== storedFiles) volumes.additions += 1
     copy.isSyncing = false
     wakeTask(context.state, VOLUMES_TASK)
@@ -64,7 +64,10 @@ type TargetSync = {
   readonly onReturned: () => Promise<void>
 }
 
-/** Tries each version of a file. One that is damaged everywhere is left to the other copies. */
+/**
+ * Tries each version of a file in the target. If all versions are damaged, the file has to come from another
+ * copy.
+ */
 const recoverFile = async (
   context: SyncDeps,
   { repository, store, signal }: TargetSync,
@@ -114,7 +117,8 @@ const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<void> =>
     })
   }
   await confirmActive(context)
-  // Object lock may protect an index for longer than the data that it lists, so a refusal ends the removals.
+  // Stop at the first refusal, because object lock may protect an index for longer than the data that it
+  // lists.
   for (const file of remove) if (!(await store.remove([pathOf(file)], signal))) break
   await store.discardPartial(prefix, new Set(), signal)
 }
@@ -161,7 +165,8 @@ export const startHostSync = (job: VolumeJob, { host: id, copy }: CopyLocation, 
     try {
       await runStep(job, ['volume.copy', host], { repository: repository.name, copy: action, budgetBytes })
     } catch (error) {
-      // A host asks for space only after it has returned everything, and a prune may make that room.
+      // A host reports a lack of space only after it has sent every file that the coordinator lacks. Record
+      // that progress, because a prune may free the space.
       if (error instanceof DroverError && error.code === 'step.space') await onReturned()
       throw error
     }

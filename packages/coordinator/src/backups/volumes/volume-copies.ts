@@ -7,7 +7,10 @@ import { hostNameOf } from '../../fleet/state/host-name.ts'
 import { type RepositoryCopy, repositoryCopyOf, volumesOf } from './volume-state.ts'
 import { hostCopyStateOf } from '../host-copies/host-copy-state.ts'
 
-/** A place with a copy of a cluster's repository. A host that is no longer chosen has one until it is removed. */
+/**
+ * A place with a copy of a cluster's repository. A host that is no longer chosen still counts until its copy
+ * is removed.
+ */
 export type CopyLocation = {
   readonly name: string
   readonly host: HostId | null
@@ -43,7 +46,10 @@ export const copyLocationsOf = (
   }))
 }
 
-/** True while a coordinator without backups may still get them from a copy, as after its recovery. */
+/**
+ * True while the coordinator has no volume backups of a cluster but may still get them from a copy, for
+ * example after the coordinator was recovered.
+ */
 export const isRecoveringVolumes = (state: FleetState, cluster: ClusterRow, now: Time): boolean => {
   const { repository, backups } = volumesOf(state, cluster)
   if (repository === null || (backups?.size ?? 0) > 0) return false

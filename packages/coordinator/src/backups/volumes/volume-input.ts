@@ -98,7 +98,7 @@ const claimStateOf = (
   }
 }
 
-/** Each runs restic on the coordinator, so the fleet does one at a time. */
+/** Checks, repairs and prunes run restic on the coordinator, so only one cluster is maintained at a time. */
 const isMaintaining = ({ work }: ClusterVolumes): boolean =>
   work?.kind === 'check' || work?.kind === 'repair' || work?.kind === 'prune'
 

@@ -125,7 +125,10 @@ export const repositoryCopyOf = ({ copies }: ClusterVolumes, key: string): Repos
   return copy
 }
 
-/** Makes every copy return what it has, and a repair follow. */
+/**
+ * Records damage in the repository. Every copy is then asked for the files that the coordinator lacks, and a
+ * repair follows.
+ */
 export const markDamaged = (volumes: ClusterVolumes, file?: string): void => {
   if (file !== undefined && volumes.damaged.has(file)) return
   if (file !== undefined) volumes.damaged.add(file)
@@ -134,7 +137,10 @@ export const markDamaged = (volumes: ClusterVolumes, file?: string): void => {
   volumes.damageRevision = volumes.revision
 }
 
-/** Runs a piece of work as the cluster's only one. It begins at once if there is no other. */
+/**
+ * Runs a piece of work once the cluster has no other volume work in progress. If the cluster is idle, the
+ * work starts immediately.
+ */
 export const queueWork = async <T>(
   volumes: ClusterVolumes,
   kind: WorkKind,

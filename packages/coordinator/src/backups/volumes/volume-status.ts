@@ -24,7 +24,10 @@ export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & 
   readonly dueAt: Time | null
 }
 
-/** Allows for a run that holds backups back, and for the claims before this one. */
+/**
+ * How late a backup may be before it counts as overdue. This allows for a run that delays backups, and for
+ * other claims that are backed up first.
+ */
 export const OVERDUE_MS = 2 * 3_600_000
 
 /** The conversion of time zones is slow, and the status is computed often. */
@@ -49,7 +52,10 @@ type ClaimHistory = Pick<VolumeStatus, 'name' | 'host' | 'backups' | 'history' |
 }
 type Verdict = Pick<VolumeStatus, 'state' | 'reason'>
 
-/** A lost volume gets no scheduled backups, because an empty one would become the newest. */
+/**
+ * Returns why a volume counts as lost, or null. A lost volume gets no scheduled backups, because an empty
+ * backup would become its newest backup.
+ */
 const lossOf = (
   { missingFolders }: ClusterVolumes,
   { claim: { volume }, host, backups: [newest] }: ClaimHistory,

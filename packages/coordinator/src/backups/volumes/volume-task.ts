@@ -28,7 +28,7 @@ import { startHostSync } from './sync-copies.ts'
 import { hasOpenBackup, repositoryOrdersOf, volumeInputOf } from './volume-input.ts'
 
 const MINUTE_MS = 60_000
-/** Each reading is a process on a server, and on every host with a volume. */
+/** How often claims are read. Each read starts a process on a server and on every host with a volume. */
 const READ_INTERVALS_MS = {
   idle: 10 * MINUTE_MS,
   withStops: 2 * MINUTE_MS,
@@ -56,7 +56,7 @@ const isStartDue = ({ context: { state }, cluster }: VolumeJob): boolean => {
 const claimWork = (job: VolumeJob): Work => {
   const { context, cluster } = job
   const volumes = volumesOf(context.state, cluster)
-  // A run can have ended in the future of a clock that was set back since.
+  // If the clock was set back, the run's end time may be in the future.
   const runEndedAt = context.state.runs.get(cluster.name)?.endedAt ?? 0
   const since = Math.max(context.now() - readPeriodOf(job), runEndedAt > context.now() ? 0 : runEndedAt)
   if ((volumes.read?.at ?? -Infinity) < since) return () => readClaims(context, cluster)
@@ -129,7 +129,10 @@ const forgetUnscheduled = ({ context, cluster }: VolumeJob, statuses: readonly V
     }
 }
 
-/** A cluster does one piece of work at a time. It runs on after the task has returned, so none delays another. */
+/**
+ * Creates the task for volume backups, which does one piece of work at a time for each cluster. The work
+ * continues after the task has returned, so that no cluster delays another.
+ */
 export const createVolumeTask = (): Task => {
   /** The error that a cluster's last work has thrown, until the task reports it. */
   const errors = new Map<string, unknown>()

@@ -8,8 +8,8 @@ import { isDbRestoreUnconfirmed, isSuperseded } from '../../fleet/state/recovery
 import { hasUnfinishedRun } from '../../fleet/state/run-progress.ts'
 
 /**
- * A rollout would take a new k3s version for a newer spec, and still watches the clusters of its current
- * wave.
+ * Returns a reason to wait if the cluster is in another rollout, or null. That rollout would mistake a new
+ * k3s version for a newer spec, and is still watching the clusters of its current wave.
  */
 const findRolloutHold = (state: FleetState, name: string, version: string): string | null => {
   const own = findPatchRollout(state, version)

@@ -75,7 +75,7 @@ const submit = (
   })
 }
 
-/** Has a server mark a host's Node as out of service. Throws if the host answers anyone. */
+/** Has a server mark a host's Node as out of service. Throws if the host is still reachable from anywhere. */
 export const declareOff = async (
   context: Context,
   name: string,

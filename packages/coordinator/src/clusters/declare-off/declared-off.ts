@@ -4,8 +4,8 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { isHostOnline, serverIdsIn } from '../../fleet/state/queries.ts'
 
 /**
- * Returns the Nodes whose hosts are declared off. Only the Nodes record that, so it comes from the newest
- * list of an online server whose Drover agent reports it.
+ * Returns the Nodes whose hosts are declared off. That state is recorded only on the Nodes, so it is read
+ * from the newest Node list of an online server whose Drover agent is new enough to report it.
  */
 export const declaredOffNodesOf = (state: FleetState, { resolved }: ClusterRow): readonly ObservedNode[] => {
   const [newest] = serverIdsIn(resolved.roles)

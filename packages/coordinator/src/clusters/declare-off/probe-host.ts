@@ -16,7 +16,7 @@ export const probeHost = async (
   { id }: HostRow,
 ): Promise<readonly HostProbe[]> => {
   const probes = (['ip', 'secondIp'] as const).flatMap((family) => {
-    // A host may die while it is being removed.
+    // Include leaving members, because a host may die while it is being removed.
     const ends = endpointsOf(context, { ...resolved, leaving: [] }, family)
     const to = ends.find((end) => end.id === id)
     if (to === undefined) return []

@@ -23,7 +23,10 @@ const successOf = ({ kind }: OrderRow, result: unknown): Pick<OffDeclaration, 's
   return { state: wasOff === false ? 'not-off' : 'undone', freed: null }
 }
 
-/** The general remedies are about runs, and a step that was cut off may have changed the taint. */
+/**
+ * Returns the remedy for a failed declaration. Remedies that refer to a run don't apply here. The fallback is
+ * to check the status, because an interrupted step may already have changed the taint.
+ */
 const remedyOf = ({ state }: OrderRow, node: string): string =>
   'code' in state && !ERRORS[state.code].remedy.includes('RUN')
     ? ERRORS[state.code].remedy.replace('node HOST', `node ${node}`)

@@ -40,7 +40,10 @@ const reinstate = async (
   return failure
 }
 
-/** It acts on what the servers report and on nothing stored, so a restored database doesn't hold it. */
+/**
+ * This task acts only on the servers' reports, not on stored data, so it isn't paused after a database
+ * restore.
+ */
 export const REINSTATE_TASK: Task = {
   name: NAME,
   summary: 'Removes the out-of-service taint from hosts that were declared off and are back',

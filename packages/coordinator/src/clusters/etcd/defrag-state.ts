@@ -9,7 +9,10 @@ export type EtcdDefrags = Map<string, Defrag>
 /** The running or last defragmentation of each cluster, by name. It is changed only after a commit. */
 export const etcdDefragsOf = defineFeatureState(() => new Map<string, Defrag>())
 
-/** Ignores what an earlier cluster of the same name has left, and what was begun before a restore. */
+/**
+ * Returns a cluster's running or last defragmentation. Ignores a defragmentation that belongs to an earlier
+ * cluster with the same name, or that began before a restore.
+ */
 export const defragOf = (state: FleetState, { name, uid, resolved }: ClusterRow): Defrag | undefined => {
   const defrag = etcdDefragsOf(state).get(name)
   return defrag !== undefined && defrag.uid === uid && defrag.incarnation === resolved.incarnation

@@ -69,7 +69,7 @@ const isChanging = (state: FleetState, { name }: ClusterRow, now: Time): boolean
   )
 }
 
-/** Collects the servers' reports. One that the spec names, but that has never run etcd, is left out. */
+/** Collects the servers' etcd reports. A server that is in the spec but has never run etcd is left out. */
 export const readEtcdCluster = (state: FleetState, cluster: ClusterRow, now: Time): EtcdCluster => {
   const { roles } = cluster.resolved
   const hosts = memberHostsOf(state, roles)

@@ -38,7 +38,10 @@ export const DEFRAG_TASK_NAME = 'defragment-etcd'
 /** A member may look unhealthy just after its turn, and hosts need time to reconnect to a coordinator. */
 const MAX_WAIT_MS = 180_000
 
-/** Since when each defragmentation has been held up. Any progress replaces the key, and ends the wait. */
+/**
+ * When each defragmentation became blocked. Any progress creates a new `Defrag` object, which resets this
+ * time.
+ */
 const blockedSince = memoizeByIdentity((_defrag: Defrag): { at: Time | null } => ({ at: null }))
 
 export const refusalOf = (state: FleetState, etcd: EtcdCluster): EtcdProblem | null =>

@@ -58,9 +58,9 @@ export const refreshEtcdReports = async (context: Deps, cluster: ClusterRow): Pr
   const asked = readEtcdCluster(state, cluster, askedAt)
     .servers.map(({ hostId }) => hostId)
     .filter((id) => context.hub().session(id)?.state === 'active')
-  // The write to a dead server may not end before its session does.
+  // Don't await the request, because a write to a dead server may block until its session ends.
   void requestFacts(context, asked)
-  // A k3s that a full etcd makes exit looks stopped for a moment before systemd restarts it.
+  // When k3s exits because etcd is full, it briefly looks stopped until systemd restarts it.
   const mayBeExiting = ({ isFull, servers }: EtcdCluster): boolean =>
     isFull && servers.some((one) => one.state === 'down')
   await waitUntil(

@@ -42,7 +42,10 @@ export const DEFRAG_TASK: Task = {
   run: advanceAll,
 }
 
-/** An etcd that has filled up since a defragmentation that succeeded doesn't wait for the interval. */
+/**
+ * Whether another defragmentation may start. The minimum interval doesn't apply if the last defragmentation
+ * succeeded and etcd has filled up since.
+ */
 const mayRepeat = (last: Defrag | undefined, isFull: boolean, now: Time): boolean =>
   last === undefined || (isFull && last.state === 'done') || now - (last.endedAt ?? now) >= MIN_INTERVAL_MS
 

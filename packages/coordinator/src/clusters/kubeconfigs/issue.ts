@@ -78,13 +78,16 @@ const addRecord = (context: Context, cluster: ClusterRow, record: KubeconfigReco
     return [...records, record]
   })
 
-/** Returns the record after its step. One that may have left a binding behind is kept for the clean-up. */
+/**
+ * Returns the record to store after the step. If a failed step may have left a binding behind, the record is
+ * kept as revoked so that the binding is cleaned up.
+ */
 const recordAfter = (
   record: KubeconfigRecord,
   outcome: StepOutcome,
   incarnation: number,
 ): KubeconfigRecord[] => {
-  // A revocation during the step may have come before the binding, so it has to be repeated.
+  // A revocation during the step may have run before the binding existed, so any revocation must be repeated.
   if ('result' in outcome) return [{ ...record, boundIn: incarnation, removedIn: null }]
   return outcome.mayHaveRun ? [{ ...record, revokedAt: record.issuedAt, removedIn: null }] : []
 }

@@ -34,11 +34,17 @@ export const updateRecords = (
     for (const [uid, records] of next) kubeconfigs.set(uid, records)
   })
 
-/** The incarnation of the data that a cluster serves now. The approved one rises before a restore has begun. */
+/**
+ * Returns the restore counter (incarnation) of the data that a cluster serves now. The counter in the
+ * approved config can't be used, because it rises before the restore begins.
+ */
 export const servedIncarnationOf = (state: FleetState, { name, resolved }: ClusterRow): number =>
   Math.max(...serverIdsIn(resolved.roles).map((id) => reportedIncarnationOf(state, name, id)))
 
-/** A kubeconfig also ends with its API token. `removals` remembers both beyond a restore of the database. */
+/**
+ * A kubeconfig is also revoked when its API token is. `removals` remembers both kinds of revocation, even
+ * across a database restore.
+ */
 export const isRevoked = ({ removals }: Deps, { id, token, revokedAt }: KubeconfigRecord): boolean =>
   revokedAt !== null || removals.has(id) || removals.has(token)
 

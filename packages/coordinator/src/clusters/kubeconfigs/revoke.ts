@@ -104,8 +104,9 @@ const mayRevoke = ({ name, role }: Principal, record: KubeconfigRecord): boolean
   role === 'admin' || (record.user === name && kubernetesRolesOf(role).includes(record.role))
 
 /**
- * Revokes the kubeconfig with this ID, or all of the user with this name. Revoking one again deletes its
- * binding again. The revocation is stored first, so a background task finishes it if no server can now.
+ * Revokes the kubeconfig with this ID, or all kubeconfigs of the user with this name. Repeating a revocation
+ * deletes the binding again. The revocation is stored first, so that a background task can finish it if no
+ * server is available now.
  */
 export const revokeKubeconfigs = async (
   context: Context,

@@ -24,7 +24,10 @@ import { inspectForPlan } from '../plans/inspect-for-plan.ts'
 import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
 import type { OperationDeps } from '../../fleet/context.ts'
 
-/** Who asks, and for which members; without `hosts`, for all. The plan of a dry run awaits no approval. */
+/**
+ * Who requests the maintenance, and for which members (all, if `hosts` is omitted). The plan of a dry run
+ * doesn't wait for approval.
+ */
 export type MaintenanceOptions = {
   readonly hosts?: readonly HostId[] | undefined
   readonly by: string

@@ -35,8 +35,8 @@ const requireMemberId = (state: FleetState, cluster: ClusterRow, name: string): 
 }
 
 /**
- * The longest without updates go first, so that a window that is too short doesn't always miss the same
- * hosts.
+ * Sorts hosts by their last OS update, oldest first, so that a window that is too short doesn't always miss
+ * the same hosts.
  */
 const byLastUpdate = ({ hosts }: FleetState, ids: readonly HostId[]): HostId[] => {
   const updatedAt = (id: HostId): number => hosts.get(id)?.facts?.value.facts.osUpdates.last?.at ?? 0

@@ -47,7 +47,7 @@ export const assertInNoCluster = (state: FleetState, { id, name }: HostRow): voi
     throw new DroverError('reboot.in-cluster', `${name} belongs to cluster ${cluster.name}`)
 }
 
-/** Returns the boot that a reboot would end. Throws if the host can't be rebooted without a plan. */
+/** Returns the host's current boot ID. Throws if the host can't be rebooted without a plan. */
 const requireRebootable = (state: FleetState, host: HostRow): string => {
   const { id, name } = host
   assertInNoCluster(state, host)
@@ -64,7 +64,7 @@ const requireRebootable = (state: FleetState, host: HostRow): string => {
   throw new DroverError('resource.conflict', `${formatMessage(message)}: ${String(remedyFor(message))}`)
 }
 
-/** Who asks. With `boot`, the host isn't rebooted if that boot has already ended. */
+/** Options for a reboot. If `boot` is set, the host is rebooted only while it still has that boot ID. */
 export type FreeHostRebootOptions = {
   readonly by: string
   readonly ifNeeded?: boolean | undefined

@@ -134,7 +134,10 @@ const withdrawOtherRequests = ({ state }: Deps, plan: Plan): readonly RequestRow
     .filter((request) => needsApproval(request) && !plan.requests.includes(request.id))
     .map((request) => withdrawRequest(request, 'another plan has been approved'))
 
-/** An admission is good for one cluster. Otherwise a template would create a deleted cluster again. */
+/**
+ * Clears the admission of the plan's hosts, because an admission is valid for only one cluster. Otherwise a
+ * template would recreate a cluster after its deletion.
+ */
 const withoutAdmissions = ({ hosts }: FleetState, plan: Plan): readonly HostRow[] =>
   hostsInPlan(plan).flatMap((id) => {
     const host = hosts.get(id)

@@ -30,7 +30,9 @@ const noteOldAgents = (
   return old.length === 0 ? [] : [finding('note', createMessage(oldAgentMessage, args))]
 }
 
-/** Runs a check on the servers. One that can't answer gives a note, and never a refusal. */
+/**
+ * Runs a check on the servers. A server that can't answer adds a note to the plan, but never blocks the plan.
+ */
 const onServers =
   <T extends InspectionTopic>(check: PlanCheck<T>): Check =>
   async (context, cluster, intent) => {

@@ -12,8 +12,9 @@ import type { ClusterRow } from '../../store/clusters.ts'
 type NotedSpec = { readonly spec: ClusterSpec; readonly notes: readonly Finding[] }
 
 /**
- * Returns the newest release of a minor version that the cluster has reached: one that a host runs, or the
- * approved one unless that was given up. An agent that missed a rollback doesn't count.
+ * Returns the newest release of a minor version that the cluster has reached. The candidates are the releases
+ * that hosts run, and the approved release unless that upgrade was abandoned. The release on a k3s agent that
+ * missed a rollback doesn't count.
  */
 const reachedVersionOf = (state: FleetState, cluster: ClusterRow, minor: string): string | undefined => {
   const approved = cluster.spec.k3s.version
@@ -29,7 +30,10 @@ const reachedVersionOf = (state: FleetState, cluster: ClusterRow, minor: string)
     .at(-1)
 }
 
-/** Warns of a rollback that comes with turning the policy off, and of a release that was given up before. */
+/**
+ * Warns if turning off `upgrade.autoPatch` would roll k3s back, or if the spec asks for a release that was
+ * abandoned earlier.
+ */
 const warningsOf = (state: FleetState, cluster: ClusterRow, spec: ClusterSpec): readonly Finding[] => {
   const have = cluster.spec.k3s.version
   const want = spec.k3s.version

@@ -54,7 +54,10 @@ export const withSecretRevisions = async (
 
 const textOf = (addons: ClusterSpec['addons'] = []): string => canonicalJson(addons as unknown as Json)
 
-/** A release without named secrets may have approved add-ons in which a reference is just text. */
+/**
+ * Whether the plan's add-ons are the same as the approved add-ons. A Drover release without named secrets may
+ * have approved them, in which case an apparent secret reference is plain text.
+ */
 const hasApprovedAddons = ({ state }: Deps, { cluster, spec }: Plan): boolean =>
   textOf(state.clusters.get(cluster)?.spec.addons) === textOf(spec.addons)
 

@@ -46,7 +46,10 @@ type StartingPoint = {
   readonly notes: readonly Finding[]
 }
 
-/** Leaves out the members that were removed after the backup that the database is from. */
+/**
+ * Returns the spec and config that planning starts from. After a database restore, members that were removed
+ * since the database's backup are treated as lost.
+ */
 const startingPointOf = ({ state, now }: OperationDeps, submitted: ClusterSpec): StartingPoint => {
   const cluster = state.clusters.get(submitted.cluster)
   const stored = configWithReturnedHosts(state, submitted.cluster)

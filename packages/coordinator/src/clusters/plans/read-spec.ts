@@ -35,7 +35,7 @@ export const parseAndPinSpec = async (
           files,
         )
   if (parsed.spec === null) return parsed
-  // A new alias such as `1.36.3` asks for that release.
+  // A newly written patch alias such as `1.36.3` asks for exactly that release, so it isn't a channel.
   const isChannel =
     asked !== undefined &&
     (!PATCH_ALIAS.test(asked.word) ||
@@ -48,7 +48,10 @@ const approvedReleaseOf = ({ state }: Deps, wanted: VersionAliasQuery): string |
   return cluster?.resolved.versionWord === wanted.word ? cluster.spec.k3s.version : null
 }
 
-/** Resolves an alias. `approved` is the release that it has stood for so far, which only `upgrade` changes. */
+/**
+ * Resolves an alias to a release. `approved` is the release that the alias has meant so far, which is kept
+ * unless `upgrade` is set.
+ */
 export const findRelease = async (
   context: Deps,
   wanted: VersionAliasQuery,

@@ -69,7 +69,10 @@ export const refreshHostsForSpec = async (
     refreshMemberFacts(context, spec.cluster),
   ]))
 
-/** Returns the hosts that would leave, for their local volumes, and then also the servers, for Longhorn's. */
+/**
+ * Returns the hosts to ask about volumes. Hosts that would leave the cluster report their local volumes. If
+ * any host leaves a cluster with Longhorn, the servers also report Longhorn's volumes.
+ */
 const volumeReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): readonly HostId[] => {
   const { clusters, hosts } = context.state
   const cluster = clusters.get(spec.cluster)
@@ -82,7 +85,10 @@ const volumeReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): r
   return hasLonghorn && leaving.length > 0 ? [...new Set([...leaving, ...servers])] : leaving
 }
 
-/** Returns the members to ask which files they have: those whose files change, or that need one of their own. */
+/**
+ * Returns the members to ask which files they have: all members if the spec's files or registries change, and
+ * otherwise the members that need a file that the spec doesn't provide.
+ */
 const fileReporters = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] => {
   const cluster = state.clusters.get(spec.cluster)
   if (cluster === undefined) return []
@@ -97,8 +103,8 @@ const fileReporters = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] =>
 }
 
 /**
- * Returns the members with a labelled GPU, whose driver or runtime may just have been installed as a plan
- * asked.
+ * Returns the members with a labelled GPU. The operator may have just installed the GPU's driver or runtime,
+ * as an earlier plan advised.
  */
 const gpuReporters = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] => {
   const roles = state.clusters.get(spec.cluster)?.resolved.roles ?? {}

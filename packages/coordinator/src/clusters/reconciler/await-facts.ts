@@ -15,8 +15,9 @@ const changesEtcdMembers = (plan: Plan | null): boolean =>
   plan?.phases.some(({ lines }) => lines.some(({ action }) => action.class === 'membership')) === true
 
 /**
- * Decides a round. In a plan that changes etcd's members, a disruptive step is decided again on reports of
- * the last seconds. Returns null while servers that were asked for those still have time to answer.
+ * Decides a round. If the plan changes etcd's members and the round has a disruptive step, the round is
+ * decided again using reports from the last few seconds. Returns null while servers still have time to send
+ * those reports.
  */
 export const decideOnFreshFacts = (
   context: Deps,
@@ -40,7 +41,10 @@ export const decideOnFreshFacts = (
   return null
 }
 
-/** Has the hosts watch what a run waits for. Without a run, their full readings are soon enough. */
+/**
+ * Tells the hosts to watch the facts that a run is waiting for. Without a run, the hosts' regular full
+ * reports are frequent enough.
+ */
 export const watchAwaitedFacts = (
   context: Deps,
   input: PlannerInput,

@@ -42,7 +42,10 @@ const hasOwnK3s = ({ inventory, facts }: HostRow): boolean =>
 const isNamed = ({ id, name: stored }: HostRow, name: string): boolean =>
   stored === name || stored === removedHostName({ id, name })
 
-/** The spec may no longer have a former member's `nodeName`, which is usually its full hostname. */
+/**
+ * Whether a Node belonged to a host. The spec may no longer have a former member's `nodeName`, so the host's
+ * full hostname, which is the usual value, matches too.
+ */
 const hadNode = ({ spec: { nodes = {} } }: PlannerInput, host: HostRow, node: string): boolean =>
   isNamed(host, node) ||
   (node.includes('.') && host.hostname.toLowerCase() === node) ||
@@ -158,7 +161,10 @@ const planAndExecute = async (context: Deps, name: string): Promise<void> => {
   if (run !== null) await requestFirewallProbes(context, input)
 }
 
-/** An idle cluster's equal result keeps its identity, so that its cached views stay valid. */
+/**
+ * Stores a round's result. If an idle cluster's result is unchanged, the old object is kept so that the
+ * cluster's cached views stay valid.
+ */
 const recordRound = ({ state: { plans } }: Deps, name: string, { run, round }: RoundDecision): void => {
   if (run !== null || !isDeepStrictEqual(plans.get(name), round)) plans.set(name, round)
 }

@@ -90,7 +90,7 @@ const runPass = async (context: Context, cluster: string, schedule: ClusterSched
   schedule.nextAt = performance.now() + MIN_ROUND_INTERVAL_MS
   try {
     await context.withLock(() => {
-      // CPU time counts, because a pass that has waited for the network or the disk has taken nothing from k3s.
+      // Pace by CPU time, because waiting for the network or the disk takes no resources from k3s.
       const startedAt = performance.now()
       const before = process.cpuUsage()
       return reconcileCluster(context, cluster).finally(() => {
@@ -150,7 +150,8 @@ export const createReconcileLoop = (context: () => Context): ReconcileLoop => {
       idle.remove(cluster)
       void run(cluster)
     }
-    // Planning for each host that returns would slow down the others. The last one wakes the cluster.
+    // Planning after each reconnect would slow down the other hosts. The last host to return wakes the
+    // cluster.
     else if (!isReconnecting(context(), cluster)) idle.add(cluster)
   }
   const wakeOne = (cluster: string): void => {

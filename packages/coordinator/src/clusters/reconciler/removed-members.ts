@@ -15,7 +15,10 @@ export const removedMembersOf = (
     .flatMap((id) => hosts.get(id) ?? [])
     .toSorted((a, b) => compareNames(a.name, b.name))
 
-/** Reports those members. Without any of its servers, a cluster has nothing that a spec could be applied to. */
+/**
+ * Returns findings for the members that {@link removedMembersOf} lists. If all servers were removed, there is
+ * a single finding instead, because no cluster is left to apply a spec to.
+ */
 export const findRemovedMembers = (state: FleetState, cluster: ClusterRow): readonly Finding[] => {
   const removed = removedMembersOf(state, cluster)
   if (removed.length === 0) return []

@@ -119,8 +119,8 @@ export const planWhenIdle = async (
 }
 
 /**
- * Returns the id of a member, or with `role` of a server, that the operator has named as lost. `ifConnected`
- * says why a connected one can't be named.
+ * Returns the ID of a member that the operator has named as lost; with `role`, the member must be a server.
+ * Throws if the host is connected, with `ifConnected` as the explanation.
  */
 export const requireOfflineMemberId = (
   { state }: Pick<Context, 'state'>,

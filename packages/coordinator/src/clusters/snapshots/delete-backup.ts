@@ -46,7 +46,7 @@ const assertNotLastGood = (context: Deps, row: ClusterRow, { snapshot: copy }: N
   const usable = listRestoreCandidates(context, row).filter(
     ({ flaw }) => flaw === null || flaw.kind === 'misdated',
   )
-  // A backup that is damaged here, or isn't here, may be good in a target.
+  // A backup that is damaged or missing on the coordinator's disk may still be intact in a target.
   const isUnusable = usable.length === 0 && intactBackupOf(context.state, copy) !== null
   if (!isUnusable && usable.every(({ snapshot }) => snapshot.name === name))
     throw new DroverError('snapshot.last', `${name} is the last good snapshot of ${row.name}`)
@@ -71,8 +71,8 @@ const mayDelete = (context: Deps, copy: Named): boolean => {
 
 /**
  * Deletes a backup and its copies at the operator's request. Throws for an intact backup that is still on a
- * server, is being restored or is its cluster's last good one. Of such a backup that is damaged, only the
- * damaged file is deleted.
+ * server, is being restored or is its cluster's last good backup. If a damaged backup meets one of those
+ * conditions, only the damaged file is deleted and the copies stay.
  */
 export const deleteBackup = async (context: Deps, copy: CachedBackup, by: string): Promise<void> => {
   const { cluster, name } = copy.snapshot

@@ -54,9 +54,9 @@ const requireTarget = (context: PlanningDeps, cluster: ClusterRow, name: string)
 }
 
 /**
- * Throws if a server is connected, because the restore then has to happen there. The target of an unfinished
- * restore is listed as a server, but doesn't count until it has the data. Nor does one that has lost its
- * address, at which a restore in place would fail.
+ * Throws if a server is connected, because the restore must then run on that server. The target of an
+ * unfinished restore is listed as a server, but doesn't count until it has the data. A server that has lost
+ * its address doesn't count either, because a restore in place would fail there.
  */
 const requireServersLost = (context: PlanningDeps, cluster: ClusterRow, target: HostRow): void => {
   const hasData = hasRunAsServer(target)
@@ -74,7 +74,10 @@ const requireServersLost = (context: PlanningDeps, cluster: ClusterRow, target: 
     )
 }
 
-/** A k3s agent has no server token, so it would find the wrong one only after it has been taken down. */
+/**
+ * Throws if the coordinator lacks the snapshot's server token. A k3s agent has no server token to check
+ * against, so it would discover a wrong token only after it has been taken down.
+ */
 const requireTokenOf = async (
   context: PlanningDeps,
   { name }: ClusterRow,

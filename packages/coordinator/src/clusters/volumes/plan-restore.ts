@@ -55,7 +55,10 @@ const takesPods = (state: FleetState, cluster: ClusterRow, host: HostRow): boole
   )
 }
 
-/** By default the host that has or had the volume, and else the newest untainted one, which has replaced it. */
+/**
+ * Chooses the host to restore a volume onto. The default is the host that has or had the volume. If that host
+ * is gone, the newest untainted member is assumed to be its replacement.
+ */
 const chooseHost = ({ context: { state }, cluster, onto }: Restore, { host, backup }: Chosen): HostRow => {
   const members = memberHostsOf(state, cluster.resolved.roles).toSorted((a, b) => b.enrolledAt - a.enrolledAt)
   const found =
@@ -77,7 +80,10 @@ const chooseHost = ({ context: { state }, cluster, onto }: Restore, { host, back
   )
 }
 
-/** The claim as it is now, because its labels or size may have changed since the backup. */
+/**
+ * Returns the claim to restore into. The current claim is preferred to the backed-up claim, because its
+ * labels or size may have changed since the backup.
+ */
 const templateOf = ({ context, cluster, as }: Restore, { claim, backup }: Chosen): Item['claim'] => {
   const current = claim === undefined || claim.volume?.local === null ? backup.claim : claim.template
   if (as === undefined) return current
@@ -86,7 +92,10 @@ const templateOf = ({ context, cluster, as }: Restore, { claim, backup }: Chosen
   throw new DroverError('resource.conflict', `the claim ${claimNameOf(renamed)} exists: choose another name`)
 }
 
-/** A volume from a folder in `volumeBackups.folders` returns there, which may be another disk than k3s's. */
+/**
+ * Returns the entry of `volumeBackups.folders` that held the volume, if any. The volume is restored to that
+ * folder, which may be on a different disk than k3s's data.
+ */
 const approvedStorageOf = ({ spec }: ClusterRow, { path = '' }: VolumeBackup): string | undefined =>
   approvedFoldersOf(spec).find((folder) => folder === parentFolderOf(spec, path))
 

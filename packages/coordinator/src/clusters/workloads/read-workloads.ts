@@ -15,7 +15,7 @@ type WatchedHost = { readonly cluster: ClusterRow; readonly watch: WorkloadWatch
 const REFRESH_MS = 4_000
 /** How long servers get to reconnect to a coordinator that has just started. */
 const RECONNECT_MS = 60_000
-/** Each reading is a process on the server. */
+/** Limits concurrent reads, because each read starts a process on a server. */
 const MAX_CONCURRENT = 4
 
 const askServer = async (
@@ -54,7 +54,10 @@ const read = async (
   return askServer(context, { cluster, watch, id }, { server, phase })
 }
 
-/** Forgets a host's workloads once they are back, and the host once its volumes are too. */
+/**
+ * Stops tracking a host's workloads once they have recovered, and stops tracking the host once its volumes
+ * have recovered too.
+ */
 const forgetRecovered = async (
   context: Deps,
   { cluster, watch, id }: WatchedHost,

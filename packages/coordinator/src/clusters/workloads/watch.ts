@@ -80,7 +80,7 @@ export const recordWorkloads = async (
   })
   if (begun.length > 0)
     await saveInterrupted(context, cluster, { ...watch.interrupted, ...Object.fromEntries(begun) })
-  // Whatever begins now makes all readings out of date.
+  // Interrupting another host makes all current readings out of date.
   watch.readings = begun.length > 0 ? {} : readingsWantedBy(input, decision.round.waits)
   if (Object.values(watch.readings).some((reading) => !watch.readAt.has(reading)))
     wakeTask(state, WORKLOADS_TASK)
@@ -94,8 +94,8 @@ const UNCHECKED: InterruptedHost = {
 }
 
 /**
- * Stops waiting for what a run waits for now, and returns the hosts concerned. Volumes hold data, so they are
- * skipped only once no workloads are left to skip.
+ * Ends a run's current waits for workloads or volumes, and returns the affected hosts. Volumes hold data, so
+ * waits for volumes are skipped only when no waits for workloads are left.
  */
 export const skipWorkloadWaits = async (context: CommitDeps, run: RunRow): Promise<readonly HostId[]> => {
   const watch = await watchOf(context, run)

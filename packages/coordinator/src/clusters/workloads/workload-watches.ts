@@ -8,13 +8,13 @@ export type WorkloadWatch = {
   interrupted: RunWorkloads['interrupted']
   /** The reports that the run waits for. A new entry replaces one whose answer would be out of date. */
   readings: RunWorkloads['readings']
-  /** When each of them was answered. */
+  /** When each reading was answered. */
   readonly readAt: WeakMap<WorkloadReading, Time>
-  /** The hosts that couldn't begin, because no server reported on their workloads. */
+  /** The hosts whose steps couldn't begin, because no server reported on their workloads. */
   readonly unreadable: Set<HostId>
 }
 
 export const WORKLOADS_TASK = 'read-workloads'
 
-/** By cluster, for those with an unfinished run. */
+/** The watch of each cluster that has an unfinished run. */
 export const workloadWatchesOf = defineFeatureState(() => new Map<string, WorkloadWatch>())

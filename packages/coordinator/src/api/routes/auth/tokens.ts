@@ -24,11 +24,10 @@ const REFUSED = '*response?40[37]*|*code?40[37]*|35,*wrong*'
 const TEMPORARY = '[567],*|[12]8,*|35,*|5[256],*|22,*429*|22,*50[234]*'
 
 /**
- * Builds the join command for a new host. It downloads the install script from the first address that
- * responds, and passes all addresses to it. It retries until one responds, unless one fails permanently.
- *
- * People paste it into their own shell, so it exits only from a subshell and has no `!`. They append options,
- * so the installer comes last. They also paste it into YAML, so it has no `: ` or ` #`.
+ * Builds the join command, which downloads the install script from the first address that responds and passes
+ * all addresses to the script. The download is retried until an address responds or fails permanently. The
+ * command exits only from a subshell and has no `!` (users paste it into their own shell), ends with the
+ * installer (users append options), and has no `: ` or ` #` (users paste it into YAML).
  */
 export const buildJoinCommand = (
   { settings: { advertise }, keys }: Pick<Context, 'settings' | 'keys'>,

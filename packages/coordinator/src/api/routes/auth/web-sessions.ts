@@ -41,8 +41,8 @@ const requireSession = ({ session }: Principal): WebSessionRow => {
 const EXPIRED_LINK: Link = { until: 0, token_id: '', wall: 0, ends_at: 0, hasIdleTimeout: true }
 
 /**
- * Returns the limits of the session that a link opens. A link made on the web page inherits those of its
- * session, so that a session can't prolong itself.
+ * Returns the time limits of the session that a sign-in link opens. A link created on the web page inherits
+ * the limits of the session that created it, so that a session can't prolong itself.
  */
 const sessionTermsOf = (
   { wall, forMinutes }: ParsedRouteInput<'session.link'>['body'],

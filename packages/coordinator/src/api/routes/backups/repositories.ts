@@ -32,7 +32,10 @@ const uidOf = ({ state }: Context, order: OrderRow): string | undefined => {
   return [...volumeStatesOf(state)].find(([, one]) => one.repository?.name === repository)?.[0]
 }
 
-/** The ticket's order selects the repository, so a host can't name another cluster's. */
+/**
+ * Verifies a ticket and returns the repository that it grants access to. The repository is derived from the
+ * ticket's order, so a host can't ask for another cluster's repository.
+ */
 const authorize = (
   context: Context,
   header: string | undefined,

@@ -5,7 +5,10 @@ import type { Handlers } from '../../types.ts'
 import { requireCluster } from '../helpers/lookups.ts'
 import { backupFetchesOf } from '../../../backups/archives/local-archives.ts'
 
-/** The errors of targets and hosts name buckets and addresses, which belong to no cluster. */
+/**
+ * Replaces the errors of targets and hosts for a cluster-scoped token, because those errors name buckets and
+ * addresses that don't belong to the token's cluster.
+ */
 const HIDDEN_ERROR = 'a token for all clusters shows the cause'
 
 export const retentionHandlers: Handlers<'retention'> = {

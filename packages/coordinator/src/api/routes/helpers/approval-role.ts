@@ -8,7 +8,7 @@ import { readRequest } from '../../../store/requests.ts'
 
 type Deps = Pick<Context, 'db'>
 
-/** Which of the actions that need an admin a caller may take. */
+/** Which admin-only actions a caller may take. */
 export type AdminRights = 'all' | 'imported-binary' | 'none'
 
 export const readAdminRights = async ({ db }: Deps, { role, token }: Principal): Promise<AdminRights> => {
@@ -17,7 +17,9 @@ export const readAdminRights = async ({ db }: Deps, { role, token }: Principal):
   return holders.some(({ id }) => id === token?.id) ? 'imported-binary' : 'none'
 }
 
-/** Throws auth.forbidden unless the rights cover each action. Null stands for one that needs no admin. */
+/**
+ * Throws auth.forbidden unless the rights cover every action. A null entry is an action that needs no admin.
+ */
 export const requireAdminRights = (rights: AdminRights, actions: readonly (string | null)[]): void => {
   const needed = rights === 'all' ? [] : actions.filter((action) => action !== null)
   const other = needed.find((action) => !isBinaryApproval(action))

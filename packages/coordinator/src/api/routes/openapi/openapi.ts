@@ -125,7 +125,7 @@ const transformObject: SwaggerTransformObject = (document) => {
   const merged = mergeDuplicateSchemas(
     JSON.stringify(withExtensibleResponses(emitted, [...ALWAYS_KEPT_SCHEMAS, 'Problem'])),
   )
-  // They are emitted in the order in which their modules load, which any new import may change.
+  // Sort the schemas, because they are emitted in module load order, which any new import may change.
   const schemas = Object.entries(merged.components.schemas).toSorted(([a], [b]) => (a < b ? -1 : 1))
   return withoutUnused({
     ...merged,

@@ -78,8 +78,9 @@ const copyEverything = async (deps: Deps, to: Db): Promise<void> => {
 }
 
 /**
- * Whoever puts the old file back gets what follows any restore: nothing is changed until an admin confirms
- * it.
+ * Switches the data directory to PostgreSQL, and marks the old SQLite file as a backup. If someone puts that
+ * file back, the coordinator treats it like any restored database and changes nothing until an admin
+ * confirms.
  */
 const switchDatabase = async (deps: Deps, url: string): Promise<void> => {
   const { dataDir } = deps
@@ -113,7 +114,7 @@ const move = async (deps: Deps, url: string): Promise<void> => {
     if (!(await isEmptyDatabase(db)) || (await checkKek(db, kek)) !== 'none') refuseUsed()
     await copyEverything(deps, db)
     await switchDatabase(deps, url)
-    // The keys come last, so that no standby can join a copy that the move has abandoned.
+    // Store the keys last, so that no standby can join the database of an abandoned migration.
     await syncSmallFiles(db, deps.dataDir, 'active')
   } finally {
     await close()

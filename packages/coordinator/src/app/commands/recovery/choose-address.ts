@@ -11,7 +11,10 @@ import { localAddresses } from '../../../system/local-addresses.ts'
 export type Network = {
   readonly addresses: readonly string[]
   readonly resolve: (host: string) => Promise<readonly string[]>
-  /** Returns the address from which this machine would reach another, or that of its default route for null. */
+  /**
+   * Returns the source address that this machine would use to reach `address`. For null, returns the address
+   * of the default route's interface.
+   */
   readonly sourceFor: (address: string | null) => Promise<string | null>
 }
 
@@ -65,7 +68,10 @@ const chooseUrls = async ({ advertise, listen }: Settings, network: Network): Pr
   return [`https://${isIPv6(address) ? `[${address}]` : address}:${String(listen.port)}`]
 }
 
-/** Adapts the old coordinator's settings to this machine. The port stays, because hosts search there. */
+/**
+ * Adapts the old coordinator's settings to this machine. The port is kept, because hosts search for the
+ * coordinator on that port.
+ */
 export const settingsForThisMachine = async (
   old: Settings,
   given: readonly string[],

@@ -39,7 +39,10 @@ const verify = ({ text, read }: FoundBackup, trusted: readonly (readonly VerifyK
   return { reason }
 }
 
-/** The epoch counts before the time, so that a coordinator that was replaced can't provide the newest backup. */
+/**
+ * Verifies the backups' manifests and sorts them, best first. A higher epoch outranks a later time, so that a
+ * replaced coordinator can't provide the preferred backup.
+ */
 export const verifyBackups = (
   found: readonly FoundBackup[],
   trusted: readonly (readonly VerifyKey[])[],
@@ -73,8 +76,8 @@ const isDoubtful = (manifest: BackupManifest): boolean =>
 const incarnationOf = ({ cluster }: BackupManifest): number => cluster?.snapshot.incarnation ?? 0
 
 /**
- * Groups backups by cluster, the best first. The epoch says nothing about their age, because an old snapshot
- * is archived again for a new recovery key.
+ * Groups backups by cluster, best first. The epoch is ignored, because an old snapshot gets the current epoch
+ * when it is archived again for a new recovery key.
  */
 export const groupByCluster = (backups: readonly Candidate[]): readonly (readonly Candidate[])[] => [
   ...Map.groupBy(
@@ -112,8 +115,8 @@ export const useFirstIntact = async (
 }
 
 /**
- * Returns the unreadable files that may belong to a newer backup of the coordinator. Its ID starts with its
- * time.
+ * Returns the unreadable files that may belong to a newer backup of the coordinator. A backup's ID starts
+ * with its creation time, so the paths of newer backups sort later.
  */
 export const possiblyNewerThan = (
   manifest: BackupManifest,

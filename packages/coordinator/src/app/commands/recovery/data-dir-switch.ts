@@ -8,7 +8,10 @@ import { type DataDir, dataDirAt } from '../../../system/data-dir.ts'
 
 const STAGING = 'restoring'
 const SET_ASIDE_PREFIX = 'before-restore-'
-/** Gets its final name when it is complete, so that an interrupted restore doesn't split the old data. */
+/**
+ * The temporary name of the folder that the old data is moved into. The folder is renamed once the move is
+ * complete, so that an interrupted restore doesn't split the old data over two folders.
+ */
 const SETTING_ASIDE = `${SET_ASIDE_PREFIX}unfinished`
 
 export const stagingDirOf = ({ root }: DataDir): DataDir => dataDirAt(join(root, STAGING))
@@ -24,7 +27,10 @@ export const currentAndEarlierDirs = (dataDir: DataDir): readonly DataDir[] => [
     .map((name) => dataDirAt(join(dataDir.root, name))),
 ]
 
-/** The cache is addressed by content, and the proxy belongs to the machine, so both stay. */
+/**
+ * Lists the entries of the data directory that a restore replaces. The artifact cache stays because it is
+ * content-addressed, and proxy.env stays because it is specific to this machine.
+ */
 const entriesToReplace = ({ root, artifacts, database }: DataDir): readonly string[] => {
   const kept = [
     STAGING,

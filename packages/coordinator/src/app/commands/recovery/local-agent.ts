@@ -38,8 +38,9 @@ export const readLocalAgent = (root = '/'): LocalAgent => {
 }
 
 /**
- * Spares this machine's Drover agent the search, and the wait for its old connection to time out. An agent
- * that is older, or belongs to another coordinator, refuses and stays as it is.
+ * Gives this machine's Drover agent the coordinator's URL, so that the agent needn't search for it or wait
+ * for its old connection to time out. An agent that is too old, or belongs to another coordinator, refuses
+ * and is left unchanged.
  */
 export const connectLocalAgent = (url: string): void =>
   void spawnSync(`${RELEASE}/node`, [`${RELEASE}/agent.cjs`, 'connect', url], { stdio: 'ignore' })

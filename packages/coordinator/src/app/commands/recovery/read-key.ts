@@ -44,8 +44,8 @@ Add --coordinator-key with that key. It is also in /etc/drover/agent.json on eac
 }
 
 /**
- * Returns the keys that may have signed the backups, the latest first. A key may have been replaced because
- * it was stolen, so what only an earlier key vouches for ranks lower.
+ * Returns the keys that may have signed the backups, latest first. A key may have been replaced because it
+ * was stolen, so a backup signed by an earlier key ranks lower.
  */
 export const trustedKeysOf = (
   given: string | undefined,

@@ -1,4 +1,5 @@
-// The CLI of the same release does the talking, so that its profile and its report are the usual ones.
+// Runs the CLI of the same release to talk to the coordinator, so that the user gets the usual CLI profile
+// and recovery report.
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import * as z from 'zod'
@@ -21,7 +22,10 @@ const cliIn = (release: string) => {
   }
 }
 
-/** Logs this user's CLI in, waits for the hosts if they can find it, and prints what is left to do. */
+/**
+ * Logs this user's CLI in, waits for the hosts if they can find the coordinator, and prints what is left to
+ * do.
+ */
 export const reportRecovery = (
   release: string,
   { login, isReachable }: { readonly login: InitOutput; readonly isReachable: boolean },

@@ -29,8 +29,8 @@ export const unpackCoordinatorBackup = async (
 }
 
 /**
- * Makes the staged data that of a coordinator that takes over on this machine. Returns the login of a new
- * admin token.
+ * Prepares the staged data so that the coordinator takes over on this machine. Returns the login details for
+ * a new admin token.
  */
 export const prepareStagedData = async (
   target: DatabaseCommandContext,

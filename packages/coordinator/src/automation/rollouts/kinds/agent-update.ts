@@ -32,10 +32,12 @@ export type UpdateParams = z.infer<typeof ParamsSchema>
 const paramsOf = memoizeByIdentity((params: object): UpdateParams => ParamsSchema.parse(params))
 const updateOf = ({ params }: Rollout): UpdateParams => paramsOf(params as Json & object)
 
-/** An item's first host goes alone. */
+/**
+ * How many of an item's hosts update in parallel, after the first host has updated successfully on its own.
+ */
 const HOSTS_AT_ONCE = 20
 
-/** Only the architectures that are signed count. */
+/** Returns the agent releases to install, limited to the architectures that the signature covers. */
 export const targetOf = (
   { assets }: Pick<Context, 'assets'>,
   { signed, rotations }: UpdateParams,
@@ -75,7 +77,10 @@ const busyTestOf = (state: FleetState): ((host: HostId) => boolean) => {
 
 type UpdateBatch = { readonly hosts: readonly HostRow[]; readonly room: number; readonly attemptKey: string }
 
-/** Each attempt is committed with its order, so that a restart neither loses nor repeats one. */
+/**
+ * Sends update orders to hosts. Each attempt is committed together with its order, so that a coordinator
+ * restart neither loses nor repeats an attempt.
+ */
 const sendUpdates = (
   context: Context,
   rollout: Rollout,
@@ -152,7 +157,7 @@ const advanceItem = async (context: Context, rollout: Rollout, item: RolloutItem
   return runningOf(all, isUpdating || sent > 0 ? [] : due)
 }
 
-/** Returns how an item ends whose rollout can never send another update, or null. */
+/** Returns an item's outcome if its rollout can never send another update, and otherwise null. */
 const endOf = (context: Context, rollout: Rollout): ItemProgress | null => {
   if (rollout.state === 'cancelled')
     return { state: 'skipped', message: createMessage('rollout.item.cancelled') }
@@ -170,8 +175,8 @@ const runningOf = (all: readonly HostUpdateStatus[], busy: readonly HostUpdateSt
 }
 
 /**
- * An item waits while the only hosts that it can update are disconnected. A postponed one may outlast the
- * signature, which is no reason to stop the rollout.
+ * Postpones an item while all the hosts that it could update are disconnected. If the signature expires in
+ * the meantime, the item is skipped instead of stopping the rollout.
  */
 const obstacleOf = (context: Context, rollout: Rollout, item: RolloutItem): Obstacle | null => {
   const { state: fleet } = context

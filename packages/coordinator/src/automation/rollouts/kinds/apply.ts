@@ -59,7 +59,10 @@ const readApprovedPlan = async ({ db }: Context, { plan }: RolloutItem): Promise
   return { row, plan: parsePlanRow(row) }
 }
 
-/** `nextStepsOf` builds its commands from the arguments that the message's text doesn't use. */
+/**
+ * Fails an item whose plan exceeds the approval. The message carries extra arguments that its text doesn't
+ * use, from which `nextStepsOf` builds the suggested commands.
+ */
 const notApproved = (
   { rollout, item }: ItemInRollout,
   excess: string,
@@ -78,8 +81,9 @@ const notApproved = (
 }
 
 /**
- * Planning again also chooses again, and may pick up a host that was enrolled since. The approved plan can
- * still run as it is, if its own choices lead to the same steps as before.
+ * Starts the originally approved plan, or returns null if that plan is out of date. A new plan selects hosts
+ * again and may pick up a newly enrolled host, whereas the original plan can still run if its own choices
+ * lead to the same steps as before.
  */
 const runApprovedPlan = (
   context: Context,

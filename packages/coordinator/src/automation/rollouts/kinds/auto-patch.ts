@@ -32,12 +32,16 @@ const findRollback = (context: Context, rollout: Rollout, item: RolloutItem): Me
     : null
 }
 
-/** A cluster that can't start says nothing against the release, so it is postponed and the others go ahead. */
+/**
+ * Starts a cluster's upgrade. A failure to start doesn't mean that the release is bad, so the cluster is
+ * postponed and the other clusters go ahead.
+ */
 const upgrade = async (context: Context, subject: ItemInRollout): Promise<ItemProgress> => {
   const { rollout, item } = subject
   const cluster = clusterOf(context, item)
   if (cluster === undefined) return DELETED
-  // Another run has followed the item's own, and `progress` finds out whether the upgrade is complete.
+  // The cluster has had another run since the item's run. `progress` determines whether the upgrade is
+  // complete.
   if (item.run !== null) return { state: 'running' }
   const obstacle = obstacleOf(context, rollout, cluster)
   if (obstacle !== null) return { ...obstacle, state: obstacle.state === 'skipped' ? 'skipped' : 'postponed' }

@@ -36,7 +36,10 @@ const NOT_FREE: ItemProgress = { state: 'skipped', message: createMessage('rollo
 /** The params of a cluster's item: the boot ID of each host when the rollout was created. */
 const BootsSchema = z.record(z.string(), z.string().nullable()).catch({})
 
-/** Returns the hosts of a cluster's item that haven't rebooted since, and need it or may need it. */
+/**
+ * Returns the hosts of a cluster's item that haven't rebooted since the rollout was created, and that need or
+ * may need a reboot.
+ */
 const remainingHostsOf = ({ state }: Context, rollout: Rollout, item: RolloutItem): readonly HostRow[] => {
   const boots = BootsSchema.parse(item.params)
   const { ifNeeded } = RebootOptionsSchema.parse(rollout.params)
@@ -47,7 +50,7 @@ const remainingHostsOf = ({ state }: Context, rollout: Rollout, item: RolloutIte
   )
 }
 
-/** Postpones an item while all hosts that it has left are offline. */
+/** Postpones an item while all of its remaining hosts are offline. */
 const offlineHostsObstacleOf = (context: Context, rollout: Rollout, item: RolloutItem): Obstacle | null => {
   const left = remainingHostsOf(context, rollout, item)
   if (left.length === 0 || left.some(({ id }) => !isOffline(context.state, id))) return null
@@ -55,7 +58,7 @@ const offlineHostsObstacleOf = (context: Context, rollout: Rollout, item: Rollou
   return { state: 'postponed', message: createMessage('rollout.item.not-rebooted', { hosts }) }
 }
 
-/** A later attempt reboots only the hosts that the earlier ones have left. */
+/** Chooses the hosts to reboot. A later attempt takes only the online hosts that earlier attempts missed. */
 const chooseHosts = (
   context: Context,
   rollout: Rollout,
@@ -88,7 +91,10 @@ const startCluster = (context: Context, rollout: Rollout, item: RolloutItem): Pr
 const freeHostOf = ({ state }: Context, { hosts: [id] }: RolloutItem): HostRow | undefined =>
   id === undefined || clusterOfHost(state, id) !== null ? undefined : state.hosts.get(id)
 
-/** The item's params are the host's boot when the rollout was created, so a second start changes nothing. */
+/**
+ * Reboots a host that is in no cluster. The item's params hold the host's boot ID from when the rollout was
+ * created, so starting the item twice doesn't reboot the host twice.
+ */
 const startHost = async (context: Context, rollout: Rollout, item: RolloutItem): Promise<ItemProgress> => {
   const host = freeHostOf(context, item)
   if (host === undefined) return NOT_FREE

@@ -33,7 +33,10 @@ import { hostNameOf } from '../../../fleet/state/host-name.ts'
 
 type Errors = RolloutPlan['errors']
 
-/** Each plan is made by itself, so two may have chosen the same unassigned host. */
+/**
+ * Reports unassigned hosts that two clusters have chosen, which can happen because each cluster is planned
+ * separately.
+ */
 const findSharedHosts = (state: FleetState, { items }: Rollout): Errors => {
   const owners = new Map<HostId, string>()
   return items.flatMap((item) =>
@@ -144,7 +147,7 @@ export const addSpecs = async (
   return updateRollout(context, draft.id, (current) => withItems(current, items))
 }
 
-/** A template needs no part in it, because a rollout's ID is bound to one. */
+/** The hash leaves out the template, because the rollout's ID already identifies the template. */
 export const hashOfDraft = ({ id, strategy, items }: Rollout): string =>
   digestOf([id, strategy, items.map((item) => [item.name, specParamsOf(item).outline?.hash ?? null])])
 
@@ -168,7 +171,7 @@ type Approval = {
   readonly check: (rollout: Rollout) => void
 }
 
-/** Starts a rollout of specs. Earlier rollouts no longer change the clusters that it has specs for. */
+/** Starts a rollout of specs. Its clusters are taken out of any earlier rollouts of specs. */
 export const approveDraft = (context: Context, { id, hash, by, check }: Approval): Promise<Rollout> =>
   context.withLock(async () => {
     const { state } = context
@@ -194,7 +197,7 @@ export const approveDraft = (context: Context, { id, hash, by, check }: Approval
   })
 
 /**
- * Warns a user who applies the spec that a cluster already has, while a rollout is about to give it another.
+ * Warns a user who reapplies a cluster's current spec while a rollout is about to apply a different spec.
  * Only a changed spec would take the cluster out of that rollout.
  */
 export const findPendingSpecs = (state: FleetState, spec: ClusterSpec): readonly Finding[] =>

@@ -62,7 +62,10 @@ export const currentSpecDigestOf = ({ clusters }: FleetState, name: string): str
   return spec === undefined ? null : specDigestOf(spec)
 }
 
-/** True if the item's cluster now has a spec other than the one that it had when planned, or its new one. */
+/**
+ * True if the cluster's current spec is neither the spec that it had when the item was planned, nor the spec
+ * that the item applies.
+ */
 export const hasNewerSpec = (state: FleetState, item: RolloutItem): boolean => {
   const { base, target } = specParamsOf(item)
   const current = currentSpecDigestOf(state, item.name)

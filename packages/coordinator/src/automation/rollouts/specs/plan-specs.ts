@@ -198,8 +198,8 @@ const planOne = async (context: Context, rollout: Rollout, request: SpecToPlan):
 }
 
 /**
- * Plans specs as items of a rollout. They wait for their hosts' reports together, and other requests are
- * served between any two.
+ * Plans specs as items of a rollout. The plans wait for their hosts' reports concurrently, and the event loop
+ * can serve other requests between the start of one plan and the next.
  */
 export const planSpecs = async (
   context: Context,

@@ -11,7 +11,10 @@ import { readClusterSecrets, sharedSecretOwner } from '../../../store/cluster-se
 import type { TemplateChange } from '../../../store/templates.ts'
 import { specParamsOf } from './params.ts'
 
-/** One box's error fails only that box. If all of them fail, the fault is probably the template's. */
+/**
+ * Returns errors only if every cluster's spec has some, because the template is then probably at fault.
+ * Otherwise an error affects only its own cluster.
+ */
 export const templateErrorsOf = (rollout: Rollout): RolloutPlan['errors'] => {
   const all = rollout.items.map(specParamsOf)
   if (all.some(({ errors }) => errors.length === 0)) return []

@@ -105,7 +105,10 @@ class TransientResponseError extends Error {
   }
 }
 
-/** A web page of another size than the object comes from something between the coordinator and the bucket. */
+/**
+ * Whether a response carries the object. An HTML response whose size differs from the object's comes from
+ * something between the coordinator and the bucket, such as a proxy.
+ */
 const hasObject = ({ statusCode, headers }: IncomingMessage, bytes: number): boolean =>
   statusCode === 206 ||
   (statusCode === 200 &&
@@ -173,7 +176,7 @@ export const createS3Client = (connection: S3Connection): S3Client => {
   const backOff = async (failed: number, error: unknown, { signal }: S3Request): Promise<void> => {
     if (error instanceof DroverError) throw error
     const isResponse = error instanceof TransientResponseError
-    // A server that keeps failing for one object isn't down.
+    // Error responses throw their own cause, because a server that fails for one object isn't down.
     const fail = (): never => {
       throw isResponse ? error.cause : connectionErrorOf(error, host)
     }

@@ -21,7 +21,9 @@ type Circumstances = {
   readonly secrets: readonly string[]
 }
 
-/** "Network Authentication Required". A web page with status 200 counts as this too. */
+/**
+ * HTTP's "Network Authentication Required". A web page sent with status 200 is treated as this status too.
+ */
 export const PORTAL_STATUS = 511
 
 const MAX_SKEW_MS = 600_000
@@ -71,7 +73,10 @@ const bucketFault = (response: S3Response, { host, bucket, region }: Circumstanc
   return isFull(response) ? `the bucket ${bucket} at ${host} is full: free space, or raise its quota` : null
 }
 
-/** S3's own redirects have an error code. */
+/**
+ * Whether a response comes from a captive portal. Unlike a portal's redirects, S3's redirects have an error
+ * code.
+ */
 const isFromPortal = (response: S3Response): boolean =>
   response.status === PORTAL_STATUS ||
   (response.headers.location !== undefined && errorCodeOf(response) === '')

@@ -159,7 +159,8 @@ const putInParts = async (job: PutJob): Promise<PutResult> => {
     const stored = earlier === undefined ? new Map() : await listParts(multipart)
     return await completeUpload(multipart, await sendParts(multipart, stored))
   } catch (error) {
-    // After an outage the parts are worth keeping. After any other fault they may be its cause.
+    // Keep the uploaded parts after an outage. Discard them after these errors, which the parts may have
+    // caused.
     if (error instanceof DroverError && ['copy.damaged', 'target.unusable'].includes(error.code))
       await abortUpload(multipart).catch(() => undefined)
     throw error

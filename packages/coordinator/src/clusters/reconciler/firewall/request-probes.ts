@@ -148,7 +148,7 @@ const addressesOf = (context: Deps, { input }: TrialContext, prober: FirewallPro
 
 const routeOf = (context: Deps, scope: TrialContext, prober: FirewallProber): ProbeRoute => {
   const { ruleset } = scope.wanted
-  // A firewall in front of the hosts may keep members from each other's SSH port.
+  // An external firewall may block the SSH port between members.
   const keep = isSshOpenToAll(scope.input.spec) ? scope.trial.required : scope.wanted.keep
   const routes = addressesOf(context, scope, prober).map((from) => ({
     witness: prober,
@@ -198,7 +198,8 @@ const sendProbe = (
   if (prober === 'coordinator') probeFromCoordinator(context, { id, host: member.id, ip, ports })
   else if (prober !== 'operator') {
     const targets = ports.map((port) => ({ host: member.id, ip, port }))
-    // The way to another site may lead through another interface than that of the node address.
+    // Set no source address for another site, because the route there may not use the node address's
+    // interface.
     const { resolved } = scope.input
     const isApart = Object.hasOwn(resolved.node, prober) && areApart(resolved, member.id, prober)
     context
