@@ -22,7 +22,10 @@ const selectorOf = (names: readonly string[], all: readonly AdoptableHost[]): un
   return names.join() === namesOf('agent') ? 'agents' : names
 }
 
-/** The options that only a server has. The files that they name are of no use to agents, and may be keys. */
+/**
+ * The options that only a server has. The files that these options name are of no use to agents, and may
+ * contain private keys.
+ */
 const SERVER_OPTION = /^(?:kube-(?:apiserver|controller|scheduler|cloud)|etcd-)/
 
 export const parseRegistries = (content = '{}'): object => parse(content, { logLevel: 'silent' }) as object

@@ -23,7 +23,10 @@ const subnetOf = (host: AdoptableHost): string | undefined => {
 const rangesOf = ({ existing: { ip, flags } }: AdoptableHost): readonly string[] =>
   Object.entries(defaultCidrFlags(ip)).flatMap(([flag, ranges]) => flags[flag] ?? ranges)
 
-/** The value of `network.node`: the subnet of all Nodes, or else their interface if that needs naming. */
+/**
+ * Returns the value of `network.node`: the subnet that all Nodes share, or else the interface that they
+ * share. The interface is left out if it has the default route on every host.
+ */
 export const nodeNetworkOf = (hosts: readonly AdoptableHost[], first: AdoptableHost): string | undefined => {
   const subnet = commonValueOf(hosts.map(subnetOf))
   if (subnet !== undefined && !rangesOf(first).some((range) => cidrStringsOverlap(range, subnet)))
@@ -32,7 +35,10 @@ export const nodeNetworkOf = (hosts: readonly AdoptableHost[], first: AdoptableH
   return hosts.every(({ defaultInterface }) => defaultInterface === iface) ? undefined : iface
 }
 
-/** The addresses to fix in the spec: those that were set, and one that the default route doesn't lead to. */
+/**
+ * Returns the addresses to pin in the spec: the values of `node-ip` if that flag is set. Otherwise the node
+ * address is pinned only if neither `network.node` nor the default route selects it.
+ */
 const fixedAddressesOf = (
   host: AdoptableHost,
   network: string | undefined,
@@ -80,8 +86,8 @@ type Cluster = {
 }
 
 /**
- * The settings that the spec must state for a host. It adds those that k3s derived where Drover would derive
- * another value, and leaves out those that Drover derives in the same way.
+ * Returns the settings that the spec must state for a host. A value that k3s derived is included if Drover
+ * would derive a different value, and is left out if Drover derives the same value.
  */
 export const settingsToState = (host: AdoptableHost, cluster: Cluster): HostSettings => {
   const { name, existing, addresses } = host

@@ -5,7 +5,7 @@ import { canonicalFlagValues } from './effective-settings.ts'
 
 const ROLES = ['server', 'agent'] as const
 
-/** Options and component arguments whose value identifies one machine, whatever it is. */
+/** Options and component arguments that are always specific to one machine, whatever their value is. */
 const HOST_OPTIONS = /^(?:advertise-address|node-(?:external-ip|external-dns|internal-dns))$/
 const HOST_ARGUMENTS = /^(?:provider-id|hostname-override)=/
 
@@ -67,8 +67,8 @@ const fieldsOfOption = (
 }
 
 /**
- * Places each flag under `options`, `serverOptions` or `agentOptions` as far as the hosts agree on it. A host
- * with another value gets its complete value under `nodes`, which overrides those.
+ * Places each flag under `options`, `serverOptions` or `agentOptions` as far as the hosts agree on its value.
+ * A host with a different value gets its complete value under `nodes`, which overrides those three fields.
  */
 export const optionFieldsOf = (hosts: readonly HostSettings[], version: string): readonly SpecField[] =>
   [...new Set(hosts.flatMap(({ flags }) => Object.keys(flags)))]

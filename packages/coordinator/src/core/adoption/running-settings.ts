@@ -63,7 +63,10 @@ const GENERATED_FLAGS: readonly string[] = [
   'write-kubeconfig-mode',
 ]
 
-/** Unless the spec lets k3s's own snapshots go on, Drover's replace them, which is reported separately. */
+/**
+ * Returns the flags to compare. The snapshot flags are left out unless the spec keeps k3s's own snapshots,
+ * because the change to Drover's snapshots is reported separately.
+ */
 const comparable = (flags: K3sFlagValues, wanted: K3sConfig): K3sFlagValues =>
   Object.fromEntries(
     Object.entries(hasK3sSnapshots(wanted) ? flags : withoutSnapshotFlags(flags))
@@ -106,7 +109,8 @@ const valuesToKeep = (
 ): readonly string[] | undefined => {
   const given = existing.flags[flag]
   if (wanted[flag] === undefined) return given
-  // The spec has only some entries of a list. A later config file replaces a list, so all are kept.
+  // The spec has only some entries of the running list. A later config file replaces the entire list, so all
+  // running entries are kept.
   if (to.length < from.length && to.every((value) => from.includes(value))) return given ?? from
   if (!GENERATED_FLAGS.includes(flag)) return undefined
   return given ?? (flag === 'etcd-arg' || from.length === 0 ? undefined : from)

@@ -42,7 +42,10 @@ const sanFieldsOf = (servers: readonly HostSettings[]): readonly SpecField[] => 
   return needed.length === 0 ? [] : [[['tlsSans'], needed.toSorted()]]
 }
 
-/** Agents that all join through one load balancer share its URL. A URL of one server stays with its agent. */
+/**
+ * If all agents join through the same load balancer, its URL becomes `network.joinUrl`. Otherwise each agent
+ * keeps its own join URL under `nodes`.
+ */
 const joinFieldsOf = (hosts: readonly HostSettings[]): readonly SpecField[] => {
   const agents = hosts.filter(({ role }) => role === 'agent')
   const url = commonValueOf(agents.map(({ flags }) => flags['server']?.join()))

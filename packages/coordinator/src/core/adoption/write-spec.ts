@@ -42,7 +42,7 @@ const hashesOf = (
 
 /**
  * Returns the name or address through which hosts reach the API, unless they only use the servers' own names
- * and addresses. An endpoint has no port, so a URL with another port than the API's gives none.
+ * and addresses. An endpoint has no port, so join URLs with a port other than 6443 are ignored.
  */
 const endpointOf = (
   hosts: readonly AdoptableHost[],
@@ -143,7 +143,7 @@ export const writeAdoptedSpec = (
   const all = [...servers, ...agents]
   const network = nodeNetworkOf(hosts, first)
   const endpoint = endpointOf([...agents, ...servers], servers)
-  // A Drover agent that reports no files can't pass on the options of k3s's snapshots either.
+  // A Drover agent that is too old to report files also can't pass on k3s's snapshot options.
   const hasK3sSnapshots =
     servers.every(({ existing }) => existing.files !== undefined) &&
     servers.some(({ existing }) => needsK3sSnapshots(existing.flags))

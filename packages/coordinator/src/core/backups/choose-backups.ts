@@ -60,8 +60,8 @@ const newestFirst = <T extends Pick<CachedBackup, 'snapshot'>>(all: readonly T[]
   all.toSorted((a, b) => b.snapshot.at - a.snapshot.at)
 
 /**
- * True if both snapshots belong to the same scheduled time. Every etcd server takes its own, and one backup
- * of them is enough.
+ * True if two snapshots of the same name belong to the same scheduled time. Every etcd server takes its own
+ * snapshot at that time, and only one of those snapshots needs a backup.
  */
 const isSameScheduledSnapshot = (backup: Snapshot, { datastore, incarnation, token }: Snapshot): boolean =>
   datastore === 'etcd' &&
@@ -82,9 +82,9 @@ const mayReplace = (backup: CachedBackup | undefined, { host, snapshot }: HostSn
     !isSameScheduledSnapshot(backup.snapshot, snapshot))
 
 /**
- * True if a snapshot is worth backing up. One dated in the future by its host's own clock has an unknown age,
- * and would be uploaded again after every pruning. It qualifies only if a user requested it or no intact
- * backup exists.
+ * True if a snapshot is worth backing up. A snapshot dated in the future by its host's own clock has an
+ * unknown age, and would be uploaded again after every pruning. Such a snapshot qualifies only if a user
+ * requested it or no intact backup exists.
  */
 const isWanted = (
   { cluster, backups, asked, clockOf }: BackupSelectionInput,
@@ -149,7 +149,7 @@ export const snapshotsToBackUp = (input: BackupSelectionInput): readonly HostSna
   const staying = input.backups
     .filter(({ snapshot }) => !names.has(snapshot.name))
     .map((backup) => ({ ...backup, held: null }))
-  // Any upload would be stored on a recent day, so that alone is no reason to make it.
+  // `recentDays` is 0 because every new upload counts as recent. That rule alone must not justify an upload.
   const retained = retainedBackups([...staying, ...incoming], { ...input, recentDays: 0 })
   return newestFirst([...retained.keys()]).flatMap(({ held }) => (held === null ? [] : [held]))
 }

@@ -78,14 +78,20 @@ type SeriesOnHost = {
   readonly now: Time
 }
 
-/** `drop` is deleted after `add` is complete, and `spare` before it if the space is needed. */
+/**
+ * The copies in `drop` are deleted once `add` is stored completely. The copies in `spare` may be deleted
+ * earlier, if `add` needs the space.
+ */
 export type CopyChange = {
   readonly add: string | null
   readonly drop: readonly string[]
   readonly spare: readonly string[]
 }
 
-/** A backup from a wrong clock would be the newest for ever, so it neither takes a place nor is deleted. */
+/**
+ * Leaves out backups dated in the future, which would otherwise always be the newest. Such a backup doesn't
+ * count towards the number of copies, and isn't deleted.
+ */
 const newestFirst = <T extends DatedBackup>(backups: readonly T[], now: Time): readonly T[] =>
   backups.filter(({ at }) => at <= now).toSorted((a, b) => b.at - a.at || (a.path < b.path ? 1 : -1))
 

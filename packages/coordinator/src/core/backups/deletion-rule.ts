@@ -5,9 +5,10 @@
 export type CopyStanding = 'proved' | 'unproved' | 'damaged'
 
 /**
- * The one rule for deleting a copy of a snapshot, of the coordinator's archive or of a volume repository.
- * `remaining` has an entry for each location that must still have such a backup afterwards, with the copies
- * there that replace the deleted one. Each location needs one that is proved, so doubt keeps the data.
+ * Decides whether a copy of a snapshot, of the coordinator's archive or of a volume repository may be
+ * deleted. `remaining` has an entry for each location that must still have such a backup afterwards, which
+ * lists the copies there that replace the deleted copy. Every location needs a `proved` copy, so nothing is
+ * deleted in case of doubt.
  */
 export const mayDeleteCopy = (remaining: readonly (readonly CopyStanding[])[]): boolean =>
   remaining.length > 0 && remaining.every((copies) => copies.includes('proved'))

@@ -4,7 +4,7 @@ import type { DataLoss } from '@drover/protocol/backups'
 /** Stands for the coordinator's machine, including any host on it. Other machines go by their host's id. */
 export const COORDINATOR_MACHINE = 'coordinator'
 
-/** A copy of a backup, or a snapshot on a server. `machine` is null in a target. */
+/** A copy of a backup, or a snapshot on a server. `machine` is null for a copy in a backup target. */
 export type StoredData = {
   readonly machine: string | null
   readonly at: Time
@@ -46,7 +46,10 @@ const survivingTimeOf = ({ loses, restoresTo }: DataLoss): number =>
 const isWorse = (a: DataLoss, b: DataLoss): boolean =>
   survivingTimeOf(a) === survivingTimeOf(b) ? a.byHand && !b.byHand : survivingTimeOf(a) < survivingTimeOf(b)
 
-/** Returns the machine whose loss costs most, or null for it if none costs anything. Servers win a tie. */
+/**
+ * Returns the machine whose failure would lose the most data. `machine` is null if no single failure loses
+ * any data. In a tie, a server is chosen.
+ */
 export const worstMachineLoss = (
   input: ExposureInput,
 ): { readonly machine: string | null; readonly loss: DataLoss } => {

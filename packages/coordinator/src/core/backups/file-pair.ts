@@ -21,7 +21,10 @@ export const lacksArchive = (path: string, present: ReadonlyMap<string, unknown>
   return archive !== null && !present.has(archive)
 }
 
-/** Orders changes so that no manifest is ever without its archive: it is deleted first, and written last. */
+/**
+ * Orders changes so that a manifest never exists without its archive. Manifests are deleted first and written
+ * last.
+ */
 export const inSafeOrder = (
   paths: readonly string[],
   isDeleted: (path: string) => boolean,

@@ -16,8 +16,8 @@ export type PlacementHost = {
   readonly labels: Readonly<Record<string, string>>
   readonly obstacle: Obstacle | null
   /**
-   * An offline host without an obstacle went offline only recently. It keeps its copies, and gets no new
-   * duty.
+   * An offline host without an obstacle went offline only recently. Such a host keeps its copies, but isn't
+   * chosen for another series.
    */
   readonly isOnline: boolean
 }
@@ -36,14 +36,17 @@ export type PlacementInput = {
   /** The hosts on the coordinator's machine. */
   readonly localHosts: readonly Pick<PlacementHost, 'id' | 'labels'>[]
   readonly clusters: readonly PlacementCluster[]
-  /** An admin has chosen the hosts, so a cluster's backups may leave its own. */
+  /** True if an admin has chosen the hosts. A cluster's backups may then be stored outside the cluster. */
   readonly isChosenByAdmin: boolean
   readonly previous: (series: string) => readonly HostId[]
   /** A failing host is used only if there is no other. */
   readonly isFailing: (host: HostId, series: string) => boolean
 }
 
-/** The hosts that store a series. If there is none, `blocked` names a host that could, unless none exists. */
+/**
+ * The hosts that store a series. If no host does, `blocked` names a candidate host and its obstacle, or is
+ * null if there is no such candidate.
+ */
 export type SeriesPlacement = {
   readonly holders: readonly HostId[]
   readonly blocked: { readonly host: HostId; readonly obstacle: Obstacle } | null
@@ -56,7 +59,7 @@ type Choice = {
   readonly candidates: readonly PlacementHost[]
   readonly roles: PlacementCluster['roles']
   readonly domainLabels: readonly string[]
-  /** The holders of the series that this one should be stored with. */
+  /** The hosts that store another series, which this series should share hosts with. */
   readonly companions: readonly HostId[]
 }
 
@@ -85,7 +88,8 @@ const rankOf = (
   return [
     Number(input.isFailing(host.id, series)),
     closenessTo(chosen),
-    // The coordinator's copies follow those of a cluster, never the reverse, so the two can't chase each other.
+    // The coordinator's copies move to the hosts of a cluster's copies, never the reverse. Otherwise the two
+    // series could keep swapping hosts.
     ...(series === COORDINATOR_SERIES ? [joins, stays] : [stays, joins]),
     Number(roles[host.id] === undefined),
     closenessTo(input.localHosts),
@@ -98,7 +102,10 @@ const blockedBy = (hosts: readonly PlacementHost[]): SeriesPlacement['blocked'] 
   return OBSTACLES.flatMap((obstacle) => stuck.find((one) => one.obstacle === obstacle) ?? [])[0] ?? null
 }
 
-/** Returns the previous holders if ranking would choose them again, which is usual and much cheaper to tell. */
+/**
+ * Returns the previous holders if a full ranking would choose them again. That is the usual case, and this
+ * check is much cheaper than ranking.
+ */
 const keptHolders = (
   { previous, isFailing }: PlacementInput,
   { series, domainLabels }: Choice,
@@ -139,7 +146,8 @@ const hashOf = (text: string): number =>
 /** Returns a function that picks the hosts which a series compares when it may use any. */
 const createSampler = (hosts: readonly PlacementHost[]): ((series: string) => readonly PlacementHost[]) => {
   const usable = hosts.filter(({ obstacle, isOnline }) => obstacle === null && isOnline)
-  // Enough of the others to say why none is usable, even if one of them is the cluster's own host.
+  // Include some unusable hosts, so that the result can say why no host is usable. Take two per obstacle,
+  // because one of them may be the cluster's own host.
   const stuck = [null, ...OBSTACLES].flatMap((obstacle) =>
     hosts.filter((host) => host.obstacle === obstacle && (obstacle !== null || !host.isOnline)).slice(0, 2),
   )
@@ -161,9 +169,9 @@ const reservedHostsOf = ({ clusters, isChosenByAdmin }: PlacementInput): Readonl
   )
 
 /**
- * Chooses the hosts that store each cluster's backups and the coordinator's, by series. Given its own result
- * as `previous`, it returns the same again. A cluster on the coordinator's machine would be lost with it, so
- * the two are stored together, and one surviving host can recover both.
+ * Chooses the hosts that store each cluster's backups and the coordinator's, by series. Passing the result
+ * back as `previous` gives the same result. A cluster on the coordinator's machine would be lost together
+ * with the coordinator, so both series go to the same hosts, and one surviving host can recover both.
  */
 export const placeCopies = (input: PlacementInput): ReadonlyMap<string, SeriesPlacement> => {
   const { hosts, clusters, localHosts, previous } = input

@@ -19,7 +19,7 @@ const SINGLE_SOURCE_GRACE_MS: Ms = 30 * DAY_MS
 const LATE_ARRIVAL_MS: Ms = DAY_MS
 const MAX_CLOCK_STEP_MS: Ms = 60_000
 
-/** The time span that is kept beside the counts, in days. */
+/** For this many days, one backup per day is kept in addition to those that the policy's counts select. */
 export const RECENT_DAYS = 7
 
 /** One backup of a series. A host chooses `at`, but only the coordinator's clock sets `since`. */
@@ -37,7 +37,10 @@ export type RetentionInput = {
   readonly policy: RetentionPolicy
   /** Also keep one backup for each of this many days on which any was stored, up to the newest good one. */
   readonly recentDays: number
-  /** No rule is measured from it. It only ends the grace period, and reveals a clock that was set back. */
+  /**
+   * No retention rule counts back from this time. It is only used to end the grace period, and to detect a
+   * clock that was set back.
+   */
   readonly now: Time
 }
 
@@ -61,7 +64,9 @@ const hasWrongDate = (item: RetentionItem): boolean => isSnapshotFutureDated(ite
 const retainWithReason = <T>(items: readonly T[], reason: RetentionReason): RetainedItems<T> =>
   items.map((item) => [item, reason])
 
-/** Returns the newest backup of a period. One that was stored late doesn't displace one that was on time. */
+/**
+ * Returns the newest backup of a period, preferring backups that were stored on time to those stored late.
+ */
 const bestOf = <T extends RetentionItem>(period: readonly T[]): readonly T[] =>
   [...period.filter(({ at, since }) => since - at <= LATE_ARRIVAL_MS), ...period].slice(0, 1)
 
@@ -78,9 +83,9 @@ export const selectByCounts = <T extends RetentionItem>(
 ]
 
 /**
- * Applies the counts to all backups, newest first. Damaged and misdated ones take no place from a good one. A
- * damaged one stays while it would be selected, because the fault may be a key's or a mount's. A misdated one
- * stays until enough backups have followed it.
+ * Applies the counts to all backups, newest first; damaged and misdated backups never displace a good backup.
+ * A damaged backup stays as long as the counts would select it, because the fault may lie with a key or a
+ * mount. A misdated backup stays until enough backups have followed it.
  */
 const selectAmong = <T extends RetentionItem>(
   all: readonly T[],
@@ -109,7 +114,10 @@ const selectAmong = <T extends RetentionItem>(
   ]
 }
 
-/** Junk can fill every count, but it can't be stored on a day that has passed. */
+/**
+ * Selects one backup for each recent day, by the time when it was stored. A flood of bad uploads can fill
+ * every count of the policy, but can't displace the backups that were stored on earlier days.
+ */
 const selectRecent = <T extends RetentionItem>(all: readonly T[], days: number): readonly T[] => {
   const good = all.filter((item) => item.isDamaged !== true && !hasWrongDate(item))
   const before = dayOf(good[0]?.since ?? 0) - days
@@ -138,7 +146,8 @@ export const applyRetention = <T extends RetentionItem>(
   input: RetentionInput,
 ): ReadonlyMap<T, readonly RetentionReason[]> => {
   const automatic = items.filter(({ isRequested }) => isRequested !== true)
-  // After the coordinator's clock was set back, these would displace every new backup.
+  // After the coordinator's clock was set back, backups with a future `since` would displace every new
+  // backup.
   const isAhead = ({ since }: T): boolean => since > input.now + MAX_CLOCK_STEP_MS
   const counted = newestFirst(automatic.filter((item) => !isAhead(item)))
   const reasons = new Map<T, readonly RetentionReason[]>()

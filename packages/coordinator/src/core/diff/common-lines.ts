@@ -6,7 +6,10 @@ export type LinePair = readonly [before: number, after: number]
 /** The search gives up after this many added and removed lines, which take some milliseconds. */
 const MAX_EDITS = 450
 
-/** Compares the equal start of two texts, and only as many more lines as can't exceed MAX_EDITS. */
+/**
+ * Compares only the start of two texts: their common prefix and the next MAX_EDITS / 2 lines. That comparison
+ * can't need more than MAX_EDITS edits.
+ */
 const diffStart = (before: string[], after: string[]): readonly ArrayChange<string>[] => {
   const firstChange = before.findIndex((line, at) => line !== after[at])
   const end = (firstChange < 0 ? before.length : firstChange) + MAX_EDITS / 2

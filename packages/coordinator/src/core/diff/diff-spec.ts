@@ -22,7 +22,7 @@ const specLines = ({ spec, resolved: { versionWord } }: ApprovedConfig): readonl
 
 type Texts = { readonly before: string; readonly after: string }
 
-/** A text with too many lines to compare is only counted. */
+/** If a text has too many lines to compare, the diff has only a line count. */
 const diffTexts = (name: string, { before, after }: Texts, linesOf: typeof fileLines): Diff | null => {
   if (before === after) return null
   const old = linesOf(before)

@@ -14,7 +14,7 @@ const VALUE_FIELD = /(?<=\bvalue["']?: *)\S.*/
 const KEY_AND_VALUE = /^ *(?:- )?([\w./-]+):(?: +(.*))?$/
 const HARMLESS_VALUE = /^(?:true|false|null|\{\}|\[\]|\d{1,3})?$/
 
-/** Fields that identify an object or a chart, by their top-level key and their own. */
+/** Fields that identify an object or a chart. A nested field is matched together with its top-level key. */
 const PUBLIC_FIELD =
   /^(?:apiVersion|kind|metadata {2}(?:name|namespace)|spec {2}(?:chart|repo|version|targetNamespace|failurePolicy)): /
 
@@ -86,7 +86,8 @@ export const withoutSecrets = (texts: readonly string[], options: Options = {}):
     if (verdict.below !== undefined) below[verdict.below] = verdict.column
     return verdict.shown
   }
-  // Few lines are displayed, so they are searched on demand, and a long one only at its start.
+  // Few lines are displayed, so lines are searched for secrets on demand. Only the start of a long line is
+  // searched.
   const shown: string[] = []
   const showUpTo = (last: number): string => {
     for (let at = shown.length; at <= last; at += 1) {

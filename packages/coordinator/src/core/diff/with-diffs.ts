@@ -52,7 +52,10 @@ type PhaseViews = { readonly before: View; readonly after: View }
 
 type Facts = HostView['own']
 
-/** A step's params name only the spec's files that a host keeps. */
+/**
+ * Finds the spec's files that a host loses by comparing its facts, because a step's params name only the
+ * files that the host keeps.
+ */
 const removedFiles = (before: Facts, after: Facts): PlannedAction['touches'] =>
   Object.keys(before.config?.files ?? {})
     .filter((name) => after.config?.files?.[name] === undefined)

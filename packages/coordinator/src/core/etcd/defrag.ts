@@ -1,5 +1,6 @@
-// A defragmentation compacts once, gives each member its turn, and clears the NOSPACE alarm. It is no run, so
-// that it also works while a run has stopped or k3s keeps exiting. Its progress comes from the steps' results.
+// A defragmentation compacts etcd once, defragments the members one by one, and clears the NOSPACE alarm. It
+// isn't part of a run, so that it also works while a run has stopped or k3s keeps exiting. Its progress is
+// tracked from the steps' results.
 import {
   type ClusterSpec,
   createMessage,
@@ -122,10 +123,16 @@ export const nextDefragStep = (
     : { failure: liveDataProblem(spec, overfull) }
 }
 
-/** The size of a member that wasn't responding is that of its file, which etcd grows ahead of need. */
+/**
+ * A member that wasn't responding is reported with the size of its database file. etcd grows that file in
+ * advance, so the size may be too high by this much.
+ */
 const FILE_SLACK_MB = 17
 
-/** Records a member's turn. A k3s that restarted may have defragmented it before the step looked. */
+/**
+ * Records the result of a member's defragmentation step. If k3s restarted, it may have defragmented the
+ * member before the step measured its size.
+ */
 export const withMemberResult = (defrag: Defrag, host: HostId, result: StepResult<'etcd.defrag'>): Defrag => {
   const finish = (member: Member): Member => {
     const reported = member.sizeBeforeMb ?? 0
@@ -159,7 +166,7 @@ export const describeDefragOutcome = (cluster: string, { failure, members, wasFu
 type AutomaticTrigger = Exclude<EtcdDefrag['trigger'], 'request'>
 
 const MIN_UNUSED_MB = 100
-/** With fewer members, the API pauses with the member. */
+/** With fewer members, the Kubernetes API pauses while a member is being defragmented. */
 const MIN_REDUNDANT_MEMBERS = 3
 /** Copying this much takes about a second. */
 const SHORT_PAUSE_MB = 100

@@ -59,7 +59,10 @@ const serverProblem = (
   return isUp ? null : etcdProblem('unhealthy', { cluster, host })
 }
 
-/** Returns why etcd mustn't be defragmented now, or null. No run holds it back while etcd is full. */
+/**
+ * Returns why etcd mustn't be defragmented now, or null. While etcd is full, a run in progress doesn't block
+ * the defragmentation.
+ */
 export const findDefragRefusal = (etcd: EtcdCluster): EtcdProblem | null => {
   const args = { cluster: etcd.name }
   if (etcd.isCorrupt) return etcdProblem('corrupt', args)

@@ -25,7 +25,10 @@ import {
   worstOf,
 } from './verdict.ts'
 
-/** The host conditions that a cluster condition sums up. Muting it mutes them too. */
+/**
+ * The host conditions that each cluster condition summarizes. Muting a cluster condition also mutes its host
+ * conditions.
+ */
 export const SUMMED_UP: Partial<Readonly<Record<string, readonly HostConditionType[]>>> = {
   EtcdQuorum: ['EtcdMemberHealthy'],
   APIAvailable: ['APIServerAvailable', 'EndpointReachable'],
@@ -63,8 +66,9 @@ const combineReports = (all: readonly Report[]): Verdict => {
 }
 
 /**
- * Combines a check that every working server runs on the whole cluster. A fault needs as many servers as deny
- * it, and any server that reports one keeps the condition from being True.
+ * Combines the results of a cluster-wide check that every working server runs. The condition is False if at
+ * least as many servers report a fault as report success. If fewer servers report a fault, the condition is
+ * Unknown.
  */
 const combineServers = (servers: readonly EvaluatedMember[], check: HealthCheck): Verdict => {
   const capable = servers.filter(({ member }) => member.canCheck)
@@ -169,8 +173,9 @@ const drillVerdict = ({ spec, findings, hasBackup, hasProvedRestore }: Condition
 }
 
 /**
- * Judges the cluster. A condition that isn't named here follows from the findings alone. What only sums up
- * the hosts is True so far, and is filled in by {@link sumUpHosts}.
+ * Returns the cluster's verdicts. A condition that isn't named here follows from the findings alone.
+ * Conditions that only summarize the hosts are True at this point, and {@link sumUpHosts} fills them in
+ * later.
  */
 export const judgeCluster = (hosts: readonly EvaluatedMember[], input: ConditionInput): ClusterVerdicts => {
   const servers = hosts.filter(({ member }) => member.role === 'server')
@@ -210,7 +215,10 @@ const sumUp = (
   )
 }
 
-/** Adds the hosts' verdicts to the cluster conditions that sum them up, as their effects. */
+/**
+ * Adds the hosts' verdicts to the cluster conditions that summarize them. The cluster's verdicts are marked
+ * as effects of the hosts' faults.
+ */
 export const sumUpHosts = (cluster: ClusterVerdicts, hosts: readonly EvaluatedMember[]): ClusterVerdicts => {
   const add = (type: ClusterConditionType): Verdict => {
     const summed = sumUp(hosts, ({ verdicts }) => SUMMED_UP[type]?.map((one) => verdicts[one]) ?? [])

@@ -1,4 +1,5 @@
-// Decides whether a person may declare a host off. Silence never suffices, but any answer forbids it.
+// Decides whether a user may declare a host off. A lack of responses never proves that the host is off, so a
+// user has to declare it. Any sign that the host still runs forbids the declaration.
 import { Capability, DroverError } from '@drover/protocol'
 
 /** An online server of the host's cluster. */
@@ -44,7 +45,7 @@ export type HostSigns = {
   readonly probes: readonly HostProbe[]
 }
 
-/** A refusal comes from a running kernel, so it is an answer too. */
+/** A refused connection also counts as an answer, because only a running kernel sends the refusal. */
 const isAnswer = ({ outcome, isOwnAddress }: HostProbe): boolean =>
   outcome === 'open' || (outcome === 'refused' && isOwnAddress)
 

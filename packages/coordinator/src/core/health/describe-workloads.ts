@@ -17,7 +17,10 @@ const describeDelay = (workloads: readonly LostWorkload[]): string => {
   return `, ${[...delays].join(' to ')} after the Node turns NotReady`
 }
 
-/** In the order in which they are shown, so that a short alert has those that need a person. */
+/**
+ * The label of each outcome, in display order. Outcomes that need attention come first, so that a shortened
+ * alert still includes them.
+ */
 const labelsOf = (host: string): Readonly<Record<LossOutcome, string>> => ({
   held: `Waiting for ${host}, because their pods may still run there`,
   'local-volume': `Waiting for ${host}, because their data is only there`,

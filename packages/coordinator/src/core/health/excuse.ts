@@ -17,7 +17,10 @@ const MAX_EXCUSE_MS = 5 * 60_000
 /** After a fault is fixed, its effects get this long to end before they count as faults of their own. */
 const RECOVERY_MS = 60_000
 
-/** What looks the same whether a run or a fault has stopped k3s. A crash always has another reason. */
+/**
+ * The reasons that look the same whether a run or a fault has stopped k3s. A crash is always reported with a
+ * reason that isn't listed here.
+ */
 const DELIBERATE: ReadonlySet<string> = new Set([
   'K3sStopped',
   'K3sNotInstalled',
@@ -54,8 +57,8 @@ const SHARED: ReadonlySet<string> = new Set<Condition['type']>([
 ])
 
 /**
- * A run doesn't excuse a fault that existed before it, or one that outlasts the excuse. A reboot has its own
- * time limit.
+ * True for a fault that a run doesn't excuse: the fault existed before the run, or has been excused for too
+ * long. During a reboot, the reboot's own time limit applies instead of MAX_EXCUSE_MS.
  */
 const isStanding = (record: ConditionRecord | undefined, { now, isRebooting }: ConditionInput): boolean => {
   if (record === undefined) return false
@@ -64,7 +67,7 @@ const isStanding = (record: ConditionRecord | undefined, { now, isRebooting }: C
   return record.status === 'False' && !record.isEffect
 }
 
-/** Makes the faults Unknown that a run may be causing from elsewhere. */
+/** Changes a fault to Unknown if a run's work on another host may be causing it. */
 export const excuseSideEffects = <T extends string>(
   verdicts: Readonly<Record<T, Verdict>>,
   history: ConditionHistory | undefined,
@@ -87,7 +90,7 @@ const isK3sExcused = ({ reason }: Verdict, member: MemberInput, input: Condition
   return input.isChangingAllHosts || mayBeWaiting || (member.isChanging && DELIBERATE.has(reason))
 }
 
-/** Makes the faults Unknown that a run causes on purpose on this host. A k3s that crashes isn't one of them. */
+/** Changes a fault to Unknown if a run causes it on purpose on this host. A crash of k3s is never excused. */
 export const excuseOwnChange = (
   host: HostVerdicts,
   member: MemberInput,
@@ -101,7 +104,9 @@ export const excuseOwnChange = (
   })
 }
 
-/** Makes the faults Unknown that were the effect of another one a moment ago. */
+/**
+ * Changes a fault to Unknown if it was the effect of another fault a moment ago, and may still be recovering.
+ */
 export const excuseRecovery = <T extends string>(
   verdicts: Readonly<Record<T, Verdict>>,
   history: ConditionHistory | undefined,

@@ -24,12 +24,15 @@ type SharedCauses = {
   readonly endpoint: Verdict | undefined
   /** Why each host is down or its Node isn't Ready, by name. */
   readonly down: ReadonlyMap<string, Verdict | undefined>
-  /** The first of those. */
+  /** The first fault in `down`. */
   readonly host: Verdict | undefined
-  /** The same, while Kubernetes may not have moved the host's pods yet. */
+  /** The first fault in `down` that is so recent that Kubernetes may not have moved the host's pods yet. */
   readonly pods: Verdict | undefined
   readonly network: Verdict | undefined
-  /** Why the host is down that a server has found to keep a workload from running, however long ago. */
+  /**
+   * Returns the fault of the host whose loss, according to a server, keeps a matching workload from running.
+   * The age of the fault doesn't matter.
+   */
   readonly stopped: (isMeant: (workload: LostWorkload) => boolean) => Verdict | undefined
 }
 
@@ -66,7 +69,7 @@ const apiCauseOf = ({ EtcdQuorum: quorum, APIAvailable: api, EtcdAlarmsClear }: 
   return isTrue(api) || api.reason === 'EndpointServerDown' ? [EtcdAlarmsClear].find(isFalse) : api
 }
 
-/** Returns why the peer is down that a fault of the pod network names. */
+/** If a pod network fault names a peer that is down, returns that peer's fault. */
 const downPeerOf = ({ subject = '' }: Verdict, down: SharedCauses['down']): Verdict | undefined =>
   subject
     .split(' ')
@@ -105,7 +108,10 @@ const explainWrites = (cluster: ClusterVerdicts, { api, pods, network }: SharedC
   }
 }
 
-/** A host that is unreachable can't store copies, and a drill needs a server. k3s itself stores none. */
+/**
+ * An unreachable host can't store backup copies, and a drill needs a server. Storing copies doesn't involve
+ * k3s, so a fault of k3s doesn't explain missing copies.
+ */
 const explainBackups = (cluster: ClusterVerdicts, { api, down }: SharedCauses) => {
   const { BackupRecent: recent, BackupRedundant: copies, BackupRestorable: drill } = cluster
   const holder = down.get(copies.hosts?.[0] ?? '')

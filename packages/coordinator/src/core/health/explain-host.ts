@@ -2,13 +2,18 @@ import { asEffectOf, type HostVerdicts, isFalse, isTrue, mapVerdicts, type Verdi
 
 /** Reasons that say that k3s isn't up, but not why. */
 const UNEXPLAINED: ReadonlySet<string> = new Set(['CrashLoop', 'K3sExited', 'K3sStarting', 'StartStalled'])
-/** Reasons for which a shortage on the host has the more exact description. */
+/** Reasons for a k3s failure that the host's disk or memory condition describes more exactly. */
 const OF_SHORTAGE: ReadonlySet<string> = new Set(['DiskFull', 'NoSpaceLeft', 'DiskReadOnly', 'OutOfMemory'])
 /** Reasons that a wrong clock can cause. */
 const ABOUT_CERTIFICATES = /^Certificate(?:Expired|NotYetValid)$/
-/** Drift that says only that the planner has a step, which it also has for most other faults. */
+/**
+ * Drift reasons that say only that the planner has a pending step. Most other faults also cause such a step.
+ */
 const VAGUE_DRIFT: ReadonlySet<string> = new Set(['RestartPending', 'SpecNotApplied'])
-/** With these findings `drover apply` can't help, so their remedy comes before that of what they cause. */
+/**
+ * Findings that `drover apply` can't fix. They count as the root cause of a k3s fault, so that their own
+ * remedy is shown.
+ */
 const BEYOND_APPLY: ReadonlySet<string> = new Set([
   'finding.cluster-moved',
   'finding.data-lost',
@@ -95,7 +100,10 @@ const explainInstallation = (host: HostVerdicts): HostVerdicts => {
   }
 }
 
-/** Checks that need the API give no result without it, and several with the same reason need one notice. */
+/**
+ * Marks Unknown verdicts as effects. A check that needs the API is explained by the API's fault. Of several
+ * verdicts with the same reason, only the first is reported.
+ */
 const explainUnknown = (host: HostVerdicts): HostVerdicts => {
   const slow = [host.APIServerAvailable].find(({ reason }) => reason === 'APIServerSlow')
   const noApi = firstFault(host.APIServerAvailable, host.EndpointReachable) ?? slow

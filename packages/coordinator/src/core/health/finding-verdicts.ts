@@ -10,7 +10,7 @@ export const findingCodesOf = (findings: Findings, type: Condition['type']): str
   ...new Set(findingsOf(findings, type).map(({ said }) => said.code)),
 ]
 
-/** Returns False if one of the findings makes this condition so, and otherwise True. */
+/** Returns a False verdict if one of the findings fails this condition, and otherwise a True verdict. */
 export const verdictOfFindings = (findings: Findings, type: Condition['type']): Verdict => {
   for (const { said: finding, on: hosts } of findingsOf(findings, type)) {
     const { reason, command } = FINDINGS.get(finding.code)?.condition ?? {}

@@ -5,7 +5,7 @@ import { isTrue, type Verdict } from './verdict.ts'
 export type ConditionRecord = Pick<Condition, 'status' | 'reason'> & {
   readonly isEffect: boolean
   readonly since: Time
-  /** When it was last the effect of another fault. Null if it has been True since. */
+  /** When the condition was last the effect of another fault. Null if the condition has been True since. */
   readonly effectAt: Time | null
 }
 

@@ -60,7 +60,7 @@ export type ConditionInput = {
   readonly isFirstSnapshotOverdue: boolean
   readonly hasBackup: boolean
   readonly hasProvedRestore: boolean
-  /** Why no recent backup exists or will arrive, if that is because every server refuses to upload. */
+  /** Set if no recent backup exists or will arrive because every server refuses to upload its snapshots. */
   readonly uploadRefusal: UploadRefusal | null
   /** The last run may still continue. */
   readonly isRunOpen: boolean

@@ -24,7 +24,10 @@ export const mayHaveLostPods = (host: HostOverview, { run, startedAt, now }: Sit
   return now - Math.max(silentSince, startedAt) >= SILENCE_MS && !isK3sStillRunning(host)
 }
 
-/** Most changes come in an outage's first minutes, so later readings are rarer. */
+/**
+ * True if a server should be asked about the outage again. Most changes come in an outage's first minutes, so
+ * the interval grows with the outage's age.
+ */
 export const isReadingDue = (
   { since, at }: { readonly since: number; readonly at: number },
   now: number,

@@ -1,9 +1,12 @@
 // Decides for how long after the coordinator's start a missing host isn't called unreachable.
 import type { Time } from '@drover/protocol'
 
-/** 10,000 hosts have at least three minutes, and at most nine. */
+/** The window's length per host. With 10,000 hosts, it lasts between three and nine minutes. */
 const MS_PER_HOST = { min: 18, max: 54 } as const
-/** Between those limits, the window is open for this long after each host's return, also after a gap. */
+/**
+ * Between its minimum and maximum length, the window is open for this long after each host reconnects. A host
+ * that reconnects after the window has closed opens it again.
+ */
 const QUIET_MS = 10_000
 
 /** `lastArrivalAt` is when a host last connected for the first time since the start. */

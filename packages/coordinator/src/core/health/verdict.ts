@@ -13,7 +13,7 @@ export type Verdict = Pick<Condition, 'status' | 'reason'> & {
   readonly evidence?: string | undefined
   /** The hosts that a cluster condition concerns. */
   readonly hosts?: readonly string[]
-  /** The reason of the root cause, if this is only its effect. */
+  /** The reason of the root cause, if this verdict is only an effect of another fault. */
   readonly causedBy?: string
   /** Replaces the reason's usual remedy. */
   readonly fix?: CauseFix

@@ -66,8 +66,8 @@ const refreshAlert = (
 
 /**
  * Updates the tracked alerts from the current problems. A problem keeps its alert while it involves any of
- * the same hosts, and gets a new one if it worsens. A problem that ends before its alert is sent is dropped.
- * A muted problem gets no alert, and one that it already has is resolved only when the problem ends.
+ * the same hosts, gets a new alert if it worsens, and is dropped if it ends before its alert is sent. A muted
+ * problem gets no new alert, and its existing alert is resolved only when the problem ends.
  */
 export const updateAlerts = (
   before: readonly TrackedAlert[],
@@ -98,7 +98,7 @@ export const isAlertDue = (
 
 /**
  * Returns the alert, updated after a delivery attempt. `isFinished` means that the message needs no retry.
- * Empty once the message that resolves the alert is finished.
+ * The result is empty once the message that resolves the alert is finished.
  */
 export const afterDeliveryAttempt = (
   alert: TrackedAlert,

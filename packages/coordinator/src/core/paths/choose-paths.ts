@@ -12,7 +12,10 @@ export type ProbeEndpoint = {
   readonly secondFamily?: 'IPv4' | 'IPv6'
   /** An agent that shares no node network with the others. */
   readonly remote?: true
-  /** Its address for hosts at other sites, if there are any. Behind a NAT it isn't on one of its interfaces. */
+  /**
+   * The address at which hosts at other sites reach this host, if there are such hosts. Behind a NAT, the
+   * address is on none of the host's interfaces, and `isLocal` is false.
+   */
   readonly external?: { readonly ip: string; readonly isLocal: boolean }
 }
 
@@ -27,8 +30,8 @@ export const sourceAddressOf = (from: ProbeEndpoint, to: ProbeEndpoint): string 
   areApart(from, to) && from.external?.isLocal === true ? from.external.ip : from.ip
 
 /**
- * Returns the address that a host listens at: all of them, if it has an external one besides its node
- * address.
+ * Returns the address that a host listens at. If the host also has an external address on one of its
+ * interfaces, this is the wildcard address.
  */
 export const listenAddressOf = ({ ip, external }: ProbeEndpoint): string => {
   if (external?.isLocal !== true) return ip

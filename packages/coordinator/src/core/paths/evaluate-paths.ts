@@ -34,7 +34,10 @@ const JOIN_PORT_PURPOSES: ReadonlySet<string> = new Set([
 const labelOf = ({ name, secondFamily }: ProbeEndpoint): string =>
   secondFamily === undefined ? name : `${name} (${secondFamily})`
 
-/** Similar findings are merged whatever their host, so the IP family has to be part of the port. */
+/**
+ * Adds the second IP family to a port's text. Similar findings are merged across hosts, and findings for
+ * different families must stay separate.
+ */
 const overFamily = (port: string, { secondFamily }: ProbeEndpoint): string =>
   secondFamily === undefined ? port : `${port} over ${secondFamily}`
 

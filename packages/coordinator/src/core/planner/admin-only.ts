@@ -34,8 +34,9 @@ const settingsByName = (spec: ClusterSpec | undefined, [role, host]: Target) => 
 }
 
 /**
- * Compares what a host would get, so that moving a setting to other hosts counts, and so does removing the
- * override that kept it from one. The last of several arguments with one flag wins, so their order counts.
+ * Compares the settings that a host would get. Moving a setting to other hosts therefore counts as a change,
+ * and so does removing an override that exempted a host. The order of arguments counts too, because the last
+ * argument for a flag wins.
  */
 const changedFor = (
   spec: ClusterSpec,
@@ -95,11 +96,16 @@ const dumpRulesOf = (spec: ClusterSpec | undefined): readonly string[] =>
     .filter(({ mode }) => mode === 'dump')
     .map((rule) => canonicalJson(rule as Json))
 
-/** Such a command can run in any pod that has a claim. */
+/**
+ * True if the spec adds a dump rule. The rule's command can run in any pod that has a PersistentVolumeClaim.
+ */
 const addsPodCommand = (spec: ClusterSpec, approved: ClusterSpec | undefined): boolean =>
   dumpRulesOf(spec).some((rule) => !dumpRulesOf(approved).includes(rule))
 
-/** Its volumes are read as root, and whoever can create a PersistentVolume chooses their paths. */
+/**
+ * True if the spec approves a new folder for volume backups. Volumes in that folder are read as root, and
+ * whoever can create a PersistentVolume chooses their paths.
+ */
 const addsVolumeFolder = (spec: ClusterSpec, approved: ClusterSpec | undefined): boolean =>
   approvedFoldersOf(spec).some((folder) => !approvedFoldersOf(approved ?? {}).includes(folder))
 

@@ -35,7 +35,10 @@ export const checkAgentCapabilities = (
     return [agentTooOldFinding({ id: action.host, name: host.name }, step)]
   })
 
-/** Earlier Drover agents accept any option, but limit its size, and mishandle the two that are named here. */
+/**
+ * True for an option that older Drover agents can't handle. They accept any option name, but limit the size
+ * of its value, and mishandle `etcd-s3` and `write-kubeconfig`.
+ */
 const needsNewerAgent = ([option, value]: readonly [string, K3sConfig[string]]): boolean =>
   itemsOf(value).some((item) => item.length > 512) ||
   (option === 'etcd-s3' && value === true) ||

@@ -132,7 +132,7 @@ const rulesFor = (input: PlannerInput): readonly Rule[] => {
   if (pending.length > 0) return [adoptExistingK3s, setSnapshotSchedule, takeSnapshots]
   if (isRestoring(input) && !isSnapshotRestored(input))
     return [repairAdoptedSettings, restoreSnapshotRule, moveCluster]
-  // The other rules wait for an API that can't come up before this is done.
+  // The other rules would wait for the API, which can't come up until the etcd quota is raised.
   if (serversAwaitingQuota(input).length > 0) return [raiseEtcdQuota, takeSnapshots, serveKubeconfig]
   return hasSettingsToMerge(input) ? [mergeKeptSettings, takeSnapshots, serveKubeconfig] : RULES
 }

@@ -33,9 +33,9 @@ export const restoreRequestOf = ({
   requests.filter(isRequestOfKind('restore')).find(({ state }) => state === 'open')
 
 /**
- * True while the cluster's data is being replaced: with a snapshot, or in a move with a server's etcd log. A
- * move's config stays after its run, so it counts only until the moved cluster has a snapshot, or serves
- * another request.
+ * True while the cluster's data is being replaced, either by a snapshot or, in a cluster move, by a server's
+ * etcd log. `resolved.move` stays set after the move's run. A move therefore counts only until the moved
+ * cluster has a snapshot or serves another request.
  */
 export const isRestoring = (input: PlannerInput): boolean => {
   const { move, incarnation } = input.resolved

@@ -24,8 +24,8 @@ type RepairParams = Pick<StepParams<'k3s.start'>, 'restartFor' | 'noWait'>
 const isDown = ({ own }: Member): boolean => !isK3sRunning(own.k3s) || own.health === 'K3sFrozen'
 
 /**
- * True if this server can't come up until another one that is down has started too. Only one server changes
- * at a time, so waiting for it would block that start.
+ * True if this server can't come up until another server that is down has started too. Only one server
+ * changes at a time, so waiting for this server would block the other server's start.
  */
 const needsAnotherServer = (input: PlannerInput, member: Member): boolean => {
   if (member.role === 'agent' || !isOnEtcd(input) || member.capability < Capability.driftRepair) return false
@@ -43,8 +43,9 @@ const toParams = ({ restartFor, noWait }: RepairParams): RepairParams => ({
 })
 
 /**
- * Returns the k3s.start params that repair a fault. A step in flight keeps its own, because it changes the
- * facts that they come from, and other params would make a second action.
+ * Returns the k3s.start params that repair a fault. A step in flight keeps the params that it was sent with.
+ * The step changes the facts that the params are derived from, and different params would make a second
+ * action.
  */
 const repairParamsOf = (input: PlannerInput, member: Member): RepairParams => {
   const order = input.open.find(({ kind, host }) => kind === 'k3s.start' && host === member.id)
@@ -110,7 +111,10 @@ const whyRepair = (input: PlannerInput, member: Member): Message | null => {
   return createMessage(own.k3s?.disabled === true ? 'why.drift.disabled' : 'why.drift.password', { host })
 }
 
-/** A restore may bring back data without an agent's Node, which its plan can't know. */
+/**
+ * Authorizes the restart of a host whose Node is missing after a restore. The restore's plan can't list that
+ * restart, because it can't know which Nodes the snapshot contains.
+ */
 const withRestoreAuthority = (action: ActionOfKind<'k3s.start'>): Action =>
   action.params.restartFor === 'NodeMissing'
     ? { ...action, authority: { kind: 'follow-up', after: [{ kind: 'k3s.restore' }] } }
@@ -118,7 +122,7 @@ const withRestoreAuthority = (action: ActionOfKind<'k3s.start'>): Action =>
 
 /**
  * Builds the action that starts or restarts k3s on a host. The params are the same each time, so a retry is
- * the same action. Those of a repair vary, but don't count for approval.
+ * the same action. Only the repair params vary, and approval ignores them.
  */
 export const startK3sAction = (input: PlannerInput, member: Member, restart: boolean): Action => {
   const { incarnation, seed } = input.resolved
@@ -145,16 +149,17 @@ export const startK3sAction = (input: PlannerInput, member: Member, restart: boo
 }
 
 /**
- * A k3s agent may exit when its server restarts. Starting it at once would upgrade all such agents together,
- * without a canary or batches.
+ * True if an agent waits for its restart batch although its k3s is still starting. A k3s agent may exit when
+ * its server restarts. Restarting such agents at once would upgrade them all together, without a canary or
+ * batches.
  */
 const awaitsTurnWhileStarting = (input: PlannerInput, member: Member): boolean =>
   isSkippableOfflineAgent(input, member) || (member.role === 'agent' && hasPendingUpgrade(member))
 
 /**
  * True if k3s has run on the host since the last restore and needs a repair, or has outdated settings or
- * certificates. Those don't count while k3s is still starting, except on an agent that is offline or about to
- * be upgraded.
+ * certificates. Outdated settings and certificates are ignored while k3s is still starting, except on an
+ * agent that is offline or about to be upgraded.
  */
 export const needsRestart = (input: PlannerInput, member: Member): boolean => {
   const { k3s } = member.own

@@ -48,8 +48,8 @@ const secretContentOf = (source: ChartSource, login: object): object => {
 }
 
 /**
- * Renders the Secret with a repository's login. It has a file of its own, which is removed after the chart's,
- * because the job that uninstalls the chart mounts it too.
+ * Renders the Secret with a repository's login. The job that uninstalls the chart also mounts this Secret, so
+ * the Secret has its own file, which is removed after the chart's file.
  */
 export const loginFilesOf = (addon: AddonSpec): readonly AddonFile[] => {
   const { username, password } = addon.auth ?? {}
@@ -97,9 +97,9 @@ const splitSecretValues = (helmChart: string, values: Values): SplitValues => {
     metadata: { name, namespace: 'kube-system' },
     stringData: { [KEY]: toHelmYaml(pickValues(values, true)) },
   }
-  // k3s deletes the Secret with the HelmChart, and the job that uninstalls the chart mounts it too. With
-  // ignoreUpdates that mount is optional. The entry without keys mounts nothing, and makes k3s upgrade the
-  // chart when the Secret changes.
+  // The job that uninstalls the chart mounts the Secret, but k3s deletes the Secret together with the
+  // HelmChart. `ignoreUpdates` makes that mount optional. The second entry has no keys, so it mounts nothing,
+  // but it makes k3s upgrade the chart when the Secret changes.
   const valuesSecrets = [{ name, keys: [KEY], ignoreUpdates: true }, { name }]
   return { values: pickValues(values, false), fields: { valuesSecrets }, objects: [secret] }
 }
@@ -139,7 +139,8 @@ export const helmChartYamlCache: TextCache<string> = createTextCache(2_097_152)
 const helmChart = ({ name, resolved: { isLegacy } }: ChartAddon, spec: Values, values: Values): string =>
   helmChartYamlCache.get(JSON.stringify([name, isLegacy, spec, values]), () => {
     const { values: open, fields, objects } = splitSecretValues(k3sAddonName(name), values)
-    // A spec that an older release stored doesn't say whether `off` was quoted, so it keeps its meaning.
+    // A spec that an older release stored doesn't record whether a value such as `off` was quoted. Its values
+    // are serialized as in that release, so that their meaning doesn't change.
     const valuesContent = isLegacy ? stringify(open, { lineWidth: 0 }) : toHelmYaml(open)
     return toYamlDocuments(...objects, {
       apiVersion: 'helm.cattle.io/v1',
@@ -180,7 +181,8 @@ export const helmChartFile = (addon: ChartAddon, chart: ChartDefaults, values: V
       spec,
       layers.reduce((all, layer) => mergeValues(all, layer), chart.values),
     ),
-    // The namespace marks the file as a chart's. Only Drover agents before 0.7.0 look at all its pods.
+    // The namespace in `pods` marks this file as a chart's file. Only Drover agents before 0.7.0 wait for all
+    // pods in that namespace.
     watch: { charts: [`kube-system/${k3sAddonName(addon.name)}`], pods: [`${namespace}/`] },
   }
 }

@@ -134,7 +134,10 @@ const checkAnnouncers = (input: PlannerInput, addon: AddonSpec): readonly Findin
     : []
 }
 
-/** The add-on turns off k3s's Traefik first, so a chart that then fails would leave no ingress. */
+/**
+ * Refuses to install the Traefik add-on if another IngressClass is in its way. The add-on turns off k3s's
+ * Traefik first, so a failed install would leave the cluster without an ingress.
+ */
 const checkIngressClass = (input: PlannerInput, addon: AddonSpec): readonly Finding[] =>
   !isInstalled(input, addon) &&
   !mentions(addon, 'ingressClass') &&

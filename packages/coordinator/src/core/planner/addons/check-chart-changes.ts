@@ -41,7 +41,10 @@ const checkLonghornVersion = (change: VersionChange): readonly Finding[] => {
     : [finding('fatal', createMessage('finding.longhorn-skips', { ...change, next }))]
 }
 
-/** The other built-in add-ons upgrade their CRDs themselves. */
+/**
+ * Reports that a chart's version change may leave its CRDs outdated. Built-in add-ons other than Traefik
+ * upgrade their CRDs themselves.
+ */
 const checkCrds = (addon: AddonSpec, change: VersionChange): readonly Finding[] => {
   const source = chartSourceOf(addon)
   if (knownAddon(addon) !== undefined && addon.name !== 'traefik') return []

@@ -42,7 +42,11 @@ const describeHandOver = ({ name, manifest }: AddonSpec): Finding =>
       : createMessage('finding.addon-handed-over', { name }),
   )
 
-/** A server that was offline during the hand-over still has the files, and emptying them deletes the objects. */
+/**
+ * Refuses to remove a handed-over add-on from the spec while a server still has its files, for example
+ * because the server was offline. The removal would empty those files, and k3s would then delete the add-on's
+ * objects.
+ */
 const checkRemovedEntry = (input: ResolveInput, addon: AddonSpec): readonly Finding[] => {
   const servers = serversWithFilesOf(input, addon)
   const args = { name: addon.name, hosts: formatNameList(servers) }

@@ -33,7 +33,7 @@ export const manifestsWithPackagesReady = (
 const decideHost = (input: PlannerInput, member: Member): HostDecision => {
   const [addon] = missingPackageSets(input, member)
   if (addon === undefined || !hasDesiredBinary(input, member)) return null
-  // A host runs one step at a time, so the trial of its firewall would expire behind this one.
+  // A host runs one step at a time, so a firewall trial could expire while packages are being installed.
   if (!isFirewallConfirmed(input, member) && !isFirewallUnreadable(member)) return null
   const why = createMessage('why.packages', { name: addon, host: member.name })
   const clonedInitiator = clonedInitiatorOf(input, member)

@@ -12,8 +12,9 @@ type Params = StepParams<'manifests.set'>
 type Manifest = { readonly text: string; readonly sha256: string; readonly secrets?: readonly string[] }
 
 /**
- * Lists a manifest's named secrets, and notes their revisions in its text, so that a new value is a new file.
- * It stays as it is if its secrets don't exist, as in a spec from a release that had none.
+ * Lists a manifest's named secrets and writes their revisions into its text, so that changing a secret
+ * changes the file. The manifest is returned unchanged if a secret doesn't exist, as in a spec from a release
+ * without named secrets.
  */
 export const withSecrets = <T extends Manifest>(manifest: T, revisions: SecretRevisions = {}): T => {
   const { text } = manifest
@@ -27,7 +28,10 @@ export const withSecrets = <T extends Manifest>(manifest: T, revisions: SecretRe
   return { ...manifest, text: noted, sha256: textDigest(noted), secrets }
 }
 
-/** The files for the next step. It ends with the first file that has secrets, so that they fit into an order. */
+/**
+ * Returns the files for the next step. The list ends with the first file that has secrets, so that the
+ * secrets fit into one order.
+ */
 export const nextStepFiles = (
   { resolved }: PlannerInput,
   files: Params['files'],

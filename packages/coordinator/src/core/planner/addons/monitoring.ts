@@ -6,7 +6,10 @@ import type { AddonRenderer, ChartAddon } from '../desired-state/addon-file.ts'
 
 const VOLUME = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } }
 
-/** local-path doesn't enforce a volume's size, so Prometheus has to. The rest is for its compactions. */
+/**
+ * local-path doesn't enforce a volume's size, so Prometheus has to limit its own data. The rest of the volume
+ * is left free for Prometheus's compactions.
+ */
 const RETENTION_SIZE = '8GiB'
 
 /**

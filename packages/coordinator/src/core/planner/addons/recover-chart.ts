@@ -46,10 +46,12 @@ const subjectOf = (
   return { input, manifest, reports, wait, since: input.isIdle ? undefined : input.waiting[wait.key] }
 }
 
-/** Messages continue after a cause, and Helm ends some of its errors with a full stop. */
+/**
+ * Removes the full stop that ends some of Helm's errors, because Drover's messages continue after the cause.
+ */
 const causeOf = ({ said }: Status): string => said?.replace(/\.$/, '') ?? "k3s hasn't applied it"
 
-/** A wait without time stops the run at once, with its reason. */
+/** Stops the run at once with the given reason, by returning a wait whose time limit is 0. */
 const stopRun = (wait: Wait, reason: Message): RuleResult => ruleResult([], [{ ...wait, reason, limit: 0 }])
 
 const restart = (
@@ -106,8 +108,9 @@ const canRollBack = (subject: FailingChart, since: number): boolean =>
   subject.reports.every(({ status }) => (status.chart?.changedAt ?? -Infinity) >= since - RECENT_CHANGE_MS)
 
 /**
- * Handles a chart that isn't ready. A failure from before this run or retry restarts its job. One that the
- * run has seen happen, or the time limit, rolls a change back. Returns null to keep waiting.
+ * Handles a chart that isn't ready, or returns null to keep waiting. If the chart failed before this run or
+ * retry, its Helm job is restarted. If the chart fails during the run or exceeds its time limit, the change
+ * is rolled back where possible.
  */
 export const recoverChart = (
   input: PlannerInput,

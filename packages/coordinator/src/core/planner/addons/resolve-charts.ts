@@ -51,7 +51,7 @@ const resolveChart = (input: ResolveInput, addon: AddonSpec): ResolvedChart => {
   if (approved === undefined || input.previous === null) return changed
   const before = resolvedChartOf(input.previous, approved)
   const isSame = canonicalJson(addon as Json) === canonicalJson(approved as Json)
-  // Only a user's apply may bring what a new release has changed.
+  // A new Drover release changes an unchanged add-on only when a user applies the spec.
   if (isSame && (input.followsAddresses !== true || input.unasked === true)) return before
   if (before.version !== version) return { ...changed, isUpgraded: true }
   const { isLegacy: _isLegacy, ...rest } = before

@@ -53,7 +53,8 @@ export const waitForManifest = (
   const addon = input.spec.addons?.find((one) => one.name === pending.addon)
   return {
     kind: 'manifest',
-    // A run must not inherit the time that has passed before it.
+    // The key differs while no run is active, so that earlier waiting doesn't count towards a run's time
+    // limit.
     key: `manifest@${name}${input.isIdle ? '/idle' : ''}`,
     reason: reasonOf(pending),
     on: servers.slice(0, 1).map(({ id }) => id),

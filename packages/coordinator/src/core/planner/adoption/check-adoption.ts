@@ -20,7 +20,10 @@ import { hostFiles } from '../desired-state/spec-files.ts'
 import { undeliveredFilesOf } from '../host-setup/check-files.ts'
 import { fileParamsOf } from '../desired-state/adopted-files.ts'
 
-/** The files that k3s reads and the spec lacks. Those that the spec's settings name are reported elsewhere. */
+/**
+ * Returns the files that k3s reads and the spec lacks. Files that the spec's settings refer to are reported
+ * elsewhere.
+ */
 const pathsOutsideSpec = (input: PlannerInput, member: Member): readonly string[] => {
   const known = [...hostFiles(input, member.id), ...undeliveredFilesOf(input, member)].map(({ path }) => path)
   const existing = existingK3sOn(member)

@@ -47,7 +47,8 @@ const mergeOf = (input: PlannerInput, { id, own: { config, drift } }: Member): M
     if (value === undefined || String(value) === String(written[key]) || values.includes('********'))
       return []
     if (isSameSetting(key, value, values)) return [[key, value]]
-    // Drover changes `server` by itself when servers come and go, which must not end the use of a load balancer.
+    // Drover changes `server` automatically when servers are added or removed. Such a change must not replace
+    // the kept URL, which may be that of a load balancer.
     if (key === 'server' && !hasJoinUrl(input, id)) return []
     return [[key, values.length === 1 ? values.join() : [...values]]]
   })

@@ -18,8 +18,8 @@ const ofPrimaryFamily = ({ spec }: Input, addresses: readonly (string | undefine
   addresses.find((ip) => ip !== undefined && familyOf(ip) === ipFamiliesOf(spec)[0])
 
 /**
- * Returns the address at which a server tells agents and pods to reach it. As in k3s, an external one comes
- * first.
+ * Returns the address that a server advertises to agents and pods. As in k3s, an external address is
+ * preferred to the node address.
  */
 export const advertisedAddressOf = (input: Input, id: HostId): string => {
   const own = k3sOptionsFor(input.spec, 'server', hostNameOf(input, id))['advertise-address']

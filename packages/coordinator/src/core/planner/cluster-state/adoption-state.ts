@@ -15,8 +15,9 @@ export const membersToAdopt = (input: PlannerInput): readonly Member[] =>
     : remainingMembersOf(input).filter((member) => isToBeAdopted(input, member))
 
 /**
- * True while a k3s.adopt step is unfinished that reports the tokens or named secrets, so that they aren't
- * stored yet. The host's facts can't be used for this, because they may show it as adopted sooner.
+ * True while a k3s.adopt step that reports the tokens or named secrets is unfinished, which means that they
+ * aren't stored yet. The host's facts can't be used for this check, because they may show the host as adopted
+ * before the step ends.
  */
 export const isAwaitingAdoptedTokens = ({
   open,

@@ -9,7 +9,8 @@ import {
 
 /**
  * True if k3s has run on this server since the cluster was created or last restored, and its datastore is
- * gone now. An uninstalled host reports that whatever its role, so this is only meaningful for a server.
+ * gone now. An uninstalled host reports a missing datastore whatever its role, so the result is only
+ * meaningful for a server.
  */
 export const hasLostData = ({ resolved }: Pick<PlannerInput, 'resolved'>, { own }: HostView): boolean =>
   own.drift.datastore !== undefined && own.claim?.incarnation === resolved.incarnation
@@ -39,8 +40,9 @@ export const hasDroverFirewall = ({ own: { firewall } }: HostView): boolean =>
 export const incarnationOf = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0
 
 /**
- * While no voter reports the member list, a server without data may still be on it, unless the first server
- * is the only one with data, as after a restore. A member from before that restore is on no list.
+ * True if etcd may still list this server as a member. While no voter reports the member list, even a server
+ * without data may be listed, unless only the first server has data, as after a restore. A server whose data
+ * predates that restore is never listed.
  */
 const mayBeMember = (
   { resolved, view }: Pick<PlannerInput, 'resolved' | 'view'>,

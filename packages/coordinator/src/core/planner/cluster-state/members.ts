@@ -56,7 +56,10 @@ export const serverIdsOf = (roles: ResolvedConfig['roles']): HostId[] =>
 const isAnyServerReachable = (input: PlannerInput): boolean =>
   membersOf(input, 'server').some((server) => isReachable(input, server))
 
-/** A server that was off while its cluster moved has no vote in the moved one. */
+/**
+ * True for a server that was off while its cluster moved to new addresses. It has no vote in the moved
+ * cluster.
+ */
 const hasMissedMove = ({ resolved: { move, incarnation } }: PlannerInput, { id, own }: Member): boolean =>
   move !== undefined && !move.servers.includes(id) && (own.claim?.incarnation ?? incarnation) < incarnation
 

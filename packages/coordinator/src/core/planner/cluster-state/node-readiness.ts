@@ -20,7 +20,7 @@ export const awaitsCloudController = (input: Input, id: HostId): boolean =>
   k3sOptionsFor(input.spec, 'server')['disable-cloud-controller'] === true &&
   kubeletArgOf(input, id, 'cloud-provider') === 'external'
 
-/** Each waiting host asks, so the members are searched once per round. */
+/** `hasReadyNode` is called for each waiting host, so its result is cached for the round. */
 const CACHE = new WeakMap<PlannerInput, boolean>()
 
 /** True if any Node is Ready, which proves that the cluster has a CNI. */

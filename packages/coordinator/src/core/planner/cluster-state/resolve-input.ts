@@ -26,13 +26,22 @@ export type ResolveInput = Omit<PlannerInput, 'resolved'> & {
   readonly approved?: ClusterSpec
   /** Set if the operator asked to adopt the k3s running on the spec's hosts. */
   readonly isAdoption?: true
-  /** Set if a member that lost its address may get a new one. Omitted when no operator will review the plan. */
+  /**
+   * Set if a member that lost its address may get a new address: when a user applies the spec, and for an
+   * automatic move with `network.followAddresses`.
+   */
   readonly followsAddresses?: true | undefined
-  /** Each asked server's etcd log, or why it is unknown. Only with it can a plan move the whole cluster. */
+  /**
+   * The etcd log position of each server that was queried, or why the position is unknown. A plan can move
+   * the whole cluster only if this field is set.
+   */
   readonly etcdLogs?: Readonly<Record<HostId, RaftPosition | string>> | undefined
   /** Set if the cluster is restored onto its only server. */
   readonly isRestore?: true | undefined
-  /** Set for an automatic repair. Selectors then only choose the missing server, whatever labels have changed. */
+  /**
+   * Set for an automatic repair. Selectors are then only used to choose the missing server, and changed host
+   * labels have no other effect.
+   */
   readonly unasked?: true | undefined
   /** The coordinator's own addresses and port, if known. */
   readonly coordinator?: CoordinatorAddress

@@ -63,7 +63,10 @@ const checkCniRemoval = (approved: ClusterSpec, { addons = [] }: ClusterSpec): r
     : [finding('asks', createMessage('finding.cni-removed', { name }))]
 }
 
-/** Warns before the CNI of a running cluster is replaced or removed. Naming an unnamed one changes nothing. */
+/**
+ * Warns before the CNI of a running cluster is replaced or removed. It isn't a replacement if the spec only
+ * starts or stops saying which CNI other than flannel is used.
+ */
 export const checkCniChange = (input: ResolveInput): readonly Finding[] => {
   const { spec, approved, previous } = input
   if (!approved || !previous || !hasClusterEverStarted(input, previous)) return []

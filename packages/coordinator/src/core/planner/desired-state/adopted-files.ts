@@ -41,7 +41,10 @@ type FileParams = {
   readonly secrets?: SecretRevisions
 }
 
-/** The parameters of `k3s.adopt` for files. The host reports each secret that it has, and gets the others. */
+/**
+ * Returns the `k3s.adopt` params for files. The host reports the secrets that it already has, and receives
+ * the other secrets.
+ */
 export const fileParamsOf = (
   input: PlannerInput,
   member: Member,

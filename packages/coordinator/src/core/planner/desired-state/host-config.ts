@@ -129,7 +129,10 @@ const proxyKeys = ({ resolved }: PlannerInput, id: HostId, options: K3sConfig): 
     : {}
 }
 
-/** Load balancer Services show the external address, so a standalone host has its own there. */
+/**
+ * Returns the address settings. A standalone host runs k3s at a fixed address, so its real address becomes
+ * `node-external-ip`, which load balancer Services show.
+ */
 const addressKeys = ({ resolved }: PlannerInput, id: HostId, options: K3sConfig): K3sConfig => {
   const { ip = '', secondIp, iface = '', flannelIface } = resolved.node[id] ?? {}
   return resolved.standalone === true

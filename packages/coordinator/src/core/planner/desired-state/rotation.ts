@@ -44,7 +44,7 @@ const CREDENTIALS: { readonly [K in Exclude<keyof RotationCounts, 'certificates'
   'agent-token': { roles: ['server', 'agent'], name: 'rotation.agent-token' },
   // The keys that encrypt Secrets.
   'encryption-keys': { roles: ['server'], name: 'rotation.encryption-keys' },
-  // The first of those keys, in a cluster that was created without.
+  // The first encryption key of a cluster that was created without encryption.
   encryption: { roles: ['server'], name: 'rotation.encryption-keys' },
 }
 

@@ -44,8 +44,9 @@ export const hostFiles = (input: PlannerInput, id: HostId): readonly HostFile[] 
 }
 
 /**
- * Returns a host's files as its `k3s.config` step takes them. `match` can't compare secrets, so a file that
- * has some is only expected to be there already on an adopted host, from which they were copied.
+ * Returns a host's files in the form that its `k3s.config` step takes. The `match` digest can't compare
+ * secrets. A file with secrets therefore gets a `match` only on an adopted host, from which the secrets were
+ * copied.
  */
 export const fileOrdersFor = (input: PlannerInput, id: HostId): readonly FileOrder[] =>
   hostFiles(input, id).map((file) => {

@@ -4,7 +4,7 @@ import { type Member, remainingMembersOf } from '../cluster-state/members.ts'
 import { type RepairableFault, reportedFaultOf } from '../cluster-state/restart-reason.ts'
 import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 
-/** A plan assumes that the fault stays, so that it lists the restart. */
+/** When previewing a plan, the fault is assumed to persist, so that the plan includes the restart. */
 const waitForRecheck = ({ id, own, external }: Member, reason: RepairableFault): Wait => ({
   kind: 'recheck',
   key: `recheck@${id}`,

@@ -66,7 +66,10 @@ const runsUnencrypted = ({ previous, view }: ResolveInput): boolean => {
   return !isDropInChanged(server) && !hasEncryptionFlag(server.own.config.text)
 }
 
-/** Returns the rotation counts, in which `encryption` is 1 once it is turned on in a cluster that ran without. */
+/**
+ * Returns the rotation counts. `encryption` is 1 once encryption is turned on in a cluster that has run
+ * without it.
+ */
 export const resolveRotationCounts = (input: ResolveInput): Pick<ResolvedConfig, 'rotated'> => {
   const { encryption, ...others } = input.previous?.rotated ?? {}
   const isTurnedOn = wantsEncryption(input.spec) && (encryption === 1 || runsUnencrypted(input))
@@ -95,7 +98,8 @@ export const withEncryptionOfSnapshot = (
       options: withoutEncryption(spec.options),
       serverOptions: wasEncrypted ? { ...serverOptions, 'secrets-encryption': true } : serverOptions,
     },
-    // A host keeps its recorded generations unless an order has others, so 0 isn't left out.
+    // Set `encryption` even if it is 0, because a host keeps its recorded generations unless an order
+    // replaces them.
     resolved: { ...resolved, rotated: { ...resolved.rotated, encryption: Number(wasEncrypted) } },
     findings: [
       finding(

@@ -22,7 +22,7 @@ import { WAIT_LIMITS_MS } from '../waits/wait.ts'
 const desiredQuotaMb = (input: PlannerInput, { id }: Member): number =>
   parseEtcdQuotaMb(renderK3sConfig(hostConfig(input, id)))
 
-/** Returns the reachable servers whose etcd is full, and gets room from the spec's quota. */
+/** Returns the reachable servers whose etcd is full and would have room again with the spec's quota. */
 export const serversAwaitingQuota = (input: PlannerInput): readonly Member[] =>
   !isRestoring(input)
     ? remainingMembersOf(input, 'server').filter(
@@ -70,7 +70,8 @@ export const raiseEtcdQuota: Rule = {
   decide: (input) => {
     const servers = serversAwaitingQuota(input)
     const next = servers.find((server) => hasDesiredConfig(input, server)) ?? servers[0]
-    // A member just below its quota counts as full while an ordinary restart has it stopped.
+    // Wait for any k3s.start step in flight. While an ordinary restart has k3s stopped, a member just below
+    // its quota counts as full.
     const isBusy = input.open.some(({ kind }) => kind === 'k3s.start')
     return decideForEachMember(input, next === undefined || isBusy ? [] : [next], (server) =>
       decideServer(input, server),

@@ -29,7 +29,10 @@ export const vipIngressServiceOf = (spec: ClusterSpec, namespace: string): objec
   }
 }
 
-/** Renders that Service for k3s's own Traefik. The add-on `traefik` renders it for its own namespace. */
+/**
+ * Renders the virtual IP's Service for k3s's own Traefik. The `traefik` add-on renders the same Service in
+ * its own namespace.
+ */
 export const renderVipIngress = ({ spec }: ApprovedConfig): readonly AddonFile[] => {
   const service = vipIngressServiceOf(spec, 'kube-system')
   if (service === null || disabledComponentsOf(spec).includes('traefik')) return []

@@ -8,8 +8,8 @@ const MIN_SILENCE_SECONDS = 3
 const EVICTION_DELAY_SECONDS = 20
 
 /**
- * A host counts as silent no sooner than etcd would give up on it, which follows the measured links and
- * disks.
+ * A silent host's Node is marked as not ready no sooner than etcd's election timeout. That timeout is derived
+ * from the measured latency of the servers' links and disks.
  */
 export const failoverTimingOf = ({ etcd = K3S_ETCD_TIMING }: ResolvedConfig): FailoverTiming => {
   const notReadySeconds = Math.max(MIN_SILENCE_SECONDS, Math.ceil(etcd.electionMs / 1000))

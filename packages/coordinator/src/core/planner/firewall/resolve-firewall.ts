@@ -175,7 +175,10 @@ const externalAccessOf = (
   return externalIp === undefined ? {} : { externalIp }
 }
 
-/** Flannel's packets come from an address of its own interface, unless it uses the external one. */
+/**
+ * Returns a host's addresses on flannel's interface. Flannel's packets come from those addresses, unless
+ * flannel uses the host's external address.
+ */
 const flannelAddressesOf = (
   { spec }: ResolveInput,
   { measured }: HostView,
@@ -192,8 +195,9 @@ const flannelAddressesOf = (
 }
 
 /**
- * With `network.followAddresses`, a host whose whole local network are admins keeps it so behind a new
- * router. Otherwise the firewall would block SSH, and a coordinator on that host.
+ * With `network.followAddresses`, records a host's current networks if the admin networks include its entire
+ * LAN. If the host later moves to another private network, as behind a new router, all private addresses
+ * count as admins. Otherwise the firewall would block SSH, and a coordinator on that host.
  */
 const plannedNetworksOf = (
   { spec }: ResolveInput,

@@ -21,8 +21,9 @@ import type { DesiredFirewall } from './ruleset.ts'
 export const MAX_PROBERS = 3
 
 /**
- * True if every address is an admin's. Such rules can't lock anyone out of SSH, so it isn't probed. They also
- * say nothing about which machines have a route to the hosts, so no machine outside the cluster probes.
+ * True if the admin networks include every address. Such rules can't lock anyone out of SSH, so SSH isn't
+ * probed. The admin networks then don't show which machines have a route to the hosts, so no machine outside
+ * the cluster is used as a prober.
  */
 export const isSshOpenToAll = ({ firewall }: ClusterSpec): boolean =>
   ['0.0.0.0/0', '::/0'].every((cidr) => firewall?.admins.includes(cidr) === true)
@@ -32,8 +33,9 @@ const hasAdminProber = ({ resolved }: PlannerInput): boolean => (resolved.firewa
 const siteOf = ({ view }: PlannerInput, id: HostId): string => view.hosts[id]?.labels['site'] ?? ''
 
 /**
- * True for a member whose probe is awaited. An unreachable one may be lost, so it isn't awaited during a
- * restore, or once it has been away for a while and the rules can be confirmed without it.
+ * True for a member whose probe result is awaited. An unreachable member may be permanently lost, so it isn't
+ * awaited during a restore. It also isn't awaited once it has been offline for a while and the rules can be
+ * confirmed without it.
  */
 const isProbingMember = (input: PlannerInput, id: HostId): boolean => {
   const host = input.view.hosts[id]

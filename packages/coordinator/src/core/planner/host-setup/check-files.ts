@@ -24,14 +24,14 @@ import { fileOrdersFor, hostFiles } from '../desired-state/spec-files.ts'
 import { finding } from '../finding.ts'
 import { formatFirst, idsOf } from '../cluster-state/names.ts'
 
-/** A finding about one host. Equal ones are merged, and get the argument `hosts`. */
+/** A finding about one host. Equal findings are merged into one, whose `hosts` argument lists their hosts. */
 type HostIssue = {
   readonly level: Finding['level']
   readonly code: MessageCode
   readonly args: Message['args']
 }
 
-/** Undefined for a Drover agent that doesn't report them. */
+/** Returns the k3s files that a host has reported, or undefined if its Drover agent doesn't report them. */
 const foundOn = ({ measured }: Member): FoundFiles | undefined => measured?.value.traits?.k3sFiles
 
 const isWrittenByDrover = ({ own }: Member, path: string): boolean => own.config?.files?.[path] !== undefined

@@ -75,7 +75,10 @@ const asIfWritten = (input: PlannerInput, writes: DeferredWrites): PlannerInput 
   return { ...input, view: { ...input.view, hosts } }
 }
 
-/** The old config may be the only record of an obsolete label, so that is removed as the config is replaced. */
+/**
+ * The old config may be the only record of an obsolete label, so the label is removed at the same time as the
+ * config is replaced.
+ */
 const labelRemovals = (input: PlannerInput, id: HostId): readonly Action[] =>
   actionsIn(labelNodes.decide(input)).filter(
     ({ kind, params }) => kind === 'node.label' && params.member === id && params.gone !== undefined,

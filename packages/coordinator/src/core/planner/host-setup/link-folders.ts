@@ -7,7 +7,10 @@ import type { Member } from '../cluster-state/members.ts'
 import { desiredFolders, hasDesiredFolders } from '../desired-state/host-status.ts'
 import { finding } from '../finding.ts'
 
-/** Returns the action that prepares the host's folders, or null. It comes before all that writes to them. */
+/**
+ * Returns the action that prepares the host's folders, or null. It must run before any step that writes to
+ * those folders.
+ */
 export const linkFoldersAction = (input: PlannerInput, member: Member): Action | null => {
   if (hasDesiredFolders(input, member)) return null
   const params = {
@@ -42,12 +45,12 @@ const SETTINGS = [
   { key: 'kubelet', setting: "the kubelet's root-dir", standard: KUBELET_FOLDER },
 ] as const
 
-/** Refuses other folders for a k3s that has run. */
+/** Refuses a change of k3s's folders on a host where k3s has already run. */
 export const checkFolderChange = (input: PlannerInput, member: Member): readonly Finding[] => {
   const used = foldersInUse(input, member)
   if (used === null) return []
   const desired = desiredFolders(input, member)
-  // A later drop-in, as an older adoption wrote it, decides the kubelet's arguments.
+  // An adoption by an older release may have written a later drop-in that overrides the kubelet's arguments.
   const isOverridden =
     member.own.config?.overridden['kubelet-arg'] !== undefined && used.kubelet === undefined
   return SETTINGS.filter(({ key }) => used[key] !== desired[key] && !(key === 'kubelet' && isOverridden)).map(

@@ -26,7 +26,10 @@ const restart = (input: PlannerInput, member: Member): HostDecision => {
     : { action: drainBeforeUpgradeAction(input, member) ?? startK3sAction(input, member, true) }
 }
 
-/** Keeps only one drain action, because a host may have to take the pods of the one drained before it. */
+/**
+ * Keeps only one drain action, because a host may have to take the pods of the host that was drained before
+ * it.
+ */
 const limitToOneDrain = (input: PlannerInput, actions: readonly Action[]): readonly Action[] => {
   const drains = actions.filter(({ kind }) => kind === 'node.drain')
   const first =

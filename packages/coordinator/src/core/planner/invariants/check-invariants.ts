@@ -50,8 +50,8 @@ const checkOneServerChange = (input: PlannerInput, actions: readonly Action[]): 
 }
 
 /**
- * No action may go to a host that is offline, cloned or has stale facts. A poweroff depends on no fact but
- * the boot.
+ * No action may go to a host that is offline, cloned or has stale facts. A poweroff is allowed with stale
+ * facts, because it depends only on the host's boot ID.
  */
 const checkHostsReachable = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap(({ kind, params, host: id }) => {

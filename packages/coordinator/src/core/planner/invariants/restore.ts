@@ -74,7 +74,10 @@ const checkNoSplitBrain = (input: PlannerInput, actions: readonly Action[]): rea
     )
 }
 
-/** Checks that a cluster continues from a server's log only once the planned majority has stopped for that. */
+/**
+ * Checks that a cluster move restores from a server's etcd log only after the planned majority of servers has
+ * stopped etcd.
+ */
 const checkMajorityStopped = (input: PlannerInput, actions: readonly Action[]): readonly Finding[] => {
   const { move, incarnation } = input.resolved
   const isStopped =

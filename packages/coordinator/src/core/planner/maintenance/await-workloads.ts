@@ -44,7 +44,10 @@ const hostMaintainedBy = (step: Step): HostId | undefined =>
 const interruptedOf = ({ workloads }: PlannerInput) =>
   Object.entries(workloads?.interrupted ?? {}) as [HostId, InterruptedHost][]
 
-/** Pods that can run only on the host can't come back while its maintenance lasts. */
+/**
+ * True while a host's maintenance is in progress. Pods that can run only on that host can't come back until
+ * the maintenance ends.
+ */
 const isAway = (input: PlannerInput, draft: Draft, [id, { returns }]: [HostId, InterruptedHost]): boolean =>
   [...input.open, ...draft.actions].some((step) => hostMaintainedBy(step) === id) ||
   (returns && input.view.hosts[id]?.external.drained === true) ||
@@ -59,7 +62,10 @@ const returnsToService = (input: PlannerInput, action: Action, id: HostId): bool
   return maintenanceRequestOf(input)?.kind !== 'drain' && (node !== 'cordoned' || drained === true)
 }
 
-/** While another host is away, a workload may be below the number of pods that it has to get back to. */
+/**
+ * Returns the number of ready pods that a workload has to get back to. The current number may be too low
+ * while another host is in maintenance, so the counts from before that maintenance are used too.
+ */
 const readyBefore = (input: PlannerInput, { name, ready }: NodeWorkloads['workloads'][number]): number =>
   Math.max(
     ready,
@@ -90,7 +96,10 @@ export const baselineFor = (
   }
 }
 
-/** Nothing can be learnt or protected without the API or on a dead Node, and a reboot may be their cure. */
+/**
+ * True if a host's workloads must be recorded before its maintenance. If the API or the Node is down,
+ * workloads can't be inspected or protected, and a reboot may be the fix.
+ */
 const needsBaseline = (input: PlannerInput, id: HostId): boolean => {
   const node = input.view.hosts[id]?.external.node
   const isWanted = Object.values(workloadLimitsOf(input.spec)).some((limit) => limit > 0)
@@ -102,7 +111,10 @@ const needsBaseline = (input: PlannerInput, id: HostId): boolean => {
   )
 }
 
-/** Lists what a host shares with one that is away, unless the pods are known to be ready elsewhere. */
+/**
+ * Lists the workloads and volumes that a host shares with another host that is in maintenance. A workload is
+ * left out if its pods are known to be ready elsewhere.
+ */
 const sharedWith = (
   input: PlannerInput,
   own: NodeWorkloads,
@@ -126,7 +138,7 @@ const withKeepReady = (input: PlannerInput, action: Action, before: NodeWorkload
   return { ...action, params, key: actionKey(action.kind, action.host, params as Json) }
 }
 
-/** `away` also gets the hosts that start in this round. */
+/** `away` has the hosts in maintenance. Hosts whose maintenance starts in this round are added to it. */
 type Gate = { readonly away: Map<HostId, NodeWorkloads>; readonly isRecovering: boolean }
 
 const admitNewHost = (input: PlannerInput, gate: Gate, [action, id]: [Action, HostId]): Partial<Draft> => {
@@ -150,14 +162,16 @@ const admit = (input: PlannerInput, gate: Gate, action: Action): Partial<Draft> 
   if (id === undefined) return { actions: [action] }
   const begun = input.workloads?.interrupted[id]
   if (begun === undefined) return admitNewHost(input, gate, [action, id])
-  // The drain in flight has other params, so the rules don't recognise it by its key.
+  // A drain in flight has different params than this action, so the planner rules don't recognise the action
+  // as a repeat by its key.
   const isRepeated = action.kind === 'node.drain' && isDraining(input, id)
   return { actions: isRepeated ? [] : [withKeepReady(input, action, begun.before)] }
 }
 
 /**
- * A host's turn begins with a report on what depends on it. It waits while an earlier host's workloads aren't
- * back, and doesn't go together with a host that has other replicas of the same workload or volume.
+ * Before a host's maintenance starts, a server reports which workloads and volumes depend on the host. The
+ * host then waits while an earlier host's workloads aren't back. Two hosts with replicas of the same workload
+ * or volume aren't taken down together.
  */
 export const awaitWorkloads = <D extends Draft>(input: PlannerInput, draft: D): D => {
   if (input.workloads === undefined) return draft

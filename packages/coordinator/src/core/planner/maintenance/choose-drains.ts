@@ -15,7 +15,10 @@ type Hosts = readonly HostId[] | undefined
 
 const hasNode = ({ external }: Member): boolean => external.node !== 'absent'
 
-/** Both need the API. A host that the user named must have a Node; of a whole cluster, it is left out. */
+/**
+ * Drains and uncordons both need the API. A host without a Node is an error if the user named it. If the
+ * request is for the whole cluster, the host is skipped with a warning.
+ */
 const checkNodes = (input: PlannerInput, hosts: Hosts): readonly Finding[] => {
   if (!isApiUp(input))
     return [finding('fatal', createMessage('finding.maintenance.api-down', { cluster: input.spec.cluster }))]

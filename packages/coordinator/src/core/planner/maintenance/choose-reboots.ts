@@ -26,7 +26,10 @@ export type RebootSelection = RebootOptions & {
   readonly coordinatorHosts: readonly HostId[]
 }
 
-/** A Node that isn't Ready counts if its own reboot, which comes first, is expected to repair it. */
+/**
+ * True if another Node can take the member's pods. A Node that isn't Ready counts if its host is rebooted
+ * first, because that reboot is expected to repair it.
+ */
 const hasOtherNode = (input: PlannerInput, member: Member, targets: readonly Member[]): boolean =>
   membersOf(input).some(
     (other) =>
@@ -91,7 +94,10 @@ const checkServers = (input: PlannerInput, targets: readonly Member[]): readonly
   return left >= quorum ? [] : [finding('fatal', createMessage('finding.reboot.quorum', args), [first.id])]
 }
 
-/** A host that the user named must be reachable. Of a whole cluster, it is left out. */
+/**
+ * An unreachable host is an error if the user named it. If the request is for the whole cluster, the host is
+ * skipped with a warning.
+ */
 const checkUnreachable = (input: PlannerInput, { hosts }: RebootSelection, member: Member): Finding =>
   hostFinding(
     input,

@@ -25,7 +25,7 @@ export const needsEviction = ({ evicts, external }: Member & { readonly evicts: 
   external.node !== 'absent' &&
   (external.node !== 'cordoned' || external.evicted !== true)
 
-/** Waits for the API, as a server shows it. */
+/** Waits until the preferred server reports that the API is up. */
 const apiWaits = (input: PlannerInput): readonly Wait[] => {
   const firstServer = firstServerOf(input)
   return firstServer === undefined ? [] : [waitForApi(preferredServerOf(input, firstServer))]

@@ -61,7 +61,8 @@ const nextTargets = (input: PlannerInput, stages: Stages): readonly Target[] => 
 const advance = (input: PlannerInput, params: Params, target: Target): RuleResult => {
   if (hasNodeOrder(input, target)) return { kind: 'done' }
   const unreachable = waitUntilReachable(input, target, params.timeoutMinutes * 60_000)
-  // A voter also needs the servers that were to be repaired by their own reboot.
+  // A voter also waits for the other servers in the request, because their own reboots were meant to repair
+  // them.
   const needed = target.membership === 'voter' ? params.hosts.map(({ id }) => id) : []
   const waits = unreachable ? [unreachable] : serverWaits(input, [...params.voters, ...needed], target)
   if (waits.length > 0) return ruleResult([], waits)
@@ -70,7 +71,10 @@ const advance = (input: PlannerInput, params: Params, target: Target): RuleResul
   return ruleResult([makeAction(['host.reboot', target.id], { boot: target.boot }, why)], [])
 }
 
-/** Keeps only one drain at a time, because a host may have to take the pods of the one drained before it. */
+/**
+ * Keeps only one drain at a time, because a host may have to take the pods of the host that was drained
+ * before it.
+ */
 const withOneDrain = (input: PlannerInput, targets: readonly Target[]): readonly Target[] => {
   const isDraining = input.open.some(({ kind }) => kind === 'node.drain')
   const first = isDraining ? undefined : targets.find(needsEviction)

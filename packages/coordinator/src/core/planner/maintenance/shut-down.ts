@@ -26,9 +26,14 @@ type Request = RequestOfKind<'reboot'>
 type Target = Member & { readonly boot: string }
 
 const DEFAULT_DEADLINE_MINUTES = 5
-/** How long after the first host the others may be turned on, and then take to become healthy. */
+/**
+ * How long the other hosts may take to boot once the first host is back. Each host gets the same time again
+ * to become healthy.
+ */
 const RETURN_LIMIT_MS = 1_800_000
-/** This wait lasts until the first host returns, so its age is that of the shutdown. */
+/**
+ * The wait with this key lasts until the first host is back, so its age is the time since the shutdown began.
+ */
 const WAIT_KEY = 'shutdown'
 
 const isOrdered = (input: PlannerInput, target: Target): boolean =>
@@ -42,7 +47,9 @@ const isConnected = ({ online, clone }: Member): boolean => online.value && clon
 const hasReturned = ({ boot, external }: Target): boolean =>
   ![undefined, boot, POWERED_OFF_BOOT].includes(external.boot)
 
-/** It has no limit, because a cluster may stay off for any time. */
+/**
+ * Waits until a host is turned on again. There is no time limit, because a cluster may stay off indefinitely.
+ */
 const waitForPower = (targets: readonly Target[], isDone: boolean): Wait => ({
   kind: 'shutdown',
   key: WAIT_KEY,
@@ -55,7 +62,10 @@ const waitForPower = (targets: readonly Target[], isDone: boolean): Wait => ({
 
 const hasFailed = ({ tried }: PlannerInput, { key }: Action): boolean => (tried?.[key]?.said ?? null) !== null
 
-/** Null once there is a snapshot, or none can be had: a failed one mustn't keep the hosts running. */
+/**
+ * Returns null once the snapshot exists, or if it can't be taken. A failed snapshot must not keep the hosts
+ * running.
+ */
 const takeSnapshot = (input: PlannerInput, { id }: Request): RuleResult | null => {
   const snapshot = missingSnapshot(
     input,
@@ -68,7 +78,7 @@ const takeSnapshot = (input: PlannerInput, { id }: Request): RuleResult | null =
   return hasFailed(input, action) ? null : ruleResult([action], [])
 }
 
-/** `change` is null, so that the limits of one server at a time and of etcd's quorum don't apply. */
+/** `change` is null, so that neither the one-server-at-a-time limit nor the quorum check applies. */
 const powerOffAction = ({ spec: { cluster } }: PlannerInput, { id, boot }: Target): Action => ({
   ...makeAction(['host.reboot', id], { boot, powerOff: true }, createMessage('why.power-off', { cluster })),
   change: null,
@@ -96,7 +106,10 @@ const stagesOf = (input: PlannerInput, targets: readonly Target[]): Stages => {
 const thirdsOfDeadline = ({ now, waiting }: PlannerInput, { params }: Request): number =>
   (3 * (now - (waiting[WAIT_KEY] ?? now))) / (params.timeoutMinutes * 60_000)
 
-/** The snapshot may use a third of the deadline, and the coordinator's hosts keep the last third. */
+/**
+ * The snapshot may use the first third of the time until the deadline. The last third is reserved for
+ * powering off the hosts that the coordinator runs on.
+ */
 const powerOff = (input: PlannerInput, request: Request, targets: readonly Target[]): RuleResult => {
   const thirds = thirdsOfDeadline(input, request)
   const { ordered, failed, pending } = stagesOf(input, targets)
@@ -112,7 +125,10 @@ const powerOff = (input: PlannerInput, request: Request, targets: readonly Targe
   return ruleResult(actions, [waitForPower(targets, isDone && failed.length === 0), ...failures])
 }
 
-/** Once a host is back, the power is too. A host that wasn't powered off by then stays on. */
+/**
+ * Powers the hosts off, then waits for them to return. Once any host has booted again, power is assumed to be
+ * back, and the hosts that haven't been powered off yet stay on.
+ */
 export const shutDown = (input: PlannerInput, request: Request): RuleResult => {
   const targets = requestedMembers(input, request.params.hosts)
   if (targets.length > 0 && !targets.some(hasReturned)) return powerOff(input, request, targets)

@@ -50,7 +50,10 @@ const argsOf = (input: PlannerInput, id: HostId) => ({
   run: input.workloads?.run ?? '',
 })
 
-/** It can't time out before a server was asked, for example after the coordinator has been down for long. */
+/**
+ * Waits for a server's report on the workloads. The wait can't time out before a server has been queried,
+ * which could otherwise happen after a long outage of the coordinator.
+ */
 const waitForReading = (input: PlannerInput, target: WaitTarget, error: string | undefined): Wait => {
   const args = argsOf(input, target.id)
   const ends = createMessage('wait.workloads.reading.ends')
@@ -71,7 +74,7 @@ export const waitForBaseline = (input: PlannerInput, id: HostId): Wait =>
     readingOf(input, id, 'before')?.error,
   )
 
-/** Waits for the workloads and the volumes of a host that is through its maintenance. */
+/** Waits for the workloads and the volumes of a host whose maintenance has finished. */
 export const waitsForRecovery = (input: PlannerInput, id: HostId): readonly Wait[] => {
   const { late, error } = readingOf(input, id, 'back') ?? {}
   const before = input.workloads?.interrupted[id]?.before
@@ -93,7 +96,10 @@ export const waitsForRecovery = (input: PlannerInput, id: HostId): readonly Wait
   })
 }
 
-/** Waits for other hosts of a batch. Their own waits stop the run first if they don't come back. */
+/**
+ * Waits for the other hosts of a batch that share a workload or volume with this host. If those hosts don't
+ * come back, their own waits time out first and stop the run.
+ */
 export const waitForSharedWorkloads = (
   input: PlannerInput,
   id: HostId,

@@ -36,8 +36,9 @@ const withNewRole = (resolved: ResolvedConfig, { id, role }: Member): ResolvedCo
 }
 
 /**
- * Returns the resolved config in which a new server has taken over from the demoted first server. Null unless
- * the first server is waiting for that, which it does if none of the existing servers stays.
+ * Returns the resolved config in which a new server has taken over from the demoted first server. Returns
+ * null unless the first server is waiting for that handover, which happens only if none of the existing
+ * servers stays.
  */
 export const afterHandover = (
   input: Pick<PlannerInput, 'spec' | 'view' | 'resolved'>,

@@ -25,7 +25,7 @@ import { WAIT_LIMITS_MS, waitEtcdVote } from '../waits/wait.ts'
 import { isListedInEtcd } from './removal.ts'
 import { decideRemoval } from './remove-members.ts'
 
-/** A change that can't be undone any more is finished first. Servers are added before any is taken away. */
+/** A role change that can no longer be undone is finished first. Promotions come before demotions. */
 const priorityOf = (input: PlannerInput, member: Member): number => {
   if (!hasClusterFiles(member, input.spec.cluster) || isOutOfEtcd(member)) return 0
   if (!isLeaving(input, member.id)) return 5
@@ -40,7 +40,7 @@ const pendingChanges = (input: PlannerInput): readonly Member[] =>
 const isUp = ({ own: { k3s }, external: { node } }: Member): boolean =>
   k3s?.state === 'active' && (node === 'ready' || node === 'cordoned')
 
-/** A plan assumes nothing for this wait, because other rules bring the other host up. */
+/** `assume` is empty, because other planner rules bring the other host up when a plan is previewed. */
 const waitForOtherNode = ({ id }: Member, other: Member): Wait => ({
   kind: 'prerequisites',
   key: `role-change@${id}`,
@@ -99,7 +99,7 @@ const decide = (input: PlannerInput): RuleResult => {
 }
 
 /**
- * Takes the hosts that change their role out of the cluster, each only once the one before it is back. A host
- * gets its new role from `advanceRoleChanges`, and then joins like a new one.
+ * Takes the hosts that change their role out of the cluster, each only once the previous host is back. A host
+ * gets its new role from `advanceRoleChanges`, and then joins like a new host.
  */
 export const changeRoles: Rule = { independent: false, decide }

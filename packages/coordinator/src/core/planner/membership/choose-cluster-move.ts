@@ -20,8 +20,8 @@ import { finding } from '../finding.ts'
 type Input = Pick<ResolveInput, 'now' | 'view' | 'open'> & { readonly previous: ResolvedConfig }
 
 /**
- * Returns the servers that may be members of the newest etcd cluster. A learner among them does no harm: a
- * majority of these still includes a member of each quorum.
+ * Returns the servers that may be members of the newest etcd cluster. Including a learner is harmless,
+ * because any majority of the returned servers still overlaps every etcd quorum.
  */
 const etcdMembersOf = ({ previous, view }: Input): readonly HostId[] => {
   const servers = serverIdsOf(previous.roles)
@@ -52,12 +52,14 @@ export const membersToMoveTogether = (
   const staying = members.filter((id) => {
     const host = view.hosts[id]
     if (host === undefined) return true
-    // The host's own config is asked first, because the database may be from before an earlier move.
+    // Prefer the address in the host's own config, because the coordinator's database may predate an earlier
+    // move.
     const configured = isDropInChanged(host) ? null : nodeIpFromConfig(host.own.config?.text ?? '')
     return (configured ?? previous.node[id]?.ip) === node[id]?.ip
   })
   if (staying.length === members.length) return null
-  // A server whose Drover agent is disconnected still counts if another one votes.
+  // A server whose Drover agent is disconnected still counts, as long as some server that keeps its address
+  // votes.
   const isVoting = staying.some((id) => membershipOf({ ...input, resolved: previous }, id) === 'voter')
   const left = staying.filter((id) => isVoting || view.hosts[id]?.online.value === true)
   return left.length < quorumOf(members.length) ? members : null
@@ -90,7 +92,10 @@ const refuseMinority = (
   return { fields: null, findings: [finding('fatal', message, missing)] }
 }
 
-/** Chooses the newest log of a majority, preferably the first server's. Null if the cluster needn't move. */
+/**
+ * Chooses the server that the moved cluster continues from: the one with the newest etcd log among a majority
+ * of the members. The first server wins a tie. Returns null if the cluster needn't move.
+ */
 export const chooseClusterMove = (input: ResolveInput, node: ResolvedConfig['node']): ClusterMove | null => {
   const { previous, etcdLogs } = input
   if (previous === null || etcdLogs === undefined) return null

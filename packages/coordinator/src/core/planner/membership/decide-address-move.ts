@@ -7,15 +7,18 @@ export const STABLE_ADDRESS_MS = 120_000
 export type MoveCandidate = {
   readonly name: string
   readonly role: Role
-  /** For how long it has been online with the same addresses, none of them its node address. Null: not moved. */
+  /**
+   * How long the host has been online with the same addresses, none of which is its node address. Null if the
+   * host hasn't moved.
+   */
   readonly movedForMs: number | null
   /** Its etcd member votes, by a fresh report. */
   readonly isVoting: boolean
 }
 
 /**
- * Returns the hosts to move now. One plan moves every host that has a new address, so it waits for all of
- * them. On etcd, the servers that stay must have a quorum without the others.
+ * Returns the hosts to move now. One plan moves every host that has a new address, so all new addresses must
+ * be stable first. On etcd, the servers that keep their address must form a quorum on their own.
  */
 export const decideAddressMove = (
   members: readonly MoveCandidate[],

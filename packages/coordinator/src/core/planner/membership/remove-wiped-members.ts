@@ -15,7 +15,10 @@ import { deleteNodeAction, removeEtcdMemberAction } from './removal.ts'
 
 const mustDiscard = ({ own }: Member): boolean => isK3sRunning(own.k3s) || own.drift.datastore === 'partial'
 
-/** One that still votes, from files that it has open, comes last, because stopping it needs all other votes. */
+/**
+ * Picks the next wiped server. A server that still votes, using deleted files that it has open, comes last,
+ * because all other members must vote before it is stopped.
+ */
 const nextWipedServer = (input: PlannerInput): Member | undefined => {
   const wiped = serversInJoinOrder(input).filter(
     (server) =>

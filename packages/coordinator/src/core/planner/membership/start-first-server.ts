@@ -64,7 +64,7 @@ export const startFirstServer: Rule = {
   independent: false,
   decide: (input) => {
     const firstServer = firstServerOf(input)
-    // Waiting for the API would hold back the restart that repairs it.
+    // If the first server needs a repair, waiting for its API would hold back the restart that repairs it.
     return firstServer === undefined || needsRepair(input, firstServer)
       ? { kind: 'done' }
       : decide(input, firstServer)

@@ -30,7 +30,10 @@ const findingAbout = (
 
 const isUnsupported = ({ own }: Member): boolean => own.osUpdates.isUnsupported === true
 
-/** Reports the hosts on which the spec's `osUpdates` can't work. It is no error, which would block every plan. */
+/**
+ * Reports the hosts on which the spec's `osUpdates` can't work. The findings aren't fatal, because a fatal
+ * finding would block every plan.
+ */
 export const checkOsUpdatesSpec = (input: PlannerInput): readonly Finding[] => {
   if (!wantsOsMaintenance(input.spec)) return []
   const members = remainingMembersOf(input)

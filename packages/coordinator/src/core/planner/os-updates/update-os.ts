@@ -22,7 +22,7 @@ const requestedMembers = (input: PlannerInput, { params }: OsUpdate): readonly M
 
 /**
  * Returns the groups of hosts that are updated together: each server alone, one agent alone, then the other
- * agents in batches. The groups never change, so no other host starts beside one that is tried again.
+ * agents in batches. The groups never change, so no additional host starts while a failed update is retried.
  */
 const groupsOf = (input: PlannerInput, hosts: readonly Member[]): readonly (readonly Member[])[] => {
   const agents = hosts.filter(({ role }) => role === 'agent')
@@ -72,7 +72,8 @@ const decide = (input: PlannerInput, request: OsUpdate): RuleResult => {
 
 /**
  * Installs requested OS updates. The next hosts start only while all servers and the hosts updated so far are
- * healthy; in a window, all hosts must be. Once the window has closed, the rest are left for the next one.
+ * healthy; in a maintenance window, all hosts in the request must be healthy. Once the window has closed, the
+ * remaining hosts wait for the next window.
  */
 export const updateOs: Rule = {
   independent: false,

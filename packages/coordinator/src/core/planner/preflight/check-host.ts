@@ -49,8 +49,8 @@ const isShownInPlan = (code: HostCheckCode): boolean => {
 }
 
 /**
- * Checks that a host meets the requirements of its role. Once k3s runs on it, only a GPU that the spec labels
- * is checked, because k3s runs as well without what that lacks.
+ * Checks that a host meets the requirements of its role. Once k3s runs on the host, only a GPU that the spec
+ * labels is checked, because a running k3s doesn't prove that pods can use the GPU.
  */
 export const checkHostRequirements = (input: PlannerInput, member: Member): readonly Finding[] => {
   const measured = member.measured?.value
@@ -88,7 +88,10 @@ export const checkNewRequirements = (input: PlannerInput, member: Member, next: 
 export const checkAgentCanServe = (input: PlannerInput, member: Member | undefined): readonly Finding[] =>
   member?.own.k3s?.role === 'agent' ? checkNewRequirements(input, { ...member, role: 'agent' }, 'server') : []
 
-/** Refuses to upgrade a host with cgroup v1 to a release that won't start there, which only a restore undoes. */
+/**
+ * Refuses to upgrade a host with cgroup v1 to a k3s release that won't start there. Only a restore could undo
+ * such an upgrade.
+ */
 export const checkCgroupsForUpgrade = ({ spec }: PlannerInput, member: Member): readonly Finding[] => {
   const have = runningVersionOf(member)
   const measured = member.measured?.value

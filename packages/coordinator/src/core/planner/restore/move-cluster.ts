@@ -23,8 +23,9 @@ const stop = ({ spec, resolved }: PlannerInput, { id }: Member, { log }: Move): 
 }
 
 /**
- * k3s takes the new member's address from its config, which keeps the old incarnation until the data is
- * ready.
+ * Writes the first server's config if needed, and then restores the server from its etcd log. The config
+ * comes first, because k3s takes the new member's address from it. The host keeps its old restore generation
+ * (incarnation) until the data is ready.
  */
 const restore = (input: PlannerInput, firstServer: Member): Action => {
   const { id: seed, name: host, own } = firstServer
@@ -40,7 +41,7 @@ const restore = (input: PlannerInput, firstServer: Member): Action => {
 }
 
 const decide = (input: PlannerInput, firstServer: Member, move: Move): RuleResult => {
-  // The facts of a host don't show its next step while its data is being replaced.
+  // While a host's data is being replaced, its facts can't be used to decide the next step.
   if (input.open.some(({ kind }) => kind === 'k3s.restore')) return { kind: 'done' }
   const running = membersOf(input, 'server').filter(
     ({ id, own }) => move.servers.includes(id) && own.etcdStopped !== input.resolved.incarnation,
@@ -51,8 +52,8 @@ const decide = (input: PlannerInput, firstServer: Member, move: Move): RuleResul
 }
 
 /**
- * Stops a majority of a cluster whose addresses have changed, and restores it from the newest of their logs.
- * From there on, it comes up like any restored cluster.
+ * Stops a majority of the servers of a cluster whose addresses have changed, and restores the cluster from
+ * the newest of their etcd logs. The cluster then comes up like any restored cluster.
  */
 export const moveCluster: Rule = {
   independent: false,

@@ -43,7 +43,10 @@ export const hostsLostByRestore = (input: OntoInput): readonly HostId[] =>
     )
     .toSorted()
 
-/** The servers may have been lost together with their network. */
+/**
+ * Updates the addresses in the spec for hosts whose address has changed, because the servers may have been
+ * lost together with their network.
+ */
 const withNewAddresses = ({ spec, resolved, view }: OntoInput): ClusterSpec => {
   const moves = Object.entries(resolved.node).flatMap(([id, { ip: from, iface }]) => {
     const addresses = view.hosts[id as HostId]?.measured?.value.addresses ?? []

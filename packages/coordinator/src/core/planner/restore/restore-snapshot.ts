@@ -109,7 +109,7 @@ const nextAction = (input: PlannerInput, firstServer: Member, request: RequestOf
     ? (installBinaryAction(input, firstServer) ?? takeDownAgentAction(input, firstServer, request))
     : (prepare(input, firstServer) ?? restore(input, firstServer, request))
 
-/** The facts of a host don't show its next step while it is being uninstalled. */
+/** While a host is being uninstalled, its facts can't be used to decide the next step. */
 const isBeingUninstalled = ({ open }: PlannerInput, { id }: Member): boolean =>
   open.some(({ kind, host }) => kind === 'k3s.uninstall' && host === id)
 

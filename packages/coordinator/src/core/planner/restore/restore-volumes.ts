@@ -41,7 +41,7 @@ const actionFor = (
   const empty = load !== null
   if (kind === 'volume.restore') return makeAction([kind, host.id], { ...backup, storage, empty }, why)
   if (kind === 'volume.load' && load !== null) return makeAction([kind, host.id], { ...backup, load }, why)
-  // It disrupts a workload, and not the server that runs it.
+  // `change` is null, because the step disrupts a workload and not the server that runs the step.
   return {
     ...makeAction(['volume.bind', host.id], { claim, volume, storage, node, replaces, empty }, why),
     change: null,

@@ -12,7 +12,10 @@ const kubeletArgsOf = ({ spec, role, host }: HostCheckInput): readonly string[] 
 const isAllowedBySpecFile = ({ files = [] }: ClusterSpec): boolean =>
   files.some(({ content }) => mentionsCgroupV1Consent(content))
 
-/** k3s reads these before Drover's drop-in, whose `kubelet-arg` replaces theirs. */
+/**
+ * True for a config file that k3s reads before Drover's drop-in. A `kubelet-arg` in the drop-in replaces the
+ * value in such a file.
+ */
 const isEarlierConfig = (path: string): boolean =>
   path === K3S_LAYOUT.configFile || (path.startsWith(`${K3S_LAYOUT.dropIns}/`) && path < K3S_LAYOUT.dropIn)
 

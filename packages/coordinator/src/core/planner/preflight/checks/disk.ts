@@ -13,7 +13,10 @@ export const MAX_FSYNC_P99_US = 10_000
 
 type Mount = NonNullable<HostTraits['mounts']>[number]
 
-/** Returns the disk of the spec's `data-dir` while the host still measures the standard folder. */
+/**
+ * Returns the mount that will hold the spec's `data-dir`. It is needed until k3s has run with that folder,
+ * because until then the host measures the disk of the standard folder.
+ */
 const plannedDisk = ({ spec, role, host, measured }: HostCheckInput): Mount | undefined => {
   const { data } = k3sFoldersOf(k3sOptionsFor(spec, role, host.name))
   if (data === undefined || (data === host.own.folders.data && host.own.k3s?.wasActive === true))

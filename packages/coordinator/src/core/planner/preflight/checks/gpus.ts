@@ -57,8 +57,9 @@ const hasAddon = ({ addons = [] }: ClusterSpec, pattern: RegExp): boolean =>
   addons.some(({ name, chart = '' }) => pattern.test(`${name} ${chart}`))
 
 /**
- * Returns the vendor whose driver and runtime the host has to bring. Most desktops have AMD's or Intel's
- * graphics that no pod needs, so these count only with a label. A GPU operator installs both itself.
+ * Returns the GPU vendor whose driver and runtime must be installed on the host, or undefined if a GPU
+ * operator installs them. Most desktops have AMD or Intel graphics that no pod needs, so those GPUs count
+ * only with a `gpu` label.
  */
 const vendorToSetUp = (target: HostCheckInput): GpuVendor | undefined => {
   const { traits } = target.measured

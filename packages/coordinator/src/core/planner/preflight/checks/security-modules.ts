@@ -31,7 +31,8 @@ export const checkFapolicyd: HostCheck = ({ measured: { traits }, role, spec, ho
   const { data = K3S_LAYOUT.data, kubelet = KUBELET_FOLDER } = k3sFoldersOf(
     k3sOptionsFor(spec, role, host.name),
   )
-  // fapolicyd compares prefixes, so the first covers k3s's binaries and scripts, and no other program there.
+  // fapolicyd compares path prefixes, so the first entry covers k3s's binaries and scripts, but no other
+  // program in that folder.
   const needed = [
     `${traits.binFolder ?? BIN_FOLDERS[0]}/k3s`,
     ...[data, kubelet, '/run/k3s', '/opt/cni', '/opt/drover', '/var/lib/drover'].map(

@@ -32,7 +32,10 @@ const checkSharedAddresses = (sites: readonly Site[]): readonly Finding[] => {
   })
 }
 
-/** etcd's members use only node addresses. A measured round trip proves that a router connects them. */
+/**
+ * Reports servers that can't reach the first server's node address, because etcd's members use only node
+ * addresses. A measured round trip proves that a router connects two servers.
+ */
 const checkServersShareNetwork = (
   input: ResolveInput,
   first: Site,

@@ -12,7 +12,7 @@ import {
 } from './choose-node.ts'
 import { isSameAddress } from './choose-address.ts'
 
-/** A member's addresses. With an `error`, they are the previous ones. */
+/** A member's addresses. If `error` is set, `node` has the member's previous addresses. */
 export type KeptNode = { readonly node: ResolvedNode; readonly why: Message | null; readonly error?: Message }
 
 const mayMove = (input: ResolveInput, host: HostView): boolean =>
@@ -76,7 +76,10 @@ export const addressesOf = ({ ip, iface, secondIp }: ResolvedNode): ResolvedNode
   ...(secondIp === undefined ? {} : { secondIp }),
 })
 
-/** A member keeps its addresses while the host has them, unless the spec gives an agent others. */
+/**
+ * A member keeps its addresses as long as the host has them, unless it is an agent and the spec gives it
+ * different addresses.
+ */
 export const keptNode = (input: ResolveInput, host: HostView, previous: ResolvedNode): KeptNode => {
   const before = addressesOf(previous)
   const choice = movedTo(input, host, before) ?? rechoose(input, host, before)

@@ -32,8 +32,8 @@ import { isSameAddress, rankAddresses } from './choose-address.ts'
 type Peer = { readonly host: HostView; readonly node: ResolvedNode }
 
 /**
- * A /32 address, as at Hetzner or on Tailscale, names no network, so routes and the interface's name count
- * too.
+ * Returns the host's address in the same network as a peer. A /32 address, as at Hetzner or on Tailscale,
+ * identifies no network, so a shared route or the same interface name also counts.
  */
 const addressNear = (own: HostMeasurements, peer: ResolvedNode): Address | undefined => {
   const usable = [...new Set(own.addresses.map(({ iface }) => iface))]
@@ -74,7 +74,10 @@ export type NodeHosts = {
   readonly leaving: ReadonlySet<HostId>
 }
 
-/** An adopted Node keeps its addresses, in the spec's order if it names them, because etcd uses the first. */
+/**
+ * An adopted Node keeps its addresses. If the spec lists them, the spec's order applies, because etcd uses
+ * the first address.
+ */
 const adoptedAddress = (input: ResolveInput, { adopts }: NodeHosts, id: HostId): NodeChoice | null => {
   const host = input.view.hosts[id]
   const existing = k3sToAdoptOn(input, adopts, id)
@@ -130,7 +133,10 @@ const withFlannelInterface = (
   return { ...(isAbsent ? { error } : {}), ...result, node: { ...node, flannelIface } }
 }
 
-/** Chooses each host's node addresses, with the reason. Hosts that the spec leaves open follow the others. */
+/**
+ * Chooses each host's node addresses, with the reason. If the spec doesn't determine a host's address, the
+ * choice follows the network of the first host whose address is already decided.
+ */
 export const resolveNodeAddresses = (input: ResolveInput, hosts: NodeHosts): Addresses => {
   const decided = hosts.ids.map((id) => ({
     id,

@@ -102,7 +102,10 @@ export const whyRemote = (
       return createMessage('external.remote', { host: hostNameOf(input, id), url })
     })
 
-/** Any server may run the steps that name a Node, and older Drover agents reject a name with dots there. */
+/**
+ * Reports Drover agents that are too old for dual-stack, or for Node names with dots. Dotted names concern
+ * every server, because any server may run the steps that name a Node.
+ */
 const checkAgentVersions = (
   { spec, view }: ResolveInput,
   { roles, node }: ResolvedConfig,

@@ -56,7 +56,10 @@ const isAtAnotherSite = (input: ResolveInput, agent: Site, server: Site): boolea
   isApart(input, agent, server) &&
   (isBehindNat(server) || isBehindNat(agent) || isPublicAddress(input.spec.apiEndpoint ?? ''))
 
-/** An agent that has joined has proved that its way works, until the servers are replaced. */
+/**
+ * Returns the previous addresses of an agent that has joined, which proves that its path to the servers
+ * works. The proof no longer holds once the servers have been replaced.
+ */
 const provenNodeOf = (
   { previous }: ResolveInput,
   { roles }: Cluster,
@@ -82,8 +85,9 @@ const remoteAgentsOf = (input: ResolveInput, cluster: Cluster, sites: readonly S
 }
 
 /**
- * Before 0.7.0, a `node-external-ip` outside `nodes` changed nothing else. That still holds for a host that
- * has run that way, so that an unchanged spec restarts nothing, and for an address that hosts share.
+ * True if Drover treats a host's `node-external-ip` as that host's external address. Before 0.7.0, setting
+ * the option outside `nodes` had no such effect. It still has none for a host that has already run that way
+ * (so an unchanged spec restarts nothing), or for an address that several hosts share.
  */
 const hasOwnExternalIps = ({ spec, previous }: ResolveInput, site: Site, all: readonly Site[]): boolean => {
   if (hostSettingsOf(spec, site.host.name).options?.['node-external-ip'] !== undefined) return true
@@ -94,7 +98,7 @@ const hasOwnExternalIps = ({ spec, previous }: ResolveInput, site: Site, all: re
   )
 }
 
-/** Adds the hosts' external addresses, and marks the agents that need those of the servers. */
+/** Adds the hosts' external addresses, and marks the agents that must use the servers' external addresses. */
 export const withSites = (input: ResolveInput, cluster: Cluster): ResolvedConfig['node'] => {
   const sites = sitesOf(input, cluster)
   const remote = new Set(remoteAgentsOf(input, cluster, sites))

@@ -132,9 +132,9 @@ const pickSpread = (
 }
 
 /**
- * How much making a host a server disturbs the cluster or the spec. A promotion that was already approved
- * costs nothing. Then come unused hosts, hosts meant as agents, and last running agents, offline ones at the
- * end.
+ * Rates how much making a host a server disturbs the cluster or the spec. From cheapest to most expensive: a
+ * promotion that was already approved, an unused host, a host meant as an agent, a running agent, an offline
+ * member.
  */
 const promotionCostOf = (input: ResolveInput, draft: Draft, one: RoleCandidate): number => {
   const { id, host } = one
@@ -153,7 +153,10 @@ const freeHostCostOf = (input: ResolveInput, one: RoleCandidate): number => {
 const mayPromoteAgents = ({ previous }: ResolveInput): boolean =>
   Object.keys(previous?.roles ?? {}).every((id) => previous?.lost?.[id as HostId]?.unasked !== true)
 
-/** Spreads the servers over the hosts that cost little, and takes the others only if those aren't enough. */
+/**
+ * Spreads the servers over the hosts with a low promotion cost. Hosts with a higher cost are used only if
+ * there are too few cheap hosts.
+ */
 const pickServers = (
   pool: readonly ScoredCandidate[],
   count: number,
