@@ -46,7 +46,10 @@ const restartProcess = (): never => {
   process.exit(1)
 }
 
-/** A full disk or damaged settings mustn't stop a running coordinator. A start reports them itself. */
+/**
+ * Errors are ignored, because a full disk or damaged settings mustn't stop a running coordinator. The next
+ * start reports such problems.
+ */
 const followAddressOf = async ({ dataDir }: DatabaseCommandContext, log: Log): Promise<boolean> => {
   const own = { all: localAddresses(), lan: readLanAddresses() }
   const urls = await followOwnAddress(dataDir, own).catch(() => null)
@@ -76,10 +79,12 @@ const serve = async (target: DatabaseCommandContext, unlock: () => void): Promis
     log.error({ error }, 'restart failed')
     process.exit(1)
   }
-  // On PostgreSQL, the coordinators know each other by their addresses.
+  // On PostgreSQL the address is never updated automatically, because coordinators know each other by their
+  // addresses.
   const followAddress = async (): Promise<boolean> => url === undefined && followAddressOf(target, log)
   const starting = runWithRestarts({ begin, failed, followAddress })
-  // A standby may wait for months, so it is supervised and can be stopped from the beginning.
+  // A standby may wait for months, so on PostgreSQL the watchdog and signal handlers don't wait for the
+  // start.
   if (url === undefined) await starting
   const stopWatchdog = startSystemdWatchdog(process.env)
   const stop = async (): Promise<void> => {

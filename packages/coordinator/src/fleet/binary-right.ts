@@ -13,8 +13,9 @@ export const readTokensWithBinaryRight = async (db: Db): Promise<readonly ApiTok
 }
 
 /**
- * The migration to schema 10 records the cutoff, except in releases 0.10.0 to 0.15.0. For a database that one
- * of those migrated, this takes the time from the name of the backup that it made first.
+ * The migration to schema 10 records the cutoff, except in releases 0.10.0 to 0.15.0. If one of those
+ * releases migrated the database, this takes the time from the file name of the backup made before the
+ * migration.
  */
 export const recoverBinaryRightCutoff = async (db: Db, { database }: DataDir): Promise<void> => {
   if ((await readSetting(db, 'binary-right-cutoff')) !== null) return

@@ -34,8 +34,8 @@ export type Context = {
   /** Storage for etcd snapshot backups. */
   readonly backups: BackupStore
   /**
-   * On PostgreSQL, stores artifacts or backups for the standbys now, or their deletion. It never throws,
-   * because a task tries again and reports the failure.
+   * On PostgreSQL, immediately publishes these artifacts or backups, or their deletion, to the standbys. It
+   * never throws, because a background task retries and reports any failure.
    */
   readonly shareFiles: (paths: readonly string[]) => Promise<void>
   readonly uploads: BackupUploadTracker

@@ -20,7 +20,7 @@ export const clusterWorkOf = (state: FleetState, cluster: ClusterRow, now: Time)
   },
 })
 
-/** Adds to a message what must be done first, if the cluster would now refuse the command that it advises. */
+/** If the cluster would now refuse the command that a message advises, adds what must be done first. */
 export const withUsableAdvice = (message: Message, work: ClusterWork): Message => {
   const prerequisite = findPrerequisite(remedyFor(message) ?? formatMessage(message), work)
   return prerequisite === null ? message : { ...message, args: { ...message.args, ...prerequisite } }

@@ -30,7 +30,10 @@ export type ClusterHealth = EvaluationWithHistory & {
 
 const cacheOf = memoizeByIdentity((_view: ClusterResponse): { last?: ClusterHealth } => ({}))
 
-/** Grace periods apply only to faults, so a healthy, steady cluster's result lasts as long as its view. */
+/**
+ * Whether a cached evaluation is still valid. Grace periods apply only to faults, so the evaluation of a
+ * healthy, steady cluster stays valid as long as its view does.
+ */
 const isCurrent = (state: Deps['state'], { at, view, isHealthy }: ClusterHealth, now: number): boolean =>
   now - at < MAX_AGE_MS || (isHealthy && isSteadyView(state, view))
 
@@ -47,7 +50,7 @@ export const clusterHealthOf = (context: Deps, row: ClusterRow, pending: string 
   const { history = EMPTY_HISTORIES, verifiedRun = null } = conditionMemoriesOf(state).get(row.name) ?? {}
   const evaluation = evaluateConditions(readConditionInput(context, row, view), history)
   const isHealthy = Object.values(evaluation.cluster).every(isTrue)
-  // Once fresh checks have found the cluster healthy after a run, that run excuses nothing more.
+  // Once fresh checks have found the cluster healthy after a run, later faults aren't attributed to that run.
   const isVerified =
     isHealthy && !evaluation.hosts.some(({ member }) => awaitedChecksOf(state).has(member.id))
   conditionMemoriesOf(state).set(row.name, {

@@ -10,13 +10,19 @@ export type Watches = {
   readonly hosts: ReadonlyMap<HostId, readonly Watchable[]>
 }
 
-/** A wait that has lasted this long is left to the hosts' full readings. */
+/** A wait older than this gets no watch, and relies on the hosts' regular full reports. */
 const MAX_WATCH_MS = 300_000
-/** Between two steps, a cluster does nothing but wait, and most such waits end within seconds. */
+/**
+ * Hosts poll faster between two steps, because the cluster is idle then and most such waits end within
+ * seconds.
+ */
 const HAND_OVER = { everyMs: 250, forMs: 10_000 } as const
 const WATCH_INTERVAL_MS = 1000
 
-/** The facts that change while k3s starts. They are watched for a wait that assumes nothing about its host. */
+/**
+ * The facts that change while k3s starts. They are watched if a wait doesn't say which facts of its host it
+ * expects.
+ */
 const STARTUP_FACTS: readonly Watchable[] = ['k3s', 'etcd', 'trust']
 
 const ownFactsAwaited = ({ kind, assume }: Wait, id: HostId): readonly Watchable[] => {
@@ -37,7 +43,7 @@ const nodeWatcherOf = (input: PlannerInput): HostId | undefined => {
   return (servers.find(({ id }) => input.open.every(({ change }) => change !== id)) ?? servers[0])?.id
 }
 
-/** Derives the watches from the facts that each wait assumes for its end. */
+/** Chooses the facts to watch on each host: the facts that each wait expects to hold when it ends. */
 export const chooseWatches = (input: PlannerInput, all: readonly Wait[]): Watches => {
   const ageOf = ({ key }: Wait): number => input.now - (input.waiting[key] ?? input.now)
   // A host reports by itself at the end of a step.

@@ -7,8 +7,8 @@ export type Candidate = { readonly item: RolloutItem; readonly isHealthy: boolea
 export type Wave = { readonly items: readonly RolloutItem[]; readonly isCanary: boolean }
 
 /**
- * The canary is over once any item has come through its change and the waiting time. A canary that waits for
- * another turn has done so, but left out hosts that were offline.
+ * The canary phase is over once any item has finished its change and the waiting time. A canary that waits
+ * for another turn also counts, because it has finished both and only skipped its offline hosts.
  */
 const needsCanary = ({ strategy, items }: Rollout): boolean =>
   strategy.canary !== 0 &&

@@ -56,8 +56,8 @@ const findChangedHost = ({ approved, fresh, nameOf }: PlanComparison): string | 
 }
 
 /**
- * Returns what the fresh plan does beyond the approved one, or null. An estimated host may get steps with
- * other details, but only of the kinds that were shown, and no destructive ones.
+ * Describes what the fresh plan does beyond the approved plan, or returns null. A host in `estimated` may get
+ * steps with different details, if the approved plan showed those kinds of step and they aren't destructive.
  */
 export const findUnapprovedChange = (comparison: PlanComparison): string | null => {
   const { approved, fresh, estimated, nameOf } = comparison
@@ -93,7 +93,10 @@ export const changesSinceApproval = ({ approved, fresh, nameOf }: PlanComparison
   return [...rotated, ...secrets, ...moved, ...restored]
 }
 
-/** Returns a warning of a destructive plan that the user hasn't seen, such as one about a new volume, or null. */
+/**
+ * If the fresh plan is destructive, returns a warning that the approved plan didn't show, such as a warning
+ * about a new volume. Otherwise returns null.
+ */
 export const findUnseenWarning = ({ approved, fresh }: PlanComparison): string | null => {
   if (!actionsOf(fresh).some(isDestructive)) return null
   const warningsOf = ({ findings }: Plan): readonly string[] =>

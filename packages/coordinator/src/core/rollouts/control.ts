@@ -85,8 +85,8 @@ export const mayStillStart = (item: RolloutItem): boolean =>
   isWaitingForTurn(item) || item.state === 'starting' || item.state === 'failed'
 
 /**
- * Takes from a rollout the clusters that a newer one has specs for. It ends if that leaves it nothing to
- * start.
+ * Skips the clusters of a rollout that a newer rollout also covers. The older rollout is cancelled if it then
+ * has nothing left to start.
  */
 export const replacedBy = (rollout: Rollout, newer: Rollout, now: Time): Rollout => {
   const names = new Set(newer.items.map(({ name }) => name))

@@ -14,9 +14,9 @@ import {
 
 export type ItemHealth = {
   readonly faults: readonly Fault[]
-  /** Its faults may still pass by themselves. */
+  /** The item has only just connected, so its faults may still clear on their own. */
   readonly hasJustConnected: boolean
-  /** None of its servers is reachable, so nothing is known about it. */
+  /** None of the item's servers is reachable, so its health is unknown. */
   readonly isOffline?: boolean
 }
 
@@ -28,7 +28,7 @@ export type Observations = {
   readonly health: ReadonlyMap<string, ItemHealth>
 }
 
-/** After its kind has postponed an item, this time passes before its next turn. */
+/** How long a postponed item waits before its next turn. */
 const POSTPONE_MS = 60_000
 
 const isInWave = ({ state }: RolloutItem): boolean => state === 'verifying' || state === 'watching'
@@ -45,7 +45,7 @@ export const withProgress = (item: RolloutItem, progress: ItemProgress, now: Tim
   return { ...item, state: state === 'done' ? 'verifying' : state, message, run, endedAt: now }
 }
 
-/** Updates the items that wait for their turn with what keeps them from starting. */
+/** Records on each waiting item the obstacle that keeps it from starting, if any. */
 export const withObstacles = (
   rollout: Rollout,
   obstacleOf: (item: RolloutItem) => Obstacle | null,
@@ -67,7 +67,8 @@ export const itemsToObserve = (rollout: Rollout, now: Time): readonly RolloutIte
     items.some(isReady) &&
     !items.some((item) => isChanging(item) || item.state === 'verifying') &&
     (!items.some(isInWave) || now >= (waitEndsAt ?? Infinity))
-  // Postponed clusters may return weeks later, when the faults of the others say nothing about the change.
+  // Ignore the items that finished before the rollout was postponed. A postponed cluster may return weeks
+  // later, when the faults of those items say nothing about the change.
   const isWatched = (item: RolloutItem): boolean =>
     item.state === 'done' && (item.endedAt ?? 0) > (postponedAt ?? -1)
   return items.filter((item) => isInWave(item) || (isBetweenWaves && (isReady(item) || isWatched(item))))
@@ -91,7 +92,10 @@ const stoppedAt = (rollout: Rollout, { name, message }: RolloutItem): Rollout =>
   }
 }
 
-/** No other cluster goes first in place of one that the user has named. */
+/**
+ * Returns the first canary that the user named, if all named canaries are postponed. No other cluster may go
+ * first in their place.
+ */
 const findPostponedCanary = (rollout: Rollout): RolloutItem | undefined => {
   const named = namedCanariesOf(rollout)
   const [first] = named

@@ -40,7 +40,10 @@ export const eventsBetween = (before: Rollout, after: Rollout): readonly Rollout
   ]
 }
 
-/** The rollout doesn't record who has resumed it, so this event is made by the caller who knows. */
+/**
+ * Builds the event for a resumed rollout. The caller passes `who`, because the rollout doesn't record who
+ * resumed it.
+ */
 export const resumeEventsOf = (
   before: Rollout,
   { id, state }: Rollout,

@@ -8,7 +8,10 @@ export type Fault = Verdict & { readonly type: string; readonly host: string | n
 /** How long a changed item's health may stay unknown before the item fails. */
 export const UNKNOWN_LIMIT_MS = 600_000
 
-/** These pass by themselves, so having had one before the change excuses nothing afterwards. */
+/**
+ * Faults with these reasons clear on their own. Having such a fault before the change therefore doesn't
+ * excuse a fault after it.
+ */
 const TRANSIENT_REASONS: ReadonlySet<string> = new Set(['RunInProgress', 'Recovering', 'Reconnecting'])
 
 const conditionNameOf = ({ type, host }: Fault): string => (host === null ? type : `${type} on ${host}`)
@@ -24,9 +27,9 @@ export const baselineOf = (faults: readonly Fault[]): readonly string[] =>
 export const findRootFault = (faults: readonly Fault[]): Fault | undefined => faults.find(isRootFault)
 
 /**
- * Returns the faults that the item didn't have before its change, causes first. One that was Unknown for the
- * same reason isn't new. An effect counts if its cause is older than the change, because any host that is
- * down is taken for the cause of much else.
+ * Returns the faults that the item didn't have before its change, root causes first. A condition that was
+ * already Unknown for the same reason isn't new. A new fault that is attributed to an old cause still counts,
+ * because any host that is down gets blamed for many other faults.
  */
 const newFaultsOf = ({ baseline }: RolloutItem, faults: readonly Fault[]): readonly Fault[] => {
   const isNew = (fault: Fault): boolean =>
@@ -47,9 +50,9 @@ const unhealthy = (item: RolloutItem, { text }: Fault): RolloutItem => ({
 })
 
 /**
- * Judges a changed item of the current wave. It is `watching` while it has no new fault, and `verifying`
- * while some condition is unknown. `since` is when the coordinator could first have learned about its
- * health.
+ * Judges a changed item of the current wave. The item is `watching` while it has no new fault, and
+ * `verifying` while a condition is unknown. `since` is when the coordinator could first have learned about
+ * the item's health.
  */
 export const checkChangedItem = (
   item: RolloutItem,

@@ -17,7 +17,10 @@ export const patchStrategyOf = (clusters: number): RolloutStrategy => ({
 
 export const patchVersionOf = ({ params }: Rollout): string => (typeof params === 'string' ? params : '')
 
-/** True for an item that couldn't start on its turn. It gets no other until the policy has checked it again. */
+/**
+ * True for an item that couldn't start on its turn. The item gets no further turn until the auto-patch policy
+ * has checked it again.
+ */
 export const hasMissedTurn = (item: RolloutItem): boolean => isWaitingForTurn(item) && item.endedAt !== null
 
 /** Adds an item to a rollout, in place of any with its name. */
@@ -40,15 +43,16 @@ export type PatchCandidate = {
 }
 
 /**
- * Returns why a cluster can't get a release now. A cluster that waits for its window is `pending` and not
- * `postponed`, so that the earlier waves are checked again when that opens.
+ * Returns why a cluster can't get a release now. A cluster that waits for its maintenance window is `pending`
+ * and not `postponed`, so that the earlier waves are checked again when the window opens.
  */
 export const patchObstacleOf = (version: string, { have, outlook }: PatchCandidate): Obstacle | null => {
   if (compareK3sVersions(have, version) >= 0)
     return { state: 'skipped', message: createMessage('rollout.item.up-to-date') }
   if (outlook === null) return { state: 'skipped', message: createMessage('rollout.item.newer-spec') }
   const { state, message, release } = outlook
-  // These say nothing about this release: the channel has no answer, or an earlier upgrade is unfinished.
+  // These states say nothing about this release: the channel didn't answer, or an earlier upgrade is
+  // unfinished.
   if (['unknown', 'installing', 'stopped'].includes(state)) return { state: 'pending', message }
   if (release?.version !== version)
     return { state: 'skipped', message: createMessage('rollout.item.patch-withdrawn', { version }) }
@@ -57,8 +61,8 @@ export const patchObstacleOf = (version: string, { have, outlook }: PatchCandida
 }
 
 /**
- * Ends a stopped or paused patch rollout that holds no cluster back. It started by itself, so no user should
- * have to cancel it, and a cluster that has failed has an alert of its own.
+ * Ends a stopped or paused patch rollout once no cluster is waiting or changing. The rollout started
+ * automatically, so no user should have to cancel it. A cluster that has failed has its own alert.
  */
 export const endIfNothingWaits = (rollout: Rollout): Rollout => {
   const { id, kind, state, items } = rollout

@@ -21,7 +21,10 @@ export type RolloutItem = {
   readonly state: RolloutItemState
   readonly wave: number | null
   readonly isCanary: boolean
-  /** 0 before its turn, then 1. It rises each time that a user resumes the rollout after the item has failed. */
+  /**
+   * The attempt number: 0 before the item's turn, then 1. It rises each time that a user resumes the rollout
+   * after the item has failed.
+   */
   readonly attempt: number
   /** The health conditions that weren't True before the change, or null before its turn. */
   readonly baseline: readonly string[] | null
@@ -43,13 +46,13 @@ export type RolloutHeader = {
   readonly strategy: RolloutStrategy
   readonly state: RolloutState
   readonly message: Message | null
-  /** What it does that only an admin may approve or resume, such as "update Drover agents". */
+  /** Describes the change, such as "update Drover agents", if only an admin may approve or resume it. */
   readonly adminOnly: string | null
   /** The UID of the cluster that its creator's token is limited to, if any. */
   readonly scope: string | null
   readonly wave: number
   readonly waitEndsAt: Time | null
-  /** When only postponed items were last left. */
+  /** When the rollout last became `postponed`, because only postponed items were left. */
   readonly postponedAt: Time | null
   readonly createdBy: string
   readonly createdAt: Time
@@ -61,7 +64,7 @@ export type RolloutHeader = {
 /** The items are in the order of their names. */
 export type Rollout = RolloutHeader & { readonly items: readonly RolloutItem[] }
 
-/** What a kind reports about an item whose turn has come. */
+/** The progress that a rollout kind's implementation reports for an item whose turn has come. */
 export type ItemProgress =
   | { readonly state: 'running' | 'done'; readonly message?: Message; readonly run?: string }
   /**
@@ -106,7 +109,10 @@ export const mapItems = (rollout: Rollout, change: (item: RolloutItem) => Rollou
   items: rollout.items.map((item) => change(item)),
 })
 
-/** Hides the names of other canaries from someone who may see only this cluster. Null stands for all. */
+/**
+ * Hides the names of other canaries from a reader who may see only `cluster`. If `cluster` is null, the
+ * reader may see all clusters.
+ */
 export const visibleStrategyOf = (strategy: RolloutStrategy, cluster: string | null): RolloutStrategy => {
   const { canary } = strategy
   if (cluster === null || typeof canary === 'number') return strategy

@@ -29,13 +29,14 @@ export const appliesSpec = (kind: RunKind): boolean =>
   kind !== 'drain' && kind !== 'uncordon' && kind !== 'reboot' && kind !== 'restore-volumes'
 
 /**
- * Whether a new run becomes its cluster's spec run, whose state says if the spec is fully applied. OS updates
- * add nothing to a spec that is, so cancelling them holds nothing back.
+ * Whether a new run becomes its cluster's spec run, whose state says if the spec is fully applied. An OS
+ * update doesn't if the spec is already fully applied, so that cancelling the update doesn't mark the spec as
+ * unfinished.
  */
 export const becomesSpecRun = (kind: RunKind, current: Pick<Run, 'state'> | undefined): boolean =>
   kind === 'os-update' ? current !== undefined && current.state.kind !== 'done' : appliesSpec(kind)
 
-/** Returns why only a person may apply the rest of what a cluster's spec run has left undone, or null. */
+/** Returns why the unfinished part of a cluster's spec run may not be applied automatically, or null. */
 export const specHoldOf = (run: (Run & { readonly cluster: string }) | undefined): string | null => {
   if (run === undefined) return null
   const { id, state, cluster } = run

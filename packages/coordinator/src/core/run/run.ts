@@ -86,12 +86,16 @@ const planned = (run: Run, { actions, waits, open, left = [] }: Counts): Run => 
   return withState(run, left.length === 0 ? { kind: 'done' } : { kind: 'done', left })
 }
 
-/** The codes of a change with which k3s didn't come up. Only the operator may send such a change again. */
+/**
+ * The error codes that mean that k3s didn't come up after a change. Only the operator may send such a change
+ * again.
+ */
 const BAD_CHANGE_CODES: ReadonlySet<ErrorCode> = new Set(['k3s.rolled-back', 'k3s.no-rollback'])
 
 /**
- * A non-retryable failure stops the run until the operator has looked at it. A bad change on an agent that
- * the run finished without fails the run afterwards, or catching up would apply that change again.
+ * A non-retryable failure stops the run until the operator has looked at it. If k3s doesn't come up on an
+ * agent that the run finished without, the finished run is marked as failed. Otherwise that agent would get
+ * the same change again when it catches up.
  */
 const failed = (run: Run, event: Extract<RunEvent, { kind: 'order-failed' }>): Run => {
   const next = countAttempt(run, event.key, 'failed')

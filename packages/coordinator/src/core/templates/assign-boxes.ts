@@ -16,7 +16,7 @@ export type BoxHost = TemplateHost & {
   readonly cluster: {
     readonly name: string
     readonly template: string | null
-    /** Its first server, which stands for it. */
+    /** The cluster's first server, which represents the cluster. */
     readonly server: HostId
     readonly hostCount: number
   } | null
@@ -31,12 +31,14 @@ export type AssignInput = {
   readonly serverOf: (cluster: string) => string | null
 }
 
-/** A host that has one of the template's clusters, or is free and has its labels. */
+/**
+ * A host that is in one of the template's clusters, or is free and has the labels that the template selects.
+ */
 export type Box = {
   readonly host: BoxHost
-  /** The cluster that it has or would get. Null if a label for the name is missing. */
+  /** The name of the host's current or future cluster. Null if a label needed for the name is missing. */
   readonly cluster: string | null
-  /** Why the template must leave it as it is, or null. */
+  /** Why the template must not change this host, or null. */
   readonly obstacle: Message | null
 }
 
@@ -50,7 +52,7 @@ export const notSelected = ({ name }: TemplateHost, select: Labels): Message => 
   return createMessage('template.box.not-selected', { host: name, selector: selector.join(' ') })
 }
 
-/** A cluster keeps its name and its template, whatever its labels become. */
+/** A cluster keeps its name and its template, even if its host's labels change. */
 const memberObstacleOf = ({ template }: AssignInput, host: BoxHost): Message | null => {
   if (host.cluster?.hostCount !== 1) return createMessage('template.box.several-hosts')
   if (!hasLabels(host.labels, template.select)) return notSelected(host, template.select)
@@ -78,7 +80,10 @@ const freeBoxOf = (input: AssignInput, host: BoxHost): Box => {
   return { host, cluster, obstacle }
 }
 
-/** Neither of two hosts gets a name that both would have, because the order of arrival is chance. */
+/**
+ * If two hosts would get the same cluster name, both are blocked, because their order of arrival is
+ * arbitrary.
+ */
 const withoutSharedNames = (boxes: readonly Box[]): readonly Box[] => {
   const byName = Map.groupBy(
     boxes.filter(({ obstacle }) => obstacle === null),

@@ -30,16 +30,17 @@ const hasChangedACluster = ({ items }: RolloutProgress): boolean =>
   items.some(({ state }) => state === 'done')
 
 /**
- * Whether a rollout has proved its revision. While only offline clusters are left, one other must have taken
- * it, unless there is no earlier revision to use instead.
+ * Whether a rollout has shown that its revision works. If only offline clusters are left, at least one
+ * cluster must have applied the revision, unless there is no earlier revision to use instead.
  */
 export const provesRevision = ({ proven }: TemplateRecord, rollout: RolloutProgress): boolean =>
   rollout.state === 'done' ||
   (rollout.state === 'postponed' && (proven === null || hasChangedACluster(rollout)))
 
 /**
- * Returns the revision for a new cluster, or null if it has to wait. Once the canary has passed, a new
- * cluster is like one more of a wave, and so gets the previous revision again if the rollout stops.
+ * Returns the revision for a new cluster, or null if the cluster has to wait. Once the canary has passed, new
+ * clusters get the revision that is being rolled out. If the rollout stops, they get the last proven revision
+ * again.
  */
 export const revisionForNewCluster = (
   { current, proven }: TemplateRecord,

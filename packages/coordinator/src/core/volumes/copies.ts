@@ -3,7 +3,7 @@ import type { Time } from '@drover/protocol'
 import { type BackupAttempts, isRetryDue } from '../backups/backoff.ts'
 import { type CopyStanding, mayDeleteCopy } from '../backups/deletion-rule.ts'
 
-/** What the coordinator has learned about its own repository since its start. */
+/** What the coordinator has learned about its own repository since the coordinator started. */
 export type RepositoryState = {
   /** Counts the changes that the copies need. */
   readonly revision: number
@@ -25,17 +25,19 @@ export type CopyState = {
   /** False for a host that only keeps its copy until the chosen locations have everything. */
   readonly isChosen: boolean
   readonly isReachable: boolean
-  /** Its host's queue must stay free for the backup of a stopped workload. */
+  /** The host's queue must stay free for the backup of a stopped workload. */
   readonly isReserved: boolean
-  /** The revision at which it last returned every file that the coordinator lacked. */
+  /** The revision at which this copy last sent back every file that the coordinator lacked. */
   readonly returned: number | null
-  /** The revision that it last had, and when. */
+  /** The revision that this copy was last synchronised to, and when. */
   readonly synced: { readonly revision: number; readonly at: Time } | null
   readonly failure: BackupAttempts | undefined
   readonly isSyncing: boolean
 }
 
-/** Each action first returns the files that the coordinator lacks. `leave` does nothing else. */
+/**
+ * In each action, the copy first sends back the files that the coordinator lacks. `leave` does nothing else.
+ */
 export type CopyAction = 'update' | 'leave' | 'remove'
 
 export type CopiesInput<C extends CopyState = CopyState> = {
@@ -54,7 +56,7 @@ const MAX_CHECK_AGE_MS = 900_000
 export const isChecked = ({ checked, additions, needsRepair }: RepositoryState): boolean =>
   checked?.additions === additions && !needsRepair
 
-/** The standing of the backups that the coordinator lists. */
+/** The coordinator's own backups count as `proved` only if a recent check covers all additions. */
 export const ownStandingOf = ({ repository, now }: CopiesInput): CopyStanding => {
   const isFresh = Math.abs(now - (repository.checked?.at ?? -Infinity)) < MAX_CHECK_AGE_MS
   return isChecked(repository) && isFresh ? 'proved' : 'unproved'
@@ -71,7 +73,10 @@ export const hasReturnedAll = (
   { returned }: Pick<CopyState, 'returned'>,
 ): boolean => returned !== null && returned >= damageRevision
 
-/** A copy verifies each file's checksum when it stores it, so one that is current is proved. */
+/**
+ * Whether the chosen copies can replace a copy that is no longer chosen. An up-to-date copy counts as
+ * `proved`, because it verifies each file's checksum when it stores the file.
+ */
 const isReplaced = ({ repository, copies, mayDelete }: CopiesInput): boolean => {
   const chosen = (copies ?? []).filter(({ isChosen }) => isChosen)
   const standings = chosen.map((copy): CopyStanding =>

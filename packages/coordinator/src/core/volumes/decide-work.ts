@@ -25,9 +25,12 @@ export type ClaimState<B extends BackupRecord = BackupRecord> = {
   /** Null if it gets no scheduled backups. */
   readonly dueAt: Time | null
   readonly isRequested: boolean
-  /** `isOwned`: a controller keeps its workload running, so stopping it again would be in vain. */
+  /**
+   * The claim's failed attempts. `isOwned` means that a controller keeps the workload running, so stopping
+   * the workload again wouldn't help.
+   */
   readonly failure: (BackupAttempts & { readonly isOwned: boolean }) | undefined
-  /** Identifies the host with its folder, and says whether a copy or a drill occupies that host's queue. */
+  /** The host that has the claim's folder, and whether a copy or a drill occupies that host's queue. */
   readonly host: { readonly id: string; readonly isBusy: boolean } | null
 }
 
@@ -88,8 +91,9 @@ const isPruneTime = ({ maintenance, now }: Input): boolean =>
   maintenance !== null && Math.abs(now - maintenance.prunedAt) >= (maintenance.isDiskLow ? HOUR_MS : DAY_MS)
 
 /**
- * restic takes files that are still on their way back for garbage, and their deletion would reach the copies.
- * So every known copy must have returned what it has, whether it is chosen and reachable or not.
+ * While copies are still sending lost files back, restic would treat those files as garbage, and their
+ * deletion would spread to the copies. A prune therefore waits until every known copy has sent its files
+ * back, even a copy that is unreachable or no longer chosen.
  */
 const isPruneDue = (input: Input): boolean => {
   const { repository, copies, mayDelete } = input
@@ -148,7 +152,8 @@ const workOf = <B extends BackupRecord>(
   const expired = expiredOf(input)
   const maintenance = maintenanceOf(input, expired)
   if (next === undefined) return maintenance
-  // One check serves a round of backups. A prune goes first, because it may make room for them.
+  // Maintenance waits for the end of a round of backups, so that one check covers them all. A due prune goes
+  // first, because it may make room for the backups.
   const isNextRound = expired.some((backup) => next.history.includes(backup))
   const first = isNextRound || isPruneDue(input) ? maintenance : null
   return first ?? { kind: 'backup', claim: next.name }

@@ -3,7 +3,10 @@ import type { RetentionPolicy } from '@drover/protocol/backups'
 import { selectByCounts } from '../backups/retention.ts'
 import { type BackupRecord, fullBackupsOf } from './history.ts'
 
-/** The promised 30 days, and the day that can lie between a volume's last backup and its replacement. */
+/**
+ * How long a replaced volume's backups are kept: the promised 30 days, plus the day that can pass between the
+ * volume's last backup and its replacement.
+ */
 const EARLIER_VOLUME_MS = 31 * 86_400_000
 
 export type ExpiryInput = {
@@ -23,10 +26,9 @@ const recentVolumesOf = <B extends BackupRecord>(history: readonly B[], now: Tim
 }
 
 /**
- * Returns the backups of one claim that retention doesn't keep. The counts apply to the claim, and to each of
- * its recent volumes. They also apply without the suspicious backups, and without the incomplete ones, so
- * that neither displaces a good one. An incomplete one keeps its place, because a copy may yet return its
- * data.
+ * Returns the backups of one claim that retention doesn't keep. The counts apply to the claim and to each of
+ * its recent volumes, and again without the suspicious or incomplete backups, so that those never displace a
+ * good backup. An incomplete backup still counts for retention, because a copy may yet send its data back.
  */
 export const expiredBackupsOf = <B extends BackupRecord>(
   history: readonly B[],

@@ -7,11 +7,12 @@ export type HistoryStamp = {
   /** The coordinator's epoch, which rises with each start, takeover and restore. */
   readonly epoch?: number
   readonly counter?: number
-  /** The age of the history, to which a jump of the clock adds a day at most. */
+  /** The age of the history. A jump of the clock adds at most a day. */
   readonly elapsedMs?: Ms
   /**
-   * Shared by backups that were each compared with the one before, and found plausible or accepted. Others
-   * are compared when the history is read, because a copy can return older backups at any time.
+   * Shared by backups whose size was compared with the previous backup's, and found plausible or accepted.
+   * Backups without a shared lineage are compared when the history is read, because a copy can send back
+   * older backups at any time.
    */
   readonly lineage?: string
 }
@@ -94,8 +95,9 @@ type Schedule<B> = {
 }
 
 /**
- * Returns when a claim's next backup is due, or null if its schedule has no further time. A backup from the
- * future causes one more, which then is the newest. An incomplete one is repeated within the hour.
+ * Returns when a claim's next backup is due, or null if its schedule has no further time. If the newest
+ * backup is dated in the future, a new backup is due now and becomes the newest. If the newest backup is
+ * incomplete, the next is due within an hour.
  */
 export const dueTimeOf = <B extends BackupRecord>(
   history: readonly B[],
@@ -103,7 +105,7 @@ export const dueTimeOf = <B extends BackupRecord>(
 ): Time | null => {
   const [newest] = history
   if (newest?.mode !== mode || newest.at > now) return now
-  // A restore has replaced the volume that shrank, and its backup ends the alert.
+  // A restore has replaced the volume that shrank. Back up the new volume now, because that ends the alert.
   if (newest.volume !== volume && fullBackupsOf(history)[0] !== newest) return now
   const next = nextTimeAfter(newest)
   return incomplete.has(newest.snapshot) ? Math.min(next ?? Infinity, newest.at + HOUR_MS) : next

@@ -91,8 +91,8 @@ const isLastBackup = async (root: string, path: string, behind: ReadonlySet<stri
 }
 
 /**
- * It deletes a file only if the database records its deletion. An empty or older database therefore costs no
- * backup: the next active coordinator publishes what is missing.
+ * Creates a follower, which deletes a file only if the database records its deletion. An empty or older
+ * database therefore loses no backup, and the next active coordinator publishes the missing files.
  */
 export const createFollower = (db: Db, root: string): Follower => {
   const pending = new Map<string, Pending>()

@@ -14,7 +14,10 @@ const SHARED_PATH = new RegExp(
   String.raw`^(?:artifacts/[0-9a-f]{64}|snapshots/${NAME}\.owner|(?:coordinator-backups|snapshots/${NAME})/${NAME}\.(?:age|manifest|copy))$`,
 )
 
-/** Also keeps a path from the database inside these folders. */
+/**
+ * Whether a path is that of a shared file. This also keeps a path that was read from the database from
+ * escaping the shared folders.
+ */
 export const isSharedPath = (path: string): boolean => SHARED_PATH.test(path)
 
 export const isSameFile = (

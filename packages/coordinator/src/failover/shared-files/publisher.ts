@@ -105,8 +105,8 @@ const changesIn = (
 }
 
 /**
- * `held` are the database's files that this machine has. Only those can count as deleted, so a successor that
- * couldn't copy a file doesn't delete it everywhere.
+ * `held` lists the database's files that this machine has. Only these files can count as deleted, so that a
+ * new active coordinator that couldn't copy a file doesn't delete it everywhere.
  */
 export const createPublisher = (db: Db, root: string, held: Iterable<NewSharedFile>): Publisher => {
   const publishing: Publishing = { db, root, shared: new Map(), writing: new Set() }
@@ -142,7 +142,8 @@ export const createPublisher = (db: Db, root: string, held: Iterable<NewSharedFi
       if (errors.length > 0) throw errors[0]
     },
     cleanUp: async () => {
-      // A content that is completed while the list is read mustn't count as unused.
+      // Skip the clean-up during a write. Content that is completed while the list is read mustn't count as
+      // unused.
       if (publishing.writing.size > 0) return
       const unused = (await readUnusedContents(db)).filter((content) => !publishing.writing.has(content))
       for (const content of unused) await deleteSharedContent(db, content)

@@ -17,7 +17,10 @@ import {
   readSettings,
 } from '../../system/data-dir.ts'
 
-/** `read` returns null for a missing file. Only an optional file can be deleted; another is copied again. */
+/**
+ * `read` returns null for a missing file. Only an optional file can be deleted; any other missing file is
+ * copied from the database again.
+ */
 type SmallFile = {
   readonly path: string
   readonly isOptional?: boolean
@@ -34,7 +37,7 @@ const keyFile = (name: string, isOptional = false): SmallFile => ({
 
 const SIGNING_KEY = keyFile('coordinator.key')
 
-/** In the order in which a rotation writes them. */
+/** The shared files, with the keys in the order in which a key rotation writes them. */
 const SMALL_FILES: readonly SmallFile[] = [
   keyFile('succession'),
   SIGNING_KEY,
@@ -49,7 +52,7 @@ const SMALL_FILES: readonly SmallFile[] = [
     write: (home, text) => openRevocations(home).add(text.split('\n').filter((id) => id !== '')),
   },
   {
-    // The addresses belong to each machine.
+    // The addresses aren't shared, because each machine has its own.
     path: 'config.json',
     read: (home) => JSON.stringify(preservedSettings(home)),
     write: (home, text) => {
@@ -121,7 +124,7 @@ const publishChanged = async (db: Db, home: DataDir, rows: ReadonlyMap<string, R
       ({ path, text }) => hashOf(text) !== (rows.get(path)?.sha256 ?? ''),
     )
   if (changed().length === 0) return
-  // These throw for a damaged file, which mustn't reach the other coordinators.
+  // The next two calls throw for a damaged file, which mustn't reach the other coordinators.
   readSettings(home)
   const { kek } = await readKeys(home)
   const files = changed().map(async ({ path, text }) => ({

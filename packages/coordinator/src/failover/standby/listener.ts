@@ -29,8 +29,8 @@ const describe = ({ phase }: StandbyStatus, active: string | null): string => {
 }
 
 /**
- * A download waits after 503, which is right only if this coordinator is about to serve it. After 421, a step
- * tries its next address.
+ * Chooses the status with which a standby refuses a step's request. 503 makes a download wait, so it is used
+ * only if this coordinator is about to serve the file. 421 makes the step try its next address.
  */
 const refusalOfStep = (
   { phase }: StandbyStatus,

@@ -12,7 +12,10 @@ import type { Log } from '../../system/log.ts'
 import { activateNextSigningKey } from '../../system/next-signing-key.ts'
 import { certifyUrls } from './known-coordinators.ts'
 
-/** With its keys on an empty database, a coordinator would turn away all of its hosts. */
+/**
+ * Throws if this data directory has been used with PostgreSQL but the database is empty. The coordinator
+ * would otherwise start with its old keys and refuse all of its hosts.
+ */
 const assertNotEmptied = async (db: Db, home: DataDir): Promise<void> => {
   if (!existsSync(home.sharedRevisions) || (await readSetting(db, 'epoch')) !== null) return
   if ((await checkKek(db, readKeyEncryptionKey(home))) !== 'none') return

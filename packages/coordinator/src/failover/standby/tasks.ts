@@ -9,8 +9,9 @@ import { type Machine, refreshCoordinators } from './known-coordinators.ts'
 const RECONNECTS_PER_RUN = 50
 
 /**
- * Hosts get the coordinators' URLs when they connect, so a new URL makes them reconnect, a few at a time.
- * They first get it as an address to search, in case this coordinator fails before they are back.
+ * Hosts get the coordinators' URLs when they connect, so after a new URL appears they are made to reconnect,
+ * a few at a time. All hosts are first sent the URL as a fallback address, in case this coordinator fails
+ * before they have reconnected.
  */
 const createWatcher = (machine: Machine, atStart: readonly string[]) => {
   let announced = atStart

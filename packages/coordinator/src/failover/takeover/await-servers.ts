@@ -45,8 +45,8 @@ const stopAwaiting = async (
 }
 
 /**
- * Older agents refuse an earlier epoch only after they have accepted an order of a later one. This sends one
- * that only reads, once per connection, and returns whether it was accepted.
+ * Older Drover agents refuse an earlier epoch only after they have accepted an order of a later epoch. This
+ * sends a read-only order, once per connection, and returns whether the host accepted it.
  */
 const hasAcceptedOrder = async (context: OrderDeps, cluster: ClusterRow, host: HostId): Promise<boolean> => {
   const { state } = context
@@ -65,8 +65,8 @@ const hasAcceptedOrder = async (context: OrderDeps, cluster: ClusterRow, host: H
 }
 
 /**
- * An agent stores the epoch before it opens its session. For the oldest agents that has to be enough, because
- * they have no step that only reads.
+ * A Drover agent stores the epoch before it opens its session. For the oldest Drover agents an open session
+ * has to be enough, because they support no read-only step.
  */
 const hasAcceptedEpoch = async (context: OrderDeps, cluster: ClusterRow, id: HostId): Promise<boolean> => {
   const session = context.hub().session(id)
@@ -76,7 +76,10 @@ const hasAcceptedEpoch = async (context: OrderDeps, cluster: ClusterRow, id: Hos
   return !needsOrder || hasAcceptedOrder(context, cluster, id)
 }
 
-/** An automatic repair doesn't count, because no admin has declared that host lost. */
+/**
+ * True if the host was removed or an admin declared it lost. A host that an automatic repair gave up doesn't
+ * count.
+ */
 const isGivenUp = (state: FleetState, { name, resolved }: ClusterRow, id: HostId): boolean =>
   !state.hosts.has(id) || (isDeclaredLost(state, name, id) && resolved.lost?.[id]?.unasked !== true)
 

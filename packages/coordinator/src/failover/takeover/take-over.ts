@@ -21,7 +21,7 @@ export type RecoveryOptions = {
 
 const MAX_PREVIOUS_URLS = 32
 
-/** Reads the database's own epoch, and the highest of another coordinator that it has heard of. */
+/** Reads the database's own epoch, and the highest epoch that it has recorded for another coordinator. */
 const readEpochs = async (db: Db) => {
   const superseded = await readSetting(db, 'superseded')
   return {
@@ -32,9 +32,9 @@ const readEpochs = async (db: Db) => {
 }
 
 /**
- * Makes a restored database take over from every other coordinator at its next start, and returns its new
- * epoch. That start begins the restore hold, and changes no cluster until most of its servers have accepted
- * it.
+ * Marks a restored database so that its coordinator takes over from all others at the next start, and returns
+ * the new epoch. After that start, automatic changes are paused until the restore is confirmed. No cluster is
+ * changed until a majority of its servers have accepted the new epoch.
  */
 export const markDatabaseRecovered = async (
   db: Db,
@@ -47,12 +47,14 @@ export const markDatabaseRecovered = async (
   const record: TakeoverRecord = { at: now, previous, awaited: null }
   await writeSetting(db, { key: 'is-backup', value: true })
   await writeSetting(db, { key: 'takeover', value: record })
-  // The epoch comes last, so that an interruption can't leave it without the hold and the wait.
+  // Write the epoch last, so that an interruption can't leave the new epoch without the two settings above.
   await writeSetting(db, { key: 'epoch', value: epoch })
   return epoch
 }
 
-/** Takes over from a coordinator of a later term. Returns false if the database has heard of none. */
+/**
+ * Takes over from a coordinator of a later term. Returns false if the database records no such coordinator.
+ */
 export const promoteOverLaterTerm = async (db: Db, now: Time): Promise<boolean> => {
   const { own, other } = await readEpochs(db)
   if (!isLaterTerm(other, own)) return false
@@ -68,11 +70,11 @@ const loadTakeoverState = async (context: CommitDeps & Pick<Context, 'log'>): Pr
   const takeover = await readSetting(db, 'takeover')
   state.recovery.holderUrls = (await readSetting(db, 'holder-urls')) ?? []
   state.recovery.takeover = takeover
-  // After a promotion the record is still there, but its epoch is the lower one.
+  // After a promotion the `superseded` record still exists, but its epoch is lower than ours.
   state.recovery.superseded = isLaterTerm(superseded?.epoch ?? 0, epoch) ? superseded : null
   logSuperseded(context)
   if (takeover?.awaited !== null) return
-  // The servers are fixed now, so that a plan can't make a majority by adding some.
+  // Record each cluster's current servers now, so that a later plan can't reach a majority by adding servers.
   const awaited = [...state.clusters.values()].flatMap(({ name, resolved }) => {
     const servers = serverIdsIn(resolved.roles)
     return servers.length === 0 ? [] : [[name, { servers, needed: quorumOf(servers.length) }] as const]

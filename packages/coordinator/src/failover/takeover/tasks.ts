@@ -9,8 +9,9 @@ const ANNOUNCE_FOR_MS = 30 * 86_400_000
 const TIMEOUT_MS = 5_000
 
 /**
- * Presents this coordinator's epoch wherever another may be running, because the hosts that are attached to
- * that one can't tell it. A second recovery from the same backup is most likely on a holder.
+ * Sends this coordinator's epoch to every address where another coordinator may be running, because the hosts
+ * attached to that coordinator can't report the takeover to it. This includes the hosts that hold the
+ * coordinator's backups, where a second recovery from the same backup is most likely.
  */
 const announceTakeover = async (context: Context, stop: AbortSignal): Promise<void> => {
   const { takeover, holderUrls } = context.state.recovery

@@ -11,8 +11,9 @@ export type HandshakeLimiter = {
   /** Charges one signature check. Returns false if the per-address or total budget is exceeded. */
   spendSignature: (address: string, now: number) => boolean
   /**
-   * Returns the charge to the address when a host opens its first session since the start, so that a fleet
-   * behind one NAT gateway or load balancer reconnects at the total rate.
+   * Refunds an address's signature check when a host opens its first session since the coordinator started. A
+   * fleet behind one NAT gateway or load balancer can then reconnect at the total rate, not the per-address
+   * rate.
    */
   refundSignature: (address: string, nodeId: string) => void
   /** Records that an address opened (+1) or closed (-1) a session. */

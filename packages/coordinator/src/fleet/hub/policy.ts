@@ -33,8 +33,8 @@ export type HubLimits = {
    */
   inventoryRequestTypes: ReadonlySet<string>
   /**
-   * Message types whose acknowledgement no host waits for. A host gets it with the next other one, such as a
-   * heartbeat's, which saves a signature and a write.
+   * Message types whose acknowledgement no host waits for. These acknowledgements are sent with the next
+   * regular acknowledgement, such as a heartbeat's, which saves a signature and a write.
    */
   lazyAckTypes: ReadonlySet<string>
   /**

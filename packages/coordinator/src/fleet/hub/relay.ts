@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream'
 import { forwardMessages, keepAlive, RELAY_SOCKET_OPTIONS, type RelaySocket } from '@drover/protocol/relay'
 import { WebSocketServer } from 'ws'
 
-/** Who has a stream. `mayStayOpen` is asked every second, and when either end attaches. */
+/** The owner of a stream. `mayStayOpen` is called every second, and when either end attaches. */
 export type StreamOwner = {
   /** The ID of the API token. */
   readonly token: string
@@ -19,7 +19,10 @@ export type NewStream = {
   readonly close: () => void
 }
 
-/** Joins pairs of WebSockets. It neither reads what they carry, nor decides who may have one. */
+/**
+ * Joins pairs of WebSockets into streams. The relay doesn't read their data, and doesn't decide who may open
+ * a stream.
+ */
 export type Relay = {
   readonly create: (owner: StreamOwner) => NewStream
   readonly streams: () => readonly StreamOwner[]

@@ -98,7 +98,7 @@ const createSessionInbox = (
  */
 type AckBatcher = {
   add: (id: string) => void
-  /** Adds an ID that waits for the next batch, or until it fills one. */
+  /** Adds an ID without scheduling a batch, unless the ID fills the batch. */
   addLazily: (id: string) => void
 }
 

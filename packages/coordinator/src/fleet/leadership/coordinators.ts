@@ -8,7 +8,7 @@ const OFFLINE_AFTER_MS = 10_000
 const STATE_ORDER = ['active', 'standby', 'offline'] as const
 const MAX_URLS = 16
 
-/** By ID, the active one first. Empty on SQLite. */
+/** The known coordinators by ID, with the active coordinator first. Empty on SQLite. */
 export const knownCoordinatorsOf = defineFeatureState(() => new Map<string, KnownCoordinator>())
 
 const stateOf = ({ id, isActive, ageMs }: CoordinatorRow, activeId: string | undefined) => {
@@ -16,11 +16,11 @@ const stateOf = ({ id, isActive, ageMs }: CoordinatorRow, activeId: string | und
   return isActive || ageMs > OFFLINE_AFTER_MS ? 'offline' : 'standby'
 }
 
-/** The one that last reported itself as active. */
+/** Returns the coordinator that most recently reported itself as active. */
 export const lastActiveOf = (rows: readonly CoordinatorRow[]): CoordinatorRow | undefined =>
   rows.filter(({ isActive }) => isActive).toSorted((a, b) => a.ageMs - b.ageMs)[0]
 
-/** Sorts them by state, the active one first. */
+/** Adds each coordinator's state and sorts by it, with the active coordinator first. */
 export const withStates = (
   rows: readonly CoordinatorRow[],
   activeId: string | undefined,

@@ -6,16 +6,22 @@ import { readSetting } from '../../store/settings.ts'
 
 type Deps = Pick<Context, 'epoch' | 'wallTime'>
 
-/** The clock readings, in Unix seconds, that can serve as a term. Its epochs are then safe integers. */
+/**
+ * The clock readings, in Unix seconds, that can serve as a term. In this range, a term's epochs are safe
+ * integers.
+ */
 const CLOCK_TERMS = { min: 1e9, max: 8e9 } as const
-/** A host can report any epoch, so one that exceeds ours by more must look like that of a recovery. */
+/**
+ * A host can report any epoch. An epoch that exceeds ours by more than this is believed only if its term is a
+ * plausible time, as after a recovery.
+ */
 const MAX_EPOCH_LEAD = 1_000_000
 const MAX_CLOCK_LEAD_S = 86_400
 
 /**
- * Returns the epoch of a coordinator that takes over. Its term is the time in seconds, so that a recovery
- * also outranks an earlier one that its backup knows nothing about. The random parts keep two recoveries
- * apart that happen in the same second, or with a wrong clock.
+ * Returns the epoch of a coordinator that takes over. The term is the time in seconds, so that a recovery
+ * also outranks an earlier recovery that isn't recorded in its backup. The random parts distinguish two
+ * recoveries that happen in the same second, or with a wrong clock.
  */
 export const takeoverEpoch = (highest: number, now: Time): number => {
   const floor = Math.max(termOf(highest), CLOCK_TERMS.min)

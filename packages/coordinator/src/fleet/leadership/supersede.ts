@@ -61,7 +61,7 @@ const supersede = (context: Deps, other: EpochStatement): Promise<void> =>
     if (!isNews(context, other)) return
     const before = explain(state)?.problem
     const at = context.now()
-    // Stop first, so that a full disk doesn't prevent it.
+    // Stop before the commit, so that a full disk can't keep this coordinator active.
     state.recovery.superseded = { ...other, at: state.recovery.superseded?.at ?? at }
     state.recovery.redirects.clear()
     for (const session of context.hub().sessions()) session.close(1001)

@@ -40,7 +40,10 @@ export const isCurrentVoter = ({ etcd, isFresh }: EtcdReport): boolean => isFres
 export const isReachableByEtcdPeers = (reports: readonly EtcdReport[], id: string): true | null =>
   reports.some((one) => isCurrentVoter(one) && one.peers?.includes(id) === true) || null
 
-/** With an alarm of a member that no longer exists, the reason of k3s's exits may be the only sign. */
+/**
+ * Whether a server reports that etcd is full. If the alarm belongs to a member that no longer exists, the
+ * error with which k3s exits may be the only sign.
+ */
 export const isFullByReport = ({ etcd, etcdFull, health }: ReportedFacts): boolean =>
   etcd === null
     ? etcdFull !== null || (health?.k3s?.evidence ?? '').includes('database space exceeded')

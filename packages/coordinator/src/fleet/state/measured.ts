@@ -20,7 +20,7 @@ const outboundInterfacesOf = ({
   }
 }
 
-/** A route has no family of its own here, so a default route without a gateway may be IPv6. */
+/** The inventory doesn't record a route's IP family, so a default route without a gateway may be IPv6. */
 const lacksIpv6DefaultRoute = ({ nics, routes }: NetworkSection): boolean =>
   nics.some(({ addresses }) => addresses.some(({ ip }) => ip.includes(':'))) &&
   !routes.some(({ dst, via }) => dst === 'default' && (via === null || via.includes(':')))

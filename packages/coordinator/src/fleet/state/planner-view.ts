@@ -219,8 +219,8 @@ const cachedMeasurements = (
 }
 
 /**
- * True after a move, while the Node still has an address that its host has lost. k3s keeps exiting until
- * then.
+ * True if the host's address has changed and its Node still has the old address. k3s keeps exiting until the
+ * Node is updated.
  */
 const hasOldAddress = ({ inventory }: HostRow, { ip }: ObservedNode, wanted: string | undefined): boolean => {
   const addresses =
@@ -236,8 +236,8 @@ const hasOldAddress = ({ inventory }: HostRow, { ip }: ObservedNode, wanted: str
 }
 
 /**
- * A Ready Node takes no pods while it is still declared off, or has its host's old address. So no run may end
- * or go on to the next host.
+ * Treats a Ready Node as NotReady while it is still declared off or has its host's old address. Such a Node
+ * takes no pods, so a run must not finish or go on to the next host.
  */
 const unusableNodeOf = ({ state, host, observation }: HostViewInput): Pick<HostView['external'], 'node'> => {
   if (observation === null || !isHostOnline(state, host)) return {}

@@ -16,11 +16,14 @@ export type RecoveryState = {
   restore: DatabaseRestoreRecord | null
   /** The last attempt to read each cluster's k3s tokens from a server, by cluster name. */
   readonly tokenReads: Map<string, TokenReadAttempt>
-  /** Hosts that were removed after the backup, in which they are members. They may never connect again. */
+  /**
+   * Hosts that the restored database still lists, but that were removed after its backup. They may never
+   * connect again.
+   */
   removedMembers: ReadonlySet<HostId>
   takeover: TakeoverRecord | null
   superseded: SupersededRecord | null
-  /** The URLs at which the hosts that hold the coordinator's backups would serve a recovered one. */
+  /** The URLs at which a recovered coordinator would run on the hosts that hold the coordinator's backups. */
   holderUrls: readonly string[]
   /** The ID of the last order that was sent to a server only to raise its epoch. */
   readonly epochOrders: Map<HostId, string>

@@ -16,9 +16,9 @@ const mayHaveSecretsOf = (cluster: ClusterRow | null, owner: string): boolean =>
   cluster === null || cluster.name === owner || cluster.resolved.template?.name === templateOfOwner(owner)
 
 /**
- * The highest revision of a secret that a host of the cluster, or a free one, has in its files; 0 if none.
- * After a restore of the coordinator, hosts can be ahead of it. A new value with their revision would never
- * reach them.
+ * Returns the highest revision of a secret in the files of the cluster's hosts and of free hosts, or 0. After
+ * a restore of the coordinator, hosts can have a higher revision than the database. A new value that reused
+ * such a revision would never reach those hosts.
  */
 export const highestReportedRevision = (
   state: FleetState,

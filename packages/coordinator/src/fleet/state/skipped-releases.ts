@@ -20,9 +20,9 @@ const droppedReleaseIdsOf = ({ rollout, changedItems }: RolloutChange): readonly
     : []
 
 /**
- * Returns the IDs of the releases that these changes give up: by a spec that goes back, by an automatic
- * upgrade that stops, or by taking a cluster out of the release's rollout. `before` has the clusters as they
- * were.
+ * Returns the IDs of the releases that clusters skip because of these changes. A release is skipped when a
+ * spec downgrades from it, an automatic upgrade to it stops, or the cluster is taken out of its rollout.
+ * `before` has the clusters from before the changes.
  */
 export const skippedReleaseIdsOf = (
   before: ReadonlyMap<string, ClusterRow>,

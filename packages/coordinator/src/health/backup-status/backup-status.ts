@@ -24,9 +24,9 @@ import { drillStateOf } from '../../backups/drills/drill-state.ts'
 export type BackupStatusOptions = {
   readonly now: Time
   readonly recipients: readonly string[]
-  /** Replaces the test for deleted snapshots, which may be a few seconds old. */
+  /** Overrides the cached test for deleted snapshots, which may be a few seconds old. */
   readonly isDeleted?: HostCopyState['isDeleted']
-  /** Only this cluster's entries, or for null only the coordinator's. */
+  /** Lists only this cluster's entries. Null lists only the coordinator's. */
   readonly only?: string | null | undefined
   /** The reader's token is for this cluster, so other hosts and the errors of locations are hidden. */
   readonly scope?: string | null
@@ -154,7 +154,10 @@ const sourceOf = (state: FleetState, options: BackupStatusOptions): Source => {
   return { ...base, nameOf, isScoped: scope !== null, exposureOf: createExposureReader(base, nameOf) }
 }
 
-/** Returns a function that reads the status of an existing cluster, or for null of the coordinator. */
+/**
+ * Returns a function that reads the backup status of an existing cluster, or of the coordinator if given
+ * null.
+ */
 export const createBackupStatusReader = (
   state: FleetState,
   options: BackupStatusOptions,

@@ -49,7 +49,7 @@ const storedCopiesOf = (
       })),
     )
 
-/** Neither the data nor the snapshots of an unreachable server are counted on. */
+/** An unreachable server's data and snapshots don't count as available. */
 const clusterInput = (
   source: ExposureSource,
   cluster: ClusterRow,
@@ -71,8 +71,8 @@ const clusterInput = (
 }
 
 /**
- * Returns a function that computes what a cluster, or for null the coordinator, would lose now. `nameOf`
- * returns null for a host that the reader may not know.
+ * Returns a function that computes what a cluster would lose now, or the coordinator if given null. `nameOf`
+ * returns null for a host that the reader may not see.
  */
 export const createExposureReader = (source: ExposureSource, nameOf: (host: HostId) => string | null) => {
   const coordinatorBackups = storedCopiesOf(source, COORDINATOR_SERIES)

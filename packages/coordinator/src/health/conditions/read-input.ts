@@ -81,7 +81,7 @@ const firstStepOf = ([step]: readonly Action[] = []): MemberInput['nextStep'] =>
 type RunPhase = {
   readonly isOpen: boolean
   readonly isChanging: boolean
-  /** Returns a host's last change of k3s while that still excuses anything. */
+  /** Returns a host's last change of k3s, if the change is recent enough to explain a fault. */
   readonly recentChangeOf: (host: HostRow) => K3sChange | undefined
 }
 

@@ -53,7 +53,10 @@ export const conditionEntriesOf = (
   return entries
 }
 
-/** Messages are written to fit inside a sentence too. Names of hosts and programs keep their case. */
+/**
+ * Messages start in lower case, so that they also fit inside a sentence. Only common first words are
+ * capitalized, because names of hosts and programs keep their case.
+ */
 const capitalize = (message: string): string =>
   message.replace(
     /^(?:the|this|an?|no|pods|cluster|certificates|only|someone)(?= )/,
@@ -95,7 +98,10 @@ const linksOf = ({ type, verdict }: ConditionEntry, { view }: ClusterHealth): Pa
 const sinceOf = ({ type, member }: ConditionEntry, { history, at }: ClusterHealth): number =>
   (member === null ? history.cluster : history.hosts.get(member.id))?.[type]?.since ?? at
 
-/** A finding's own remedy has its prerequisite already, and a condition with that remedy has no command. */
+/**
+ * Adds any prerequisite to a condition's remedy and command. A remedy that comes from a finding is left
+ * alone, because it already includes the prerequisite and has no command.
+ */
 const withUsableCommand = (text: CauseText, { verdict }: ConditionEntry, work: ClusterWork): CauseText => {
   const { remedy, command } = text
   if (remedy === null || (verdict.finding !== undefined && verdict.fix === undefined)) return text
@@ -142,7 +148,10 @@ export const conditionsView = (context: Deps, current: ClusterHealth): ClusterCo
   }
 }
 
-/** Describes the first host, so that the command stays complete, and names the others. */
+/**
+ * Merges one condition across hosts. The result describes the first host, so that its command can be run as
+ * printed, and only names the other hosts.
+ */
 const mergedView = (entries: readonly ConditionEntry[], current: ClusterHealth): readonly Condition[] => {
   const [first, ...others] = entries.toSorted((a, b) =>
     compareNames(a.member?.name ?? '', b.member?.name ?? ''),

@@ -1,7 +1,7 @@
 import type { Ms, Time } from '@drover/protocol'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
-/** Since when something has been outstanding. `progress` is how far it had got by then. */
+/** Since when a piece of backup work has been outstanding. `progress` is how far the work had got by then. */
 export type BackupDelay = { readonly since: Time; readonly progress: Time | null }
 
 /** What is outstanding, by series and then by a name for the work. It starts empty. */
@@ -13,7 +13,10 @@ export type DelayTimer = (work: string, progress?: Time | null) => Ms
 /** Since when copies and drills have been outstanding. */
 export const backupDelaysOf = defineFeatureState((): BackupDelays => new Map())
 
-/** Calls `check` with a timer for a series, and forgets the work that it no longer asks about. */
+/**
+ * Calls `check` with a timer for a backup series. Work that `check` no longer asks the timer about is
+ * forgotten.
+ */
 export const timeDelays = <T>(
   delays: BackupDelays,
   { series, now }: { readonly series: string; readonly now: Time },

@@ -10,7 +10,8 @@ import type { ClusterRow } from '../../store/clusters.ts'
 import { findMissingCopies, type MissingCopies, type SingleLocation } from './missing-copies.ts'
 import { findDrillProblems } from './restore-drills.ts'
 
-// A cluster's own tokens read these findings, so they name no foreign host and quote no target's error.
+// Cluster-scoped API tokens can read these findings, so the findings name no host outside the cluster and
+// quote no target's error.
 
 const singleLocationFinding = (state: FleetState, row: ClusterRow, single: SingleLocation): Finding => {
   const cluster = row.name

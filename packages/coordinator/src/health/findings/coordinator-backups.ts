@@ -44,14 +44,14 @@ const singleLocationFinding = (state: FleetState, single: SingleLocation): Findi
     return finding('note', createMessage('finding.coordinator-old-agent', { host: hostNameOf(state, host) }))
   if (reason.code === 'copies.no-recovery-key')
     return finding('asks', createMessage('finding.coordinator-backup-locked'))
-  // A member that is unreachable has its cluster's alert.
+  // An unreachable member already causes an alert for its cluster.
   const hasAlert =
     reason.code === 'copies.unreachable' && host !== undefined && clusterOfHost(state, host) !== null
   const message = createMessage('finding.coordinator-one-location', { reason: formatMessage(reason) })
   return finding(hasAlert ? 'note' : 'asks', message)
 }
 
-/** A target takes the coordinator's backups even if no recovery key opens them. */
+/** Reports a coordinator backup that no recovery key can decrypt. A target stores such a backup anyway. */
 const findLockedBackup = ({ index, delayOf }: Input): Finding[] => {
   const copies = newestBackupOf(index.backupsOf(COORDINATOR_SERIES))?.copies ?? []
   const isLocked = copies.some(({ location, signed }) => location !== null && signed && !isCopyable(signed))
@@ -60,7 +60,7 @@ const findLockedBackup = ({ index, delayOf }: Input): Finding[] => {
     : []
 }
 
-/** Reports each target once, however many clusters it lets down. */
+/** Reports each failing or lagging target once, however many clusters are affected. */
 const findTargetProblems = (state: FleetState, input: Input, own: MissingCopies): Finding[] => {
   const { index, delayOf, now } = input
   const owners = [...(index.targets.length === 0 ? [] : state.clusters.values())]
@@ -77,7 +77,10 @@ const findTargetProblems = (state: FleetState, input: Input, own: MissingCopies)
   })
 }
 
-/** Finds the problems with the coordinator's own backups and with the targets. Its warnings alert. */
+/**
+ * Finds the problems with the coordinator's own backups and with the targets. Warnings among them cause
+ * alerts.
+ */
 export const findCoordinatorBackupProblems = (state: FleetState, now: Time): Finding[] =>
   timeDelays(backupDelaysOf(state), { series: COORDINATOR_SERIES, now }, (delayOf) => {
     const input = { index: recentBackupIndex(state, now), delayOf, now }

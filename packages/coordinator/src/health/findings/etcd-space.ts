@@ -14,7 +14,10 @@ type Space = { readonly usedMb: number; readonly quotaMb: number; readonly full:
 
 const share = ({ usedMb, quotaMb }: Space): number => usedMb / quotaMb
 
-/** While a k3s with a full etcd restarts, only the size of its database is known. */
+/**
+ * Returns each server's etcd space usage. While k3s restarts with a full etcd, only the size of the database
+ * is known.
+ */
 const spacesOf = (
   state: FleetState,
   { spec, resolved: { roles } }: ClusterRow,

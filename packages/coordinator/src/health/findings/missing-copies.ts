@@ -13,7 +13,10 @@ import { hostCopyStateOf } from '../../backups/host-copies/host-copy-state.ts'
 
 /** How long a copy may be missing. It is longer than Drover takes to replace an unreachable host. */
 export const COPY_GRACE_MS = 20 * 60_000
-/** A transfer that reports no error gets the time that it needs at this speed, in bytes per second. */
+/**
+ * The assumed minimum speed in bytes per second. A transfer that reports no error is given the time that it
+ * needs at this speed.
+ */
 const MIN_BANDWIDTH = 1_000_000
 
 /** Why the newest backup has only one location. Only `lacking` is a fault. */
@@ -40,7 +43,7 @@ const graceFor = ({ bytes }: KnownBackup, bandwidth: number | null = null): Ms =
 const hasTwoLocations = ({ copies, isMisdated }: KnownBackup): boolean =>
   !isMisdated && copies.some(({ location }) => location !== copies[0]?.location)
 
-/** Says why the newest backup isn't on another host, without regard to how long that has been so. */
+/** Explains why the newest backup isn't on another host, regardless of how long the copy has been missing. */
 const explainNoHostCopy = (state: FleetState, series: string, newest: KnownBackup): SingleLocation | null => {
   const status = hostCopyStatusOf(state, series, newest.copies[0]?.signed)
   const placement = hostCopyStateOf(state).placements?.get(series)

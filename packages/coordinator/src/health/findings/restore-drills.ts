@@ -19,7 +19,10 @@ type Input = {
   readonly now: Time
 }
 
-/** A cluster that has never been able to run a drill only gets a note, because that may be its size. */
+/**
+ * A cluster that has never been able to run a drill only gets a note, because it may be too small to run
+ * drills.
+ */
 const findSkippedDrill = (cluster: ClusterRow, record: DrillRecord | undefined, now: Time): Finding[] => {
   const period = drillPeriodOf(cluster.spec)
   if (period === null || record?.last.outcome !== 'skipped') return []
@@ -39,7 +42,10 @@ const hasNotStarted = (state: FleetState, cluster: ClusterRow, input: Input): bo
   )
 }
 
-/** Reports a restore drill that failed, is long overdue, or was skipped. A failure lasts until one passes. */
+/**
+ * Reports a restore drill that failed, is long overdue, or was skipped. A failure is reported until a later
+ * drill passes.
+ */
 export const findDrillProblems = (state: FleetState, cluster: ClusterRow, input: Input): Finding[] => {
   const record = drillStateOf(state).records.get(cluster.uid)
   if (record?.unresolved !== undefined) {

@@ -21,7 +21,10 @@ import { newNodeAddressesOf } from '../../clusters/new-addresses.ts'
 
 type State = Pick<FleetState, 'runs' | 'plans' | 'hosts' | 'live'>
 
-/** Names the servers whose member is down, if they are known. A stopped k3s has a simpler fix than the rest. */
+/**
+ * Names the servers whose etcd member is down, if they are known. A server whose k3s is stopped gets a
+ * separate message, because the fix is simpler.
+ */
 const missingServerMessages = (
   { hosts, live }: State,
   { members }: EtcdResponse,

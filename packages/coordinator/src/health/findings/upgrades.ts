@@ -44,8 +44,8 @@ export const findSkippedHosts = (state: FleetState, { name, spec }: ClusterRow):
 }
 
 /**
- * Reports an upgrade that waits for its window without a run, because a drain or uncordon has replaced that
- * run. Agents that a run skipped get a run of their own.
+ * Reports an upgrade that waits for its window but has no run, because a drain or uncordon replaced the
+ * upgrade's run. Agents that a run skipped aren't reported, because they get a run of their own.
  */
 export const findUnscheduledUpgrade = (
   { runs, specRuns, plans }: FleetState,

@@ -28,7 +28,10 @@ const PRUNE_OVERDUE_MS = 2 * 86_400_000
 const isMember = ({ resolved }: ClusterRow, { host }: CopyLocation): boolean =>
   host !== null && Object.hasOwn(resolved.roles, host)
 
-/** A cluster's own tokens read these findings, so they name no foreign host and quote no target's error. */
+/**
+ * Cluster-scoped API tokens can read these findings, so the findings name no host outside the cluster and
+ * quote no target's error.
+ */
 const visibleNameOf = (cluster: ClusterRow, location: CopyLocation): string =>
   location.host === null || isMember(cluster, location) ? location.name : FOREIGN_HOST
 

@@ -31,7 +31,10 @@ const namesOf = (volumes: readonly VolumeStatus[]): string =>
     MAX_NAMED_CLAIMS,
   )
 
-/** Counts the hosts' folders, so that a cluster without volume backups needn't be asked for its claims. */
+/**
+ * Reports the volumes of a cluster that has no volume backups configured. It counts the volume folders that
+ * hosts report, so that the cluster needn't be asked for its claims.
+ */
 const findUnprotected = (state: FleetState, { spec, resolved }: ClusterRow): readonly Finding[] => {
   if (spec.volumeBackups !== undefined) return []
   const count = memberHostsOf(state, resolved.roles).reduce(
@@ -105,7 +108,10 @@ const findLostData = ({ state: fleet, cluster: { name: cluster }, all, now }: In
   ]
 }
 
-/** A claim for which the spec names the mode `live` was chosen on purpose. */
+/**
+ * Returns the database that a claim's newest backup found, or null. A claim that has a rule in the spec
+ * returns null, because its mode, even `live`, was chosen on purpose.
+ */
 export const databaseIn = ({ spec }: ClusterRow, { claim, mode, backups }: VolumeStatus): string | null =>
   claim === undefined || mode === null || claimRuleOf(spec, claim.template) !== undefined
     ? null
@@ -118,7 +124,10 @@ const findDatabases = ({ cluster, all }: Input): readonly Finding[] =>
       : [finding('note', createMessage('finding.volume-database', { claims: namesOf(own), database }))],
   )
 
-/** Whatever the reason, a claim is named unless it has a current backup, an alert of its own, or is excluded. */
+/**
+ * Reports every claim without a current backup, whatever the reason, unless the claim is excluded or has its
+ * own alert.
+ */
 const findClaimsWithoutBackup = ({ cluster, all }: Input): readonly Finding[] => {
   const isUnsaved = ({ claim, state, backups }: VolumeStatus): boolean =>
     claim !== undefined &&

@@ -10,7 +10,10 @@ import type { ClusterRow } from '../../store/clusters.ts'
 
 const MAX_ATTEMPTS = 2
 
-/** Asks a server what stops without some Nodes, and a second one if that fails. */
+/**
+ * Asks a server which workloads would stop without certain Nodes. If the query fails, a second server is
+ * asked.
+ */
 export const inspectHostLoss = async (
   context: InspectDeps,
   cluster: ClusterRow,

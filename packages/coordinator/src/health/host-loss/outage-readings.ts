@@ -4,7 +4,7 @@ import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
 /** What a server last reported about the workloads of a cluster's lost hosts. */
 export type OutageReading = {
-  /** The suspected hosts and the states of their Nodes. A change makes the reading due. */
+  /** The suspected hosts and the states of their Nodes. When this changes, a new reading is due. */
   readonly subject: string
   readonly since: Time
   readonly at: Time

@@ -21,7 +21,7 @@ import { knownCoordinatorsOf } from '../../fleet/leadership/coordinators.ts'
 type Member = ClusterResponse['members'][number]
 
 const CLAIMS_MAX_AGE_MS = 60_000
-/** How many names a line has when all hosts are shown. */
+/** The maximum number of names per line when all hosts are shown. */
 const MAX_NAMES = 10
 
 const countOmitted = (report: InspectionReport<'host-loss'> | null): number =>
@@ -55,7 +55,10 @@ const hasCopyBeyond = ({ state }: Context, cluster: ClusterRow, local: ReadonlyS
   )
 }
 
-/** Says what the loss of each member, or of `only` one, would stop, and which data only it has. */
+/**
+ * For each member, or just the host `only`, reports what would stop if that host were lost, and which data
+ * exists only there.
+ */
 export const simulateHostLoss = async (
   context: Context,
   cluster: ClusterRow,

@@ -113,7 +113,10 @@ const hostConditions = perCluster(({ hosts, isHealthy }) =>
   ),
 )
 
-/** Counts what alerts. A host chooses its own reasons, so unknown ones share a label. */
+/**
+ * Counts the root-cause faults that aren't muted. A host can report any reason, so unknown reasons share the
+ * label `Other`.
+ */
 const failingRoots = perCluster((cluster, { context }) =>
   countEqual(
     conditionEntriesOf(context, cluster, isRootFault)

@@ -4,12 +4,17 @@ import type { BackupFacts } from '../backup-status/backup-status.ts'
 import type { ClusterHealth } from '../cluster-health.ts'
 
 export type Labels = Readonly<Record<string, string>>
-/** A value that changes with time alone is a function of it, so that the sample can be cached. */
+/**
+ * A value that changes with time alone is given as a function of the time, so that the sample can be cached.
+ */
 export type Sample = readonly [Labels, number | ((now: number) => number)]
 
 export type MeasuredCluster = ClusterHealth & { readonly entry: ClusterOverview }
 
-/** What is measured at once: one cluster, or for null the coordinator and the free hosts. */
+/**
+ * The input for measuring one cluster. If `cluster` is null, the coordinator and the free hosts are measured
+ * instead.
+ */
 export type Source = {
   readonly context: Pick<Context, 'state' | 'keys' | 'now' | 'wallTime'>
   readonly cluster: MeasuredCluster | null

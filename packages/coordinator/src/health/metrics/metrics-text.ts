@@ -27,10 +27,13 @@ const formatLabels = (labels: Labels): string => {
   return text === '' ? '' : `${text}}`
 }
 
-/** A gauge's lines, or a function of the time if one of its values is. */
+/** A gauge's lines of text, or a function that renders them if a value depends on the time. */
 type Lines = string | ((now: number) => string)
 
-/** Formats samples as Prometheus text. Of two with the same labels, which it refuses, the last counts. */
+/**
+ * Formats samples as Prometheus text. Prometheus refuses two samples with the same labels, so only the last
+ * is kept.
+ */
 export const formatSamples = (name: string, samples: readonly Sample[]): Lines => {
   const unique = [...new Map(samples.map(([labels, value]) => [formatLabels(labels), value]))]
   const format = (now: number): string =>
@@ -49,12 +52,18 @@ const ALL_GAUGES = Object.entries(GAUGES)
 const measureAll = (source: Source): readonly Lines[] =>
   ALL_GAUGES.map(([name, [, measure]]) => formatSamples(name, measure(source)))
 
-/** The lines of a large fleet's steady clusters, which last as long as their evaluation. */
+/**
+ * Caches the lines of a large fleet's steady clusters, for as long as each cluster's health evaluation is
+ * valid.
+ */
 const cachedLines = new WeakMap<ClusterHealth, readonly Lines[]>()
 
 type MetricsDeps = OverviewDeps & Pick<Context, 'keys'>
 
-/** Returns the overview, and a function that gives the lines of one of its clusters, or for null the rest. */
+/**
+ * Returns the overview, and a function that gives the metric lines of one cluster. Given null, the function
+ * returns the lines of the coordinator and the free hosts.
+ */
 const prepareMetrics = async (context: MetricsDeps) => {
   const { state, db } = context
   const feed = overviewFeedOf(context)

@@ -68,18 +68,18 @@ const coordinatorAlertsOf = (
     }))
 
 const TARGET_BEHIND: MessageCode = 'finding.backup-target-behind'
-/** The findings whose grace period starts again with the coordinator. */
+/** The findings whose grace period starts again when the coordinator restarts. */
 const DELAYED =
   /^(?:finding\.(?:backup-one-location|backup-target-behind|coordinator-|drill-overdue)|target )/
 const HOLD_MS = COPY_GRACE_MS + 120_000
 
-// A target that was slow and then fails keeps its alert.
+// All findings about a target share a subject, so a target that was slow and then fails keeps its alert.
 const subjectOf = ({ code, args }: Message): string =>
   args['id'] === undefined ? code : `target ${String(args['id'])}`
 
 /**
- * Adds the coordinator's backup problems to the summaries of all clusters. A target's one alert replaces
- * those of the clusters that it lets down.
+ * Adds the coordinator's backup problems to the summaries of all clusters. A single alert for a target
+ * replaces the alerts of the clusters whose backups that target lacks.
  */
 const withCoordinatorBackupAlerts = (
   summaries: readonly Summary[],
@@ -99,7 +99,10 @@ const alertsAwaitingGrace = (
     .map(({ cause }) => cause)
     .filter(({ about }) => now - startedAt < HOLD_MS && about.some((one) => DELAYED.test(one)))
 
-/** Returns a cause for each stopped rollout. A channel for one cluster hears only of a stop at that cluster. */
+/**
+ * Returns an alert cause for each stopped rollout. A channel for one cluster is alerted only if the rollout
+ * stopped at that cluster.
+ */
 export const rolloutAlertsOf = ({ rollouts }: FleetState, cluster: string | null): readonly Summary[] =>
   [...rollouts.values()].flatMap(({ id, state, message, items, strategy }) => {
     if (state !== 'stopped' || message === null || (cluster !== null && message.args['name'] !== cluster))
@@ -151,7 +154,7 @@ type Problems = {
   readonly others: readonly Summary[]
 }
 
-/** A channel for one cluster hears nothing about the coordinator. */
+/** A channel for one cluster gets no alerts about the coordinator. */
 const causesFor = (
   { now: clock, startedAt, state }: Context,
   { shown: { cluster }, notices }: NotificationChannelRow,

@@ -5,7 +5,7 @@ import { readNotificationChannels, updateNotificationChannel } from '../../store
 import { deliverAlert, testAlertOf } from './deliver.ts'
 import { SEND_ALERTS_TASK } from './send-alerts.ts'
 
-/** Longer than a pass in which every delivery times out. */
+/** Longer than a pass of the alert task takes if every delivery times out. */
 const MAX_ALERT_PASS_AGE_MS = 120_000
 
 const areAlertsWorking = ({ state, now, startedAt }: Context): boolean => {
@@ -14,7 +14,9 @@ const areAlertsWorking = ({ state, now, startedAt }: Context): boolean => {
   return isRecent && (status?.failures.size ?? 0) === 0 && !isSuperseded(state)
 }
 
-/** A ping means that this coordinator would send an alert, so the faults of a cluster don't suppress it. */
+/**
+ * A ping means only that this coordinator is able to send alerts, so a cluster's faults don't suppress pings.
+ */
 export const SEND_HEARTBEATS_TASK: Task = {
   name: 'send-heartbeats',
   summary: 'Pings the heartbeat URLs while alerts work',

@@ -1,4 +1,5 @@
-// A dead coordinator sends nothing, so two hosts hold some channels, and alert when it stops renewing them.
+// A dead coordinator can't send alerts, so two hosts hold some of the notification channels. These hosts send
+// an alert when the coordinator stops renewing the channels.
 import { Capability, type HostId, MAX_WATCHED_CHANNELS, type ToAgentBody } from '@drover/protocol'
 import { watchedChannelSealContext } from '@drover/protocol/alerts'
 import { DEFAULT_REBOOT_TIMEOUT_MINUTES } from '@drover/protocol/maintenance'
@@ -88,12 +89,16 @@ const planWatch = async (context: Deps) => {
 }
 
 export const createWatchTask = (): Task => {
-  /** What each session was last sent. Sealing again would make its host rewrite a file every time. */
+  /**
+   * The encrypted channels last sent to each session. Encrypting them again would make the host rewrite a
+   * file at every renewal.
+   */
   const sent = new Map<HubSession, { readonly version: string; readonly channels: SealedChannels }>()
   const renew = async (context: Deps): Promise<void> => {
     const { wanted, hosts, afterMs } = await planWatch(context)
     const { hub, settings } = context
-    // A host that misses a message forgets its channels, or gets them again, after it has reconnected.
+    // A failed send can be ignored. After reconnecting, the host either forgets its channels or gets them
+    // again.
     const send = (session: HubSession, channels: SealedChannels): void =>
       void session
         .send('coordinator.watch', { url: settings.advertise[0] ?? '', afterMs, channels })
@@ -118,7 +123,8 @@ export const createWatchTask = (): Task => {
     name: WATCH_TASK,
     summary: 'Tells the hosts that alert for the coordinator that it is alive',
     everyMs: 15_000,
-    // A planned reboot of this machine begins between two runs.
+    // A planned reboot of this machine starts between two runs of this task, and the hosts must learn to wait
+    // longer.
     atStop: true,
     run: renew,
   }

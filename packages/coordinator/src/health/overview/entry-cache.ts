@@ -90,7 +90,10 @@ export const createEntryCache = (context: Deps): EntryCache => {
     else clusters.set(name, { ...next, sources })
     for (const id of affectedHosts(cached, next)) reported.add(id)
   }
-  /** Evaluating a cluster for each host that returns after a start would slow down the others. */
+  /**
+   * After the coordinator starts, evaluating a cluster each time that one of its hosts reconnects would delay
+   * the other hosts.
+   */
   const canWait = (name: string): boolean =>
     clusters.has(name) && isReconnecting(context, name) && activeRunOf(state, name) === null
   return {

@@ -72,7 +72,7 @@ export const hostEntrySourcesOf = (
   membership: HostMembership | undefined,
 ): readonly unknown[] => {
   const { online = false, clockOffsetMs = null } = live.get(row.id) ?? {}
-  // Every report replaces the row, so only an offline host's is compared as a whole.
+  // Every report replaces the row, so the row itself is compared only for an offline host.
   const { name, state, findings, address, labels, agentVersion, facts, inventory } = row
   const clock = roundedClockOffset(clockOffsetMs)
   return [

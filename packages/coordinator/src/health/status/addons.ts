@@ -51,7 +51,10 @@ const rollbackOf = (servers: readonly Server[], files: readonly AddonManifest[])
       }
 }
 
-/** It counts as ready, so that clients that don't know `managed` show no problem. */
+/**
+ * An add-on that Drover no longer manages counts as ready, so that clients that don't know the `managed`
+ * field show no problem.
+ */
 const handedOverView = ({ name }: AddonSpec): AddonView => ({
   name,
   managed: false,

@@ -22,7 +22,10 @@ import type { ReleaseOffer } from '../../store/setting-values.ts'
 type Release = NonNullable<ReleaseOffer['release']>
 type AutoPatchInput = { readonly state: FleetState; readonly cluster: ClusterRow; readonly now: Time }
 
-/** `due` includes a release that the policy has tried and failed to start, because it tries again. */
+/**
+ * The state `due` also covers a release that the auto-patch policy has failed to start, because the policy
+ * tries again.
+ */
 export type PatchOutlook = {
   readonly state: AutoPatchStatus['state']
   readonly message: Message
@@ -59,7 +62,7 @@ const scheduleOf = ({ state, cluster, now }: AutoPatchInput, release: Release): 
   const earliest = Math.max(now, release.since + (autoPatchDelayMs(cluster.spec) ?? 0))
   const installAt = nextOpening(cluster.spec, earliest) ?? earliest
   const made = { installAt, at: formatTime(cluster, installAt), since: formatTime(cluster, release.since) }
-  // An open window closes on a full minute.
+  // A window closes only on a full minute, so while it is open the result is cached until the next minute.
   const to = installAt > now ? installAt : now - (now % MINUTE_MS) + MINUTE_MS
   schedules.set(cluster, { sources: [release], from: now, to, made })
   return made
@@ -121,7 +124,10 @@ export const patchOutlookOf = (state: FleetState, cluster: ClusterRow, now: Time
   )
 }
 
-/** Adds what the release's rollout means for a cluster that waits for it. A stopped one has its own alert. */
+/**
+ * Adds the state of the release's rollout to the outlook of a cluster that waits for the release. A stopped
+ * rollout has its own alert, so this adds no warning.
+ */
 const withRollout = (state: FleetState, outlook: PatchOutlook): PatchOutlook => {
   const { release } = outlook
   const rollout = findPatchRollout(state, release?.version)

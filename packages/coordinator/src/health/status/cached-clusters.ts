@@ -32,7 +32,10 @@ const AFTER_RUN_MS = 180_000
 /** The limit of the condition ClockSynchronized is a multiple of this. */
 const CLOCK_STEP_MS = 10_000
 
-/** A digest of what a server says about the whole cluster. Views take that from the newest report. */
+/**
+ * A digest of what a server reports about the whole cluster. Views take this data from the newest server
+ * report.
+ */
 const opinionOf = memoizeByIdentity(({ cluster, facts: { etcd } }: StoredFacts['value']): string =>
   hash('sha256', JSON.stringify([cluster, etcd?.leader, etcd?.members]), 'base64'),
 )
@@ -70,7 +73,7 @@ const steadySourcesOf = (state: FleetState, cluster: ClusterRow, now: Time): rea
     sources.push(facts.value, clockStepOf(state, id))
     if (roles[id] === 'server') reports.push(facts)
   }
-  // The order of the reports changes this only while the servers disagree.
+  // The order of the reports changes these digests only while the servers disagree.
   for (const { value } of reports.toSorted((a, b) => b.seenAt - a.seenAt)) sources.push(opinionOf(value))
   return sources
 }
@@ -119,7 +122,8 @@ const sourcesOf = (
       state.k3sChanges.get(id),
     )
   if (steady !== null) return sources.concat(steady)
-  // These depend on the whole fleet's copies and on time, so the result itself is compared.
+  // The backup findings depend on the whole fleet's copies and on time, so the findings themselves are
+  // compared.
   const protection = JSON.stringify(checkBackupProtection(state, cluster, now).findings)
   const volumes =
     volumeStatesOf(state).has(cluster.uid) && JSON.stringify(findVolumeProblems(state, cluster, now))

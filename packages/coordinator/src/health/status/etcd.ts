@@ -91,7 +91,8 @@ const etcdMemberView = (
   { leader, server, nodeNames }: MemberContext,
 ): EtcdResponse['members'][number] => {
   const own = selfReportOf(reports.find(({ etcd }) => etcd.id === listed.id))
-  // A server that reports another member ID has joined again, and this member is no longer its own.
+  // A server that reports a different member ID has rejoined etcd, so this member no longer belongs to that
+  // server.
   const host = own.host ?? (reports.some((one) => one.host.name === server) ? null : server)
   return {
     id: listed.id,

@@ -54,7 +54,7 @@ const lastingStateOf = (host: HostRow, target: UpdateTarget): HostUpdateState | 
   return keyFault(fact.key, target) ?? (fact.denied === null ? null : 'denied')
 }
 
-/** A host's state from what is in memory, so without its updates. */
+/** Returns a host's update state from memory alone, ignoring the updates that it was sent. */
 export const plainStateOf = (state: FleetState, host: HostRow, target: UpdateTarget): HostUpdateState =>
   lastingStateOf(host, target) ?? (canTakeOrders(state, host) ? 'ready' : 'offline')
 
@@ -94,8 +94,9 @@ const afterAttempt = async (
 }
 
 /**
- * Whether a host's last update says more than its facts. An ended order stays in memory until the host has
- * reported again, and until then the facts may be those of a release that was rolled back.
+ * Whether the result of a host's last update overrides the state derived from its facts. An ended order stays
+ * in memory until the host has reported again, and until then the facts may describe a release that was
+ * rolled back.
  */
 const isDecidedBy = (
   { orders }: FleetState,
@@ -117,7 +118,10 @@ const atRest = async (
   return { state, detail: state === 'denied' ? (agentFactOf(host)?.denied ?? null) : null }
 }
 
-/** Its order stays open, because the host may yet finish it. */
+/**
+ * A host that stays unreachable during its update is shown as failed. The order stays open, because the host
+ * may still finish the update.
+ */
 const whileUpdating = (
   { state, now, startedAt }: Pick<Context, 'state' | 'now' | 'startedAt'>,
   { id }: HostRow,

@@ -33,7 +33,10 @@ const mergeRotations = (stored: readonly KeyRotation[], added: readonly KeyRotat
   return [...stored, ...fresh].slice(-MAX_KEY_ROTATIONS)
 }
 
-/** Sets the key that join commands pin. No host trusts it for that: hosts check the rotations themselves. */
+/**
+ * Sets the release key that join commands pin. This doesn't make enrolled hosts trust the key, because they
+ * verify the key rotations themselves.
+ */
 export const setReleaseKey = async (
   context: ChangeDeps,
   { key, rotations }: { readonly key: string; readonly rotations: readonly KeyRotation[] },

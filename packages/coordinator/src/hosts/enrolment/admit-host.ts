@@ -192,7 +192,10 @@ const identity = (greeting: AuthenticatedHello, id: HostId): Identity => ({
   journalCount: greeting.body.journalHead.count,
 })
 
-/** Only a removed host is missing from memory. Parsing a stored row costs more than the rest of a handshake. */
+/**
+ * Looks in memory first, because parsing a stored row costs more than the rest of a handshake. Only removed
+ * hosts are missing from memory.
+ */
 const findKnownHost = async ({ db, state }: Deps, key: Uint8Array): Promise<HostRow | null> => {
   const host = state.hosts.get(hostIdOf(key))
   return host !== undefined && Buffer.compare(host.publicKey, key) === 0 ? host : readHostByKey(db, key)
@@ -204,7 +207,7 @@ const resume = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDe
     return greeting.claimed === null ? refused('unknown-node') : readmitFromRecord(context, greeting)
   if (isRedirectedRecently(context, known.id, greeting.body)) return refused('busy', 0)
   await detectOlderDatabase(context, known, greeting.body)
-  // Such a host may leave before its session opens.
+  // Record a later term now, because a host that has seen one may disconnect before its session opens.
   if (hasSeenLaterTerm(context, greeting.body))
     await recordNewerEpoch(context, known, greeting.body.maxEpochSeen)
   const findings = detectRollback(known, greeting.body)

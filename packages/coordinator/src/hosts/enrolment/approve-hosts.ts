@@ -7,8 +7,8 @@ import type { HostRow } from '../../store/hosts.ts'
 type Deps = ChangeDeps & Pick<Context, 'hub'>
 
 /**
- * Stores hosts as active, and has those that were pending connect again, because a session keeps the state
- * that it began with. Call it while holding the lock.
+ * Stores hosts as active. Hosts that were pending must reconnect, because a session keeps the state that it
+ * began with. Call it while holding the lock.
  */
 export const activateHosts = async (context: Deps, hosts: readonly HostRow[], by: string): Promise<void> => {
   const other = hosts.find(({ state }) => state !== 'active' && state !== 'pending')
@@ -28,8 +28,8 @@ export const activateHosts = async (context: Deps, hosts: readonly HostRow[], by
 }
 
 /**
- * Records a person's approval of hosts, and returns those that it has changed. A free host is then admitted
- * for templates too, which a join token alone never does. Call it while holding the lock.
+ * Records a person's approval of hosts, and returns the hosts that changed. Approval also lets templates use
+ * a free host, which a join token alone never does. Call it while holding the lock.
  */
 export const approveHosts = async (
   context: Deps,

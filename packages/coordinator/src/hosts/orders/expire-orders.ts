@@ -31,7 +31,10 @@ export const isDeclaredLost = (state: FleetState, name: string, host: HostId): b
   ].includes(host)
 }
 
-/** A volume's restore may take hours, and other runs mustn't wait that long for a dead host. */
+/**
+ * Whether an order may be abandoned when its host is unreachable. Volume steps qualify even within a run,
+ * because a restore may take hours and other runs mustn't wait that long for a dead host.
+ */
 const canMove = (order: OrderRow): boolean =>
   (order.run === null || order.kind.startsWith('volume.')) && !isDisruptive(order.class)
 
@@ -49,7 +52,7 @@ const hostAbandonReason = ({ state, now }: Deps, order: OrderRow): AbandonReason
 const isRunning = ({ state }: Deps, { host, state: { kind } }: OrderRow): boolean =>
   !['queued', 'sent', 'received'].includes(kind) && state.live.get(host)?.online === true
 
-/** Such a step ends when its host is turned on again. */
+/** A step that powers a host off has no deadline, because it ends only when the host is turned on again. */
 const isPoweringOff = (order: OrderRow): boolean =>
   order.kind === 'host.reboot' &&
   !['queued', 'sent'].includes(order.state.kind) &&

@@ -86,7 +86,10 @@ const findingsOfHost = (
     : []
 }
 
-/** Probes both IP families of a dual-stack cluster at once. `listening` is that of the first. */
+/**
+ * Probes both IP families of a dual-stack cluster at once. The result's `listening` covers only the first
+ * family.
+ */
 const probeAllFamilies = async (
   context: QueryDeps,
   resolved: ResolvedConfig,

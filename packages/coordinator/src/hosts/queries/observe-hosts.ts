@@ -10,7 +10,10 @@ type Deps = StateAndClock & Pick<Context, 'log' | 'hub'>
 
 /** A watch ends by itself if the coordinator dies. It is renewed halfway through. */
 const WATCH_MS = 20_000
-/** An older Drover agent reads all its facts instead. More often would take CPU from a starting k3s. */
+/**
+ * An older Drover agent can't watch single facts, so it reads all of them at this pace. A faster pace would
+ * take CPU from a starting k3s.
+ */
 const FULL_READINGS = { everyMs: 1000, forMs: WATCH_MS } as const
 
 const canWatch = ({ state }: StateAndClock, host: HostId): boolean =>
@@ -66,8 +69,9 @@ export const hasStaleEtcdFacts = ({ state, now }: StateAndClock, host: HostId): 
 }
 
 /**
- * Asks the servers whose reports are too old for a new one, and returns those that still have time to answer.
- * The caller should wait for those, or the planner would treat them as unreachable.
+ * Requests a new report from each server whose last report is too old, and returns the servers that still
+ * have time to answer. The caller should wait for these servers, or the planner would treat them as
+ * unreachable.
  */
 export const requestEtcdFacts = (context: Deps, servers: readonly HostId[]): readonly HostId[] => {
   const { state, now } = context
@@ -81,9 +85,9 @@ export const requestEtcdFacts = (context: Deps, servers: readonly HostId[]): rea
 }
 
 /**
- * Notes a host's new report, and returns true if the planner was waiting for one. A step stays in flight
- * until a reading that began after its result was stored. The one at its end may be too early, so this asks
- * for another.
+ * Notes a host's new report, and returns true if the planner was waiting for it. A step stays in flight until
+ * the host reports facts that were read after the step's result was stored. If this report was read too
+ * early, another is requested.
  */
 export const noteFactsReport = (context: Deps, before: HostRow): boolean => {
   const { state, now } = context

@@ -12,7 +12,7 @@ import { queryHost } from './query-host.ts'
 type Deps = QueryDeps & Pick<Context, 'relay' | 'removals' | 'wallTime'>
 type Failure = NonNullable<ToCoordinatorBody<'relay.opened'>['failure']>
 
-/** A small box may have to start a process, and then connect over a slow link. */
+/** A slow host may have to start a process, and then connect over a slow link. */
 const OPEN_TIMEOUT_S = 20
 
 const refusalOf = (state: FleetState, id: HostId, target: RelayTarget): RelayRefusal | null => {
@@ -31,7 +31,10 @@ const refusalOf = (state: FleetState, id: HostId, target: RelayTarget): RelayRef
   })
 }
 
-/** A token for one cluster loses a host that leaves it. */
+/**
+ * Whether an API token still gives access to a host. A cluster-scoped token loses access when the host leaves
+ * the cluster.
+ */
 const stillCovers = ({ state, removals, wallTime }: Deps, token: ApiTokenRow, host: HostId): boolean =>
   !removals.has(token.id) &&
   wallTime() < token.expires_at &&

@@ -27,7 +27,10 @@ export const isInCache = (dataDir: DataDir, { sha256 }: Artifact): boolean =>
 export const missingArtifactMessage = ({ name, kind, version, arch }: Artifact): Message =>
   createMessage('finding.artifact-missing', { name, kind, version, arch })
 
-/** Streams a file into the cache, under its hash. With `expected`, nothing is kept unless the hash is that. */
+/**
+ * Streams a file into the cache, named by its hash. If the hash differs from `expected`, this throws and
+ * keeps nothing.
+ */
 export const storeInCache = async (
   { artifacts }: DataDir,
   content: AsyncIterable<Uint8Array>,

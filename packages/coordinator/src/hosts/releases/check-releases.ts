@@ -35,8 +35,8 @@ const lookUp = async ({ db, channels }: Deps, { origin, version }: Source): Prom
 }
 
 /**
- * Any other release replaces the last one and starts the wait again, so one that was withdrawn isn't
- * installed.
+ * A different release replaces the offered release and restarts the waiting period, so that a withdrawn
+ * release isn't installed.
  */
 const nextOffer = ({ release, failure }: ReleaseOffer, answer: Answer, now: Time): ReleaseOffer => {
   if ('why' in answer) return { release, failure: { ...answer, since: failure?.since ?? now } }

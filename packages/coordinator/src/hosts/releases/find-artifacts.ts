@@ -128,14 +128,14 @@ export const binaryHashFromChecksums = (checksums: string, arch: Arch): string |
 }
 
 type LookupDeps = Pick<Context, 'db' | 'state' | 'releases'>
-/** Without internet access, no answer comes. */
+/** The timeout for reading a release's checksums, because without Internet access no answer comes. */
 const LOOKUP_MS = 3_000
 
 type Config = Pick<PlannerInput, 'spec' | 'resolved'>
 
 /**
  * Returns the imported files that a cluster would start as k3s for the first time, and that the release's
- * checksums don't list. Whoever approves one gets it run as root.
+ * checksums don't list. Approving such a file lets it run as root.
  */
 export const findUnlistedBinaries = async (
   context: LookupDeps,

@@ -10,9 +10,12 @@ export type PatchSchedule = { readonly installAt: Time; readonly at: string; rea
 
 /** What `upgrade.autoPatch` knows about k3s releases. The maps are by `offerKeyOf`. */
 export type PatchReleases = {
-  /** They are stored, and changed only after a commit. */
+  /** The releases on offer. They are stored in the database, and this map changes only after a commit. */
   readonly offers: Map<string, ReleaseOffer>
-  /** When this process last looked. An offer from before its start may have been withdrawn since. */
+  /**
+   * When this process last checked each offer. An offer from before the process started may have been
+   * withdrawn since.
+   */
   readonly checkedAt: Map<string, Time>
   /** A cache, because time zones are slow and a rollout asks about each waiting cluster every second. */
   readonly schedules: WeakMap<ClusterRow, CacheEntry<PatchSchedule>>

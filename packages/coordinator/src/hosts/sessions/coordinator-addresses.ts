@@ -21,7 +21,10 @@ const MAX_ENDPOINTS = 16
 const MAX_HOLDER_URLS = 8
 /** Older agents try one address after another with a growing delay, so they get only a few. */
 const MAX_HOLDER_URLS_IN_ACCEPT = 3
-/** After a start, the holders take this long to confirm their copies. Until then none is dropped. */
+/**
+ * After the coordinator starts, the hosts that hold its backups (holders) get this long to confirm their
+ * copies. Until then, no holder's URL is dropped.
+ */
 const CONFIRMATION_MS = 300_000
 const REDIRECT_INTERVAL_MS = 300_000
 
@@ -62,7 +65,10 @@ const currentHolderUrls = (context: Deps): readonly string[] => {
     .filter((url) => coordinatorUrlSchema.safeParse(url).success)
 }
 
-/** Stores the holders' addresses when they change, because most hosts connect before any holder has reported. */
+/**
+ * Stores the holders' addresses and sends them to all hosts when they change. They are stored because after a
+ * restart most hosts connect before any holder has reported.
+ */
 export const shareHolderUrls = async (
   context: Deps & ChangeDeps & Pick<Context, 'startedAt' | 'hub'>,
 ): Promise<void> => {
@@ -80,8 +86,9 @@ export const shouldRedirectHost = (context: RedirectDeps, hello: HelloBody): boo
   isSuperseded(context.state) || hasSeenLaterTerm(context, hello)
 
 /**
- * A host that belongs elsewhere is let in once, to get the other coordinator's addresses or to show its
- * proof. Returns true if it must now be refused, because only a refusal makes it try its next address.
+ * A host that belongs with another coordinator is let in once, to get that coordinator's addresses or to
+ * present proof of the takeover. Returns true if the host must now be refused, because only a refusal makes a
+ * host try its next address.
  */
 export const isRedirectedRecently = (context: RedirectDeps, host: HostId, hello: HelloBody): boolean => {
   const { redirects } = context.state.recovery
@@ -92,8 +99,9 @@ export const isRedirectedRecently = (context: RedirectDeps, host: HostId, hello:
 }
 
 /**
- * Older agents skip repeated addresses. Leading zeros in the port make them return to the coordinator before
- * each holder, so that they reconnect after an ordinary restart about as fast as without holders.
+ * Adds leading zeros to a URL's port, because older Drover agents skip repeated addresses. This makes them
+ * retry the coordinator before each holder, so that they reconnect after an ordinary restart about as fast as
+ * without holders.
  */
 const respelled = (url: string, zeros: number): string => {
   const { hostname = '', port = '' } = URL.parse(url) ?? {}

@@ -6,10 +6,16 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import type { StoredFacts } from '../../store/hosts.ts'
 import { hostBootIdOf } from '../orders/dispatch.ts'
 
-/** The facts that a heartbeat confirms, by the HELLO of its session: the offered ones, or the last reported. */
+/**
+ * The facts that a session's heartbeats confirm, keyed by the session's HELLO. These are the facts whose
+ * digest was offered, or the facts that the host last reported.
+ */
 export type ConfirmableFacts = WeakMap<HelloBody, StoredFacts['value']>
 
-/** Returns the digests for ACCEPT. Reports from another boot are left out, because that may be a clone's. */
+/**
+ * Returns the digests for ACCEPT. Reports from another boot are left out, because they may come from a cloned
+ * machine.
+ */
 export const offerDigests = (
   { hosts }: FleetState,
   confirmable: ConfirmableFacts,

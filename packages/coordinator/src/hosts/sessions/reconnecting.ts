@@ -7,7 +7,7 @@ import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
 type Deps = { readonly state: FleetState; readonly startedAt: Time; readonly now: () => Time }
 
-/** When a host last connected for the first time since the coordinator's start. */
+/** The time of the most recent arrival, which is a host's first connection since the coordinator started. */
 export const arrivalsOf = defineFeatureState((): { lastAt: Time } => ({ lastAt: 0 }))
 
 /** Whether the fleet's hosts are still expected back after the coordinator's start. */

@@ -22,7 +22,8 @@ export const reapplyRevocations = (
 ): Promise<void> =>
   transact(db, async (trx) => {
     const ids = new Set(options.ids)
-    // Skip hosts that have a role in a cluster. They stay in it, refused, until the next apply leaves them out.
+    // Skip hosts that have a role in a cluster. They remain members, with their connections refused, until
+    // the next apply leaves them out.
     const placed = new Set((await readClusters(trx)).flatMap(({ resolved }) => Object.keys(resolved.roles)))
     const present = await trx
       .selectFrom('host')

@@ -33,7 +33,10 @@ export const insertScheduledJob = async (db: Db, row: OrderRow): Promise<void> =
     .execute()
 }
 
-/** Each query is a round trip to PostgreSQL, and a takeover waits for all of them. */
+/**
+ * Hosts are read in batches, because each query is a round trip to PostgreSQL and a takeover waits for every
+ * query.
+ */
 const HOSTS_PER_QUERY = 100
 
 const readNewestRows = (db: Db, hosts: readonly HostId[]) => {

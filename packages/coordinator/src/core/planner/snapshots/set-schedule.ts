@@ -56,8 +56,8 @@ export const desiredSnapshotSchedules = (
 }
 
 /**
- * True once k3s is up on the server with its current config. Also true if it went offline while starting, so
- * that the plan waits for it instead of finishing without its schedule.
+ * True once k3s is up on the server with its current config. Also true if the server went offline while k3s
+ * was starting, so that the plan waits for the server instead of finishing without its schedule.
  */
 const isReadyForSchedule = (input: PlannerInput, server: Member): boolean =>
   hasCurrentClaim(input, server) &&
@@ -76,8 +76,9 @@ const decideHost = (input: PlannerInput, server: Member): HostDecision => {
 }
 
 /**
- * Gives each running server the spec's snapshot schedules. It only writes a file, so nothing else waits for
- * it. A cluster that is about to migrate to etcd keeps its old schedules until it has.
+ * Gives each running server the spec's snapshot schedules. The step only writes a file, so no other rule
+ * waits for it. A cluster that is about to migrate to etcd keeps its old schedules until the migration is
+ * done.
  */
 export const setSnapshotSchedule: Rule = {
   independent: true,

@@ -43,7 +43,10 @@ export const takeSnapshotAction = (
   return makeAction(['snapshot.take', (serverTakingSnapshot(input, name) ?? server).id], params, why)
 }
 
-/** Returns the snapshot to take under a name like this one, or null if a server already has it. */
+/**
+ * Returns the snapshot to take, or null if a server already has it. The name is `wanted`, with a suffix if an
+ * earlier cluster's snapshot has that name.
+ */
 export const missingSnapshot = (
   input: PlannerInput,
   wanted: string,

@@ -91,9 +91,9 @@ const snapshotServerFor = (
   (!isOnEtcd(input) || server.membership === 'voter' ? server : snapshotCapableServers(input)[0])
 
 /**
- * Takes a snapshot before any server restarts for an upgrade or rotation. It doesn't wait for the API, since
- * the new version may be the fix, and is skipped if no etcd member votes. An upgrade with a window takes it
- * when the window opens.
+ * Takes a snapshot before any server restarts for an upgrade or rotation, unless no etcd member votes. The
+ * rule doesn't wait for the API, because the new version may be what fixes the API. If the upgrade has a
+ * maintenance window, the snapshot is taken when the window opens.
  */
 export const snapshotBeforeChange: Rule = {
   independent: false,

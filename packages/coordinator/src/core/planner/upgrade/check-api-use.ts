@@ -8,7 +8,10 @@ import { runningVersionOf } from './check-upgrade.ts'
 
 const minorOf = (version: string): number => parseK3sVersion(version)[1]
 
-/** Goes by what the servers run, because a cancelled upgrade has already changed the approved spec. */
+/**
+ * Compares the spec with the versions that the servers run. The approved spec can't be used, because a
+ * cancelled upgrade has already changed its version.
+ */
 const isMinorUpgrade = ({ kind, spec, approved, view }: PlanIntent): boolean =>
   kind === 'spec' &&
   Object.entries(view.hosts).some(([id, host]) => {
@@ -38,7 +41,10 @@ export const HELM_RELEASES_CHECK: PlanCheck<'helm-objects'> = {
 
 type Request = { readonly apiVersion: string; readonly resource: string; readonly removedIn: string }
 
-/** An API server announces most removals itself, also those that are newer than Drover's table. */
+/**
+ * Looks up an API's removal in Drover's table, or else uses the release that the API server announces. The
+ * API server announces most removals, including those that are newer than the table.
+ */
 const removalOf = ({ apiVersion, resource, removedIn }: Request, version: string): RemovedApi | null => {
   const announced = Number(/^1\.(\d+)$/.exec(removedIn)?.[1] ?? Infinity)
   return (

@@ -24,7 +24,10 @@ export const checkK3sFeature = (version: string, [feature, what]: FeatureUse): r
     : [finding('fatal', createMessage('finding.k3s-lacks', { version, what, first }))]
 }
 
-/** The options that an adopted k3s already has stay: it ignores those that it doesn't know. */
+/**
+ * Lists the features in the spec that the k3s release must support. Options that a host's k3s already has are
+ * left out, because k3s ignores options that it doesn't know.
+ */
 const featuresInSpec = (input: PlannerInput): readonly FeatureUse[] => {
   const members = remainingMembersOf(input)
   const names = members.flatMap((member) =>
@@ -64,7 +67,10 @@ const isNewCluster = (input: PlannerInput): boolean =>
   restoreRequestOf(input) === undefined &&
   remainingMembersOf(input).every(({ own }) => own.claim === null)
 
-/** v1.32.0 to v1.32.3 aren't a step on the way up. A cluster that already runs one gets a note. */
+/**
+ * Refuses v1.32.0 to v1.32.3 as the target of an upgrade. A cluster that already runs such a release only
+ * gets a note.
+ */
 const checkUnsafeRelease = (input: PlannerInput): readonly Finding[] => {
   const { version } = input.spec.k3s
   if (parseK3sVersion(version)[1] !== 32) return []
@@ -75,7 +81,10 @@ const checkUnsafeRelease = (input: PlannerInput): readonly Finding[] => {
   return [finding(isRunning ? 'note' : 'fatal', createMessage('finding.k3s-unsafe', { version }))]
 }
 
-/** Allows a release from before `OLDEST_NEW_K3S` only for an existing cluster, and only with what it supports. */
+/**
+ * Allows a release older than `OLDEST_NEW_K3S` only for an existing cluster, and only with the features that
+ * the release supports.
+ */
 export const checkOldRelease = (input: PlannerInput): readonly Finding[] => {
   const { version } = input.spec.k3s
   if (compareK3sVersions(version, OLDEST_NEW_K3S) >= 0) return []

@@ -61,8 +61,9 @@ const versionChangeBlocker = (have: string, want: string, isEtcdMember: boolean)
 }
 
 /**
- * Returns a version that a server has run outside Drover and can't go back from to the spec's: that of a
- * binary that was put there by hand, or the one on its Node.
+ * Returns a newer version that a server has run outside Drover, if the server can't be downgraded from there
+ * to the spec's version. The version comes from a binary that was installed by hand, or from the server's
+ * Node.
  */
 const newerVersionRunByHand = (input: PlannerInput, { role, own, external }: Member): string | undefined => {
   const want = input.spec.k3s.version
@@ -85,7 +86,7 @@ const checkPlannedChange = (input: PlannerInput, member: Member): readonly Findi
   const have = runningVersionOf(member)
   const want = input.spec.k3s.version
   if (have === undefined || have === want || isUpgradedByHand(input, member)) return []
-  // A downgrade is allowed during a restore, because the older k3s gets a snapshot from its own time.
+  // A downgrade is allowed during a restore, because the older k3s starts from a snapshot of its own version.
   if (restoreRequestOf(input) !== undefined && compareK3sVersions(want, have) < 0) return []
   const message = versionChangeBlocker(have, want, role === 'server' && isOnEtcd(input))
   if (message !== null) return [finding('fatal', message, [id])]

@@ -4,7 +4,7 @@ import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 
 type Input = Pick<ResolveInput, 'spec' | 'approved' | 'isAdoption' | 'view'>
 
-/** The settings that an adoption left on a host reach the new k3s too. */
+/** Checks the settings that each host kept when it was adopted, because the new k3s reads them too. */
 const findingsOnHosts = ({ view }: Input, spec: ClusterSpec): readonly Finding[] =>
   Object.entries(view.hosts).flatMap(([id, { cluster, name, own }]) => {
     const kept = cluster === spec.cluster ? Object.entries(own.config?.kept ?? {}) : []
@@ -23,8 +23,8 @@ const findingsFor = (input: Input, spec: ClusterSpec): readonly Finding[] => [
 const keyOf = ({ level, said }: Finding): string => `${level} ${formatMessage(said)}`
 
 /**
- * Reports the feature gates, flags and APIs that the spec's k3s version lacks. What the cluster already has
- * only gets a warning, so that it blocks neither a repair nor another change.
+ * Reports the feature gates, flags and APIs that the spec's k3s version lacks. A problem that the cluster
+ * already has is only a warning, so that it blocks neither a repair nor another change.
  */
 export const checkVersionSupport = (input: Input): readonly Finding[] => {
   const { spec, approved, isAdoption } = input

@@ -3,7 +3,10 @@ import type { Member } from '../cluster-state/members.ts'
 import { optionsOfHost } from '../desired-state/host-status.ts'
 import { desiredLabelsAndTaints } from '../desired-state/node-labels.ts'
 
-/** Leaves out the effect, because a toleration usually covers both. */
+/**
+ * Returns a member's NoSchedule and NoExecute taints. The effect is stripped, because a toleration usually
+ * covers both effects.
+ */
 const blockingTaintsOn = (input: PlannerInput, member: Member): readonly string[] =>
   [
     ...desiredLabelsAndTaints(input, member.id).taints,
@@ -11,8 +14,8 @@ const blockingTaintsOn = (input: PlannerInput, member: Member): readonly string[
   ].flatMap((taint) => /^(.*):No(?:Schedule|Execute)$/.exec(String(taint))?.[1] ?? [])
 
 /**
- * True if another member's taints admit a member's pods, which can be expected to tolerate only the taints of
- * their own Node. The caller checks that the other Node is in service.
+ * True if the taints of `other` allow the pods of `member`. Pods are assumed to tolerate only the taints of
+ * their current Node. The caller checks that the other Node is in service.
  */
 export const takesPodsOf = (input: PlannerInput, member: Member, other: Member): boolean =>
   other.id !== member.id &&

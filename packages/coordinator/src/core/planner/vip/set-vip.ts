@@ -37,8 +37,8 @@ const decideHost = (input: PlannerInput, member: Member): HostDecision => {
 }
 
 /**
- * Includes the servers that wait for their demotion, to stop their keepalived. It would claim the virtual IP
- * once the other servers no longer advertise to it.
+ * Includes the servers that are about to be demoted, so that their keepalived is stopped. Otherwise
+ * keepalived there would claim the virtual IP once the other servers stop sending it VRRP advertisements.
  */
 const hostsToConfigure = (input: PlannerInput): readonly Member[] =>
   membersOf(input).filter(({ id }) => !isLeaving(input, id) || nextRoleOf(input.resolved, id) !== undefined)

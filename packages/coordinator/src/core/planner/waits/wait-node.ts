@@ -4,13 +4,16 @@ import { awaitsCloudController, hasReadyNode } from '../cluster-state/node-readi
 import type { Member } from '../cluster-state/members.ts'
 import { WAIT_LIMITS_MS, waitNodeReady } from './wait.ts'
 
-/** A plan predicts nothing about a new Node, and a real one that is missing has another problem than its CNI. */
+/**
+ * True if k3s runs and its Node is NotReady. A plan preview can't predict a new Node's state, so there a
+ * running k3s is enough. A real Node that is missing doesn't count, because the CNI isn't the cause.
+ */
 const mayLackCni = ({ isPredicted }: PlannerInput, { own, external }: Member): boolean =>
   own.k3s?.state === 'active' && (external.node === 'notReady' || isPredicted === true)
 
 /**
- * Waits until a Node is Ready. Without flannel that takes another CNI, and as long as the operator may still
- * have to install it, the wait has no limit.
+ * Waits until a Node is Ready, which needs another CNI if flannel is off. The wait has no time limit while
+ * the operator may still have to install that CNI.
  */
 export const waitNodeReadyOrCni = (input: PlannerInput, member: Member): Wait => {
   const wait = waitNodeReady(member)
@@ -35,8 +38,8 @@ export const waitNodeReadyOrCni = (input: PlannerInput, member: Member): Wait =>
 }
 
 /**
- * If the spec doesn't install the cloud's controller, that is the likely reason why an add-on's pods don't
- * start.
+ * Adds the likely cause to the wait for an add-on, if the cluster needs a cloud controller manager that the
+ * spec doesn't install.
  */
 export const explainCloudController = (input: PlannerInput, wait: Wait): Wait =>
   wait.kind === 'manifest' &&

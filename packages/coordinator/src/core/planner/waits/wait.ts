@@ -32,11 +32,14 @@ export const WAIT_LIMITS_MS = {
   claims: minutes(10),
   prepared: minutes(40),
   api: minutes(10),
-  /** A slow host imports its images first. */
+  /** Allows for a slow host, which imports its images before its Node is Ready. */
   node: minutes(10),
-  /** A CNI's images are large. Longer than an add-on's default limit, whose message says more. */
+  /**
+   * A CNI's images are large. This exceeds an add-on's default limit, so that the add-on's more detailed
+   * timeout message comes first.
+   */
   cni: minutes(20),
-  /** In effect no limit, for what the operator was asked to do. */
+  /** Effectively unlimited, for tasks that the operator was asked to do. */
   operator: minutes(365 * 24 * 60),
   member: minutes(7),
   quorum: minutes(10),
@@ -162,8 +165,8 @@ const assumeStarted = ({ own: { k3s } }: Member): Partial<HostFacts> =>
 const isStarted = ({ own: { k3s } }: Member): boolean => isK3sRunning(k3s)
 
 /**
- * A new server's time for its API begins when its k3s starts. Until then it may still be downloading k3s or
- * testing its firewall, which have a longer limit.
+ * The time limit for a new server's API starts when k3s starts. Before that, a longer limit applies, because
+ * the server may still be downloading k3s or testing its firewall.
  */
 const apiTimerOf = (member: Member): Pick<Wait, 'key' | 'limit'> =>
   isStarted(member) || member.own.k3s?.wasActive === true
@@ -286,7 +289,10 @@ const WAITS_FOR_STEPS: ReadonlySet<Wait['kind']> = new Set([
   'etcd-vote',
 ])
 
-/** A first server starts only when all servers have k3s, and an agent restarts only after its servers. */
+/**
+ * The waits that a k3s download on any host can delay. The first server starts only when all servers have
+ * k3s, and an agent restarts only after the servers.
+ */
 const WAITS_FOR_ANY_DOWNLOAD: ReadonlySet<Wait['kind']> = new Set(['prerequisites', 'api', 'server-restart'])
 
 const isHeldUpBy = (wait: Wait, { host, kind }: InFlightOrder): boolean =>

@@ -23,7 +23,8 @@ export const secretsToAdopt = (
       ? (host?.inventory.sections.state?.existing ?? [])
       : []
   })
-  // A host that can't read one of its options needs the stored value, perhaps before another host has sent it.
+  // Leave out a secret if some host can't read it from its options. That host needs the stored value,
+  // perhaps before another host has reported it.
   const unreadable = Object.entries(SECRET_OF_OPTION).flatMap(([flag, name]) =>
     all.some(({ flags, secrets = [] }) => flags[flag] !== undefined && !secrets.includes(name)) ? [name] : [],
   )
@@ -45,7 +46,7 @@ type Adopted = { readonly rows: readonly SecretRow[]; readonly messages: readonl
 
 /**
  * Returns the named secrets in the result of a `k3s.adopt` order that aren't stored yet. A stored value is
- * never replaced; a message names each that differs from the host's.
+ * never replaced, and a message names each secret whose stored value differs from the host's.
  */
 export const adoptedNamedSecrets = async (
   context: Pick<Context, 'db' | 'keys' | 'log' | 'now' | 'state'>,

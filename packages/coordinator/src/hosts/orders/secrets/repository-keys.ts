@@ -7,6 +7,9 @@ const derive = (kek: Uint8Array, purpose: string): Buffer =>
 export const repositoryPasswordOf = (kek: Uint8Array, uid: string): string =>
   derive(kek, `drover1 volume password ${uid}`).toString('hex')
 
-/** No host has this key, so none can make a backup appear in the list. */
+/**
+ * Derives the key that encrypts the records of volume backups. No host has this key, so no host can forge an
+ * entry in the list of backups.
+ */
 export const recordKeyOf = (kek: Uint8Array, uid: string): Uint8Array =>
   derive(kek, `drover1 volume records ${uid}`)
