@@ -58,8 +58,8 @@ const nextSeq = (table: 'event' | 'audit'): RawBuilder<number> =>
   sql<number>`(SELECT coalesce(max(seq), 0) + 1 FROM ${sql.table(table)})`
 
 /**
- * Records a cluster the first time that it is stored. Plans and tokens created in advance for its name get
- * its UID, and the API tokens of earlier clusters with that name are revoked.
+ * Records a cluster the first time that it is stored. Plans and tokens that were created in advance for the
+ * cluster's name get the new UID. The API tokens of earlier clusters with that name are revoked.
  */
 export const recordClusterCreation = async (
   db: Db,

@@ -62,8 +62,8 @@ export const writeCluster = async (db: Db, row: ClusterRow): Promise<void> => {
 }
 
 /**
- * Removes a deleted cluster. Its plans, runs and orders stay as history, and its backup key stays because its
- * backups do.
+ * Removes a deleted cluster. Its plans, runs and orders are kept as history. Its backup key is kept too,
+ * because its backups outlive the cluster.
  */
 export const deleteCluster = async (db: Db, name: string): Promise<void> => {
   await recordClusterDeletion(db, name)

@@ -13,16 +13,19 @@ type Row = Readonly<Record<string, string | number | Buffer | null>>
 export type CopiedTable = { readonly table: string; readonly rows: number }
 
 export type CopyOptions = {
-  /** Deletes the target's data first. Without it, a target that has any is refused. */
+  /** Deletes the target's data first. Without this option, a target that already has data is refused. */
   readonly replace?: boolean
-  /** Called when a table has been copied and verified. Nothing is committed until all are. */
+  /** Called when a table has been copied and verified. Nothing is committed until all tables are done. */
   readonly onTable?: (copied: CopiedTable) => void
 }
 
-/** Small, because a row can have a megabyte. */
+/** Batches are small, because a single row can be a megabyte in size. */
 const BATCH_ROWS = 100
 
-/** Triggers look up a new row's missing `cluster_uid` in these tables, so they are filled last. */
+/**
+ * These tables are copied last. Otherwise, triggers would use them to fill in a `cluster_uid` that is null in
+ * the original row.
+ */
 const LAST_TABLES: readonly Table[] = ['cluster', 'cluster_identity']
 
 async function* batchesOf(db: Db, table: Table): AsyncGenerator<Row[]> {
@@ -63,7 +66,8 @@ const copyTable = async (from: Db, to: Db, table: Table): Promise<CopiedTable> =
   const written: Checksum = { rows: 0, sum: 0n }
   for await (const rows of batchesOf(to, table)) {
     addToChecksum(written, rows)
-    // PostgreSQL ends a transaction that is idle for a minute, and reading a large table back takes longer.
+    // Keep the source's transaction alive. PostgreSQL ends a transaction that is idle for a minute, and
+    // reading a large table back from the target takes longer.
     await from.selectNoFrom((eb) => eb.lit(1).as('alive')).execute()
   }
   if (read.sum !== written.sum)
@@ -82,7 +86,10 @@ export const isEmptyDatabase = async (db: Db): Promise<boolean> => {
   return true
 }
 
-/** Keeps event numbers above each cluster's first, which hides the lower ones, even if all events expired. */
+/**
+ * Advances the event counter if all events have expired, so that numbering doesn't restart at 1. A cluster's
+ * log hides events that are numbered below the cluster's `first_event`.
+ */
 const reserveEventNumbers = async (db: Db): Promise<void> => {
   const newest = db.selectFrom('cluster_identity').select('first_event').orderBy('first_event', 'desc')
   const seq = ((await newest.limit(1).executeTakeFirst())?.first_event ?? 0) - 1
@@ -104,7 +111,7 @@ const copyTables = async (from: Db, to: Db, { replace = false, onTable }: CopyOp
       'request.invalid',
       "the target database already has a coordinator's data. Nothing was changed. Use an empty database.",
     )
-  // A table is created after those that it refers to.
+  // Empty the tables in reverse order of creation, because a table refers only to tables created before it.
   for (const table of tables.toReversed()) await to.deleteFrom(table).execute()
   const copied: CopiedTable[] = []
   for (const table of [...tables.filter((name) => !LAST_TABLES.includes(name)), ...LAST_TABLES]) {
@@ -117,8 +124,9 @@ const copyTables = async (from: Db, to: Db, { replace = false, onTable }: CopyOp
 }
 
 /**
- * Copies every table of the store from one snapshot of a database to another database of either kind, reads
- * each back and compares it. The target gets all of it or nothing. Both must have the same schema version.
+ * Copies every table from one snapshot of a database to another database, SQLite or PostgreSQL, and verifies
+ * each table by reading it back. The copy is all or nothing. Both databases must have the same schema
+ * version.
  */
 export const copyDatabase = (from: Db, to: Db, options: CopyOptions = {}): Promise<readonly CopiedTable[]> =>
   readSnapshot(from, (source) => transact(to, (target) => copyTables(source, target, options)))

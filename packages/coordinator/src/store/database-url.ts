@@ -9,8 +9,8 @@ type Root = Pick<DataDir, 'root'>
 type Env = Readonly<Record<string, string | undefined>>
 
 /**
- * The file that selects PostgreSQL. It is apart from config.json, because it has a password and isn't backed
- * up.
+ * The file that selects PostgreSQL. It is separate from config.json, because it contains a password and isn't
+ * backed up.
  */
 export const databaseSettingsFileOf = ({ root }: Root): string => join(root, 'database.json')
 

@@ -30,7 +30,10 @@ export type HostRow = {
   readonly role: Schema['host']['role']
   readonly clusterLimit: string | null
   readonly tokenId: string | null
-  /** Who has approved the free host, which lets a template create a cluster on it. Joining a cluster ends it. */
+  /**
+   * Who approved this host while it was in no cluster. The approval lets a template create a cluster on the
+   * host, and is cleared when the host joins a cluster.
+   */
   readonly admittedBy?: string | undefined
   readonly address: string | null
   readonly hostname: string

@@ -60,8 +60,8 @@ export const readOrder = async (db: Db, id: string): Promise<OrderRow | null> =>
 }
 
 /**
- * Reads the open orders, and those that ended after `since` unless they belong to an earlier cluster with the
- * same name.
+ * Reads the open orders and the orders that ended after `since`. An ended order is left out if it belongs to
+ * an earlier cluster with the same name.
  */
 export const readRecentOrders = async (db: Db, since: Time): Promise<OrderRow[]> =>
   (

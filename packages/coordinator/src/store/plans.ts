@@ -96,8 +96,9 @@ export const countPlanSteps = ({ phases }: Pick<Plan, 'phases'>): number =>
   phases.reduce((sum, { lines }) => sum + lines.length, 0)
 
 /**
- * Reads the ids of the plans awaiting approval, by cluster name, for all existing clusters or only one. That
- * is each cluster's newest plan apart from dry runs, unless it is approved, out of date or changes nothing.
+ * Reads the ids of the plans awaiting approval, by cluster name, for all existing clusters or just for
+ * `only`. A cluster's newest plan, not counting dry runs, awaits approval unless it is approved, is out of
+ * date or changes nothing.
  */
 export const readPendingPlans = async (db: Db, only?: string): Promise<ReadonlyMap<string, string>> => {
   // These columns are all indexed, so the plans themselves, which may be large, aren't read.

@@ -10,10 +10,10 @@ export const TABLE_RESTORE_POLICIES = {
   cluster: 'report',
   host: 'report',
   secret: 'report',
-  // The file `removed` lists the revoked ones.
+  // Revoked tokens stay revoked, because the data directory's file `removed` lists them.
   api_token: 'keep',
   join_token: 'keep',
-  // These act only through a run, a rollout, a token or a new approval.
+  // These records take effect only through a run, a rollout, a token or a new approval.
   forecast: 'keep',
   forecast_note: 'keep',
   request: 'keep',
@@ -36,7 +36,10 @@ type Policies = {
   readonly [K in SettingName]: (typeof SETTINGS)[K]['restore']
 } & typeof TABLE_RESTORE_POLICIES
 
-/** The kinds of records with a policy. The code that carries it out must name each of them. */
+/**
+ * The kinds of records that have restore policy `P`. The code that implements the policy must name each of
+ * these kinds.
+ */
 export type KindsWithPolicy<P extends RestorePolicy> = {
   readonly [K in keyof Policies]: Policies[K] extends P ? K : never
 }[keyof Policies]

@@ -83,7 +83,7 @@ export const readOpenRollouts = async (db: Db): Promise<readonly Rollout[]> => {
   return rollouts
 }
 
-/** A rollout with the number of its items in each state that occurs. */
+/** A rollout with the number of its items in each state. States without items are omitted. */
 export type CountedRollout = RolloutHeader & { readonly counts: Readonly<Record<string, number>> }
 
 /**

@@ -1,8 +1,8 @@
 /**
  * Adds the kind and origin of runs, each cluster's spec run and who imported each artifact, on both
- * databases. Older runs are recognized by their approver and their steps. One that can't be recognized counts
- * as a user's run of the spec. It also records which API tokens predate the rule that an imported k3s binary
- * needs an admin.
+ * databases. Existing runs are classified by their approver and their steps, and default to a user's run of
+ * the spec. The migration also records which API tokens predate the rule that an imported k3s binary needs an
+ * admin.
  */
 export const runPurposeSql = (text: string): string => `
 ALTER TABLE run ADD COLUMN kind ${text} NOT NULL DEFAULT 'spec';

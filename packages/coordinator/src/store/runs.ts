@@ -99,7 +99,7 @@ export const readLastRuns = async (db: Db): Promise<RunRow[]> => {
   ).map(fromRow)
 }
 
-/** Reads the runs that clusters name as their spec run. */
+/** Reads, for each cluster, the last run that applied its spec. */
 export const readSpecRuns = async (db: Db): Promise<RunRow[]> =>
   (
     await db.selectFrom('run').innerJoin('cluster', 'cluster.spec_run', 'run.id').selectAll('run').execute()

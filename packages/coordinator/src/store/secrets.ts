@@ -47,8 +47,8 @@ export const readSecret = async (db: Db, id: string, kek: Uint8Array): Promise<U
 export const secretId = (cluster: string, name: string): string => `cluster/${cluster}/${name}`
 
 /**
- * The name of the cluster-wide key that encrypted backups before each had its own. It is kept as long as such
- * backups may exist.
+ * The name of the cluster-wide key that encrypted backups before each backup had its own key. The key is kept
+ * as long as such backups may exist.
  */
 export const LEGACY_BACKUP_KEY_NAME = 'snapshot-key'
 

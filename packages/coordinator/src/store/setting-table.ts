@@ -47,8 +47,8 @@ const hostIds = z.array(HostIdSchema).readonly()
 const drillResult = lenientSchemaOf(DrillResultSchema, 'required')
 
 /**
- * Every setting, by the part of its key before any slash. A map by cluster has the cluster's UID as its key,
- * so that a new cluster of the same name starts empty.
+ * Every setting, by the part of its key before any slash. Settings that hold a value per cluster in a map use
+ * the cluster's UID as the map key, so that a new cluster with the same name starts empty.
  */
 export const SETTINGS = {
   'agent-updates': defineSetting(
@@ -59,7 +59,7 @@ export const SETTINGS = {
       rotations: keyRotationsSchema().default([]),
       signed: signedReleaseSchema().nullable().default(null),
       policy: z.enum(['manual', 'auto']).default('manual'),
-      /** The last rollout since that signature. */
+      /** The last rollout since the release in `signed` was signed. */
       rollout: text.nullable().default(null),
     }),
   ),
@@ -73,7 +73,7 @@ export const SETTINGS = {
     }),
   ),
   'backup-targets': defineSetting('report', listOf(lenientSchemaOf(BackupTargetSchema, 'filled'))),
-  /** For each template name. The file `removed` lists the deleted ones. */
+  /** One setting per template name. The data directory's file `removed` lists the deleted templates. */
   template: defineSetting('report', STORED_TEMPLATE),
   mutes: defineSetting(
     'report',
@@ -95,8 +95,8 @@ export const SETTINGS = {
   ),
 
   /**
-   * For each cluster name: its running or last defragmentation. After a restore, its orders expire, and its
-   * task waits for the confirmation.
+   * For each cluster name: the running or last defragmentation. After a database restore, the
+   * defragmentation's orders expire, and its task waits until the restore is confirmed.
    */
   'etcd-defrag': defineSetting(
     'keep',
@@ -109,8 +109,8 @@ export const SETTINGS = {
     }),
   ),
   /**
-   * For each cluster name: the hosts whose workloads its run waits for. After a restore, that run is paused,
-   * and any other ignores them.
+   * For each cluster name: the hosts whose workloads the cluster's run is waiting for. After a database
+   * restore that run is paused, and any other run ignores this record.
    */
   'workload-waits': defineSetting(
     'keep',
@@ -121,7 +121,7 @@ export const SETTINGS = {
       ),
     }),
   ),
-  /** The file `removed` lists the revoked ones. */
+  /** Personal kubeconfigs. The data directory's file `removed` lists the revoked kubeconfigs. */
   kubeconfigs: defineSetting(
     'keep',
     storedMapSchema(
@@ -131,7 +131,10 @@ export const SETTINGS = {
     ),
   ),
 
-  /** The list of backups is in each repository, and its copies return what the coordinator lacks. */
+  /**
+   * Each cluster's restic repository. An outdated record is harmless: the repository itself lists its
+   * backups, and the coordinator fetches what it lacks from the repository's copies.
+   */
   'volume-repositories': defineSetting(
     'keep',
     storedMapSchema(
@@ -150,18 +153,19 @@ export const SETTINGS = {
   /** Operators' tokens that were created up to this time may approve any imported k3s binary. */
   'binary-right-cutoff': defineSetting('keep', number),
 
-  // Deletions wait for the confirmation of a restore. The checksum or time protects a later backup with the same name.
+  // After a database restore, these deletions wait until the restore is confirmed. Each entry's checksum or
+  // time keeps it from deleting a later backup with the same name.
   'copies-to-delete': defineSetting('keep', listOf(z.looseObject({ key: text, sha256: text }))),
   'deleted-backups': defineSetting('keep', listOf(z.looseObject({ uid: text, name: text, at: number }))),
 
-  // A restore raises the epoch, and records itself.
+  // A database restore raises the epoch, and is itself recorded in the following settings.
   /** Counts the coordinator's starts. */
   epoch: defineSetting('keep', number),
   /** The highest epoch that a host has reported, if it is above this coordinator's own. */
   'epoch-seen': defineSetting('keep', number),
   /**
-   * Marks a backup. A coordinator that starts on it pauses runs and automatic changes until an admin
-   * confirms.
+   * Marks the database as a backup. A coordinator that starts on such a database pauses runs and automatic
+   * changes until an admin confirms the restore.
    */
   'is-backup': defineSetting('keep', z.boolean()),
   restore: defineSetting(
@@ -189,13 +193,16 @@ export const SETTINGS = {
 
   // Observations and bookkeeping, which are renewed after a restore.
   /**
-   * For each host: the last update that it was sent. It outlives the order, so that a failed one is never
-   * repeated. `turn` names the rollout and its item's attempt.
+   * For each host: the last update that was sent to it. The record outlives the order, so that a failed
+   * update is never repeated. `turn` identifies the rollout and the attempt of the rollout's item.
    */
   'agent-update': defineSetting('keep', z.object({ release: text, order: text, turn: text })),
   /** The API level for requests that don't specify one. Migration 0008 stores the initial value. */
   'api-level': defineSetting('keep', number),
-  /** The hosts that were chosen for each series. They are stored so that a restart moves no copies. */
+  /**
+   * The hosts that were chosen to store each series of backups. The choice is stored so that a restart
+   * doesn't move copies to other hosts.
+   */
   'backup-holders': defineSetting('keep', storedMapSchema(hostIds)),
   /** For each host: its recent boot IDs, newest last, and when the newest one took over. */
   boots: defineSetting('keep', z.looseObject({ seen: listOf(text), at: number })),
@@ -211,13 +218,18 @@ export const SETTINGS = {
       }),
     ),
   ),
-  /** The early warnings that have an event already. */
+  /** The early warnings for which an event has already been emitted. */
   foretold: defineSetting('keep', listOf(text)),
-  /** By host. One setting holds all samples, because they change only once a day. */
+  /**
+   * Samples of free disk space, by host. One setting holds all samples, because they change only once a day.
+   */
   'free-space': defineSetting('keep', storedMapSchema(listOf<FreeSpaceSample>(z.tuple([number, number])))),
   'holder-urls': defineSetting('keep', listOf(text)),
   'join-token-pin': defineSetting('keep', text),
-  /** By `offerKeyOf`. The releases that a cluster must not get again are in the file `removed`. */
+  /**
+   * The newest k3s releases, keyed by `offerKeyOf`. The data directory's file `removed` lists the releases
+   * that a cluster must not get again.
+   */
   'k3s-releases': defineSetting(
     'keep',
     storedMapSchema(

@@ -46,21 +46,24 @@ export type SupersededRecord = EpochStatement & { readonly at: Time }
 export type DrillRecord = {
   readonly last: DrillResult
   readonly lastProved: DrillResult | null
-  /** The last drill that failed, until one passes. A skipped drill says nothing about it. */
+  /** The last failed drill. Only a drill that passes clears this field; a skipped drill doesn't. */
   readonly unresolved?: DrillResult
 }
 
 /** A sample's time in milliseconds, and the free space on k3s's data disk in MB. */
 export type FreeSpaceSample = readonly [at: Time, freeMb: number]
 
-/** A personal kubeconfig, from its request until its binding is removed after it has expired. */
+/**
+ * The record of a personal kubeconfig. It exists from the request until the kubeconfig has expired and its
+ * role binding has been removed.
+ */
 export type KubeconfigRecord = Omit<PersonalKubeconfig, 'cluster' | 'kubernetesUser' | 'state'> & {
   /** The ID of the API token that it was issued with. */
   readonly token: string
   /**
-   * The incarnation of the cluster in which its binding was last seen, and in which it was removed. A restore
-   * starts a new incarnation, in which either may be untrue. `boundIn` is null until the issue has
-   * succeeded.
+   * The cluster incarnations in which the kubeconfig's role binding was last seen and was removed. A restore
+   * starts a new incarnation, and may delete the binding or bring it back. `boundIn` is null until the
+   * kubeconfig has been issued.
    */
   readonly boundIn: number | null
   readonly removedIn: number | null
@@ -75,15 +78,21 @@ export type Mute = NonNullable<Condition['muted']> & {
 export const isMuteInForce = ({ until }: Mute, wallTime: number): boolean =>
   until === null || until > wallTime
 
-/** The newest release of one minor version in a channel or in the cache. A failed lookup keeps the last one. */
+/**
+ * The newest release of one minor version, in a channel or in the cache. After a failed lookup, `release`
+ * keeps its previous value.
+ */
 export type ReleaseOffer = {
   readonly release: { readonly version: string; readonly since: number } | null
   readonly failure: { readonly url: string; readonly why: string; readonly since: number } | null
 }
 
-/** A cluster's restic repository. `config` and `key` are its two files that open the others, in base64. */
+/**
+ * A cluster's restic repository. `config` and `key` hold, in base64, the two files that are needed to decrypt
+ * the rest of the repository.
+ */
 export type StoredRepository = {
-  /** Its folder, on the coordinator and in every copy. */
+  /** The name of the repository's folder, on the coordinator and in every copy. */
   readonly name: string
   readonly config: string
   readonly key: string

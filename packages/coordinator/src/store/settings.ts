@@ -6,7 +6,7 @@ import type { Schema } from './schema.ts'
 import { type SettingName, SETTINGS, type SettingValue } from './setting-table.ts'
 import { transact } from './transact.ts'
 
-/** A setting that exists once for each host, cluster or token has that one's ID after a slash. */
+/** A setting that exists once per host, cluster or token has the key `NAME/ID`, with the ID of its owner. */
 type SettingKey<N extends SettingName> = N | `${N}/${string}`
 type NameOf<K> = K extends `${infer N extends SettingName}/${string}` ? N : K & SettingName
 
@@ -37,7 +37,10 @@ export const readSetting = async <K extends SettingKey<SettingName>>(
   return row === undefined ? null : parseSetting<NameOf<K>>(row)
 }
 
-/** Reads a setting whose fields all have defaults, or that is a map. */
+/**
+ * Reads a setting, or returns its default if it isn't stored. Only for settings that are maps or that have a
+ * default for every field.
+ */
 export const readSettingOrDefault = async <
   N extends
     | 'agent-updates'

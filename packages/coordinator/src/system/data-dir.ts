@@ -100,7 +100,8 @@ export const initDataDir = async (home: DataDir, settings: Settings): Promise<vo
       'internal',
       `${home.kek} is missing, but there is a database: restore the key file from a backup`,
     )
-  // A key that is created here mustn't replace the one that other coordinators share.
+  // A key that is created below mustn't replace the key that other coordinators share. Clearing the recorded
+  // revisions makes this coordinator copy the shared keys from the database again.
   if (existsSync(home.sharedRevisions) && ![home.signing, home.tlsKey].every((file) => existsSync(file)))
     writeFileDurably(home.sharedRevisions, '{}\n')
   if (!existsSync(home.signing))
@@ -231,8 +232,8 @@ const namesKey = (record: string, publicKey: Uint8Array): boolean =>
   Buffer.from(record, 'base64url').includes(`"key":"${toBase64Url(publicKey)}"`)
 
 /**
- * Replaces the signing key, and has the old key sign a record that names the new one. `serial` is the epoch
- * of the first start with it.
+ * Replaces the signing key, and has the old key sign a record that names the new key. `serial` is the epoch
+ * of the first coordinator start that uses the new key.
  */
 export const replaceSigningKey = (
   home: DataDir,

@@ -1,8 +1,8 @@
 /** A map whose values can also be looked up by one of their properties, without a scan. */
 export type ReadonlyIndexedMap<K, V, I extends string> = ReadonlyMap<K, V> & {
   /**
-   * Returns the values with this key in an index, oldest first. It is the same array while they are
-   * unchanged.
+   * Returns the values with this key in an index, oldest first. The same array is returned until those values
+   * change.
    */
   readonly where: (index: I, key: string) => readonly V[]
 }
@@ -35,7 +35,7 @@ const replaceIn = <V>(index: Index<V>, before: V | undefined, value: V): void =>
 export class IndexedMap<K, V, I extends string> extends Map<K, V> {
   readonly #indexes: ReadonlyMap<string, Index<V>>
 
-  /** Takes, for each index, the function that returns a value's keys in it. */
+  /** Takes one function per index, which returns the keys under which a value is indexed. */
   constructor(indexes: Readonly<Record<I, Index<V>['keysOf']>>) {
     super()
     const entries = Object.entries<Index<V>['keysOf']>(indexes)

@@ -9,7 +9,7 @@ export const localAddresses = (): readonly string[] =>
 
 /**
  * Returns the addresses of the machine that runs the coordinator's container. A container with its own
- * network can't see them, so the advertised ones count too.
+ * network can't see the machine's interfaces, so the IP addresses in the advertised URLs are included too.
  */
 export const containerHostAddresses = (advertise: readonly string[]): readonly string[] => {
   const advertised = advertise.map((url) => new URL(url).hostname.replaceAll(/[[\]]/g, ''))

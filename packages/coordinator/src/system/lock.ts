@@ -4,7 +4,10 @@ import { setImmediate } from 'node:timers/promises'
 /** Runs work under the global lock, so that no other state change happens between its reads and its commit. */
 export type Lock = <T>(work: () => Promise<T>) => Promise<T>
 
-/** Runs background work that was started under the lock as if it wasn't, so that it can queue for the lock. */
+/**
+ * Runs a function outside the lock's async context. Background work that is started under the lock needs this
+ * in order to queue for the lock itself.
+ */
 export const outsideLock = AsyncLocalStorage.snapshot()
 
 /** After this long, the lock yields to the event loop so that other work, such as read-only requests, can run. */

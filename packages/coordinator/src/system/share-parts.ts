@@ -4,7 +4,7 @@
  */
 export type PartSharer = <T>(value: T) => T
 
-/** A part is forgotten once this many others have been seen since, or at most twice as many. */
+/** A part is forgotten after this many other parts have been seen, or at the latest after twice as many. */
 const GENERATION_SIZE = 4_096
 /** V8 already shares the short strings that it parses, and a large part is unlikely to repeat as a whole. */
 const SHARED_CHARS = { min: 12, max: 2_048 } as const

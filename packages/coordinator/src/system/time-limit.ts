@@ -1,6 +1,6 @@
 /**
- * Returns the result of `work`, or after `ms` that of `onTimeout`, which may throw. The work is left running,
- * because a call on a dead mount can't be ended.
+ * Returns the result of `work`. After `ms`, it returns the result of `onTimeout` instead, which may throw.
+ * The work is left running, because a call on a dead mount can't be cancelled.
  */
 export const withTimeLimit = async <T>(work: Promise<T>, ms: number, onTimeout: () => T): Promise<T> => {
   const late = Promise.withResolvers<void>()

@@ -10,7 +10,10 @@ const parse = (text: string): Document | null => {
   return doc.errors.length === 0 && isMap(doc.contents) ? doc : null
 }
 
-/** A spec with another k3s version. `isPinned`: it has hashes that belong to the previous release. */
+/**
+ * A spec whose k3s version was replaced. `isPinned` is true if the spec still has hashes that belong to the
+ * previous release.
+ */
 export type UpgradedSpec = { readonly text: string; readonly previous: string; readonly isPinned: boolean }
 
 /** Replaces `k3s.version` and no other character. Returns null if the text has no such field. */
@@ -54,7 +57,9 @@ const setNames = (doc: Document, role: Role, names: readonly string[]): void => 
   else doc.set(role, doc.createNode({ names: list }))
 }
 
-/** Gives a host a role in a spec, or none, and keeps the other fields and the comments. */
+/**
+ * Sets a host's role in a spec, or removes the host if `role` is null. Other fields and comments are kept.
+ */
 export const withHostRole = (text: string, host: string, role: Role | null): string => {
   const doc = parse(text)
   const hosts = readNamedHosts(text)

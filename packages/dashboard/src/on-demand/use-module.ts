@@ -1,5 +1,5 @@
-// The other files in this folder are loaded on demand. Import only their types statically, and let them import
-// only types from the rest of the page, or the bundler moves code into the first visit.
+// The other files in this folder are loaded on demand. Static imports between those files and the rest of the
+// page must be type-only, in both directions. Otherwise the bundler moves code into the initial download.
 import { useEffect, useState } from 'preact/hooks'
 
 /** Loads a module once. Returns undefined while it is loading, and null if it can't be loaded. */

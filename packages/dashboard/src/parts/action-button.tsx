@@ -102,7 +102,10 @@ export const ActionButton = <K extends CallableRoute>({
 
 type ConfirmProps = { readonly label: string; readonly children: ComponentChildren }
 
-/** Shows the button of an action that has no plan only after a first press. */
+/**
+ * A confirmation step for an action that has no plan to review. The first press reveals the action's own
+ * button, which is passed as `children`.
+ */
 export const ConfirmButton = ({ label, children }: ConfirmProps) => {
   const [isOpen, setOpen] = useState(false)
   return (

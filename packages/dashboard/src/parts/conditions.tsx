@@ -13,7 +13,10 @@ type Props = { readonly cluster: ClusterOverview; readonly host?: string | undef
 
 const MAX_PROBLEMS = 10
 
-/** Returns the conditions of a cluster that aren't True, or those of them that concern a host. */
+/**
+ * Returns a cluster's conditions that aren't True. With `host`, returns only the conditions that concern that
+ * host.
+ */
 export const problemsOf = ({ cluster, host }: Props): readonly Condition[] =>
   (cluster.conditions ?? []).filter(({ hosts }) => host === undefined || hosts.includes(host))
 
@@ -37,7 +40,10 @@ export const Evidence = ({ text }: { readonly text: string | null | undefined })
     </p>
   )
 
-/** Returns a host's conditions. Without a name it returns those of any host, for their types. */
+/**
+ * Returns a host's conditions. Without a host name it returns the first host's conditions, for callers that
+ * only need the condition types.
+ */
 const hostConditionsOf = (report: ClusterConditions | null, host: string | undefined): readonly Condition[] =>
   report?.hosts.find(({ name }) => host === undefined || name === host)?.conditions ?? []
 

@@ -7,14 +7,17 @@ type Props = {
   readonly first?: boolean
 }
 
-/** The screens that do what a remedy's command does, by the command's verb. */
+/** Maps the verb of a remedy's CLI command to the screen that does the same thing, and to the link's text. */
 const SCREENS_BY_VERB = new Map([
   ['snapshot', ['snapshots', 'Take a snapshot…']],
   ['restore', ['snapshots', 'Restore…']],
   ['rotate', ['spec', 'Rotate…']],
 ])
 
-/** Does what the command in a condition's remedy does. Renders nothing if the page can't. */
+/**
+ * A button that is equivalent to the command in a condition's remedy. Renders nothing if the page has no
+ * equivalent.
+ */
 export const FixButton = ({ cluster: name, condition, first = false }: Props) => {
   const command = condition?.command ?? ''
   const mayAct = useHasPermission('operate')

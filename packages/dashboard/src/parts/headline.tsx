@@ -71,7 +71,7 @@ const SummaryLink = ({ to, as }: Pick<Summary, 'to'> & { readonly as?: string })
     </a>
   )
 
-/** The button for the condition whose remedy a summary ends with. */
+/** Finds the condition whose remedy ends the summary's sentence, and renders that condition's fix button. */
 const SummaryFix = ({
   of: { cluster, sentence },
   first = false,

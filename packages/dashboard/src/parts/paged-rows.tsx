@@ -4,9 +4,9 @@ import { usePage } from '../live/page-context.ts'
 import type { UsageByHost } from '../usage.ts'
 import { useUsage } from './usage.tsx'
 
-/** Up to this many hosts, tables are complete, so that the browser's search finds every row. */
+/** Up to this many hosts, tables aren't paged, so that the browser's search finds every row. */
 const MAX_UNPAGED_HOSTS = 1_000
-/** So many names fit into a request. */
+/** The rows per page. The names on one page must fit into a single usage request. */
 const PAGE_SIZE = 50
 
 type PagedRows<T> = {

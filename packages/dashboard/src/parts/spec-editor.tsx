@@ -19,7 +19,10 @@ type Props = {
 
 const TYPING_PAUSE_MS = 400
 
-/** Has the coordinator check the text whenever typing pauses. A refused plan's errors take precedence. */
+/**
+ * Has the coordinator check the spec whenever typing pauses. If a plan for the same text was refused, the
+ * errors of that refusal are shown instead.
+ */
 const useSpecFaults = (text: string, files: SpecText['files'], isEnabled: boolean) => {
   const [paused, setPaused] = useState(text)
   const [found, setFound] = useState({ text: '', faults: [] as readonly FieldError[], refusals: 0 })

@@ -10,7 +10,7 @@ type Props = {
   readonly setText: (text: string) => void
   readonly faults: readonly FieldError[]
   readonly isReadOnly: boolean
-  /** The first error is selected whenever this number rises. */
+  /** Counts the refused plans. Whenever the count rises, the editor selects the first error. */
   readonly refusals: number
 }
 

@@ -6,7 +6,7 @@ import { type Gauge, totalUsage, type UsageByHost } from '../usage.ts'
 export const RESOURCES = ['CPU', 'Memory', 'Disk'] as const
 
 const REFRESH_MS = 15_000
-/** A gauge changes its colour from here on. */
+/** A gauge changes its colour at this percentage. */
 const HIGH_PERCENT = 90
 
 /** Loads the usage of the hosts that match, unless the query is null. It isn't refreshed in a hidden tab. */
@@ -26,7 +26,10 @@ const Meter = ({ percent, capacity }: Gauge) => (
   </span>
 )
 
-/** Returns a meter for each of {@link RESOURCES}, for the hosts together. They are empty while loading. */
+/**
+ * Returns a meter for each of {@link RESOURCES}, showing the hosts' combined usage. The meters are empty
+ * while the usage is loading.
+ */
 export const usageMeters = (hosts: readonly HostOverview[], usages: UsageByHost) => {
   const { gauges } = totalUsage(hosts, usages)
   return RESOURCES.map((_, at) => {

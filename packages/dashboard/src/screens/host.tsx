@@ -79,7 +79,10 @@ const hostHeadline = (
   return [mark, ensureFullStop(`${host.name}${isClause ? ':' : ' is'} ${status}`)]
 }
 
-/** Returns the fault that the headline names. A running step or a lost connection says more than its effects. */
+/**
+ * Returns the fault for the headline. Returns undefined while a step is running or the host is unreachable,
+ * because the headline then names that cause instead of the faults that result from it.
+ */
 const leadingFault = (
   { does, silentSince }: HostOverview,
   [first]: readonly Condition[],

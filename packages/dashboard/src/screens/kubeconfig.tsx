@@ -22,7 +22,10 @@ const ROLE_DESCRIPTIONS: Readonly<Record<KubernetesRole, string>> = {
   edit: 'The role edit changes workloads and reads Secrets, in all namespaces.',
   admin: 'The role admin is cluster-admin: it can do anything.',
 }
-/** The default is shortened to the lifetime of the user's token, whereas any other choice is refused. */
+/**
+ * The lifetimes to choose from. If the user's token expires sooner, the coordinator shortens the default
+ * lifetime (the empty value) but refuses any other choice.
+ */
 const LIFETIMES = [
   ['60', '1 hour'],
   ['', '8 hours'],
@@ -48,7 +51,7 @@ const DownloadForm = ({ cluster, tools, onSaved }: FormProps) => {
   const { session } = usePage()
   const role = useField('view')
   const minutes = useField()
-  // Each key can be signed only once, so every answer is followed by a new one.
+  // Each key can be signed only once, so a new key is generated after every response.
   const [key, setKey] = useState<KubeconfigKey | null>(null)
   useEffect(() => {
     if (key === null) void tools.createKubeconfigKey(crypto.subtle, session.who).then(setKey)

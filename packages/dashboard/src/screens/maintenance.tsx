@@ -19,7 +19,10 @@ const RebootOutcome = ({ state, message, remedy }: RouteResponse<'maintenance.re
     </span>
   )
 
-/** A free host has no plan, so its reboot is confirmed in place and followed here. */
+/**
+ * Reboots a host that is in no cluster. Such a reboot has no plan, so this component asks for confirmation
+ * and shows the progress itself.
+ */
 const RebootFreeHost = ({ host: { name, silentSince } }: { readonly host: HostOverview }) => {
   const { now } = usePage()
   const [id, setId] = useState<string | null>(null)
@@ -77,7 +80,7 @@ export const HostMaintenance = ({ host }: { readonly host: HostOverview }) => {
 
 type ClusterProps = { readonly name: string; readonly hosts: readonly HostOverview[] }
 
-/** The same for all hosts of a cluster. */
+/** The maintenance buttons that act on all hosts of a cluster. */
 export const ClusterMaintenance = ({ name, hosts }: ClusterProps) => {
   const request = { params: { name }, body: {} }
   const needsReboot = hosts.some(({ rebootPending }) => rebootPending)

@@ -24,7 +24,10 @@ const QrCode = ({ text }: { readonly text: string }) => {
   )
 }
 
-/** Uses this page's address, unless that is the end of a tunnel, which another device can't reach. */
+/**
+ * Returns a sign-in URL that another device can reach. It uses this page's address, unless the page was
+ * opened on a loopback address, such as through a tunnel.
+ */
 const reachableUrl = (advertised: string): string =>
   /^(?:localhost$|127\.|\[::1\])/.test(location.hostname)
     ? advertised

@@ -11,7 +11,10 @@ import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table } from '../parts/table.tsx'
 
-/** The default is shortened to the lifetime of the user's own token, whereas any other choice is refused. */
+/**
+ * The lifetimes to choose from. If the user's own token expires sooner, the coordinator shortens the default
+ * lifetime (the empty value) but refuses any other choice.
+ */
 const LIFETIMES_BY_MINUTES = {
   1440: '1 day',
   10_080: '7 days',

@@ -7,9 +7,15 @@ export const AGENT_LAYOUT = {
   status: '/run/drover/agent-state.json',
   unit: 'drover-agent',
   rollbackUnit: 'drover-agent-rollback',
-  /** In the folder of a release that an update has installed: when that release was signed. */
+  /**
+   * A file in the folder of each release that an update has installed. It records when the release was
+   * signed.
+   */
   signedAt: 'signed-at',
 } as const
 
-/** How long a new release has to connect, and when the timer rolls it back if the step couldn't. */
+/**
+ * `connect` is how long a new release has to connect to the coordinator. After `timer`, a systemd timer rolls
+ * the release back, in case the update step couldn't.
+ */
 export const AGENT_TRIAL_SECONDS = { connect: 90, timer: 120 } as const

@@ -21,7 +21,7 @@ export const agentReleaseSchema = () =>
   })
 export type AgentRelease = z.infer<ReturnType<typeof agentReleaseSchema>>
 
-/** What the release key signs. Hosts refuse it after `expiresAt`. */
+/** The manifest that the release key signs. Hosts refuse the manifest after `expiresAt`. */
 export const releaseManifestSchema = () =>
   z.object({
     signedAt: TimeSchema,
@@ -57,7 +57,7 @@ export const bundledReleaseSchema = () => {
 }
 export type BundledRelease = z.infer<ReturnType<typeof bundledReleaseSchema>>
 
-/** Leaves out how the files are packed, which differs between builds of the same release. */
+/** Drops the details of how the files are packed, because those differ between builds of the same release. */
 export const toAgentRelease = ({ arch, version, files }: AgentRelease): AgentRelease => ({
   arch,
   version,

@@ -25,10 +25,12 @@ const oneLine = (text: string): string => text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+
 const titleOf = ({ type, sentence }: AlertPayload): string =>
   oneLine(type === 'over' ? `Resolved: ${sentence}` : sentence)
 
-/** With a title and a URL, this fits into the 2,000 characters that Discord accepts. */
+/** Details of this length, plus a title and a URL, fit into the 2,000 characters that Discord accepts. */
 const MAX_DETAIL_CHARS = 1_200
 
-/** A line that is cut loses its last word, which may be part of a host's name in a command. */
+/**
+ * Truncates a long line and drops its last word, which could otherwise be a partial host name in a command.
+ */
 const detailOf = (line: string): string =>
   line.length > 500 ? oneLine(line).replace(/ \S*$/, ' …') : oneLine(line)
 

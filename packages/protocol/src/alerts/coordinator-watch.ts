@@ -21,7 +21,10 @@ type Outage = Pick<AlertPayload, 'type' | 'cause' | 'at' | 'url'> & {
   readonly afterMs: number
 }
 
-/** The alert of a host that has lost its coordinator. It can't tell an outage from a partition. */
+/**
+ * Builds the alert that a host sends when it can't reach the coordinator. The host can't tell a coordinator
+ * outage from a network partition.
+ */
 export const coordinatorAlertOf = ({ host, afterMs, ...alert }: Outage): AlertPayload => ({
   ...alert,
   kind: 'finding',

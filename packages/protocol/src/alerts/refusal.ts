@@ -26,8 +26,8 @@ const MAX_BODY_CHARS = 200
 const partsOf = (url: string): readonly string[] => url.split(/[/:@?&=#]+/).slice(1)
 
 /**
- * Explains a refused alert. Only chat services' 404 is permanent: a reverse proxy also answers 404 while the
- * service behind it restarts.
+ * Explains a refused alert. A 404 counts as permanent only from a chat service, because a reverse proxy also
+ * answers 404 while the service behind it restarts.
  */
 export const explainRefusal = (
   { status, body, retryAfter }: RefusedResponse,

@@ -13,7 +13,10 @@ export const HOST_COPY_LAYOUT = {
 /** The most copies that a host stores for one coordinator, so that their list fits in one report. */
 export const MAX_HOST_COPIES = 96
 
-/** The path that serves a file to a host, or takes one from it, followed by the file's SHA-256. */
+/**
+ * The API path from which a host downloads a file, or to which it uploads one. The file's SHA-256 is appended
+ * to the path.
+ */
 export const HOST_COPY_FILES_PATH = '/backups/files'
 
 export const installationIdSchema = () =>

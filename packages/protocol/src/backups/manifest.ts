@@ -22,7 +22,10 @@ export const AgeRecipientSchema = z
   .string()
   .regex(/^age1[02-9ac-hj-np-z]{58}$/, 'must be an age public key, such as age-keygen prints: age1…')
 
-/** The time of the data in UTC, and the start of the archive's SHA-256. So a name never has two contents. */
+/**
+ * A backup's id: the UTC time of its data, and the start of the archive's SHA-256. The hash ensures that two
+ * different archives never have the same id.
+ */
 export const BackupIdSchema = z.string().regex(/^\d{8}T\d{6}Z-[0-9a-f]{12}$/, "isn't the id of a backup")
 
 /** Unknown fields are ignored, so that a later version can add some. */
@@ -52,8 +55,8 @@ export type SignedManifest = { readonly manifest: BackupManifest; readonly text:
 export const COORDINATOR_SERIES = 'coordinator'
 
 /**
- * Names the series that a backup belongs to: those of the coordinator, or those of one cluster. A UID starts
- * with the cluster's name.
+ * Names the series that a backup belongs to. The coordinator's backups form one series, and so do each
+ * cluster's. A cluster's UID starts with the cluster's name.
  */
 export const backupSeriesOf = ({ cluster }: Pick<BackupManifest, 'cluster'>): string =>
   cluster === null ? COORDINATOR_SERIES : `clusters/${cluster.uid}`

@@ -17,7 +17,10 @@ export type RetentionPolicy = z.infer<typeof RetentionPolicySchema>
 
 export const RETENTION_RULES = RetentionPolicySchema.keyof().options
 
-/** Why a backup is kept, or, for `replaced` and `deleted`, why it is removed although a rule may select it. */
+/**
+ * Why a backup is kept. The exceptions are `replaced` and `deleted`, which say why a backup is removed even
+ * if a rule selects it.
+ */
 const RetentionReasonSchema = z.enum([
   ...RETENTION_RULES,
   'recent',

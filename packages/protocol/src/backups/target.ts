@@ -6,7 +6,10 @@ import { S3CredentialsSchema } from './s3-credentials.ts'
 export const DEFAULT_TARGET_RETENTION: RetentionPolicy = { last: 8, daily: 7, weekly: 4, monthly: 6 }
 const MIN_TARGET_BYTES_PER_SECOND = 50_000
 
-/** The kinds of target, furthest from the coordinator first. Each except `folder` is the scheme of its URLs. */
+/**
+ * The kinds of target, furthest from the coordinator first. Each kind except `folder` is also the scheme of
+ * its targets' URLs.
+ */
 export const TARGET_KINDS = ['s3', 'folder'] as const
 export type TargetKind = (typeof TARGET_KINDS)[number]
 
@@ -75,7 +78,10 @@ const SETTINGS = {
     .describe("null: all clusters. The coordinator's own backups are always uploaded"),
 }
 
-/** Body of PUT /backup-targets/:name. What is left out stays as it is, also each rule of `retention`. */
+/**
+ * Body of PUT /backup-targets/:name. Omitted fields keep their values, and so do omitted rules of
+ * `retention`.
+ */
 export const TargetChangeSchema = z.strictObject({ ...SETTINGS, credentials: S3CredentialsSchema }).partial()
 export type TargetChange = z.infer<typeof TargetChangeSchema>
 

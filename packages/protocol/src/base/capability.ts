@@ -135,9 +135,15 @@ export const Capability = {
 
   /** From level 15 (0.19.0), a server's Drover agent restores its cluster from the log of its etcd member. */
   clusterMove: 15,
-  /** From level 15, the firewall's admin networks follow a host to another private network. */
+  /**
+   * From level 15, the firewall admits the local network as admins after a host has moved to another private
+   * network.
+   */
   movingAdmins: 15,
-  /** From level 15, the Drover agent keeps the fallback route beside a real one. */
+  /**
+   * From level 15, the Drover agent can keep the fallback default route even while the host has a real
+   * default route.
+   */
   standalone: 15,
   /** From level 15, the Drover agent powers its host off, and lets pods stop before any shutdown. */
   shutdown: 15,

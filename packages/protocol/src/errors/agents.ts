@@ -1,6 +1,9 @@
 import type { ErrorEntry } from './entry.ts'
 
-/** Errors for a failed host enrolment, a step that a Drover agent refuses to run, and its own update. */
+/**
+ * Errors for a failed host enrolment, a step that a Drover agent refuses to run, and a Drover agent's
+ * self-update.
+ */
 export const AGENT_ERRORS = {
   'enrol.token': {
     status: 403,

@@ -332,7 +332,8 @@ export const STEP_ERRORS = {
     remedy: 'Give the host a default route of its own, then plan again; the message says what is in the way.',
   },
 
-  // OS updates. None is retried automatically, so each stops the other hosts.
+  // OS updates. None of these errors is retried automatically, so a failure on one host stops the run before
+  // it updates more hosts.
   'packages.locked': {
     status: 409,
     retryable: false,

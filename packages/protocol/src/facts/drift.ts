@@ -37,15 +37,18 @@ export type HostDrift = DeepReadonly<z.infer<typeof DriftSchema>>
 export const driftFact = defineFact({ schema: DriftSchema, bare: {} })
 
 /**
- * How the node password differs from the last one that a server accepted. Null if it doesn't, or that is
- * unknown.
+ * How the node password differs from the last password that a server accepted. Null if the password is
+ * unchanged or can't be compared.
  */
 export const nodePasswordFact = defineFact({
   schema: z.lazy(() => z.enum(['missing', 'changed']).nullable()),
   bare: null,
 })
 
-/** Predicts a host's drift after a step has repaired some parts of it. Empty if that changes nothing. */
+/**
+ * Predicts a host's drift after a step has repaired the given parts. Returns an empty object if the drift
+ * stays the same.
+ */
 export const predictDriftRepaired = (
   host: { readonly own: { readonly drift: HostDrift } } | undefined,
   parts: readonly (keyof HostDrift)[],

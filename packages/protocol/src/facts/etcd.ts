@@ -93,7 +93,10 @@ export const etcdPeersFact = defineFactWithView({
   view: () => null,
 })
 
-/** The new incarnation for which `etcd.stop` has stopped the host's member. Absent if k3s may start again. */
+/**
+ * Set once `etcd.stop` has stopped the host's etcd member, to the cluster incarnation that is about to begin.
+ * Absent if k3s may start again.
+ */
 export const etcdStoppedFact = defineFact({
   schema: z.lazy(() => z.int().min(2).optional()),
   bare: undefined,

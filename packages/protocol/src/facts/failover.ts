@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { MAX_UNWATCHED_NODES } from '../failover/index.ts'
 import { defineFact } from './define-fact.ts'
 
-/** Where a server can't provide `workloadFailover`. Absent if there is no such gap. */
+/** The Nodes and components for which a server can't provide `workloadFailover`. Absent if there are none. */
 export const failoverGapsFact = defineFact({
   schema: z.lazy(() =>
     z

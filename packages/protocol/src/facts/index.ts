@@ -77,7 +77,7 @@ export const OWN_FACT_NAMES = Object.keys(HOST_FACTS) as readonly SelfReportedFa
 export const DEFAULT_REPORTED_FACTS = mapFacts(({ bare }) => bare) as ReportedFacts
 /**
  * Builds the wire schema of each fact. A fact that an older agent doesn't report defaults to its value on a
- * fresh host, unless it is absent there.
+ * fresh host. A fact that a fresh host doesn't have gets no default.
  */
 export const reportedFactSchemas = () =>
   mapFacts(({ schema, bare }) => (bare === undefined ? schema : (schema as z.ZodType).default(bare))) as {

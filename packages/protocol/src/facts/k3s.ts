@@ -100,7 +100,10 @@ export const clusterClaimFact = defineFact({ schema: ClusterClaimSchema.nullable
 
 export const MAX_REPORTED_UNREADY_PODS = 5
 
-/** Marks an entry as one of k3s's packaged Deployments, which a server lists before its pods. */
+/**
+ * Marks an entry in the list of unready pods as one of k3s's packaged Deployments. A server lists these
+ * Deployments before its pods.
+ */
 export const LATE_DEPLOYMENT_PREFIX = 'Deployment '
 
 /**

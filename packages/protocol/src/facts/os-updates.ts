@@ -3,7 +3,7 @@ import { RequestIdSchema, TimeSchema } from '../base/ids.ts'
 import { defineFact, defineFactWithView } from './define-fact.ts'
 import { AddonWithPackagesSchema } from '../k3s/packages.ts'
 
-/** A report names only this many packages, because every host repeats it. */
+/** A report names at most this many packages, because every host sends such a list. */
 export const MAX_REPORTED_PACKAGES = 20
 export const MAX_PACKAGE_NAME_LENGTH = 100
 
@@ -37,7 +37,10 @@ export const OsUpdateStatusSchema = z.lazy(() =>
 
 type OsUpdatesView = { readonly isUnsupported?: true; readonly request?: string }
 
-/** Rules see only whether the host is supported, and which request it served last. */
+/**
+ * Planner rules see only whether Drover can update the host, and which update request the host completed
+ * last.
+ */
 export const osUpdatesFact = defineFactWithView({
   schema: OsUpdateStatusSchema,
   bare: {},

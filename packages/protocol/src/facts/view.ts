@@ -17,7 +17,10 @@ export type ExternalFacts = {
   readonly kubelet: string | null
   /** True while Drover has cordoned the Node for the length of a run. */
   readonly drained: boolean
-  /** True once this run has evicted the Node's pods. Known only during a reboot or drain, like the next two. */
+  /**
+   * True once this run has evicted the Node's pods. Like `boot` and `healthy`, it is known only during a
+   * reboot or drain.
+   */
   readonly evicted: boolean
   /** Identifies the boot that the host last reported from. */
   readonly boot: string

@@ -3,17 +3,20 @@
 import * as z from 'zod'
 import { k3sAddonName, tryParseJson } from '../k3s/manifest.ts'
 
-/** The manifest with the settings. Its ConfigMap is named like its k3s Addon. */
+/**
+ * The name of the manifest that holds the failover settings. Its ConfigMap has the same name as its k3s
+ * Addon.
+ */
 export const FAILOVER_MANIFEST = 'workload-failover'
 
 /** A server reports at most this many Nodes that don't answer its probes. */
 export const MAX_UNWATCHED_NODES = 20
 
-/** How long a host must answer nothing, not even with a TCP reset, before the servers act. */
+/** How long a host must be unresponsive, without even a TCP reset, before the servers act. */
 export type FailoverTiming = {
-  /** Its pods then leave their Services. */
+  /** After this long, the host's pods are removed from their Services. */
   readonly notReadySeconds: number
-  /** Its stateless pods are then replaced. */
+  /** After this long, the host's stateless pods are replaced. */
   readonly evictSeconds: number
 }
 
@@ -41,8 +44,8 @@ export const parseFailoverSettings = (manifest: string): FailoverTiming | null =
 }
 
 /**
- * Traefik routes to pod addresses, which it watches through any one API server. With these variables,
- * client-go notices that server's death after 8 s instead of 45 s.
+ * Traefik routes to pod addresses, which it watches through a single API server. With these variables,
+ * client-go notices after 8 s instead of 45 s that this API server has died.
  */
 export const FAST_RECONNECT_ENV: readonly { readonly name: string; readonly value: string }[] = [
   { name: 'HTTP2_READ_IDLE_TIMEOUT_SECONDS', value: '3' },

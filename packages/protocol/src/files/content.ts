@@ -24,16 +24,22 @@ export const renderSecretOptions = (config: K3sConfig): string | null => {
   return entries.length === 0 ? null : renderK3sConfig(Object.fromEntries(entries), HEADER)
 }
 
-/** How secrets are put into a file. In YAML and JSON any value stays one string. */
+/**
+ * Chooses how secrets are substituted into a file. In YAML and JSON files, a secret stays a single string
+ * whatever characters it contains.
+ */
 export const secretFormatOf = (path: string, content: string): 'yaml' | 'text' =>
-  // A file that is one secret as a whole gets the value as it is.
+  // If the whole file is one secret reference, the secret's value is written unchanged.
   !/^\$\{secret:[^}]+\}\s*$/.test(content) && /\.(?:ya?ml|json)$|kubeconfig$|\/kubelet\.conf\.d\//.test(path)
     ? 'yaml'
     : 'text'
 
 const UNSET = /^(?:|~|null|false)$/i
 
-/** A mirror without settings counts, because it turns the embedded registry on for that name. */
+/**
+ * Flattens `registries.yaml` to one line per value. A mirror without settings gets a line too, because
+ * listing a registry turns on the embedded registry for it.
+ */
 const leafLines = (value: unknown, path: readonly string[]): readonly string[] => {
   const name = path.join(' ')
   const mirror = path.length === 2 && path[0] === 'mirrors' ? [name] : []
@@ -59,8 +65,9 @@ export const isSameContent = (path: string, a: string, b: string): boolean =>
 const SECRET_VALUE = /((?:pass\w{0,6}|token|secret|auth|key(?:-data)?)["']?[ \t]{0,9}[:=]).*/gi
 
 /**
- * A digest by which a plan recognises a file that a host already has. It leaves out values that may be
- * secrets, so that it can't be used to test guesses. Null for a single word, which may be a password.
+ * A digest by which a plan recognises a file that a host already has. Values that may be secrets are left
+ * out, so that the digest can't be used to test guesses. Returns null if the text is a single word, which may
+ * be a password.
  */
 export const comparableDigest = (path: string, text: string): Hash | null =>
   /\s/.test(text.trim()) ? textDigest(canonicalText(path, text).replaceAll(SECRET_VALUE, '$1')) : null

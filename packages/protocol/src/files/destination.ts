@@ -5,7 +5,10 @@ import { K3S_LAYOUT } from '../k3s/paths.ts'
 export const K3S_CONFIG_FOLDER = '/etc/rancher/k3s'
 const DEFAULT_DATA_FOLDER = '/var/lib/rancher/k3s'
 
-/** The k3s options whose values hold a named secret. k3s reads it after Drover's main drop-in. */
+/**
+ * The drop-in for k3s options whose values hold a named secret. k3s reads this file after Drover's main
+ * drop-in.
+ */
 export const SECRET_OPTIONS_PATH = `${K3S_LAYOUT.dropIns}/51-drover-secrets.yaml`
 
 const textOption = (config: K3sConfig, name: string, fallback: string): string => {
@@ -24,15 +27,18 @@ const below = (path: string, folder: string): string | undefined =>
   path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : undefined
 
 /**
- * Converts a path in a host's `data-dir` to the one in the standard data folder, which is a link to it.
- * Orders and reports use only that form.
+ * Converts a path in a host's `data-dir` to the same path in the standard data folder, which is a symlink to
+ * `data-dir`. Orders and reports use only standard paths.
  */
 export const standardPathOf = (path: string, config: K3sConfig): string => {
   const rest = below(path, componentConfigFolderOf(config))
   return rest === undefined ? path : `${componentConfigFolderOf({})}/${rest}`
 }
 
-/** The allowed folder that contains a standard path. No link may lie between the two. */
+/**
+ * Returns the allowed folder that contains a standard path. Hosts refuse the path if there is a symlink
+ * between that folder and the file.
+ */
 export const destinationFolderOf = (path: string): string | undefined =>
   [K3S_CONFIG_FOLDER, componentConfigFolderOf({})].find((folder) => below(path, folder) !== undefined)
 

@@ -1,5 +1,5 @@
-// Takes the secrets out of the files of a k3s that is to be adopted, on its host, so that the rest can go into
-// a spec.
+// Extracts the secrets from the files of a k3s that is to be adopted, so that the rest of each file can go
+// into a spec. This code runs on the k3s host.
 import { parse } from 'yaml'
 import { secretReference } from '../secrets/references.ts'
 import { textDigest } from '../text/text-digest.ts'
@@ -32,8 +32,8 @@ const SECRET_CONTENT =
   /PRIVATE KEY|(?:passw\w{0,6}|passphrase|psk|token|secret|auth|credentials?|key[-_]?data|(?:api|access|secret)[-_]?key)["']?[ \t]{0,9}[:=]|\b(?:bearer|basic) \S{8}|:\/\/[^\s/@]{1,500}@/i
 
 /**
- * A file that may hold a secret becomes one as a whole, because its format is unknown. `option` is the
- * setting that names the file.
+ * If a file may contain a secret, the whole file becomes one named secret, because its format is unknown.
+ * `option` is the setting that names the file.
  */
 export const extractFileSecrets = (path: string, text: string, option: string): ExtractedFile => {
   const isPublic = /^\s*-----BEGIN (?:CERTIFICATE|PUBLIC KEY)-----/.test(text) || !SECRET_OPTION.test(option)
@@ -91,7 +91,7 @@ const mirrorOf = (value: unknown, registry: string, hide: SecretExtractor): Fiel
 
 const registriesOf = (data: unknown, hide: SecretExtractor): Fields | undefined =>
   section(data, (all, key) => {
-    // A mirror without settings counts, because it turns the embedded registry on for that name.
+    // Keep a mirror without settings, because listing a registry turns on the embedded registry for it.
     if (key === 'mirrors') return section(all, (mirror, name) => mirrorOf(mirror, name, hide) ?? {})
     if (key === 'auths') return section(all, (auth, name) => authOf(auth, name, hide))
     if (key !== 'configs') return undefined

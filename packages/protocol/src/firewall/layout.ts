@@ -1,7 +1,10 @@
 /** The files, units and nftables table that Drover's firewall uses on a host. */
 export const FIREWALL_LAYOUT = {
   table: 'inet drover',
-  /** Has every file that nft reads, because SELinux keeps nft out of Drover's folders in /run and /var/lib. */
+  /**
+   * Every file that nft reads is in this folder, because SELinux keeps nft out of Drover's folders in /run
+   * and /var/lib.
+   */
   folder: '/etc/drover/firewall',
   active: '/etc/drover/firewall/active.json',
   /** This file records which firewall (ufw or firewalld) Drover has disabled. */
@@ -21,8 +24,8 @@ export const DISTRO_FIREWALLS = ['ufw', 'firewalld'] as const
 export type DistroFirewall = (typeof DISTRO_FIREWALLS)[number]
 
 /**
- * The fact `inCharge` of a host whose only other firewall is iptables rules that are loaded at boot, in which
- * the Drover agent can open ports. It isn't a value of `frontEnd`, because released coordinators would reject
- * that. So this text is part of the wire format.
+ * The value of `inCharge` on a host whose only other firewall is a set of iptables rules loaded at boot, in
+ * which the Drover agent can open ports. This case isn't reported in `frontEnd`, because released
+ * coordinators would reject a new value there. The exact text is therefore part of the wire format.
  */
 export const SAVED_IPTABLES = 'iptables: the rules that are loaded at boot reject other traffic'

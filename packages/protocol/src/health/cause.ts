@@ -5,9 +5,9 @@
 export type Cause = {
   /** What is wrong and why, as one sentence without the full stop. */
   readonly message: string
-  /** What the operator does first. Without a `command`, it is all that there is to do. */
+  /** What the operator should do first. If there is no `command`, the advice is the whole remedy. */
   readonly advice?: string
-  /** The complete command that fixes it. Omitted if Drover can't fix it. */
+  /** The complete command that fixes the problem. Omitted if Drover can't fix it. */
   readonly command?: string
 }
 
@@ -17,5 +17,5 @@ export type Causes = Readonly<Record<string, Cause>>
 /** Makes a cluster's hosts match its approved spec again. */
 export const APPLY_COMMAND = 'drover apply {cluster}'
 
-/** A remedy for one cluster, used where the right one depends on more than the reason. */
+/** A remedy for a specific cluster, used when the reason alone doesn't determine the right remedy. */
 export type CauseFix = Pick<Cause, 'advice' | 'command'>

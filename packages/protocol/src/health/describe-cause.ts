@@ -9,7 +9,7 @@ import { K3S_CAUSES } from './k3s-causes.ts'
 /** Every known cause, by reason. */
 export const CAUSES: Causes = { ...K3S_CAUSES, ...CHECK_CAUSES, ...COORDINATOR_CAUSES }
 
-/** A reason that only a newer Drover agent knows. */
+/** The fallback text for a reason that only a newer Drover agent knows. */
 const UNKNOWN_CAUSE: Cause = {
   message: 'a health check on {host} reports {reason}',
   advice: 'read the log with `drover logs {host} --unit {unit}`',
@@ -19,7 +19,7 @@ const UNKNOWN_CAUSE: Cause = {
 export type CauseContext = {
   readonly cluster: string
   readonly host?: string | undefined
-  /** The name of the host's Node, if it is another. */
+  /** The name of the host's Node, if it differs from the host's name. */
   readonly node?: string | undefined
   readonly role?: Role | undefined
   readonly subject?: string | undefined

@@ -7,14 +7,20 @@ export const MAX_API_NAME_LENGTH = 120
 
 const NameSchema = z.string().max(MAX_API_NAME_LENGTH)
 
-/** Helm's records hold values and Secrets, so a report has only names. */
+/**
+ * Finds the objects in Helm releases that use the given APIs. The report contains only names, because Helm's
+ * release records hold values and Secrets.
+ */
 export const HELM_OBJECTS = {
-  /** `kinds` is empty for every kind of that API version. */
+  /** An empty `kinds` matches every kind of that API version. */
   params: z.strictObject({
     apis: z.array(z.strictObject({ apiVersion: NameSchema, kinds: z.array(NameSchema) })),
   }),
   report: z.strictObject({
-    /** The objects of these APIs in each release's newest deployed revision, the first of each release first. */
+    /**
+     * The matching objects in each release's newest deployed revision. The list starts with the first object
+     * of every release, so that one release can't crowd out the others.
+     */
     objects: z
       .array(
         z.strictObject({

@@ -42,16 +42,21 @@ const NodeVolumeSchema = z.strictObject({
   kind: z.enum(['local', 'longhorn']),
 })
 
-/** What stops without each of some Nodes, and which data only they have. */
+/**
+ * Reports, for each of the given Nodes, which workloads would stop without it and which data exists only
+ * there.
+ */
 export const HOST_LOSS = {
   params: z.strictObject({
-    /** Null for all. */
+    /** Null means all Nodes. */
     nodes: z.array(NodeNameSchema).nullable(),
-    /** True if they are all gone at once. Nodes that aren't Ready always count as gone. */
+    /**
+     * True to assume that the given Nodes are all lost at once. Nodes that aren't Ready always count as lost.
+     */
     together: z.boolean(),
   }),
   report: z.strictObject({
-    /** Those of the Nodes that aren't Ready. */
+    /** The given Nodes that aren't Ready. */
     notReady: z.array(NodeNameSchema),
     workloads: z.array(LostWorkloadSchema.extend({ node: NodeNameSchema })),
     volumes: z.array(NodeVolumeSchema),

@@ -7,12 +7,15 @@ export const CLAIMS = {
   report: z.strictObject({
     claims: z.array(claimSchema()),
     hasMore: z.boolean(),
-    /** A workload is still scaled to zero for a backup. */
+    /** True if a workload is still scaled to zero for a backup. */
     hasStopped: z.boolean(),
   }),
 } as const
 
-/** Which of its volumes' folders a host lacks. Any member answers this. */
+/**
+ * Reports which of the given volume folders are missing on a host. Any cluster member can answer, not only a
+ * server.
+ */
 export const VOLUME_FOLDERS = {
   params: z.strictObject({ paths: z.array(z.string().max(4096)) }),
   report: z.strictObject({ missing: z.array(z.int().min(0)).describe('indexes of paths') }),

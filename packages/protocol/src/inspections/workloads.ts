@@ -4,7 +4,10 @@ import * as z from 'zod'
 const NameSchema = z.string().max(400)
 
 const NodeWorkloadsSchema = z.strictObject({
-  /** `ready` counts the pods on all Nodes, and for a DaemonSet only the one on this Node. */
+  /**
+   * `ready` counts a workload's ready pods on all Nodes. For a DaemonSet, it counts only the pod on this
+   * Node.
+   */
   workloads: z.array(z.strictObject({ name: NameSchema, ready: z.int().min(0), isDaemonSet: z.boolean() })),
   /** The Longhorn volumes that have a replica on the Node, or are attached to it. */
   volumes: z.array(z.strictObject({ name: NameSchema, isHealthy: z.boolean() })),
@@ -19,19 +22,19 @@ export const NODE_WORKLOADS = {
   report: NodeWorkloadsSchema,
 } as const
 
-/** Only the first few have a `problem`. */
+/** Only the first few entries explain their `problem`. For the others it is empty. */
 const LateListSchema = z.array(z.strictObject({ name: NameSchema, problem: z.string().max(400) }))
 const LateWorkloadsSchema = z.strictObject({ workloads: LateListSchema, volumes: LateListSchema })
 export type LateWorkloads = z.infer<typeof LateWorkloadsSchema>
 
-/** What is less healthy than in an earlier report on a Node. */
+/** The workloads and volumes that are less healthy now than in an earlier report on the Node. */
 export const LATE_WORKLOADS = {
   params: z.strictObject({
     node: z.string().max(253),
     before: NodeWorkloadsSchema,
-    /** The API may still show the containers from before a reboot as ready. */
+    /** If true, the containers in `before` don't count as ready, although the API may still show them so. */
     hasRebooted: z.boolean(),
-    /** False if the Node stays out of service, so that pods that fit nowhere else won't come back. */
+    /** False if the Node stays out of service. Pods that fit on no other Node then won't come back. */
     returns: z.boolean(),
   }),
   report: LateWorkloadsSchema,
@@ -41,24 +44,24 @@ const InterruptionSchema = z.strictObject({
   /** A workload, a pod without a controller, or a Longhorn volume. */
   name: NameSchema,
   node: z.string().max(253),
-  /** Its ready pods in all, and on this Node. */
+  /** The workload's ready pods in total, and on this Node. */
   ready: z.int().min(0),
   readyHere: z.int().min(0),
-  /** Why it can't move to another Node. */
+  /** Why the workload or volume can't move to another Node. */
   obstacle: z.enum(['no-controller', 'local-volume', 'no-node', 'last-replica']).nullable(),
-  /** The PodDisruptionBudget that allows none of its pods to be evicted. */
+  /** The PodDisruptionBudget that allows none of the workload's pods to be evicted. */
   budget: NameSchema.nullable(),
-  /** Set if it may take more than five minutes to shut down. */
+  /** Set if the workload may take more than five minutes to shut down. */
   graceSeconds: z.int().nullable(),
 })
 export type Interruption = z.infer<typeof InterruptionSchema>
 
-/** What would suffer from a drain or reboot of some Nodes, or would hold it up. */
+/** The workloads and volumes that a drain or reboot of the given Nodes would interrupt or be delayed by. */
 export const INTERRUPTIONS = {
   params: z.strictObject({
-    /** Null for all. */
+    /** Null means all Nodes. */
     nodes: z.array(z.string().max(253)).nullable(),
-    /** True if each Node is back in service before the next one goes. */
+    /** True if each Node is back in service before the next Node is taken out. */
     returns: z.boolean(),
   }),
   report: z.strictObject({ items: z.array(InterruptionSchema), omitted: z.int().min(0) }),

@@ -14,7 +14,10 @@ export type Chart = {
   readonly version: string
   readonly space: string
   readonly values: ChartValues
-  /** Values that upgrade the chart's CRDs, which Helm doesn't. They apply once the version has changed. */
+  /**
+   * Values that make the chart upgrade its CRDs, because Helm doesn't upgrade CRDs itself. These values are
+   * used once the add-on's version has changed.
+   */
   readonly crdUpgradeValues?: ChartValues
 }
 

@@ -2,19 +2,25 @@ import * as z from 'zod'
 import { K3S_LAYOUT } from './paths.ts'
 import { kubeletArgOf } from './kubelet.ts'
 
-/** Where k3s's programs go. As with k3s's installer, the second is for hosts where the first is read-only. */
+/**
+ * The folders for k3s's programs. As with k3s's installer, /opt/bin is used if /usr/local/bin is read-only.
+ */
 export const BIN_FOLDERS = ['/usr/local/bin', '/opt/bin'] as const
 export type BinFolder = (typeof BIN_FOLDERS)[number]
 
-/** Converts a standard path to that of a host whose programs are in `folder`. */
+/**
+ * Moves a path under /usr/local/bin to `folder`, where the host keeps its programs. Other paths are
+ * unchanged.
+ */
 export const inBinFolder = (path: string, folder: BinFolder): string =>
   path.startsWith(`${BIN_FOLDERS[0]}/`) ? `${folder}${path.slice(BIN_FOLDERS[0].length)}` : path
 
 export const KUBELET_FOLDER = '/var/lib/kubelet'
 
 /**
- * The symlinks that record where a host keeps k3s's data and the kubelet's. With another data folder,
- * /var/lib/rancher/k3s is a link to it too, so every path below that one is valid on every host.
+ * The symlinks that record where a host keeps the data of k3s and of the kubelet. If k3s uses another data
+ * folder, /var/lib/rancher/k3s also links to that folder, so paths below /var/lib/rancher/k3s are valid on
+ * every host.
  */
 export const FOLDER_LINKS = {
   data: '/var/lib/rancher/drover-data-dir',

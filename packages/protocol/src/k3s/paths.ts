@@ -1,8 +1,9 @@
 import type { Role } from '../base/ids.ts'
 
 /**
- * Paths of k3s on a host. The standard ones match those of the k3s installer. With another `data-dir`, `data`
- * is a link to it. The programs may be in /opt/bin instead: on a host, ask `k3sPrograms`.
+ * Paths of k3s on a host, where the standard paths match those of the k3s installer. With another `data-dir`,
+ * `data` is a symlink to that folder. The programs may be in /opt/bin instead, so code on a host should get
+ * their paths from `k3sPrograms`.
  */
 export const K3S_LAYOUT = {
   binary: '/usr/local/bin/k3s',

@@ -4,7 +4,7 @@ import { Sha256Schema } from '../base/ids.ts'
 import { canonicalJson, type DeepReadonly } from '../base/json.ts'
 import { SecretRevisionsSchema } from '../secrets/references.ts'
 
-/** A spec's 32 files, `registries.yaml` and the drop-in with secret options. */
+/** A spec can have 32 files. The other two are `registries.yaml` and the drop-in with secret options. */
 const MAX_HOST_FILES = 34
 
 const path = () => z.string().max(400)

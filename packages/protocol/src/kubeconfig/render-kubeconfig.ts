@@ -9,7 +9,7 @@ export type KubeconfigCredentials = { readonly ca: string; readonly cert: string
 const scalar = (name: string): string =>
   /^(?:\d.*|y|n|yes|no|on|off|true|false|null)$/.test(name) ? JSON.stringify(name) : name
 
-/** Renders a kubeconfig. Its user and context are named `USER@CLUSTER`, or without a user like the cluster. */
+/** Renders a kubeconfig. Its user and context are named `USER@CLUSTER`, or `CLUSTER` if no user is given. */
 export const renderKubeconfig = (
   { ca, cert, key }: KubeconfigCredentials,
   { server, cluster, user }: { readonly server: string; readonly cluster: string; readonly user?: string },
@@ -36,7 +36,7 @@ current-context: ${name}
 `
 }
 
-/** Joins the response of the route `kubeconfig.issue` and the private key to a kubeconfig. */
+/** Builds a kubeconfig from the response of the route `kubeconfig.issue` and the private key. */
 export const assembleKubeconfig = (issued: IssuedKubeconfig, { privateKey }: KubeconfigKey): string =>
   renderKubeconfig(
     { ca: encodeBase64(issued.ca), cert: encodeBase64(issued.certificate), key: encodeBase64(privateKey) },

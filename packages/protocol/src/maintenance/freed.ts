@@ -1,6 +1,6 @@
 import * as z from 'zod'
 
-/** The most pods, and the most volumes, that a result names. */
+/** A result names at most this many pods, and at most this many volumes. */
 export const MAX_FREED_NAMES = 50
 
 const name = () => z.string().max(400)

@@ -13,7 +13,10 @@ const replaceWord = (text: string, word: string, replacement: string): string =>
     /[\w-]/.test(text.charAt(at - 1) + text.charAt(at + word.length)) ? word : replacement,
   )
 
-/** Replaces the longest value first, because a list of hosts can contain the host. */
+/**
+ * Replaces argument values in a text with placeholders. The longest value goes first, because a list of hosts
+ * can contain the value of the `host` argument.
+ */
 const withPlaceholders = ({ text, args }: Formatted, names: readonly string[]): string =>
   names
     .filter((name) => typeof args[name] === 'string' && args[name] !== '')
@@ -21,7 +24,7 @@ const withPlaceholders = ({ text, args }: Formatted, names: readonly string[]): 
     .reduce((rest, name) => replaceWord(rest, String(args[name]), `{${name}}`), text)
 
 /**
- * Derives one template from texts that were formatted from the same one. The named text arguments become
+ * Recovers the template that several texts were formatted from. The text arguments in `names` become
  * placeholders. Numbers that differ become ranges in the text itself, because formatting may have converted
  * their unit.
  */

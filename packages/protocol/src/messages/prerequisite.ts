@@ -1,6 +1,6 @@
 /**
- * Commands that must come before an advised one, which the cluster's state would refuse. A message has these
- * as arguments.
+ * Message arguments for commands that must run before the command that a message advises. Without them, the
+ * advised command would be refused in the cluster's current state.
  */
 export type Prerequisite = {
   readonly prerequisite: string
@@ -17,5 +17,7 @@ export const withPrerequisite = (
     ? text
     : text.replace(String(prerequisiteOf), (command) => `${String(prerequisite)} && ${command}`)
 
-/** Resuming a run that is in progress changes nothing, so this only follows it to its end. */
+/**
+ * Returns a command that waits for a run to end. Resuming a run that is already in progress changes nothing.
+ */
 export const awaitRunCommand = (id: string): string => `drover resume ${id} --wait`

@@ -6,7 +6,10 @@ export const PORTAL_HINT =
 
 export const WEB_PAGE_FAILURE = `it answered with a web page; ${PORTAL_HINT}`
 
-/** Looks at the content, because some mirrors label every file without an extension as HTML. */
+/**
+ * Detects HTML by the content instead of the Content-Type, because some mirrors label every file without an
+ * extension as HTML.
+ */
 export const isWebPage = (start: string): boolean =>
   /^[^\w<]{0,64}(?:<\?xml[^>]*>\s*)?<(?:!doctype html|html|head|body|meta|script|title|!--)/i.test(start)
 

@@ -109,8 +109,8 @@ const isLine = ({ action, touches, waits: lineWaits, members, voters, tolerates 
   [members, voters, tolerates].every(Number.isInteger)
 
 /**
- * Validates one step of a plan in place, without zod's copying, because a plan for 1,000 hosts has thousands.
- * That also leaves the params exactly as they were approved.
+ * Validates one step of a plan without the copy that zod normally makes, because a plan for 1,000 hosts has
+ * thousands of steps. Validating in place also leaves the params exactly as they were approved.
  */
 const line = z.custom((value) => isObject(value) && isLine(value), 'expected a step with its effects')
 

@@ -10,12 +10,13 @@ export const readBackendPid = async (client: Client): Promise<number> =>
   (await client.query<{ pid: number }>('select pg_backend_pid() as pid')).rows[0]?.pid ?? 0
 
 /**
- * Whether a pooler hands one client's server connection to another. The client's process then changes between
- * queries, or a second client gets it. A pooler in statement mode refuses the transaction.
+ * Detects a pooler that shares server connections between clients. Behind such a pooler, the backend process
+ * changes between queries, or a second client gets the same process. A pooler in statement mode is detected
+ * because it refuses to begin a transaction.
  */
 const sharesConnections = async (client: Client, target: PostgresTarget): Promise<boolean> => {
   const pid = await readBackendPid(client)
-  // A pooler makes up the process id that it announces, so this is a direct connection.
+  // A pooler announces a made-up process id, so matching ids mean that the connection is direct.
   if (pid === (client as Client & { readonly processID: number }).processID) return false
   const other = await connect(target)
   try {
@@ -30,7 +31,10 @@ const sharesConnections = async (client: Client, target: PostgresTarget): Promis
   }
 }
 
-/** A replica can be promoted, so a standby that has seen the primary waits for that. */
+/**
+ * The PostgreSQL server is read-only. A coordinator that has already been a standby keeps waiting after this
+ * error, because a replica may be promoted to primary.
+ */
 export class ReadOnlyServerError extends PostgresUnavailableError {}
 
 type Server = { version: number; encoding: string; replica: boolean; readOnly: string }
@@ -76,7 +80,10 @@ const DURABILITY_QUERY = `select current_setting('fsync') as fsync,
   (select reset_val from pg_settings where name = 'synchronous_commit') as commit,
   current_setting('synchronous_standby_names') as standbys, (select count(*) from pg_stat_replication) as replicas`
 
-/** Returns a warning for each setting with which a commit can be lost after its orders were sent. */
+/**
+ * Returns a warning for each server setting that could lose a commit after the commit's orders were sent to
+ * hosts.
+ */
 export const readDurabilityWarnings = async (
   client: Client,
   { label }: PostgresTarget,

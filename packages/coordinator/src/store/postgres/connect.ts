@@ -19,7 +19,10 @@ const tlsOptionsOf = ({ host, sslMode, tls }: PostgresTarget): ConnectionOptions
   return { ...tls, rejectUnauthorized, checkServerIdentity: () => undefined }
 }
 
-/** pg calls `connect` on its stream and waits for the event, so an open socket only repeats that event. */
+/**
+ * Opens the TCP socket for pg. pg calls `connect` on its stream and waits for the `connect` event. The socket
+ * is already open by then, so its `connect` method only emits the event again.
+ */
 const openStream = async ({ host, port }: PostgresTarget): Promise<() => Socket> => {
   const socket = await connectTcp({ host, port, timeoutMs: CONNECT_TIMEOUT_MS })
   return () => Object.assign(socket, { connect: () => queueMicrotask(() => socket.emit('connect')) })
@@ -27,7 +30,7 @@ const openStream = async ({ host, port }: PostgresTarget): Promise<() => Socket>
 
 const connectWith = async (target: PostgresTarget, ssl: ConnectionOptions | false): Promise<Client> => {
   if (ssl !== false && ssl.rejectUnauthorized === true && ssl.ca === undefined) trustSystemCas()
-  // Imported here, so that a coordinator on SQLite never loads it.
+  // pg is imported here, so that a coordinator on SQLite never loads the module.
   const { default: pg } = await import('pg')
   const { INT8, NUMERIC, TEXT } = pg.types.builtins
   const types = new pg.TypeOverrides()
@@ -50,7 +53,7 @@ const connectWith = async (target: PostgresTarget, ssl: ConnectionOptions | fals
     keepAlive: true,
     keepAliveInitialDelayMillis: 10_000,
   })
-  // Without a listener, a lost connection would end the process. The next query reports it.
+  // Without an error listener, a lost connection would crash the process. The next query reports the loss.
   client.on('error', () => undefined)
   try {
     return await client.connect()
@@ -71,7 +74,10 @@ export const connect = async (target: PostgresTarget): Promise<Client> => {
   }
 }
 
-/** Closes a connection, also if the server doesn't answer. Otherwise its locks are free when this returns. */
+/**
+ * Closes a connection, by force if the server doesn't answer. If the server does answer, the connection's
+ * locks have been released when this function returns.
+ */
 export const disconnect = async (client: Client): Promise<void> => {
   const timer = setTimeout(() => client.connection.stream.destroy(), CLOSE_TIMEOUT_MS)
   await client.end().finally(() => clearTimeout(timer))

@@ -6,7 +6,10 @@ import { parsePostgresUrl } from './parse-url.ts'
 import { openSession } from './session.ts'
 import { DATABASE_NOW, sharedTables } from './shared-file-rows.ts'
 
-/** Connects for the shared tables only, whichever version of the schema the active coordinator has. */
+/**
+ * Opens a standby's connection, which is only for the shared tables. It works with any schema version that
+ * the active coordinator may have.
+ */
 export const connectAsStandby = async (url: string) => {
   const session = await openSession(parsePostgresUrl(url))
   return { db: postgresDb(session), lost: session.lost, close: session.close }
@@ -16,7 +19,7 @@ const DetailsSchema = z.object({
   name: z.string(),
   version: z.string(),
   urls: z.array(z.string()),
-  /** Its machine's IP addresses, and the port that it listens on. */
+  /** The IP addresses of the coordinator's machine, and the port that the coordinator listens on. */
   addresses: z.array(z.string()),
   port: z.number(),
   isActive: z.boolean(),

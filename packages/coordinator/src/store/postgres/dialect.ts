@@ -17,7 +17,10 @@ import type { Schema } from '../schema.ts'
 import { detailOf } from './explain-error.ts'
 import type { Session } from './session.ts'
 
-/** `epoch` is what the lock's holder got when it took the lock. A connection without the lock has none. */
+/**
+ * `epoch` is the number that the active coordinator got when it took the lock. It is omitted for a connection
+ * that doesn't hold the lock.
+ */
 type DriverOptions = { readonly epoch?: number; readonly onCommit?: OnCommit | undefined }
 
 class QueryCompiler extends PostgresQueryCompiler {
@@ -42,8 +45,8 @@ const toResult = <R>({
 })
 
 /**
- * Begins a transaction that may write. It locks the epoch's row until it ends, so a successor can't raise the
- * epoch between the check and the commit.
+ * Begins a transaction that may write, and checks the epoch. The epoch's row stays locked until the
+ * transaction ends, so another coordinator can't raise the epoch between the check and the commit.
  */
 const beginFenced = async (session: Session, epoch: number): Promise<void> => {
   const check = `begin; select from drover_lock where epoch = ${String(epoch)} for share`
@@ -55,14 +58,17 @@ const beginFenced = async (session: Session, epoch: number): Promise<void> => {
     throw session.lose('another coordinator has taken over')
 }
 
-/** Callers take an error to mean that nothing was stored, and after a failed commit that isn't known. */
+/**
+ * Commits, and drops the session if the commit fails. Callers assume that an error means nothing was stored,
+ * but the outcome of a failed commit is unknown.
+ */
 const commit = (session: Session): Promise<void> =>
   session.query('commit').then(
     () => undefined,
     (error: unknown) => Promise.reject(session.lose(`a commit failed: ${detailOf(error)}`)),
   )
 
-/** Never throws, which would hide the error that caused the rollback. */
+/** Never throws, because a second error would hide the error that caused the rollback. */
 const rollBack = async (session: Session): Promise<void> =>
   void (await session.query('rollback').catch((error: unknown) => session.lose(detailOf(error))))
 
@@ -101,7 +107,10 @@ const fencedDriver = (session: Session, epoch: number | undefined): Driver => {
   }
 }
 
-/** Returns the query builder for a session. Every write, also a single statement, first checks the epoch. */
+/**
+ * Returns the query builder for a session. Every write checks the epoch first, even a single statement
+ * outside a transaction.
+ */
 export const postgresDb = (session: Session, { epoch, onCommit }: DriverOptions = {}): Db =>
   new Kysely<Schema>({
     dialect: {
@@ -110,6 +119,6 @@ export const postgresDb = (session: Session, { epoch, onCommit }: DriverOptions 
       createQueryCompiler: () => new QueryCompiler(),
       createIntrospector: (db) => new PostgresIntrospector(db),
     },
-    // SQLite accepts `in ()`.
+    // Queries may contain an empty `in ()` list, which SQLite accepts but PostgreSQL rejects.
     plugins: [new HandleEmptyInListsPlugin({ strategy: replaceWithNoncontingentExpression })],
   })

@@ -95,15 +95,18 @@ const EXPLANATIONS: readonly Explanation[] = [
   ],
 ]
 
-/** Returns an error's message, or its code if it has none, as after attempts at several addresses. */
+/**
+ * Returns an error's message, or its code if the message is empty. The message is empty when connecting has
+ * failed at several addresses.
+ */
 export const detailOf = (error: unknown): string => {
   const { code = '', message } = error as NodeJS.ErrnoException
   return message.trim() || code
 }
 
 /**
- * Converts an error of connecting or setting up into one with a next step. No cause is kept, so logs stay
- * clean.
+ * Converts a connection or setup error into an error that tells the operator what to do. The original error
+ * isn't attached as the cause, so it stays out of the logs.
  */
 export const explainError = (target: PostgresTarget, error: unknown): DroverError => {
   if (error instanceof DroverError) return error

@@ -7,7 +7,10 @@ const FOREIGN_TABLES = `select relname::text as name from pg_class
     and oid not in (select objid from pg_depend where deptype = 'e') and to_regclass('drover_schema') is null
   order by name`
 
-/** Lists the tables of a database that Drover hasn't used yet, except those of extensions. It changes nothing. */
+/**
+ * Lists the tables in a database that Drover hasn't used yet, leaving out tables that belong to extensions.
+ * The database isn't modified.
+ */
 export const readForeignTables = async (url: string): Promise<string[]> => {
   const target = parsePostgresUrl(url)
   const session = await explaining(target, openSession(target))

@@ -13,7 +13,8 @@ const sendHeartbeats = async (client: Client): Promise<never> => {
   const query = (text: string) => client.query({ text, query_timeout: timing.answerMs } as QueryConfig)
   await query(setUp)
   report('ready')
-  // Counts beats instead of time, because both threads stop while the whole process is frozen.
+  // Count missed beats instead of elapsed time. A freeze of the whole process stops both threads, and must
+  // not be mistaken for a blocked event loop.
   for (let missed = 0; missed * timing.everyMs < timing.maxStallMs;) {
     await wait(timing.everyMs)
     await query('select 1')

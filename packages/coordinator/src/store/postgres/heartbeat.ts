@@ -1,6 +1,7 @@
-// The heartbeat shows standbys that the lock's holder is alive. It is a second connection, which holds an
-// advisory lock named after the first, and which the server ends when it falls silent. It runs in a thread,
-// so it goes on while the event loop is busy, and stops when the process is frozen or cut off.
+// The heartbeat shows standbys that the coordinator holding the lock is alive. It is a second connection,
+// which holds an advisory lock keyed by the main connection's process id, and which PostgreSQL closes if it
+// goes idle. A worker thread runs the heartbeat, so it continues while the event loop is busy but stops when
+// the process is frozen or cut off.
 import { Worker } from 'node:worker_threads'
 import type { PostgresTarget } from './parse-url.ts'
 import type { Session } from './session.ts'
@@ -9,16 +10,16 @@ import type { Session } from './session.ts'
 declare const BUNDLED_HEARTBEAT_WORKER: string | undefined
 
 /**
- * The first key of each heartbeat's advisory lock. The second is the process id of the session that it is
- * for.
+ * The first key of each heartbeat's advisory lock. The second key is the process id of the session that the
+ * heartbeat belongs to.
  */
 export const HEARTBEAT_LOCK_CLASS = 0x44_52_56_48
 
 export const HEARTBEAT_TIMING = {
   everyMs: 250,
-  /** The server ends a heartbeat that is silent for this long. */
+  /** PostgreSQL closes a heartbeat connection that is idle for this long. */
   silenceMs: 3_000,
-  /** The coordinator gives up a server that doesn't answer for this long. */
+  /** The coordinator treats the connection as lost if PostgreSQL doesn't answer for this long. */
   answerMs: 5_000,
   /** The heartbeat stops when the event loop has been blocked for this long. */
   maxStallMs: 20_000,

@@ -12,7 +12,10 @@ const LOCKS = `with locks as materialized (
     and database = (select oid from pg_database where datname = current_database())
 ), alive as (select key as pid from locks where class = ${String(HEARTBEAT_LOCK_CLASS)})`
 
-/** A session whose own heartbeat has ended neither takes the lock nor ends its holder. */
+/**
+ * Tries to take the lock, and finds a holder that has no heartbeat. Returns no row if this session's own
+ * heartbeat has ended, so that such a session can neither take the lock nor terminate the holder.
+ */
 const TRY_LOCK = `${LOCKS}
 select pg_try_advisory_lock(${String(ACTIVE_LOCK_CLASS)}, 0) as taken,
   (select pid from locks where class = ${String(ACTIVE_LOCK_CLASS)} and pid not in (select pid from alive)) as silent
@@ -21,8 +24,9 @@ where pg_backend_pid() in (select pid from alive)`
 const END_TIMEOUT_MS = 1_000
 
 /**
- * Takes the lock if it is free. If its holder has no heartbeat, ends that session first, which rolls back its
- * transaction. Timeouts of that session itself would miss a holder that froze in the middle of a query.
+ * Takes the lock if it is free. If the lock's holder has no heartbeat, the holder's session is terminated
+ * first, which rolls back its transaction. Timeouts on the holder's own session aren't enough, because they
+ * would miss a holder that froze in the middle of a query.
  */
 export const tryTakeLock = async (session: Session): Promise<boolean> => {
   const [found] = (await session.query<{ taken: boolean; silent: number | null }>(TRY_LOCK)).rows

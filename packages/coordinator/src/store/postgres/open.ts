@@ -31,7 +31,8 @@ const readSchemaVersion = async ({ query, target }: Session): Promise<number> =>
 /** Applies the migrations after a schema version, in one transaction. Call it while holding the lock. */
 const migratePostgres = async ({ client }: Session, from: number): Promise<void> => {
   const pending = POSTGRES_MIGRATIONS.filter(({ version }) => version > from).map(({ sql }) => sql)
-  // The statements of one query are one transaction. It has no time limit, unlike the session's queries.
+  // PostgreSQL runs all statements of one query in one transaction. The client is used directly, because
+  // `session.query` has a time limit.
   await client.query(
     [...pending, `update drover_schema set version = ${String(POSTGRES_SCHEMA_VERSION)}`].join(';\n'),
   )
@@ -59,7 +60,10 @@ const writePostgresBackup = async (
 export type WaitReason = { readonly kind: 'standby' | 'unavailable'; readonly message: string }
 
 export type PostgresOptions = BackupOptions & {
-  /** Called when the wait begins and when its reason changes. Without it, opening fails instead of waiting. */
+  /**
+   * Called when the wait begins and when its reason changes. Without this callback, opening fails instead of
+   * waiting.
+   */
   readonly onWaiting?: (reason: WaitReason) => void
   /**
    * Called once if the connection is lost or a commit's outcome is unknown, before the query fails. Every
@@ -70,7 +74,10 @@ export type PostgresOptions = BackupOptions & {
   readonly onWarning?: (message: string) => void
   /** Ends the wait, which then throws the signal's reason. */
   readonly signal?: AbortSignal
-  /** Gets the function that writes a backup, before an existing schema changes. If it throws, nothing changes. */
+  /**
+   * Called before an existing schema is migrated, with a function that writes a backup. If the callback
+   * throws, the schema stays unchanged.
+   */
   readonly beforeMigration?: (backup: OpenedDatabase['backup']) => Promise<void>
   /** For tests. */
   readonly onCommit?: OnCommit
@@ -78,7 +85,7 @@ export type PostgresOptions = BackupOptions & {
   readonly timing?: HeartbeatTiming
 }
 
-/** Thrown without `onWaiting`, if another coordinator is active. */
+/** Thrown if another coordinator is active and the caller passed no `onWaiting` callback. */
 export class LockHeldError extends DroverError {
   constructor({ label }: PostgresTarget) {
     super(

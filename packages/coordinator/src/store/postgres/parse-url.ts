@@ -31,7 +31,7 @@ const SUPPORTED_PARAMETERS = [
   'sslmode',
   ...Object.keys(TLS_FILES),
 ]
-/** Providers put these into their URLs. Drover makes its own choice for each. */
+/** Hosting providers put these parameters into their URLs. Drover ignores them and uses its own settings. */
 const IGNORED = ['application_name', 'channel_binding', 'connect_timeout', 'target_session_attrs']
 
 const ENCODE_HINT = 'In the user name and password, write @ / ? # and % as %40 %2F %3F %23 and %25.'

@@ -32,14 +32,17 @@ set idle_in_transaction_session_timeout = '60s'; set default_transaction_isolati
 set tcp_keepalives_idle = 10; set tcp_keepalives_interval = 5; set tcp_keepalives_count = 3; set jit = off;
 select set_config('synchronous_commit', 'on', false) where current_setting('synchronous_commit') = 'off'`
 
-/** Whether the server refused one statement, and the session goes on. Classes 08 and 57P end the session. */
+/**
+ * True if the server rejected only one statement and the session is still usable. Errors with SQLSTATE 08… or
+ * 57P… end the session.
+ */
 const isStatementError = (error: unknown): boolean => {
   const { severity, code = '' } = error as { readonly severity?: string; readonly code?: string }
   return severity !== undefined && !['FATAL', 'PANIC'].includes(severity) && !/^(?:08|57P)/.test(code)
 }
 
 const toStoreError = (error: Error): Error => {
-  // These fields quote the row, and errors are logged.
+  // Clear `detail` and `where`, because they quote the row's data and the error will be logged.
   const cause = Object.assign(error, { detail: undefined, where: undefined })
   return isDiskFault(cause)
     ? new DroverError(

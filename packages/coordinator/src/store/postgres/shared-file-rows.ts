@@ -25,7 +25,7 @@ export const readSharedFileChanges = (
     .limit(limit)
     .execute()
 
-/** Reads files of one chunk, all as of the same moment. `data` is null for a deleted one. */
+/** Reads files that fit in a single chunk, all as of the same moment. `data` is null for a deleted file. */
 export const readSmallSharedFiles = (
   db: Db,
   paths: readonly string[],
@@ -64,7 +64,7 @@ export const writeSharedFile = async (db: Db, file: NewSharedFile): Promise<numb
   return written.revision
 }
 
-/** Replaces files of one chunk in one transaction, and returns their revisions by path. */
+/** Replaces files that fit in a single chunk, in one transaction. Returns their revisions by path. */
 export const writeSmallSharedFiles = (
   db: Db,
   files: readonly (NewSharedFile & { readonly data: Buffer | null })[],
@@ -96,7 +96,10 @@ export const readUnusedContents = async (db: Db): Promise<string[]> => {
 
 const DELETE_BATCH = 32
 
-/** Deletes chunks in short statements. The first goes last, so that an interruption leaves the rest findable. */
+/**
+ * Deletes a content's chunks in small batches. Chunk 0 is deleted last, so that `readUnusedContents` still
+ * finds the remaining chunks after an interruption.
+ */
 export const deleteSharedContent = async (db: Db, content: string): Promise<void> => {
   const batch = sql`
     delete from shared_chunk where content = ${content} and seq in
@@ -107,7 +110,10 @@ export const deleteSharedContent = async (db: Db, content: string): Promise<void
 export const deleteAllSharedFiles = async (db: Db): Promise<void> =>
   void (await sql`truncate shared_file, shared_chunk, coordinator`.execute(db))
 
-/** Forgets old deletions. A standby that was away for longer keeps those files until it takes over. */
+/**
+ * Removes the records of files that were deleted more than `maxAgeMs` ago. A standby that was offline for
+ * longer keeps those files until it takes over.
+ */
 export const pruneSharedDeletions = async (db: Db, maxAgeMs: number): Promise<void> => {
   await sharedTables(db)
     .deleteFrom('shared_file')

@@ -1,5 +1,6 @@
-// The tables through which coordinators share files and know each other. They exist only on PostgreSQL, and
-// backups leave them out. A standby uses them before it may migrate, so later versions can only add columns.
+// The tables through which coordinators share files and discover each other. They exist only on PostgreSQL,
+// and backups leave them out. A standby uses these tables before it is allowed to migrate the schema, so
+// later versions may only add columns.
 
 export const SHARED_TABLES_SQL = `
 create table shared_file (

@@ -151,9 +151,9 @@ export const writeSqliteBackup = (
   writeBackup(to, { write: (partial) => raw.backup(partial), prepare }, { nativeBinding, liveFile: raw.name })
 
 /**
- * Writes a backup of another kind of database. `fill` gets an empty one with the schema `version`, and must
- * verify its rows. SQLite's integrity check would block the event loop, and on a large database for long
- * enough to lose PostgreSQL's lock.
+ * Writes a SQLite backup of another kind of database. `fill` gets an empty SQLite database at schema
+ * `version`, and must verify the rows that it writes. SQLite's integrity check is skipped, because on a large
+ * database it would block the event loop for long enough to lose the PostgreSQL lock.
  */
 export const writeCopiedBackup = (
   to: string,
@@ -163,7 +163,7 @@ export const writeCopiedBackup = (
   const write = async (partial: string): Promise<void> => {
     const raw = new Database(partial, nativeBindingOption(options.nativeBinding))
     try {
-      // The complete file is synced once, before it gets its name.
+      // Skip the syncs while writing. The complete file is synced once, before it is renamed into place.
       raw.pragma('synchronous = OFF')
       applyMigrations(raw, options.version)
       await fill(sqliteDb(raw))

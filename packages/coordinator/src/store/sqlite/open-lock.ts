@@ -4,9 +4,10 @@ import Database from 'better-sqlite3'
 export const lockFileOf = (database: string): string => `${database}.lock`
 
 /**
- * Locks a database and returns the release function, or null if it is already locked. It is a POSIX file
- * lock, taken through SQLite because Node has no call for it, so the kernel releases it when the process
- * dies. Keep the returned function: the lock is also released when that is garbage-collected.
+ * Locks a database and returns the release function, or null if it is already locked. The lock is a POSIX
+ * file lock, taken through SQLite because Node has no call for one, so the kernel releases it when the
+ * process dies. Keep a reference to the returned function, because garbage-collecting the function also
+ * releases the lock.
  */
 export const tryLock = (
   database: string,

@@ -64,7 +64,7 @@ export const ADOPTION_MESSAGES = {
     fix: 'add them with drover join-command, and include them in drover adopt NAME --from HOSTS; for machines that are gone, delete the Node: kubectl delete node NAME',
   },
 
-  // Its settings.
+  // The settings of the adopted k3s.
   'finding.adopt.differs': {
     text: 'at the next start of k3s on {host}, {option} changes from {from} to {to}',
     fix: `approve if that is fine; to undo it later, set {option} in ${ADOPTED_CONFIG_PATH} on {host}`,

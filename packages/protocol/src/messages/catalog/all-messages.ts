@@ -26,7 +26,7 @@ import { WAIT_MESSAGES } from './wait-messages.ts'
 import { WORKLOAD_MESSAGES } from './workload-messages.ts'
 import { VOLUME_MESSAGES } from './volume-messages.ts'
 
-// A list, because spreading these into one object takes longer than loading them.
+// The catalogs are kept in a list, because spreading them into one object takes longer than loading them.
 const CATALOGS = [
   STEP_MESSAGES,
   PLAN_MESSAGES,

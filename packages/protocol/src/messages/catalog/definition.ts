@@ -4,11 +4,12 @@ import type { Condition } from '../../resources/condition.ts'
 export type FindingCondition = {
   readonly type: Condition['type']
   /**
-   * With a reason, a warning or error makes the condition False. One without a reason only isn't reported a
-   * second time while its condition isn't True.
+   * If set, a warning or error makes the condition False with this reason. A finding without a reason doesn't
+   * change the condition. It is only linked to the condition while that isn't True, so that the problem isn't
+   * reported twice.
    */
   readonly reason?: string
-  /** The complete command that fixes it. */
+  /** The complete command that fixes the problem. */
   readonly command?: string
 }
 
@@ -19,8 +20,8 @@ export type FindingDefinition = {
   readonly fix: string
   readonly condition?: FindingCondition
   /**
-   * Standing advice for a healthy cluster. It is no event, and is hidden from clients that are too old to
-   * know it, because they expect a healthy cluster to have no findings.
+   * Marks standing advice for a healthy cluster, which emits no event. Advice is hidden from older clients,
+   * because they expect a healthy cluster to have no findings.
    */
   readonly isAdvice?: true
 }

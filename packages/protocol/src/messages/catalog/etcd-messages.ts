@@ -7,7 +7,7 @@ const AT_MAX_QUOTA =
 
 /** Messages about etcd. */
 export const ETCD_MESSAGES = {
-  // Its members, its timing, and the move from SQLite.
+  // etcd's members and timing, and the move from SQLite.
   'why.snapshot.to-etcd':
     'this snapshot lets you recover the data as it was before the move from SQLite to etcd',
   'why.to-etcd': 'the spec asks for etcd, and {host} still has its data in SQLite',
@@ -56,7 +56,7 @@ export const ETCD_MESSAGES = {
   'etcd.timing.kept':
     'etcd has a heartbeat of {heartbeat} ms and an election timeout of {election} ms, as when it was created',
 
-  // Its space. Each `etcd.problem.X` has its next step in `etcd.remedy.X`.
+  // etcd's disk space. Each `etcd.problem.X` has its next step in `etcd.remedy.X`.
   'step.etcd.compact': "discard the history in etcd's database",
   'step.etcd.compact.irreversible': 'the discarded history is gone',
   'step.etcd.defrag': 'defragment the etcd member',

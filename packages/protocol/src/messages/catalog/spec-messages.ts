@@ -2,7 +2,7 @@ import type { Catalog } from './definition.ts'
 
 /** Messages about a spec. */
 export const SPEC_MESSAGES = {
-  // How it was interpreted.
+  // How the spec was interpreted.
   'spec.read-as': 'line {line} of the spec: {field} {typed} is read as {read}',
   'spec.left-out': 'line {line} of the spec: {field} is empty, so it counts as left out',
   'spec.release.stable': 'k3s {version}, the release that k3s calls stable now',

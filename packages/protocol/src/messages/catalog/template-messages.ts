@@ -11,7 +11,7 @@ export const TEMPLATE_MESSAGES = {
     fix: 'run drover secret set {name} --template {template}, and apply the template again',
   },
 
-  // These explain why one host has no cluster, or its cluster is behind.
+  // These explain why a host has no cluster, or why the host's cluster is behind the template.
   'template.box.not-admitted': "it isn't admitted yet: drover approve host {host}",
   'template.box.two-templates': 'template {other} selects it too: change its labels, or one of the selectors',
   'template.box.no-label': 'it has no label {key}: drover label host {host} {key}=VALUE',

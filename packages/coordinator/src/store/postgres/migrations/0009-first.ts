@@ -99,7 +99,10 @@ CREATE INDEX rollout_items_by_plan ON rollout_item(forecast_id);
 CREATE INDEX audit_outcomes ON audit("of");
 CREATE INDEX identities_by_name ON cluster_identity(name, seq);`
 
-/** Numbers rows from a counter. A sequence would leave gaps after a rollback or a crash, and SQLite has none. */
+/**
+ * Numbers rows from a counter table. A PostgreSQL sequence would leave gaps after a rollback or a crash,
+ * whereas SQLite's numbering has no gaps.
+ */
 const COUNTERS = `
 CREATE TABLE drover_counter (name text PRIMARY KEY, value bigint NOT NULL);
 INSERT INTO drover_counter VALUES ('event', 0), ('cluster_identity', 0);
@@ -115,7 +118,10 @@ CREATE FUNCTION drover_raise_counter() RETURNS trigger LANGUAGE plpgsql AS $$ BE
   RETURN NULL;
 END $$;`
 
-/** The second trigger is for copied rows, which bring their numbers. */
+/**
+ * Creates the triggers that number a table's rows. The second trigger raises the counter past copied rows,
+ * which already have numbers.
+ */
 const numbered = (name: string): string => `
 CREATE TRIGGER next_seq BEFORE INSERT ON ${name} FOR EACH ROW EXECUTE FUNCTION drover_next_seq();
 CREATE TRIGGER raise_counter AFTER INSERT ON ${name} REFERENCING NEW TABLE AS inserted
@@ -131,7 +137,7 @@ CREATE FUNCTION drover_latest_cluster() RETURNS trigger LANGUAGE plpgsql AS $$ B
   RETURN NEW;
 END $$;`
 
-/** Fills each new row's `cluster_uid`, so that writers only know the cluster's name. */
+/** Fills in each new row's `cluster_uid`, so that writers only need to know the cluster's name. */
 const ownedBy = (owner: 'existing' | 'latest', name: string): string => `
 CREATE TRIGGER ${name}_owner BEFORE INSERT ON ${name} FOR EACH ROW
 WHEN (NEW.cluster IS NOT NULL AND NEW.cluster_uid IS NULL) EXECUTE FUNCTION drover_${owner}_cluster();`

@@ -3,8 +3,9 @@ import { templatesSql } from '../../templates-sql.ts'
 import { FIRST_MIGRATION } from './0009-first.ts'
 
 /**
- * PostgreSQL's migrations in order. A version means the same tables as in SQLite, so that a backup can be a
- * SQLite file: each new SQLite migration needs one here. Only ever appended to.
+ * PostgreSQL's migrations in order; only append to this list. Each version has the same tables as that
+ * version in SQLite, so that a backup can be a SQLite file. Every new SQLite migration therefore needs a
+ * counterpart here.
  */
 export const POSTGRES_MIGRATIONS: readonly { readonly version: number; readonly sql: string }[] = [
   { version: 9, sql: FIRST_MIGRATION },

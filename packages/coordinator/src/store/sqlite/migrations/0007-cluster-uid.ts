@@ -26,8 +26,9 @@ const EXISTING = 'SELECT uid FROM cluster WHERE name = NEW.cluster'
 const LATEST = 'SELECT uid FROM cluster_identity WHERE name = NEW.cluster ORDER BY seq DESC LIMIT 1'
 
 /**
- * Gives a table the column `cluster_uid`. A stored row gets the cluster that had its name at the row's time,
- * and a trigger fills the column of each new row, so that writers only know the name.
+ * Adds the column `cluster_uid` to a table. An existing row gets the UID of the cluster that had the row's
+ * cluster name at the row's time. A trigger fills the column of each new row, so that writers only need to
+ * know the name.
  */
 const ownedByCluster = (table: string, time: string, owner: string): string => `
 ALTER TABLE ${table} ADD COLUMN cluster_uid TEXT;
@@ -50,8 +51,8 @@ const OWNERS = [
 ].join('')
 
 /**
- * Assigns valid API tokens to the existing cluster, because deleting a cluster revoked its API tokens. It
- * didn't revoke its join tokens, so that is done here.
+ * Assigns valid API tokens to the existing cluster, because deleting a cluster revoked its API tokens.
+ * Deleting a cluster didn't revoke its join tokens, so this migration revokes them.
  */
 const TOKENS = `
 UPDATE api_token SET cluster_uid = (SELECT uid FROM cluster WHERE name = api_token.cluster)
