@@ -32,7 +32,8 @@ export const decodeUnicodeText = (bytes: Uint8Array): string | null => {
   const encoding = encodingOf(bytes)
   try {
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes)
-    // Nearly any bytes are valid UTF-16. Text in any language has line ends, spaces or ASCII punctuation.
+    // Almost any bytes are valid UTF-16, so also require that a quarter of the text is ASCII. Text in any
+    // language has line ends, spaces or ASCII punctuation.
     const ascii = text.replaceAll(/[^\t\n\r -~]/g, '').length
     return encoding === 'utf-8' || ascii * 4 >= text.length ? text : null
   } catch {

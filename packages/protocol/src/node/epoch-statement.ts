@@ -37,8 +37,8 @@ export const verifyEpochStatement = (
 }
 
 /**
- * Shows a statement to the coordinator at `url`. Resolves with that coordinator's own statement, which isn't
- * verified yet, or with null if there is no answer.
+ * Sends a signed epoch statement to the coordinator at `url`. Resolves with that coordinator's own statement,
+ * which isn't verified yet, or with null if there is no answer.
  */
 export const presentEpochStatement = async (
   url: URL,

@@ -12,7 +12,7 @@ const END_OF_INPUT = 'end'
 const NORMAL_CLOSURE = 1000
 /** Node reads at most 64 KiB at a time. */
 const MAX_MESSAGE_BYTES = 65_536
-/** A source is paused while this much waits to be sent on. */
+/** A source is paused while at least this many bytes are queued for sending. */
 const MAX_QUEUED_BYTES = 131_072
 
 /** A close frame waits behind the data that a slow reader hasn't taken yet, hence the long timeout. */
@@ -23,13 +23,13 @@ export const RELAY_SOCKET_OPTIONS = {
   closeTimeout: 3_600_000,
 } as const
 
-/** Often enough for NAT gateways, which forget an idle connection after a minute or more. */
+/** Pings must be frequent enough for NAT gateways, which drop an idle connection after a minute or more. */
 export const PING_INTERVAL_MS = 20_000
 const MAX_MISSED_PINGS = 3
 
 /**
- * Pings the peer, and drops the connection if nothing arrives for a minute. Both sides ping instead of
- * answering, because a side that has stopped reading can't see a ping.
+ * Pings the peer, and drops the connection if nothing arrives for a minute. Each side sends its own pings
+ * instead of replying with pongs, because a side that has paused reading can't see a ping.
  */
 export const keepAlive = (ws: RelaySocket, connection: Socket): void => {
   let lastRead = connection.bytesRead
@@ -57,7 +57,10 @@ const createSender = (ws: RelaySocket, source: Source): ((data: Buffer, isBinary
   }
 }
 
-/** Closes a WebSocket behind its queued data. It has to be read, or the peer's close frame never arrives. */
+/**
+ * Closes a WebSocket after its queued data is sent. Reading is resumed, because otherwise the peer's close
+ * frame would never be received.
+ */
 const closeGracefully = (ws: RelaySocket): void => {
   ws.close(NORMAL_CLOSURE)
   ws.resume()
@@ -71,7 +74,7 @@ export const forwardMessages = (from: RelaySocket, to: RelaySocket): void => {
   from.resume()
 }
 
-/** The local side of a stream: one socket twice, or standard input and output. */
+/** The local side of a stream: either one socket as both input and output, or standard input and output. */
 export type LocalEnd = { readonly input: Readable; readonly output: Writable }
 
 /**
@@ -112,7 +115,10 @@ export const bridge = (ws: RelaySocket, { input, output }: LocalEnd): Promise<bo
 
 export type RelayAddress = { readonly url: string; readonly ticket: string }
 
-/** `ws` is null if the coordinator has refused the ticket. Otherwise it is paused until it is bridged. */
+/**
+ * `ws` is null if the coordinator has refused the ticket. Otherwise the WebSocket is open, and stays paused
+ * until it is bridged.
+ */
 type RelayUpgrade = { readonly response: IncomingMessage; readonly ws: RelaySocket | null }
 
 /** Presents a ticket on a TLS connection whose pin has been verified. */

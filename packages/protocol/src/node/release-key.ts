@@ -62,7 +62,10 @@ export const signKeyRotation = (old: SigningKey, to: string): KeyRotation => ({
   signature: signText(SIGNATURE_DOMAINS.releaseRoot, to, old),
 })
 
-/** Returns the newest key that `pinned` leads to through correctly signed rotations, which may be itself. */
+/**
+ * Returns the newest key that `pinned` leads to through correctly signed rotations, or `pinned` itself if no
+ * rotation applies.
+ */
 export const followKeyRotations = (pinned: string, rotations: readonly KeyRotation[]): string =>
   rotations.reduce(
     (key, { from, to, signature }) =>

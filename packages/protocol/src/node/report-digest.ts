@@ -3,11 +3,17 @@ import { hash } from 'node:crypto'
 import { canonicalJson, type Json } from '../base/json.ts'
 import type { HostFactsMessage } from '../wire-messages/to-coordinator.ts'
 
-/** Doesn't depend on the order of keys, which the coordinator's schemas change. */
+/**
+ * Hashes a report. The digest doesn't depend on the order of keys, because the coordinator's schemas reorder
+ * them.
+ */
 export const reportDigest = (report: unknown): string =>
   hash('sha256', canonicalJson(report as Json), 'base64url')
 
-/** etcd's raft index rises all the time and decides nothing, so it doesn't count as a change. */
+/**
+ * Zeroes etcd's raft index, so that it doesn't count as a change. The index rises constantly, and no decision
+ * depends on it.
+ */
 export const withoutRaftIndex = (facts: HostFactsMessage['facts']): HostFactsMessage['facts'] => ({
   ...facts,
   etcd: facts.etcd && { ...facts.etcd, raftIndex: 0 },

@@ -43,7 +43,10 @@ export type SelfSignedManifest = SignedManifest & {
   readonly succession: readonly string[]
 }
 
-/** Throws `backup.signature`. */
+/**
+ * Parses a manifest file and verifies its signature with the key that the file names. Throws
+ * `backup.signature` if the file is invalid.
+ */
 export const parseSelfSignedManifest = (text: string): SelfSignedManifest => {
   const [first = '', second = ''] = text.length > MAX_MANIFEST_BYTES ? [] : text.split('\n')
   const line = parseJsonBytesAs(SignatureLineSchema, utf8(second))
@@ -57,7 +60,10 @@ export const parseSelfSignedManifest = (text: string): SelfSignedManifest => {
   return { manifest: manifest.value, text, signer, succession: line.value.succession }
 }
 
-/** Returns how many of the key rotation records lead from one key to another, or null if they don't. */
+/**
+ * Returns the number of key rotations between `from` and `to`, or null if the records don't lead from `from`
+ * to `to`.
+ */
 export const countRotations = (
   from: VerifyKey,
   to: Uint8Array,

@@ -182,22 +182,22 @@ type ResolvedNode = {
   readonly name?: string
 }
 
-/** The choices for a chart that must not change with a new release of Drover until a user approves that. */
+/** The choices for a chart that a new release of Drover must not change without a user's approval. */
 export type ResolvedChart = {
   /** Omitted for a chart archive of unknown version. */
   readonly version?: string
   /** The revision of the built-in add-ons' files that was approved. */
   readonly revision: number
   /**
-   * Set while the add-on is as a release before 0.7.0 installed it. Its file then keeps that release's
-   * format.
+   * Set if Drover before 0.7.0 installed the add-on and the add-on hasn't changed since. The add-on's
+   * manifest file then keeps the old format.
    */
   readonly isLegacy?: true
   /** Set once the version has changed. */
   readonly isUpgraded?: true
   /**
-   * Lets Helm take back fields that were changed by hand. It is set with a new or changed add-on, so that
-   * Helm doesn't run for this alone.
+   * Lets Helm overwrite fields that were changed by hand. The flag is added only when an add-on is new or
+   * changed, so that adding the flag never causes a Helm run by itself.
    */
   readonly forcesConflicts?: true
 }
@@ -213,13 +213,13 @@ export type ResolvedConfig = {
    */
   readonly leaving?: readonly HostId[]
   /**
-   * Hosts that leave the cluster and join it again in `role`, with the time of planning. Until one has left,
-   * `roles` has its old role. Omitted when empty.
+   * Hosts that leave the cluster and rejoin it in `role`. `at` is when the change was planned. Until a host
+   * has left, `roles` holds its old role; this field is omitted when empty.
    */
   readonly roleChanges?: Readonly<Record<HostId, { readonly role: Role; readonly at: Time }>>
   /**
-   * Hosts declared permanently lost, with their former roles. Drover doesn't wait for them, and if one
-   * returns, removes the cluster from it. Omitted when empty.
+   * Hosts declared permanently lost, with their former roles. Drover doesn't wait for these hosts, and
+   * removes the cluster from any host that returns. Omitted when empty.
    */
   readonly lost?: Readonly<Record<HostId, LostHost>>
   /**
@@ -233,8 +233,8 @@ export type ResolvedConfig = {
    */
   readonly forced?: readonly HostId[]
   /**
-   * Set in the plan that moves a whole etcd cluster to new addresses. `servers` are a majority of its
-   * members, and `log` is the newest of their logs, which the first server has.
+   * Set in the plan that moves a whole etcd cluster to new addresses. `servers` are a majority of the etcd
+   * members. `log` is the end of the newest raft log among those servers, which is the first server's log.
    */
   readonly move?: { readonly servers: readonly HostId[]; readonly log: RaftPosition }
   /** Set if k3s runs at the address of the fallback link. `node` still has the host's own address. */
@@ -296,7 +296,8 @@ export type ResolvedFirewall = {
    * - `isFlushed`: firewalld is running, and its reloads flush the rules of k3s.
    * - `externalIp`: its address in the external network, if flannel sends pod traffic there.
    * - `flannelIps`: its addresses on flannel's interface, if that isn't the node interface.
-   * - `plannedNetworks`: its IPv4 networks, if the admins follow it to another private one.
+   * - `plannedNetworks`: its IPv4 networks at planning time. Set if admin access should extend to the new
+   *   LAN when the host moves to another private network.
    * - `vpnPort`: the UDP port of the VPN tunnel that the node address is on.
    */
   readonly hosts: Readonly<

@@ -1,11 +1,14 @@
-/** What a cluster was last given by its template. Only an approval of that template changes it. */
+/**
+ * The template revision and values that were last applied to a cluster. This record changes only when that
+ * template is approved again.
+ */
 export type TemplateRef = {
   readonly name: string
   readonly revision: number
-  /** What each placeholder stood for. */
+  /** The value that replaced each placeholder. */
   readonly values: Readonly<Record<string, string>>
-  /** The revisions of the shared secrets that the cluster may have. */
+  /** The revision of each shared secret of the template that the cluster may use. */
   readonly secrets: Readonly<Record<string, number>>
-  /** A user has applied another spec since. */
+  /** Set if a user has applied another spec to the cluster since the template was applied. */
   readonly isEdited?: true
 }

@@ -4,15 +4,16 @@ import type { LateWorkloads, NodeWorkloads } from '../inspections/index.ts'
 /** What depended on a host just before a run drained, rebooted or updated it. */
 export type InterruptedHost = {
   readonly before: NodeWorkloads
-  /** False if its Node stays cordoned, or leaves the cluster. */
+  /** False if the host's Node stays cordoned, or leaves the cluster. */
   readonly returns: boolean
-  /** Identifies the boot that `before` is from. */
+  /** Identifies the host's boot during which `before` was read. */
   readonly boot: string
 }
 
 /**
- * A server's latest report about a host's workloads. It is about the time `before` the host's turn, while it
- * is `away`, or when it is `back`. All other fields are omitted until the server has answered.
+ * A server's latest report about a host's workloads. `phase` says whether the report is from before the run
+ * interrupts the host, while the host is away, or after the host is back. All other fields are omitted until
+ * the server has answered.
  */
 export type WorkloadReading = {
   readonly phase: 'before' | 'away' | 'back'

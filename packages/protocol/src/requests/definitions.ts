@@ -87,7 +87,10 @@ const votersSchema = () =>
 
 const evictsSchema = () => z.boolean().describe('whether its pods are evicted')
 
-/** A request to reboot hosts. Each is done as soon as it reports another boot, so none reboots twice. */
+/**
+ * A request to reboot hosts. A host counts as done as soon as it reports a different boot ID, so no host
+ * reboots twice.
+ */
 export const rebootRequest = defineRequest({
   kind: 'reboot',
   needsApproval: true,
@@ -174,7 +177,7 @@ export const rotateRequest = defineRequest({
     }),
 })
 
-/** A request to restore volumes. Each gets a new PersistentVolume on `host`, whose name is `volume`. */
+/** A request to restore volumes. Each is restored into a new PersistentVolume named `volume`, on `host`. */
 export const restoreVolumesRequest = defineRequest({
   kind: 'restore-volumes',
   needsApproval: true,

@@ -1,7 +1,10 @@
 import * as z from 'zod'
 import { NameSchema, TimeSchema } from '../base/ids.ts'
 
-/** The conditions of each member of a cluster, with likely causes before their effects, and what True means. */
+/**
+ * The conditions of each cluster member, each with the meaning of True. Likely causes are listed before their
+ * effects.
+ */
 const HOST_CONDITION_MEANINGS = {
   Reachable: 'The Drover agent is connected and reports.',
   DiskAvailable: 'There is enough disk space.',
@@ -22,7 +25,9 @@ const HOST_CONDITION_MEANINGS = {
 export type HostConditionType = keyof typeof HOST_CONDITION_MEANINGS
 export const HOST_CONDITIONS = Object.keys(HOST_CONDITION_MEANINGS) as readonly HostConditionType[]
 
-/** The conditions of a cluster, with likely causes before their effects, and what True means. */
+/**
+ * The conditions of a cluster, each with the meaning of True. Likely causes are listed before their effects.
+ */
 const CLUSTER_CONDITION_MEANINGS = {
   HostsHealthy: 'All conditions of all hosts are True.',
   EtcdQuorum: 'All etcd voters are healthy.',

@@ -38,7 +38,7 @@ export const HostLabelsResponseSchema = z
   .meta({ id: 'HostLabels' })
 export type HostLabelsResponse = z.infer<typeof HostLabelsResponseSchema>
 
-/** Returns the labels in `set` that the host has with another value, as `key=value` with that value. */
+/** Returns the host's labels that `set` would change, as `key=value` with the host's current value. */
 export const conflictingLabels = (
   labels: Readonly<Record<string, string>>,
   set: HostLabelsBody['set'],

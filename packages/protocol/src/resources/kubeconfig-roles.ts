@@ -22,5 +22,5 @@ const ALLOWED: Readonly<Record<ApiRole, readonly KubernetesRole[]>> = {
 /** The Kubernetes roles that an API token with this role may get. */
 export const kubernetesRolesOf = (role: ApiRole): readonly KubernetesRole[] => ALLOWED[role]
 
-/** The lifetime of a personal kubeconfig. Kubernetes signs nothing for less than ten minutes. */
+/** The lifetime of a personal kubeconfig. Kubernetes doesn't sign certificates for less than ten minutes. */
 export const KUBECONFIG_MINUTES = { min: 10, default: 480, max: 10_080 } as const

@@ -11,12 +11,12 @@ export const ListQuerySchema = z.strictObject({
     .describe('at most this many, from the beginning of the list'),
 })
 
-/** The response header of a page that has the `cursor` for the next one. The last page has none. */
+/** The response header that holds the `cursor` for the next page. The last page doesn't have this header. */
 export const NEXT_CURSOR_HEADER = 'drover-next-cursor'
 export const MAX_PAGE_SIZE = 1_000
 export const HEALTH_FILTERS = ['healthy', 'unhealthy'] as const
 
-/** Filters and pages, for a list that grows with the fleet. */
+/** The filter and paging parameters of a list that grows with the fleet. */
 export const FleetQuerySchema = ListQuerySchema.extend({
   name: z
     .string()

@@ -8,7 +8,10 @@ const interfaceName = z.string().regex(/^(?!-|\d+\.\d+\.)[\p{L}\p{N}!-.;-@[-`{-~
 
 const cidr = z.union([z.cidrv4(), z.cidrv6()])
 
-/** One value, or two with a comma between as k3s writes them. The spec's checks compare their families. */
+/**
+ * Accepts one value, or two separated by a comma as in k3s. The IP families of the values are validated
+ * later, by the spec's checks.
+ */
 const oneOrTwo = (parse: (text: string) => unknown, message: string) =>
   z
     .string()

@@ -3,7 +3,10 @@ import { ClusterNameSchema, NameSchema, TimeSchema } from '../base/ids.ts'
 import { TimeZoneSchema } from '../schedule/schedule.ts'
 import { TimeWindowSchema } from '../schedule/window.ts'
 
-/** The formats in which Drover can send alerts. A heartbeat gets none: its service alerts when the pings stop. */
+/**
+ * The formats in which Drover can send alerts. A heartbeat channel gets pings instead of alerts, and the
+ * receiving service raises an alert when the pings stop.
+ */
 export const NOTIFICATION_FORMATS = ['webhook', 'slack', 'discord', 'ntfy', 'email', 'heartbeat'] as const
 export type NotificationFormat = (typeof NOTIFICATION_FORMATS)[number]
 

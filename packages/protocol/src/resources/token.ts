@@ -4,10 +4,15 @@ import { MessageSchema } from '../message.ts'
 import { mergeCidrs } from '../net/merge-cidrs.ts'
 import { LabelsSchema } from './cluster-spec.ts'
 
-/** The longest life of a join token, in minutes, without and with a limit on who can use it. */
+/**
+ * The maximum lifetime of a join token in minutes. `limited` applies if the token restricts who can use it,
+ * and `open` applies otherwise.
+ */
 export const MAX_JOIN_TOKEN_MINUTES = { open: 1440, limited: 365 * 1440 } as const
 
-/** Networks that add up to a whole address family limit nothing. */
+/**
+ * True if the networks restrict who can use a token. Networks that together cover a whole IP family don't.
+ */
 const isLimitedByNetwork = (cidrs: readonly string[]): boolean => {
   const merged = mergeCidrs(cidrs)
   return merged.length > 0 && !merged.some((cidr) => cidr.endsWith('/0'))

@@ -18,7 +18,10 @@ const flagsOf = ({ canary, waveSize, waveWaitSeconds }: RolloutStrategy): readon
     : [`--wave-wait ${String(waveWaitSeconds)}s`]),
 ]
 
-/** Applying the folder again replaces the rollout. Messages from before 0.16.0 don't name the folder. */
+/**
+ * Returns the commands to review and approve new plans. Applying the folder again replaces the rollout. That
+ * command is omitted for messages from before 0.16.0, which don't name the folder.
+ */
 const replanStepsOf = (
   { file, folder, upgrade }: Message['args'],
   strategy: RolloutStrategy,
@@ -33,7 +36,7 @@ const replanStepsOf = (
   return [review, `To approve the new plans and continue: drover apply -f ${words.join(' ')}`]
 }
 
-/** Returns the ways to go on from a stopped rollout, each a line that ends with its command. */
+/** Returns the ways to continue a stopped rollout, as lines that each end with a command. */
 export const nextStepsOf = ({ id, items, message, strategy }: StoppedRollout): readonly string[] => {
   const failed = items.filter(({ state, name }) => state === 'failed' || name === message?.args['name'])
   const [first] = failed
@@ -44,7 +47,8 @@ export const nextStepsOf = ({ id, items, message, strategy }: StoppedRollout): r
   const excess = first.message?.code === 'rollout.item.not-approved' ? first.message.args : undefined
   return [
     ...(excess === undefined ? [`To see what is wrong: ${see}`] : replanStepsOf(excess, strategy)),
-    // After such a change, the approved plan will never fit again.
+    // `changed` lists what has changed since the approval. The approved plan can then never match again, so a
+    // retry isn't offered.
     ...(excess?.['changed'] === undefined ? [`To try again once that is fixed: ${resume}`] : []),
     `To go on without ${names.length === 1 ? first.name : 'the failed ones'}: ${resume} --skip ${shellQuote(names.join(','))}`,
     `To end the rollout: drover rollout cancel ${id}`,

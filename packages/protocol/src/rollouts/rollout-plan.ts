@@ -6,7 +6,7 @@ import { DiffSchema } from '../resources/plan.ts'
 import { RolloutIdSchema, RolloutStateSchema } from './rollout.ts'
 import { MAX_ROLLOUT_ITEMS, RolloutStrategySchema, StrategyRequestSchema } from './strategy.ts'
 
-/** The limits of one request that adds specs to a rollout. The largest spec fits into one. */
+/** The limits of one request that adds specs to a rollout. The largest allowed spec fits into one request. */
 export const SPEC_BATCH = { maxSpecs: 25, maxBytes: 4_194_304 } as const
 
 /** Body of POST /rollouts. */

@@ -10,7 +10,7 @@ import { HOST_COPY_FILES_PATH } from '../backups/host-copies.ts'
 import { BackupHostsBodySchema, BackupHostsSchema } from '../resources/backup-hosts.ts'
 import { ClusterDrillsSchema, DrillRequestSchema, RunningDrillSchema } from '../backups/drills.ts'
 
-/** The routes for recovery keys, and for the encrypted backups that they open. */
+/** The routes for recovery keys, and for the encrypted backups that those keys decrypt. */
 export const ARCHIVE_ROUTES = {
   'recovery-key.list': {
     method: 'GET',

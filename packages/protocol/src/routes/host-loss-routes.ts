@@ -10,7 +10,7 @@ export const HOST_LOSS_ROUTES = {
     right: 'read',
     about: 'cluster',
     summary: 'List what would stop if a host died, and which data only it has',
-    // Like a plan, it makes a server list all pods.
+    // Rate-limited like planning, because this route also makes a server list all pods.
     rate: 'plan',
     allowsWebSession: true,
     params: { name: ClusterNameSchema },

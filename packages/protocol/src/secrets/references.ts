@@ -18,7 +18,9 @@ export type SecretValues = Readonly<Record<string, string>>
 
 const OPENING = '${secret:'
 const ESCAPE_OR_REFERENCE = new RegExp(String.raw`\$\$\{secret:|\$\{secret:(${NAME})\}`, 'g')
-/** `${secret:-default}` and its relatives are shell syntax. */
+/**
+ * Matches a malformed reference. `${secret:-default}` and similar forms are shell syntax, and don't match.
+ */
 const MALFORMED = new RegExp(String.raw`(?<!\$)\$\{secret:(?![-=?+]|${NAME}\})`)
 const MISSPELT = new RegExp(String.raw`^\$\{+ *secrets? *[:.] *${NAME} *\}+$`, 'i')
 
@@ -36,7 +38,10 @@ export const findSecretReferences = (text: string): string[] =>
 export const hasMalformedReference = (text: string): boolean =>
   MALFORMED.test(text) || (MISSPELT.test(text) && !hasSecretSyntax(text))
 
-/** Replaces references and escapes in one pass, so that a value is never searched for either. */
+/**
+ * Replaces references and escapes in one pass, so that text inside a secret's value is never treated as a
+ * reference or an escape.
+ */
 export const replaceReferences = (text: string, values: SecretValues): string =>
   text.replaceAll(ESCAPE_OR_REFERENCE, (_found, name: string | undefined) => {
     if (name === undefined) return OPENING
@@ -46,8 +51,8 @@ export const replaceReferences = (text: string, values: SecretValues): string =>
   })
 
 /**
- * The approved revisions of the secrets that a text refers to. A step takes them as its param `secrets`, so
- * that a new value is a planned change.
+ * Returns the approved revisions of the secrets that a text refers to. A step takes the revisions as its
+ * `secrets` param, so that changing a secret's value appears as a change in the plan.
  */
 export const secretRevisionsFor = (
   { resolved: { secrets = {} } }: { readonly resolved: { readonly secrets?: SecretRevisions } },

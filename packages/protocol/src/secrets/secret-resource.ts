@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { TimeSchema } from '../base/ids.ts'
 
-/** The largest value that an order can carry once it is encrypted. */
+/** The size of the largest secret that still fits into an order (a step sent to a host) after encryption. */
 export const MAX_SECRET_BYTES = 12_288
 
 const utf8Length = (text: string): number => encodeURIComponent(text).replaceAll(/%../g, '.').length

@@ -59,10 +59,16 @@ const parseWithoutLookup = (
 export const parseSpecOffline = (text: string, files: SpecFiles): ClusterSpec | null =>
   parseWithoutLookup(text, files).parsed.spec
 
-/** `mayBeRunning` leaves it to the plan to refuse what the k3s version lacks: a cluster may already have it. */
+/**
+ * With `mayBeRunning`, a setting that the k3s version doesn't support is only a warning. The cluster may
+ * already run with that setting, so the plan decides whether to refuse it.
+ */
 export type OfflineCheckOptions = { readonly mayBeRunning?: boolean }
 
-/** With an alias such as `stable`, a running cluster may have an older minor version than the placeholder. */
+/**
+ * Returns the findings about the k3s version. With an alias such as `stable` they are only warnings, because
+ * a running cluster may have an older minor version than the placeholder release.
+ */
 const findingsForVersion = (
   spec: ClusterSpec,
   alias: string | null,

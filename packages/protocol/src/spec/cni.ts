@@ -3,7 +3,10 @@ import type { AddonSpec } from '../resources/addon-spec.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
 import { podNetworkOf } from './network.ts'
 
-/** What a CNI sends between nodes in any of its modes, at its default ports. */
+/**
+ * A CNI that Drover recognises, with the default ports and protocols that any of its modes uses between
+ * nodes.
+ */
 type KnownCni = {
   readonly title: string
   /** Matches the name of its add-on or chart. */
@@ -55,7 +58,7 @@ type KnownCniName = keyof typeof KNOWN_CNIS
 
 /** The CNI of a cluster that runs without flannel. */
 export type OtherCni = {
-  /** Undefined if the spec neither names it nor has an add-on that Drover recognises. */
+  /** Undefined if the spec neither names the CNI nor has a CNI add-on that Drover recognises. */
   readonly name: KnownCniName | 'other' | undefined
   readonly known: KnownCni | undefined
   /** The add-on that installs it, if Drover recognises one. */
@@ -84,7 +87,7 @@ const findOtherCni = (spec: ClusterSpec): OtherCni | null => {
   }
 }
 
-/** Every planning round asks, and the answer takes a search through all manifests. */
+/** Cached because every planner pass looks up the CNI, and the lookup searches all manifests. */
 const CACHE = new WeakMap<ClusterSpec, OtherCni | null>()
 
 /** Returns the CNI that replaces flannel, or null if the cluster runs flannel. */

@@ -22,14 +22,20 @@ type Renumbering = { readonly moves: readonly AddressMove[]; readonly subnets: r
 const ipOf = (cidr: string): string => cidr.replace(/\/.*/, '')
 const textOf = ({ base, prefix }: Cidr): string => `${formatIpAddress(4, base)}/${String(prefix)}`
 
-/** A host doesn't remember its old prefix length, so the new one stands in for it. */
+/**
+ * Returns a moved host's old and new subnet. The old prefix length isn't recorded, so it is assumed to equal
+ * the new prefix length.
+ */
 const subnetOf = ({ from, to }: AddressMove): readonly Subnet[] => {
   const after = parseCidr(to)
   const before = after && parseCidr(`${from}/${String(after.prefix)}`)
   return after === null || before === null || before.base === after.base ? [] : [{ before, after }]
 }
 
-/** An address keeps its place in the subnet. It is null if a host has that now. */
+/**
+ * Moves an address to the same offset in the new subnet. Returns null if a moved host now has the resulting
+ * address.
+ */
 const inNewSubnet = ({ moves, subnets }: Renumbering, text: string): string | null => {
   const [ip = '', prefix] = text.split('/')
   const subnet = subnets.find(({ before }) => cidrContains(before, ip))
@@ -42,7 +48,10 @@ const inNewSubnet = ({ moves, subnets }: Renumbering, text: string): string | nu
   return prefix === undefined ? moved : `${moved}/${prefix}`
 }
 
-/** A network that had a host in it becomes that host's new subnet, unless it covers the new address too. */
+/**
+ * Replaces a network that contained a host's old address with that host's new subnet, unless the network also
+ * contains the new address.
+ */
 const renumberNetwork = ({ moves }: Renumbering, text: string): string => {
   const cidr = parseCidr(text)
   const move = moves.find(
@@ -53,7 +62,7 @@ const renumberNetwork = ({ moves }: Renumbering, text: string): string => {
 }
 
 const renumberAddress = (renumbering: Renumbering, field: string, text: string): string | null => {
-  // In these fields, the address of another machine stays, because its new one is unknown.
+  // In these fields, the address of another machine is left unchanged, because its new address is unknown.
   const isNetwork = field === 'network.node' || field.startsWith('firewall.')
   const isAnnounced = field.startsWith('vip.') || field.startsWith('addons.')
   const host = renumbering.moves.find(({ from }) => text === from || text === `${from}/32`)

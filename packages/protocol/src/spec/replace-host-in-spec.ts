@@ -51,8 +51,8 @@ const portableOptions = (options: K3sConfig): K3sConfig =>
   )
 
 /**
- * Gives a replacement the old host's entry under `nodes`, except for its addresses and names. What the
- * replacement has there already stays.
+ * Copies the old host's entry under `nodes` to its replacement, except for addresses and names. Settings that
+ * the replacement already has take precedence.
  */
 export const moveHostSettings = (
   spec: ClusterSpec,

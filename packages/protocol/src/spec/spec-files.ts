@@ -21,11 +21,17 @@ export type HostFile = { readonly path: string; readonly content: string }
 export const isFileFor = ({ hosts = 'all' }: FileSpec, { role, name }: FileRecipient): boolean =>
   Array.isArray(hosts) ? hosts.some((one) => one === name) : hosts === 'all' || hosts === `${role}s`
 
-/** Of two entries with one path, a host's name wins over its role, and its role over `all`. */
+/**
+ * Ranks `files` entries that have the same path. An entry for named hosts overrides an entry for a role,
+ * which overrides an entry for `all`.
+ */
 export const precedenceOf = ({ hosts = 'all' }: FileSpec): number =>
   Array.isArray(hosts) ? 2 : Number(hosts !== 'all')
 
-/** Every planning round needs the text for every host, and a spec is immutable. */
+/**
+ * Caches the rendered `registries.yaml`, which every planner pass needs for every host. Specs are immutable,
+ * so an entry never becomes stale.
+ */
 const REGISTRIES_TEXTS = new WeakMap<ClusterSpec, string>()
 
 export const registriesTextOf = (spec: ClusterSpec): string | null => {

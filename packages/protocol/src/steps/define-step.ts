@@ -16,9 +16,9 @@ export type StepClass = 'observe' | 'prepare' | 'disrupt' | 'membership' | 'dest
  */
 export type RequiredHostConsent = 'allow' | 'confirm' | 'grant'
 /**
- * A host runs one order at a time from each queue: `main` for changes of the cluster, `side` for long work
- * such as transfers and drills, `volumes` for the data of volumes, which can take hours, and `urgent` for
- * what must wait for none of them.
+ * A host runs one order at a time from each queue. `main` is for cluster changes, `side` for long work such
+ * as transfers and drills, and `volumes` for volume data, which can take hours. `urgent` is for steps that
+ * must not wait for the other queues.
  */
 export type StepQueue = 'main' | 'side' | 'volumes' | 'urgent'
 /** A resource that a step creates, changes or removes on the host. */
@@ -41,8 +41,8 @@ export type StepDefinition<K extends string, P, R> = {
   /** No plan contains the step. It needs no approval, and the planner doesn't wait for it. */
   readonly background?: true
   /**
-   * The step needs no cluster, so its orders may be for `NO_CLUSTER`. A host runs those whatever its claim,
-   * beside its other steps.
+   * The step needs no cluster, so its orders may be for `NO_CLUSTER`. A host runs such orders whichever
+   * cluster it belongs to, by default in parallel with its other steps.
    */
   readonly anyHost?: true
   /**
@@ -65,7 +65,9 @@ export type StepDefinition<K extends string, P, R> = {
   readonly effect: (view: View, host: HostId, params: P) => ClusterViewPatch
   /** The names of the secrets that are sent encrypted along with the params. */
   readonly secrets: (params: P) => readonly string[]
-  /** How long the step may go without progress. With progress, it may last `maxDurationMs` of this. */
+  /**
+   * How long the step may go without progress. While it makes progress, it may last `maxDurationMs(timeout)`.
+   */
   readonly timeout: Ms
   readonly undo: 'undoes' | { readonly irreversible: Message }
   /** One sentence for the reference page. */

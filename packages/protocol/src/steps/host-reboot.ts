@@ -2,10 +2,13 @@ import * as z from 'zod'
 import { createMessage } from '../messages/format-message.ts'
 import { defineStep } from './define-step.ts'
 
-/** The boot that a plan predicts for a host between its poweroff and its return. */
+/** The placeholder boot ID that a plan predicts for a host while it is powered off. */
 export const POWERED_OFF_BOOT = 'off'
 
-/** The step stays open during the reboot. The Drover agent resumes it afterwards, and finds another boot. */
+/**
+ * The step stays in progress during the reboot. The Drover agent resumes the step afterwards, and sees from
+ * the new boot ID that the host has rebooted.
+ */
 export const hostRebootStep = defineStep({
   kind: 'host.reboot',
   summary:

@@ -135,7 +135,10 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
 
 type Step = { readonly kind: StepKind; readonly params: unknown }
 
-/** A path may end in one value of a parameter. */
+/**
+ * Reads a parameter by its dotted path. The last segment may be a value instead of a key, and then matches
+ * only if the parameter has that value.
+ */
 const valueAt = (params: unknown, path: string): unknown =>
   path
     .split('.')

@@ -80,7 +80,10 @@ const OTHER_CONCERNS: readonly ClusterStatusCheck[] = [
   summarizeFindings,
 ]
 
-/** An outage is muted if `Reachable` is muted on all its hosts, or the cluster's own condition is. */
+/**
+ * Mutes an outage's summary if each of its hosts is covered by a muted condition: either `Reachable`, or the
+ * cluster's condition about lost servers.
+ */
 const withOutageMute = (
   context: StatusCheckContext,
   summary: Omit<Summary, 'cluster'>,
@@ -98,7 +101,10 @@ const withOutageMute = (
     : { ...summary, isMuted: true, lines: [...summary.lines, `Muted by ${mute.by}: ${mute.reason}`] }
 }
 
-/** While a cluster may be offline, nothing about it alerts: its other problems follow from that. */
+/**
+ * Mutes a summary while all of the cluster's hosts are unreachable and `offlineAlertAfter` hasn't passed. Any
+ * other problem of the cluster is then a consequence of being offline.
+ */
 const withOfflineAllowance = (
   { cluster: { offlineAlertAfterMs }, hosts, now, clock }: StatusCheckContext,
   summary: Summary,
@@ -234,7 +240,7 @@ const healthySummary = (
   ])
 }
 
-/** What is muted, and a mere notice, never hides anything else. */
+/** Muted summaries and mere notices rank last, so that they never hide another summary. */
 const rankOf = ({ kind, mark, isMuted }: Summary): number =>
   SUMMARY_KINDS.indexOf(kind) + (isMuted === true ? 20 : 0) + (mark === 'next' ? 40 : 0)
 

@@ -9,7 +9,7 @@ const UNKNOWN_TOO_LONG_MS = 180_000
 /** These Unknown reasons have time limits of their own. */
 const ENDS_BY_ITSELF = ['RunInProgress', 'WarmingUp', 'ComponentStarting']
 
-/** These have their own summaries, which group hosts and show times. */
+/** Conditions with these reasons have their own summaries, which group hosts and show times. */
 const REACHABILITY = ['HostUnreachable', 'Reconnecting', 'Rebooting']
 /** A host with one of these conditions False is out of service. */
 const OUT_OF_SERVICE = ['K3sRunning', 'APIServerAvailable', 'EtcdMemberHealthy', 'NodeReady']
@@ -73,7 +73,10 @@ const kindAndMarkOf = (
     : ['failed', 'ask']
 }
 
-/** Alerts with a common subject count as one problem, so unrelated faults of a host get different ones. */
+/**
+ * Returns the subjects of a condition's alert. Alerts that share a subject count as one problem, so unrelated
+ * faults of a host get different subjects.
+ */
 const subjectsOf = (
   { type, reason, hosts, fromFinding, findings = [] }: Condition,
   cluster: string,
@@ -104,7 +107,10 @@ const summarizeCondition = (context: StatusCheckContext, condition: Condition): 
   }
 }
 
-/** Reports each root cause that has no summary of its own, and once that checks are outstanding. */
+/**
+ * Reports each root cause that has no summary of its own. Conditions that are still being checked produce at
+ * most one summary, and none during a run.
+ */
 export const summarizeConditions: ClusterStatusCheck = (context) => {
   const shown = [serverLossOf(context), causeOfServerLoss(context)]
   const all = rootConditionsOf(context)

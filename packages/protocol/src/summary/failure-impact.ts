@@ -17,7 +17,10 @@ const describeRemainingTolerance = (spare: number): string =>
     ? 'but one more server failure would stop them'
     : `and the cluster would tolerate ${pluralize(spare, 'more failure')}`
 
-/** A server is known to have no member only if etcd listed its members and each one has a host. */
+/**
+ * Describes the loss of a server that isn't in etcd's member list. The server is known to have no member only
+ * if etcd listed its members and every member maps to a host.
+ */
 const describeUnlistedServer = ({ members }: EtcdResponse): string =>
   members.length > 0 && members.every(({ host, peer }) => host !== null && peer !== null)
     ? 'it has no etcd member, so no data would be lost'
@@ -71,6 +74,9 @@ const describeServerFailure = (cluster: ClusterResponse, member: Member): string
 export const describeControlPlaneImpact = (cluster: ClusterResponse, member: Member): string =>
   member.role === 'agent' ? 'the control plane would keep running' : describeServerFailure(cluster, member)
 
-/** The same for a reader who gets no list of the host's workloads. */
+/**
+ * Like `describeControlPlaneImpact`, but also says what happens to a k3s agent's pods. Use it where the
+ * host's workloads aren't listed.
+ */
 export const describeFailureImpact = (cluster: ClusterResponse, member: Member): string =>
   `${describeControlPlaneImpact(cluster, member)}${member.role === 'agent' ? '; after a few minutes, Kubernetes would start its pods elsewhere' : ''}`

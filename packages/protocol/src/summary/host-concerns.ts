@@ -101,7 +101,10 @@ const describeLostHosts = ({ clock }: StatusCheckContext, lost: readonly HostOve
   return `${formatNameList(namesOf(lost))} ${lost.length === 1 ? 'has' : 'have'} been ${state} since ${clock(since)}.`
 }
 
-/** A replacement is refused during a run, unless that only waits for its upgrade window. */
+/**
+ * Returns the command that replaces a host. A replacement is refused during a run, unless the run is only
+ * waiting for its upgrade window, so the command may first cancel or wait for the run.
+ */
 const replaceCommandOf = ({ cluster: { run, waits } }: StatusCheckContext, host: string): string => {
   const replace = `drover replace host ${host}`
   if (run === null || run.said !== null) return replace

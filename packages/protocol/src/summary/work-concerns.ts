@@ -72,7 +72,7 @@ export const summarizeRunInProgress: ClusterStatusCheck = (context) => {
 
 /**
  * Reports the cluster's errors and warnings, grouping similar ones. Informational findings are left out, and
- * so are those that a condition stands for.
+ * so are findings that a condition already reports.
  */
 export const summarizeFindings: ClusterStatusCheck = ({ cluster, remedy }) =>
   groupSimilar(

@@ -5,7 +5,10 @@ export const OLDEST_NEW_K3S = 'v1.32.4+k3s1'
 /** The oldest k3s that Drover adopts and manages, so that it can be upgraded. */
 export const OLDEST_ADOPTABLE_K3S = 'v1.28.0+k3s1'
 
-/** k3s adds a feature to all maintained minor versions in the same month. These are those months' releases. */
+/**
+ * The k3s releases of each month in which a feature was added. k3s adds a feature to all maintained minor
+ * versions in the same month.
+ */
 const RELEASES = {
   october2023: ['1.28.3'],
   november2023: ['1.28.4'],
@@ -22,7 +25,10 @@ const RELEASES = {
   april2025: ['1.30.12', '1.31.8', '1.32.4'],
 } as const
 
-/** What Drover or a spec may use and some releases from v1.28 on lack, with the first ones that have it. */
+/**
+ * The features that Drover or a spec may use but that some k3s releases since v1.28 lack. Each maps to the
+ * first releases that have the feature.
+ */
 const FEATURES = {
   // etcd's HTTP port 2382, and the Node condition EtcdIsVoter.
   etcd: RELEASES.november2023,
@@ -30,7 +36,7 @@ const FEATURES = {
   'rotate agent-token': RELEASES.october2023,
   // Earlier releases don't renew all certificates of an agent.
   'rotate certificates': RELEASES.april2024,
-  // Earlier releases replace the token list and the IPsec key with the CA.
+  // Earlier releases also replace the token list and the IPsec key when they rotate the CA.
   'rotate ca': RELEASES.october2024,
   // Earlier releases ignore the variable, and set it themselves.
   K3S_DATA_DIR: RELEASES.august2024,

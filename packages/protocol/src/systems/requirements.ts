@@ -1,11 +1,14 @@
-// What k3s needs of a container and of a file system. The plan checks it in a host's inventory, and the CLI
-// over SSH, before it installs anything.
+// The requirements of k3s for a container and a file system. The plan checks them against a host's inventory,
+// and the CLI checks them over SSH before it installs anything.
 import type { HostTraits } from '../inventory/traits.ts'
 import { KUBELET_SYSCTLS } from '../k3s/kubelet.ts'
 import type { HostCheckCode } from '../messages/catalog/check-messages.ts'
 import type { ClusterSpec } from '../resources/cluster-spec.ts'
 
-/** RHEL 8's. It has `Type=exec` from 240 as a backport. deploy/install.sh checks the same number. */
+/**
+ * The systemd version of RHEL 8, which has `Type=exec` backported from systemd 240. deploy/install.sh checks
+ * the same number.
+ */
 export const OLDEST_SYSTEMD = 239
 
 type K3sOptions = Readonly<Record<string, unknown>>
@@ -16,7 +19,7 @@ export type UnmetRequirement = {
   readonly args: Readonly<Record<string, string>>
 }
 
-/** The kubelet writes each of these that has another value, and exits if it can't. */
+/** The kubelet sets each of these sysctls if its value differs, and exits if the write fails. */
 export const REQUIRED_SYSCTLS = {
   ...KUBELET_SYSCTLS,
   'kernel.keys.root_maxkeys': 1_000_000,
@@ -32,7 +35,10 @@ const hasUserNamespaceGate = (options: K3sOptions, files: ClusterSpec['files'] =
     .flat()
     .some((text) => typeof text === 'string' && mentionsUserNamespaceGate(text))
 
-/** Lists why the kubelet would exit in a container. In a user namespace, a feature gate makes it go on. */
+/**
+ * Lists the reasons why the kubelet would exit in a container. In a user namespace, a feature gate lets the
+ * kubelet keep running.
+ */
 export const unmetContainerRequirements = (
   container: HostTraits['container'],
   options: K3sOptions,
@@ -67,7 +73,10 @@ const usesOverlayfs = (options: K3sOptions): boolean =>
   options['docker'] !== true &&
   options['container-runtime-endpoint'] === undefined
 
-/** Lists why containerd couldn't unpack images on a file system. `zfs` is the version of that module. */
+/**
+ * Lists the reasons why containerd couldn't unpack images on a file system. `zfs` is the version of the ZFS
+ * kernel module.
+ */
 export const unmetStorageRequirements = (
   { filesystem, zfs = '' }: { readonly filesystem: string; readonly zfs?: string | undefined },
   options: K3sOptions,

@@ -114,7 +114,7 @@ const scanPlaceholders = (template: SpecSource) => {
 const pathOf = ({ path }: FieldError): readonly (string | number)[] =>
   path === '' ? [] : path.split('.').map((part) => (/^\d+$/.test(part) ? Number(part) : part))
 
-/** Only a real host's labels can show whether such a field is valid. */
+/** True if an error is in a field that can only be validated with a real host's labels. */
 const dependsOnHost = ({ doc }: YamlSource, error: FieldError): boolean => {
   const node: unknown = doc.getIn(pathOf(error), true)
   if (error.path === 'cluster' || error.path.startsWith('nodes.')) return true

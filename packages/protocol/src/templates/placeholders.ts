@@ -38,8 +38,8 @@ export const missingLabelsOf = (placeholders: readonly string[], host: TemplateH
 }
 
 /**
- * Replaces placeholders and escapes in one pass. A value never becomes a placeholder, or a secret's
- * reference.
+ * Replaces placeholders and escapes in one pass. An inserted value is never interpreted as a placeholder or
+ * as a reference to a secret.
  */
 export const fillPlaceholders = (text: string, host: TemplateHost): string =>
   text.replaceAll(

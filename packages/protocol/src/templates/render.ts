@@ -36,7 +36,9 @@ export const mapTemplateStrings = (
 
 const quoted = (text: string): Scalar => Object.assign(new Scalar(text), { type: Scalar.QUOTE_DOUBLE })
 
-/** What a template leaves to Drover. `version` replaces a channel such as `stable`. */
+/**
+ * The values that Drover supplies when it renders a template. `version` replaces a channel such as `stable`.
+ */
 export type RenderTarget = {
   readonly host: TemplateHost
   readonly cluster: string
@@ -57,7 +59,8 @@ const setOwnFields = (document: Document, { host, cluster, version }: RenderTarg
 /** Renders a valid template into the ordinary spec of one host's cluster. */
 export const renderTemplate = (template: SpecSource, target: RenderTarget): SpecSource => {
   const { text, files } = mapTemplateStrings(template, (part) => fillPlaceholders(part, target.host))
-  // Without types, words such as `0644` and `yes` are written back as they were read.
+  // The failsafe schema reads every scalar as a string, so words such as `0644` and `yes` are written back
+  // unchanged.
   const document = parseDocument(text, { schema: 'failsafe', logLevel: 'silent' })
   setOwnFields(document, target)
   return { text: document.toString({ lineWidth: 0, doubleQuotedMinMultiLineLength: 40 }), files }

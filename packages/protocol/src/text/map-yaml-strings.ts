@@ -11,7 +11,10 @@ export type StringMapper = {
 
 type Edit = { readonly range: Range; readonly text: string }
 
-/** The reference stands for the complete file then, and not for a string in it. */
+/**
+ * Matches a text that consists of one reference. Such a reference stands for the complete file, and not for a
+ * string in the file.
+ */
 const ONLY_REFERENCE = /^\$\{\w+:[^{}]+\}\s*$/
 
 /** JSON allows these characters in a string, but YAML 1.1 refuses them or reads them as line breaks. */
@@ -58,9 +61,9 @@ const applyEdits = (text: string, edits: readonly Edit[]): string =>
   )
 
 /**
- * Rewrites strings, as quoted strings. All other bytes stay, because k3s and Helm read YAML 1.1, where `0644`
- * or `yes` would change their meaning if they were written anew. Returns null if a document that may change
- * isn't valid.
+ * Rewrites the strings in a YAML text, and writes each changed string in quotes. All other bytes are
+ * preserved, because k3s and Helm read YAML 1.1, where re-serialising `0644` or `yes` would change the
+ * meaning. Returns null if a document that may need changes isn't valid YAML.
  */
 export const mapYamlStrings = (text: string, mapper: StringMapper): string | null => {
   if (ONLY_REFERENCE.test(text) && mapper.mayChange(text)) return mapper.replace(text)

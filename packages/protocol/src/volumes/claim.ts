@@ -13,7 +13,7 @@ export type ClaimRef = z.infer<ReturnType<typeof claimRefSchema>>
 
 export const claimNameOf = ({ namespace, name }: ClaimRef): string => `${namespace}/${name}`
 
-/** What it takes to create a claim and its PersistentVolume again. */
+/** The data needed to recreate a claim and its PersistentVolume. */
 export const claimTemplateSchema = () =>
   claimRefSchema().extend({
     labels: z.record(z.string(), z.string()),
@@ -35,13 +35,19 @@ export const claimSchema = () =>
     volume: z
       .strictObject({
         name: z.string().max(253),
-        /** Null unless the volume is a folder on one host. Before 0.17.0, only local-path volumes were. */
+        /**
+         * Null unless the volume is a folder on one host. Before 0.17.0, this was set only for local-path
+         * volumes.
+         */
         local: z.strictObject({ node: z.string().max(253), path: z.string().max(4096) }).nullable(),
         /** Set if Drover created the volume. `incomplete`: its dump hasn't been loaded. */
         restore: z.enum(['complete', 'incomplete']).nullable(),
       })
       .nullable(),
-    /** How many pods that haven't ended use the claim, and one of them that has no controller. */
+    /**
+     * `pods` counts the pods that use the claim and haven't ended. `barePod` names one such pod that has no
+     * controller.
+     */
     pods: z.int().min(0),
     barePod: z.string().max(253).nullable(),
   })
@@ -61,5 +67,8 @@ type NewVolume = { readonly storage: string; readonly volume: string; readonly c
 export const restoredFolderOf = ({ storage, volume, claim }: NewVolume): string =>
   `${storage}/${`${volume}_${claim.namespace}_${claim.name}`.slice(0, 255)}`
 
-/** No host reports which steps of a volume's restore are done, so the planner gets them under these keys. */
+/**
+ * Returns the key under which the planner is told that a step of a volume's restore is done. No host reports
+ * this progress.
+ */
 export const restoreProgressKeyOf = (kind: string, volume: string): string => `${kind} ${volume}`

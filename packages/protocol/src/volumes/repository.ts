@@ -1,13 +1,16 @@
 // A cluster's volume backups are one restic repository. Except for `config`, each file is named after its
 // SHA-256 and never changes, so a copy is brought up to date by comparing names.
 
-/** The path that serves the repository of an order's cluster to its host. */
+/** The URL path at which a host that runs an order reaches the repository of that order's cluster. */
 export const REPOSITORY_PATH = '/backups/volumes'
 
-/** Has a folder for each repository that the host stores a copy of. */
+/** The folder in which a host stores its copies of repositories, with one subfolder for each. */
 export const REPOSITORY_COPIES_FOLDER = '/var/lib/drover/volume-backups'
 
-/** A file refers only to files of earlier types. `records` are Drover's own, and restic ignores them. */
+/**
+ * The file types in dependency order: a file refers only to files of types listed earlier. `records` are
+ * Drover's own files, and restic ignores them.
+ */
 export const REPOSITORY_FILE_TYPES = ['keys', 'data', 'index', 'snapshots', 'records'] as const
 
 export const REPOSITORY_FILE_PATTERN = /^(?:config|(?:keys|data|index|snapshots|records)\/[0-9a-f]{64})$/
@@ -24,13 +27,19 @@ export const repositoryFileAt = (path: string): string | null => {
 /** Returns the SHA-256 that a file must have, or null for `config`. */
 export const repositoryHashOf = (file: string): string | null => file.split('/')[1] ?? null
 
-/** The sizes of the coordinator's intact files, and the files that it has deleted, in that order. */
+/**
+ * The size of each intact file on the coordinator, and the files that the coordinator has deleted, in order
+ * of deletion.
+ */
 export type RepositoryListing = {
   readonly files: Readonly<Record<string, number>>
   readonly deleted: readonly string[]
 }
 
-/** `recover` are the files that the coordinator has lost. In this order, an interruption breaks no backup. */
+/**
+ * The files to transfer or remove to bring a copy up to date. `recover` lists the files that the coordinator
+ * has lost. If the files are processed in the listed order, an interruption leaves no backup broken.
+ */
 export type CopyPlan = Readonly<Record<'recover' | 'add' | 'remove', readonly string[]>>
 
 const rankOf = (file: string): number => REPOSITORY_FILE_TYPES.findIndex((type) => file.startsWith(type))

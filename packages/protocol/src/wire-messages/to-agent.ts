@@ -10,7 +10,9 @@ import { ProbeRequestSchema } from './probe.ts'
 
 const base64url = z.string().regex(/^[A-Za-z0-9_-]*$/)
 
-/** The most notification channels that hosts alert, so that all fit in one frame. */
+/**
+ * The maximum number of notification channels that hosts alert. The limit keeps the list within one frame.
+ */
 export const MAX_WATCHED_CHANNELS = 4
 
 /** The body schema of each message from the coordinator to an agent. */
@@ -19,15 +21,19 @@ export const TO_AGENT_SCHEMAS = {
   order: z.strictObject({ order: base64url.max(62_000), signature: base64url.length(86) }),
   /**
    * Tells the agent to report its facts now, and every `everyMs` for the next `forMs`. With `watch`, which
-   * needs `Capability.watch`, it reads only those at that pace, and reports only a change. Each kind replaces
-   * its own last one.
+   * needs `Capability.watch`, the agent polls only the listed facts at that interval and reports only
+   * changes. A request with `watch` replaces the previous request with `watch`, and likewise for requests
+   * without.
    */
   observe: z.strictObject({
     everyMs: z.int().min(250).max(60_000),
     forMs: z.int().min(0).max(3_600_000),
     watch: z.array(z.enum(WATCHABLE)).max(WATCHABLE.length).optional(),
   }),
-  /** Tells an agent with `Capability.healthChecks` to run them all now. It answers with `facts`. */
+  /**
+   * Tells an agent with `Capability.healthChecks` to run all health checks now. The agent replies with
+   * `facts`.
+   */
   'check-health': z.strictObject({}),
   'inventory.refresh': z.strictObject({}),
   'logs.read': z.strictObject({
@@ -44,7 +50,10 @@ export const TO_AGENT_SCHEMAS = {
   'audit.keep': AuditCheckpointSchema,
   'audit.read': z.strictObject({ id: z.string().max(64) }),
   'usage.read': z.strictObject({ id: z.string().max(64) }),
-  /** Tells a host to alert these channels unless this is sent again within `afterMs`. No channels end that. */
+  /**
+   * Tells a host to alert these channels unless it receives this message again within `afterMs`. An empty
+   * `channels` list cancels the watch.
+   */
   'coordinator.watch': z.lazy(() =>
     z.strictObject({
       url: z.string().max(256),

@@ -53,7 +53,10 @@ export const TO_COORDINATOR_SCHEMAS = {
     uptimeS: z.int().min(0),
     wallTime: z.int(),
     openOrders: z.int().min(0),
-    /** Set if a reading of this age found the facts and Nodes that this session has reported last. */
+    /**
+     * Set if the agent has read its facts and Nodes again, and they equal the last ones reported in this
+     * session. The value is the age of that reading.
+     */
     factsAgeMs: z.int().min(0).exactOptional(),
   }),
   facts: HostFactsMessageSchema,

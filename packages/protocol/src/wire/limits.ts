@@ -66,10 +66,13 @@ export type CloseCode = (typeof CLOSE_CODES)[keyof typeof CLOSE_CODES]
 export const COORDINATORS_HEADER = 'drover-coordinators'
 
 /**
- * A coordinator that another has replaced sets this header on every response. It lists the new one's URLs, or
- * is `unknown`.
+ * A coordinator that has been replaced sets this header on every response. The value lists the new
+ * coordinator's URLs, or is `unknown`.
  */
 export const REPLACED_BY_HEADER = 'drover-replaced-by'
 
-/** A standby sets this header. It has done nothing with the request, which can be sent to another coordinator. */
+/**
+ * A standby coordinator sets this header. The standby hasn't processed the request, so the request can be
+ * sent to another coordinator.
+ */
 export const STANDBY_HEADER = 'drover-standby'

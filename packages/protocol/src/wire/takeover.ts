@@ -17,7 +17,9 @@ export const coordinatorUrlSchema = z
   .max(256)
   .regex(/^https:\/\/[^\s/?#@]+$/)
 
-/** What a coordinator signs to prove its epoch and its advertised addresses to another one. */
+/**
+ * The statement that a coordinator signs to prove its epoch and advertised addresses to another coordinator.
+ */
 export const epochStatementSchema = z.object({
   epoch: z.int().min(0),
   endpoints: z.array(coordinatorUrlSchema).max(16),
@@ -35,13 +37,13 @@ export type SignedEpochStatement = z.infer<typeof SignedEpochStatementSchema>
 export const EPOCH_STATEMENT_PATH = '/takeover'
 
 /**
- * What a host needs once its coordinator is lost: the addresses at which a recovered one may appear, and the
- * statement to show to the old one.
+ * The information that a host needs if its coordinator is lost. `fallbacks` are the addresses at which a
+ * recovered coordinator may appear, and `signed` is the statement to send to the old coordinator.
  */
 export const takeoverInfoSchema = z.strictObject({
   fallbacks: z.array(coordinatorUrlSchema).max(16),
   signed: SignedEpochStatementSchema,
-  /** The fallbacks that take over by themselves. */
+  /** The fallback addresses of standby coordinators, which take over automatically. */
   standbys: z.array(coordinatorUrlSchema).max(16).exactOptional(),
 })
 export type TakeoverInfo = z.infer<typeof takeoverInfoSchema>

@@ -1,4 +1,7 @@
-/** What a run can ask a host to watch: some of its facts, and as `cluster`, its API's readiness and Nodes. */
+/**
+ * The facts that a run can ask a host to watch. `cluster` stands for the Kubernetes API's readiness and the
+ * Nodes.
+ */
 export const WATCHABLE = [
   'k3s',
   'etcd',

@@ -13,7 +13,7 @@ type TcpOptions = {
   readonly lookUp?: (host: string) => Promise<readonly string[]>
 }
 
-/** The head start of each address over the next. */
+/** The delay between starting a connection attempt to one address and to the next. */
 const ATTEMPT_DELAY_MS = 250
 
 /** Alternates between IPv4 and IPv6, starting with the family that the system prefers. */
@@ -25,7 +25,8 @@ export const alternateFamilies = (found: readonly LookupAddress[]): readonly str
 
 const lookUpAddresses = async (host: string): Promise<readonly string[]> => {
   if (isIP(host) !== 0) return [host]
-  // Loaded here, so that a resident agent that connects to an IP address doesn't hold it in memory.
+  // `node:dns` is loaded on demand, so that a resident agent that connects to an IP address doesn't hold the
+  // module in memory.
   const dns = process.getBuiltinModule('node:dns')
   return alternateFamilies(await dns.promises.lookup(host, { all: true, hints: dns.ADDRCONFIG }))
 }
@@ -48,8 +49,9 @@ const timeoutError = (timeoutMs: number): Error =>
   Object.assign(new Error(`no response within ${String(timeoutMs / 1000)} s`), { code: 'ETIMEDOUT' })
 
 /**
- * Connects to whichever address of a host answers first (Happy Eyeballs, RFC 8305). Node's own version closes
- * an attempt when it starts the next, so it either fails on a slow line or waits long for a dead address.
+ * Connects to whichever address of a host answers first (Happy Eyeballs, RFC 8305). Node's own implementation
+ * closes each attempt when it starts the next, so it either fails on a slow link or waits a long time for a
+ * dead address.
  */
 export const connectTcp = ({
   host,

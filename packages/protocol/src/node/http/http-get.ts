@@ -9,7 +9,10 @@ import { followRedirects } from './http-request.ts'
 const MAX_BODY_BYTES = 65_536
 const TRANSIENT_FAILURE = /^no data|hung up|ECONNRESET|EPIPE|ETIMEDOUT|EAI_AGAIN|E(?:HOST|NET)UNREACH/
 const HEADERS = { 'accept-encoding': 'identity', 'user-agent': 'drover' }
-/** A user waits for most lookups, so a longer Retry-After is reported instead. */
+/**
+ * The longest pause before a retry. A user is waiting for most lookups, so a response with a longer
+ * Retry-After is reported as a failure.
+ */
 const MAX_PAUSE_MS = 10_000
 
 /** `limitMs` is the time for one attempt, with its redirects and the complete response. */
@@ -18,12 +21,15 @@ export type LookupOptions = { readonly limitMs?: number; readonly proxies?: Prox
 /** A redirect isn't followed if `endsAt` returns true for its target. */
 type GetOptions = LookupOptions & { readonly endsAt?: (url: URL) => boolean }
 
-/** A body or a redirect that wasn't followed, or else why there is none. `status` is null without a response. */
+/**
+ * The response body, the target of a redirect that wasn't followed, or the reason that the lookup failed. A
+ * failure's `status` is null if there was no response.
+ */
 type LookupResult = { readonly text: string; readonly location: string } | LookupFailure
 type LookupFailure = {
   readonly failure: string
   readonly status: number | null
-  /** When another attempt may succeed, or null if it wouldn't. */
+  /** How long to wait before another attempt, or null if another attempt would fail too. */
   readonly retryMs: number | null
 }
 

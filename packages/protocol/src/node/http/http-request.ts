@@ -60,7 +60,8 @@ export const sendHttpRequest = async (url: URL, options: HttpRequestOptions): Pr
     sent.setTimeout(timeoutMs)
     let response: IncomingMessage | undefined
     sent.on('response', (received) => (response = received))
-    // Destroying only the request would tell the response's reader no more than "aborted".
+    // Destroy the response if there is one. If only the request were destroyed, the response's reader would
+    // get the error "aborted" instead of this message.
     sent.on('timeout', () =>
       (response ?? sent).destroy(new Error(`no data for ${String(timeoutMs / 1000)} s`)),
     )

@@ -10,13 +10,19 @@ import { openPinnedSocket } from './pinned-socket.ts'
 /** The first private IPv4 address of each interface, with its prefix length. */
 export type LanAddresses = Readonly<Record<string, string>>
 
-/** Of a larger network, only the part around this machine's address is searched. */
+/** On a network larger than a /22, only the /22 that contains this machine's address is searched. */
 const WIDEST_PREFIX = 22
-/** Each unused address takes an entry in the kernel's neighbour table, which holds 1,024. */
+/**
+ * Concurrency is limited because probing an unused address takes an entry in the kernel's neighbour table,
+ * which holds 1,024 entries.
+ */
 const PARALLEL_PROBES = 64
 const PROBE_TIMEOUT_MS = 2_000
 
-/** A /32 is a virtual IP or belongs to a VPN, and has no neighbours. */
+/**
+ * Reads this machine's LAN addresses. A /32 is skipped, because it is a virtual IP or a VPN address and has
+ * no neighbours.
+ */
 export const readLanAddresses = (): LanAddresses =>
   Object.fromEntries(
     Object.entries(networkInterfaces()).flatMap(([iface, addresses = []]) => {
@@ -28,14 +34,20 @@ export const readLanAddresses = (): LanAddresses =>
     }),
   )
 
-/** Returns the interface in whose subnet a URL's address is. A name or a routed address has none. */
+/**
+ * Returns the interface whose subnet contains a URL's IP address. Returns undefined for a host name, or for
+ * an address outside the local subnets.
+ */
 export const lanInterfaceOf = (url: string, addresses: LanAddresses): string | undefined =>
   Object.keys(addresses).find((iface) => {
     const subnet = parseCidr(addresses[iface] ?? '')
     return subnet !== null && cidrContains(subnet, URL.parse(url)?.hostname ?? '')
   })
 
-/** Lists a subnet's addresses, nearest to its own first, because a DHCP server's pool is contiguous. */
+/**
+ * Lists a subnet's addresses, starting with those nearest to this machine's address, because a DHCP server's
+ * pool is contiguous.
+ */
 export const listNeighbours = (ownCidr: string): readonly string[] => {
   const own = parseCidr(ownCidr)
   if (own === null) return []

@@ -29,7 +29,7 @@ const signatureHeaders = (
   return { 'webhook-id': id, 'webhook-timestamp': time, 'webhook-signature': `v1,${signature}` }
 }
 
-/** Returns the first chunk of a response's body, which has a service's reason for a refusal. */
+/** Returns the first chunk of a response's body, where a service explains why it refused an alert. */
 const startOfBody = async (response: IncomingMessage): Promise<string> => {
   const first = await response[Symbol.asyncIterator]()
     .next()

@@ -20,7 +20,10 @@ export type DownloadOptions = {
   readonly proxies: ProxySettings
   readonly headers: HttpRequestOptions['headers']
   readonly signal: AbortSignal
-  /** Opens each connection to a pinned server. Its redirects aren't followed, and its files may be HTML. */
+  /**
+   * Opens each connection to a server with a pinned certificate. Redirects from such a server aren't
+   * followed, and HTML files are accepted from it.
+   */
   readonly connectPinned?: () => Promise<NonNullable<HttpRequestOptions['socket']>>
   /** The bytes that the caller already has. */
   readonly from?: number
@@ -35,11 +38,12 @@ export type DownloadOptions = {
 }
 
 const TIMING: Timing = { stallMs: 60_000, retryMs: 1_000 }
-/** An attempt, or a minute of one, that receives less has made no progress. */
+/** An attempt, or one minute of an attempt, that receives fewer bytes than this has made no progress. */
 const MIN_PROGRESS_BYTES = 61_440
 /**
- * Attempts in a row without progress. A download that is under way outlasts a short outage. A pinned server
- * is a coordinator, whose standby should be tried soon.
+ * The maximum number of consecutive attempts without progress. A download that is under way gets more
+ * attempts, so that it survives a short outage. A download from a pinned server doesn't, because that server
+ * is a coordinator and its standby should be tried soon.
  */
 const MAX_ATTEMPTS = { usual: 3, underWay: 9 } as const
 const MAX_RETRY_DELAY_MS = 30_000
@@ -112,7 +116,8 @@ async function* attempt(download: Download, offset: number): AsyncGenerator<Uint
   const { url, maxBytes, stallMs } = download
   const response = await request(download, offset)
   try {
-    // Nothing is left. The caller's checksum shows whether its bytes are the right ones.
+    // 416 means that there are no bytes after `offset`. The caller's checksum shows whether the bytes that it
+    // already has are correct.
     if (response.statusCode === 416 && offset > 0) return
     checkResponse(url, response)
     const { start, total } = extentOf(download, response, offset)
@@ -161,8 +166,9 @@ const toOriginError = ({ host }: URL, cause: unknown): DroverError =>
     : new DroverError('binary.origin', `${host}: ${errorMessageOf(cause)}`, { cause })
 
 /**
- * Streams a file, and continues where a broken or stalled connection left off. Only a lack of progress ends
- * it, however slow the line. The caller must verify the file's checksum. Throws DroverError binary.origin.
+ * Streams a file, and resumes where a broken or stalled connection left off. A slow download doesn't time out
+ * as long as it makes progress. The caller must verify the file's checksum, and failures throw DroverError
+ * `binary.origin`.
  */
 export async function* streamDownload(url: URL, options: DownloadOptions): AsyncGenerator<Uint8Array> {
   const { signal } = options

@@ -13,7 +13,7 @@ const UNKNOWN_CA = /^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT/
 
 const loaded = { isDone: false }
 
-/** The CLI also runs on Node before 22.19, which can't do this. */
+/** False on Node before 22.19, which can't change its default CAs. The CLI also runs on those versions. */
 const canTrustSystemCas = (): boolean => 'setDefaultCACertificates' in process.getBuiltinModule('node:tls')
 
 /**

@@ -14,7 +14,10 @@ export const CHART_FILE_NAMES = {
 
 const NOT_HERE =
   "names a file whose content isn't here: plan or apply the spec with drover, which brings it along"
-/** As many as a spec may have in all. A chart's complete values.yaml has more, and repeats the defaults. */
+/**
+ * The same limit as for a whole spec. A chart's complete values.yaml exceeds the limit, but such a file
+ * repeats the chart's defaults.
+ */
 const MAX_VALUES = 4_000
 
 const plain = (tag: string, read: (word: string) => unknown): Type =>
@@ -90,8 +93,8 @@ const expandCa = (addon: YAMLMap, files: SpecFiles): string | null => {
 }
 
 /**
- * Changes a parsed spec so that each add-on's `values` mean what they would in a file for Helm, and puts the
- * contents of files in place of their names in `values` and `ca`.
+ * Rewrites a parsed spec so that each add-on's `values` are read as Helm would read a values file. Also
+ * replaces file names in `values` and `ca` with the files' contents.
  */
 export const expandChartFields = (document: Document, files: SpecFiles): readonly SpecIssue[] => {
   const addons: unknown = isMap(document.contents) ? document.get('addons') : undefined

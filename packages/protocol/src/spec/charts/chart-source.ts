@@ -1,7 +1,7 @@
 import { builtInAddonChart, cachedChartHash } from '../../k3s/charts.ts'
 import type { AddonSpec } from '../../resources/addon-spec.ts'
 
-/** Where Helm gets an add-on's chart from. Only a repository or a registry has a choice of versions. */
+/** Where Helm gets an add-on's chart from. A version can be chosen only for a repository or a registry. */
 export type ChartSource =
   | { readonly kind: 'repository'; readonly repo: string; readonly chart: string }
   | { readonly kind: 'registry' | 'archive'; readonly url: string }

@@ -17,7 +17,7 @@ export const readAsHelm = (word: string): boolean | number | undefined => {
   return sign === '-' ? -value : value
 }
 
-/** The YAML library quotes each string that the test of a `compat` tag matches. */
+/** A `compat` tag for the YAML library, which quotes every string that matches the tag's `test`. */
 const NOT_TEXT_FOR_HELM: ScalarTag = {
   tag: 'tag:yaml.org,2002:int',
   default: true,

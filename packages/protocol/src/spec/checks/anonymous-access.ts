@@ -1,4 +1,4 @@
-// Anonymous access that a config file turns on. The flags that do so are in risky-options.ts.
+// Warns about anonymous access that a config file enables. The flags that enable it are in risky-options.ts.
 import * as z from 'zod'
 import { standardPathOf } from '../../files/destination.ts'
 import { kubeletArgOf } from '../../k3s/kubelet.ts'
@@ -47,9 +47,9 @@ const fileWarnings = (host: Host, path: string, hasFlag: boolean): readonly Mess
 }
 
 /**
- * k3s passes `anonymous-auth=false` to kube-apiserver unless it finds `authentication-config`, in exactly
- * that spelling. kube-apiserver's own default is on, and it refuses to get the setting from both a flag and
- * the file.
+ * k3s passes `anonymous-auth=false` to kube-apiserver unless the arguments include `authentication-config`,
+ * in exactly that spelling. Without the flag, kube-apiserver allows anonymous access by default.
+ * kube-apiserver also rejects a configuration in which both the flag and the file set anonymous access.
  */
 const apiServerWarnings = (host: Host): readonly Message[] => {
   const path = settingsIn(host.options).findLast(
@@ -69,8 +69,8 @@ const isUnlimited = ({
   enabled === true && (conditions ?? []).length === 0
 
 /**
- * Lists the kubelet's config files in the order in which it reads them. k3s copies two kinds among the
- * drop-ins.
+ * Lists the kubelet's config files in the order in which the kubelet reads them. k3s copies the files named
+ * by the `config` and `config-dir` arguments into the kubelet's drop-in folder.
  */
 const kubeletFilesOf = ({ files, options }: Host): readonly HostFile[] => {
   const [config, folder] = ['config', 'config-dir'].map((flag) =>
@@ -91,7 +91,9 @@ const kubeletFilesOf = ({ files, options }: Host): readonly HostFile[] => {
     .map(({ file }) => file)
 }
 
-/** The last file with a setting decides, unless a flag overrides them all. */
+/**
+ * For each setting, the last config file that sets it wins, unless a kubelet flag overrides all the files.
+ */
 const kubeletWarnings = (host: Host): readonly Message[] => {
   const settings = kubeletFilesOf(host).map(({ path, content }) => {
     const config = KubeletConfigSchema.safeParse(host.read(content)).data
@@ -109,7 +111,10 @@ const kubeletWarnings = (host: Host): readonly Message[] => {
   ]
 }
 
-/** If a role lists its hosts only by name, there are no others that would get the role's general files. */
+/**
+ * Returns the file recipients that can exist under this spec. If a role lists its hosts only by name, the
+ * role as a whole counts only if one of those hosts has no settings or files of its own.
+ */
 const possibleHostsOf = (spec: ClusterSpec): readonly FileRecipient[] => {
   const all = fileRecipientsOf(spec)
   const distinct = new Set(all.map(({ name }) => name))

@@ -18,11 +18,11 @@ const conflictsOf = ({ k3s, upgrade }: ClusterSpec): readonly string[] => [
     ),
 ]
 
-/** Rejects automatic patch releases where none could ever be installed. */
+/** Rejects `upgrade.autoPatch` in a spec under which no patch release could ever be installed. */
 export const checkAutoPatch = (spec: ClusterSpec): readonly SpecIssue[] =>
   wantsAutoPatch(spec) ? conflictsOf(spec).map((reason) => ({ path: ['upgrade', 'autoPatch'], reason })) : []
 
-/** Patch releases come about monthly, and each starts the wait again. */
+/** Patch releases appear about monthly and each restarts the delay, so a longer delay might never end. */
 const MAX_USEFUL_DELAY_MS = 21 * 86_400_000
 
 export const autoPatchWarningsOf = (spec: ClusterSpec): readonly Message[] =>

@@ -77,10 +77,13 @@ const checkSection = ({ path: section, options }: OptionSection): readonly SpecI
   })
 }
 
-/** Rejects a `data-dir` or a kubelet `root-dir` that an uninstall must not delete in. */
+/** Rejects a `data-dir` or a kubelet `root-dir` whose contents an uninstall couldn't safely delete. */
 const checkFolders = (spec: ClusterSpec): readonly SpecIssue[] => optionSectionsOf(spec).flatMap(checkSection)
 
-/** Rejects k3s versions that no cluster may have. The plan decides about those that only a running one may. */
+/**
+ * Rejects k3s versions that are too old for any cluster. Versions that are allowed only for an already
+ * running cluster are checked by the plan.
+ */
 const checkK3sVersion = ({ k3s: { version } }: ClusterSpec): readonly SpecIssue[] =>
   compareK3sVersions(version, OLDEST_ADOPTABLE_K3S) < 0
     ? [

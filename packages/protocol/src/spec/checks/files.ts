@@ -19,7 +19,10 @@ import { isCheapToParse } from './file-data.ts'
 
 const ROLES = ['server', 'agent'] as const
 
-/** Each role, and each host with settings or files of its own, in the roles that it may have. */
+/**
+ * Returns one recipient for each role. A host with settings or files of its own also gets one recipient for
+ * each role that the host may have.
+ */
 export const fileRecipientsOf = (spec: ClusterSpec): readonly FileRecipient[] => {
   const listed = (spec.files ?? []).flatMap(({ hosts }) => (Array.isArray(hosts) ? hosts : []))
   const names = [undefined, ...new Set<string>([...Object.keys(spec.nodes ?? {}), ...listed])]
@@ -31,7 +34,10 @@ export const fileRecipientsOf = (spec: ClusterSpec): readonly FileRecipient[] =>
   })
 }
 
-/** A path in a `data-dir` needs only one host with that folder: the plan names the others. */
+/**
+ * Returns why a file can't be written at its path. A path inside a `data-dir` is accepted if at least one
+ * recipient has that folder, and the plan reports the hosts that don't.
+ */
 const destinationError = (
   { registries }: ClusterSpec,
   { path }: FileSpec,
@@ -75,7 +81,10 @@ const contentError = ({ path, content }: FileSpec): string | undefined => {
 
 const NO_NODE = /^(?:[^#\n]{0,200}[\s{,])?["']?registerNode["']? {0,8}: {0,8}(?:false|no|off)\b/im
 
-/** The one setting of a kubelet's config file whose flag Drover owns. */
+/**
+ * Rejects `registerNode: false` in a kubelet config file. It is the only setting in that file that
+ * corresponds to a flag that Drover owns.
+ */
 const ownedSettingError = (
   { path, content }: FileSpec,
   recipients: readonly FileRecipient[],
@@ -121,7 +130,7 @@ const lineOfSyntaxError = ({ path, content }: FileSpec): number | undefined => {
   return error === undefined ? undefined : content.slice(0, error.pos[0]).split('\n').length
 }
 
-/** Warns about YAML files that don't parse. It is no error, because k3s has another parser. */
+/** Warns about YAML files that don't parse. This is only a warning, because k3s uses a different parser. */
 export const fileWarningsOf = ({ files = [] }: ClusterSpec): readonly Finding[] =>
   files.flatMap((file): readonly Finding[] => {
     const line = lineOfSyntaxError(file)

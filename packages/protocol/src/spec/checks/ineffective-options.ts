@@ -7,7 +7,9 @@ import { k3sOptionsFor } from '../options/options.ts'
 
 type Host = {
   readonly spec: ClusterSpec
-  /** The options of the host, and those of the servers, which decide what the cluster runs. */
+  /**
+   * `own` holds the host's options. `servers` holds the servers' options, which decide what the cluster runs.
+   */
   readonly own: K3sConfig
   readonly servers: K3sConfig
 }
@@ -29,7 +31,10 @@ const without =
       ? null
       : `${name} isn't set`
 
-/** The settings that depend on something else, by their name, and why a host lacks that. */
+/**
+ * The settings that take effect only if a prerequisite is met. Each entry has a pattern for the setting's
+ * name, and a function that returns why a host doesn't meet the prerequisite.
+ */
 const DEPENDENCIES: readonly (readonly [RegExp, (host: Host) => string | null])[] = [
   [/^etcd-/, ({ spec }) => (datastoreOf(spec) === 'sqlite' ? 'the datastore is SQLite' : null)],
   [/^etcd-s3-/, without('etcd-s3')],

@@ -199,8 +199,9 @@ const MUST_NOT_OVERLAP: readonly (readonly [field: Field, other: Field])[] = [
 ]
 
 /**
- * k3s's docs used to put the IPv6 Services further up inside the pods' range, and many clusters still have
- * that. It works, because Kubernetes gives no Node the part with the Services.
+ * True if the IPv6 Service range lies inside the pod range, but not at its start. k3s's docs used to show
+ * this layout, and many clusters still have it. The layout works because Kubernetes never assigns the Service
+ * range to a Node.
  */
 const isServiceRangeInPods = (services: string, pods: string): boolean => {
   const inner = parseCidr(services)

@@ -21,7 +21,10 @@ import { hasSecretSyntax } from '../../secrets/references.ts'
 import { anonymousAccessWarningsOf } from './anonymous-access.ts'
 import { ineffectiveOptionWarningsOf } from './ineffective-options.ts'
 
-/** Ends a warning about an unknown name with the nearest known one, if any is near. */
+/**
+ * Returns the end of a warning about an unknown name, which suggests the closest known name if one is
+ * similar.
+ */
 const suggestion = (name: string, known: readonly string[]): string => {
   const nearest = closestMatch(name, known) ?? known.find((one) => name.length > 4 && one.startsWith(name))
   return nearest === undefined ? '' : `; did you mean ${nearest}?`
@@ -69,7 +72,7 @@ const unparsableArgs = ({ field, name, text }: Item, component: string): readonl
   return why === null ? [] : [createMessage('spec.option.bad-argument', { field, component, why })]
 }
 
-/** What people mean by words under `disable` that k3s doesn't know. */
+/** Maps words under `disable` that k3s doesn't know to what the user probably meant. */
 const MEANT_BY_DISABLE: ReadonlyMap<string, string> = new Map([
   ['flannel', 'network.flannel: none'],
   ['klipper-lb', 'servicelb'],
@@ -111,7 +114,7 @@ const warningsIn = (section: OptionSection, version: string): readonly Message[]
     ])
   })
 
-/** Warns about options that don't do what they seem to without another one. */
+/** Warns about options that need a second option to work as expected. */
 const incompleteOptions = (spec: ClusterSpec): readonly Message[] => {
   const hosts = Object.keys(spec.nodes ?? {}).filter((host) => spec.nodes?.[host]?.options !== undefined)
   const configs = [undefined, ...hosts].flatMap((host) => [
@@ -129,10 +132,12 @@ const incompleteOptions = (spec: ClusterSpec): readonly Message[] => {
   ]
 }
 
-/** A plan stays readable, whatever a spec holds. */
+/** Limits the number of warnings, so that the plan stays readable for any spec. */
 const MAX_WARNINGS = 50
 
-/** Returns the warnings about a spec's unknown and risky k3s options, which are passed on all the same. */
+/**
+ * Returns the warnings about a spec's unknown and risky k3s options. Such options are still passed to k3s.
+ */
 export const optionWarningsOf = (spec: ClusterSpec): readonly Message[] =>
   [
     ...anonymousAccessWarningsOf(spec),

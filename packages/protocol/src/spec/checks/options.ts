@@ -68,7 +68,10 @@ const TYPES: Readonly<Record<K3sOption['type'], string>> = {
   list: 'a list of words',
 }
 
-/** Commas in a single value are left to the normalizer, so that specs store such a list in one form. */
+/**
+ * True if a value has the option's type. A comma-separated string doesn't count as a list, so that the
+ * normalizer splits it and specs store lists in one form.
+ */
 const hasType = (option: K3sOption, value: ConfigValue): boolean => {
   if (option.type === 'bool') return typeof value === 'boolean'
   if (option.type === 'int') return typeof value === 'number'
@@ -89,7 +92,10 @@ const checkArg = ({ name }: OptionEntry, text: string): string | null => {
   return flag === 'feature-gates' ? featureGatesError(value) : argTypeError(name, flag ?? '', value)
 }
 
-/** An open list takes other names, but not a known one in another case, which the normalizer corrects. */
+/**
+ * True if a word is a valid choice for an option. With `isOpen`, unknown names are valid too. A known name in
+ * the wrong letter case is not valid, so that the normalizer corrects it.
+ */
 const isChoice = ({ choices, isOpen }: K3sOption, word: string): boolean =>
   choices === undefined ||
   choices.includes(word) ||
@@ -116,7 +122,7 @@ const checkValue = (entry: OptionEntry, option: K3sOption): readonly SpecIssue[]
     return [{ path, value, reason: `must be ${TYPES[option.type]}${suggestOptionLine(name, option, value)}` }]
   return [value].flat().flatMap((word, index) => {
     const reason = checkItem(entry, option, String(word))
-    // An argument's value isn't repeated in the error, because an owned one may hold a token.
+    // The error doesn't quote a component argument, because an argument that Drover owns may hold a token.
     const shown = option.component === undefined ? { value: word } : {}
     return reason === null ? [] : [{ path: Array.isArray(value) ? [...path, index] : path, ...shown, reason }]
   })
@@ -199,7 +205,10 @@ const checkDns = (spec: ClusterSpec, { path, options }: OptionSection): readonly
         ],
   )
 
-/** k3s refuses a joining server whose critical options differ, and any host may come to be replaced. */
+/**
+ * Rejects a per-host value of a critical option, because k3s refuses a joining server whose critical options
+ * differ. No host is exempt, because any host may be replaced later.
+ */
 const checkCritical = (spec: ClusterSpec, { path, options, host }: OptionSection): readonly SpecIssue[] => {
   if (host === undefined) return []
   const all = k3sOptionsFor(spec, 'server')

@@ -8,7 +8,10 @@ import { hasSecretSyntax } from '../../secrets/references.ts'
 import { parseFileData } from './file-data.ts'
 import { fileRecipientsOf } from './files.ts'
 
-/** The parts of a `registries.yaml` that matter here. A file under `files` has had no other check. */
+/**
+ * The parts of a `registries.yaml` that these checks read. The content must be validated here, because no
+ * other check validates a `registries.yaml` under `files`.
+ */
 const RegistriesSchema = z.object({
   mirrors: z.record(z.string(), z.object({ endpoint: z.array(z.string()).nullish() }).nullable()).nullish(),
   configs: z
@@ -23,14 +26,14 @@ type Entry = { readonly name: string; readonly hasLogin: boolean; readonly hasTl
 type Lookups = {
   readonly mirrored: readonly string[]
   readonly endpoints: readonly Endpoint[]
-  /** The hosts that have an entry under `configs`. An empty one says that the host needs no settings. */
+  /** The hosts that have an entry under `configs`. An empty entry means that the host needs no settings. */
   readonly configured: ReadonlySet<string>
 }
 
 const DOCKER_HUB = /^(?:registry-1\.|index\.)?docker\.io$/
 const canonical = (host: string): string => (DOCKER_HUB.test(host) ? 'docker.io' : host)
 
-/** Leaves out a login, so that a warning never shows one. */
+/** Returns the host of a URL without any credentials, so that a warning never shows them. */
 const hostOf = (url: string): string =>
   url
     .replace(/^\w+:\/\//, '')
@@ -51,7 +54,10 @@ const lookupsIn = ({ mirrors, configs }: Registries): Lookups => ({
   configured: new Set(Object.keys(configs ?? {}).map(canonical)),
 })
 
-/** The settings may be meant for the registry itself, which is tried last. An entry for a mirror shows that. */
+/**
+ * Returns a mirror that doesn't get the login or TLS settings of its registry. If any mirror has its own
+ * `configs` entry, the settings are assumed to be meant for the registry itself, which is tried last.
+ */
 const missedMirror = (
   entry: Entry,
   registry: string,
@@ -95,12 +101,12 @@ const warningsIn = (registries: Registries): readonly Message[] => {
   ]
 }
 
-/** A plan stays readable, whatever a spec holds. */
+/** Limits the number of warnings, so that the plan stays readable for any spec. */
 const MAX_WARNINGS = 20
 
 /**
- * Warns about logins and TLS settings that miss their host, in `registries` or in a `registries.yaml` under
- * `files`.
+ * Warns about logins and TLS settings that don't apply to the host that they seem to be meant for. Covers
+ * both `registries` and a `registries.yaml` under `files`.
  */
 export const registryLookupWarningsOf = (spec: ClusterSpec): readonly Message[] => {
   const paths = new Set(

@@ -64,7 +64,10 @@ export const checkEvenCount = (spec: ClusterSpec, assigned = 0): readonly Findin
   ]
 }
 
-/** Finds workloads that need the same host port. The pods of one of them would never start there. */
+/**
+ * Finds workloads that need the same host port. On a host that runs both, the pods of one workload would
+ * never start.
+ */
 export const hostPortConflictsIn = (spec: ClusterSpec): readonly Finding[] => {
   const all = hostPortsIn(spec)
   const firsts = new Map(all.toReversed().map((one) => [one.port, one]))

@@ -1,5 +1,6 @@
-// What a spec uses and its k3s version lacks: feature gates, flags, options and APIs. These are findings and
-// not errors of the parser, because only a plan knows whether a cluster already runs with them.
+// Finds the feature gates, flags, options and APIs that a spec uses but its k3s version doesn't support.
+// These are findings instead of parse errors, because only a plan knows whether the cluster already runs with
+// them.
 import { isObject } from '../../base/json.ts'
 import type { K3sConfig } from '../../k3s/config.ts'
 import { parseK3sVersion } from '../../k3s/version.ts'
@@ -30,7 +31,7 @@ import { findOption, k3sOptionsFor, type OptionSection, optionSectionsOf } from 
 
 type Located = readonly [SpecPath, Finding]
 
-/** Where a name is written, and the k3s version that has to accept it. */
+/** The field that contains a name, and the k3s version that has to accept the name. */
 type Place = { readonly field: string; readonly version: string }
 
 type SettingUse = {
@@ -84,7 +85,7 @@ const usesInValue = ({ flag, value }: OptionSetting): readonly SettingUse[] => {
     .map((name) => ({ what: 'API version', name, lifetime: REMOVED_RUNTIME_CONFIG.get(name) }))
 }
 
-/** Unlike Kubernetes's components, etcd starts with a setting that it no longer has. */
+/** Unlike the Kubernetes components, etcd still starts if it is given a setting that has been removed. */
 const findingsInEtcdSetting = (name: string, { field, version }: Place): readonly Finding[] => {
   const removed = COMPONENT_FLAGS['etcd-arg']?.get(name)?.removed
   if (removed === undefined || removed > parseK3sVersion(version)[1]) return []
@@ -113,7 +114,10 @@ const DISABLED_BY: Readonly<Record<string, string>> = {
 const isDisabled = (spec: ClusterSpec, option: string, host?: string): boolean =>
   k3sOptionsFor(spec, 'server', host)[DISABLED_BY[option] ?? ''] === true
 
-/** A component that emulates an older version has that version's locks. */
+/**
+ * True if a component emulates an older Kubernetes version. Only the feature gates that were locked in that
+ * older version are then locked.
+ */
 const isEmulating = (config: K3sConfig): boolean =>
   settingsIn(config).some(({ flag }) => flag === 'emulated-version')
 
@@ -188,10 +192,13 @@ const findingsInManifests = ({ addons = [], k3s }: ClusterSpec): readonly Locate
     })
   })
 
-/** A plan stays readable, whatever a spec holds. */
+/** Limits the number of findings, so that the plan stays readable for any spec. */
 const MAX_FINDINGS = 50
 
-/** Returns what a spec's k3s version lacks, each with its place in the spec. Only what stops k3s is fatal. */
+/**
+ * Returns a finding, with its place in the spec, for each thing that the spec's k3s version doesn't support.
+ * A finding is fatal only if the problem would stop k3s.
+ */
 export const versionFindingsIn = (spec: ClusterSpec): readonly Located[] =>
   [
     ...optionSectionsOf(spec).flatMap((section) =>
@@ -203,7 +210,9 @@ export const versionFindingsIn = (spec: ClusterSpec): readonly Located[] =>
     .toSorted(([, a], [, b]) => Number(b.level === 'fatal') - Number(a.level === 'fatal'))
     .slice(0, MAX_FINDINGS)
 
-/** Judges component arguments that a host has outside the spec. `where` names their file. */
+/**
+ * Checks the component arguments that a host has outside the spec. `where` names the file that holds them.
+ */
 export const findingsInSettings = (spec: ClusterSpec, config: K3sConfig, where: string): readonly Finding[] =>
   settingsIn(config).flatMap((setting) =>
     findingsInArgument(setting, { field: `${setting.option} in ${where}`, version: spec.k3s.version }).map(

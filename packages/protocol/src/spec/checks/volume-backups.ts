@@ -27,7 +27,10 @@ const EMPTY_SELECTOR = {
   claims: 'spec.empty-selector.claims',
 } as const
 
-/** A key without a value, such as `- namespace:`, is dropped, and leaves a selector that matches every claim. */
+/**
+ * Warns about an empty selector, which matches every claim. A selector can become empty by accident, because
+ * a key without a value, such as `- namespace:`, is dropped.
+ */
 export const volumeBackupWarningsOf = ({ volumeBackups = false }: ClusterSpec): readonly Message[] =>
   (['include', 'exclude', 'claims'] as const).flatMap((list) => {
     const selectors = volumeBackups === false ? [] : (volumeBackups[list] ?? [])

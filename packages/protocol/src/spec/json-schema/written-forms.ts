@@ -80,7 +80,10 @@ const refusedOptionNames = (role: Role | null): readonly string[] => [
 
 type SchemaTransform = (node: SchemaNode) => SchemaNode
 
-/** A string's pattern with the message that editors show in its place. */
+/**
+ * Returns a string pattern, with the message that editors show instead of the pattern when a value doesn't
+ * match.
+ */
 const matching = (pattern: string, what: string): SchemaNode => ({
   pattern: `^(?:${pattern})$`,
   patternErrorMessage: `Must be ${what}.`,
@@ -95,7 +98,7 @@ const shortForm =
     description: [node.description ?? [], `short form: ${example}`].flat().join('; '),
   })
 
-/** Replaces a field's rules, and keeps what it says about itself. */
+/** Replaces a field's validation keywords, and keeps the others, such as its description. */
 const replacedBy =
   (rules: SchemaNode): SchemaTransform =>
   (node) => ({ ...withoutKeywords(node, 'anyOf', 'type', 'pattern', 'format'), ...rules })

@@ -50,7 +50,10 @@ const valuesOf = (map: unknown): readonly string[] =>
       )
     : []
 
-/** A Secret that refers to a named secret may have other entries beside it, such as a user name. */
+/**
+ * True if a Kubernetes Secret contains literal values. If its `stringData` refers to a named secret, the
+ * other `stringData` entries, such as a user name, may be literal.
+ */
 const hasLiteralData = ({ kind, fields }: KubeObject, isExempt: (piece: string) => boolean): boolean => {
   if (kind !== 'Secret') return false
   const texts = valuesOf(fieldAt(fields, 'stringData'))

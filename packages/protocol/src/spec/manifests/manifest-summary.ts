@@ -31,14 +31,17 @@ const trimKeepingIndent = (text: string): string => {
   return /^[#{]/.test(trimmed) ? trimmed : `${indent}${trimmed}`
 }
 
-/** k3s reads a document that starts with a brace as JSON, and then rejects the whole file if it is YAML. */
+/**
+ * Puts a comment before a YAML document that starts with a brace. Otherwise k3s would read the document as
+ * JSON and reject the whole file.
+ */
 const markFlowYaml = (text: string): string =>
   text.startsWith('{') && tryParseJson(text) === null ? `# YAML\n${text}` : text
 
 const fileOf = (suffix: string, objects: readonly KubeObject[]): readonly ManifestFile[] => {
   if (objects.length === 0) return []
   const body = [...new Set(objects.map(({ text }) => trimKeepingIndent(text)))]
-    // The first document starts with the file's header.
+    // The first document needs no `# YAML` comment, because the file's header precedes it.
     .map((text, at) => `${at === 0 ? text : markFlowYaml(text)}\n`)
     .join('---\n')
   const text = renderManifest({ charts: objects.flatMap(chartsOf), pods: objects.flatMap(podsOf) }, body)

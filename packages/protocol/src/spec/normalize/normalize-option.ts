@@ -41,7 +41,8 @@ const normalizeValue = (key: string, value: unknown, source: string | null): unk
 
 /**
  * Normalizes the keys of a section of k3s options, and each value to its type. `sourceOf` returns the
- * original text of a key's number or boolean. A key that would then repeat another one stays as it is.
+ * original text of a key's number or boolean. A key is left unchanged if normalizing it would duplicate
+ * another key.
  */
 export const normalizeOptions = (
   options: Readonly<Record<string, unknown>>,

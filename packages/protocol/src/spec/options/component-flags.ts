@@ -224,7 +224,10 @@ export const REMOVED_ADMISSION_PLUGINS: ReadonlyMap<string, Lifetime> = parseLif
   SecurityContextDeny-30
 `)
 
-/** Nor does it start if `runtime-config` names an API version whose code is gone, even to turn it off. */
+/**
+ * The API server doesn't start if `runtime-config` names one of these removed API versions, even to disable
+ * it.
+ */
 export const REMOVED_RUNTIME_CONFIG: ReadonlyMap<string, Lifetime> = parseLifetimes(`
   autoscaling/v2beta1-36 autoscaling/v2beta2-36 coordination.k8s.io/v1alpha1-32
   flowcontrol.apiserver.k8s.io/v1alpha1-29 networking.k8s.io/v1alpha1-34 resource.k8s.io/v1alpha2-31

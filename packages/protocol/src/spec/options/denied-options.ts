@@ -1,4 +1,5 @@
-// What `deny_options` in a host's policy.json denies. The host enforces it, and plans report it beforehand.
+// Implements `deny_options` in a host's policy.json. The host enforces the policy, and plans report denied
+// settings in advance.
 import type { K3sConfig } from '../../k3s/config.ts'
 import { K3S_LAYOUT } from '../../k3s/paths.ts'
 import { isHarmlessSetting } from './harmless-options.ts'
@@ -10,7 +11,7 @@ export type StepSettings = { readonly config: K3sConfig; readonly paths: readonl
 
 type WritingParams = {
   readonly config?: K3sConfig
-  /** What an adoption writes beside Drover's drop-in. */
+  /** The settings that an adoption keeps in a separate file next to Drover's drop-in. */
   readonly kept?: K3sConfig
   readonly files?: readonly { readonly path: string }[]
 }
@@ -50,7 +51,11 @@ const isDenied = (denied: readonly string[], setting: OptionSetting): boolean =>
   )
 }
 
-/** Options that hold secrets travel in a drop-in that a step's params don't show, so it could hold any. */
+/**
+ * Returns the name under which a policy denies a file, if it does. Options with secrets are written to a
+ * drop-in whose content isn't in the step's params. That drop-in could hold any option, so it is denied if
+ * any option is denied.
+ */
 const deniedFile = (denied: readonly string[], config: K3sConfig, path: string): readonly string[] => {
   if (path.startsWith(`${K3S_LAYOUT.dropIns}/`))
     return denied.some((name) => !FILE_NAMES.includes(name)) ? ['options with secrets'] : []
@@ -59,7 +64,9 @@ const deniedFile = (denied: readonly string[], config: K3sConfig, path: string):
   return denied.includes(name) || denied.includes('*') ? [name] : []
 }
 
-/** Names the settings of a step that a policy denies. `*` denies all that need an admin's approval. */
+/**
+ * Lists the settings of a step that a policy denies. `*` denies every setting that needs an admin's approval.
+ */
 export const deniedOptionsIn = (
   denied: readonly string[],
   { config, paths }: StepSettings,

@@ -157,7 +157,9 @@ export const harmlessValuesOf = (option: string, name: string): RegExp | undefin
   return Object.hasOwn(args, name) ? args[name] : undefined
 }
 
-/** What a component can parse at all, for the flags whose pattern implies their type. */
+/**
+ * Maps a pattern of harmless values to the type that the component parses, where the pattern implies a type.
+ */
 const TYPES = new Map([
   [count, INTEGER],
   [duration, DURATION],

@@ -1,5 +1,5 @@
-// The settings that the role operator may approve. All others need an admin, and a host's policy can deny
-// them.
+// The settings that a user with the `operator` role may approve. All other settings need an admin, and a
+// host's policy can deny them.
 import { harmlessValuesOf } from './harmless-args.ts'
 import type { OptionSetting } from './option-names.ts'
 

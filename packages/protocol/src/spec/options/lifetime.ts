@@ -1,6 +1,6 @@
 /** The minor versions of Kubernetes 1.x in which a name was added, locked to one value and removed. */
 export type Lifetime = {
-  /** Absent if v1.28 has it, the oldest version that Drover manages. */
+  /** Absent if the name already exists in v1.28, the oldest version that Drover manages. */
   readonly added?: number
   readonly locked?: { readonly since: number; readonly to: boolean }
   readonly removed?: number

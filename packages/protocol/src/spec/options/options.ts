@@ -60,8 +60,8 @@ export const splitItem = ({ component }: K3sOption, item: string): readonly stri
 type Layer = { readonly options: K3sConfig; readonly isCommon?: true }
 
 /**
- * Applies one section's options over the earlier ones. A k3s agent doesn't start with an option that it
- * doesn't know, so it gets an unknown one only if the spec means it for agents.
+ * Applies one section's options over the earlier ones. A k3s agent fails to start with an unknown option, so
+ * unknown options from the common section aren't given to agents.
  */
 const overlay = (base: K3sConfig, { options, isCommon }: Layer, role: Role): K3sConfig => {
   // Most sections are empty, and the planner asks for each host's options many times a round.
@@ -77,7 +77,7 @@ const overlay = (base: K3sConfig, { options, isCommon }: Layer, role: Role): K3s
     const value = normalizeValue(name, option, written)
     merged.set(name, isAppendingKey(key) ? [...itemsOf(merged.get(name)), ...itemsOf(value)] : value)
   }
-  // For an empty list, k3s would give the component one argument without a name.
+  // Drop empty argument lists, because k3s would turn an empty list into one argument without a name.
   return Object.fromEntries(
     [...merged].filter(([name, value]) => !name.endsWith('-arg') || itemsOf(value).length > 0),
   )
@@ -132,7 +132,7 @@ export const haveSameInheritedOptions = (one: ClusterSpec, other: ClusterSpec): 
   const hosts = Object.keys({ ...one.nodes, ...other.nodes }).filter(
     (host) => (one.nodes?.[host]?.options ?? other.nodes?.[host]?.options) !== undefined,
   )
-  // An agent asks any server, so the options of a single server count too.
+  // An agent may fetch these options from any server, so per-host server options are compared too.
   return [undefined, ...hosts].every((host) => {
     const a = k3sOptionsFor(one, 'server', host)
     const b = k3sOptionsFor(other, 'server', host)

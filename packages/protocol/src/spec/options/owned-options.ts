@@ -1,5 +1,5 @@
-// The settings that a spec can't hold: identity, membership, tokens and the datastore, and the few with which
-// Drover can't manage a cluster.
+// The settings that a spec can't hold: identity, membership, tokens and the datastore, and a few settings
+// that would prevent Drover from managing the cluster.
 import type { ConfigValue } from '../../k3s/config.ts'
 import { K3S_LAYOUT } from '../../k3s/paths.ts'
 import { itemsOf, optionNameOf, parseSetting } from './option-names.ts'
@@ -102,7 +102,7 @@ const ownedArgReason = (option: string, item: string): string | undefined => {
   const { flag, value } = parseSetting(option, item)
   if (option === 'etcd-arg' && flag === 'listen-metrics-urls' && !LOCAL_METRICS_URL.test(value))
     return "listen-metrics-urls must include http://127.0.0.1:2381, where Drover reads etcd's health"
-  // Every part counts, in case something between here and the component splits the item.
+  // Check every comma- or space-separated part, in case the item is split before it reaches the component.
   const flags = item.split(/[,\s]+/).map((part) => parseSetting(option, part).flag ?? '')
   const name = flags.find((one) => ARGS.get(option)?.has(one) === true)
   return name === undefined ? undefined : `${name}: ${String(ARGS.get(option)?.get(name))}`
@@ -113,7 +113,7 @@ export const OWNED_OPTION_NAMES: readonly string[] = [...OPTIONS.keys()]
 
 /**
  * Returns why a spec can't hold a setting, or undefined if it can. The name may be in any spelling. For a
- * list of component arguments, it is the reason for the first one that a spec can't hold.
+ * list of component arguments, returns the reason for the first forbidden argument.
  */
 export const ownedOptionReason = (name: string, value: ConfigValue): string | undefined => {
   const option = optionNameOf(name)

@@ -53,7 +53,10 @@ const referenceIssues = (spec: unknown): readonly SpecIssue[] =>
     return acceptsReferences(path) ? [] : [{ path, reason: UNSUPPORTED_REFERENCE }]
   })
 
-/** Outside of a chart's values, Drover knows what a field with such a name holds. */
+/**
+ * True if a field's name shows that it holds a secret. A chart's values are excluded, because Drover doesn't
+ * know what their fields mean.
+ */
 const isSecretField = (path: SpecPath): boolean =>
   !(path[0] === 'addons' && path[2] === 'values') &&
   /token|passw|secret|private-?key|credential/i.test(String(path.at(-1)))
@@ -64,16 +67,16 @@ const issueOf = ({ path, ...suspect }: LocatedSuspect): SpecIssue => ({
 })
 
 export type FoundSecrets = {
-  /** Wrong references, and what is certainly a secret. */
+  /** Invalid references to named secrets, and values that are certainly secrets. */
   readonly errors: readonly FieldError[]
-  /** What only looks like a secret. That never refuses a spec. */
+  /** Values that only look like secrets. These never make a spec invalid. */
   readonly guesses: readonly SecretGuess[]
 }
 
 /**
- * Finds secrets, and wrong references to named secrets, in a spec that isn't validated yet, because other
- * errors would quote them. `value` has the contents of the spec's files. Manifests are checked later, with
- * their other errors.
+ * Finds secrets, and invalid references to named secrets, before the spec is validated, because validation
+ * errors would quote the secrets. `value` includes the contents of the spec's files. Manifests are checked
+ * for secrets later, together with their other errors.
  */
 export const findSecrets = (
   source: YamlSource,
@@ -99,7 +102,7 @@ export const findSecrets = (
 
 /** Replaces an error that would quote what looks like a secret. */
 export const withoutGuessedSecret = (guesses: readonly SecretGuess[], error: FieldError): FieldError => {
-  // An error shortens a long value.
+  // Compare only the start of the suspected secret, because errors truncate long values.
   const quoted = guesses.find(({ clues: [piece = ''] }) =>
     `${error.value ?? ''} ${error.reason}`.includes(piece.slice(0, 8)),
   )

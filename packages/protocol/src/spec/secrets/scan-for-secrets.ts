@@ -22,7 +22,7 @@ const FORMATS: readonly (readonly [what: string, pattern: RegExp])[] = [
 
 const URL_LOGIN = /:\/\/[^\s:/@"']{0,128}:([^\s/@"']{1,256})@/g
 
-/** Nothing but a secret has one of the first forms, so these are no guess. */
+/** Only real secrets match the first three formats, so a match is certain and not a guess. */
 const CERTAIN_FORMATS = FORMATS.slice(0, 3)
 
 type FoundFormat = { readonly what: string; readonly piece: string; readonly isCertain: boolean }
@@ -40,8 +40,9 @@ const urlPasswordsIn = (text: string): readonly string[] =>
   text.includes('@') ? [...text.matchAll(URL_LOGIN)].map(([, password = '']) => password) : []
 
 /**
- * Something that looks like a secret. `what` describes it without its value, and `key` is what it is assigned
- * to. `piece` is the text itself, by which its line is found. `isCertain` means that it is no guess.
+ * Something that looks like a secret. `what` describes the secret without revealing it, `key` is the key that
+ * it is assigned to, and `piece` is the matched text, which is used to find the line. `isCertain` is true if
+ * the text is definitely a secret.
  */
 export type Suspect = {
   readonly what: string
@@ -51,7 +52,7 @@ export type Suspect = {
 }
 export type LocatedSuspect = Suspect & { readonly path: readonly (string | number)[] }
 
-/** Returns the pieces by which a suspect's line is found. */
+/** Returns the strings to search for in order to find the line of a suspected secret. */
 export const cluesOf = ({ piece, key }: Suspect): readonly string[] => [
   piece.trim().split('\n', 1).join(''),
   ...(key === null ? [] : [key]),
@@ -60,7 +61,7 @@ export const cluesOf = ({ piece, key }: Suspect): readonly string[] => [
 /** A comment with which the user says that a line has no secret. */
 export const NOT_A_SECRET = '# not a secret'
 
-/** Tells whether a piece of text is on a line that has that comment. */
+/** Returns true if a piece of text is on a line with the `# not a secret` comment. */
 export type IsExempt = (piece: string) => boolean
 
 export const exemptionsIn = (text: string): IsExempt => {
@@ -77,7 +78,10 @@ const STARTS_LINE = /^\s*(?:- |export )?["']?$/
 const CODE = /[$([{`]|^[A-Za-z_]+\.[A-Za-z_.]+$/
 const EXAMPLE_PASSWORD = /^(?:pass(?:word|wd)?|pwd|secret)$/i
 
-/** In prose and programs, a key is followed by all sorts of words. A secret has letters and digits. */
+/**
+ * In prose and source code, a key name can be followed by any word. A value there counts as a secret only if
+ * it has both letters and digits.
+ */
 const hasLettersAndDigits = (value: string): boolean => /^(?=.*\d)(?=.*[A-Za-z])\S{6,}$/.test(value)
 
 const isSetting = (line: string, { 0: found, 2: separator, 5: bare, index }: RegExpExecArray): boolean =>
@@ -127,7 +131,7 @@ export const scanComments = (
 ): (Suspect & { readonly line: number }) | null => {
   const comments = text.split('\n').map((line) => /(?:^|\s)#.*/.exec(line)?.[0] ?? '')
   for (const [at, comment] of comments.entries()) {
-    // The header of a private key counts only with the start of its content.
+    // A private key's header matches only if key data follows, so append the next line's comment.
     const next = comment.endsWith('KEY-----') ? (comments[at + 1] ?? '').replace('#', '') : ''
     const suspect = comment === '' ? null : scanText(`${comment}${next}`, isExempt)
     if (suspect !== null) return { ...suspect, line: at + 1 }

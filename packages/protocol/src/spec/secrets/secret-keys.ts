@@ -41,7 +41,7 @@ const isName = (value: string): boolean => NAME.test(value) && !value.split(/[./
 const isCredential = (value: string): boolean =>
   /^(?:Bearer|Basic) \S{8,}$/.test(value) || (!/\s/.test(value) && !isName(value))
 
-/** A quick test that most keys and texts fail. */
+/** A cheap first test that rules out most keys and texts. */
 export const MAY_NAME_SECRET = /pass|token|secret|key|credential|auth/i
 
 /** Whether `value` is a secret, judging by its key. Keys with a slash are labels and annotations. */

@@ -1,4 +1,4 @@
-// The texts of spec errors about secrets. None of them has a value.
+// The texts of spec errors about secrets. None of them includes a secret's value.
 import { secretReference } from '../../secrets/references.ts'
 import { NOT_A_SECRET, type Suspect } from './scan-for-secrets.ts'
 import { wordsOf } from './secret-keys.ts'
@@ -21,11 +21,11 @@ const howToStore = (key: string | null): string => {
   return `write "${secretReference(name)}" in its place, and store it with: drover secret set ${name}`
 }
 
-/** For a field that accepts references. */
+/** The error text for a literal secret in a field that accepts references to named secrets. */
 export const literalSecretReason = ({ what, key }: Suspect, where = ''): string =>
   `${INTRO}, and ${what}${where} looks like one. ${IF_WRONG}. Otherwise ${howToStore(key)}`
 
-/** For a field that doesn't accept references. */
+/** The error text for a literal secret in a field that doesn't accept references to named secrets. */
 export const misplacedSecretReason = ({ what }: Suspect): string =>
   `${INTRO}, and ${what} looks like one: remove it. Drover creates k3s's tokens itself. Other secrets are stored with drover secret set NAME, for ${SUPPORTED}`
 
@@ -43,8 +43,8 @@ export const UNSUPPORTED_REFERENCE = `can't refer to a secret: only ${SUPPORTED}
 export const REFERENCE_IN_KEY = 'has a reference to a secret in a key: only values can have one'
 
 /**
- * A guess that a spec has a secret. `reason` has no value. `clues` are pieces of its line, and are never
- * shown.
+ * A suspected secret in a spec. `reason` doesn't include the secret's value. `clues` are strings for finding
+ * the secret's line, and are never shown.
  */
 export type SecretGuess = { readonly reason: string; readonly clues: readonly string[] }
 
@@ -60,7 +60,10 @@ const placeOf = ({ clues }: SecretGuess, texts: readonly (readonly [string, stri
   return 'the spec'
 }
 
-/** Turns guesses into warnings with the file and the line. `text` is the spec's own. */
+/**
+ * Turns suspected secrets into warnings that name the file and the line. `text` is the text of the spec
+ * itself.
+ */
 export const secretWarningsOf = (
   guesses: readonly SecretGuess[],
   text: string,

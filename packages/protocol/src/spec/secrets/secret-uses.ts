@@ -4,7 +4,7 @@ import { findYamlSecretReferences } from '../../secrets/substitute.ts'
 import { createTextCache } from '../text-cache.ts'
 import { stringsIn } from './strings-in.ts'
 
-/** One part of a spec that refers to a named secret. `isHostFile` is set unless it is an add-on. */
+/** One part of a spec that refers to a named secret. `isHostFile` is false only if the part is an add-on. */
 export type SecretUse = { readonly name: string; readonly by: string; readonly isHostFile: boolean }
 
 const manifestReferences = createTextCache<readonly string[]>(8_388_608)

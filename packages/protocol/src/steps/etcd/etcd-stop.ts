@@ -6,7 +6,10 @@ import { createMessage } from '../../messages/format-message.ts'
 import { defineStep } from '../define-step.ts'
 import { EXAMPLE_CLUSTER, EXAMPLE_HOST } from '../examples.ts'
 
-/** Once a majority has run this step, the old cluster accepts no write, and the first server has them all. */
+/**
+ * Stops a server before its cluster moves to new addresses. Once a majority of the servers has run this step,
+ * the old cluster accepts no more writes, and the first server has every committed write.
+ */
 export const etcdStopStep = defineStep({
   kind: 'etcd.stop',
   summary:

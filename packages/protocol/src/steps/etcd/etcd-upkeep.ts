@@ -1,4 +1,5 @@
-// The steps of a defragmentation. No plan contains them, but a run doesn't change a server during `etcd.defrag`.
+// The steps of an etcd defragmentation. They never appear in a plan, but a run doesn't change a server while
+// `etcd.defrag` is in progress.
 import * as z from 'zod'
 import { ClusterNameSchema } from '../../base/ids.ts'
 import { K3S_LAYOUT } from '../../k3s/paths.ts'
@@ -17,7 +18,7 @@ const commonParams = () => ({
 const EXAMPLE = { cluster: EXAMPLE_CLUSTER, incarnation: 1, full: false }
 
 const common = {
-  // The steps that make room in a full etcd mustn't wait behind one that needs the API.
+  // Steps that free space in a full etcd must not wait behind a step that needs the Kubernetes API.
   queue: ({ full }: { readonly full: boolean }) => (full ? 'urgent' : 'main'),
   touches: () => [
     { what: 'file', name: `${K3S_LAYOUT.data}/server/db/etcd/member/snap/db`, how: 'changed' } as const,

@@ -37,7 +37,10 @@ type Params = {
   readonly files?: readonly FileOrder[] | undefined
 }
 
-/** A host whose k3s was uninstalled by hand still knows that k3s has run there. */
+/**
+ * Predicts the state of a k3s that is configured but not started. `wasActive` stays true on a host whose k3s
+ * was uninstalled by hand.
+ */
 const notStartedK3s = ({ role, claim: { incarnation } }: Params, host: HostView | undefined): K3s => ({
   role,
   state: 'stopped',

@@ -6,7 +6,10 @@ import { createMessage } from '../../messages/format-message.ts'
 import { defineStep } from '../define-step.ts'
 import { EXAMPLE_CLUSTER } from '../examples.ts'
 
-/** Hands settings that an adoption left outside the spec over to it, without changing what k3s reads. */
+/**
+ * Moves settings that an adoption left outside the spec under the spec's control, without changing the
+ * effective k3s config.
+ */
 export const k3sMergeSettingsStep = defineStep({
   kind: 'k3s.merge-settings',
   summary:

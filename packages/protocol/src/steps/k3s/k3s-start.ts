@@ -89,7 +89,8 @@ export const k3sStartStep = defineStep({
     }),
   result: () => z.strictObject({ seconds: z.int(), cured: z.boolean() }),
   class: ({ role, initialises }) => (role === 'agent' ? 'prepare' : initialises ? 'disrupt' : 'membership'),
-  // These two depend on the moment: a k3s that was frozen when the plan was made may be stopped by its turn.
+  // `restartFor` and `noWait` needn't match the approved plan, because they depend on the current state. For
+  // example, a k3s that was frozen at planning time may have stopped by the time this step runs.
   approvalIdentity: ({ restartFor: _reason, noWait: _noWait, ...params }, host) => [host, params],
   describe: (params) =>
     createMessage(params.role === 'server' ? 'step.k3s.start.server' : 'step.k3s.start.agent', {

@@ -24,7 +24,9 @@ const removedDataOf = ({ role, rejoins }: { role: string; rejoins?: true | undef
       ]
     : [K3S_LAYOUT.data]
 
-/** The links to other folders stay while anything in them is kept. */
+/**
+ * Predicts the host's custom k3s folders. The links to those folders stay if the uninstall keeps any data.
+ */
 const foldersAfter = (keeps: Readonly<Record<string, true | undefined>>): { folders?: K3sFolders } =>
   Object.values(keeps).includes(true) ? {} : { folders: {} }
 

@@ -5,7 +5,7 @@ import { createMessage } from '../../messages/format-message.ts'
 import { defineStep } from '../define-step.ts'
 import { EXAMPLE_CLUSTER } from '../examples.ts'
 
-/** The step runs beside a drain, which may be waiting for the pods of that very Node. */
+/** The step runs in parallel with any drain, because the drain may be waiting for this Node's pods. */
 export const nodeDeclareOffStep = defineStep({
   kind: 'node.declare-off',
   queue: () => 'urgent',

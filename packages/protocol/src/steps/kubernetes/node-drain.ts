@@ -42,7 +42,7 @@ export const nodeDrainStep = defineStep({
   describe: ({ node, force }) =>
     createMessage(force ? 'step.node.drain.force' : 'step.node.drain', { host: node }),
   touches: (params) => [{ what: 'node', name: params.node, how: 'changed' }],
-  // A Node that was cordoned before gets no label, and so stays cordoned.
+  // A Node that was already cordoned isn't labelled as drained by Drover, so it stays cordoned afterwards.
   effect: (view, _host, { member, returns }) => {
     const { node, drained = false } = view.hosts[member]?.external ?? {}
     const labelled = returns === undefined ? {} : { drained: drained || node !== 'cordoned', evicted: true }

@@ -4,7 +4,10 @@ import { createMessage } from '../../messages/format-message.ts'
 import { defineStep } from '../define-step.ts'
 import { EXAMPLE_CLUSTER } from '../examples.ts'
 
-/** The reverse of `node.declare-off`. It runs beside a drain, whose pods may need that Node. */
+/**
+ * Reverses `node.declare-off`. The step runs in parallel with any drain, because the evicted pods may need
+ * this Node.
+ */
 export const nodeReinstateStep = defineStep({
   kind: 'node.reinstate',
   queue: () => 'urgent',

@@ -21,7 +21,8 @@ export const packagesInstallStep = defineStep({
     }),
   result: () => z.strictObject({ programs: z.array(z.string()).describe('what the host has now') }),
   class: () => 'prepare',
-  // The inventory may show a cloned name only after the approval.
+  // `clonedInitiator` needn't match the approved plan, because the inventory may reveal a duplicate iSCSI
+  // initiator name only after the approval.
   approvalIdentity: ({ addon }, host) => [host, { addon }],
   describe: ({ addon }) =>
     createMessage('step.packages.install', {

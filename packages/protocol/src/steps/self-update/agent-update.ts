@@ -7,7 +7,7 @@ import { defineStep } from '../define-step.ts'
 
 export const agentUpdateStep = defineStep({
   kind: 'agent.update',
-  // It restarts the Drover agent, so it waits its turn although it belongs to no cluster.
+  // The step restarts the Drover agent, so it waits in the main queue although it belongs to no cluster.
   queue: () => 'main',
   summary:
     'Verifies a signed release of the Drover agent, downloads the files that have changed, arms a rollback timer, and restarts the Drover agent, which must then connect.',

@@ -13,7 +13,10 @@ export const resticHashSchema = () =>
 export const storageSchema = () =>
   z.string().max(1024).describe('the folder of local-path volumes; nothing outside it is read or written')
 
-/** What the steps that run restic share. Each gets a ticket for its cluster's repository, and the password. */
+/**
+ * The fields shared by the steps that run restic. Each step gets a ticket for its cluster's repository, and
+ * the repository's password.
+ */
 export const RESTIC_STEP = {
   class: () => 'prepare' as const,
   queue: () => 'volumes' as const,

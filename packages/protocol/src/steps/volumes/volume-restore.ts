@@ -20,7 +20,8 @@ import {
   storageSchema,
 } from './volume-backups.ts'
 
-// A restore never changes a volume. It fills a new one, and then binds the claim to that.
+// A restore never changes an existing volume. It fills a new volume, and then binds the claim to the new
+// volume.
 
 const markDone =
   (kind: string) =>
