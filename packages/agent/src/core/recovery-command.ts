@@ -1,8 +1,6 @@
 import { HOST_COPY_LAYOUT } from '@drover/protocol'
 
-/**
- * Distinguishes the recovery script from the real `drover-coordinator`. install.sh checks for this line too.
- */
+/** Distinguishes the recovery script from the real `drover-coordinator`. install.sh checks for this line too. */
 export const RECOVERY_COMMAND_MARK = '# Written by the Drover agent for a recovery.'
 
 /**

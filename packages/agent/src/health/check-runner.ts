@@ -50,9 +50,7 @@ type FailureStreak = {
   readonly count: number
 }
 
-/**
- * The state of one part of a check: its confirmed result, and its current series of results that didn't pass.
- */
+/** The state of one part of a check: its confirmed result, and its current series of results that didn't pass. */
 type CheckProgress = {
   readonly confirmed: CheckResult
   readonly miss: FailureStreak | null

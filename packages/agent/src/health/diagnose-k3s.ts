@@ -26,9 +26,7 @@ const MAX_LINE_LENGTH = 1000
 type Outage = {
   /** systemd's restart counter at that time. */
   restarts: number
-  /**
-   * `state` identifies the current k3s process and whether it is up. `since` is when `state` last changed.
-   */
+  /** `state` identifies the current k3s process and whether it is up. `since` is when `state` last changed. */
   state: string
   since: number
   cursor: string
@@ -136,9 +134,7 @@ export const createK3sDiagnosis = (now: () => number = () => performance.now()):
   const outage: Outage = { restarts: Infinity, state: '', since: 0, ...logFrom('') }
   let last = STARTING
   let startCursor: string | undefined
-  /**
-   * Forgets k3s's earlier log and restarts once a step has started k3s again, because they no longer apply.
-   */
+  /** Forgets k3s's earlier log and restarts once a step has started k3s again, because they no longer apply. */
   const forgetEarlierStarts = async (host: HostReader): Promise<void> => {
     const cursor = (await readK3sStartRecord(host))?.cursor ?? ''
     if (cursor !== (startCursor ?? cursor)) Object.assign(outage, { restarts: Infinity, ...logFrom(cursor) })

@@ -34,9 +34,7 @@ import { parseMaskedValues, readSecretMask, SECRET_MASKS_FILE } from '../host/re
 import type { StepContext, StepModule } from '../steps/shared/step.ts'
 import type { Journal } from './journal.ts'
 
-/**
- * Old secret values stay in k3s's log, so they are kept for masking too, up to this many characters in total.
- */
+/** Old secret values stay in k3s's log, so they are kept for masking too, up to this many characters in total. */
 const MAX_MASKED_VALUES_LENGTH = 65_536
 
 /** Records the named secrets of a step before it writes them, so that reports and logs can mask them. */

@@ -16,9 +16,7 @@ const describe = ({ snapshot, from, bytes, receivedBytes }: BackupFetchResponse)
     ? `Fetching the backup ${snapshot} (${formatSize(bytes)}) to the coordinator …`
     : `Fetching the backup ${snapshot} from ${from}: ${formatSize(receivedBytes)} of ${formatSize(bytes)}`
 
-/**
- * Waits until the coordinator has fetched the backup named in the error's message. Throws if the fetch fails.
- */
+/** Waits until the coordinator has fetched the backup named in the error's message. Throws if the fetch fails. */
 const waitForFetch = async (io: Io, cluster: string, { message }: CliError): Promise<void> => {
   for (let printedAt = -Infinity; ; await io.sleep(POLL_INTERVAL_MS)) {
     const named = (await io.client().call('retention.fetches')).filter(

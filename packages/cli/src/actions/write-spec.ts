@@ -5,9 +5,7 @@ import { isMap, isScalar, isSeq, parseDocument } from 'yaml'
 import { CliError, fileErrorText } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 
-/**
- * A generated spec that refers to its files with `from`, and the files' contents keyed by the `from` path.
- */
+/** A generated spec that refers to its files with `from`, and the files' contents keyed by the `from` path. */
 export type SplitSpec = { readonly text: string; readonly files: Readonly<Record<string, string>> }
 
 const isFree = (path: string, content: string): boolean => {

@@ -119,9 +119,7 @@ type Prepared = {
   readonly result: object
 }
 
-/**
- * Prints how many hosts were updated and names the rest, because the command doesn't wait for offline hosts.
- */
+/** Prints how many hosts were updated and names the rest, because the command doesn't wait for offline hosts. */
 const reportRemaining = async (io: Io, { key, hosts }: Prepared): Promise<void> => {
   const ids = new Set(hosts.filter(isUpdatable).map(({ id }) => id))
   const now = (await io.client().call('agent-update.list', { query: { key: key.publicKey } })).filter(

@@ -78,9 +78,7 @@ const addPlanCommands = (group: Command, io: Io): void => {
     })
 }
 
-/**
- * Prints the rollout's new state, and names the clusters whose changes have started and will still finish.
- */
+/** Prints the rollout's new state, and names the clusters whose changes have started and will still finish. */
 const reportHalt = (io: Io, rollout: RolloutResponse): void => {
   const { id, state, items } = rollout
   const busy = items.filter((item) => item.state === 'running').map(({ name }) => name)

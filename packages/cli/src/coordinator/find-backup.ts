@@ -13,9 +13,7 @@ import type { SshHost } from '../up/check-hosts.ts'
 import type { Session } from '../up/session.ts'
 import { queryHost } from './read-from-host.ts'
 
-/**
- * A host that has presented a backup's manifest. Only the manifest is verified, not the host's other claims.
- */
+/** A host that has presented a backup's manifest. Only the manifest is verified, not the host's other claims. */
 export type BackupHolder = {
   readonly host: SshHost
   /**
@@ -34,9 +32,7 @@ export type FoundBackup = {
   readonly holders: readonly BackupHolder[]
 }
 
-/**
- * `host` is the backup's first holder. `older` lists the other backups, in the order in which to try them.
- */
+/** `host` is the backup's first holder. `older` lists the other backups, in the order in which to try them. */
 export type NewestBackup = FoundBackup & { readonly host: SshHost; readonly older: readonly FoundBackup[] }
 
 /**

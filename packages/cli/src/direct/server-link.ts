@@ -48,9 +48,7 @@ const TIMEOUT_MS = 5_000
 const SSH_TIMEOUT_MS = 12_000
 /** Direct addresses get this long before ssh is tried too. */
 const SSH_AFTER_MS = 700
-/**
- * ssh gets this long before the relay is tried too. The relay comes last because it needs the coordinator.
- */
+/** ssh gets this long before the relay is tried too. The relay comes last because it needs the coordinator. */
 const RELAY_AFTER_SSH_MS = 2_000
 /** The host has to connect to the coordinator before a request through the relay can begin. */
 const RELAY_TIMEOUT_MS = 12_000
@@ -155,9 +153,7 @@ const stateOf = (status: number): 'ready' | 'not-ready' | 'unauthorized' => {
   return status === 401 || status === 403 ? 'unauthorized' : 'not-ready'
 }
 
-/**
- * Without `trust`, the server's certificate isn't verified, so a check shows only that the server answers.
- */
+/** Without `trust`, the server's certificate isn't verified, so a check shows only that the server answers. */
 export const createServerLink = (
   server: KnownServer,
   trust: Trust | null,

@@ -48,9 +48,7 @@ const readValidSpec = async (
   })
 }
 
-/**
- * Returns an option that contradicts the existing spec. Silently ignoring the option would mislead the user.
- */
+/** Returns an option that contradicts the existing spec. Silently ignoring the option would mislead the user. */
 const contradictedOption = (text: string, { k3sVersion, servers }: UpOptions, files: readonly K3sFile[]) => {
   const doc = parseDocument(text, { schema: 'failsafe' })
   const version = doc.getIn(['k3s', 'version'])

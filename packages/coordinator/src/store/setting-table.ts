@@ -220,9 +220,7 @@ export const SETTINGS = {
   ),
   /** The early warnings for which an event has already been emitted. */
   foretold: defineSetting('keep', listOf(text)),
-  /**
-   * Samples of free disk space, by host. One setting holds all samples, because they change only once a day.
-   */
+  /** Samples of free disk space, by host. One setting holds all samples, because they change only once a day. */
   'free-space': defineSetting('keep', storedMapSchema(listOf<FreeSpaceSample>(z.tuple([number, number])))),
   'holder-urls': defineSetting('keep', listOf(text)),
   'join-token-pin': defineSetting('keep', text),

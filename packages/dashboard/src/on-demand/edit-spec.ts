@@ -57,9 +57,7 @@ const setNames = (doc: Document, role: Role, names: readonly string[]): void => 
   else doc.set(role, doc.createNode({ names: list }))
 }
 
-/**
- * Sets a host's role in a spec, or removes the host if `role` is null. Other fields and comments are kept.
- */
+/** Sets a host's role in a spec, or removes the host if `role` is null. Other fields and comments are kept. */
 export const withHostRole = (text: string, host: string, role: Role | null): string => {
   const doc = parse(text)
   const hosts = readNamedHosts(text)

@@ -28,9 +28,7 @@ const titleOf = ({ type, sentence }: AlertPayload): string =>
 /** Details of this length, plus a title and a URL, fit into the 2,000 characters that Discord accepts. */
 const MAX_DETAIL_CHARS = 1_200
 
-/**
- * Truncates a long line and drops its last word, which could otherwise be a partial host name in a command.
- */
+/** Truncates a long line and drops its last word, which could otherwise be a partial host name in a command. */
 const detailOf = (line: string): string =>
   line.length > 500 ? oneLine(line).replace(/ \S*$/, ' …') : oneLine(line)
 

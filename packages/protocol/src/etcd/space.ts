@@ -18,16 +18,12 @@ export const DEFRAG_DISK_RESERVE_MB = 100
 export const hasRoomToDisarm = ({ sizeMb, quotaMb }: Omit<EtcdSizes, 'usedMb'>): boolean =>
   sizeMb < quotaMb * DISARM_BELOW_SHARE
 
-/**
- * True if defragmenting frees enough space to justify pausing the member, or lets a NOSPACE alarm be cleared.
- */
+/** True if defragmenting frees enough space to justify pausing the member, or lets a NOSPACE alarm be cleared. */
 export const isWorthDefragmenting = ({ sizeMb, usedMb, quotaMb }: EtcdSizes): boolean =>
   sizeMb - usedMb >= Math.max(MIN_DEFRAG_GAIN_MB, sizeMb * MIN_GAIN_SHARE) ||
   (!hasRoomToDisarm({ sizeMb, quotaMb }) && hasRoomToDisarm({ sizeMb: usedMb, quotaMb }))
 
-/**
- * Reads the quota from a config file of k3s or of etcd. If the quota is missing or 0, etcd uses its default.
- */
+/** Reads the quota from a config file of k3s or of etcd. If the quota is missing or 0, etcd uses its default. */
 export const parseEtcdQuotaMb = (config: string): number => {
   const bytes = Number([...config.matchAll(/\bquota-backend-bytes(?:=|: *"?)(\d+)/g)].at(-1)?.[1] ?? 0)
   return bytes === 0 ? ETCD_QUOTA_MB : Math.max(1, Math.round(bytes / 1_048_576))

@@ -50,9 +50,7 @@ export const HOST_LOSS = {
   params: z.strictObject({
     /** Null means all Nodes. */
     nodes: z.array(NodeNameSchema).nullable(),
-    /**
-     * True to assume that the given Nodes are all lost at once. Nodes that aren't Ready always count as lost.
-     */
+    /** True to assume that the given Nodes are all lost at once. Nodes that aren't Ready always count as lost. */
     together: z.boolean(),
   }),
   report: z.strictObject({

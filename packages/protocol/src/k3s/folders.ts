@@ -2,9 +2,7 @@ import * as z from 'zod'
 import { K3S_LAYOUT } from './paths.ts'
 import { kubeletArgOf } from './kubelet.ts'
 
-/**
- * The folders for k3s's programs. As with k3s's installer, /opt/bin is used if /usr/local/bin is read-only.
- */
+/** The folders for k3s's programs. As with k3s's installer, /opt/bin is used if /usr/local/bin is read-only. */
 export const BIN_FOLDERS = ['/usr/local/bin', '/opt/bin'] as const
 export type BinFolder = (typeof BIN_FOLDERS)[number]
 

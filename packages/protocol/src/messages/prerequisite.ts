@@ -17,7 +17,5 @@ export const withPrerequisite = (
     ? text
     : text.replace(String(prerequisiteOf), (command) => `${String(prerequisite)} && ${command}`)
 
-/**
- * Returns a command that waits for a run to end. Resuming a run that is already in progress changes nothing.
- */
+/** Returns a command that waits for a run to end. Resuming a run that is already in progress changes nothing. */
 export const awaitRunCommand = (id: string): string => `drover resume ${id} --wait`

@@ -296,8 +296,8 @@ export type ResolvedFirewall = {
    * - `isFlushed`: firewalld is running, and its reloads flush the rules of k3s.
    * - `externalIp`: its address in the external network, if flannel sends pod traffic there.
    * - `flannelIps`: its addresses on flannel's interface, if that isn't the node interface.
-   * - `plannedNetworks`: its IPv4 networks at planning time. Set if admin access should extend to the new
-   *   LAN when the host moves to another private network.
+   * - `plannedNetworks`: its IPv4 networks at planning time. Set if admin access should extend to the new LAN
+   *   when the host moves to another private network.
    * - `vpnPort`: the UDP port of the VPN tunnel that the node address is on.
    */
   readonly hosts: Readonly<

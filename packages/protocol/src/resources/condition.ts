@@ -25,9 +25,7 @@ const HOST_CONDITION_MEANINGS = {
 export type HostConditionType = keyof typeof HOST_CONDITION_MEANINGS
 export const HOST_CONDITIONS = Object.keys(HOST_CONDITION_MEANINGS) as readonly HostConditionType[]
 
-/**
- * The conditions of a cluster, each with the meaning of True. Likely causes are listed before their effects.
- */
+/** The conditions of a cluster, each with the meaning of True. Likely causes are listed before their effects. */
 const CLUSTER_CONDITION_MEANINGS = {
   HostsHealthy: 'All conditions of all hosts are True.',
   EtcdQuorum: 'All etcd voters are healthy.',

@@ -10,9 +10,7 @@ import { LabelsSchema } from './cluster-spec.ts'
  */
 export const MAX_JOIN_TOKEN_MINUTES = { open: 1440, limited: 365 * 1440 } as const
 
-/**
- * True if the networks restrict who can use a token. Networks that together cover a whole IP family don't.
- */
+/** True if the networks restrict who can use a token. Networks that together cover a whole IP family don't. */
 const isLimitedByNetwork = (cidrs: readonly string[]): boolean => {
   const merged = mergeCidrs(cidrs)
   return merged.length > 0 && !merged.some((cidr) => cidr.endsWith('/0'))

@@ -18,9 +18,7 @@ export type SecretValues = Readonly<Record<string, string>>
 
 const OPENING = '${secret:'
 const ESCAPE_OR_REFERENCE = new RegExp(String.raw`\$\$\{secret:|\$\{secret:(${NAME})\}`, 'g')
-/**
- * Matches a malformed reference. `${secret:-default}` and similar forms are shell syntax, and don't match.
- */
+/** Matches a malformed reference. `${secret:-default}` and similar forms are shell syntax, and don't match. */
 const MALFORMED = new RegExp(String.raw`(?<!\$)\$\{secret:(?![-=?+]|${NAME}\})`)
 const MISSPELT = new RegExp(String.raw`^\$\{+ *secrets? *[:.] *${NAME} *\}+$`, 'i')
 

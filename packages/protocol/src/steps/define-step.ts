@@ -65,9 +65,7 @@ export type StepDefinition<K extends string, P, R> = {
   readonly effect: (view: View, host: HostId, params: P) => ClusterViewPatch
   /** The names of the secrets that are sent encrypted along with the params. */
   readonly secrets: (params: P) => readonly string[]
-  /**
-   * How long the step may go without progress. While it makes progress, it may last `maxDurationMs(timeout)`.
-   */
+  /** How long the step may go without progress. While it makes progress, it may last `maxDurationMs(timeout)`. */
   readonly timeout: Ms
   readonly undo: 'undoes' | { readonly irreversible: Message }
   /** One sentence for the reference page. */

@@ -36,9 +36,7 @@ export const mapTemplateStrings = (
 
 const quoted = (text: string): Scalar => Object.assign(new Scalar(text), { type: Scalar.QUOTE_DOUBLE })
 
-/**
- * The values that Drover supplies when it renders a template. `version` replaces a channel such as `stable`.
- */
+/** The values that Drover supplies when it renders a template. `version` replaces a channel such as `stable`. */
 export type RenderTarget = {
   readonly host: TemplateHost
   readonly cluster: string

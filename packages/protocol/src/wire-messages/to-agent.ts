@@ -10,9 +10,7 @@ import { ProbeRequestSchema } from './probe.ts'
 
 const base64url = z.string().regex(/^[A-Za-z0-9_-]*$/)
 
-/**
- * The maximum number of notification channels that hosts alert. The limit keeps the list within one frame.
- */
+/** The maximum number of notification channels that hosts alert. The limit keeps the list within one frame. */
 export const MAX_WATCHED_CHANNELS = 4
 
 /** The body schema of each message from the coordinator to an agent. */

@@ -17,9 +17,7 @@ export const coordinatorUrlSchema = z
   .max(256)
   .regex(/^https:\/\/[^\s/?#@]+$/)
 
-/**
- * The statement that a coordinator signs to prove its epoch and advertised addresses to another coordinator.
- */
+/** The statement that a coordinator signs to prove its epoch and advertised addresses to another coordinator. */
 export const epochStatementSchema = z.object({
   epoch: z.int().min(0),
   endpoints: z.array(coordinatorUrlSchema).max(16),

@@ -93,9 +93,7 @@ const INHERITED_FLAGS: ReadonlySet<string> = new Set([
 /** Addresses that are reserved for documentation. */
 const ADDRESSES = { 4: '192.0.2.1', 6: '2001:db8::1' } as const
 
-/**
- * k3s needs one node address for each IP family of its pod and service CIDRs, in the same order as the CIDRs.
- */
+/** k3s needs one node address for each IP family of its pod and service CIDRs, in the same order as the CIDRs. */
 const nodeAddressesOf = (live: readonly K3sFlag[]): readonly string[] => {
   const networks = live
     .filter(([name]) => name === 'cluster-cidr' || name === 'service-cidr')
@@ -200,9 +198,7 @@ api '/api/v1/secrets?limit=20' | grep -c '"data"' >/dev/null
 stage done
 `
 
-/**
- * Runs whenever the unit stops, so that the token and the data are deleted even if the step doesn't clean up.
- */
+/** Runs whenever the unit stops, so that the token and the data are deleted even if the step doesn't clean up. */
 export const DRILL_STOP_SCRIPT = `echo "$SERVICE_RESULT" >${DRILL_LAYOUT.stopReason}
 tail -n 2000 ${DATA}/log | tail -c 500000 >${DRILL_LAYOUT.log}
 rm -rf ${DATA}

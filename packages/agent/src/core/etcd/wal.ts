@@ -55,9 +55,7 @@ const paddingOf = (bytes: number): number => -bytes & 7
 export type WalSegment = {
   /** Where the log ends. Null if the segment has neither an entry nor a snapshot. */
   readonly position: RaftPosition | null
-  /**
-   * If the segment has no entry, an earlier segment may end at a later position than this segment's snapshot.
-   */
+  /** If the segment has no entry, an earlier segment may end at a later position than this segment's snapshot. */
   readonly hasEntry: boolean
   /** The member's current term, which may be later than that of its last entry. */
   readonly term: number

@@ -30,9 +30,7 @@ export const SPREAD_COMPONENTS: readonly SpreadComponent[] = [
 
 const MetadataSchema = OwnedMetadataSchema.extend({ resourceVersion: z.string() })
 
-/**
- * A merge patch replaces whole lists, so this schema keeps every field of a list item and adds no defaults.
- */
+/** A merge patch replaces whole lists, so this schema keeps every field of a list item and adds no defaults. */
 const PodSpecSchema = z.looseObject({
   containers: z.array(
     z.looseObject({
@@ -198,9 +196,7 @@ export const servicePatchOf = (service: SpreadService, nodes: readonly SpreadNod
   }
 }
 
-/**
- * Returns the merge patch that restores k3s's single replica, or null if Drover hasn't set the replica count.
- */
+/** Returns the merge patch that restores k3s's single replica, or null if Drover hasn't set the replica count. */
 export const deploymentResetOf = ({ metadata, spec }: SpreadDeployment): object | null => {
   const recorded = metadata.annotations[REPLICAS]
   if (recorded === undefined) return null

@@ -53,9 +53,7 @@ const MIN_READS = 3
 const MAX_ERRORS = 100
 const MAX_MESSAGE_LENGTH = 2_000
 
-/**
- * Appends the first line of a multi-line error to its header, because klog prints the error below the header.
- */
+/** Appends the first line of a multi-line error to its header, because klog prints the error below the header. */
 const withFirstDetail = (line: string, at: number, lines: readonly string[]): string =>
   line.endsWith('=<') ? `${line.slice(0, -1)}${lines[at + 1]?.trim() ?? ''}` : line
 

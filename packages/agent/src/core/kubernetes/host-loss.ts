@@ -182,9 +182,7 @@ const lossOf = (target: LossNode, scenario: Scenario): Omit<Losses, 'notReady'> 
   return { workloads, volumes }
 }
 
-/**
- * Adds a not-Ready placeholder for each deleted Node, because volumes and pods may still be tied to its name.
- */
+/** Adds a not-Ready placeholder for each deleted Node, because volumes and pods may still be tied to its name. */
 const withDeletedNodes = (objects: Objects, names: readonly string[]): Objects => {
   const known = new Set(objects.nodes.map(({ metadata }) => metadata.name))
   const deleted = names

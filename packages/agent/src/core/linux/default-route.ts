@@ -65,9 +65,7 @@ ExecStart=ip link set dev ${FALLBACK_ROUTE.link} up
 ExecStart=ip -4 address replace ${FALLBACK_ROUTE.address} dev ${FALLBACK_ROUTE.link}
 ExecStart=ip -4 route replace default via ${FALLBACK_ROUTE.gateway} dev ${FALLBACK_ROUTE.link} metric ${String(FALLBACK_ROUTE.metric)} proto static`
 
-/**
- * This unit has no `ExecStop`, because a restart mustn't remove the Node's address and flannel's interface.
- */
+/** This unit has no `ExecStop`, because a restart mustn't remove the Node's address and flannel's interface. */
 const PERMANENT_LINK_UNIT = `${DROVER_FILE_HEADER}
 [Unit]
 Description=Address and default route for k3s that need no network

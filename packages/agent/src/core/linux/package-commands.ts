@@ -43,9 +43,7 @@ const APT_INSTALL = [
 ] as const
 const DNF = ['/usr/bin/dnf', '-y', '--setopt=exit_on_lock=True'] as const
 
-/**
- * Finishes installations that were interrupted, as by a power cut. apt refuses to work until this has run.
- */
+/** Finishes installations that were interrupted, as by a power cut. apt refuses to work until this has run. */
 export const CONFIGURE_PENDING: PackageCommand = {
   title: 'finishing interrupted installations',
   command: ['/usr/bin/dpkg', ...KEEP_CONFIG, '--configure', '-a'],

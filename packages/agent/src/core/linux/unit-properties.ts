@@ -53,9 +53,7 @@ export type UnitProperty = `${PropertyName}=${string}`
 export const isKnownTo = (version: number, property: UnitProperty): boolean =>
   FIRST_SYSTEMD_WITH[property.slice(0, property.indexOf('=')) as PropertyName] <= version
 
-/**
- * Parses `systemctl --version`. Unrecognized output counts as the newest version, so no property is omitted.
- */
+/** Parses `systemctl --version`. Unrecognized output counts as the newest version, so no property is omitted. */
 export const parseSystemdVersion = (text: string): number =>
   Number(/^systemd (\d+)/.exec(text)?.[1] ?? Infinity)
 

@@ -70,9 +70,7 @@ export const classifyBackupLine = (line: string): 'harmless' | 'error' | 'other'
 const DAMAGE =
   /ciphertext verification failed|invalid data returned|hash does not match|wrong hash|not found in (?:repository|index)|unexpected EOF|too short/i
 
-/**
- * Converts a failed restic's output to an error. It quotes two lines, because the last line is only a count.
- */
+/** Converts a failed restic's output to an error. It quotes two lines, because the last line is only a count. */
 export const resticErrorOf = (stderr: string): DroverError => {
   const messages = stderr.trim().split('\n').map(messageIn)
   const text = `restic failed: ${messages.slice(-2).join('; ').slice(-600)}`

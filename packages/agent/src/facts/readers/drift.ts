@@ -7,9 +7,7 @@ import { HOST_PATHS, readClaim } from '../../host/read/k3s-markers.ts'
 import { readMemberRole } from './k3s.ts'
 import type { FactReader } from './reader.ts'
 
-/**
- * Within this time after k3s starts, every health check has run again and the host's Node has been reported.
- */
+/** Within this time after k3s starts, every health check has run again and the host's Node has been reported. */
 const RECENT_START_MS = 60_000
 
 const readLostDatastore = async (

@@ -6,9 +6,7 @@ import { describeResponse } from '../kube-api.ts'
 import { type KubeNode, NodeListSchema, StatusSchema } from '../kube-objects.ts'
 import { readOwnNode } from './node.ts'
 
-/**
- * A cluster with more Nodes passes without being checked, so that the cost doesn't grow with cluster size.
- */
+/** A cluster with more Nodes passes without being checked, so that the cost doesn't grow with cluster size. */
 const MAX_NODES = 6
 
 /** Long enough to cordon one Node before uncordoning another. */
@@ -45,9 +43,7 @@ const ADMISSION_TIMEOUT_MS = 36_000
 const METADATA = { name: 'drover-health-check' }
 const LABELS = { app: METADATA.name }
 
-/**
- * The dry-run pod. It meets the restricted Pod Security Standard, so that it reaches the validating webhooks.
- */
+/** The dry-run pod. It meets the restricted Pod Security Standard, so that it reaches the validating webhooks. */
 const POD = {
   apiVersion: 'v1',
   kind: 'Pod',

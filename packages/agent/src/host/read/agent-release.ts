@@ -11,9 +11,7 @@ export const readCurrentRelease = async (host: HostReader): Promise<string | nul
     (await host.files.readLink(CURRENT_RELEASE_LINK)) ?? '',
   )?.[1] ?? null
 
-/**
- * Returns the pinned release key, or null if there is none. A key file that other users can write is ignored.
- */
+/** Returns the pinned release key, or null if there is none. A key file that other users can write is ignored. */
 export const readReleaseKey = async (host: HostReader): Promise<string | null> => {
   const stat = await host.files.stat(RELEASE_KEY_PATH)
   if (stat?.kind !== 'file' || (stat.mode & 0o022) !== 0 || stat.bytes > 4096) return null

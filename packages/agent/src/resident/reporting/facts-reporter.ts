@@ -37,9 +37,7 @@ type ReportingInterval = Omit<ToAgentBody<'observe'>, 'forMs'> & { readonly unti
 
 type ReporterState = {
   readonly sender: FactsSender
-  /**
-   * The intervals that the coordinator has requested: `observed` for all facts, `watched` for selected facts.
-   */
+  /** The intervals that the coordinator has requested: `observed` for all facts, `watched` for selected facts. */
   observed: ReportingInterval
   watched: ReportingInterval
   nextReadingAt: number

@@ -9,9 +9,7 @@ const storedSchema = () => {
   return z.object({
     /** The coordinator's last request. */
     watch: watch.optional(),
-    /**
-     * The alert that this host has raised. Its `watch` lists only the channels that have received the alert.
-     */
+    /** The alert that this host has raised. Its `watch` lists only the channels that have received the alert. */
     alert: z.object({ cause: z.string(), watch }).optional(),
   })
 }

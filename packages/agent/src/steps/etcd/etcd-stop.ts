@@ -24,9 +24,7 @@ const check = async (host: HostReader, { params }: Context): Promise<StepCheckRe
     : { is: 'needed', message: "its etcd log hasn't been checked" }
 }
 
-/**
- * The first server must still have the etcd log that the plan saw, and no other server may have a newer log.
- */
+/** The first server must still have the etcd log that the plan saw, and no other server may have a newer log. */
 const checkLog = async (host: HostReader, { params, order }: Context): Promise<void> => {
   const own = await readLogPosition(host, DATASTORE_PATHS.wal)
   const direction = params.seed === order.audience ? -1 : 1

@@ -73,9 +73,7 @@ export const clearOriginalConfig = async (host: HostWriter, role: Role): Promise
 
 type Context = StepContext<'k3s.adopt'>
 
-/**
- * Reads the values of the secrets that the host must report. Throws if a secret is no longer in k3s's files.
- */
+/** Reads the values of the secrets that the host must report. Throws if a secret is no longer in k3s's files. */
 export const readReportedSecrets = async (host: HostReader, { params }: Context): Promise<SecretValues> => {
   const names = Object.keys(params.reports ?? {})
   if (names.length === 0) return {}

@@ -25,9 +25,7 @@ const restoreLabels = async (host: HostWriter, paths: readonly string[]): Promis
   if ((await readSelinuxMode(host)) !== 'off') await host.tools.change('restorecon', ['-R', '-i', ...paths])
 }
 
-/**
- * Labels the folders that Drover created before k3s first ran. Files that k3s unpacks inherit these labels.
- */
+/** Labels the folders that Drover created before k3s first ran. Files that k3s unpacks inherit these labels. */
 export const labelNewDataFolder = async (host: HostWriter): Promise<void> => {
   const folder = await host.files.realPath(HOST_PATHS.data)
   if (folder !== null && !(await host.files.has(HOST_PATHS.wasActive))) await restoreLabels(host, [folder])

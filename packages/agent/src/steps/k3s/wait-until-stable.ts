@@ -48,7 +48,7 @@ const NO_KUBELET = "its kubelet isn't responding yet"
 
 const KUBELET_HEALTH_PORT = 10_248
 
-/** On an IPv6 host the kubelet listens on ::1, where the health request doesn't reach it. */
+/** An open health port also counts, in case the request doesn't reach the kubelet's address. */
 const isKubeletUp = async (host: HostReader): Promise<boolean> =>
   (await host.kube.isKubeletHealthy()) || (await readOpenPorts(host)).has(KUBELET_HEALTH_PORT)
 

@@ -25,9 +25,7 @@ import type { StepCheckResult, StepContext, StepModule } from '../shared/step.ts
 
 type Context = StepContext<'node.declare-off'>
 
-/**
- * Kubernetes garbage-collects the pods of out-of-service Nodes every 20 s, and then detaches their volumes.
- */
+/** Kubernetes garbage-collects the pods of out-of-service Nodes every 20 s, and then detaches their volumes. */
 const FREEING = { intervalMs: 2_000, retries: 45 } as const
 
 const NOTHING: Freed = { pods: [], volumes: [], omitted: 0 }

@@ -69,9 +69,7 @@ const findBlockers = async (host: HostWriter, node: string, ran: RunResult): Pro
   return { obstacles: obstacles.slice(0, MAX_OBSTACLES), left: pods.length, forced }
 }
 
-/**
- * Describes what blocks the drain. If no blocker is known, returns the last line of kubectl's error output.
- */
+/** Describes what blocks the drain. If no blocker is known, returns the last line of kubectl's error output. */
 const describeBlockers = ({ obstacles }: DrainBlockers, { stderr }: RunResult): string =>
   obstacles.map(({ reason, remedy }) => `${reason}. To fix that, ${remedy}`).join('. Also, ') ||
   (stderr.trim().split('\n').at(-1)?.slice(0, 300) ?? '')

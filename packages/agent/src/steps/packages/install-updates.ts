@@ -81,9 +81,7 @@ const updateWithDnf = async (update: Update): Promise<void> => {
   await runOrThrow(update, dnfUpgradeCommand(update.install), 'packages.upgrade')
 }
 
-/**
- * The function that installs updates, for each package manager. Each is safe to repeat after an interruption.
- */
+/** The function that installs updates, for each package manager. Each is safe to repeat after an interruption. */
 export const INSTALL_UPDATES: Readonly<Record<UpdatingManager, (update: Update) => Promise<void>>> = {
   'apt-get': updateWithApt,
   dnf: updateWithDnf,

@@ -22,9 +22,7 @@ export type Target = AgentRelease & {
   readonly expiresAt: number
 }
 
-/**
- * Throws unless the release's signature is valid. `assertInstallable` checks which key made the signature.
- */
+/** Throws unless the release's signature is valid. `assertInstallable` checks which key made the signature. */
 export const targetOf = ({ signed }: Params): Target => {
   const manifest = openSignedRelease(signed)
   if (manifest === null) throw new DroverError('update.signature', "the release's signature isn't valid")

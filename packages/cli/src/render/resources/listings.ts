@@ -109,9 +109,7 @@ export const hostListing = (now: number): ResourceListing<HostResponse> => ({
   ],
 })
 
-/**
- * The `cordoned` state hides whether a Node is Ready, so a cordoned Node counts as Ready while its k3s runs.
- */
+/** The `cordoned` state hides whether a Node is Ready, so a cordoned Node counts as Ready while its k3s runs. */
 const readyNodesLabel = ({ members }: ClusterResponse): string => {
   const cordoned = members.filter(({ node }) => node === 'cordoned')
   const ready = members.filter(

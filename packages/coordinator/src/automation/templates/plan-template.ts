@@ -22,9 +22,7 @@ import { specParamsOf } from '../rollouts/specs/params.ts'
 import { planSpecs, unplannedItem } from '../rollouts/specs/plan-specs.ts'
 import { renderBox } from './render-box.ts'
 
-/**
- * Resolves a release channel only once, so that a host that joins much later still gets the approved release.
- */
+/** Resolves a release channel only once, so that a host that joins much later still gets the approved release. */
 const pinVersion = async (
   context: Context,
   template: Template,

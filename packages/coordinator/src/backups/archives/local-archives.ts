@@ -47,9 +47,7 @@ export type BackupFetch = {
   /** True if a user needs the backup, which protects it from pruning until this entry expires. */
   isRequested: boolean
   progress: Omit<BackupFetchResponse, 'cluster' | 'snapshot'>
-  /**
-   * Successful attempts count too, so that a disk that corrupts every file doesn't cause constant downloads.
-   */
+  /** Successful attempts count too, so that a disk that corrupts every file doesn't cause constant downloads. */
   attempts: BackupAttempts
 }
 

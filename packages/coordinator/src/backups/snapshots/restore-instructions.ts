@@ -5,9 +5,7 @@ import { CLUSTER_ARCHIVE_FILES as FILES } from '@drover/protocol/backups'
 const SERVER = '/var/lib/rancher/k3s/server'
 const DROP_INS = '/etc/rancher/k3s/config.yaml.d'
 const TOKEN_FILE = '/etc/rancher/k3s/restore-token'
-/**
- * The version comes from a host's report, so it is validated before it goes into a file of shell commands.
- */
+/** The version comes from a host's report, so it is validated before it goes into a file of shell commands. */
 const K3S_VERSION = /^v[\w.+-]+$/
 
 /** The options that decide how k3s reads the data, or what it installs into the cluster. */

@@ -30,9 +30,7 @@ const noteOldAgents = (
   return old.length === 0 ? [] : [finding('note', createMessage(oldAgentMessage, args))]
 }
 
-/**
- * Runs a check on the servers. A server that can't answer adds a note to the plan, but never blocks the plan.
- */
+/** Runs a check on the servers. A server that can't answer adds a note to the plan, but never blocks the plan. */
 const onServers =
   <T extends InspectionTopic>(check: PlanCheck<T>): Check =>
   async (context, cluster, intent) => {

@@ -64,9 +64,7 @@ const hasWrongDate = (item: RetentionItem): boolean => isSnapshotFutureDated(ite
 const retainWithReason = <T>(items: readonly T[], reason: RetentionReason): RetainedItems<T> =>
   items.map((item) => [item, reason])
 
-/**
- * Returns the newest backup of a period, preferring backups that were stored on time to those stored late.
- */
+/** Returns the newest backup of a period, preferring backups that were stored on time to those stored late. */
 const bestOf = <T extends RetentionItem>(period: readonly T[]): readonly T[] =>
   [...period.filter(({ at, since }) => since - at <= LATE_ARRIVAL_MS), ...period].slice(0, 1)
 

@@ -174,8 +174,7 @@ const drillVerdict = ({ spec, findings, hasBackup, hasProvedRestore }: Condition
 
 /**
  * Returns the cluster's verdicts. A condition that isn't named here follows from the findings alone.
- * Conditions that only summarize the hosts are True at this point, and {@link sumUpHosts} fills them in
- * later.
+ * Conditions that only summarize the hosts are True at this point, and {@link sumUpHosts} fills them in later.
  */
 export const judgeCluster = (hosts: readonly EvaluatedMember[], input: ConditionInput): ClusterVerdicts => {
   const servers = hosts.filter(({ member }) => member.role === 'server')

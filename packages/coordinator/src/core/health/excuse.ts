@@ -104,9 +104,7 @@ export const excuseOwnChange = (
   })
 }
 
-/**
- * Changes a fault to Unknown if it was the effect of another fault a moment ago, and may still be recovering.
- */
+/** Changes a fault to Unknown if it was the effect of another fault a moment ago, and may still be recovering. */
 export const excuseRecovery = <T extends string>(
   verdicts: Readonly<Record<T, Verdict>>,
   history: ConditionHistory | undefined,

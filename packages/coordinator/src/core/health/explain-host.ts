@@ -6,9 +6,7 @@ const UNEXPLAINED: ReadonlySet<string> = new Set(['CrashLoop', 'K3sExited', 'K3s
 const OF_SHORTAGE: ReadonlySet<string> = new Set(['DiskFull', 'NoSpaceLeft', 'DiskReadOnly', 'OutOfMemory'])
 /** Reasons that a wrong clock can cause. */
 const ABOUT_CERTIFICATES = /^Certificate(?:Expired|NotYetValid)$/
-/**
- * Drift reasons that say only that the planner has a pending step. Most other faults also cause such a step.
- */
+/** Drift reasons that say only that the planner has a pending step. Most other faults also cause such a step. */
 const VAGUE_DRIFT: ReadonlySet<string> = new Set(['RestartPending', 'SpecNotApplied'])
 /**
  * Findings that `drover apply` can't fix. They count as the root cause of a k3s fault, so that their own

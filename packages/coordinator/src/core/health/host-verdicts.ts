@@ -100,9 +100,7 @@ const etcdVerdict = ({ role, facts: { etcd } }: MemberInput, input: ConditionInp
 
 type NodeLists = readonly Readonly<Record<string, ObservedNode>>[]
 
-/**
- * A Node counts as Ready or missing only if most servers say so. A single server can't overrule the others.
- */
+/** A Node counts as Ready or missing only if most servers say so. A single server can't overrule the others. */
 const nodeVerdict = ({ name: host, nodeName: name = host }: MemberInput, lists: NodeLists): Verdict => {
   if (lists.length === 0) return CHECKING
   const nodes = lists.filter((list) => Object.hasOwn(list, name))

@@ -96,9 +96,7 @@ const dumpRulesOf = (spec: ClusterSpec | undefined): readonly string[] =>
     .filter(({ mode }) => mode === 'dump')
     .map((rule) => canonicalJson(rule as Json))
 
-/**
- * True if the spec adds a dump rule. The rule's command can run in any pod that has a PersistentVolumeClaim.
- */
+/** True if the spec adds a dump rule. The rule's command can run in any pod that has a PersistentVolumeClaim. */
 const addsPodCommand = (spec: ClusterSpec, approved: ClusterSpec | undefined): boolean =>
   dumpRulesOf(spec).some((rule) => !dumpRulesOf(approved).includes(rule))
 

@@ -31,9 +31,7 @@ export type AssignInput = {
   readonly serverOf: (cluster: string) => string | null
 }
 
-/**
- * A host that is in one of the template's clusters, or is free and has the labels that the template selects.
- */
+/** A host that is in one of the template's clusters, or is free and has the labels that the template selects. */
 export type Box = {
   readonly host: BoxHost
   /** The name of the host's current or future cluster. Null if a label needed for the name is missing. */

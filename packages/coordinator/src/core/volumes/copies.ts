@@ -35,9 +35,7 @@ export type CopyState = {
   readonly isSyncing: boolean
 }
 
-/**
- * In each action, the copy first sends back the files that the coordinator lacks. `leave` does nothing else.
- */
+/** In each action, the copy first sends back the files that the coordinator lacks. `leave` does nothing else. */
 export type CopyAction = 'update' | 'leave' | 'remove'
 
 export type CopiesInput<C extends CopyState = CopyState> = {

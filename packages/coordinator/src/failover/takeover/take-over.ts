@@ -52,9 +52,7 @@ export const markDatabaseRecovered = async (
   return epoch
 }
 
-/**
- * Takes over from a coordinator of a later term. Returns false if the database records no such coordinator.
- */
+/** Takes over from a coordinator of a later term. Returns false if the database records no such coordinator. */
 export const promoteOverLaterTerm = async (db: Db, now: Time): Promise<boolean> => {
   const { own, other } = await readEpochs(db)
   if (!isLaterTerm(other, own)) return false

@@ -4,9 +4,7 @@ import type { BackupFacts } from '../backup-status/backup-status.ts'
 import type { ClusterHealth } from '../cluster-health.ts'
 
 export type Labels = Readonly<Record<string, string>>
-/**
- * A value that changes with time alone is given as a function of the time, so that the sample can be cached.
- */
+/** A value that changes with time alone is given as a function of the time, so that the sample can be cached. */
 export type Sample = readonly [Labels, number | ((now: number) => number)]
 
 export type MeasuredCluster = ClusterHealth & { readonly entry: ClusterOverview }

@@ -14,9 +14,7 @@ const areAlertsWorking = ({ state, now, startedAt }: Context): boolean => {
   return isRecent && (status?.failures.size ?? 0) === 0 && !isSuperseded(state)
 }
 
-/**
- * A ping means only that this coordinator is able to send alerts, so a cluster's faults don't suppress pings.
- */
+/** A ping means only that this coordinator is able to send alerts, so a cluster's faults don't suppress pings. */
 export const SEND_HEARTBEATS_TASK: Task = {
   name: 'send-heartbeats',
   summary: 'Pings the heartbeat URLs while alerts work',

@@ -27,7 +27,7 @@ import { etcdDefragsOf } from '../../clusters/etcd/defrag-state.ts'
 // A cluster is steady while no run has touched it lately and all its hosts report on time. Its view and
 // conditions then depend on what the hosts report, and not on when.
 
-/** A run excuses faults for up to two minutes after its end. */
+/** A run excuses faults for up to two minutes after its end. This adds a minute as a margin. */
 const AFTER_RUN_MS = 180_000
 /** The limit of the condition ClockSynchronized is a multiple of this. */
 const CLOCK_STEP_MS = 10_000

@@ -91,9 +91,7 @@ const kubeletFilesOf = ({ files, options }: Host): readonly HostFile[] => {
     .map(({ file }) => file)
 }
 
-/**
- * For each setting, the last config file that sets it wins, unless a kubelet flag overrides all the files.
- */
+/** For each setting, the last config file that sets it wins, unless a kubelet flag overrides all the files. */
 const kubeletWarnings = (host: Host): readonly Message[] => {
   const settings = kubeletFilesOf(host).map(({ path, content }) => {
     const config = KubeletConfigSchema.safeParse(host.read(content)).data

@@ -7,9 +7,7 @@ import { k3sOptionsFor } from '../options/options.ts'
 
 type Host = {
   readonly spec: ClusterSpec
-  /**
-   * `own` holds the host's options. `servers` holds the servers' options, which decide what the cluster runs.
-   */
+  /** `own` holds the host's options. `servers` holds the servers' options, which decide what the cluster runs. */
   readonly own: K3sConfig
   readonly servers: K3sConfig
 }

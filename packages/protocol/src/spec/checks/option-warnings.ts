@@ -135,9 +135,7 @@ const incompleteOptions = (spec: ClusterSpec): readonly Message[] => {
 /** Limits the number of warnings, so that the plan stays readable for any spec. */
 const MAX_WARNINGS = 50
 
-/**
- * Returns the warnings about a spec's unknown and risky k3s options. Such options are still passed to k3s.
- */
+/** Returns the warnings about a spec's unknown and risky k3s options. Such options are still passed to k3s. */
 export const optionWarningsOf = (spec: ClusterSpec): readonly Message[] =>
   [
     ...anonymousAccessWarningsOf(spec),

@@ -210,9 +210,7 @@ export const versionFindingsIn = (spec: ClusterSpec): readonly Located[] =>
     .toSorted(([, a], [, b]) => Number(b.level === 'fatal') - Number(a.level === 'fatal'))
     .slice(0, MAX_FINDINGS)
 
-/**
- * Checks the component arguments that a host has outside the spec. `where` names the file that holds them.
- */
+/** Checks the component arguments that a host has outside the spec. `where` names the file that holds them. */
 export const findingsInSettings = (spec: ClusterSpec, config: K3sConfig, where: string): readonly Finding[] =>
   settingsIn(config).flatMap((setting) =>
     findingsInArgument(setting, { field: `${setting.option} in ${where}`, version: spec.k3s.version }).map(

@@ -7,7 +7,7 @@ const mapValues = <A, B>(all: Readonly<Record<string, A>>, map: (one: A, key: st
 
 const hasType = ({ type }: SchemaNode, name: string): boolean => [type].flat().includes(name)
 
-/** Adds what `normalizeSpec` accepts for any field: a quoted number, an unquoted word, one item for a list. */
+/** Adds what `normalizeSpec` accepts for any field: a quoted number, or one item in place of a list. */
 const withLooseTypes = (node: SchemaNode): SchemaNode => {
   if (node.type === 'integer') return { ...withTypes(node, 'string'), pattern: '^\\d+$' }
   if (node.type !== 'array' || node.items === undefined) return node

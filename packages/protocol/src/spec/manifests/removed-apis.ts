@@ -70,9 +70,7 @@ const REMOVALS: readonly Removal[] = [
 /** The API versions from which some release has removed a kind. */
 export const OUTDATED_API_VERSIONS: readonly string[] = [...new Set(REMOVALS.map(([, version]) => version))]
 
-/**
- * Lists the APIs that a k3s version no longer serves. `kinds` is empty if the entire API version was removed.
- */
+/** Lists the APIs that a k3s version no longer serves. `kinds` is empty if the entire API version was removed. */
 export const apisRemovedBy = (k3sVersion: string): { apiVersion: string; kinds: string[] }[] =>
   REMOVALS.filter(([minor]) => minor <= parseK3sVersion(k3sVersion)[1]).map(([, apiVersion, kinds]) => ({
     apiVersion,

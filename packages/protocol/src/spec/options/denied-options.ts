@@ -64,9 +64,7 @@ const deniedFile = (denied: readonly string[], config: K3sConfig, path: string):
   return denied.includes(name) || denied.includes('*') ? [name] : []
 }
 
-/**
- * Lists the settings of a step that a policy denies. `*` denies every setting that needs an admin's approval.
- */
+/** Lists the settings of a step that a policy denies. `*` denies every setting that needs an admin's approval. */
 export const deniedOptionsIn = (
   denied: readonly string[],
   { config, paths }: StepSettings,

@@ -157,9 +157,7 @@ export const harmlessValuesOf = (option: string, name: string): RegExp | undefin
   return Object.hasOwn(args, name) ? args[name] : undefined
 }
 
-/**
- * Maps a pattern of harmless values to the type that the component parses, where the pattern implies a type.
- */
+/** Maps a pattern of harmless values to the type that the component parses, where the pattern implies a type. */
 const TYPES = new Map([
   [count, INTEGER],
   [duration, DURATION],

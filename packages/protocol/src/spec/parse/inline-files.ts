@@ -10,9 +10,7 @@ const withManifest = (addon: Fields, files: SpecFiles): Fields => {
   return typeof name === 'string' && Object.hasOwn(files, name) ? { ...addon, manifest: files[name] } : addon
 }
 
-/**
- * Replaces a file's `from` with its content. If that isn't possible, `from` stays for validation to report.
- */
+/** Replaces a file's `from` with its content. If that isn't possible, `from` stays for validation to report. */
 const withContent = (file: Fields, files: SpecFiles): Fields => {
   const { from, ...rest } = file
   if (typeof from !== 'string' || 'content' in file) return file

@@ -24,9 +24,7 @@ const removedDataOf = ({ role, rejoins }: { role: string; rejoins?: true | undef
       ]
     : [K3S_LAYOUT.data]
 
-/**
- * Predicts the host's custom k3s folders. The links to those folders stay if the uninstall keeps any data.
- */
+/** Predicts the host's custom k3s folders. The links to those folders stay if the uninstall keeps any data. */
 const foldersAfter = (keeps: Readonly<Record<string, true | undefined>>): { folders?: K3sFolders } =>
   Object.values(keeps).includes(true) ? {} : { folders: {} }
 

@@ -42,9 +42,7 @@ export const CALICO_ROUTE_FLUSHES = [
   ['-4', 'route', 'flush', 'dev', 'tunl0', 'proto', 'bird'],
 ] as const
 
-/**
- * calico-node creates this folder. If it is missing, the routes in `CALICO_ROUTE_FLUSHES` aren't Calico's.
- */
+/** calico-node creates this folder. If it is missing, the routes in `CALICO_ROUTE_FLUSHES` aren't Calico's. */
 export const CALICO_FOLDER = '/run/calico'
 
 /** The pins that keep Cilium's programs attached to the host's interfaces and sockets. */

@@ -50,9 +50,7 @@ const forward = async (client: RepositoryClient, { request, response, file }: Ex
   await pipeline(answer, response)
 }
 
-/**
- * `onFatal` is called with errors that restic would retry in vain, such as a full disk on the coordinator.
- */
+/** `onFatal` is called with errors that restic would retry in vain, such as a full disk on the coordinator. */
 export const createRestBackend = (
   client: RepositoryClient,
   onFatal: (error: DroverError) => void,

@@ -11,9 +11,7 @@ import { TOOL_FOLDERS } from '../../tools.ts'
 import { createRepositoryClient } from './repository-client.ts'
 import { createRestBackend } from './rest-backend.ts'
 
-/**
- * `root` is prefixed to the host's paths. `kubectl` is the command that runs kubectl as the cluster admin.
- */
+/** `root` is prefixed to the host's paths. `kubectl` is the command that runs kubectl as the cluster admin. */
 export type ResticHost = {
   readonly root: string
   readonly kubectl: readonly [string, ...string[]]

@@ -17,9 +17,7 @@ export const readAdminRights = async ({ db }: Deps, { role, token }: Principal):
   return holders.some(({ id }) => id === token?.id) ? 'imported-binary' : 'none'
 }
 
-/**
- * Throws auth.forbidden unless the rights cover every action. A null entry is an action that needs no admin.
- */
+/** Throws auth.forbidden unless the rights cover every action. A null entry is an action that needs no admin. */
 export const requireAdminRights = (rights: AdminRights, actions: readonly (string | null)[]): void => {
   const needed = rights === 'all' ? [] : actions.filter((action) => action !== null)
   const other = needed.find((action) => !isBinaryApproval(action))

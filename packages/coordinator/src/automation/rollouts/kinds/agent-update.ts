@@ -32,9 +32,7 @@ export type UpdateParams = z.infer<typeof ParamsSchema>
 const paramsOf = memoizeByIdentity((params: object): UpdateParams => ParamsSchema.parse(params))
 const updateOf = ({ params }: Rollout): UpdateParams => paramsOf(params as Json & object)
 
-/**
- * How many of an item's hosts update in parallel, after the first host has updated successfully on its own.
- */
+/** How many of an item's hosts update in parallel, after the first host has updated successfully on its own. */
 const HOSTS_AT_ONCE = 20
 
 /** Returns the agent releases to install, limited to the architectures that the signature covers. */

@@ -22,9 +22,7 @@ export const kindOf = ({ kind }: Rollout): RolloutKind => {
   return found
 }
 
-/**
- * Returns why an item can't start now. An item that can never start is skipped, even if it is also offline.
- */
+/** Returns why an item can't start now. An item that can never start is skipped, even if it is also offline. */
 export const obstacleOf = (context: Context, rollout: Rollout, item: RolloutItem): Obstacle | null => {
   const own = kindOf(rollout).obstacle?.(context, rollout, item) ?? null
   const common = commonObstacleOf(context, item)

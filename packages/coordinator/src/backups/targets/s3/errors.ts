@@ -21,9 +21,7 @@ type Circumstances = {
   readonly secrets: readonly string[]
 }
 
-/**
- * HTTP's "Network Authentication Required". A web page sent with status 200 is treated as this status too.
- */
+/** HTTP's "Network Authentication Required". A web page sent with status 200 is treated as this status too. */
 export const PORTAL_STATUS = 511
 
 const MAX_SKEW_MS = 600_000

@@ -46,9 +46,7 @@ const subjectOf = (
   return { input, manifest, reports, wait, since: input.isIdle ? undefined : input.waiting[wait.key] }
 }
 
-/**
- * Removes the full stop that ends some of Helm's errors, because Drover's messages continue after the cause.
- */
+/** Removes the full stop that ends some of Helm's errors, because Drover's messages continue after the cause. */
 const causeOf = ({ said }: Status): string => said?.replace(/\.$/, '') ?? "k3s hasn't applied it"
 
 /** Stops the run at once with the given reason, by returning a wait whose time limit is 0. */

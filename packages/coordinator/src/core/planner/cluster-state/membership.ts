@@ -24,9 +24,7 @@ export type Membership =
   | 'stopped'
   /** The server votes, according to its own report. During its first start, another member's report is enough. */
   | 'voter'
-  /**
-   * The server last reported that it votes, but that report is slightly too old to allow a membership change.
-   */
+  /** The server last reported that it votes, but that report is slightly too old to allow a membership change. */
   | 'late'
   /** The server holds data, but it doesn't vote or is unreachable. */
   | 'silent'

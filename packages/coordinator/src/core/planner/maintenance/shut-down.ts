@@ -31,9 +31,7 @@ const DEFAULT_DEADLINE_MINUTES = 5
  * to become healthy.
  */
 const RETURN_LIMIT_MS = 1_800_000
-/**
- * The wait with this key lasts until the first host is back, so its age is the time since the shutdown began.
- */
+/** The wait with this key lasts until the first host is back, so its age is the time since the shutdown began. */
 const WAIT_KEY = 'shutdown'
 
 const isOrdered = (input: PlannerInput, target: Target): boolean =>
@@ -47,9 +45,7 @@ const isConnected = ({ online, clone }: Member): boolean => online.value && clon
 const hasReturned = ({ boot, external }: Target): boolean =>
   ![undefined, boot, POWERED_OFF_BOOT].includes(external.boot)
 
-/**
- * Waits until a host is turned on again. There is no time limit, because a cluster may stay off indefinitely.
- */
+/** Waits until a host is turned on again. There is no time limit, because a cluster may stay off indefinitely. */
 const waitForPower = (targets: readonly Target[], isDone: boolean): Wait => ({
   kind: 'shutdown',
   key: WAIT_KEY,
