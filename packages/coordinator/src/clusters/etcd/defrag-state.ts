@@ -4,9 +4,6 @@ import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
 
 /** The running or last defragmentation of each cluster, by name. It is changed only after a commit. */
-export type EtcdDefrags = Map<string, Defrag>
-
-/** The running or last defragmentation of each cluster, by name. It is changed only after a commit. */
 export const etcdDefragsOf = defineFeatureState(() => new Map<string, Defrag>())
 
 /**
