@@ -1,6 +1,6 @@
 import { createContext } from 'preact'
 import { useContext, useEffect, useRef, useState } from 'preact/hooks'
-import type { Overview, Session } from '@drover/protocol'
+import type { ClusterOverview, Overview, Session } from '@drover/protocol'
 import type { RouteResponse, RouteInput } from '@drover/protocol/routes'
 import type { PageLocation } from '../page-location.ts'
 import { type CallableRoute, RequestError } from './api.ts'
@@ -85,3 +85,10 @@ export const useQuery = <K extends CallableRoute>(
 
 /** A `cause` for `useQuery` that changes every few seconds, for what isn't in the live overview. */
 export const usePollingRound = (): number => Math.floor(usePage().now / 3000)
+
+/**
+ * A `cause` for `useQuery` that changes when a cluster's run starts or ends. It also changes every ten
+ * seconds, because a short run may never appear in the overview.
+ */
+export const useRunChanges = (run: ClusterOverview['run']): string =>
+  JSON.stringify([run?.id, run?.state, Math.floor(usePage().now / 10_000)])

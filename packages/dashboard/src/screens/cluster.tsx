@@ -1,6 +1,6 @@
 import type { ClusterResponse as Details, ClusterOverview, HostOverview } from '@drover/protocol'
 import { isHostUnreachable, pluralize } from '@drover/protocol/summary'
-import { useQuery, usePage } from '../live/page-context.ts'
+import { useQuery, usePage, useRunChanges } from '../live/page-context.ts'
 import { useHasPermission } from '../parts/action-button.tsx'
 import { SummaryList, useSummaries } from '../parts/headline.tsx'
 import { PlanHistory } from '../parts/plan-history.tsx'
@@ -48,7 +48,7 @@ const ScheduleAndHistory = ({
   const plans = useQuery(
     'forecast.list',
     { query: { cluster: name, approved: 'yes', limit: '5' } },
-    `${String(run?.id)} ${String(run?.state)}`,
+    useRunChanges(run),
   )
   const next = nextSnapshots
     .toSorted((a, b) => a.at - b.at)

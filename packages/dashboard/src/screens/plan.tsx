@@ -1,7 +1,7 @@
-import { useMemo } from 'preact/hooks'
+import { useMemo, useRef } from 'preact/hooks'
 import type { ClusterShape, PlanOutline } from '@drover/protocol'
 import { pluralize, formatNameList, buildPlanStepGroups } from '@drover/protocol/summary'
-import { useQuery, usePage } from '../live/page-context.ts'
+import { useQuery, usePage, usePollingRound, useRunChanges } from '../live/page-context.ts'
 import { LoadingOrError } from '../parts/headline.tsx'
 import { Findings } from '../parts/findings.tsx'
 import { RunTimeline } from '../parts/run-timeline.tsx'
@@ -102,21 +102,25 @@ const Unapproved = (props: Omit<ApprovalProps, 'lines'>) => {
   )
 }
 
-/** How often a running plan is polled for step progress, which the live update stream doesn't include. */
-const RUN_POLL_INTERVAL_MS = 3_000
-
+/**
+ * Polls a run until it is done. The overview has no progress of steps, and misses a run that starts and ends
+ * between two of its updates.
+ */
 const Running = ({
   plan,
   outline,
   id,
 }: Pick<ApprovalProps, 'plan' | 'outline'> & { readonly id: string }) => {
-  const { live, now } = usePage()
+  const { live } = usePage()
+  const round = usePollingRound()
+  const isDone = useRef(false)
   const isOpen = live.clusters.some(({ run }) => run?.id === id)
   const {
     value: run,
     refusal,
     again,
-  } = useQuery('run.read', { params: { id } }, isOpen && live.seq + Math.floor(now / RUN_POLL_INTERVAL_MS))
+  } = useQuery('run.read', { params: { id } }, isDone.current || JSON.stringify([round, isOpen && live.seq]))
+  isDone.current = run?.state === 'done'
   const lines = useMemo(() => buildPlanStepGroups(plan, run), [plan, run])
   if (run === null) return <LoadingOrError refusal={refusal} />
   return (
@@ -141,7 +145,7 @@ export const PlanScreen = () => {
   const { value: outline, ...outlineQuery } = useQuery(
     'forecast.outline',
     { params },
-    JSON.stringify([pending, run?.id]),
+    JSON.stringify([pending, useRunChanges(run ?? null)]),
   )
   if (plan === null || outline === null) return <LoadingOrError refusal={refusal ?? outlineQuery.refusal} />
   return outline.run === null ? (

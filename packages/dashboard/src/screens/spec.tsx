@@ -1,6 +1,6 @@
 import type { ClusterOverview, RotatableCredential } from '@drover/protocol'
 import { isHostUnreachable, formatNameList } from '@drover/protocol/summary'
-import { useQuery, usePage } from '../live/page-context.ts'
+import { useQuery, usePage, useRunChanges } from '../live/page-context.ts'
 import { ActionButton, useHasPermission } from '../parts/action-button.tsx'
 import { StatusHeadline, LoadingOrError } from '../parts/headline.tsx'
 import { PlanHistory } from '../parts/plan-history.tsx'
@@ -77,7 +77,7 @@ export const SpecScreen = ({ cluster }: Props) => {
   const plans = useQuery(
     'forecast.list',
     { query: { cluster: name, approved: 'yes', limit: '20' } },
-    run?.state,
+    useRunChanges(run),
   ).value
   if (spec.value === null) return <LoadingOrError refusal={spec.refusal} />
   return (
