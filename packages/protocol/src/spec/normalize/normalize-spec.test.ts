@@ -15,6 +15,17 @@ const notesOf = (text: string): readonly string[] =>
 
 describe('normalizeSpec', () => {
   it.each([
+    ['"false"', false],
+    ['no', false],
+    ['Off', false],
+    ['"true"', true],
+    ['yes', true],
+  ])('a boolean field reads %s as %s', (typed, value) => {
+    const text = `${VALID_SPEC}\nrelay: ${typed}\naddons: [{ name: longhorn, managed: ${typed} }]\n`
+    expect(read(text).spec).toMatchObject({ relay: value, addons: [{ managed: value }] })
+  })
+
+  it.each([
     ['v1.36.2+k3s1', '1.36.2+k3s1'],
     ['v1.36.2+k3s1', 'v1.36.2%2Bk3s1'],
     ['v1.36.2+k3s1', 'v1.36.2-k3s1'],

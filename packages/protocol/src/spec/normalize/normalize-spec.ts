@@ -4,7 +4,7 @@ import { ClusterSpecSchema } from '../../resources/cluster-spec.ts'
 import type { SpecPath, YamlSource } from '../errors/spec-error.ts'
 import { unwrapSchema, unwrapToObject } from '../parse/schema-keys.ts'
 import { normalizeOptions } from './normalize-option.ts'
-import { expandShorthand } from './shorthands.ts'
+import { expandShorthand, normalizeBoolean } from './shorthands.ts'
 import { isObject } from '../../base/json.ts'
 
 /** A field that was written in a shorthand or alternative form, and its normalized value. */
@@ -45,6 +45,9 @@ const normalizeNumber = (value: unknown, source: string | null): unknown => {
   return typeof value === 'string' && /^\d{1,9}$/.test(value) ? Number(value) : value
 }
 
+const acceptsNumber = (schema: unknown): boolean =>
+  schema instanceof z.ZodUnion ? schema.options.some(acceptsNumber) : kindOf(schema) === 'number'
+
 const normalizeScalar = (
   context: NormalizeContext,
   path: SpecPath,
@@ -52,8 +55,8 @@ const normalizeScalar = (
 ): unknown => {
   const kind = kindOf(schema)
   if (kind === 'string') return typeof value === 'string' ? value : (sourceAt(context, path) ?? value)
-  const isNumber = schema instanceof z.ZodUnion && schema.options.some((one) => kindOf(one) === 'number')
-  if (kind === 'number' || isNumber) return normalizeNumber(value, sourceAt(context, path))
+  if (kind === 'boolean') return normalizeBoolean(value)
+  if (acceptsNumber(schema)) return normalizeNumber(value, sourceAt(context, path))
   if (!(schema instanceof z.ZodEnum) || typeof value !== 'string') return value
   return schema.options.find((one) => String(one).toLowerCase() === value.toLowerCase()) ?? value
 }
