@@ -61,7 +61,6 @@ describe('an invalid command line exits with 2, prints to standard error and sen
     ['approve', 'fc-1'],
     ['approve', 'host'],
     ['approve', SAMPLE_IDS.forecast, 'node-1'],
-    ['approve', 'host', 'node-1', '--wait'],
     ['status', '--watch', '-o', 'yaml'],
     ['cancel', 'run-1'],
     ['retry', '../runs'],

@@ -300,6 +300,13 @@ describe("a fleet's habits", () => {
     expect(fleet.coordinator.context.state.clusters.get('edge-1')?.spec.servers.names).toEqual([hostOf(2)])
   })
 
+  it('a script can pass --yes --wait to the commands that start no run', async () => {
+    const fleet = await enrolShops(1)
+    await applyTemplate(fleet, SHOP_TEMPLATE)
+    for (const command of ['delete template shops', 'approve host -l role=shop', `delete host ${hostOf(1)}`])
+      expect(await fleet.cli([...command.split(' '), '--yes', '--wait'])).toMatchObject({ code: 0 })
+  })
+
   it('prints the specs that a template renders, also without a coordinator', async () => {
     const fleet = await enrolShops(2)
     const file = fleet.write('shops.yaml', SHOP_TEMPLATE)

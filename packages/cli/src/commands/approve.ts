@@ -56,9 +56,7 @@ type Options = {
 }
 
 const approveHost = async (io: Io, name: string | undefined, options: Options): Promise<void> => {
-  const { wait, selector } = options
-  if (wait === true)
-    throw new CliError(2, "--wait only works with plans: approving a host doesn't start a run")
+  const { selector } = options
   if (selector !== undefined && name !== undefined)
     throw new CliError(2, 'name either a host or a selector, not both')
   if (selector !== undefined) return admitHosts(io, selector, options)

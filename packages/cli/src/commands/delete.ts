@@ -93,11 +93,11 @@ export const deleteResource: CliCommand = (command, io) => {
     })
 }
 
-const checkOptions = (what: string, { cluster, without, wait }: Options): void => {
+const checkOptions = (what: string, { cluster, without }: Options): void => {
   if (what !== 'secret' && cluster !== undefined)
     throw new CliError(2, '--cluster is only for a secret', { remedy: 'Leave it out.' })
-  if (what !== 'cluster' && (without.length > 0 || wait === true))
-    throw new CliError(2, '--without and --wait are only for a cluster', { remedy: 'Leave them out.' })
+  if (what !== 'cluster' && without.length > 0)
+    throw new CliError(2, '--without is only for a cluster', { remedy: 'Leave it out.' })
 }
 
 const deleteCluster = async (io: Io, name: string, options: Options): Promise<void> => {
