@@ -11,9 +11,6 @@ export type DrillSource = { readonly snapshot: Snapshot } & (
   | { readonly backup: SignedManifest; readonly location: BackupLocation }
 )
 
-/** A checked, still encrypted archive on the coordinator's disk, and the token that it contains. */
-export type OpenedBackup = { readonly archive: LocalArchive; readonly token: string }
-
 /** A drill that is waiting or running. It isn't stored: after a restart, the drill is due again. */
 export type ActiveDrill = {
   readonly id: string
@@ -22,7 +19,8 @@ export type ActiveDrill = {
   readonly requestedBy: string
   /** Null while it waits for other drills to end. */
   startedAt: Time | null
-  opened: OpenedBackup | null
+  /** The checked archive on the coordinator's disk, once it is there. */
+  archive: LocalArchive | null
   order: string | null
 }
 

@@ -6,9 +6,12 @@ import { readLocalArchive, saveArchive } from '../archives/archive-files.ts'
 import { verifyOwnManifest } from '../archives/signed-manifest.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { LocalArchive } from '../archives/local-archives.ts'
-import type { DrillSource, OpenedBackup } from './drill-state.ts'
+import type { DrillSource } from './drill-state.ts'
 
 type Deps = Pick<Context, 'keys'>
+
+/** A checked, still encrypted archive on the coordinator's disk, and the token that it contains. */
+type OpenedBackup = { readonly archive: LocalArchive; readonly token: string }
 
 const MAX_TOKEN_BYTES = 4096
 

@@ -103,8 +103,9 @@ const open = async (
   const free = await context.freeBytes(context.dataDir.root)
   if (location !== null && free < backup.manifest.bytes + RESERVE_BYTES) return skippedVerdict(NO_SPACE)
   try {
-    drill.opened = await openBackup(context, drill.source, { folder, signal })
-    drillTokensOf(context.state).set(cluster.uid, drill.opened.token)
+    const { archive, token } = await openBackup(context, drill.source, { folder, signal })
+    drill.archive = archive
+    drillTokensOf(context.state).set(cluster.uid, token)
     return null
   } catch (error) {
     if (isDiskFull(error)) return skippedVerdict(NO_SPACE)

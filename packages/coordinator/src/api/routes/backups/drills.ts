@@ -23,11 +23,11 @@ export const drillHandlers: Handlers<'drill'> = {
 
   'drill.fetch': async (context, { headers, params }, reply) => {
     const { order, snapshot } = verifyTransferTicket(context, headers.authorization)
-    const opened =
-      [...drillStateOf(context.state).active.values()].find((one) => one.order === order.id)?.opened ?? null
-    if (opened === null || snapshot.cluster !== params.cluster || snapshot.name !== params.snapshot)
+    const archive =
+      [...drillStateOf(context.state).active.values()].find((one) => one.order === order.id)?.archive ?? null
+    if (archive === null || snapshot.cluster !== params.cluster || snapshot.name !== params.snapshot)
       throw new DroverError('copy.ticket', 'no drill of this snapshot is running with this ticket')
-    const body = Readable.from(streamSnapshot(context, opened.archive), { objectMode: false })
+    const body = Readable.from(streamSnapshot(context, archive), { objectMode: false })
     return reply.header('content-length', snapshot.bytes).type('application/octet-stream').send(body)
   },
 }
