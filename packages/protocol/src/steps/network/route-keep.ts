@@ -9,7 +9,7 @@ import { defineStep } from '../define-step.ts'
  */
 export const ensureDefaultRouteStep = defineStep({
   kind: 'route.keep',
-  summary: `If there is no IPv4 default route, adds one on the link ${FALLBACK_ROUTE.link} and a route to the service addresses, in a unit that works without the Drover agent; if there is one, does nothing.`,
+  summary: `If there is no IPv4 default route, adds one on the link ${FALLBACK_ROUTE.link} and a route to the service addresses, in a unit that works without the Drover agent; if there is one, does nothing, unless \`always\` is set.`,
   params: () =>
     z.strictObject({
       services: z.cidrv4().describe('the service addresses of the cluster'),
