@@ -119,13 +119,17 @@ export class ManyClusters {
   }
 
   /**
-   * Lets time pass. The hosts run their orders and report, and the coordinator reconciles and advances
-   * rollouts.
+   * Lets time pass. The hosts' add-ons become ready, the hosts run their orders and report, and the
+   * coordinator reconciles and advances rollouts.
    */
   async step(ms = STEP_MS): Promise<void> {
     const { context, clock } = this.coordinator
     clock.advance(ms)
-    for (const { host, nodes } of this.sites) await processOrders(this.coordinator, host, nodes)
+    for (const { host, nodes } of this.sites) {
+      for (const manifest of Object.values(host.facts.manifests))
+        Object.assign(manifest, { applied: true, ready: true })
+      await processOrders(this.coordinator, host, nodes)
+    }
     for (const name of context.state.clusters.keys())
       await context.withLock(() => reconcileCluster(context, name))
     await advanceRollouts(context, new AbortController().signal)

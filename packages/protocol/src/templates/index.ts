@@ -2,7 +2,7 @@
 export type { TemplateRef } from '../planner/template-ref.ts'
 export { parseTemplate, type Template } from './parse-template.ts'
 export { fillPlaceholders, missingLabelsOf, type TemplateHost } from './placeholders.ts'
-export { secretNamesIn, versionQueryOf } from './references.ts'
+export { createAddonReader, secretNamesIn, versionQueryOf } from './references.ts'
 export { renderTemplate, type SpecSource } from './render.ts'
 export type {
   TemplateBody,

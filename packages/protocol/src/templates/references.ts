@@ -1,8 +1,10 @@
-// What a template needs from the coordinator: a k3s release, and shared secrets.
+// What a template refers to, read without rendering it: a k3s release, shared secrets and add-ons.
 import { normalizeSpec } from '../spec/normalize/normalize-spec.ts'
+import { normalizeBoolean } from '../spec/normalize/shorthands.ts'
 import { readYaml } from '../spec/parse/read-yaml.ts'
 import { versionAliasIn, type VersionAliasQuery } from '../spec/release/version-alias.ts'
 import type { Template } from './parse-template.ts'
+import { fillPlaceholders, type TemplateHost } from './placeholders.ts'
 
 /** Returns a valid template's k3s release, or the query that resolves its alias. */
 export const versionQueryOf = ({ text }: Template): string | VersionAliasQuery => {
@@ -20,4 +22,17 @@ export const secretNamesIn = ({ text, files }: Template, names: readonly string[
   const matches = (name: string, [first = '', ...rest]: readonly string[]): boolean =>
     rest.length === 0 ? name === first : name.startsWith(first) && name.endsWith(rest.at(-1) ?? '')
   return names.filter((name) => patterns.some((parts) => matches(name, parts)))
+}
+
+type AddonEntry = { readonly name: string; readonly managed: boolean }
+
+/** Returns a function that lists a valid template's add-ons for a host. The template is parsed only once. */
+export const createAddonReader = ({ text }: Template): ((host: TemplateHost) => readonly AddonEntry[]) => {
+  const { value } = normalizeSpec(readYaml(text).source)
+  const { addons = [] } = value as { readonly addons?: readonly Record<keyof AddonEntry, unknown>[] }
+  return (host) =>
+    addons.map(({ name, managed }) => ({
+      name: fillPlaceholders(String(name), host),
+      managed: normalizeBoolean(fillPlaceholders(String(managed), host)) !== false,
+    }))
 }

@@ -182,6 +182,10 @@ export const ADDON_MESSAGES = {
     text: 'add-on {name} keeps its objects, and Drover no longer updates or checks it. k3s still manages its Helm release, through the HelmChart {release}',
     fix: 'manage that HelmChart with your own tool: kubectl -n kube-system get helmchart {release} -o yaml',
   },
+  'finding.cached-chart-handed-over': {
+    text: 'the servers delete their copy of the chart of add-on {name}, so its next Helm job fails unless the HelmChart names a repository',
+    fix: 'after this plan, set its repo, chart and version: kubectl -n kube-system edit helmchart {release}',
+  },
   'finding.hand-over-unfinished': {
     text: "the hand-over of add-on {name} hasn't reached {hosts}, so removing it from the spec would delete its objects",
     fix: 'keep it in the spec with managed: false, and apply that while all servers are online',

@@ -22,6 +22,7 @@ import {
   applyParamsOf,
   digestOf,
   hasNewerSpec,
+  openSpecRollouts,
   specDigestOf,
   specParamsOf,
 } from './params.ts'
@@ -63,7 +64,7 @@ export const findPlanErrors = (state: FleetState, rollout: Rollout): Errors => {
       ? `only ${String(length)} of its ${String(expected)} specs were planned: plan the folder again`
       : canaryErrorOf(rollout)
   return [
-    ...(templateDraftOf(rollout) === null ? specErrorsOf(rollout) : templateErrorsOf(rollout)),
+    ...(templateDraftOf(rollout) === null ? specErrorsOf(rollout) : templateErrorsOf(state, rollout)),
     ...findSharedHosts(state, rollout),
     ...(general === null ? [] : [{ file: null, line: null, text: general }]),
   ]
@@ -150,9 +151,6 @@ export const addSpecs = async (
 /** The hash leaves out the template, because the rollout's ID already identifies the template. */
 export const hashOfDraft = ({ id, strategy, items }: Rollout): string =>
   digestOf([id, strategy, items.map((item) => [item.name, specParamsOf(item).outline?.hash ?? null])])
-
-export const openSpecRollouts = ({ rollouts }: FleetState): readonly Rollout[] =>
-  [...rollouts.values()].filter(({ kind }) => kind === 'apply')
 
 const assertCurrent = (state: FleetState, { items }: Rollout): void => {
   const changed = items.filter((item) => isWaitingForTurn(item) && hasNewerSpec(state, item))

@@ -37,12 +37,17 @@ const SpecParamsSchema = z.object({
   base: z.string().nullable(),
   target: z.string().nullable(),
   estimated: z.array(HostIdSchema),
+  /** The add-ons that have `managed: false` in the new spec. */
+  handsOver: StringListSchema.default([]),
   /** Set for an upgrade of k3s that has to wait for a maintenance window. */
   window: z.object({ window: z.string(), timeZone: z.string() }).nullable(),
   /** Null if the spec is invalid. */
   outline: OutlineSchema.nullable(),
 })
 export type SpecParams = z.infer<typeof SpecParamsSchema>
+
+export const openSpecRollouts = ({ rollouts }: FleetState): readonly Rollout[] =>
+  [...rollouts.values()].filter(({ kind }) => kind === 'apply')
 
 export const applyParamsOf = ({ params }: Rollout): ApplyParams => ApplyParamsSchema.parse(params)
 

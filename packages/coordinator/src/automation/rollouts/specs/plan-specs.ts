@@ -4,6 +4,7 @@ import {
   compareK3sVersions,
   DroverError,
   type FieldError,
+  type Finding,
   formatMessage,
   type HostId,
   type Json,
@@ -16,6 +17,7 @@ import { secretUsesOf } from '@drover/protocol/spec'
 import type { TemplateRef } from '@drover/protocol/templates'
 import { buildPlanStepGroups, planRiskWarnings } from '@drover/protocol/summary'
 import type { Context } from '../../../fleet/context.ts'
+import { handedOverAddonsOf } from '../../../core/planner/addons/hand-over.ts'
 import { adminOnlyActionOf } from '../../../core/planner/admin-only.ts'
 import { outlinePlan } from '../../../core/planner/outline.ts'
 import { actionsOf, describeAction, isDestructive } from '../../../core/rollouts/compare-plans.ts'
@@ -32,6 +34,7 @@ import { planView } from '../../../clusters/plans/plan-view.ts'
 import { observeHealth } from '../observe-health.ts'
 import { postponedIfOffline } from '../obstacles.ts'
 import { applyParamsOf, digestOf, specDigestOf, type SpecOutline, type SpecParams } from './params.ts'
+import { checkRolloutHandOvers } from './pending-hand-overs.ts'
 import { isOffline } from '../../../fleet/state/queries.ts'
 
 type Errors = SpecParams['errors']
@@ -49,13 +52,16 @@ const specErrorOf = ({ line, path, reason }: FieldError): Errors[number] => ({
   text: path === '' ? reason : `${path}: ${reason}`,
 })
 
+export const formatWithNextStep = ({ said: message }: Finding): string =>
+  [formatMessage(message), remedyFor(message) ?? []].flat().join('. Next: ')
+
 export const planErrorsOf = (plan: Plan): Errors => {
   const fatal = plan.findings.filter(({ level }) => level === 'fatal')
   const needsOperator =
     plan.resolved.firewall?.witnesses.includes('operator') === true &&
     actionsOf(plan).some(({ kind }) => kind === 'firewall.stage')
   return [
-    ...fatal.map(({ said }) => [formatMessage(said), remedyFor(said) ?? []].flat().join('. Next: ')),
+    ...fatal.map(formatWithNextStep),
     ...(needsOperator
       ? ['only the drover command can test its new firewall rules from outside: apply this file by itself']
       : []),
@@ -94,7 +100,7 @@ const outlineOf = (
   }
 }
 
-const NO_PLAN = { base: null, target: null, estimated: [], window: null, outline: null }
+const NO_PLAN = { base: null, target: null, estimated: [], handsOver: [], window: null, outline: null }
 
 const withParams = (item: RolloutItem, params: SpecParams): RolloutItem => ({
   ...item,
@@ -127,6 +133,7 @@ const plannedItem = async (
     base: before === undefined ? null : specDigestOf(before.spec),
     target: specDigestOf(plan.spec),
     estimated: item.state === 'postponed' ? hosts : hosts.filter((id) => isOffline(state, id)),
+    handsOver: handedOverAddonsOf(plan.spec).map((addon) => addon.name),
     window: windowOf(plan, before),
     outline: {
       ...outlineOf(context, stored, before),
@@ -162,9 +169,10 @@ export const planSpecText = async (
   try {
     const parsed = await parseAndPinSpec(context, text, { upgrade, files })
     if (parsed.spec === null) return parsed.faults.map((fault) => specErrorOf(fault))
-    const { spec, notes, versionWord } = parsed
+    const { spec, versionWord } = parsed
     if (spec.cluster !== cluster)
       return [{ line: null, text: `the spec is for cluster ${spec.cluster}, not for ${cluster}` }]
+    const notes = [...parsed.notes, ...checkRolloutHandOvers(context.state, spec)]
     return await planSpec(
       context,
       { ...options, ...templateOptionsOf(request, spec), spec, notes, versionWord },

@@ -11,8 +11,8 @@ import {
   visibleStrategyOf,
 } from '../../../core/rollouts/rollout.ts'
 import { obstacleOf } from '../kinds/index.ts'
-import { findPlanErrors, hashOfDraft, openSpecRollouts } from './draft.ts'
-import { type SpecOutline, specParamsOf } from './params.ts'
+import { findPlanErrors, hashOfDraft } from './draft.ts'
+import { type SpecOutline, specParamsOf, openSpecRollouts } from './params.ts'
 import { templatePlanOf } from './template-approval.ts'
 import { parsePlanRow, readPlanRow } from '../../../store/plans.ts'
 import { mapYielding } from '../../../system/map-yielding.ts'

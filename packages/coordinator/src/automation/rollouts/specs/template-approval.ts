@@ -5,20 +5,32 @@ import type { RolloutEvent } from '../../../core/rollouts/events.ts'
 import type { Rollout } from '../../../core/rollouts/rollout.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { RECORD_NAMES } from '../../../fleet/revocations.ts'
+import type { FleetState } from '../../../fleet/state/fleet-state.ts'
 import { hostNameOf } from '../../../fleet/state/host-name.ts'
 import { type TemplateDraft, templateDraftOf } from '../../../clusters/templates.ts'
 import { readClusterSecrets, sharedSecretOwner } from '../../../store/cluster-secrets.ts'
 import type { TemplateChange } from '../../../store/templates.ts'
 import { specParamsOf } from './params.ts'
+import { checkTemplateHandOvers } from './pending-hand-overs.ts'
+import { formatWithNextStep } from './plan-specs.ts'
 
 /**
  * Returns errors only if every cluster's spec has some, because the template is then probably at fault.
  * Otherwise an error affects only its own cluster.
  */
-export const templateErrorsOf = (rollout: Rollout): RolloutPlan['errors'] => {
+const commonErrorsOf = (rollout: Rollout): RolloutPlan['errors'] => {
   const all = rollout.items.map(specParamsOf)
   if (all.some(({ errors }) => errors.length === 0)) return []
   return all.slice(0, 1).flatMap(({ file, errors }) => errors.map(({ text }) => ({ file, line: null, text })))
+}
+
+/** Returns the errors that block the approval of the template itself. */
+export const templateErrorsOf = (state: FleetState, rollout: Rollout): RolloutPlan['errors'] => {
+  const draft = templateDraftOf(rollout)
+  if (draft === null) return []
+  const refusals = checkTemplateHandOvers(state, draft.revision)
+  if (refusals.length === 0) return commonErrorsOf(rollout)
+  return refusals.map((refusal) => ({ file: draft.file, line: null, text: formatWithNextStep(refusal) }))
 }
 
 export const templatePlanOf = ({ state }: Context, rollout: Rollout): Pick<RolloutPlan, 'template'> => {

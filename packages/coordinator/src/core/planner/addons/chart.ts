@@ -190,10 +190,18 @@ export const helmChartFile = (addon: ChartAddon, chart: ChartDefaults, values: V
 /** Renders a chart that isn't built in. */
 export const renderChart: AddonRenderer = (addon) => [helmChartFile(addon, { values: {} })]
 
+/** The built-in add-on that each file of dependent objects belongs to, by the suffix of the file's name. */
+export const DEPENDENT_FILE_OWNERS = {
+  issuers: 'cert-manager',
+  pool: 'metallb',
+  board: 'monitoring',
+  vip: 'traefik',
+} as const
+
 /** Builds a file of objects that depend on an add-on's chart. It is applied once the chart's pods are ready. */
 export const dependentObjectsFile = (
   addon: AddonSpec,
-  suffix: string,
+  suffix: keyof typeof DEPENDENT_FILE_OWNERS,
   ...objects: readonly object[]
 ): AddonFile => ({
   name: `${addon.name}-${suffix}`,

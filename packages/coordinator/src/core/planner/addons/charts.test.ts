@@ -1,10 +1,12 @@
 import {
   type AddonSpec,
   Capability,
+  EMPTY_MANIFEST,
   formatMessage,
   type HostFacts,
   type PlannerInput,
   remedyFor,
+  textDigest,
 } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
@@ -255,6 +257,21 @@ describe('an add-on with managed: false', () => {
     expect(planRound({ ...input, spec }).actions).toMatchObject([
       { params: { files: ['cert-manager', 'cert-manager-issuers'].map((name) => ({ name, sha256: null })) } },
     ])
+  })
+
+  it("doesn't keep the objects of a removed add-on whose name starts with its own", () => {
+    const input = clusterWith({ ...VOLUME, name: 'monitoring-rules' })
+    const spec = { ...input.spec, addons: [{ name: 'monitoring', managed: false }] }
+    expect(planRound({ ...input, spec }).actions).toMatchObject([
+      { params: { files: [{ name: 'monitoring-rules', sha256: textDigest(EMPTY_MANIFEST) }] } },
+    ])
+  })
+
+  it('is handed over with a warning if its chart is from the cache, because the servers delete their copy', () => {
+    const cached = { name: 'web', chart: `sha256:${OLD}` }
+    expect(findingsOf(changeOf(clusterWith(cached), [handedOver(cached)]))).toMatch(
+      /\nasks: the servers delete their copy .*kubectl -n kube-system edit helmchart drover-web$/,
+    )
   })
 
   it("can't leave the spec until every server has deleted its files, as after a cancelled run", () => {

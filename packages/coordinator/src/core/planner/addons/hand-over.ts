@@ -1,5 +1,6 @@
 import {
   type AddonSpec,
+  cachedChartHash,
   type ClusterSpec,
   createMessage,
   type Finding,
@@ -7,9 +8,10 @@ import {
   type HostId,
   k3sAddonName,
 } from '@drover/protocol'
-import { knownAddon, managedAddonsOf } from '@drover/protocol/spec'
+import { managedAddonsOf } from '@drover/protocol/spec'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { finding } from '../finding.ts'
+import { DEPENDENT_FILE_OWNERS } from './chart.ts'
 
 /** The suffixes of the files that are applied before an add-on's main file. */
 export const PREREQUISITE_SUFFIXES = ['-crds', '-login']
@@ -24,7 +26,9 @@ export const handedOverAddonsOf = ({ addons = [] }: Pick<ClusterSpec, 'addons'>)
  */
 export const isFileOf = (addon: AddonSpec, file: string): boolean =>
   ['', ...PREREQUISITE_SUFFIXES].some((suffix) => file === `${addon.name}${suffix}`) ||
-  (knownAddon(addon) !== undefined && file.startsWith(`${addon.name}-`))
+  Object.entries(DEPENDENT_FILE_OWNERS).some(
+    ([suffix, owner]) => owner === addon.name && file === `${owner}-${suffix}`,
+  )
 
 const serversWithFilesOf = ({ previous, view, spec }: ResolveInput, addon: AddonSpec): readonly string[] => {
   const isListed = (file: string): boolean => managedAddonsOf(spec).some(({ name }) => name === file)
@@ -34,13 +38,32 @@ const serversWithFilesOf = ({ previous, view, spec }: ResolveInput, addon: Addon
     .map(({ name }) => name)
 }
 
-const describeHandOver = ({ name, manifest }: AddonSpec): Finding =>
-  finding(
-    'note',
-    manifest === undefined
-      ? createMessage('finding.chart-handed-over', { name, release: k3sAddonName(name) })
-      : createMessage('finding.addon-handed-over', { name }),
-  )
+const describeHandOver = (addon: AddonSpec): readonly Finding[] => {
+  const { name, manifest } = addon
+  if (manifest !== undefined) return [finding('note', createMessage('finding.addon-handed-over', { name }))]
+  const args = { name, release: k3sAddonName(name) }
+  const note = finding('note', createMessage('finding.chart-handed-over', args))
+  if (cachedChartHash(addon) === undefined) return [note]
+  return [note, finding('asks', createMessage('finding.cached-chart-handed-over', args))]
+}
+
+/** `behind` names the servers or clusters that the add-on's hand-over hasn't reached. */
+export const refuseEntryRemoval = (name: string, behind: readonly string[]): Finding =>
+  finding('fatal', createMessage('finding.hand-over-unfinished', { name, hosts: formatNameList(behind) }))
+
+type AddonChange = {
+  readonly current: readonly AddonSpec[]
+  /** The names of the add-ons whose hand-over is approved, but may not have reached the cluster. */
+  readonly pending: readonly string[]
+  readonly next: readonly Pick<AddonSpec, 'name'>[]
+}
+
+/** Returns the names of the add-ons that a cluster's next spec would delete before their hand-over arrives. */
+export const findSkippedHandOvers = ({ current, pending, next }: AddonChange): readonly string[] =>
+  current
+    .filter(({ name, managed }) => managed !== false && pending.includes(name))
+    .map(({ name }) => name)
+    .filter((name) => !next.some((addon) => addon.name === name))
 
 /**
  * Refuses to remove a handed-over add-on from the spec while a server still has its files, for example
@@ -49,15 +72,14 @@ const describeHandOver = ({ name, manifest }: AddonSpec): Finding =>
  */
 const checkRemovedEntry = (input: ResolveInput, addon: AddonSpec): readonly Finding[] => {
   const servers = serversWithFilesOf(input, addon)
-  const args = { name: addon.name, hosts: formatNameList(servers) }
-  return servers.length === 0 ? [] : [finding('fatal', createMessage('finding.hand-over-unfinished', args))]
+  return servers.length === 0 ? [] : [refuseEntryRemoval(addon.name, servers)]
 }
 
 /** Reports the add-ons that a spec hands over or takes back, and protects a hand-over that hasn't finished. */
 export const checkHandOvers = (input: ResolveInput): readonly Finding[] =>
   (input.approved?.addons ?? []).flatMap((before) => {
     const now = input.spec.addons?.find(({ name }) => name === before.name)
-    if (before.managed !== false) return now?.managed === false ? [describeHandOver(before)] : []
+    if (before.managed !== false) return now?.managed === false ? describeHandOver(before) : []
     if (now === undefined) return checkRemovedEntry(input, before)
     return now.managed === false
       ? []
