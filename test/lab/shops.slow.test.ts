@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { parseDocument } from 'yaml'
 import { bootWithUserData, CLOUD_INIT_HOST } from './automation/cloud-init-host.ts'
 import { POD_PORT, startTestPod } from './drover/pods.ts'
 import { dialTcpOnce } from './drover/port-probes.ts'
@@ -25,7 +26,7 @@ describe.skipIf(skipOrFail())('boxes behind NAT, from a template', { timeout: 90
   const apply = (text: string): Promise<string> =>
     type(`drover apply -f ${shops.site.spec('shops', text)} --yes --wait --wave-wait 0`)
   const settingsOf = (cluster: string): Promise<string> =>
-    output(`kubectl --context ${cluster} get configmap shop -o 'jsonpath={.data.number} {.data.currency}'`)
+    type(`kubectl --context ${cluster} get configmap shop -o 'jsonpath={.data.number} {.data.currency}'`)
   const expectBoxes = (...rows: string[]) =>
     expect
       .poll(() => output('drover describe template shops'), POLL)
@@ -128,5 +129,19 @@ describe.skipIf(skipOrFail())('boxes behind NAT, from a template', { timeout: 90
     await expectBoxes('shop-1 box-3 2 healthy current')
     await expect.poll(() => output('kubectl get configmap sales -o name'), POLL).toBe('configmap/sales\n')
     await type('drover delete host box-1 --yes')
+  })
+
+  test("a box that is off during an add-on's hand-over keeps its objects", async () => {
+    const template = parseDocument(labShopTemplate())
+    template.set('addons', [{ name: 'shop-settings', managed: false }])
+    await apply(template.toString())
+    template.delete('addons')
+    await expect(apply(template.toString())).rejects.toThrow("shop-settings hasn't reached shop-002")
+
+    await shops.site.lab.host('box-2').boot()
+    await expectBoxes('shop-002 box-2 3 [a-z]+ current')
+    await apply(template.toString())
+    await expectBoxes('shop-002 box-2 4 [a-z]+ current')
+    expect([await settingsOf('shop-1'), await settingsOf('shop-002')]).toEqual(['no-1 GBP', 'no-002 CHF'])
   })
 })

@@ -53,8 +53,11 @@ describe.skipIf(skipWalkthrough('fleet'))('the fleet walkthrough', { timeout: 1_
     expect(await dialTcpOnce(reader.lab.admin, reader.lab.host('box-1').address, 6443)).not.toBe('open')
   })
 
-  test.runIf(IS_REAL_K3S)('kubectl and ssh reach a box, and a change reaches one that was off', async () => {
-    await reader.follow('6. Reach a box')
+  test.runIf(IS_REAL_K3S)('kubectl and ssh reach a box', async () => {
+    expect(await reader.follow('6. Reach a box')).toContain('shop 1 sold a coffee')
+  })
+
+  test('a change reaches a box that was off', async () => {
     await reader.lab.host('box-2').powerCut()
     await reader.follow('7. Change all boxes')
     await reader.lab.host('box-2').boot()

@@ -11,6 +11,12 @@ const TLS = '/var/lib/rancher/k3s/server/tls'
 const configMapYaml = (name: string): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name}, namespace: default }\n`
 
+const CLAIM_YAML = `apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: trial, namespace: default }
+spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } }
+`
+
 const write = (host: Host, name: string, text: string): Promise<void> =>
   host.writeFile(`${FOLDER}/${name}.yaml`, text, 0o600)
 
@@ -75,6 +81,13 @@ export const autoDeployManifestChecks: K3sCheckGroup = {
         await server.must(`rm ${FOLDER}/drover-trial.yaml`)
         await set(server, 'drover-later', configMapYaml('trial-d'))
         expect(await listConfigMaps(server)).toEqual(['trial-c', 'trial-d'])
+      },
+    },
+    {
+      name: 'a file with a volume claim is applied, although nothing binds the claim',
+      check: async ({ server }) => {
+        await set(server, 'drover-claim', CLAIM_YAML)
+        expect(await server.must('kubectl get pvc -o name')).toBe('persistentvolumeclaim/trial\n')
       },
     },
     {

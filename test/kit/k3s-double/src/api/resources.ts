@@ -31,6 +31,7 @@ export const RESOURCES: readonly Resource[] = [
   row('v1', 'secrets', 'Secret'),
   row('v1', 'pods', 'Pod'),
   row('v1', 'persistentvolumes', 'PersistentVolume'),
+  row('v1', 'persistentvolumeclaims', 'PersistentVolumeClaim'),
   row('v1', 'services', 'Service'),
   row('v1', 'endpoints', 'Endpoints'),
   row('v1', 'events', 'Event'),

@@ -23,6 +23,7 @@ const SHORT: Readonly<Record<string, string>> = {
   rs: 'replicasets',
   pdb: 'poddisruptionbudgets',
   pv: 'persistentvolumes',
+  pvc: 'persistentvolumeclaims',
 }
 
 /**
