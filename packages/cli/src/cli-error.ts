@@ -1,7 +1,7 @@
 import { getSystemErrorMessage } from 'node:util'
 import { errorMessageOf, type ErrorCode, type FieldError } from '@drover/protocol'
 
-type Details = {
+type ErrorDetails = {
   readonly remedy?: string
   readonly faults?: readonly FieldError[]
   readonly code?: ErrorCode
@@ -16,7 +16,7 @@ export class CliError extends Error {
   /** The coordinator's error code, or null if the error arose in the CLI. */
   readonly code: ErrorCode | null
   /** `remedy` tells the user what to do next. */
-  constructor(exitCode: 1 | 2 | 3, message: string, details: Details = {}) {
+  constructor(exitCode: 1 | 2 | 3, message: string, details: ErrorDetails = {}) {
     super(message)
     this.exitCode = exitCode
     this.remedy = details.remedy ?? ''

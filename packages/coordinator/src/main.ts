@@ -16,13 +16,13 @@ import { startListeningFirst } from './app/startup/start-listening-first.ts'
 import type { StartOptions } from './app/startup/create-context.ts'
 import { readDatabaseUrl } from './store/database-url.ts'
 
-const here = dirname(fileURLToPath(import.meta.url))
+const moduleFolder = dirname(fileURLToPath(import.meta.url))
 /** The version of this build, put in by the bundler. */
 const version = process.env['DROVER_VERSION'] ?? '0.0.0-dev'
 
 const startOptionsOf = ({ dataDir, nativeBinding }: DatabaseCommandContext, log: Log): StartOptions => ({
   dataDir,
-  assetsFolder: process.env['DROVER_ASSETS'] ?? join(here, 'assets'),
+  assetsFolder: process.env['DROVER_ASSETS'] ?? join(moduleFolder, 'assets'),
   version,
   log,
   addresses:
@@ -103,7 +103,7 @@ const serve = async (target: DatabaseCommandContext, unlock: () => void): Promis
 }
 
 process.exitCode = await runProgram(process.argv.slice(2), {
-  here,
+  here: moduleFolder,
   root: process.env['DROVER_HOME'] ?? '/var/lib/drover-coordinator',
   version,
   serve,

@@ -54,10 +54,10 @@ const describeAdminNetwork = (
   return as === 'admins' ? `It is in your network ${String(network)}. ` : ''
 }
 
-type Opening = PortsResponse['openings'][number]
+type PortOpening = PortsResponse['openings'][number]
 
 /** Formats ports as `80, 443` or `8472/udp`. */
-export const formatOpenPorts = ({ ports, proto }: Opening): string =>
+export const formatOpenPorts = ({ ports, proto }: PortOpening): string =>
   ports.map((port) => `${String(port)}${proto === 'udp' ? '/udp' : ''}`).join(', ')
 
 /** Describes in one sentence which ports of the cluster are open to anyone. */

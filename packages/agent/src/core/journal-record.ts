@@ -1,7 +1,7 @@
 import { ClusterNameSchema, ErrorCodeSchema, HostIdSchema, JsonSchema } from '@drover/protocol'
 import * as z from 'zod'
 
-const undone = z.enum(['nothing-to-undo', 'undone', 'undo-failed', 'irreversible'])
+const UndoOutcomeSchema = z.enum(['nothing-to-undo', 'undone', 'undo-failed', 'irreversible'])
 const failure = { code: ErrorCodeSchema, message: z.string(), evidence: z.string() }
 const elapsedMs = z.int().min(0)
 
@@ -21,11 +21,11 @@ const JOURNAL_RECORD_SCHEMAS = {
   APPLIED: z.strictObject({ receipt: JsonSchema }),
   VERIFIED: z.strictObject({ result: JsonSchema }),
   DONE: z.strictObject({ result: JsonSchema, recovered: z.boolean(), elapsedMs }),
-  FAILED: z.strictObject({ ...failure, undone, elapsedMs }),
+  FAILED: z.strictObject({ ...failure, undone: UndoOutcomeSchema, elapsedMs }),
   REFUSED: z.strictObject({ code: ErrorCodeSchema, message: z.string() }),
   UNDOING: z.strictObject(failure),
   UNDONE: z.strictObject({
-    undone,
+    undone: UndoOutcomeSchema,
     why: z.string(),
     code: ErrorCodeSchema.optional(),
     outcome: z.string().optional(),
@@ -48,7 +48,7 @@ export type JournalRecord = {
     ? unknown
     : z.infer<(typeof JOURNAL_RECORD_SCHEMAS)[T]>)
 }[JournalRecordType]
-export type UndoOutcome = z.infer<typeof undone>
+export type UndoOutcome = z.infer<typeof UndoOutcomeSchema>
 
 /** Record types, indexed by their number on disk. The numbers must never change, and 0 is unused. */
 export const JOURNAL_RECORD_TYPES: readonly (JournalRecordType | null)[] = [

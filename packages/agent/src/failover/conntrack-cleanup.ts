@@ -8,7 +8,7 @@ import type { ToolsWriter } from '../host/tools.ts'
 
 /** Each backend costs one run of conntrack. Backends beyond this limit are handled in later rounds. */
 const MAX_BACKENDS_PER_ROUND = 16
-const UNANSWERED = ['-p', 'tcp', '--state', 'SYN_SENT']
+const UNANSWERED_TCP_FILTER = ['-p', 'tcp', '--state', 'SYN_SENT']
 
 /**
  * Deletes the entries for dead backends. Resolves with the current listing, which is the next round's
@@ -20,11 +20,11 @@ const deleteStaleEntries = async (
 ): Promise<readonly PendingConnection[]> => {
   const tool = (await tools.has('conntrack')) ? 'conntrack' : 'k3s/conntrack'
   if (!(await tools.has(tool))) throw new Error('install the package conntrack')
-  const listing = await tools.change(tool, ['-L', ...UNANSWERED])
+  const listing = await tools.change(tool, ['-L', ...UNANSWERED_TCP_FILTER])
   if (listing.code !== 0) throw new Error(listing.stderr.trim() || 'conntrack has failed')
   const now = parsePendingConnections(listing.stdout)
   for (const backend of findDeadBackends(before, now).slice(0, MAX_BACKENDS_PER_ROUND))
-    await tools.change(tool, ['-D', ...UNANSWERED, '--reply-src', backend])
+    await tools.change(tool, ['-D', ...UNANSWERED_TCP_FILTER, '--reply-src', backend])
   return now
 }
 

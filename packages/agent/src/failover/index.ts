@@ -30,8 +30,8 @@ const isTurnedOff = async (host: HostReader): Promise<boolean> => {
 /** One round of work. Resolves with the time in ms from the start of this round to the start of the next. */
 export type FailoverRound = () => Promise<number>
 
-type Gaps = NonNullable<ReportedFacts['failoverGaps']>
-export type RoundTools = NodeWatchTools & { readonly reportGaps: (gaps: Partial<Gaps>) => void }
+type FailoverGaps = NonNullable<ReportedFacts['failoverGaps']>
+export type RoundTools = NodeWatchTools & { readonly reportGaps: (gaps: Partial<FailoverGaps>) => void }
 
 export const createWatchRound = (tools: RoundTools): FailoverRound => {
   let watch: ReturnType<typeof createNodeWatcher> | null = null
@@ -99,7 +99,7 @@ export type WorkloadFailover = {
 
 /** Starts the failover loops. On a host without failover settings, they only poll for the settings file. */
 export const startWorkloadFailover = (watchTools: NodeWatchTools): WorkloadFailover => {
-  let gaps: Gaps = { unwatched: [], singleReplica: [] }
+  let gaps: FailoverGaps = { unwatched: [], singleReplica: [] }
   const tools: RoundTools = {
     ...watchTools,
     reportGaps: (found) => {

@@ -57,12 +57,19 @@ type CheckProgress = {
   readonly isPending: boolean
 }
 
-type Moment = { readonly now: number; readonly isRequested: boolean }
+type CheckTrigger = { readonly now: number; readonly isRequested: boolean }
 
-const isConfirmed = ({ graceMs }: CheckResult, miss: FailureStreak, { now, isRequested }: Moment): boolean =>
-  graceMs === 0 || ((miss.count > 1 || isRequested) && now - miss.since >= (graceMs ?? 0))
+const isConfirmed = (
+  { graceMs }: CheckResult,
+  miss: FailureStreak,
+  { now, isRequested }: CheckTrigger,
+): boolean => graceMs === 0 || ((miss.count > 1 || isRequested) && now - miss.since >= (graceMs ?? 0))
 
-const nextPart = (before: CheckProgress | undefined, result: CheckResult, at: Moment): CheckProgress => {
+const nextPart = (
+  before: CheckProgress | undefined,
+  result: CheckResult,
+  at: CheckTrigger,
+): CheckProgress => {
   const { status } = result
   if (status === 'passed' || status === 'notApplicable')
     return { confirmed: result, miss: null, isPending: false }

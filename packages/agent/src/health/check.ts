@@ -36,17 +36,17 @@ export type K3sContext = HostContext & {
 
 export type K3sCheck = (context: K3sContext) => Promise<CheckResult>
 
-type Details = Omit<CheckResult, 'status' | 'reason'>
+type CheckDetails = Omit<CheckResult, 'status' | 'reason'>
 
 export const PASSED: CheckResult = { status: 'passed' }
 
-export const failed = (reason: string, details: Details = {}): CheckResult => ({
+export const failed = (reason: string, details: CheckDetails = {}): CheckResult => ({
   status: 'failed',
   reason,
   ...details,
 })
 
-export const unknown = (reason: string, details: Details = {}): CheckResult => ({
+export const unknown = (reason: string, details: CheckDetails = {}): CheckResult => ({
   status: 'unknown',
   reason,
   ...details,

@@ -40,29 +40,29 @@ const logFrom = (cursor: string): Pick<Outage, 'cursor' | 'lines' | 'track'> => 
   track: createRepeatedErrorTracker(WHILE_STARTING),
 })
 
-const failed = (reason: string, subject?: string): HealthResult => ({
+const failedResult = (reason: string, subject?: string): HealthResult => ({
   status: 'failed',
   reason,
   ...(subject === undefined ? {} : { subject }),
 })
 
-const STARTING: HealthResult = { status: 'unknown', reason: 'K3sStarting' }
+const STARTING_RESULT: HealthResult = { status: 'unknown', reason: 'K3sStarting' }
 
 /** Finds the faults that need no log, and that systemd's `active` can hide. */
 const checkProcess = async (host: HostReader, role: Role, unit: UnitState): Promise<HealthResult | null> => {
-  if (unit.load === 'masked') return failed('K3sMasked')
-  if (!(await host.files.has(unitFileOf(role)))) return failed('K3sUninstalled')
-  if (unit.pid !== undefined && (await isProcessFrozen(host, unit.pid))) return failed('K3sFrozen')
+  if (unit.load === 'masked') return failedResult('K3sMasked')
+  if (!(await host.files.has(unitFileOf(role)))) return failedResult('K3sUninstalled')
+  if (unit.pid !== undefined && (await isProcessFrozen(host, unit.pid))) return failedResult('K3sFrozen')
   const isRemoved =
     role === 'server' && unit.active === 'active' && (await host.files.has(DATASTORE_PATHS.tombstone))
-  return isRemoved ? failed('MemberRemoved') : null
+  return isRemoved ? failedResult('MemberRemoved') : null
 }
 
 const checkBinary = async (host: HostReader): Promise<HealthResult | null> => {
   const { binary } = k3sPrograms(host)
   const stat = await host.files.stat(binary)
-  if (stat === null) return failed('BinaryMissing', binary)
-  return (stat.mode & 0o111) === 0 ? failed('BinaryNotExecutable', binary) : null
+  if (stat === null) return failedResult('BinaryMissing', binary)
+  return (stat.mode & 0o111) === 0 ? failedResult('BinaryNotExecutable', binary) : null
 }
 
 /** systemd counts a restart only when it begins, five seconds after the exit. */
@@ -77,13 +77,16 @@ const faultInLog = async (
   const found = findK3sStartFault(lines, isDown)
   if (found === null) return null
   const { reason, subject, message } = await completeFault(host, found)
-  return { ...failed(reason, subject?.slice(0, 200)), evidence: message.slice(0, 400) }
+  return { ...failedResult(reason, subject?.slice(0, 200)), evidence: message.slice(0, 400) }
 }
 
 const diagnoseStopped = async (host: HostReader, { lines }: Outage): Promise<HealthResult> => {
-  if (!lines.slice(-3).some((line) => line.includes('Start request repeated'))) return failed('K3sStopped')
+  if (!lines.slice(-3).some((line) => line.includes('Start request repeated')))
+    return failedResult('K3sStopped')
   const fault = await faultInLog(host, lines, true)
-  return fault === null || fault.reason === 'CrashLoop' ? { ...fault, ...failed('StartLimitHit') } : fault
+  return fault === null || fault.reason === 'CrashLoop'
+    ? { ...fault, ...failedResult('StartLimitHit') }
+    : fault
 }
 
 type Observation = { readonly unit: UnitState; readonly outage: Outage; readonly elapsedMs: number }
@@ -100,8 +103,8 @@ const diagnoseStarting = async (
   const fault = await faultInLog(host, lines, isDown && !isWaiting)
   if (fault !== null) return fault
   if (isWaiting) return { status: 'unknown', reason: 'WaitingForPeers' }
-  if (isDown) return failed('CrashLoop', 'it logs no error')
-  return elapsedMs > STALLED_MS ? failed('StartStalled') : STARTING
+  if (isDown) return failedResult('CrashLoop', 'it logs no error')
+  return elapsedMs > STALLED_MS ? failedResult('StartStalled') : STARTING_RESULT
 }
 
 const diagnose = async (host: HostReader, role: Role, seen: Observation): Promise<HealthResult> => {
@@ -132,7 +135,7 @@ const identityOf = (result: HealthResult): string =>
 /** Creates the `k3s` health check. While k3s is up, it reads only the unit's state and a few small files. */
 export const createK3sDiagnosis = (now: () => number = () => performance.now()): DiagnoseK3s => {
   const outage: Outage = { restarts: Infinity, state: '', since: 0, ...logFrom('') }
-  let last = STARTING
+  let last = STARTING_RESULT
   let startCursor: string | undefined
   /** Forgets k3s's earlier log and restarts once a step has started k3s again, because they no longer apply. */
   const forgetEarlierStarts = async (host: HostReader): Promise<void> => {

@@ -4,7 +4,7 @@ import { type CheckResult, unknown } from './check.ts'
 /** The checks' own grace periods fit a host on which k3s starts faster than this. */
 const SLOW_START_MS = 30_000
 const MAX_WARM_UP_MS = 480_000
-const STARTING: ReadonlySet<string | undefined> = new Set(['K3sStarting', 'StartStalled'])
+const STARTING_REASONS: ReadonlySet<string | undefined> = new Set(['K3sStarting', 'StartStalled'])
 
 /** Gives the Node and the pods of a slow host more time after k3s has started. */
 export type WarmUp = {
@@ -26,7 +26,7 @@ export const createWarmUp = (): WarmUp => {
       if (k3s === undefined || k3s.reason === 'CheckTimedOut') return
       if (k3s.status === 'passed' && startingSince !== null && now - startingSince >= SLOW_START_MS)
         endsAt = now + Math.min(MAX_WARM_UP_MS, 4 * (now - startingSince))
-      startingSince = STARTING.has(k3s.reason) ? (startingSince ?? now) : null
+      startingSince = STARTING_REASONS.has(k3s.reason) ? (startingSince ?? now) : null
     },
     excuse: (result, now) =>
       now < endsAt && result.status === 'failed' && (result.graceMs ?? 0) > 0

@@ -79,7 +79,7 @@ export const ETCD_MUTATIONS: HostSubsystem<EtcdReader, EtcdWriter> = {
   copy: ({ to }) => to,
 }
 
-const TLS = `${K3S_LAYOUT.data}/server/tls/etcd`
+const ETCD_TLS_FOLDER = `${K3S_LAYOUT.data}/server/tls/etcd`
 /** The key prefix of all Kubernetes objects. */
 const OBJECT_KEY_PREFIX = '/registry/'
 
@@ -89,9 +89,9 @@ const gatewayRequest = (
   timeoutMs: number = TIME_LIMITS_MS.response,
 ): LoopbackRequest => ({
   url: `https://127.0.0.1:${String(ETCD_PORTS.gateway)}${path}`,
-  ca: absolutePath(`${TLS}/server-ca.crt`),
-  cert: absolutePath(`${TLS}/client.crt`),
-  key: absolutePath(`${TLS}/client.key`),
+  ca: absolutePath(`${ETCD_TLS_FOLDER}/server-ca.crt`),
+  cert: absolutePath(`${ETCD_TLS_FOLDER}/client.crt`),
+  key: absolutePath(`${ETCD_TLS_FOLDER}/client.key`),
   timeoutMs,
   body: JSON.stringify(wanted),
 })
@@ -114,7 +114,7 @@ const HEALTH: LoopbackRequest = {
   timeoutMs: TIME_LIMITS_MS.response,
 }
 
-const encoded = (text: string): string => Buffer.from(text).toString('base64')
+const toBase64 = (text: string): string => Buffer.from(text).toString('base64')
 
 const MAINTENANCE_TIMEOUT_MS = 600_000
 /** Longer than etcd waits for a quorum. */
@@ -133,7 +133,7 @@ export const etcdMaintenanceRequest = (request: EtcdMaintenance): LoopbackReques
     ? gatewayRequest('/v3/kv/compaction', { revision, physical: true }, MAINTENANCE_TIMEOUT_MS)
     : gatewayRequest(
         '/v3/kv/put',
-        { key: encoded('compact_rev_key'), value: encoded(revision) },
+        { key: toBase64('compact_rev_key'), value: toBase64(revision) },
         WRITE_TIMEOUT_MS,
       )
 }
@@ -142,7 +142,7 @@ export const etcdMaintenanceRequest = (request: EtcdMaintenance): LoopbackReques
 const prefixRange = (prefix: string): object => {
   const bytes = Buffer.from(prefix)
   const end = bytes.with(-1, (bytes.at(-1) ?? 0) + 1)
-  return { key: encoded(prefix), range_end: Buffer.from(end).toString('base64') }
+  return { key: toBase64(prefix), range_end: Buffer.from(end).toString('base64') }
 }
 
 /** Creates a reader that queries this host's etcd member over loopback. */
@@ -164,7 +164,7 @@ export const createEtcdReader = (
       return found?.count ?? null
     },
     createRevision: async (key) =>
-      (await range({ key: encoded(key), keys_only: true }))?.createRevision ?? null,
+      (await range({ key: toBase64(key), keys_only: true }))?.createRevision ?? null,
     countObjects: (linearizable) => {
       const wanted = {
         ...prefixRange(OBJECT_KEY_PREFIX),

@@ -83,12 +83,12 @@ export const KUBE_MUTATIONS: HostSubsystem<KubeReader, KubeWriter> = {
   changeShared: ({ path }) => path,
 }
 
-const TLS = `${K3S_LAYOUT.data}/server/tls`
+const SERVER_TLS_FOLDER = `${K3S_LAYOUT.data}/server/tls`
 
 const AS_ADMIN = {
-  ca: absolutePath(`${TLS}/server-ca.crt`),
-  cert: absolutePath(`${TLS}/client-admin.crt`),
-  key: absolutePath(`${TLS}/client-admin.key`),
+  ca: absolutePath(`${SERVER_TLS_FOLDER}/server-ca.crt`),
+  cert: absolutePath(`${SERVER_TLS_FOLDER}/client-admin.crt`),
+  key: absolutePath(`${SERVER_TLS_FOLDER}/client-admin.key`),
   timeoutMs: TIME_LIMITS_MS.response,
 } as const
 

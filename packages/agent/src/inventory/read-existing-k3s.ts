@@ -91,7 +91,8 @@ export const findExposedTokens = async (locations: {
 
 type Startup = Pick<ExistingK3s, 'pending' | 'serviceLosses' | 'serviceOverrides'>
 
-const bounded = (names: readonly string[]): string[] => names.slice(0, 64).map((name) => name.slice(0, 64))
+const truncateNames = (names: readonly string[]): string[] =>
+  names.slice(0, 64).map((name) => name.slice(0, 64))
 
 /**
  * Reports what would change if Drover adopted an existing k3s. `pending` lists settings that are configured
@@ -108,8 +109,10 @@ export const readAdoptionImpact = async (
     readServiceAfterAdoption(files, role),
   ])
   const { ignored } = parseK3sCommand(k3sArgumentsOf(current))
-  const pending = bounded(unappliedK3sSettings(running, await readK3sStartFlags(files, current), ignored))
-  const losses = bounded(lostServiceSettings(current, next))
+  const pending = truncateNames(
+    unappliedK3sSettings(running, await readK3sStartFlags(files, current), ignored),
+  )
+  const losses = truncateNames(lostServiceSettings(current, next))
   const overrides = serviceOverrides(next)
   return {
     ...(pending.length === 0 ? {} : { pending }),

@@ -11,7 +11,7 @@ import type { LinkMessageSchemas, LinkOptions, LinkTimeouts } from './types.ts'
 
 type Target = { url: string; signal: AbortSignal }
 
-const failed = (cause: (HandshakeResult & { ok: false })['cause']): HandshakeResult => ({
+const failedHandshake = (cause: (HandshakeResult & { ok: false })['cause']): HandshakeResult => ({
   ok: false,
   cause,
   retryAfterMs: 0,
@@ -39,9 +39,10 @@ const tryOnce = async <M extends LinkMessageSchemas>(
 ): Promise<HandshakeResult> => {
   const { coordinator, keys, store, reports } = options
   const entry = await store.entry()
-  if (entry === null) return failed({ code: 'not-enrolled' })
+  if (entry === null) return failedHandshake({ code: 'not-enrolled' })
   const url = URL.parse(target.url)
-  if (url?.protocol !== 'https:') return failed({ code: 'unreachable', detail: "isn't an https URL" })
+  if (url?.protocol !== 'https:')
+    return failedHandshake({ code: 'unreachable', detail: "isn't an https URL" })
   const facts = await reports.hello()
   const pinned = await openPinnedSocket({
     url,
@@ -50,7 +51,7 @@ const tryOnce = async <M extends LinkMessageSchemas>(
     signal: target.signal,
     proxies: coordinator.proxies?.() ?? null,
   })
-  if (!pinned.ok) return failed({ code: pinned.code, detail: pinned.detail })
+  if (!pinned.ok) return failedHandshake({ code: pinned.code, detail: pinned.detail })
   return performHandshake({
     tls: pinned.socket,
     url,

@@ -96,11 +96,11 @@ export const performHandshake = async (input: HandshakeInput): Promise<Handshake
   })
 }
 
-type Upgraded = { ok: true; head: Buffer } | { ok: false; cause: DisconnectCause }
+type UpgradeResult = { ok: true; head: Buffer } | { ok: false; cause: DisconnectCause }
 
 const TIMEOUT_CAUSE: DisconnectCause = { code: 'timeout', detail: "the coordinator isn't responding" }
 
-const upgradeWithTimeout = async ({ tls, url, times, signal }: HandshakeInput): Promise<Upgraded> => {
+const upgradeWithTimeout = async ({ tls, url, times, signal }: HandshakeInput): Promise<UpgradeResult> => {
   const time: { isOver: boolean } = { isOver: false }
   const giveUp = (): void => void tls.destroy()
   const timer = setTimeout(() => {

@@ -195,11 +195,11 @@ export const runSession = <M extends LinkMessageSchemas>(
   }
 }
 
-type Outgoing = { t: string; body: unknown; options: SendOptions }
+type OutgoingMessage = { t: string; body: unknown; options: SendOptions }
 
 const send = async <M extends LinkMessageSchemas>(
   running: SessionState<M>,
-  outgoing: Outgoing,
+  outgoing: OutgoingMessage,
 ): Promise<void> => {
   const { id = randomUUID(), re, ack = false } = outgoing.options
   const header = re === undefined ? { t: outgoing.t, id } : { t: outgoing.t, id, re }

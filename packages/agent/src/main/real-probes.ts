@@ -46,7 +46,7 @@ const pingGrpc: HealthProbes['pingGrpc'] = (path) =>
  * A kernel sends a host only about one ICMP "port unreachable" per second, so the attempts span more than a
  * second.
  */
-const reaches: HealthProbes['reaches'] = async (to, bytes) => {
+const isReachable: HealthProbes['reaches'] = async (to, bytes) => {
   const echo = openEchoClient({ ...to, key: '', from: to.ip.includes(':') ? '::' : '0.0.0.0' })
   try {
     for (let attempt = 0; attempt < 3; attempt += 1)
@@ -67,7 +67,7 @@ export const createRealProbes = (): HealthProbes => ({
   request: createHttpClient(40_000),
   requestAsNewClient: createHttpClient(1_000),
   dial: createTcpDialer({ from: null, withinMs: 2_500 }),
-  reaches,
+  reaches: isReachable,
   pingGrpc,
   resolve,
   capacity,

@@ -144,13 +144,13 @@ const reportProgress = (running: StepRun, detail: string): void => {
   running.lastStatus = detail
   running.timer.advance(detail)
   const { phase, options } = running
-  options.progress({ phase, detail: masked(running, detail, 2000), elapsedMs: elapsedOf(running) })
+  options.progress({ phase, detail: maskSecrets(running, detail, 2000), elapsedMs: elapsedOf(running) })
 }
 
 const elapsedOf = ({ clock, startedAt }: StepRun): number =>
   Math.max(0, Math.round(clock.monotonic() - startedAt))
 
-const masked = (running: StepRun, text: string, limit: number): string =>
+const maskSecrets = (running: StepRun, text: string, limit: number): string =>
   redactSecrets(running.mask(text), Object.values(running.context.secrets)).slice(0, limit)
 
 const failureOf = (running: StepRun, error: unknown): StepFailure => {
@@ -159,7 +159,11 @@ const failureOf = (running: StepRun, error: unknown): StepFailure => {
   const evidence = known?.evidence ?? (error instanceof Error ? (error.stack ?? '') : '')
   const full = /^(?:ENOSPC|EDQUOT)/.test(message)
   const code = known?.code ?? (full ? 'step.space' : 'step.tool')
-  return { code, message: masked(running, message, 2000), evidence: masked(running, evidence, 8000) }
+  return {
+    code,
+    message: maskSecrets(running, message, 2000),
+    evidence: maskSecrets(running, evidence, 8000),
+  }
 }
 
 const perform = async (
@@ -236,14 +240,14 @@ const check = async (running: StepRun): Promise<JournalRecord> => {
     running.options.host(running.context.signal),
     running.context,
   )
-  const message = masked(running, result.message, 2000)
+  const message = maskSecrets(running, result.message, 2000)
   if (result.is !== 'blocked') return { type: 'CHECKED', outcome: result.is, said: message }
   return {
     type: 'CHECKED',
     outcome: 'blocked',
     said: message,
     code: result.code,
-    evidence: masked(running, result.evidence ?? '', 8000),
+    evidence: maskSecrets(running, result.evidence ?? '', 8000),
   }
 }
 
@@ -322,7 +326,7 @@ const undo = async (running: StepRun, notes: Json | null): Promise<UndoResult> =
       async (host, context) => (await undoStep(host, context, notes)) ?? null,
     )
     if (report === null) return { undone: 'undone', why: '' }
-    return { ...report, why: '', outcome: masked(running, report.outcome, 1000) }
+    return { ...report, why: '', outcome: maskSecrets(running, report.outcome, 1000) }
   } catch (error) {
     return { undone: 'undo-failed', why: failureOf(undoRun, error).message }
   }

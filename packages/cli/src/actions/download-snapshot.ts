@@ -12,7 +12,7 @@ import { printResult } from '../output.ts'
 /** A snapshot that the coordinator has a backup of, and the file to save it to. */
 export type SnapshotDownload = { readonly cluster: string; readonly name: string; readonly to: string }
 
-type Expected = Pick<SnapshotResponse, 'name' | 'bytes' | 'sha256'>
+type ExpectedSnapshot = Pick<SnapshotResponse, 'name' | 'bytes' | 'sha256'>
 
 export const refuseExistingFile = async (path: string): Promise<void> => {
   if ((await stat(path).catch(() => null)) !== null)
@@ -28,7 +28,7 @@ export const refuseExistingFile = async (path: string): Promise<void> => {
 export const saveDownload = async (
   request: () => Promise<IncomingMessage>,
   to: string,
-  expected: Expected,
+  expected: ExpectedSnapshot,
 ): Promise<void> => {
   const partPath = `${to}.part`
   const file = await openNew(partPath)
@@ -87,7 +87,7 @@ const openNew = (path: string): Promise<FileHandle> =>
 const receive = async (
   response: IncomingMessage,
   file: FileHandle,
-  { bytes, sha256, name }: Expected,
+  { bytes, sha256, name }: ExpectedSnapshot,
 ): Promise<void> => {
   const hash = createHash('sha256')
   let receivedBytes = 0

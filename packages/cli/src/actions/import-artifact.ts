@@ -12,7 +12,7 @@ export type ArtifactMetadata = Pick<ArtifactFile, 'arch' | 'kind'> & {
   readonly sha256?: string
 }
 
-const KINDS = {
+const ARTIFACT_KIND_LABELS = {
   k3s: 'a k3s binary',
   images: 'an image archive',
   chart: 'a Helm chart',
@@ -25,7 +25,7 @@ export const importArtifact = async (io: Io, file: string, metadata: ArtifactMet
   const size = sizeOf(file)
   const name = basename(file).toLowerCase()
   const fault = artifactFileError({ kind, arch, name, size, head: readFileHead(file) })
-  if (fault !== null) throw new CliError(2, `${file} isn't ${KINDS[kind]}: ${fault}`)
+  if (fault !== null) throw new CliError(2, `${file} isn't ${ARTIFACT_KIND_LABELS[kind]}: ${fault}`)
   const sha256 = await sha256OfFile(file)
   if (metadata.sha256 !== undefined && metadata.sha256 !== sha256)
     throw new CliError(

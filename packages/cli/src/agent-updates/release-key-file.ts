@@ -18,7 +18,7 @@ import {
 import { CliError } from '../cli-error.ts'
 import { envValue, mainProfilePath } from '../client/contexts.ts'
 
-/** The operator's release key. `rotations` lead from its predecessors to it. */
+/** The operator's release key. `rotations` is the signed chain from earlier keys to this one. */
 export type ReleaseKey = {
   readonly path: string
   readonly publicKey: string

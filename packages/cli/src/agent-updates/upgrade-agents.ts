@@ -111,7 +111,7 @@ const orderLines = (hosts: readonly HostUpdate[], isAuto: boolean, options: Upgr
   ].join('')
 }
 
-type Prepared = {
+type PreparedUpdate = {
   readonly key: ReleaseKey
   readonly chosen: ChosenReleases
   readonly hosts: readonly HostUpdate[]
@@ -120,7 +120,7 @@ type Prepared = {
 }
 
 /** Prints how many hosts were updated and names the rest, because the command doesn't wait for offline hosts. */
-const reportRemaining = async (io: Io, { key, hosts }: Prepared): Promise<void> => {
+const reportRemaining = async (io: Io, { key, hosts }: PreparedUpdate): Promise<void> => {
   const ids = new Set(hosts.filter(isUpdatable).map(({ id }) => id))
   const now = (await io.client().call('agent-update.list', { query: { key: key.publicKey } })).filter(
     ({ id }) => ids.has(id),
@@ -133,7 +133,7 @@ const reportRemaining = async (io: Io, { key, hosts }: Prepared): Promise<void> 
     )
 }
 
-const signAndStart = async (io: Io, prepared: Prepared, options: UpgradeOptions): Promise<void> => {
+const signAndStart = async (io: Io, prepared: PreparedUpdate, options: UpgradeOptions): Promise<void> => {
   const { key, chosen, expiresAt, result } = prepared
   const signed = signRelease({ signedAt: io.now(), expiresAt, releases: [...chosen.releases] }, key.signing)
   const hosts = options.signOnly === true ? [] : prepared.hosts.filter(isUpdatable).map(({ id }) => id)
@@ -167,8 +167,10 @@ const showHosts = async (
  * True if the releases must be signed. They are also signed when no host needs an update yet, if the
  * automatic update policy is on hold.
  */
-const isSignatureNeeded = ({ hosts, settings }: Omit<Found, 'key'>, { signOnly }: UpgradeOptions): boolean =>
-  signOnly === true || hosts.some(isUpdatable) || settings.policyHeld !== null
+const isSignatureNeeded = (
+  { hosts, settings }: Omit<UpdateInputs, 'key'>,
+  { signOnly }: UpgradeOptions,
+): boolean => signOnly === true || hosts.some(isUpdatable) || settings.policyHeld !== null
 
 export const upgradeAgents = async (io: Io, options: UpgradeOptions): Promise<void> => {
   const key = readReleaseKey()
@@ -181,9 +183,13 @@ export const upgradeAgents = async (io: Io, options: UpgradeOptions): Promise<vo
   if (options.dryRun !== true && options.signOnly !== true) throwIfBlocked(hosts)
 }
 
-type Found = Pick<Prepared, 'key' | 'hosts'> & { readonly settings: AgentUpdateSettings }
+type UpdateInputs = Pick<PreparedUpdate, 'key' | 'hosts'> & { readonly settings: AgentUpdateSettings }
 
-const sign = async (io: Io, { key, hosts, settings }: Found, options: UpgradeOptions): Promise<void> => {
+const sign = async (
+  io: Io,
+  { key, hosts, settings }: UpdateInputs,
+  options: UpgradeOptions,
+): Promise<void> => {
   const chosen = chooseReleases(
     settings.releases,
     new Set(hosts.filter(isUpdatable).map(({ arch }) => arch)),

@@ -106,7 +106,7 @@ const standbyMiss = (session: Session, url: string, response: IncomingMessage): 
   return { error: new CliError(1, `the coordinator at ${url} ${reason}`, { remedy }), isStandby: true }
 }
 
-const interrupted = ({ message }: CliError): CliError =>
+const interruptedRequestError = ({ message }: CliError): CliError =>
   new CliError(1, message, {
     remedy:
       'It may have received the request. A standby takes over within seconds: check with drover status, and run the command again if needed.',
@@ -152,7 +152,7 @@ const tryUrl = async <T>(
     return { value: await read({ ...session.profile, url }, response) }
   } catch (error) {
     if (!(error instanceof CliError) || session.profile.urls === undefined) throw error
-    if (isSent && repeats !== 'always') throw interrupted(error)
+    if (isSent && repeats !== 'always') throw interruptedRequestError(error)
     return { error, isStandby: false }
   }
 }

@@ -48,11 +48,11 @@ const loosenShape = ({ shape }: z.ZodObject): z.ZodRawShape =>
     ),
   )
 
-const loosened = new WeakMap<Schema, Schema>()
+const lenientSchemaCache = new WeakMap<Schema, Schema>()
 
 const loosen = (schema: Schema): Schema => {
-  const result = loosened.get(schema) ?? buildLoosened(schema)
-  loosened.set(schema, result)
+  const result = lenientSchemaCache.get(schema) ?? buildLoosened(schema)
+  lenientSchemaCache.set(schema, result)
   return result
 }
 

@@ -97,7 +97,7 @@ const nameForUrl = (url: string): string =>
     .slice(0, 58)
     .replaceAll(/^[.-]+|[.-]+$/g, '') || 'coordinator'
 
-const holds = ({ path }: Context, { key }: Profile): boolean =>
+const isEmptyOrSameCoordinator = ({ path }: Context, { key }: Profile): boolean =>
   statSync(path).size === 0 || peekProfile(path)?.key === key
 
 /** Chooses the context for a coordinator that isn't the selected one: its existing context, or a new one. */
@@ -106,12 +106,16 @@ const otherContextName = (profile: Profile): string => {
   const requested = requestedName()
   const names = all.map(({ name }) => name)
   if (requested !== null && !names.includes(requested)) return requested
-  return all.find((one) => holds(one, profile))?.name ?? unusedName(nameForUrl(profile.url), names)
+  return (
+    all.find((one) => isEmptyOrSameCoordinator(one, profile))?.name ??
+    unusedName(nameForUrl(profile.url), names)
+  )
 }
 
 const saveInContext = (profile: Profile): void => {
   const selected = selectedContext()
-  if (selected !== undefined && holds(selected, profile)) return writeProfileFile(profile, selected.path)
+  if (selected !== undefined && isEmptyOrSameCoordinator(selected, profile))
+    return writeProfileFile(profile, selected.path)
   if (requestedName() === null && listContexts().length === 0)
     return writeProfileFile(profile, mainProfilePath())
   const name = otherContextName(profile)

@@ -62,7 +62,7 @@ export const renderSchedules = (schedules: ClusterResponse['schedules'], now: nu
 }
 
 /** The kinds of resource that `drover describe` supports, each with a function that fetches and renders it. */
-const KINDS = {
+const DESCRIBERS_BY_KIND = {
   host: async (io: Io, name: string) => {
     const host = await io.client().call('host.read', { params: { name } })
     return { resource: host, text: () => hostText(io, host) }
@@ -122,7 +122,7 @@ export const describe: CliCommand = (command, io) => {
     .description(
       'show everything Drover knows about a host, cluster, template, plan or run, and how old each fact is',
     )
-    .addArgument(nounArgument('host, cluster, template, plan or run', Object.keys(KINDS)))
+    .addArgument(nounArgument('host, cluster, template, plan or run', Object.keys(DESCRIBERS_BY_KIND)))
     .argument('<name>', 'name of the host, cluster or template, or ID of the plan or run', nameArgument)
     .option(...STEPS_OPTION)
     .addOption(
@@ -130,8 +130,12 @@ export const describe: CliCommand = (command, io) => {
     )
     .addHelpText('after', '\nExample: drover describe host node-1')
     .action(
-      async (what: keyof typeof KINDS, name: string, options: PlanDetailOptions & { output: string }) => {
-        const { resource, text } = await KINDS[what](io, name, options)
+      async (
+        what: keyof typeof DESCRIBERS_BY_KIND,
+        name: string,
+        options: PlanDetailOptions & { output: string },
+      ) => {
+        const { resource, text } = await DESCRIBERS_BY_KIND[what](io, name, options)
         if (options.output === 'json') printResult(io, resource)
         else if (options.output === 'yaml') io.out(yamlText(resource))
         else io.out(await text())

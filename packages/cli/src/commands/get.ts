@@ -24,7 +24,7 @@ type Options = Pick<ListQuery, 'cluster' | 'selector' | 'health' | 'from' | 'sin
   readonly probe?: true
 }
 
-const KINDS = Object.keys(LISTS) as readonly Kind[]
+const LIST_KINDS = Object.keys(LISTS) as readonly Kind[]
 
 const printProbedPorts = async (io: Io, { cluster: name = '', from, output }: ListQuery): Promise<void> => {
   if (from === undefined)
@@ -51,7 +51,7 @@ const rejectUnsupportedFlags = (kind: Kind, options: Options): void => {
     if (options[flag] !== undefined && !accepts(kind, flag))
       throw new CliError(
         2,
-        `--${flag} is only for ${formatList(KINDS.filter((one) => accepts(one, flag)))}`,
+        `--${flag} is only for ${formatList(LIST_KINDS.filter((one) => accepts(one, flag)))}`,
         {
           remedy: 'Leave it out.',
         },
@@ -149,7 +149,7 @@ Example: drover get hosts -l zone=a -o wide
 export const get: CliCommand = (command, io) => {
   command
     .description('list hosts, clusters, runs, snapshots and other resources')
-    .addArgument(nounArgument('what to list', KINDS))
+    .addArgument(nounArgument('what to list', LIST_KINDS))
     .argument('[names...]', 'only those with these names, or only those of this cluster')
     .addOption(
       new Option('-o, --output <format>', 'output format; svg draws a topology')

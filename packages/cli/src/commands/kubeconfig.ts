@@ -85,7 +85,11 @@ type Options = {
 type ListOptions = { readonly list?: boolean; readonly revoke?: string }
 
 /** A kubeconfig, its fields for `-o json`, and the lines to print about it. */
-type Fetched = { readonly text: string; readonly details: object; readonly notes: readonly string[] }
+type FetchedKubeconfig = {
+  readonly text: string
+  readonly details: object
+  readonly notes: readonly string[]
+}
 
 const isPersonal = (options: Options): boolean => (options.role ?? options.user ?? options.for) !== undefined
 
@@ -100,7 +104,7 @@ const parsePath = (text: string): string => {
   throw new CliError(2, '--to needs the name of a file: leave it out to print the kubeconfig')
 }
 
-const fetchAdmin = async (io: Io, cluster: string, { server }: Options): Promise<Fetched> => {
+const fetchAdmin = async (io: Io, cluster: string, { server }: Options): Promise<FetchedKubeconfig> => {
   const text = await fetchAdminKubeconfig(io, cluster, server).catch((error: unknown) => {
     if (!(error instanceof CliError) || error.code !== 'auth.forbidden') throw error
     const remedy = `To get a personal kubeconfig instead: drover kubeconfig ${cluster} --role view`
@@ -127,7 +131,7 @@ const fetchAdmin = async (io: Io, cluster: string, { server }: Options): Promise
   }
 }
 
-const fetchPersonal = async (io: Io, cluster: string, options: Options): Promise<Fetched> => {
+const fetchPersonal = async (io: Io, cluster: string, options: Options): Promise<FetchedKubeconfig> => {
   const { role = 'view', user, server, for: forMinutes } = options
   const { text, details } = await fetchPersonalKubeconfig(io, cluster, { role, user, server, forMinutes })
   const access = role === 'admin' ? CLUSTER_ROLES.admin : `${role} in all namespaces`
@@ -165,7 +169,11 @@ const warnAboutAddress = async (io: Io, name: string, options: Options): Promise
   )
 }
 
-type Stored = { readonly path: string; readonly context: string; readonly lines?: readonly string[] }
+type StoredKubeconfig = {
+  readonly path: string
+  readonly context: string
+  readonly lines?: readonly string[]
+}
 
 const renewCommand = (cluster: string, { role, user, for: minutes, to }: Options): string => {
   const given = { role, user, for: minutes && `${String(minutes)}m`, to: to && resolve(to) }
@@ -217,7 +225,7 @@ const store = async (
   io: Io,
   kubeconfig: { name: string; text: string },
   options: Options,
-): Promise<Stored | null> => {
+): Promise<StoredKubeconfig | null> => {
   const { name, text } = kubeconfig
   const { merge, to } = options
   if (await wantsFailover(io, name, options)) return storeWithFailover(io, kubeconfig, options)

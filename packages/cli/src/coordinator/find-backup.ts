@@ -63,14 +63,14 @@ if version=$({ drover-coordinator --version || stored_version; } 2>/dev/null </d
 [ ! -f /usr/lib/drover/PACKAGE ] || echo packaged`
 
 /** Ranks are compared element by element, and the higher one is better. */
-type Verified = Omit<FoundBackup, 'holders'> & { readonly rank: readonly number[] }
+type VerifiedBackup = Omit<FoundBackup, 'holders'> & { readonly rank: readonly number[] }
 
 /**
  * Verifies a manifest and ranks its backup. A backup signed by a later key ranks higher, because the earlier
  * key may have been stolen. The epoch counts before the time, so that a replaced coordinator can't provide
  * the newest backup.
  */
-const verify = (text: string, pinned: PinnedKeys | null): Verified | { readonly reason: string } => {
+const verify = (text: string, pinned: PinnedKeys | null): VerifiedBackup | { readonly reason: string } => {
   try {
     const { manifest, signer, succession } = parseSelfSignedManifest(text)
     const keys = pinned === null ? [signer] : listPinnedKeys(pinned)
@@ -87,14 +87,14 @@ const verify = (text: string, pinned: PinnedKeys | null): Verified | { readonly 
   }
 }
 
-const bestFirst = (a: Verified, b: Verified): number =>
+const bestFirst = (a: VerifiedBackup, b: VerifiedBackup): number =>
   b.rank.map((value, at) => value - (a.rank[at] ?? 0)).find((difference) => difference !== 0) ?? 0
 
 const surveyHost = async (
   session: Pick<Session, 'progress'>,
   host: SshHost,
   pinned: PinnedKeys | null,
-): Promise<readonly (Verified & { readonly holder: BackupHolder })[]> => {
+): Promise<readonly (VerifiedBackup & { readonly holder: BackupHolder })[]> => {
   const output = await queryHost(session, host, SURVEY_SCRIPT)
   const verdicts = output
     .split(/\n{2,}/)
@@ -127,7 +127,7 @@ export const findNewestBackup = async (
 If manifests were ignored, use the complete recovery key, with its line "# coordinator: drvk1_…".
 For an off-site target, see "The whole site" in docs/guides/disaster-recovery.md`,
     })
-  const backupOf = ({ manifest, signer }: Verified): FoundBackup => {
+  const backupOf = ({ manifest, signer }: VerifiedBackup): FoundBackup => {
     const same = copies.filter((copy) => copy.manifest.sha256 === manifest.sha256)
     return { manifest, signer, holders: [...new Set(same.map(({ holder }) => holder))] }
   }

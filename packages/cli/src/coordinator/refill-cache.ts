@@ -15,18 +15,18 @@ const INSTALLED_FILES = [
 ]
 const HASH_INSTALLED_FILES = `sha256sum ${INSTALLED_FILES.join(' ')} 2>/dev/null`
 
-type Missing = Artifact & { readonly kind: Exclude<Artifact['kind'], 'agent'> }
+type MissingArtifact = Artifact & { readonly kind: Exclude<Artifact['kind'], 'agent'> }
 
-const listMissing = async (io: Io): Promise<readonly Missing[]> =>
+const listMissing = async (io: Io): Promise<readonly MissingArtifact[]> =>
   (await io.client().call('artifact.list')).filter(
-    (artifact): artifact is Missing => artifact.missing === true && artifact.kind !== 'agent',
+    (artifact): artifact is MissingArtifact => artifact.missing === true && artifact.kind !== 'agent',
   )
 
 /**
  * Imports the files that the coordinator's host has on that host itself, so that they needn't pass through
  * this machine.
  */
-const importOnHost = async (host: SshHost, missing: readonly Missing[]): Promise<void> => {
+const importOnHost = async (host: SshHost, missing: readonly MissingArtifact[]): Promise<void> => {
   const cases = missing.map(
     ({ sha256, version, arch, kind }) =>
       `${sha256}) ${shellLine(['drover', 'artifacts', 'import', '--version', version, '--arch', arch, '--kind', kind])} "$file" ;;`,

@@ -54,7 +54,7 @@ export const inlineFiles = (document: Document, files: Readonly<Record<string, s
   }
 }
 
-const KINDS = {
+const FILE_KINDS = {
   manifest: { as: 'as a manifest', max: MAX_MANIFEST_CHARS, tooLong: MANIFEST_TOO_LONG },
   values: {
     as: 'as values',
@@ -103,7 +103,7 @@ const decode = (bytes: Uint8Array, field: NamedSpecFile['field'], subject: strin
 }
 
 export const readNamedFile = (folder: string, { name, field }: NamedSpecFile): string => {
-  const { as, max, tooLong } = KINDS[field]
+  const { as, max, tooLong } = FILE_KINDS[field]
   const path = resolve(folder, name)
   const subject = `${name}, which the spec names ${as}`
   try {

@@ -146,7 +146,7 @@ const OPTION_NAMES: Readonly<Record<string, string>> = {
   'lock-days': '--lock-days',
 }
 
-const validated = <T>(schema: z.ZodType<T>, fields: object): T => {
+const parseOrThrow = <T>(schema: z.ZodType<T>, fields: object): T => {
   const { data, error } = schema.safeParse(fields)
   if (data !== undefined) return data
   const { path = [], message = '' } = error?.issues[0] ?? {}
@@ -160,9 +160,9 @@ export const newTargetOf = async (
   options: TargetOptions,
 ) => {
   if (targetKindOf(target.url) !== 's3')
-    return validated(NewTargetSchema, { ...target, ...(await settingsOf(io, options)) })
+    return parseOrThrow(NewTargetSchema, { ...target, ...(await settingsOf(io, options)) })
   const settings = await settingsOf(io, { ...options, credentialsFromEnv: true })
-  return validated(NewTargetSchema, { ...target, ...s3AddressFromEnv(process.env), ...settings })
+  return parseOrThrow(NewTargetSchema, { ...target, ...s3AddressFromEnv(process.env), ...settings })
 }
 
 export const targetChangeOf = async (io: Io, options: TargetOptions): Promise<TargetChange> => {
@@ -172,5 +172,5 @@ export const targetChangeOf = async (io: Io, options: TargetOptions): Promise<Ta
       2,
       'nothing to change: add an option, such as --credentials-file FILE or --keep-daily 14',
     )
-  return validated(TargetChangeSchema, settings)
+  return parseOrThrow(TargetChangeSchema, settings)
 }

@@ -44,9 +44,9 @@ type ItemSource<T> = {
   readonly nameOf?: (item: T) => string
 } & Omit<ListDefinition, 'render'>
 
-type Unknown = { readonly noun: string; readonly word: string; readonly known: readonly string[] }
+type UnknownName = { readonly noun: string; readonly word: string; readonly known: readonly string[] }
 
-const unknownError = ({ noun, word, known }: Unknown): CliError =>
+const unknownError = ({ noun, word, known }: UnknownName): CliError =>
   new CliError(1, `there is no ${noun} called ${word}`, {
     remedy: suggestNames(noun, word, [...new Set(known)]),
   })
@@ -55,7 +55,7 @@ const unknownError = ({ noun, word, known }: Unknown): CliError =>
  * Checks that a word which matched no item is a cluster's name. Otherwise throws, or only warns if the query
  * tolerates an unknown cluster.
  */
-const requireCluster = async (io: Io, query: ListQuery, item: Unknown | string): Promise<void> => {
+const requireCluster = async (io: Io, query: ListQuery, item: UnknownName | string): Promise<void> => {
   const word = typeof item === 'string' ? item : item.word
   if ((await fetchMatchingClusters(io, { name: word })).some(({ name }) => name === word)) return
   const known = (await io.client().call('cluster.list')).map(({ name }) => name)

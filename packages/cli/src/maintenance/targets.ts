@@ -15,7 +15,7 @@ export type ClusterTarget = {
 export type Targets = { readonly clusters: readonly ClusterTarget[]; readonly free: readonly HostResponse[] }
 
 type Kind = 'host' | 'cluster'
-type Known = Readonly<Record<Kind, ReadonlySet<string>>>
+type KnownNames = Readonly<Record<Kind, ReadonlySet<string>>>
 
 /**
  * Splits off a leading `host` or `cluster`, which gives the kind of the other names. The word is treated as a
@@ -23,7 +23,7 @@ type Known = Readonly<Record<Kind, ReadonlySet<string>>>
  */
 const splitNoun = (
   words: readonly string[],
-  known: Known,
+  known: KnownNames,
 ): readonly [Kind | undefined, readonly string[]] => {
   const [first = '', ...rest] = words
   const isName = known.host.has(first) || known.cluster.has(first)
@@ -33,7 +33,7 @@ const splitNoun = (
 
 const kindOf = (
   name: string,
-  known: Known,
+  known: KnownNames,
   { noun, verb }: { noun: Kind | undefined; verb: string },
 ): Kind => {
   const allowed: readonly Kind[] = noun === undefined ? ['host', 'cluster'] : [noun]
@@ -49,7 +49,7 @@ const kindOf = (
   })
 }
 
-const groupByCluster = (all: readonly HostResponse[], chosen: Known): Targets => {
+const groupByCluster = (all: readonly HostResponse[], chosen: KnownNames): Targets => {
   const sorted = all.toSorted((a, b) => compareNames(a.name, b.name))
   const byCluster = Map.groupBy(sorted, ({ cluster }) => cluster)
   const isNamed = ({ name }: HostResponse): boolean => chosen.host.has(name)

@@ -1,7 +1,7 @@
 import { portBounds, type PortsResponse, type Topology } from '@drover/protocol'
 import type { Io } from '../io.ts'
 
-type Opening = PortsResponse['openings'][number]
+type PortOpening = PortsResponse['openings'][number]
 type Host = Topology['hosts'][number]
 
 /**
@@ -20,9 +20,14 @@ export type ProbedPort = {
 
 /** Hosts with the same role have the same firewall rules, so only this many per role are probed. */
 const MAX_HOSTS_PER_ROLE = 5
-const MEASURED = { open: 'open', refused: 'reached', timeout: 'silent', unreachable: 'unreachable' } as const
+const PROBE_OUTCOMES = {
+  open: 'open',
+  refused: 'reached',
+  timeout: 'silent',
+  unreachable: 'unreachable',
+} as const
 
-const tcpOpeningsOn = ({ openings }: PortsResponse, { name, role }: Host): readonly Opening[] =>
+const tcpOpeningsOn = ({ openings }: PortsResponse, { name, role }: Host): readonly PortOpening[] =>
   openings.filter(
     ({ proto, on, host }) => proto === 'tcp' && (on === 'all' || on === `${role}s` || host === name),
   )
@@ -50,7 +55,7 @@ const probeHost = (
         port,
         for: purpose,
         declared: isOpen ? 'open' : 'closed',
-        measured: MEASURED[outcome],
+        measured: PROBE_OUTCOMES[outcome],
       }
     })
 }

@@ -64,18 +64,18 @@ const candidatesOf = ({ facts, hostname }: SshHost): readonly string[] => {
     .slice(0, MAX_CANDIDATES)
 }
 
-type Reaches = (from: SshHost, url: string) => Promise<boolean>
+type ReachabilityProbe = (from: SshHost, url: string) => Promise<boolean>
 
 /** Runs `work` while the listener answers. `work` gets the test for one host and URL. */
 const withListener = async <T>(
   host: SshHost,
   port: number,
-  work: (reaches: Reaches) => Promise<T>,
+  work: (reaches: ReachabilityProbe) => Promise<T>,
 ): Promise<T> => {
   const nonce = randomUUID()
   const outcome: { value?: T } = {}
   const result = await host.root.run(listenerScript(port, nonce), async ({ child, printed }) => {
-    const reaches: Reaches = async (from, url) => {
+    const reaches: ReachabilityProbe = async (from, url) => {
       const plain = url.replace('https:', 'http:')
       if (from !== host) return (await from.root.run(`${CURL} ${shellQuote(plain)}`)).stdout.includes(nonce)
       child.stdin.write(`${plain}\n`)

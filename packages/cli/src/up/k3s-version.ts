@@ -6,13 +6,13 @@ import type { UpOptions } from './options.ts'
 
 const minorOf = (version: string): number => Number(/^v?1\.(\d+)/.exec(version)?.[1])
 
-type Planned = { readonly plan: Pick<PlanResponse, 'findings'> }
+type PlanResult = { readonly plan: Pick<PlanResponse, 'findings'> }
 
 /**
  * Plans with the channel of the newest tested minor version. If a mirror or the coordinator's cache lacks
  * that channel, falls back to `stable`, unless `stable` is an untested version.
  */
-export const planWithDefaultVersion = async <T extends Planned>(
+export const planWithDefaultVersion = async <T extends PlanResult>(
   planWith: (version: string, options: { readonly isDryRun: boolean }) => Promise<T>,
 ): Promise<T> => {
   try {

@@ -13,7 +13,7 @@ const MAX_CANDIDATES = 4
  */
 const PEERS_PER_HOST = 2
 
-type Addressed = Pick<HostNetwork, 'addresses' | 'routes'>
+type AddressesAndRoutes = Pick<HostNetwork, 'addresses' | 'routes'>
 
 /** A network that has exactly one address of each host. `ips` is in the order of the hosts. */
 export type Candidate = { readonly cidr: string; readonly ips: readonly string[] }
@@ -21,7 +21,7 @@ export type Candidate = { readonly cidr: string; readonly ips: readonly string[]
 const isPrivateIpv4 = (cidr: string): boolean => !cidr.includes(':') && isPrivateAddress(ipOf(cidr))
 const prefixOf = (cidr: string): number => Number(cidr.split('/')[1])
 
-const candidateOf = (hosts: readonly Addressed[], cidr: string): readonly Candidate[] => {
+const candidateOf = (hosts: readonly AddressesAndRoutes[], cidr: string): readonly Candidate[] => {
   const network = parseCidr(cidr)
   if (network === null || cidrStringsOverlap(cidr, CLUSTER_RANGES)) return []
   const found = hosts.map(({ addresses }) => addresses.map(ipOf).filter((ip) => cidrContains(network, ip)))
@@ -34,7 +34,7 @@ const candidateOf = (hosts: readonly Addressed[], cidr: string): readonly Candid
  * Lists the private networks that the hosts may share. The first host's subnets and routes come first,
  * because they also fit hosts that are added later. Then come ever wider networks around its addresses.
  */
-export const privateCandidates = (hosts: readonly Addressed[]): readonly Candidate[] => {
+export const privateCandidates = (hosts: readonly AddressesAndRoutes[]): readonly Candidate[] => {
   const own = (hosts[0]?.addresses ?? []).filter(isPrivateIpv4)
   const known = [...own, ...(hosts[0]?.routes ?? []).filter(isPrivateIpv4)].toSorted(
     (a, b) => prefixOf(b) - prefixOf(a),

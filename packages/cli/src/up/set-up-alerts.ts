@@ -98,7 +98,7 @@ const coverageLine = (channels: readonly NotificationChannelResponse[]): string 
   if (channels.some(({ form }) => form === 'heartbeat'))
     return 'If the coordinator dies, your heartbeat service alerts you.'
   return channels.length === 0
-    ? 'No alerts are set up, so nobody is told if a host dies. To add them: drover notify add phone --format ntfy --to https://ntfy.sh/TOPIC --from-hosts'
+    ? 'No alerts are set up, so you get no notification if a host dies. To add them: drover notify add phone --format ntfy --to https://ntfy.sh/TOPIC --from-hosts'
     : 'Nobody is alerted if the coordinator dies. To change that: drover notify add pulse --format heartbeat --to URL'
 }
 

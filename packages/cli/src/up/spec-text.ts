@@ -23,7 +23,7 @@ const FLOW_STYLE_OPTIONS = { flowCollectionPadding: false, lineWidth: 0 } as con
 /** Quotes what YAML would read as something else, such as a host called `true` or `007`. */
 const toFlowYaml = (value: unknown): string =>
   stringify(value, { ...FLOW_STYLE_OPTIONS, collectionStyle: 'flow' }).trim()
-const commented = (line: string, comment: string): string => `${line} # ${comment}`
+const withComment = (line: string, comment: string): string => `${line} # ${comment}`
 
 const imageLines = (files: readonly K3sFile[]): readonly string[] => {
   const byArch = Map.groupBy(
@@ -45,14 +45,14 @@ const networkLines = (
   isSingle: boolean,
 ): readonly string[] => [
   'network:',
-  commented('  followAddresses: true', 'a host that gets a new address is moved to it automatically'),
+  withComment('  followAddresses: true', 'a host that gets a new address is moved to it automatically'),
   ...(isSingle
-    ? [commented('  standalone: true', 'the only host starts its pods even without a network')]
+    ? [withComment('  standalone: true', 'the only host starts its pods even without a network')]
     : []),
   ...(nodeNetwork === null
     ? []
-    : [commented(`  node: ${toFlowYaml(nodeNetwork)}`, 'the network on which the hosts reach each other')]),
-  ...(wireguard ? [commented('  flannel: wireguard-native', 'encrypts pod traffic between hosts')] : []),
+    : [withComment(`  node: ${toFlowYaml(nodeNetwork)}`, 'the network on which the hosts reach each other')]),
+  ...(wireguard ? [withComment('  flannel: wireguard-native', 'encrypts pod traffic between hosts')] : []),
 ]
 
 const firewallLines = ({
@@ -62,20 +62,20 @@ const firewallLines = ({
 }: NonNullable<NewSpec['firewall']>): readonly string[] => [
   "# Closes every port that isn't listed here, except those that the nodes need between each other.",
   'firewall:',
-  commented(`  admins: ${toFlowYaml(admins)}`, 'who may reach SSH and the coordinator'),
+  withComment(`  admins: ${toFlowYaml(admins)}`, 'who may reach SSH and the coordinator'),
   `  ssh: ${toFlowYaml(ssh)}`,
-  commented('  window: 180', 'seconds until untested rules roll back; a slow host needs over a minute'),
+  withComment('  window: 180', 'seconds until untested rules roll back; a slow host needs over a minute'),
   '  expose:',
-  commented('    - {ports: [6443], to: admins, on: servers}', 'the Kubernetes API'),
+  withComment('    - {ports: [6443], to: admins, on: servers}', 'the Kubernetes API'),
   ...(coordinatorPort === null
     ? []
     : [
-        commented(
+        withComment(
           `    - {ports: [${String(coordinatorPort)}], to: anyone}`,
           'the coordinator, for new hosts',
         ),
       ]),
-  commented('    # - {ports: [80, 443], to: anyone}', 'ingress'),
+  withComment('    # - {ports: [80, 443], to: anyone}', 'ingress'),
 ]
 
 export const renderSpec = ({
@@ -94,9 +94,9 @@ export const renderSpec = ({
     '# To change the cluster, edit this file and run: drover apply -f FILE',
     `cluster: ${toFlowYaml(cluster)}`,
     'k3s:',
-    commented(`  version: ${toFlowYaml(version)}`, 'a release tag, or a channel such as stable or 1.36'),
+    withComment(`  version: ${toFlowYaml(version)}`, 'a release tag, or a channel such as stable or 1.36'),
     ...(files.some(({ kind }) => kind === 'k3s')
-      ? [commented('  origin: cache', 'hosts get k3s from the coordinator')]
+      ? [withComment('  origin: cache', 'hosts get k3s from the coordinator')]
       : []),
     ...imageLines(files),
     '# Servers run the control plane, and workloads too. Three tolerate the failure of one.',
@@ -106,13 +106,15 @@ export const renderSpec = ({
       ? []
       : ['# Agents only run workloads.', 'agents:', `  names: ${toFlowYaml(agents)}`]),
     ...(servers.length + agents.length > 1
-      ? [commented('workloadFailover: true', 'DNS, ingress and applications outlive a dead host')]
+      ? [withComment('workloadFailover: true', 'DNS, ingress and applications outlive a dead host')]
       : []),
-    commented('shutdownGraceSeconds: 60', 'how long a poweroff or reboot waits for pods to stop'),
+    withComment('shutdownGraceSeconds: 60', 'how long a poweroff or reboot waits for pods to stop'),
     ...networkLines({ nodeNetwork, wireguard }, servers.length + agents.length === 1),
     ...(tlsSans.length === 0
       ? []
-      : [commented(`tlsSans: ${toFlowYaml(tlsSans)}`, 'more addresses at which kubectl may reach the API')]),
+      : [
+          withComment(`tlsSans: ${toFlowYaml(tlsSans)}`, 'more addresses at which kubectl may reach the API'),
+        ]),
     ...(firewall === null ? [] : firewallLines(firewall)),
     '',
   ].join('\n')

@@ -107,7 +107,7 @@ const nodesOf = (
 }
 
 /** A message and how long it was queued. Times in the body refer to the moment it was sent. */
-type Received<T extends ToCoordinatorName> = {
+type ReceivedMessage<T extends ToCoordinatorName> = {
   readonly body: ToCoordinatorBody<T>
   readonly arrival: MessageArrival
 }
@@ -115,7 +115,7 @@ type Received<T extends ToCoordinatorName> = {
 const handleHeartbeat = (
   context: Deps,
   session: HubSession,
-  { body, arrival }: Received<'heartbeat'>,
+  { body, arrival }: ReceivedMessage<'heartbeat'>,
 ): void => {
   const id = session.nodeId as HostId
   const live = context.state.live.get(id)
@@ -201,7 +201,7 @@ const evictEndedOrders = (context: Deps, host: HostRow): void => {
 const handleInventory = async (
   context: Deps,
   session: HubSession,
-  { body, arrival }: Received<'inventory'>,
+  { body, arrival }: ReceivedMessage<'inventory'>,
 ): Promise<void> => {
   const host = context.state.hosts.get(session.nodeId as HostId)
   if (host === undefined) return

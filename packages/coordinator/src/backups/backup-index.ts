@@ -49,7 +49,7 @@ export type BackupIndex = {
 const MAX_AGE_MS = 1_000
 
 /** What one location holds of one series. */
-type Holding =
+type LocationContents =
   | { readonly location: BackupLocation | null; readonly archives: readonly SignedManifest[] }
   | { readonly backups: readonly CachedBackup[] }
 
@@ -59,7 +59,7 @@ const groupBySeries = memoizeByIdentity((copies: BackupLocation['copies']) =>
 
 type Entry = Omit<KnownBackup, 'copies'> & { readonly copy: BackupCopy }
 
-const entriesOf = (holding: Holding, now: Time): readonly Entry[] =>
+const entriesOf = (holding: LocationContents, now: Time): readonly Entry[] =>
   'backups' in holding
     ? holding.backups.map(({ snapshot, since, archive }) => ({
         name: snapshot.name,
@@ -82,7 +82,7 @@ const entriesOf = (holding: Holding, now: Time): readonly Entry[] =>
         }
       })
 
-const mergeCopies = (holdings: readonly Holding[], now: Time): readonly KnownBackup[] => {
+const mergeCopies = (holdings: readonly LocationContents[], now: Time): readonly KnownBackup[] => {
   const backups = new Map<string, KnownBackup & { copies: BackupCopy[] }>()
   for (const holding of holdings)
     for (const { name, at, bytes, snapshot, isMisdated, copy } of entriesOf(holding, now)) {
@@ -96,11 +96,14 @@ const mergeCopies = (holdings: readonly Holding[], now: Time): readonly KnownBac
 
 type IsDeleted = HostCopyState['isDeleted']
 
-const holdingsOf = (state: FleetState, isDeleted: IsDeleted): ReadonlyMap<string, readonly Holding[]> => {
-  const holdings = new Map<string, Holding[]>([
+const holdingsOf = (
+  state: FleetState,
+  isDeleted: IsDeleted,
+): ReadonlyMap<string, readonly LocationContents[]> => {
+  const holdings = new Map<string, LocationContents[]>([
     [COORDINATOR_SERIES, [{ location: null, archives: [...coordinatorArchivesOf(state).values()] }]],
   ])
-  const add = (series: string, holding: Holding): void =>
+  const add = (series: string, holding: LocationContents): void =>
     void holdings.set(series, [...(holdings.get(series) ?? []), holding])
   const addLocal = (uid: string, all: readonly CachedBackup[]): void =>
     add(`clusters/${uid}`, { backups: all.filter(({ damage }) => damage === undefined) })
@@ -120,7 +123,7 @@ export const indexBackups = (
   isDeleted = hostCopyStateOf(state).isDeleted,
 ): BackupIndex => {
   const holdings = holdingsOf(state, isDeleted)
-  const merged = memoizeByIdentity((ofSeries: readonly Holding[]) => mergeCopies(ofSeries, now))
+  const merged = memoizeByIdentity((ofSeries: readonly LocationContents[]) => mergeCopies(ofSeries, now))
   return {
     series: [...holdings.keys()],
     backupsOf: (series) => merged(holdings.get(series) ?? []),

@@ -12,15 +12,15 @@ const LEAF_WARNING_MS = 90 * DAY_MS
 /** Warn early, because new CAs need a separate plan and restarts of everything. */
 const CA_WARNING_MS = 2 * 365 * DAY_MS
 
-const earliest = (expiries: readonly number[]): number => Math.min(Infinity, ...expiries)
+const earliestExpiry = (expiries: readonly number[]): number => Math.min(Infinity, ...expiries)
 
 /**
  * Returns the earliest expiry among the certificates that k3s renews itself, and among the CAs, which it
  * doesn't.
  */
 const earliestExpiries = memoizeByIdentity(({ leaves, authorities, served }: HostCertificates) => ({
-  own: earliest([...Object.values(leaves), ...(served === null ? [] : [served])]),
-  authority: earliest(Object.values(authorities)),
+  own: earliestExpiry([...Object.values(leaves), ...(served === null ? [] : [served])]),
+  authority: earliestExpiry(Object.values(authorities)),
 }))
 
 /** A host and the earliest expiry of its certificates, in milliseconds. */

@@ -4,13 +4,13 @@ import type { RunKind, RunOrigin } from '../core/run/purpose.ts'
 
 type Json = string
 /** The version of the JSON in a row's columns; see `json/upgrades.ts`. */
-type Versioned = { json_version: number }
+type JsonVersionColumn = { json_version: number }
 /**
  * The UID of the cluster that `cluster` names, filled in by a trigger. Null if there is no cluster or it
  * isn't created yet.
  */
-type Owned = { cluster_uid?: string | null | undefined }
-type Hosts = Versioned & {
+type ClusterUidColumn = { cluster_uid?: string | null | undefined }
+type Hosts = JsonVersionColumn & {
   id: string
   name: string
   public_key: Buffer
@@ -35,7 +35,7 @@ type Hosts = Versioned & {
   inventory: Json
   facts: Json | null
 }
-type JoinTokens = Versioned & {
+type JoinTokens = JsonVersionColumn & {
   id: string
   public_key: Buffer
   uses_left: number
@@ -65,7 +65,7 @@ type ApiTokens = {
   rotated_from: string | null
   ssh: 0 | 1
 }
-type Orders = Versioned & {
+type Orders = JsonVersionColumn & {
   id: string
   run_id: string | null
   request_id: string | null
@@ -82,7 +82,7 @@ type Orders = Versioned & {
   created_at: number
   ended_at: number | null
 }
-type Requests = Versioned & {
+type Requests = JsonVersionColumn & {
   id: string
   kind: Request['kind']
   cluster: string
@@ -96,12 +96,12 @@ type Requests = Versioned & {
 
 /** The database's tables and columns, as Kysely types. */
 export type Schema = {
-  setting: Versioned & { key: string; value: Json }
+  setting: JsonVersionColumn & { key: string; value: Json }
   host: Hosts
-  join_token: JoinTokens & Owned
+  join_token: JoinTokens & ClusterUidColumn
   token_spend: { token_id: string; host_id: string; at: number }
-  api_token: ApiTokens & Owned
-  cluster: Versioned & {
+  api_token: ApiTokens & ClusterUidColumn
+  cluster: JsonVersionColumn & {
     name: string
     uid: string
     revision: number
@@ -121,8 +121,8 @@ export type Schema = {
     first_audit: Generated<number>
   }
   secret: { id: string; boxed: Buffer; created_at: number }
-  forecast: Owned &
-    Versioned & {
+  forecast: ClusterUidColumn &
+    JsonVersionColumn & {
       id: string
       cluster: string
       hash: string
@@ -135,8 +135,8 @@ export type Schema = {
       quiet?: 0 | 1 | 2 | undefined
       base_revision: string | null
     }
-  run: Owned &
-    Versioned & {
+  run: ClusterUidColumn &
+    JsonVersionColumn & {
       id: string
       cluster: string
       forecast_id: string
@@ -149,8 +149,8 @@ export type Schema = {
       kind: RunKind
       origin: RunOrigin
     }
-  orders: Orders & Owned
-  request: Requests & Owned
+  orders: Orders & ClusterUidColumn
+  request: Requests & ClusterUidColumn
   wait: { cluster: string; key: string; since: number }
   fence: { resource: string; value: number }
   artifact: {
@@ -170,7 +170,7 @@ export type Schema = {
     host_id: string | null
     word: 'asked' | 'shared' | 'alone'
   }
-  event: Versioned & {
+  event: JsonVersionColumn & {
     seq: Generated<number>
     at: number
     cluster: string | null
@@ -179,7 +179,7 @@ export type Schema = {
     said: Json
   }
   /** A plan's metadata: its spec as submitted, and who discarded it. */
-  forecast_note: Versioned & { id: string; spec: Json | null; discarded_by: string | null }
+  forecast_note: JsonVersionColumn & { id: string; spec: Json | null; discarded_by: string | null }
   /** Login sessions of the web page. The cookie and the key are stored as SHA-256 digests. */
   session: {
     cookie: string
@@ -191,15 +191,15 @@ export type Schema = {
     ends_at: number
   }
   audit: AuditEntry
-  receiver: Versioned & { name: string; shown: Json; boxed: Buffer; notices: Json }
-  rollout: Versioned & {
+  receiver: JsonVersionColumn & { name: string; shown: Json; boxed: Buffer; notices: Json }
+  rollout: JsonVersionColumn & {
     id: string
     created_at: number
     approved_at: number | null
     ended_at: number | null
     body: Json
   }
-  rollout_item: Versioned & {
+  rollout_item: JsonVersionColumn & {
     rollout_id: string
     name: string
     state: string

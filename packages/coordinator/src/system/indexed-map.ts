@@ -7,20 +7,20 @@ export type ReadonlyIndexedMap<K, V, I extends string> = ReadonlyMap<K, V> & {
   readonly where: (index: I, key: string) => readonly V[]
 }
 
-type Index<V> = {
+type SecondaryIndex<V> = {
   readonly keysOf: (value: V) => readonly string[]
   readonly groups: Map<string, readonly V[]>
 }
 
 const NONE: readonly never[] = []
 
-const removeFrom = <V>({ groups }: Index<V>, key: string, value: V): void => {
+const removeFrom = <V>({ groups }: SecondaryIndex<V>, key: string, value: V): void => {
   const rest = (groups.get(key) ?? NONE).filter((one) => one !== value)
   if (rest.length === 0) groups.delete(key)
   else groups.set(key, rest)
 }
 
-const replaceIn = <V>(index: Index<V>, before: V | undefined, value: V): void => {
+const replaceIn = <V>(index: SecondaryIndex<V>, before: V | undefined, value: V): void => {
   const keys = new Set(index.keysOf(value))
   if (before !== undefined)
     for (const key of index.keysOf(before)) if (!keys.has(key)) removeFrom(index, key, before)
@@ -33,12 +33,12 @@ const replaceIn = <V>(index: Index<V>, before: V | undefined, value: V): void =>
 
 /** Keeps its indexes current on every change. Values must be replaced, never mutated. */
 export class IndexedMap<K, V, I extends string> extends Map<K, V> {
-  readonly #indexes: ReadonlyMap<string, Index<V>>
+  readonly #indexes: ReadonlyMap<string, SecondaryIndex<V>>
 
   /** Takes one function per index, which returns the keys under which a value is indexed. */
-  constructor(indexes: Readonly<Record<I, Index<V>['keysOf']>>) {
+  constructor(indexes: Readonly<Record<I, SecondaryIndex<V>['keysOf']>>) {
     super()
-    const entries = Object.entries<Index<V>['keysOf']>(indexes)
+    const entries = Object.entries<SecondaryIndex<V>['keysOf']>(indexes)
     this.#indexes = new Map(entries.map(([name, keysOf]) => [name, { keysOf, groups: new Map() }]))
   }
 

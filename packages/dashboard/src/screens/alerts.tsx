@@ -10,7 +10,7 @@ import { LoadingOrError, StatusHeadline } from '../parts/headline.tsx'
 import { Section } from '../parts/section.tsx'
 import { Table, type TableRow } from '../parts/table.tsx'
 
-type Added = RouteResponse<'receiver.add'>
+type AddedChannel = RouteResponse<'receiver.add'>
 
 const FORMAT_LABELS: Readonly<Record<NotificationFormat, string>> = {
   webhook: 'webhook',
@@ -21,7 +21,7 @@ const FORMAT_LABELS: Readonly<Record<NotificationFormat, string>> = {
   heartbeat: 'heartbeat',
 }
 
-const ChannelForm = ({ onAdded }: { readonly onAdded: (added: Added) => void }) => {
+const ChannelForm = ({ onAdded }: { readonly onAdded: (added: AddedChannel) => void }) => {
   const name = useField()
   const form = useField('webhook')
   const to = useField()
@@ -126,7 +126,7 @@ const alertsHeadline = (channels: readonly NotificationChannelResponse[]) => {
 export const AlertsScreen = () => {
   const { now } = usePage()
   const mayChange = useHasPermission('admin')
-  const [added, setAdded] = useState<Added | null>(null)
+  const [added, setAdded] = useState<AddedChannel | null>(null)
   const {
     value: channels,
     refusal,

@@ -72,7 +72,7 @@ const SpecDiff = ({ plan }: Pick<ApprovalProps, 'plan'>) => {
   )
 }
 
-const Unapproved = (props: Omit<ApprovalProps, 'lines'>) => {
+const UnapprovedPlan = (props: Omit<ApprovalProps, 'lines'>) => {
   const { plan, outline } = props
   const lines = useMemo(() => buildPlanStepGroups(plan, null), [plan])
   const notes = plan.findings.filter(
@@ -149,7 +149,7 @@ export const PlanScreen = () => {
   )
   if (plan === null || outline === null) return <LoadingOrError refusal={refusal ?? outlineQuery.refusal} />
   return outline.run === null ? (
-    <Unapproved plan={plan} outline={outline} again={outlineQuery.again} />
+    <UnapprovedPlan plan={plan} outline={outline} again={outlineQuery.again} />
   ) : (
     <Running plan={plan} outline={outline} id={outline.run.id} />
   )

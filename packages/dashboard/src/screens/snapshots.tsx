@@ -26,16 +26,16 @@ type RestoreOptions = { readonly without: string[]; readonly onto?: string; read
 const COLUMNS = [['Taken'], ['Trigger'], ['Stored on'], ['Contains'], ['Restore', 2]] as const
 
 /** A restore point, with the hosts and targets that hold copies of its backup. */
-type Point = RestorePoint & { readonly copies: readonly string[] }
+type RestorePointWithCopies = RestorePoint & { readonly copies: readonly string[] }
 
-const withCopies = (point: RestorePoint, status: BackupStatus | undefined): Point => ({
+const withCopies = (point: RestorePoint, status: BackupStatus | undefined): RestorePointWithCopies => ({
   ...point,
   copies: (status?.backups.find(({ name }) => name === point.name)?.locations ?? [])
     .filter(({ kind, name }) => kind !== 'coordinator' && !point.hosts.includes(name))
     .map(({ name }) => name),
 })
 
-const storageLocations = ({ hosts, copied, copies }: Point): readonly string[] => [
+const storageLocations = ({ hosts, copied, copies }: RestorePointWithCopies): readonly string[] => [
   ...(hosts.length === 0 ? [] : [formatNameList(hosts)]),
   ...(copied ? ['the coordinator'] : []),
   ...copies,
@@ -45,7 +45,7 @@ const storageLocations = ({ hosts, copied, copies }: Point): readonly string[] =
 const triggerOf = (name: string): string =>
   name.startsWith('sched-') ? 'schedule' : name.replace(/^before-(v[\d.]+|[a-z]+)-.*/, 'before $1')
 
-const rowOf = (cluster: string, point: Point, how: RestoreOptions): TableRow => {
+const rowOf = (cluster: string, point: RestorePointWithCopies, how: RestoreOptions): TableRow => {
   const { name, at, askedBy, objects, refused, degraded } = point
   const restore = [
     <ActionButton
@@ -117,7 +117,7 @@ const TakeSnapshotButton = ({ cluster: { name }, onTaken }: Props & { readonly o
 const snapshotsHeadline = (
   { now }: PageContextValue,
   { name, restorePoint, nextSnapshots }: ClusterOverview,
-  points: readonly Point[],
+  points: readonly RestorePointWithCopies[],
 ) => {
   const newest = points.find(({ at }) => at === restorePoint)
   const next =

@@ -1,16 +1,16 @@
 import * as z from 'zod'
 import { DroverError } from '../errors/index.ts'
 
-const printable = (max: number) =>
+const printableAsciiSchema = (max: number) =>
   z
     .string()
     .max(max)
     .regex(/^[\x21-\x7e]+$/, 'must be ASCII without spaces')
 
 export const S3CredentialsSchema = z.strictObject({
-  accessKeyId: printable(256),
-  secretAccessKey: printable(256),
-  sessionToken: printable(8192).exactOptional(),
+  accessKeyId: printableAsciiSchema(256),
+  secretAccessKey: printableAsciiSchema(256),
+  sessionToken: printableAsciiSchema(8192).exactOptional(),
 })
 export type S3Credentials = z.infer<typeof S3CredentialsSchema>
 
@@ -58,22 +58,24 @@ const readTable = (lines: readonly string[]): readonly Entry[] => {
   )
 }
 
-const invalid = (problem: string): DroverError => new DroverError('request.invalid', problem)
+const invalidRequestError = (problem: string): DroverError => new DroverError('request.invalid', problem)
 
 const chooseSection = (entries: readonly Entry[], profile: string | undefined): string => {
   const sections = [...new Set(entries.map(({ section }) => section))]
   const [only = 'default', second] = sections
   if (second === undefined && (only === 'default' || profile === undefined)) return only
   if (sections.includes(profile ?? 'default')) return profile ?? 'default'
-  throw invalid(`the credentials have the profiles ${sections.join(', ')}: choose one with AWS_PROFILE`)
+  throw invalidRequestError(
+    `the credentials have the profiles ${sections.join(', ')}: choose one with AWS_PROFILE`,
+  )
 }
 
-const validated = (found: Partial<Record<Field, string>>): S3Credentials => {
+const validateCredentials = (found: Partial<Record<Field, string>>): S3Credentials => {
   const { data, error } = S3CredentialsSchema.safeParse(found)
   if (data !== undefined) return data
   const field = error.issues[0]?.path[0] as Field
   const name = `AWS_${field.replaceAll(/[A-Z]/g, '_$&').toUpperCase()}`
-  throw invalid(
+  throw invalidRequestError(
     found[field] === undefined
       ? `the credentials have no ${name}`
       : `${name} in the credentials is too long, or has spaces or characters that aren't ASCII`,
@@ -94,10 +96,11 @@ export const parseS3Credentials = (text: string, profile?: string): S3Credential
   const chosen = chooseSection(entries, profile)
   const found: Partial<Record<Field, string>> = {}
   for (const { field, value } of entries.filter(({ section }) => section === chosen)) {
-    if ((found[field] ?? value) !== value) throw invalid('the credentials have several keys: keep only one')
+    if ((found[field] ?? value) !== value)
+      throw invalidRequestError('the credentials have several keys: keep only one')
     found[field] = value
   }
-  return validated(found)
+  return validateCredentials(found)
 }
 
 type Environment = Readonly<Record<string, string | undefined>>
@@ -114,10 +117,14 @@ export const s3CredentialsFrom = (fileText: string | null, env: Environment): S3
     'SESSION_TOKEN',
   ].map((name) => firstSet(env, `AWS_${name}`))
   if (accessKeyId === undefined || secretAccessKey === undefined)
-    throw invalid(
+    throw invalidRequestError(
       'S3 needs credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add --credentials-file FILE',
     )
-  return validated({ accessKeyId, secretAccessKey, ...(sessionToken === undefined ? {} : { sessionToken }) })
+  return validateCredentials({
+    accessKeyId,
+    secretAccessKey,
+    ...(sessionToken === undefined ? {} : { sessionToken }),
+  })
 }
 
 /** Returns the endpoint and the region that the AWS variables name. */

@@ -13,7 +13,7 @@ const MIN_TARGET_BYTES_PER_SECOND = 50_000
 export const TARGET_KINDS = ['s3', 'folder'] as const
 export type TargetKind = (typeof TARGET_KINDS)[number]
 
-const FORMS: Readonly<Record<TargetKind, { readonly label: string; readonly url: RegExp }>> = {
+const TARGET_URL_FORMS: Readonly<Record<TargetKind, { readonly label: string; readonly url: RegExp }>> = {
   s3: { label: 'S3', url: /^s3:\/\/[A-Za-z0-9][\w.-]{1,254}(?:\/[^/\p{Cc}]+)*\/?$/u },
   // The characters that are left out would need escaping in a shell or in a systemd unit.
   folder: { label: 'folder', url: /^(?:\/[^/\p{Cc}'"\\%]+)+\/?$/u },
@@ -23,13 +23,13 @@ export const targetKindOf = (url: string): TargetKind =>
   TARGET_KINDS.find((kind) => kind !== 'folder' && url.startsWith(`${kind}://`)) ?? 'folder'
 
 /** Names a target's kind in messages. */
-export const targetLabelOf = (url: string): string => FORMS[targetKindOf(url)].label
+export const targetLabelOf = (url: string): string => TARGET_URL_FORMS[targetKindOf(url)].label
 
 export const TargetUrlSchema = z
   .string()
   .max(700)
   .refine(
-    (url) => FORMS[targetKindOf(url)].url.test(url) && !/\/\.\.?(?:\/|$)/.test(url),
+    (url) => TARGET_URL_FORMS[targetKindOf(url)].url.test(url) && !/\/\.\.?(?:\/|$)/.test(url),
     'must be s3://BUCKET/PREFIX, or the absolute path of a folder',
   )
 

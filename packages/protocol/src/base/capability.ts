@@ -161,7 +161,7 @@ export const Capability = {
 /** The capability level of this build's Drover agent. */
 export const AGENT_CAPABILITY: number = Math.max(...Object.values(Capability))
 
-const ENTRY = /^capability\.([1-9]\d{0,5})$/
+const CAPABILITY_ENTRY = /^capability\.([1-9]\d{0,5})$/
 
 /**
  * Encodes the capability level as an entry for the `takes` list in the agent's HELLO handshake message. It
@@ -180,6 +180,8 @@ export const readCapabilityLevel = ({
   readonly takes?: readonly string[] | undefined
 }): number => {
   if (takes === undefined) return 1
-  const reported = takes.map((entry) => ENTRY.exec(entry)?.[1]).find((number) => number !== undefined)
+  const reported = takes
+    .map((entry) => CAPABILITY_ENTRY.exec(entry)?.[1])
+    .find((number) => number !== undefined)
   return reported === undefined ? 2 : Number(reported)
 }

@@ -96,7 +96,7 @@ const fail = (reader: Reader, reason: StrictJsonReason): never => {
 const SPACE = /[ \t\n\r]*/y
 const INTEGER = /-?(?:0|[1-9][0-9]{0,15})(?![0-9.eE])/y
 const NUMBER_START = /[-0-9]/
-const CONTROL = /[\u0000-\u001F]/
+const CONTROL_CHARACTER = /[\u0000-\u001F]/
 const LONE_SURROGATE = /\p{Surrogate}/u
 const FORBIDDEN_KEYS: ReadonlySet<string> = new Set(['__proto__', 'constructor', 'prototype'])
 
@@ -173,7 +173,7 @@ const readString = (reader: Reader): string => {
   const start = reader.at
   if (reader.text[start] !== '"') fail(reader, 'syntax')
   reader.at = endOfString(reader)
-  const value = unescaped(reader, reader.text.slice(start + 1, reader.at - 1))
+  const value = unescapeString(reader, reader.text.slice(start + 1, reader.at - 1))
   if (value.length > reader.limits.string) fail(reader, 'string-too-long')
   if (LONE_SURROGATE.test(value)) fail(reader, 'lone-surrogate')
   return value
@@ -193,8 +193,8 @@ const endOfString = (reader: Reader): number => {
   return fail(reader, 'syntax')
 }
 
-const unescaped = (reader: Reader, raw: string): string => {
-  if (CONTROL.test(raw)) fail(reader, 'syntax')
+const unescapeString = (reader: Reader, raw: string): string => {
+  if (CONTROL_CHARACTER.test(raw)) fail(reader, 'syntax')
   if (!raw.includes('\\')) return raw
   try {
     return JSON.parse(`"${raw}"`) as string

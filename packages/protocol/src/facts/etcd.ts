@@ -42,9 +42,9 @@ const EtcdFactSchema = z.lazy(() =>
       .describe('absent: its Drover agent does not tell'),
   }),
 )
-type Reported = DeepReadonly<z.infer<typeof EtcdFactSchema>>
+type ReportedEtcd = DeepReadonly<z.infer<typeof EtcdFactSchema>>
 /** The status that a server reports for its own etcd member. */
-export type EtcdFact = Reported
+export type EtcdFact = ReportedEtcd
 
 /**
  * The state of a host's etcd member as planner rules see it. `unhealthy` is a voter that has no leader or
@@ -52,7 +52,7 @@ export type EtcdFact = Reported
  */
 export type EtcdMember = 'none' | 'learner' | 'voter' | 'unhealthy' | 'full'
 
-const toMemberState = (reported: Reported): EtcdMember => {
+const toMemberState = (reported: ReportedEtcd): EtcdMember => {
   if (reported.member === 'learner') return 'learner'
   if (reported.leader === null) return 'unhealthy'
   if (reported.healthy) return 'voter'
@@ -70,7 +70,7 @@ export const etcdFact = defineFactWithView({
 export const isVotingMember = (member: EtcdMember): boolean => member === 'voter' || member === 'full'
 
 /** Returns true if a member is voting according to its own report. */
-export const isVotingByOwnReport = (reported: Reported | null): boolean =>
+export const isVotingByOwnReport = (reported: ReportedEtcd | null): boolean =>
   isVotingMember(etcdFact.view(reported))
 
 /**

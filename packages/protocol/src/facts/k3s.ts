@@ -39,7 +39,7 @@ const K3sFactSchema = z.lazy(() =>
   }),
 )
 
-type Reported = DeepReadonly<z.infer<typeof K3sFactSchema>>
+type ReportedK3s = DeepReadonly<z.infer<typeof K3sFactSchema>>
 
 /** Drops the fields that are only for display. */
 const toPlannerView = ({
@@ -53,7 +53,7 @@ const toPlannerView = ({
   shared,
   certificates,
   disabled,
-}: Reported): Omit<Reported, 'restarts' | 'lastFatal'> => ({
+}: ReportedK3s): Omit<ReportedK3s, 'restarts' | 'lastFatal'> => ({
   role,
   state,
   wasActive,

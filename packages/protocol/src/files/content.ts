@@ -34,7 +34,7 @@ export const secretFormatOf = (path: string, content: string): 'yaml' | 'text' =
     ? 'yaml'
     : 'text'
 
-const UNSET = /^(?:|~|null|false)$/i
+const UNSET_VALUE = /^(?:|~|null|false)$/i
 
 /**
  * Flattens `registries.yaml` to one line per value. A mirror without settings gets a line too, because
@@ -44,7 +44,7 @@ const leafLines = (value: unknown, path: readonly string[]): readonly string[] =
   const name = path.join(' ')
   const mirror = path.length === 2 && path[0] === 'mirrors' ? [name] : []
   if (typeof value !== 'object' || value === null)
-    return UNSET.test(String(value)) ? mirror : [`${name}: ${JSON.stringify(value)}`]
+    return UNSET_VALUE.test(String(value)) ? mirror : [`${name}: ${JSON.stringify(value)}`]
   return [...mirror, ...Object.entries(value).flatMap(([key, inner]) => leafLines(inner, [...path, key]))]
 }
 

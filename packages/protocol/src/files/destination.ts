@@ -23,7 +23,7 @@ export const componentConfigFolderOf = (config: K3sConfig): string =>
 export const registriesPathOf = (config: K3sConfig): string =>
   textOption(config, 'private-registry', `${K3S_CONFIG_FOLDER}/registries.yaml`)
 
-const below = (path: string, folder: string): string | undefined =>
+const relativePathIn = (path: string, folder: string): string | undefined =>
   path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : undefined
 
 /**
@@ -31,7 +31,7 @@ const below = (path: string, folder: string): string | undefined =>
  * `data-dir`. Orders and reports use only standard paths.
  */
 export const standardPathOf = (path: string, config: K3sConfig): string => {
-  const rest = below(path, componentConfigFolderOf(config))
+  const rest = relativePathIn(path, componentConfigFolderOf(config))
   return rest === undefined ? path : `${componentConfigFolderOf({})}/${rest}`
 }
 
@@ -40,7 +40,9 @@ export const standardPathOf = (path: string, config: K3sConfig): string => {
  * between that folder and the file.
  */
 export const destinationFolderOf = (path: string): string | undefined =>
-  [K3S_CONFIG_FOLDER, componentConfigFolderOf({})].find((folder) => below(path, folder) !== undefined)
+  [K3S_CONFIG_FOLDER, componentConfigFolderOf({})].find(
+    (folder) => relativePathIn(path, folder) !== undefined,
+  )
 
 type Refusals = readonly (readonly [RegExp, string])[]
 
@@ -92,5 +94,5 @@ export const fileDestinationError = (path: string, config: K3sConfig = {}): stri
     return `must be in ${K3S_CONFIG_FOLDER}, or a drop-in of the kubelet or containerd in ${componentConfigFolderOf(config)}`
   if (real === config['write-kubeconfig']) return "is k3s's admin kubeconfig: choose another name"
   const refusals = folder === K3S_CONFIG_FOLDER ? CONFIG_FOLDER_REFUSALS : COMPONENT_FOLDER_REFUSALS
-  return refusals.find(([pattern]) => pattern.test(below(real, folder) ?? ''))?.[1]
+  return refusals.find(([pattern]) => pattern.test(relativePathIn(real, folder) ?? ''))?.[1]
 }

@@ -25,7 +25,7 @@ const secretNameOf = (text: string): string => {
     : `${name.replaceAll(/[^\w.-]+/g, '-').slice(0, MAX_NAME_LENGTH - 9)}-${textDigest(text).slice(-8)}`
 }
 
-const escaped = (text: string): string => text.replaceAll('${secret:', () => '$${secret:')
+const escapeSecretReferences = (text: string): string => text.replaceAll('${secret:', () => '$${secret:')
 
 const SECRET_OPTION = /key|token|credential|encryption|auth-file/i
 const SECRET_CONTENT =
@@ -37,7 +37,7 @@ const SECRET_CONTENT =
  */
 export const extractFileSecrets = (path: string, text: string, option: string): ExtractedFile => {
   const isPublic = /^\s*-----BEGIN (?:CERTIFICATE|PUBLIC KEY)-----/.test(text) || !SECRET_OPTION.test(option)
-  if (isPublic && !SECRET_CONTENT.test(text)) return { content: escaped(text), secrets: {} }
+  if (isPublic && !SECRET_CONTENT.test(text)) return { content: escapeSecretReferences(text), secrets: {} }
   const name = secretNameOf(`file-${path.replace(/^\/etc\/rancher\/k3s\/|^.*\/agent\/etc\//, '')}`)
   return { content: secretReference(name), secrets: { [name]: text } }
 }
@@ -60,14 +60,14 @@ const section = (value: unknown, map: (value: unknown, key: string) => unknown):
   return entries.length === 0 ? undefined : Object.fromEntries(entries)
 }
 
-const plain = (value: unknown): string | undefined => {
+const escapedTextOf = (value: unknown): string | undefined => {
   const text = textOf(value)
-  return text === undefined ? undefined : escaped(text)
+  return text === undefined ? undefined : escapeSecretReferences(text)
 }
 
 const authOf = (value: unknown, registry: string, hide: SecretExtractor): Fields | undefined =>
   section(value, (inner, key) => {
-    if (key === 'username') return plain(inner)
+    if (key === 'username') return escapedTextOf(inner)
     const text = ['password', 'auth', 'identity_token'].includes(key) ? textOf(inner) : undefined
     return text === undefined ? undefined : hide(`${registry}-${key}`, text)
   })
@@ -75,15 +75,15 @@ const authOf = (value: unknown, registry: string, hide: SecretExtractor): Fields
 const tlsOf = (value: unknown): Fields | undefined =>
   section(value, (inner, key) => {
     if (key === 'insecure_skip_verify') return /^(?:y|yes|on|true)$/i.test(String(inner)) || undefined
-    return ['ca_file', 'cert_file', 'key_file'].includes(key) ? plain(inner) : undefined
+    return ['ca_file', 'cert_file', 'key_file'].includes(key) ? escapedTextOf(inner) : undefined
   })
 
 const mirrorOf = (value: unknown, registry: string, hide: SecretExtractor): Fields | undefined =>
   section(value, (inner, key) => {
-    if (key === 'rewrite') return section(inner, (text) => escaped(String(text)))
+    if (key === 'rewrite') return section(inner, (text) => escapeSecretReferences(String(text)))
     if (key !== 'endpoint' || !Array.isArray(inner)) return undefined
     return inner.map((url, at) =>
-      escaped(String(url)).replace(/(?<=^|\/\/)(?!\w+:\/\/).+(?=@)/, (login) =>
+      escapeSecretReferences(String(url)).replace(/(?<=^|\/\/)(?!\w+:\/\/).+(?=@)/, (login) =>
         hide(`${registry}-login-${String(at + 1)}`, login),
       ),
     )

@@ -109,12 +109,12 @@ export type AllowRule = Ruleset['admit'][number]
 export const RulesetDigestsSchema = z.strictObject({ rules: Sha256Schema, members: Sha256Schema })
 export type RulesetDigests = z.infer<typeof RulesetDigestsSchema>
 
-const sorted = <T extends string>(texts: readonly T[]): T[] => [...new Set(texts)].toSorted()
+const sortedUnique = <T extends string>(texts: readonly T[]): T[] => [...new Set(texts)].toSorted()
 
 /** Normalises member addresses so that equal sets serialise identically. */
 export const normalizeMemberAddresses = ({ nodes, servers }: FirewallMembers): FirewallMembers => ({
-  nodes: sorted(nodes.map(canonicalAddress)),
-  servers: sorted(servers.map(canonicalAddress)),
+  nodes: sortedUnique(nodes.map(canonicalAddress)),
+  servers: sortedUnique(servers.map(canonicalAddress)),
 })
 
 const canonicalAllowRules = (ruleset: FirewallRules): AllowRule[] => {
@@ -137,9 +137,9 @@ const dependsOnMembers = ({ vrrp, routed, protocols }: FirewallRules, admit: rea
 /** Normalises rules so that equivalent ones serialise identically. Settings that have no effect are dropped. */
 const canonicalRules = (ruleset: FirewallRules): FirewallRules => {
   const admit = canonicalAllowRules(ruleset)
-  const outside = sorted(ruleset.outside ?? [])
+  const outside = sortedUnique(ruleset.outside ?? [])
   return {
-    guarded: sorted(ruleset.guarded),
+    guarded: sortedUnique(ruleset.guarded),
     admins: admit.some(({ from }) => from === 'admins') ? mergeCidrs(ruleset.admins) : [],
     admit,
     overlay: mergeCidrs(ruleset.overlay),
@@ -149,7 +149,7 @@ const canonicalRules = (ruleset: FirewallRules): FirewallRules => {
       ? {}
       : { plannedNetworks: mergeCidrs(ruleset.plannedNetworks) }),
     ...(ruleset.routed === undefined ? {} : { routed: mergeCidrs(ruleset.routed) }),
-    ...(ruleset.protocols === undefined ? {} : { protocols: sorted(ruleset.protocols) }),
+    ...(ruleset.protocols === undefined ? {} : { protocols: sortedUnique(ruleset.protocols) }),
   }
 }
 

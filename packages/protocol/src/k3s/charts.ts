@@ -21,7 +21,7 @@ export type Chart = {
   readonly crdUpgradeValues?: ChartValues
 }
 
-const OFF = { enabled: false }
+const DISABLED_VALUES = { enabled: false }
 
 /** The Helm charts of the built-in add-ons. */
 export const ADDON_CHARTS = {
@@ -62,7 +62,12 @@ export const ADDON_CHARTS = {
     space: 'monitoring',
     // Disables monitoring of these four components. k3s runs them in one process that Prometheus can't
     // scrape, so each would raise an alert.
-    values: { kubeControllerManager: OFF, kubeScheduler: OFF, kubeProxy: OFF, kubeEtcd: OFF },
+    values: {
+      kubeControllerManager: DISABLED_VALUES,
+      kubeScheduler: DISABLED_VALUES,
+      kubeProxy: DISABLED_VALUES,
+      kubeEtcd: DISABLED_VALUES,
+    },
     crdUpgradeValues: { crds: { upgradeJob: { enabled: true, forceConflicts: true } } },
   },
 } as const satisfies Readonly<Record<string, Chart>>

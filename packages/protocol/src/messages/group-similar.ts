@@ -3,7 +3,7 @@ import { createMessage, formatMessage, isKnownMessageCode } from './format-messa
 import { compareNames, formatNameList } from './host-names.ts'
 import { MESSAGES } from './catalog/all-messages.ts'
 
-type Formatted = { readonly text: string; readonly args: Message['args'] }
+type FormattedMessage = { readonly text: string; readonly args: Message['args'] }
 
 /** Matches a standalone number, but not one inside a name, version or address. */
 const NUMBER = /(?<![\w.+-])\d+(?:,\d{3})*(?![\w+-]|\.\d)/g
@@ -17,7 +17,7 @@ const replaceWord = (text: string, word: string, replacement: string): string =>
  * Replaces argument values in a text with placeholders. The longest value goes first, because a list of hosts
  * can contain the value of the `host` argument.
  */
-const withPlaceholders = ({ text, args }: Formatted, names: readonly string[]): string =>
+const withPlaceholders = ({ text, args }: FormattedMessage, names: readonly string[]): string =>
   names
     .filter((name) => typeof args[name] === 'string' && args[name] !== '')
     .toSorted((a, b) => String(args[b]).length - String(args[a]).length)
@@ -28,7 +28,7 @@ const withPlaceholders = ({ text, args }: Formatted, names: readonly string[]): 
  * placeholders. Numbers that differ become ranges in the text itself, because formatting may have converted
  * their unit.
  */
-const recoverTemplate = (all: readonly Formatted[], names: readonly string[]): string => {
+const recoverTemplate = (all: readonly FormattedMessage[], names: readonly string[]): string => {
   const candidates = all.map((one) => withPlaceholders(one, names))
   const numbers = candidates.map((text) =>
     (text.match(NUMBER) ?? []).map((digits) => Number(digits.replaceAll(',', ''))),
@@ -83,12 +83,12 @@ const mergeValues = (values: readonly (string | number)[]): string | number => {
   return formatNameList(values.flatMap((value) => String(value).split(', ')))
 }
 
-type Similar = readonly [Message, ...Message[]]
+type SimilarMessages = readonly [Message, ...Message[]]
 
-const differingArgs = (all: Similar): readonly string[] =>
+const differingArgs = (all: SimilarMessages): readonly string[] =>
   Object.keys(all[0].args).filter((name) => all.some(({ args }) => args[name] !== all[0].args[name]))
 
-const mergeArgs = (all: Similar, template: string): Message['args'] => {
+const mergeArgs = (all: SimilarMessages, template: string): Message['args'] => {
   const merge = (name: string): string | number => {
     if (name === 'host') return hostPlaceholder(template)
     if (name === 'ip') return formatMessage(createMessage('hosts.own-address'))
@@ -98,7 +98,7 @@ const mergeArgs = (all: Similar, template: string): Message['args'] => {
 }
 
 /** Merges a text that the coordinator formatted, for a code whose template this program doesn't have. */
-const mergeFormatted = (all: Similar, field: 'text' | 'nextStep'): Partial<Message> => {
+const mergeFormatted = (all: SimilarMessages, field: 'text' | 'nextStep'): Partial<Message> => {
   if (all[0][field] === undefined) return {}
   const names = differingArgs(all)
   const template = recoverTemplate(
@@ -113,7 +113,7 @@ const mergeFormatted = (all: Similar, field: 'text' | 'nextStep'): Partial<Messa
  * Merges similar messages into one. Differing host names are replaced by a placeholder, and differing numbers
  * by a range.
  */
-export const mergeMessages = (all: Similar): Message => {
+export const mergeMessages = (all: SimilarMessages): Message => {
   const { code } = all[0]
   return isKnownMessageCode(code)
     ? { code, args: mergeArgs(all, MESSAGES[code]) }

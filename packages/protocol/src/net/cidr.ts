@@ -8,7 +8,7 @@ export type Cidr = {
   readonly address: bigint
 }
 
-const BITS = { 4: 32, 6: 128 } as const
+const ADDRESS_BITS = { 4: 32, 6: 128 } as const
 
 const parseV4 = (text: string): bigint | null => {
   const parts = text.split('.')
@@ -58,7 +58,7 @@ export const parseCidr = (text: string): Cidr | null => {
   const address = parseAddress(ip)
   if (address === null || more.length > 0 || !/^(?:0|[1-9]\d{0,2})$/.test(bits)) return null
   const prefix = Number(bits)
-  const width = BITS[address.family]
+  const width = ADDRESS_BITS[address.family]
   if (prefix > width) return null
   const hostBits = BigInt(width - prefix)
   return {
@@ -72,13 +72,13 @@ export const parseCidr = (text: string): Cidr | null => {
 export const cidrContains = (cidr: Cidr, ip: string): boolean => {
   const address = parseAddress(ip)
   if (address === null || address.family !== cidr.family) return false
-  const hostBits = BigInt(BITS[cidr.family] - cidr.prefix)
+  const hostBits = BigInt(ADDRESS_BITS[cidr.family] - cidr.prefix)
   return address.value >> hostBits === cidr.base >> hostBits
 }
 
 export const cidrsOverlap = (a: Cidr, b: Cidr): boolean => {
   if (a.family !== b.family) return false
-  const hostBits = BigInt(BITS[a.family] - Math.min(a.prefix, b.prefix))
+  const hostBits = BigInt(ADDRESS_BITS[a.family] - Math.min(a.prefix, b.prefix))
   return a.base >> hostBits === b.base >> hostBits
 }
 

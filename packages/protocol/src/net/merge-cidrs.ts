@@ -2,7 +2,7 @@ import { type Cidr, parseAddress, parseCidr } from './cidr.ts'
 
 type AddressRange = { readonly family: 4 | 6; readonly first: bigint; last: bigint }
 
-const BITS = { 4: 32, 6: 128 } as const
+const ADDRESS_BITS = { 4: 32, 6: 128 } as const
 
 const longestZeros = (groups: readonly string[]): { at: number; length: number } => {
   let best = { at: -1, length: 1 }
@@ -50,7 +50,7 @@ export const cidrsForRange = (first: string, last: string): string[] => {
 const toRange = ({ family, base, prefix }: Cidr): AddressRange => ({
   family,
   first: base,
-  last: base + (1n << BigInt(BITS[family] - prefix)) - 1n,
+  last: base + (1n << BigInt(ADDRESS_BITS[family] - prefix)) - 1n,
 })
 
 const rangeToCidrs = ({ family, first, last }: AddressRange): string[] => {
@@ -58,18 +58,18 @@ const rangeToCidrs = ({ family, first, last }: AddressRange): string[] => {
   for (let at = first; at <= last;) {
     let hostBits = 0
     while (
-      hostBits < BITS[family] &&
+      hostBits < ADDRESS_BITS[family] &&
       at % (1n << BigInt(hostBits + 1)) === 0n &&
       at + (1n << BigInt(hostBits + 1)) - 1n <= last
     )
       hostBits += 1
-    found.push(`${formatIpAddress(family, at)}/${String(BITS[family] - hostBits)}`)
+    found.push(`${formatIpAddress(family, at)}/${String(ADDRESS_BITS[family] - hostBits)}`)
     at += 1n << BigInt(hostBits)
   }
   return found
 }
 
-const before = (a: AddressRange, b: AddressRange): number => {
+const compareRanges = (a: AddressRange, b: AddressRange): number => {
   if (a.family !== b.family) return a.family - b.family
   return a.first < b.first ? -1 : Number(a.first > b.first)
 }
@@ -86,7 +86,7 @@ export const mergeCidrs = (cidrs: readonly string[]): string[] => {
   for (const range of parsed
     .filter((one) => one !== null)
     .map(toRange)
-    .toSorted(before)) {
+    .toSorted(compareRanges)) {
     const last = merged.at(-1)
     if (last?.family === range.family && range.first <= last.last + 1n)
       last.last = range.last > last.last ? range.last : last.last

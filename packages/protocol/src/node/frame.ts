@@ -64,12 +64,12 @@ export const decodeFrame = (
   return { ok: true, frame: { kind: head.kind, header: header.value, body: unsigned.subarray(bodyAt) } }
 }
 
-type Refused = { ok: false; close: CloseCode; reason: string }
+type RefusedFrame = { ok: false; close: CloseCode; reason: string }
 type Head = { ok: true; kind: FrameKind; headerLength: number; seq: bigint }
 
-const refuse = (close: CloseCode, reason: string): Refused => ({ ok: false, close, reason })
+const refuse = (close: CloseCode, reason: string): RefusedFrame => ({ ok: false, close, reason })
 
-const readHead = (bytes: Uint8Array): Head | Refused => {
+const readHead = (bytes: Uint8Array): Head | RefusedFrame => {
   if (bytes.length < MIN_FRAME_BYTES) return refuse(CLOSE_CODES.malformed, 'too short')
   const magic = magicFault(bytes)
   if (magic !== null) return refuse(magic, 'magic')

@@ -32,7 +32,7 @@ export const readChallenge = (bytes: Uint8Array): JsonResult<Challenge> => {
 
 /** Encodes ACCEPT as magic bytes, JSON, and a signature that also covers the transcript. */
 export const encodeAccept = (accept: AcceptMessage, transcript: Uint8Array, key: SigningKey): Uint8Array =>
-  signed(concatBytes([utf8(HANDSHAKE_MAGIC.accept), encodeJsonBytes(accept)]), {
+  appendSignature(concatBytes([utf8(HANDSHAKE_MAGIC.accept), encodeJsonBytes(accept)]), {
     domain: SIGNATURE_DOMAINS.accept,
     transcript,
     key,
@@ -40,7 +40,7 @@ export const encodeAccept = (accept: AcceptMessage, transcript: Uint8Array, key:
 
 /** Encodes REFUSE, which is signed like ACCEPT. */
 export const encodeRefuse = (refuse: RefuseMessage, transcript: Uint8Array, key: SigningKey): Uint8Array =>
-  signed(concatBytes([utf8(HANDSHAKE_MAGIC.refuse), encodeJsonBytes(refuse)]), {
+  appendSignature(concatBytes([utf8(HANDSHAKE_MAGIC.refuse), encodeJsonBytes(refuse)]), {
     domain: SIGNATURE_DOMAINS.refuse,
     transcript,
     key,
@@ -88,7 +88,7 @@ const invalidReply = (fault: 'malformed' | 'signature', reason: string): Handsha
   reason,
 })
 
-const signed = (
+const appendSignature = (
   unsigned: Uint8Array,
   by: { domain: SignatureDomain; transcript: Uint8Array; key: SigningKey },
 ): Uint8Array => concatBytes([unsigned, sign(by.domain, [by.transcript, unsigned], by.key)])

@@ -96,34 +96,34 @@ export const createServerHandshake = (options: ServerHandshakeOptions): ServerHa
 }
 
 type VerifiedHello = { do: 'go'; hello: UnverifiedHello; nodeKey: VerifyKey; body: HelloBody }
-type Closed = { do: 'close'; close: CloseCode; reason: string }
+type CloseAction = { do: 'close'; close: CloseCode; reason: string }
 type Reply = { options: ServerHandshakeOptions; transcript: Uint8Array }
 type Refusal = { code: RefuseCode; retryAfterMs: number }
 
-const closed = (close: CloseCode, reason: string): Closed => ({ do: 'close', close, reason })
+const closeAction = (close: CloseCode, reason: string): CloseAction => ({ do: 'close', close, reason })
 
 /**
  * Verifies a host's HELLO message: its size, version and echoed nonce, the rate limit, and its keys,
  * signature and body, in that order.
  */
-const verifyHello = (options: ServerHandshakeOptions, bytes: Uint8Array): VerifiedHello | Closed => {
+const verifyHello = (options: ServerHandshakeOptions, bytes: Uint8Array): VerifiedHello | CloseAction => {
   const split = parseHandshakeHello(bytes)
-  if (!split.ok) return closed(split.close, 'hello')
+  if (!split.ok) return closeAction(split.close, 'hello')
   const { hello } = split
-  if (!equalBytes(hello.nonceC, options.nonceC)) return closed(CLOSE_CODES.badSignature, 'nonce')
-  if (!options.budget()) return closed(CLOSE_CODES.rate, 'signature budget')
+  if (!equalBytes(hello.nonceC, options.nonceC)) return closeAction(CLOSE_CODES.badSignature, 'nonce')
+  if (!options.budget()) return closeAction(CLOSE_CODES.rate, 'signature budget')
   const nodeKey = toVerifyKey(hello.nodePub)
   if (nodeKey === null || validateEncryptionKey(hello.sealPub) !== null)
-    return closed(CLOSE_CODES.refused, 'key')
+    return closeAction(CLOSE_CODES.refused, 'key')
   if (
     !verify(SIGNATURE_DOMAINS.helloNode, [hello.unsigned], { signature: hello.nodeSignature, key: nodeKey })
   ) {
-    return closed(CLOSE_CODES.badSignature, 'signature')
+    return closeAction(CLOSE_CODES.badSignature, 'signature')
   }
   const body = parseJsonBytesAs(helloBodySchema, hello.body)
-  if (!body.ok) return closed(CLOSE_CODES.malformed, `hello: ${body.reason}`)
+  if (!body.ok) return closeAction(CLOSE_CODES.malformed, `hello: ${body.reason}`)
   if (body.value.coordinatorPinned !== toBase64Url(options.identity.key.publicKey)) {
-    return closed(CLOSE_CODES.refused, 'agent of another coordinator')
+    return closeAction(CLOSE_CODES.refused, 'agent of another coordinator')
   }
   return { do: 'go', hello, nodeKey, body: body.value }
 }

@@ -25,12 +25,12 @@ export const deriveEncryptionKeyPair = (secret: Uint8Array): RawKeyPair => ({
   secret,
 })
 
-const PREFIX = 'drvk1_'
+const PUBLIC_KEY_PREFIX = 'drvk1_'
 const BODY_LENGTH = 52
 
 /** A public signing key as text: `drvk1_`, 52 base32 characters and a checksum of four. */
 export const formatPublicKey = (raw: Uint8Array): string => {
-  const body = `${PREFIX}${toBase32(raw)}`
+  const body = `${PUBLIC_KEY_PREFIX}${toBase32(raw)}`
   return body + checksum(body)
 }
 
@@ -39,10 +39,10 @@ export const formatPublicKey = (raw: Uint8Array): string => {
  * curve point.
  */
 export const parsePublicKey = (text: string): Uint8Array | null => {
-  const end = PREFIX.length + BODY_LENGTH
-  if (text.length !== end + CHECKSUM_LENGTH || !text.startsWith(PREFIX)) return null
+  const end = PUBLIC_KEY_PREFIX.length + BODY_LENGTH
+  if (text.length !== end + CHECKSUM_LENGTH || !text.startsWith(PUBLIC_KEY_PREFIX)) return null
   if (checksum(text.slice(0, end)) !== text.slice(end)) return null
-  const raw = fromBase32(text.slice(PREFIX.length, end))
+  const raw = fromBase32(text.slice(PUBLIC_KEY_PREFIX.length, end))
   return raw !== null && raw.length === KEY_LENGTH && validateSigningKey(raw) === null ? raw : null
 }
 

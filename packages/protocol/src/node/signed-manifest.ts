@@ -31,11 +31,11 @@ export const signManifest = (
   return { manifest, text: `${line}\n${JSON.stringify({ key, signature, succession })}\n` }
 }
 
-const rejected = (reason: string): DroverError =>
+const signatureError = (reason: string): DroverError =>
   new DroverError('backup.signature', `the backup's manifest ${reason}`)
 
 export const foreignSignerError = (signer: VerifyKey): DroverError =>
-  rejected(`was signed by another coordinator (${formatPublicKey(signer.publicKey)})`)
+  signatureError(`was signed by another coordinator (${formatPublicKey(signer.publicKey)})`)
 
 /** A manifest that is signed by the key that it names. Whether that key is trusted is a separate question. */
 export type SelfSignedManifest = SignedManifest & {
@@ -50,13 +50,13 @@ export type SelfSignedManifest = SignedManifest & {
 export const parseSelfSignedManifest = (text: string): SelfSignedManifest => {
   const [first = '', second = ''] = text.length > MAX_MANIFEST_BYTES ? [] : text.split('\n')
   const line = parseJsonBytesAs(SignatureLineSchema, utf8(second))
-  if (!line.ok) throw rejected('is damaged')
+  if (!line.ok) throw signatureError('is damaged')
   const signer = toVerifyKey(parsePublicKey(line.value.key) ?? new Uint8Array())
   const signature = fromBase64Url(line.value.signature) ?? new Uint8Array()
   if (signer === null || !verify(SIGNATURE_DOMAINS.backupManifest, [utf8(first)], { signature, key: signer }))
-    throw rejected('was changed after it was signed')
+    throw signatureError('was changed after it was signed')
   const manifest = parseJsonBytesAs(BackupManifestSchema, utf8(first))
-  if (!manifest.ok) throw rejected('was written by a newer version of Drover')
+  if (!manifest.ok) throw signatureError('was written by a newer version of Drover')
   return { manifest: manifest.value, text, signer, succession: line.value.succession }
 }
 

@@ -11,7 +11,7 @@ export const CLUSTER_ROLES: Readonly<Record<KubernetesRole, string>> = {
   admin: 'cluster-admin',
 }
 
-const ALLOWED: Readonly<Record<ApiRole, readonly KubernetesRole[]>> = {
+const KUBERNETES_ROLES_BY_API_ROLE: Readonly<Record<ApiRole, readonly KubernetesRole[]>> = {
   viewer: ['view'],
   auditor: ['view'],
   planner: ['view'],
@@ -20,7 +20,8 @@ const ALLOWED: Readonly<Record<ApiRole, readonly KubernetesRole[]>> = {
 }
 
 /** The Kubernetes roles that an API token with this role may get. */
-export const kubernetesRolesOf = (role: ApiRole): readonly KubernetesRole[] => ALLOWED[role]
+export const kubernetesRolesOf = (role: ApiRole): readonly KubernetesRole[] =>
+  KUBERNETES_ROLES_BY_API_ROLE[role]
 
 /** The lifetime of a personal kubeconfig. Kubernetes doesn't sign certificates for less than ten minutes. */
 export const KUBECONFIG_MINUTES = { min: 10, default: 480, max: 10_080 } as const

@@ -11,7 +11,7 @@ import {
 import { RolloutIdSchema, RolloutSchema, RolloutSummarySchema } from '../rollouts/rollout.ts'
 import type { Routes } from './route.ts'
 
-const CONTROL = {
+const CONTROL_ROUTE_DEFAULTS = {
   method: 'POST',
   right: 'operate',
   about: 'rollout',
@@ -81,7 +81,7 @@ export const ROLLOUT_ROUTES = {
     returns: 'The changes in groups, and the hash that approves them',
   },
   'rollout.approve': {
-    ...CONTROL,
+    ...CONTROL_ROUTE_DEFAULTS,
     path: '/api/v1/rollouts/:id/approve',
     summary: 'Approve a rollout of specs by its hash, and start it',
     rate: 'apply',
@@ -89,24 +89,24 @@ export const ROLLOUT_ROUTES = {
     errors: ['forecast.hash', 'forecast.fatal', 'forecast.stale', 'resource.conflict'],
   },
   'rollout.pause': {
-    ...CONTROL,
+    ...CONTROL_ROUTE_DEFAULTS,
     path: '/api/v1/rollouts/:id/pause',
     summary: 'Pause a rollout; clusters that have started finish their change',
   },
   'rollout.resume': {
-    ...CONTROL,
+    ...CONTROL_ROUTE_DEFAULTS,
     path: '/api/v1/rollouts/:id/resume',
     summary: 'Continue a rollout, and retry or skip its failed clusters',
     body: ResumeRolloutSchema,
   },
   'rollout.skip': {
-    ...CONTROL,
+    ...CONTROL_ROUTE_DEFAULTS,
     path: '/api/v1/rollouts/:id/skip',
     summary: 'Take clusters out of a rollout, without resuming it',
     body: SkipItemsSchema,
   },
   'rollout.cancel': {
-    ...CONTROL,
+    ...CONTROL_ROUTE_DEFAULTS,
     path: '/api/v1/rollouts/:id/cancel',
     summary: 'End a rollout; clusters that have started finish their change',
   },

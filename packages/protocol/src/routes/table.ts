@@ -25,7 +25,7 @@ import { TEMPLATE_ROUTES } from './template-routes.ts'
 import { WEB_PAGE_ROUTES } from './web-page-routes.ts'
 import { VOLUME_ROUTES } from './volume-routes.ts'
 
-const TABLE = {
+const ROUTE_TABLE = {
   ...COORDINATOR_ROUTES,
   ...STANDBY_ROUTES,
   ...HOST_ROUTES,
@@ -59,9 +59,9 @@ const TABLE = {
 }
 
 /** The name of a route, such as `host.approve`. */
-export type RouteName = keyof typeof TABLE
+export type RouteName = keyof typeof ROUTE_TABLE
 
-type RouteOf<K extends RouteName> = (typeof TABLE)[K]
+type RouteOf<K extends RouteName> = (typeof ROUTE_TABLE)[K]
 
 type ParamNames<P extends string> = P extends `${string}:${infer Name}/${infer Rest}`
   ? Name | ParamNames<`/${Rest}`>
@@ -80,7 +80,9 @@ type RequiredSchemas<K extends RouteName> = { readonly path: string } & ([RouteP
     : { readonly response: z.ZodType })
 
 /** Every route of the API, by name. */
-export const ROUTES: typeof TABLE = TABLE satisfies { readonly [K in RouteName]: RequiredSchemas<K> }
+export const ROUTES: typeof ROUTE_TABLE = ROUTE_TABLE satisfies {
+  readonly [K in RouteName]: RequiredSchemas<K>
+}
 
 export const ROUTE_NAMES = Object.keys(ROUTES) as readonly RouteName[]
 
@@ -96,7 +98,9 @@ export type FileUploadRoute = RouteWith<{ readonly takes: 'file' }> & JsonRoute
 export type WebSessionRoute = RouteWith<{ readonly allowsWebSession: true }>
 
 type InputPart<K extends RouteName> = Extract<keyof RouteOf<K>, 'params' | 'query' | 'body'>
-type Parsed<S> = S extends z.ZodType ? z.output<S> : { readonly [Name in keyof S]: Parsed<S[Name]> }
+type SchemaOutput<S> = S extends z.ZodType
+  ? z.output<S>
+  : { readonly [Name in keyof S]: SchemaOutput<S[Name]> }
 
 /** The path parameters, query and body that a caller passes to a route. */
 export type RouteInput<K extends RouteName> = {
@@ -107,7 +111,7 @@ export type RouteInput<K extends RouteName> = {
 
 /** A route's input as its handler receives it: validated, with defaults applied. */
 export type ParsedRouteInput<K extends RouteName> = {
-  readonly [Part in InputPart<K>]: Parsed<RouteOf<K>[Part]>
+  readonly [Part in InputPart<K>]: SchemaOutput<RouteOf<K>[Part]>
 }
 
 export type RouteResponse<K extends JsonRoute> = z.output<RouteOf<K>['response']>

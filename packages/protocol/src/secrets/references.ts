@@ -2,12 +2,12 @@
 import * as z from 'zod'
 import { DroverError } from '../errors/index.ts'
 
-const NAME = '[A-Za-z0-9][A-Za-z0-9_.-]{0,57}'
+const SECRET_NAME_PATTERN = '[A-Za-z0-9][A-Za-z0-9_.-]{0,57}'
 
 export const SecretNameSchema = z
   .string()
   .regex(
-    new RegExp(`^${NAME}$`),
+    new RegExp(`^${SECRET_NAME_PATTERN}$`),
     'must be letters, digits, dashes, dots and underscores, start with a letter or digit, and have 58 characters at most',
   )
 
@@ -16,16 +16,16 @@ export const SecretRevisionsSchema = z.lazy(() => z.record(SecretNameSchema, z.i
 export type SecretRevisions = Readonly<Record<string, number>>
 export type SecretValues = Readonly<Record<string, string>>
 
-const OPENING = '${secret:'
-const ESCAPE_OR_REFERENCE = new RegExp(String.raw`\$\$\{secret:|\$\{secret:(${NAME})\}`, 'g')
+const REFERENCE_PREFIX = '${secret:'
+const ESCAPE_OR_REFERENCE = new RegExp(String.raw`\$\$\{secret:|\$\{secret:(${SECRET_NAME_PATTERN})\}`, 'g')
 /** Matches a malformed reference. `${secret:-default}` and similar forms are shell syntax, and don't match. */
-const MALFORMED = new RegExp(String.raw`(?<!\$)\$\{secret:(?![-=?+]|${NAME}\})`)
-const MISSPELT = new RegExp(String.raw`^\$\{+ *secrets? *[:.] *${NAME} *\}+$`, 'i')
+const MALFORMED_REFERENCE = new RegExp(String.raw`(?<!\$)\$\{secret:(?![-=?+]|${SECRET_NAME_PATTERN}\})`)
+const MISSPELT_REFERENCE = new RegExp(String.raw`^\$\{+ *secrets? *[:.] *${SECRET_NAME_PATTERN} *\}+$`, 'i')
 
-export const secretReference = (name: string): string => `${OPENING}${name}}`
+export const secretReference = (name: string): string => `${REFERENCE_PREFIX}${name}}`
 
 /** Whether substitution may change the text, because it has a reference or an escape. */
-export const hasSecretSyntax = (text: string): boolean => text.includes(OPENING)
+export const hasSecretSyntax = (text: string): boolean => text.includes(REFERENCE_PREFIX)
 
 /** The sorted names of the secrets that a text refers to. */
 export const findSecretReferences = (text: string): string[] =>
@@ -34,7 +34,7 @@ export const findSecretReferences = (text: string): string[] =>
     : []
 
 export const hasMalformedReference = (text: string): boolean =>
-  MALFORMED.test(text) || (MISSPELT.test(text) && !hasSecretSyntax(text))
+  MALFORMED_REFERENCE.test(text) || (MISSPELT_REFERENCE.test(text) && !hasSecretSyntax(text))
 
 /**
  * Replaces references and escapes in one pass, so that text inside a secret's value is never treated as a
@@ -42,7 +42,7 @@ export const hasMalformedReference = (text: string): boolean =>
  */
 export const replaceReferences = (text: string, values: SecretValues): string =>
   text.replaceAll(ESCAPE_OR_REFERENCE, (_found, name: string | undefined) => {
-    if (name === undefined) return OPENING
+    if (name === undefined) return REFERENCE_PREFIX
     const value = Object.hasOwn(values, name) ? values[name] : undefined
     if (value === undefined) throw new DroverError('step.secret', `the order doesn't have the secret ${name}`)
     return value

@@ -26,12 +26,12 @@ export const KNOWN_ADDONS: Readonly<Record<string, KnownAddon>> = {
 export const knownAddon = ({ name }: Pick<AddonSpec, 'name'>): KnownAddon | undefined =>
   Object.hasOwn(KNOWN_ADDONS, name) ? KNOWN_ADDONS[name] : undefined
 
-const known = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): readonly KnownAddon[] =>
+const builtInAddonsOf = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): readonly KnownAddon[] =>
   addons.flatMap((addon) => knownAddon(addon) ?? [])
 
 /** Returns the k3s components that a spec's add-ons replace. */
 export const componentsReplacedByAddons = (spec: Pick<ClusterSpec, 'addons'>): readonly string[] =>
-  known(spec).flatMap(({ disables }) => disables)
+  builtInAddonsOf(spec).flatMap(({ disables }) => disables)
 
 /** Returns the add-ons that are installed before Nodes are Ready, such as a CNI. */
 export const bootstrapAddonsOf = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): readonly AddonSpec[] =>

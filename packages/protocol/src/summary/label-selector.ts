@@ -23,7 +23,7 @@ const isNoneOf = (list: string): LabelMatcher => {
 const integerOf = (value = ''): number => (/^\d+$/.test(value) ? Number(value) : Number.NaN)
 
 /** Each pattern captures the key and then the operand. As in Kubernetes, `!=` and `notin` match a missing key. */
-const FORMS: readonly (readonly [pattern: string, test: (operand: string) => LabelMatcher])[] = [
+const SELECTOR_FORMS: readonly (readonly [pattern: string, test: (operand: string) => LabelMatcher])[] = [
   [`(${KEY})`, () => (value) => value !== undefined],
   [String.raw`!\s*(${KEY})`, () => (value) => value === undefined],
   [String.raw`(${KEY})\s*==?(${VALUE})`, isOneOf],
@@ -35,7 +35,7 @@ const FORMS: readonly (readonly [pattern: string, test: (operand: string) => Lab
 ]
 
 const parseRequirement = (text: string): ((labels: Labels) => boolean) | null => {
-  for (const [pattern, testOf] of FORMS) {
+  for (const [pattern, testOf] of SELECTOR_FORMS) {
     const [, key, operand = ''] = new RegExp(`^${pattern}$`).exec(text.trim()) ?? []
     if (key === undefined) continue
     const test = testOf(operand)

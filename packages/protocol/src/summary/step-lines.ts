@@ -9,10 +9,10 @@ import { type GroupableStep, groupSteps } from './group-steps.ts'
 import { MESSAGES } from '../messages/catalog/all-messages.ts'
 import { matchStepsToOrders, type StepState } from './step-states.ts'
 
-type Planned = PlanResponse['phases'][number]['lines'][number]
+type PlanLine = PlanResponse['phases'][number]['lines'][number]
 
 /** The cluster's etcd membership after a step, and how many server failures it tolerated before. */
-export type QuorumAfterStep = Pick<Planned, 'members' | 'voters' | 'tolerates'> & {
+export type QuorumAfterStep = Pick<PlanLine, 'members' | 'voters' | 'tolerates'> & {
   readonly toleratedBefore: number
 }
 
@@ -20,11 +20,11 @@ export type QuorumAfterStep = Pick<Planned, 'members' | 'voters' | 'tolerates'> 
 export type PlanStepGroup = {
   readonly kind: string
   /** How disruptive the step is. Null for a step that is being executed although it was not in the plan. */
-  readonly class: Planned['class'] | null
+  readonly class: PlanLine['class'] | null
   readonly does: Message
   /** The hosts that execute the step, in natural order. */
   readonly hosts: readonly string[]
-  readonly why: readonly MessageGroup<Planned>[]
+  readonly why: readonly MessageGroup<PlanLine>[]
   readonly touches: readonly HostChange[]
   /**
    * The number of consecutive plan phases over which the hosts run the step. 1 means that all can run it in
@@ -46,10 +46,10 @@ export type PlanStepGroup = {
   readonly orders: readonly OrderResponse[]
 }
 
-type Step = GroupableStep & { readonly planned: Planned; readonly does: Message; readonly state: StepState }
+type Step = GroupableStep & { readonly planned: PlanLine; readonly does: Message; readonly state: StepState }
 
 /** Returns the host that a step targets, which may differ from the host that executes it. */
-const targetHostOf = ({ does, host }: Planned): string => String(does.args['host'] ?? host)
+const targetHostOf = ({ does, host }: PlanLine): string => String(does.args['host'] ?? host)
 
 /** Shorter messages for step lists, without the details that differ between hosts. */
 const LIST_MESSAGE_CODES: Readonly<Partial<Record<MessageCode, MessageCode>>> = {
@@ -64,7 +64,7 @@ const RESTART_MESSAGE_CODES: typeof LIST_MESSAGE_CODES = {
   'step.k3s.start.server': 'step.k3s.restart.server',
 }
 
-const listMessageOf = ({ does, why }: Planned): Message => {
+const listMessageOf = ({ does, why }: PlanLine): Message => {
   if (why.code === 'why.config.peer') return createMessage('step.k3s.config.peer')
   const code =
     LIST_MESSAGE_CODES[does.code] ??
@@ -160,7 +160,7 @@ const lineOf = (steps: readonly [Step, ...Step[]], after: QuorumAfterStep | null
  */
 const quorumAfterEachLine = (
   lines: readonly (readonly [Step, ...Step[]])[],
-  first: Planned | undefined,
+  first: PlanLine | undefined,
 ): readonly (QuorumAfterStep | null)[] => {
   const changes = lines.map((steps) => {
     const last = (steps.at(-1) ?? steps[0]).planned

@@ -3,7 +3,7 @@ import type { OrderResponse, RunResponse } from '../resources/run.ts'
 import type { Message } from '../message.ts'
 import { similarityKey } from '../messages/group-similar.ts'
 
-type Planned = PlanResponse['phases'][number]['lines'][number]
+type PlanLine = PlanResponse['phases'][number]['lines'][number]
 
 /**
  * A planned step's progress: its latest attempt on the host, `skipped` if it turned out to be unnecessary, or
@@ -41,7 +41,7 @@ export const latestStepAttempts = (orders: readonly OrderResponse[]): readonly O
   [...latestAttemptsByStep(orders).values()].flat()
 
 /** Marks a step as skipped if it never started although a later step on its host did. */
-const withSkipped = (steps: readonly Planned[], states: readonly StepState[]): readonly StepState[] => {
+const withSkipped = (steps: readonly PlanLine[], states: readonly StepState[]): readonly StepState[] => {
   const reached = new Set<string>()
   return states
     .toReversed()
@@ -58,7 +58,7 @@ const withSkipped = (steps: readonly Planned[], states: readonly StepState[]): r
  * Matches the steps that were sent to hosts (orders) to the steps of the plan. If a step is planned twice for
  * a host, they are matched in sequence.
  */
-export const matchStepsToOrders = (steps: readonly Planned[], run: RunResponse | null): StepStates => {
+export const matchStepsToOrders = (steps: readonly PlanLine[], run: RunResponse | null): StepStates => {
   if (run === null) return { of: steps.map(() => null), others: [] }
   const started = latestAttemptsByStep(run.orders)
   const of = steps.map((step): StepState => started.get(keyOf(step))?.shift() ?? null)

@@ -80,7 +80,7 @@ const headerIssuesOf = (source: YamlSource): readonly SpecIssue[] => {
   return checks.flatMap(([isWrong, path, reason]) => (isWrong ? [{ path, reason }] : []))
 }
 
-const unlocated = (reason: string): FieldError => ({
+const errorWithoutLocation = (reason: string): FieldError => ({
   path: '',
   line: null,
   column: null,
@@ -97,7 +97,7 @@ const scanPlaceholders = (template: SpecSource) => {
     const malformed = findMalformedPlaceholder(text)
     if (malformed !== undefined)
       errors.push(
-        unlocated(
+        errorWithoutLocation(
           `${malformed} isn't a placeholder: use \${host:name} or \${label:KEY}, or write $$ for the text itself`,
         ),
       )
@@ -105,7 +105,9 @@ const scanPlaceholders = (template: SpecSource) => {
   }
   mapTemplateStrings(template, scan, (file) =>
     errors.push(
-      unlocated(`${file} isn't valid YAML. Inside brackets, a value with a placeholder needs quotes`),
+      errorWithoutLocation(
+        `${file} isn't valid YAML. Inside brackets, a value with a placeholder needs quotes`,
+      ),
     ),
   )
   return { placeholders: [...found].toSorted(), errors }
@@ -146,15 +148,19 @@ const checkSample = (source: YamlSource, template: Template): ParsedTemplate => 
   return { template: errors.length === 0 ? template : null, errors, remarks }
 }
 
-const refused = (errors: readonly FieldError[]): ParsedTemplate => ({ template: null, errors, remarks: [] })
+const invalidTemplate = (errors: readonly FieldError[]): ParsedTemplate => ({
+  template: null,
+  errors,
+  remarks: [],
+})
 
 const parseText = (text: string, files: SpecSource['files']): ParsedTemplate => {
   const { source, faults } = readYaml(text)
-  if (faults.length > 0) return refused(faults)
+  if (faults.length > 0) return invalidTemplate(faults)
   const { name = '', select = {}, cluster } = headerOf(source)
   const scanned = scanPlaceholders({ text, files })
   const errors = [...locateIssues(source, headerIssuesOf(source)), ...scanned.errors]
-  if (errors.length > 0) return refused(errors)
+  if (errors.length > 0) return invalidTemplate(errors)
   return checkSample(source, {
     text,
     files,

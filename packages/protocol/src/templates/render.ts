@@ -34,7 +34,8 @@ export const mapTemplateStrings = (
   }
 }
 
-const quoted = (text: string): Scalar => Object.assign(new Scalar(text), { type: Scalar.QUOTE_DOUBLE })
+const doubleQuotedScalar = (text: string): Scalar =>
+  Object.assign(new Scalar(text), { type: Scalar.QUOTE_DOUBLE })
 
 /** The values that Drover supplies when it renders a template. `version` replaces a channel such as `stable`. */
 export type RenderTarget = {
@@ -47,9 +48,9 @@ const setOwnFields = (document: Document, { host, cluster, version }: RenderTarg
   const { contents } = document
   if (!isMap(contents)) return
   for (const key of ['template', 'select', 'cluster']) contents.delete(key)
-  contents.items.unshift(document.createPair('cluster', quoted(cluster)))
+  contents.items.unshift(document.createPair('cluster', doubleQuotedScalar(cluster)))
   if (!isMap(contents.get('servers'))) contents.set('servers', document.createNode({}))
-  contents.setIn(['servers', 'names'], document.createNode([quoted(host.name)], { flow: true }))
+  contents.setIn(['servers', 'names'], document.createNode([doubleQuotedScalar(host.name)], { flow: true }))
   if (!contents.has('storesBackups')) contents.set('storesBackups', 'false')
   if (version !== undefined) contents.setIn(['k3s', 'version'], version)
 }

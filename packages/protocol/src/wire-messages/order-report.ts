@@ -3,7 +3,7 @@ import { ErrorCodeSchema } from '../errors/index.ts'
 import { OrderIdSchema } from '../base/ids.ts'
 import { JsonSchema } from '../base/json.ts'
 
-const base = { order: OrderIdSchema, attempt: z.int().min(1) }
+const commonReportFields = { order: OrderIdSchema, attempt: z.int().min(1) }
 const detail = z.string().max(2000)
 
 /**
@@ -11,23 +11,23 @@ const detail = z.string().max(2000)
  * `failed` and `refused` are final.
  */
 export const OrderReportSchema = z.discriminatedUnion('state', [
-  z.strictObject({ ...base, state: z.literal('received') }),
+  z.strictObject({ ...commonReportFields, state: z.literal('received') }),
   z.strictObject({
-    ...base,
+    ...commonReportFields,
     state: z.literal('progress'),
     phase: z.enum(['checking', 'applying', 'verifying', 'undoing']),
     detail,
     elapsedMs: z.int(),
   }),
   z.strictObject({
-    ...base,
+    ...commonReportFields,
     state: z.literal('done'),
     result: JsonSchema,
     recovered: z.boolean(),
     elapsedMs: z.int(),
   }),
   z.strictObject({
-    ...base,
+    ...commonReportFields,
     state: z.literal('failed'),
     code: ErrorCodeSchema,
     message: detail,
@@ -35,6 +35,11 @@ export const OrderReportSchema = z.discriminatedUnion('state', [
     undone: z.enum(['nothing-to-undo', 'undone', 'undo-failed', 'irreversible']),
     elapsedMs: z.int(),
   }),
-  z.strictObject({ ...base, state: z.literal('refused'), code: ErrorCodeSchema, message: detail }),
+  z.strictObject({
+    ...commonReportFields,
+    state: z.literal('refused'),
+    code: ErrorCodeSchema,
+    message: detail,
+  }),
 ])
 export type OrderReport = z.infer<typeof OrderReportSchema>

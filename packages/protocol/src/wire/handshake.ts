@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { base64UrlOfLength, base64UrlUpTo, tlsPinSchema, sha256HexSchema } from './encoded-schemas.ts'
 
-const natural = z.int().min(0)
+const nonNegativeInt = z.int().min(0)
 const version = z.int().min(1).max(255)
 const bootId = z.string().regex(/^[0-9a-f-]{1,64}$/)
 const idText = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/)
@@ -15,7 +15,7 @@ export const challengeSchema = z.strictObject({
   versions: z.array(version).min(1).max(16),
   coordinatorPub: base64UrlOfLength(32),
   bootId,
-  serverTime: natural,
+  serverTime: nonNegativeInt,
 })
 export type Challenge = z.infer<typeof challengeSchema>
 
@@ -23,8 +23,8 @@ export type Challenge = z.infer<typeof challengeSchema>
 export const enrolmentRecordSchema = z.strictObject({
   nodeId: idText,
   nodePub: base64UrlOfLength(32),
-  serial: natural,
-  at: natural,
+  serial: nonNegativeInt,
+  at: nonNegativeInt,
 })
 export type EnrolmentRecord = z.infer<typeof enrolmentRecordSchema>
 
@@ -69,11 +69,11 @@ export const helloFactsSchema = z.strictObject({
   bundleSha256: sha256HexSchema.nullable(),
   policyDigest: sha256HexSchema.nullable(),
   bootId,
-  bootCount: natural,
-  journalHead: z.strictObject({ count: natural, hash: sha256HexSchema.nullable() }),
-  maxEpochSeen: natural,
-  sealSerial: natural,
-  successionSerial: natural,
+  bootCount: nonNegativeInt,
+  journalHead: z.strictObject({ count: nonNegativeInt, hash: sha256HexSchema.nullable() }),
+  maxEpochSeen: nonNegativeInt,
+  sealSerial: nonNegativeInt,
+  successionSerial: nonNegativeInt,
   machine: machineIdentitySchema,
   hostname: z.string().regex(/^[A-Za-z0-9_.-]{1,253}$/),
   /**
@@ -95,7 +95,7 @@ export const helloBodySchema = z.strictObject({
   coordinatorPinned: base64UrlOfLength(32),
   tlsPin: tlsPinSchema,
   enrolment: signedEnrolmentSchema.nullable(),
-  wallTime: natural,
+  wallTime: nonNegativeInt,
 })
 export type HelloBody = z.infer<typeof helloBodySchema>
 
@@ -118,12 +118,12 @@ export const acceptSchema = z.strictObject({
     )
     .max(16),
   version,
-  epoch: natural,
+  epoch: nonNegativeInt,
   limits: z.strictObject({
-    heartbeatMs: natural,
-    deadMs: natural,
-    controlBody: natural,
-    inventoryEveryMs: natural,
+    heartbeatMs: nonNegativeInt,
+    deadMs: nonNegativeInt,
+    controlBody: nonNegativeInt,
+    inventoryEveryMs: nonNegativeInt,
     /** Allows `factsAgeMs` in heartbeats. */
     confirmsFacts: z.literal(true).exactOptional(),
   }),
@@ -132,7 +132,7 @@ export const acceptSchema = z.strictObject({
    * boot.
    */
   digests: z.record(idText, base64UrlOfLength(32)).exactOptional(),
-  serverTime: natural,
+  serverTime: nonNegativeInt,
   succession: z.array(base64UrlUpTo(1_024)).max(64),
   transcriptHash: base64UrlOfLength(32),
 })
@@ -153,7 +153,7 @@ export type RefuseCode = z.infer<typeof refuseCodeSchema>
 /** The body of REFUSE. It is signed like ACCEPT, so that an attacker can't tell an agent to stop trying. */
 export const refuseSchema = z.strictObject({
   code: refuseCodeSchema,
-  retryAfterMs: natural,
+  retryAfterMs: nonNegativeInt,
   transcriptHash: base64UrlOfLength(32),
 })
 export type RefuseMessage = z.infer<typeof refuseSchema>

@@ -6,7 +6,7 @@ import { type UnitProperty, YIELD_TO_K3S } from '../linux/unit-properties.ts'
 export const DRILL_UNIT = 'drover-drill'
 
 const FOLDER = `${DROVER_LAYOUT.state}/drill`
-const DATA = `${FOLDER}/k3s`
+const K3S_DATA_FOLDER = `${FOLDER}/k3s`
 
 /** A drill's files. All that is secret or large is in `data`, which the unit deletes when it stops. */
 export const DRILL_LAYOUT = {
@@ -21,12 +21,12 @@ export const DRILL_LAYOUT = {
   /** The end of the log, and systemd's reason for the stop. Both are written when the unit stops. */
   log: `${FOLDER}/log`,
   stopReason: `${FOLDER}/stop-reason`,
-  data: DATA,
-  binary: `${DATA}/k3s`,
-  config: `${DATA}/config.yaml`,
-  token: `${DATA}/drill-token`,
-  sqlite: `${DATA}/server/db/state.db`,
-  etcd: `${DATA}/etcd.db`,
+  data: K3S_DATA_FOLDER,
+  binary: `${K3S_DATA_FOLDER}/k3s`,
+  config: `${K3S_DATA_FOLDER}/config.yaml`,
+  token: `${K3S_DATA_FOLDER}/drill-token`,
+  sqlite: `${K3S_DATA_FOLDER}/server/db/state.db`,
+  etcd: `${K3S_DATA_FOLDER}/etcd.db`,
 } as const
 
 type Size = Pick<Snapshot, 'bytes'>
@@ -115,7 +115,7 @@ export const renderDrillConfig = (live: readonly K3sFlag[]): string => {
   })
   const config = {
     ...Object.fromEntries(inherited),
-    'data-dir': DATA,
+    'data-dir': K3S_DATA_FOLDER,
     'token-file': DRILL_LAYOUT.token,
     'node-name': DRILL_UNIT,
     'node-ip': addresses.join(','),
@@ -171,9 +171,9 @@ export const renderDrillScript = (
   snapshot: Pick<Snapshot, 'datastore' | 'etcd'>,
   live: readonly K3sFlag[],
 ): string => `set -eu
-cd ${DATA}
+cd ${K3S_DATA_FOLDER}
 exec >>log 2>&1
-export HOME=${DATA} K3S_DATA_DIR=${DATA}
+export HOME=${K3S_DATA_FOLDER} K3S_DATA_DIR=${K3S_DATA_FOLDER}
 stage() { echo "$1" >${DRILL_LAYOUT.stage}.new; mv ${DRILL_LAYOUT.stage}.new ${DRILL_LAYOUT.stage}; }
 ask() { curl --silent --show-error --fail --noproxy '*' --max-time 60 "$@"; }
 api() {
@@ -200,6 +200,6 @@ stage done
 
 /** Runs whenever the unit stops, so that the token and the data are deleted even if the step doesn't clean up. */
 export const DRILL_STOP_SCRIPT = `echo "$SERVICE_RESULT" >${DRILL_LAYOUT.stopReason}
-tail -n 2000 ${DATA}/log | tail -c 500000 >${DRILL_LAYOUT.log}
-rm -rf ${DATA}
+tail -n 2000 ${K3S_DATA_FOLDER}/log | tail -c 500000 >${DRILL_LAYOUT.log}
+rm -rf ${K3S_DATA_FOLDER}
 `

@@ -4,12 +4,13 @@
 /** A connection through a Service that hasn't been answered. `key` identifies it. */
 export type PendingConnection = { readonly key: string; readonly backend: string }
 
-const ENTRY = / SYN_SENT (src=\S+ dst=(\S+) sport=\d+ dport=\d+) \[UNREPLIED\] src=([\da-f.:]+) /
+const UNANSWERED_CONNTRACK_ENTRY =
+  / SYN_SENT (src=\S+ dst=(\S+) sport=\d+ dport=\d+) \[UNREPLIED\] src=([\da-f.:]+) /
 
 /** Parses the output of `conntrack -L`, and keeps the connections whose destination was rewritten. */
 export const parsePendingConnections = (output: string): readonly PendingConnection[] =>
   output.split('\n').flatMap((line) => {
-    const [, key, destination, backend] = ENTRY.exec(line) ?? []
+    const [, key, destination, backend] = UNANSWERED_CONNTRACK_ENTRY.exec(line) ?? []
     return key === undefined || backend === undefined || backend === destination ? [] : [{ key, backend }]
   })
 

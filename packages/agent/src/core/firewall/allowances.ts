@@ -10,18 +10,18 @@ import {
 } from '@drover/protocol'
 import { TUNNEL_PROTOCOLS, VRRP_PROTOCOL } from './generation.ts'
 
-const BITS = { 4: 32, 6: 128 } as const
+const ADDRESS_BITS = { 4: 32, 6: 128 } as const
 
 const aggregateFamily = (cidrs: readonly string[], family: 4 | 6, max: number): readonly string[] => {
   const own = cidrs.flatMap((text) => parseCidr(text) ?? []).filter((cidr) => cidr.family === family)
   const truncateTo = (longest: number): ReadonlySet<string> =>
     new Set(
       own.map(({ base, prefix }) => {
-        const hostBits = BigInt(BITS[family] - Math.min(prefix, longest))
+        const hostBits = BigInt(ADDRESS_BITS[family] - Math.min(prefix, longest))
         return `${formatIpAddress(family, (base >> hostBits) << hostBits)}/${String(Math.min(prefix, longest))}`
       }),
     )
-  let longest: number = BITS[family]
+  let longest: number = ADDRESS_BITS[family]
   while (truncateTo(longest).size > max) longest -= 4
   return [...truncateTo(longest)].toSorted()
 }
@@ -35,7 +35,7 @@ export const aggregateCidrs = (networks: readonly string[], max: number): readon
     text.includes('/') ? text : `${text}/${text.includes(':') ? '128' : '32'}`,
   )
   return ([4, 6] as const).flatMap((family) =>
-    aggregateFamily(cidrs, family, max).map((text) => text.replace(`/${String(BITS[family])}`, '')),
+    aggregateFamily(cidrs, family, max).map((text) => text.replace(`/${String(ADDRESS_BITS[family])}`, '')),
   )
 }
 

@@ -119,7 +119,7 @@ export const TUNNEL_PROTOCOLS = { esp: 50, ipip: 4 } as const
 
 const TO_THIS_HOST = nftMatch({ fib: { result: 'type', flags: ['daddr'] } }, 'local')
 
-const unguarded = (guarded: readonly string[]) =>
+const matchUnguardedInterface = (guarded: readonly string[]) =>
   nftMatch(nftMeta('iifname'), nftValueOrSet([...guarded]), '!=')
 
 /**
@@ -148,7 +148,7 @@ const podRules = (ruleset: FirewallRules): readonly NftExpr[] =>
       const isPod = nftMatch(nftPayload(IP[family], 'saddr'), nftValueOrSet(pods.map(network)))
       return [
         [
-          unguarded(ruleset.guarded),
+          matchUnguardedInterface(ruleset.guarded),
           isPod,
           TO_THIS_HOST,
           nftMatch(nftPayload(proto, 'dport'), portsOf(ports)),
@@ -165,7 +165,7 @@ const podRules = (ruleset: FirewallRules): readonly NftExpr[] =>
 const baseRules = (ruleset: FirewallRules): readonly NftExpr[] => [
   [nftMatch({ ct: { key: 'state' } }, ['established', 'related'], 'in'), NFT_ACCEPT],
   ...podRules(ruleset),
-  [unguarded(ruleset.guarded), NFT_ACCEPT],
+  [matchUnguardedInterface(ruleset.guarded), NFT_ACCEPT],
   [nftMatch(nftPayload('icmpv6', 'type'), { set: [...NEIGHBOUR_DISCOVERY_TYPES] }), NFT_ACCEPT],
   [nftMatch(nftMeta('l4proto'), IGMP_PROTOCOL), NFT_ACCEPT],
   [nftMatch(nftPayload('udp', 'sport'), 67), nftMatch(nftPayload('udp', 'dport'), 68), NFT_ACCEPT],

@@ -33,7 +33,7 @@ export const EMPTY_FIREWALL_STATE: FirewallState = {
 /** Placeholder digests that match no ruleset, used for rules modified outside Drover. */
 const MODIFIED_DIGESTS: RulesetDigests = { rules: '0'.repeat(64), members: '0'.repeat(64) }
 
-const PREFIX = generationChainName('')
+const GENERATION_CHAIN_PREFIX = generationChainName('')
 
 const loadedGeneration = (table: NftTable, id: string): LoadedGeneration => {
   const ruleset = reconstructRuleset(table, id)
@@ -42,7 +42,9 @@ const loadedGeneration = (table: NftTable, id: string): LoadedGeneration => {
 
 const targetOf = (expr: NftExpr | undefined): string | null => {
   const target = expr === undefined ? undefined : jsonField(expr.at(-1), 'goto', 'target')
-  return typeof target === 'string' && target.startsWith(PREFIX) ? target.slice(PREFIX.length) : null
+  return typeof target === 'string' && target.startsWith(GENERATION_CHAIN_PREFIX)
+    ? target.slice(GENERATION_CHAIN_PREFIX.length)
+    : null
 }
 
 const hasExpectedBaseChain = (table: NftTable): boolean =>
@@ -75,8 +77,8 @@ const dispatchOf = (rules: readonly NftExpr[]): Dispatch => {
  */
 export const firewallStateOf = (table: NftTable): FirewallState => {
   const generations = [...table.chains.keys()]
-    .filter((name) => name.startsWith(PREFIX))
-    .map((name) => name.slice(PREFIX.length))
+    .filter((name) => name.startsWith(GENERATION_CHAIN_PREFIX))
+    .map((name) => name.slice(GENERATION_CHAIN_PREFIX.length))
   if (!table.chains.has(BASE_CHAIN.name)) return { ...EMPTY_FIREWALL_STATE, generations }
   const { staged, active, isIntact } = dispatchOf(table.rules.get(BASE_CHAIN.name) ?? [])
   if (!hasExpectedBaseChain(table) || !isIntact)

@@ -6,7 +6,7 @@ const STORED_COMMENT = 'comment=64726f766572'
 /** A ufw rule takes at most 15 ports, and a range counts as two. */
 const PORTS_PER_RULE = 7
 
-const anywhere = (like: string): string => (like.includes(':') ? '::/0' : '0.0.0.0/0')
+const anyAddressCidrFor = (like: string): string => (like.includes(':') ? '::/0' : '0.0.0.0/0')
 
 /**
  * Returns the ufw rules that allow the given traffic, in the format of ufw's rules file: action, protocol,
@@ -14,15 +14,19 @@ const anywhere = (like: string): string => (like.includes(':') ? '::/0' : '0.0.0
  */
 export const ufwRulesOf = (allowance: FirewallAllowance): readonly string[] => {
   const { from } = allowance
-  const all = `any any ${anywhere(from)} any ${from} in`
+  const all = `any any ${anyAddressCidrFor(from)} any ${from} in`
   if (allowance.kind === 'pods')
-    return [`allow ${all}`, `route:allow ${all}`, `route:allow any any ${from} any ${anywhere(from)} in`]
+    return [
+      `allow ${all}`,
+      `route:allow ${all}`,
+      `route:allow any any ${from} any ${anyAddressCidrFor(from)} in`,
+    ]
   // Allow all traffic from the peer, because ufw can't match IP-in-IP, nor VRRP before version 0.36.2.
   if (allowance.kind === 'protocol') return [`allow ${all}`]
   const ports = allowance.ports.map((one) => String(one).replace('-', ':'))
   return ports
     .flatMap((_, at) => (at % PORTS_PER_RULE === 0 ? [ports.slice(at, at + PORTS_PER_RULE).join(',')] : []))
-    .map((some) => `allow ${allowance.kind} ${some} ${anywhere(from)} any ${from} in`)
+    .map((some) => `allow ${allowance.kind} ${some} ${anyAddressCidrFor(from)} any ${from} in`)
 }
 
 /** Returns the `ufw` arguments that add or delete a rule. */

@@ -18,7 +18,8 @@ export const chooseDefaultRoute = (
   kernel: KernelRouteLookup | null,
 ): DefaultRoute | null => {
   const usable = routes.filter((route) => isCandidate(links, route))
-  const best = lowest(usable.filter((route) => route.family === 4)) ?? lowest(usable)
+  const best =
+    routeWithLowestMetric(usable.filter((route) => route.family === 4)) ?? routeWithLowestMetric(usable)
   if (best?.dev === undefined || best.dev === null) return null
   const notes = notesOn(best, { usable, routes, links, kernel })
   return {
@@ -38,7 +39,7 @@ const isCandidate = (links: readonly IpLink[], route: IpRoute): boolean => {
   return !link.loopback && !isTunnelLink(link) && !isContainerLink(link)
 }
 
-const lowest = (routes: readonly IpRoute[]): IpRoute | undefined =>
+const routeWithLowestMetric = (routes: readonly IpRoute[]): IpRoute | undefined =>
   routes.toSorted((a, b) => a.metric - b.metric)[0]
 
 type RouteContext = {

@@ -3,7 +3,7 @@ const START = /^Starting (?:k3s|Lightweight Kubernetes)|msg="Starting k3s/
 /** Someone has asked systemd to stop or restart k3s. */
 const STOP = /^Stopping (?:k3s|Lightweight Kubernetes)/
 /** k3s has got past everything that it retries during startup. */
-const CONNECTED = /is up and running|msg="Running kubelet /
+const CONNECTED_LOG_LINE = /is up and running|msg="Running kubelet /
 
 /**
  * k3s or a component logs why the process is about to exit. A failed component often ends k3s with exit code
@@ -26,7 +26,7 @@ export const isUnitFailureLine = (line: string): boolean => UNIT_FAILURE.test(li
 
 /** False for the hundreds of lines in a k3s log that say nothing about why it isn't up. */
 export const isDiagnosticLine = (line: string): boolean =>
-  [START, STOP, CONNECTED, EXIT, UNIT_FAILURE, RETRY, DETAIL].some((pattern) => pattern.test(line))
+  [START, STOP, CONNECTED_LOG_LINE, EXIT, UNIT_FAILURE, RETRY, DETAIL].some((pattern) => pattern.test(line))
 
 /**
  * Splits a unit's log into the diagnostic lines of each k3s process, oldest first. It leaves out everything
@@ -41,7 +41,7 @@ export const splitByProcess = (lines: readonly string[]): readonly (readonly str
     if (START.test(line)) {
       earlier = [...earlier, current]
       current = []
-    } else if (CONNECTED.test(line)) current = current.filter((one) => !isRetryLine(one))
+    } else if (CONNECTED_LOG_LINE.test(line)) current = current.filter((one) => !isRetryLine(one))
     else if (isDiagnosticLine(line)) current.push(line)
   }
   return [...earlier, current]

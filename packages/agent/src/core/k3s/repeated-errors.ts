@@ -26,7 +26,7 @@ export type RepeatRule = {
 /** k3s logs with logrus, the Kubernetes components in it with klog, and etcd in JSON. */
 const ERROR_LEVEL = /level=(?:error|fatal) msg=|^E\d{4} /
 const LOGRUS_LINE = /level=\w+ msg=/
-const TROUBLE =
+const ERROR_KEYWORDS =
   /\b(?:fail(?:ed|ure)|err(?:or)?|unable|cannot|refused|denied|timed out|not ready|waiting|retrying)\b/i
 
 /**
@@ -34,7 +34,7 @@ const TROUBLE =
  * clients and pods when healthy. `quietMs` is long because SQLite is compacted only every five minutes.
  */
 export const WHILE_UP: RepeatRule = {
-  isError: (line) => ERROR_LEVEL.test(line) || (LOGRUS_LINE.test(line) && TROUBLE.test(line)),
+  isError: (line) => ERROR_LEVEL.test(line) || (LOGRUS_LINE.test(line) && ERROR_KEYWORDS.test(line)),
   minSpanMs: 0,
   quietMs: 660_000,
 }
@@ -44,7 +44,7 @@ export const WHILE_UP: RepeatRule = {
  * but for less than a minute.
  */
 export const WHILE_STARTING: RepeatRule = {
-  isError: (line) => ERROR_LEVEL.test(line) || TROUBLE.test(line),
+  isError: (line) => ERROR_LEVEL.test(line) || ERROR_KEYWORDS.test(line),
   minSpanMs: 60_000,
   quietMs: 90_000,
 }

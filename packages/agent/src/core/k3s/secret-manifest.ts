@@ -6,7 +6,7 @@ import { type SecretRevisions, SecretRevisionsSchema } from '@drover/protocol/se
 import * as z from 'zod'
 import { parseJsonAs } from '../json.ts'
 
-const PREFIX = '# drover-secrets '
+const SECRETS_HEADER_PREFIX = '# drover-secrets '
 
 const HeaderSchema = z.lazy(() =>
   z.strictObject({ template: z.string(), secrets: SecretRevisionsSchema, sha256: z.string() }),
@@ -25,15 +25,15 @@ const digestOf = ({ template, secrets }: ManifestTemplate, body: string): string
 export const renderSecretManifest = (source: ManifestTemplate, body: string): string => {
   // Percent-encode the template, because some characters that JSON doesn't escape would end a YAML comment.
   const encoded = { ...source, template: encodeURI(source.template).replaceAll('%20', ' ') }
-  return `${PREFIX}${canonicalJson({ ...encoded, sha256: digestOf(encoded, body) })}\n${body}`
+  return `${SECRETS_HEADER_PREFIX}${canonicalJson({ ...encoded, sha256: digestOf(encoded, body) })}\n${body}`
 }
 
-export const isSecretManifest = (text: string): boolean => text.startsWith(PREFIX)
+export const isSecretManifest = (text: string): boolean => text.startsWith(SECRETS_HEADER_PREFIX)
 
 /** Returns the template and secret revisions that a manifest was rendered from, or null if it was edited. */
 export const parseSecretManifest = (text: string): ManifestTemplate | null => {
   const end = text.indexOf('\n')
-  const header = parseJsonAs(HeaderSchema, text.slice(PREFIX.length, end))
+  const header = parseJsonAs(HeaderSchema, text.slice(SECRETS_HEADER_PREFIX.length, end))
   if (header === null || header.sha256 !== digestOf(header, text.slice(end + 1))) return null
   return { template: decodeURI(header.template), secrets: header.secrets }
 }

@@ -6,7 +6,7 @@ import { type LabelSelector, LabelSelectorSchema, LabelsSchema, matchesSelector 
 const tabularJsonPath = (...fields: readonly string[]): string =>
   `jsonpath={range .items[*]}${fields.join(String.raw`{"\t"}`)}${String.raw`{"\n"}{end}`}`
 
-const NAME = '{.metadata.namespace}/{.metadata.name}'
+const NAME_JSONPATH = '{.metadata.namespace}/{.metadata.name}'
 
 /**
  * kubectl arguments that list a Node's pods, PodDisruptionBudgets and PersistentVolumes, selecting few fields
@@ -20,7 +20,7 @@ export const DRAIN_QUERIES = {
     `--field-selector=spec.nodeName=${node}`,
     '-o',
     tabularJsonPath(
-      NAME,
+      NAME_JSONPATH,
       '{.status.phase}',
       '{.metadata.ownerReferences[*].kind}',
       '{.spec.volumes[?(@.emptyDir)].name}',
@@ -36,7 +36,7 @@ export const DRAIN_QUERIES = {
     '-A',
     '-o',
     tabularJsonPath(
-      NAME,
+      NAME_JSONPATH,
       '{.status.disruptionsAllowed}',
       '{.status.conditions[?(@.type=="DisruptionAllowed")].lastTransitionTime}',
       '{.spec.selector}',

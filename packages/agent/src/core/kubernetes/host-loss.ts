@@ -87,12 +87,12 @@ const indexObjects = (objects: Objects) => {
     candidates: nodes.map((node) => ({ node, pods: live.get(node.metadata.name) ?? [] })),
   }
 }
-type Index = ReturnType<typeof indexObjects>
+type ObjectIndex = ReturnType<typeof indexObjects>
 
 /** The cluster without the Nodes in `gone`. */
-type Scenario = Remainder & { readonly index: Index; readonly gone: ReadonlySet<string> }
+type Scenario = Remainder & { readonly index: ObjectIndex; readonly gone: ReadonlySet<string> }
 
-const scenarioWithout = (index: Index, nodes: readonly string[]): Scenario => {
+const scenarioWithout = (index: ObjectIndex, nodes: readonly string[]): Scenario => {
   const gone = new Set([...index.notReady, ...nodes])
   const lost = index.homes.filter((home) => home.nodes.every((node) => gone.has(node)))
   return {
@@ -150,12 +150,16 @@ const isReplaced = (pod: JobPod, outcome: Workload['outcome'], readyElsewhere: n
   return !isDistinct || outcome === 'moves' || outcome === 'starting'
 }
 
-const stayOf = (name: string, pod: JobPod, { earlyEviction }: Index): number =>
+const stayOf = (name: string, pod: JobPod, { earlyEviction }: ObjectIndex): number =>
   earlyEviction !== null && isStateless(pod) && !earlyEviction.spared.has(name)
     ? earlyEviction.seconds
     : evictionSecondsOf(pod)
 
-const judge = (name: string, pods: LostPods['pods'], scenario: Scenario): Omit<Workload, 'node'> | null => {
+const assessWorkload = (
+  name: string,
+  pods: LostPods['pods'],
+  scenario: Scenario,
+): Omit<Workload, 'node'> | null => {
   const [pod] = pods
   const all = scenario.index.byName.get(name) ?? []
   const job = scenario.index.jobs.get(name)
@@ -176,7 +180,7 @@ const lossOf = (target: LossNode, scenario: Scenario): Omit<Losses, 'notReady'> 
   const claims = volumes.map(({ name }) => name)
   const byName = Map.groupBy(podsDependingOn(target, claims, scenario), nameOf)
   const workloads = [...byName].flatMap(([name, [pod, ...more]]) => {
-    const found = name === null || pod === undefined ? null : judge(name, [pod, ...more], scenario)
+    const found = name === null || pod === undefined ? null : assessWorkload(name, [pod, ...more], scenario)
     return found === null ? [] : [{ ...found, node }]
   })
   return { workloads, volumes }

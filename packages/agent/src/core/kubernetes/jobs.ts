@@ -48,23 +48,23 @@ export const jobOf = (pod: JobPod): string | null => {
 }
 
 /** How a pod ends. Only an eviction gives it the condition DisruptionTarget. */
-type Ending = { readonly isEviction: boolean; readonly exitCode: number }
+type PodTermination = { readonly isEviction: boolean; readonly exitCode: number }
 
 /** An evicted container ends by SIGTERM or SIGKILL. */
-const EVICTIONS: readonly Ending[] = [143, 137].map((exitCode) => ({ isEviction: true, exitCode }))
+const EVICTIONS: readonly PodTermination[] = [143, 137].map((exitCode) => ({ isEviction: true, exitCode }))
 /** containerd reports this for a container that a reboot has ended. */
-const REBOOT: Ending = { isEviction: false, exitCode: 255 }
+const REBOOT: PodTermination = { isEviction: false, exitCode: 255 }
 
 const matches = (
   { onExitCodes, onPodConditions }: z.infer<typeof FailureRuleSchema>,
-  ending: Ending,
+  ending: PodTermination,
 ): boolean =>
   onExitCodes
     ? onExitCodes.values.includes(ending.exitCode) === (onExitCodes.operator === 'In')
     : ending.isEviction &&
       (onPodConditions ?? []).some(({ type, status }) => type === 'DisruptionTarget' && status === 'True')
 
-const isRetried = ({ spec, status }: Job, pods: readonly JobPod[], ending: Ending): boolean => {
+const isRetried = ({ spec, status }: Job, pods: readonly JobPod[], ending: PodTermination): boolean => {
   const action = spec.podFailurePolicy?.rules.find((rule) => matches(rule, ending))?.action ?? 'Count'
   if (action !== 'Count') return action === 'Ignore'
   const perIndex = spec.backoffLimitPerIndex ?? Infinity

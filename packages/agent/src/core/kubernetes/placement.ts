@@ -9,7 +9,7 @@ const ResourcesSchema = z.record(z.string(), z.string()).default({})
 export const TermSchema = LabelSelectorSchema.extend({
   matchFields: LabelSelectorSchema.shape.matchExpressions,
 })
-const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution'
+const REQUIRED_AFFINITY_FIELD = 'requiredDuringSchedulingIgnoredDuringExecution'
 
 export const PlacedPodSchema = WorkloadPodSchema.extend({
   spec: WorkloadPodSchema.shape.spec.extend({
@@ -29,11 +29,13 @@ export const PlacedPodSchema = WorkloadPodSchema.extend({
     affinity: z
       .object({
         nodeAffinity: z
-          .object({ [REQUIRED]: z.object({ nodeSelectorTerms: listOf(TermSchema) }).prefault({}) })
+          .object({
+            [REQUIRED_AFFINITY_FIELD]: z.object({ nodeSelectorTerms: listOf(TermSchema) }).prefault({}),
+          })
           .prefault({}),
         podAntiAffinity: z
           .object({
-            [REQUIRED]: listOf(
+            [REQUIRED_AFFINITY_FIELD]: listOf(
               z.object({ labelSelector: LabelSelectorSchema.optional(), topologyKey: text }),
             ),
           })
@@ -106,14 +108,14 @@ export const matchesTerms = (
 
 export const selectsNode = ({ spec }: PlacedPod, { metadata }: PlacementNode): boolean =>
   matchesSelector(metadata.labels, { matchLabels: spec.nodeSelector, matchExpressions: [] }) &&
-  matchesTerms(spec.affinity.nodeAffinity[REQUIRED].nodeSelectorTerms, metadata)
+  matchesTerms(spec.affinity.nodeAffinity[REQUIRED_AFFINITY_FIELD].nodeSelectorTerms, metadata)
 
 const isRepelled = (
   pod: PlacedPod,
   { metadata: { labels } }: PlacementNode,
   all: readonly Candidate[],
 ): boolean =>
-  pod.spec.affinity.podAntiAffinity[REQUIRED].some(
+  pod.spec.affinity.podAntiAffinity[REQUIRED_AFFINITY_FIELD].some(
     ({ labelSelector, topologyKey }) =>
       labelSelector !== undefined &&
       labels[topologyKey] !== undefined &&

@@ -93,7 +93,7 @@ const tail = (text: string): string =>
     .slice(-3)
     .join('; ')
 
-const joined = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join(': ')
+const joinWithColons = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join(': ')
 
 const containerNotReadyReason = ({ ready, state, lastState }: Container): string | null => {
   if (ready) return null
@@ -101,7 +101,7 @@ const containerNotReadyReason = ({ ready, state, lastState }: Container): string
   const reason = waiting.reason || terminated.reason
   if (NORMAL_STARTUP_REASONS.includes(reason)) return null
   const messages = [terminated.message, lastState.terminated.message, waiting.message].map(tail)
-  return joined(reason, messages.find((text) => text !== '') ?? '')
+  return joinWithColons(reason, messages.find((text) => text !== '') ?? '')
 }
 
 /** Returns why a pod isn't ready according to its status, or null if the status shows nothing unusual. */
@@ -109,8 +109,8 @@ export const podNotReadyReason = (text: string): string | null => {
   const status = parseJsonAs(PodSchema, text)?.status
   if (status === undefined) return null
   const scheduled = status.conditions.find(({ type }) => type === 'PodScheduled')
-  if (scheduled?.status === 'False') return joined('it has no host', scheduled.message)
+  if (scheduled?.status === 'False') return joinWithColons('it has no host', scheduled.message)
   const containers = [...status.initContainerStatuses, ...status.containerStatuses]
   const [why] = containers.flatMap((container) => containerNotReadyReason(container) ?? [])
-  return why ?? (joined(status.reason, status.message) || null)
+  return why ?? (joinWithColons(status.reason, status.message) || null)
 }

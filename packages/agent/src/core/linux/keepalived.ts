@@ -1,7 +1,7 @@
 import { K3S_LAYOUT, VIP_SETTINGS, type VipConfig, parseAddress } from '@drover/protocol'
 import { DROVER_FILE_HEADER } from '../k3s/install/unit.ts'
 
-const TLS = `${K3S_LAYOUT.data}/server/tls`
+const SERVER_TLS_FOLDER = `${K3S_LAYOUT.data}/server/tls`
 
 /** The programs that keepalived and its health check need, keyed by their package name in all distributions. */
 export const VIP_TOOLS = { keepalived: '/usr/sbin/keepalived', curl: '/usr/bin/curl' } as const
@@ -12,7 +12,7 @@ export const VIP_TOOLS = { keepalived: '/usr/sbin/keepalived', curl: '/usr/bin/c
  */
 const HEALTH_CHECK_COMMAND = [
   `${VIP_TOOLS.curl} --silent --fail --insecure --max-time 2 --output /dev/null`,
-  `--cert ${TLS}/client-admin.crt --key ${TLS}/client-admin.key`,
+  `--cert ${SERVER_TLS_FOLDER}/client-admin.crt --key ${SERVER_TLS_FOLDER}/client-admin.key`,
   'https://127.0.0.1:6443/livez?exclude=etcd',
 ].join(' ')
 

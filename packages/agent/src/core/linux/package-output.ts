@@ -1,9 +1,9 @@
-const LOCKED =
+const PACKAGE_LOCK_ERROR =
   /Could not get lock|(?:is|was) locked by|already locked by|can't create transaction lock|Failed to obtain .*lock/i
 
 /** Returns null unless a package manager failed because it is locked. `pid` is null if it names no holder. */
 export const parseLockFailure = (lines: readonly string[]): { readonly pid: number | null } | null => {
-  const line = lines.find((one) => LOCKED.test(one))
+  const line = lines.find((one) => PACKAGE_LOCK_ERROR.test(one))
   if (line === undefined) return null
   const pid = /(?:held by process|with pid|locked by) (\d+)/.exec(line)?.[1]
   return { pid: pid === undefined ? null : Number(pid) }

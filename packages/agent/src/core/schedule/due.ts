@@ -58,7 +58,7 @@ type ScheduleDecision = {
   readonly pass: Time | null
   readonly nextAt: Time | null
 }
-const NEVER: ScheduleDecision = { fire: null, pass: null, nextAt: null }
+const NEVER_DUE: ScheduleDecision = { fire: null, pass: null, nextAt: null }
 
 type Timetable = {
   readonly before: (at: Time) => Time | null
@@ -105,10 +105,10 @@ const latestDueTime = (
 const evaluateSchedule = (schedule: Schedule, input: DueJobsInput): ScheduleDecision => {
   const { since, now } = input
   const timetable = timetableOf(schedule, input)
-  if (timetable === null) return NEVER
+  if (timetable === null) return NEVER_DUE
   // Run nothing while the host's clock is more than a day before the schedule was installed. Such a clock
   // hasn't been set yet, as on a freshly booted board without a clock battery.
-  if (now < since - DAY_MS) return { ...NEVER, nextAt: since }
+  if (now < since - DAY_MS) return { ...NEVER_DUE, nextAt: since }
   const base = Math.max(since, input.fired[schedule.name] ?? 0)
   // The last run is dated more than a day in the future, so the clock was wrong then. Resume the schedule
   // from now, without catching up, because earlier jobs may already have run.

@@ -79,7 +79,7 @@ export const containerFor = (pod: ClaimPod, claim: ClaimRef): string | undefined
     ?.name
 }
 
-type Surroundings = {
+type PodsAndNodes = {
   readonly pods: readonly ClaimPod[]
   readonly nodes: readonly PlacementNode['metadata'][]
 }
@@ -92,7 +92,7 @@ const onlyOf = (names: readonly string[]): string | undefined =>
  * volumes, this is the Node of the claim's pods. If the Node has left the cluster, its name is taken from the
  * affinity.
  */
-const nodeOf = ({ spec }: Pv, { pods, nodes }: Surroundings): string | undefined => {
+const nodeOf = ({ spec }: Pv, { pods, nodes }: PodsAndNodes): string | undefined => {
   const terms = spec.nodeAffinity?.required.nodeSelectorTerms ?? []
   const selected = nodes.filter((node) => matchesTerms(terms, node)).map(({ name }) => name)
   if (selected.length > 1) return onlyOf(pods.flatMap((pod) => pod.spec.nodeName ?? []))
@@ -102,7 +102,7 @@ const nodeOf = ({ spec }: Pv, { pods, nodes }: Surroundings): string | undefined
   return selected[0] ?? onlyOf(byName?.values ?? named.flatMap(({ values }) => values))
 }
 
-const localFolderOf = (pv: Pv, surroundings: Surroundings): NonNullable<Claim['volume']>['local'] => {
+const localFolderOf = (pv: Pv, surroundings: PodsAndNodes): NonNullable<Claim['volume']>['local'] => {
   const { local, hostPath, volumeMode } = pv.spec
   const folder = (local ?? hostPath)?.path
   const node = folder === undefined || volumeMode === 'Block' ? undefined : nodeOf(pv, surroundings)
@@ -111,7 +111,7 @@ const localFolderOf = (pv: Pv, surroundings: Surroundings): NonNullable<Claim['v
     : { node: node.slice(0, 253), path: folder.slice(0, 4096) }
 }
 
-const volumeOf = (pv: Pv, surroundings: Surroundings): Claim['volume'] => {
+const volumeOf = (pv: Pv, surroundings: PodsAndNodes): Claim['volume'] => {
   const progress = pv.metadata.annotations[RESTORE_ANNOTATION]
   const restore = progress === 'complete' ? progress : 'incomplete'
   return {
@@ -124,7 +124,7 @@ const volumeOf = (pv: Pv, surroundings: Surroundings): Claim['volume'] => {
 const MAX_METADATA_CHARS = 4_000
 
 /** Keeps the shortest entries that fit, so that no claim can make a report too large. */
-const limited = (entries: readonly (readonly [string, string])[]): Record<string, string> => {
+const entriesWithinSizeLimit = (entries: readonly (readonly [string, string])[]): Record<string, string> => {
   let chars = 0
   const shortestFirst = entries.toSorted((a, b) => a[1].length - b[1].length)
   return Object.fromEntries(
@@ -137,15 +137,15 @@ const BINDING_ANNOTATION = /^(?:pv|volume)\.(?:beta\.)?kubernetes\.io\//
 export const describeClaim = (
   { metadata, spec }: Pvc,
   pv: Pv | undefined,
-  { pods, nodes }: Surroundings,
+  { pods, nodes }: PodsAndNodes,
 ): Claim => {
   const users = pods.filter((pod) => usesClaim(pod, metadata) && !hasEnded(pod))
   return {
     template: {
       namespace: metadata.namespace,
       name: metadata.name,
-      labels: limited(Object.entries(metadata.labels)),
-      annotations: limited(
+      labels: entriesWithinSizeLimit(Object.entries(metadata.labels)),
+      annotations: entriesWithinSizeLimit(
         Object.entries(metadata.annotations).filter(([key]) => !BINDING_ANNOTATION.test(key)),
       ),
       storageClass: spec.storageClassName,

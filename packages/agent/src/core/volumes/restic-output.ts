@@ -41,7 +41,7 @@ const messageIn = (line: string): string => {
  * `readlink` errors aren't listed, because restic then stores a link without a target, which fails every
  * restore of that snapshot.
  */
-const VANISHED = [
+const VANISHED_FILE_ERRORS = [
   /(?:^|: )(?:open|lstat|readdirent|xattr\.list) ITEM ?: (?:no such file or directory|not a directory|too many levels of symbolic links)$/,
   /(?:^|: )open ITEM: no such device or address$/,
   /" changed type, refusing to archive$/,
@@ -63,7 +63,7 @@ export const classifyBackupLine = (line: string): 'harmless' | 'error' | 'other'
   // Replace the path before matching, because a pod can give its files names that look like errors.
   const message = error?.message.replaceAll(item, 'ITEM') ?? ''
   const isInsideVolume = item.lastIndexOf('/') > 0
-  const patterns = isInsideVolume ? [...VANISHED, ...STORED_AGAIN] : STORED_AGAIN
+  const patterns = isInsideVolume ? [...VANISHED_FILE_ERRORS, ...STORED_AGAIN] : STORED_AGAIN
   return patterns.some((pattern) => pattern.test(message)) ? 'harmless' : 'error'
 }
 

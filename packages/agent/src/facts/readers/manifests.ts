@@ -27,7 +27,7 @@ const READY_CHART_CACHE_MS = 30_000
 /** Kubernetes cuts its timestamps down to whole seconds. */
 const TIMESTAMP_PRECISION_MS = 1_000
 
-type Memory = {
+type ManifestReaderState = {
   readonly now: () => number
   readonly helmErrors: HelmErrorCache
   readonly readyCharts: Map<
@@ -36,7 +36,7 @@ type Memory = {
   >
 }
 
-type Poll = Memory & { readonly host: HostReader; readonly api: ClusterApi }
+type Poll = ManifestReaderState & { readonly host: HostReader; readonly api: ClusterApi }
 
 const readCachedStatus = async (
   { api, now, helmErrors, readyCharts }: Poll,
@@ -127,7 +127,7 @@ const readManifestFact = async (poll: Poll, file: ManifestFile): Promise<Manifes
  * manifests.
  */
 export const createManifestsReader = (now: () => number): FactReader<'manifests'> => {
-  const memory: Memory = { now, helmErrors: new Map(), readyCharts: new Map() }
+  const memory: ManifestReaderState = { now, helmErrors: new Map(), readyCharts: new Map() }
   return async (host) => {
     const poll = { ...memory, host, api: createClusterApi(host) }
     const facts: Record<string, ManifestFact> = {}

@@ -122,7 +122,7 @@ const diagnosePods = async (
   return { fault: { ...otherwise, evidence: stage.warning ?? `it is still ${stage.text}` }, stage }
 }
 
-const unavailable = (subject: string, evidence: string, graceMs = POD_READY_MS) => ({
+const componentUnavailableResult = (subject: string, evidence: string, graceMs = POD_READY_MS) => ({
   ...failed('ComponentUnavailable', { evidence, graceMs }),
   subject,
 })
@@ -132,7 +132,11 @@ const diagnoseMissing = async (context: K3sContext, subject: string): Promise<Di
     return { fault: failed('ComponentMissing', { subject, graceMs: 20_000 }), stage: null }
   const jobs = await readPods(context, TRAEFIK_JOBS)
   const graceMs = context.now - context.upSince < HELM_JOB_MS ? HELM_JOB_MS : POD_READY_MS
-  const missing = unavailable(subject, "k3s's Helm job hasn't installed it, or it was deleted", graceMs)
+  const missing = componentUnavailableResult(
+    subject,
+    "k3s's Helm job hasn't installed it, or it was deleted",
+    graceMs,
+  )
   const diagnosis = await diagnosePods(context, jobs, missing)
   return diagnosis.fault === missing && jobs.some(isPodRunning)
     ? { fault: missing, stage: { kind: 'installing', text: 'installing its Helm chart' } }
@@ -151,7 +155,7 @@ const diagnoseUnavailable = async (
     pods.map(describePod).find((reason) => reason !== null) ??
     status.conditions.find(({ type }) => type === 'ReplicaFailure')?.message ??
     (pods.length === 0 ? 'it has no pod' : 'none of its pods is ready')
-  return diagnosePods(context, pods, unavailable(subject, evidence))
+  return diagnosePods(context, pods, componentUnavailableResult(subject, evidence))
 }
 
 /** Returns null for a component with a ready pod. Traefik's chart can be configured to make a DaemonSet. */

@@ -26,7 +26,7 @@ const POD_MOUNT = /\/kubelet\/p|\/run\/(?:k3s|netns)\//
  * A resource is exhausted when less than 5 % is free, unless the free amount still reaches these values.
  * k3s's kubelet evicts pods at 5 %.
  */
-const ENOUGH = { bytes: 2048 * MIB, inodes: 10_000, memory: 256 * MIB } as const
+const SUFFICIENT_FREE = { bytes: 2048 * MIB, inodes: 10_000, memory: 256 * MIB } as const
 
 const minFree = ({ total }: Capacity, enough: number): number => Math.min(Math.floor(total / 20), enough)
 
@@ -61,7 +61,7 @@ export const checkDisk = async (context: HostContext): Promise<CheckResult> => {
     const options = findMountOfPath(mounts, folder)?.options ?? []
     if (options.includes('ro') || options.includes('emergency_ro'))
       return failed('DiskReadOnly', { subject: folder, graceMs: 0 })
-    const evidence = describeShortage((await context.probes.capacity(folder)).bytes, ENOUGH.bytes)
+    const evidence = describeShortage((await context.probes.capacity(folder)).bytes, SUFFICIENT_FREE.bytes)
     if (evidence !== null) return failed('DiskFull', { subject: folder, evidence, graceMs: 0 })
   }
   return PASSED
@@ -85,7 +85,7 @@ export const checkSqlite = async ({ host }: HostContext, errors: readonly string
 export const checkInodes = async (context: HostContext): Promise<CheckResult> => {
   for (const folder of await existingFolders(context)) {
     const { inodes } = await context.probes.capacity(folder)
-    const evidence = describeShortage(inodes, ENOUGH.inodes, (count) => `${String(count)} inodes`)
+    const evidence = describeShortage(inodes, SUFFICIENT_FREE.inodes, (count) => `${String(count)} inodes`)
     if (evidence !== null) return failed('InodesExhausted', { subject: folder, evidence, graceMs: 0 })
   }
   return PASSED
@@ -96,6 +96,6 @@ export const checkMemory = async ({ host }: HostContext): Promise<CheckResult> =
   const memory = { total: meminfoBytes(text, 'MemTotal'), free: meminfoBytes(text, 'MemAvailable') }
   if (Number.isNaN(memory.total + memory.free))
     return unknown('CheckError', { evidence: '/proc/meminfo has no MemAvailable' })
-  const evidence = describeShortage(memory, ENOUGH.memory)
+  const evidence = describeShortage(memory, SUFFICIENT_FREE.memory)
   return evidence === null ? PASSED : failed('MemoryLow', { evidence })
 }

@@ -24,7 +24,7 @@ export type OtherFirewallInfo = {
 /** Returns true if a table name or rule listing belongs to an enabled front end. */
 type BelongsToFrontEnd = (text: string) => boolean
 
-const LEGACY = [
+const LEGACY_IPTABLES_SOURCES = [
   ['/proc/net/ip_tables_names', 'iptables-legacy-save'],
   ['/proc/net/ip6_tables_names', 'ip6tables-legacy-save'],
 ] as const
@@ -71,7 +71,7 @@ const findInLegacyIptables = async (
   host: BaseHostReader,
   belongsToFrontEnd: BelongsToFrontEnd,
 ): Promise<string | null> => {
-  for (const [names, name] of LEGACY) {
+  for (const [names, name] of LEGACY_IPTABLES_SOURCES) {
     if (((await host.files.text(absolutePath(names))) ?? '').trim() === '') continue
     const tool = await findNetfilterTool(host.tools, name)
     const found = tool === null ? null : await findInIptablesSave(host, tool, belongsToFrontEnd)

@@ -27,8 +27,8 @@ import { FIREWALL_PATHS } from './paths.ts'
 import type { FirewallBackend, FirewallTrialRequest } from './backend.ts'
 import { armRollbackTimer, disarmRollbackTimer } from './rollback-timer.ts'
 
-const TABLE = ['table', ...FIREWALL_LAYOUT.table.split(' ')] as const
-const LIST = ['-j', 'list', ...TABLE] as const
+const TABLE_ARGS = ['table', ...FIREWALL_LAYOUT.table.split(' ')] as const
+const LIST_TABLE_ARGS = ['-j', 'list', ...TABLE_ARGS] as const
 
 const COUNTS = /"(?:packets|bytes)": ?\d+/g
 
@@ -37,10 +37,10 @@ const COUNTS = /"(?:packets|bytes)": ?\d+/g
  * parsing it each time would permanently grow its memory use.
  */
 const PARSE_CACHE = {
-  kernel: new WeakMap<BaseHostReader, Parsed>(),
-  saved: new WeakMap<BaseHostReader, Parsed>(),
+  kernel: new WeakMap<BaseHostReader, ParsedTable>(),
+  saved: new WeakMap<BaseHostReader, ParsedTable>(),
 } as const
-type Parsed = { readonly text: string; readonly state: FirewallState }
+type ParsedTable = { readonly text: string; readonly state: FirewallState }
 
 const parseCached = (host: BaseHostReader, from: keyof typeof PARSE_CACHE, text: string): FirewallState => {
   const before = PARSE_CACHE[from].get(host)
@@ -51,7 +51,7 @@ const parseCached = (host: BaseHostReader, from: keyof typeof PARSE_CACHE, text:
 }
 
 const read = async (host: BaseHostReader): Promise<FirewallState> => {
-  const ran = await host.tools.read('nft', LIST)
+  const ran = await host.tools.read('nft', LIST_TABLE_ARGS)
   if (ran.code === 0) return parseCached(host, 'kernel', ran.stdout.replaceAll(COUNTS, '"packets":0'))
   if (/No such file or directory/.test(ran.stderr)) return EMPTY_FIREWALL_STATE
   throw new DroverError('step.tool', "nft can't list its table", { evidence: ran.stderr })
@@ -87,7 +87,7 @@ const run = async (host: BaseHostWriter, commands: readonly NftCommand[]): Promi
  */
 const dropTable = async (host: BaseHostWriter): Promise<boolean> => {
   if ((await read(host)) === EMPTY_FIREWALL_STATE) return false
-  const ran = await host.tools.change('nft', ['delete', ...TABLE])
+  const ran = await host.tools.change('nft', ['delete', ...TABLE_ARGS])
   if (ran.code !== 0 && (await read(host)) !== EMPTY_FIREWALL_STATE)
     throw new DroverError('step.tool', "nft can't delete its table", { evidence: ran.stderr })
   return true

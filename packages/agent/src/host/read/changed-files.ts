@@ -57,12 +57,12 @@ const isNewerThanDroversUse = async (host: HostReader, path: AbsolutePath): Prom
 }
 
 type FileState = 'intact' | 'missing' | 'different'
-type Expected = { readonly role: Role; readonly hashes: FileHashes }
+type ExpectedFiles = { readonly role: Role; readonly hashes: FileHashes }
 
 const stateOf = async (
   host: HostReader,
   path: AbsolutePath,
-  { role, hashes }: Expected,
+  { role, hashes }: ExpectedFiles,
 ): Promise<FileState> => {
   const text = await host.files.text(path)
   if (text === null || text === '') return 'missing'

@@ -4,7 +4,7 @@ import type { HostReader } from '../host.ts'
 import { ADMIN_IDENTITY } from '../kube.ts'
 
 /** The Deployments in kube-system that k3s replaces when it is upgraded. */
-const PACKAGED = ['coredns', 'local-path-provisioner', 'metrics-server', 'traefik'] as const
+const PACKAGED_DEPLOYMENTS = ['coredns', 'local-path-provisioner', 'metrics-server', 'traefik'] as const
 
 const count = (): z.ZodDefault<z.ZodInt> => z.int().default(0)
 
@@ -37,7 +37,7 @@ export const readPackagedDeployments = async (
   host: HostReader,
 ): Promise<readonly PackagedDeployment[] | null> => {
   const found: PackagedDeployment[] = []
-  for (const name of PACKAGED) {
+  for (const name of PACKAGED_DEPLOYMENTS) {
     const path = `/apis/apps/v1/namespaces/kube-system/deployments/${name}` as const
     const response = await host.kube.get(ADMIN_IDENTITY, path)
     if (response?.status !== 200 && response?.status !== 404) return null

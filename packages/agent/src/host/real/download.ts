@@ -7,7 +7,7 @@ import type { DownloadRequest } from '../net.ts'
 import { errnoOf, nullIfMissing } from './errno.ts'
 import { connectPinned, readHostProxies } from './pinned-tls.ts'
 
-type Downloaded = { readonly bytes: number; readonly sha256: string }
+type DownloadedFile = { readonly bytes: number; readonly sha256: string }
 
 const contentOf = (
   root: string,
@@ -32,7 +32,7 @@ const contentOf = (
   })
 }
 
-const writeNewFile = async (path: string, content: AsyncIterable<Uint8Array>): Promise<Downloaded> => {
+const writeNewFile = async (path: string, content: AsyncIterable<Uint8Array>): Promise<DownloadedFile> => {
   const hash = createHash('sha256')
   const file = await open(path, 'wx', 0o600)
   let bytes = 0
@@ -64,7 +64,7 @@ export const downloadFile = async (
   root: string,
   download: DownloadRequest,
   signal: AbortSignal,
-): Promise<Downloaded> => {
+): Promise<DownloadedFile> => {
   const path = `${root}${download.to}`
   await nullIfMissing(unlink(path))
   try {

@@ -137,11 +137,11 @@ const readToEnd = async (
     // another thread.
     if (bytesRead === 0 || length === size) return bytes.slice(0, length)
     if (length > maxBytes) throw new Error(`${path} has grown beyond ${String(maxBytes)} bytes`)
-    if (length === bytes.length) bytes = grown(bytes)
+    if (length === bytes.length) bytes = doubleBuffer(bytes)
   }
 }
 
-const grown = (bytes: Uint8Array): Uint8Array<ArrayBuffer> => {
+const doubleBuffer = (bytes: Uint8Array): Uint8Array<ArrayBuffer> => {
   const more = new Uint8Array(bytes.length * 2)
   more.set(bytes)
   return more

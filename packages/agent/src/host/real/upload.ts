@@ -175,7 +175,7 @@ const send = async (
     for await (const bytes of encryptedFramesFrom(file, upload.sealer, offset)) {
       if (isOver()) break
       const { length } = bytes
-      await written(sent, bytes, over.signal)
+      await writeChunk(sent, bytes, over.signal)
       onSent(length)
       if (!isOver()) freeBytes(bytes)
     }
@@ -188,7 +188,7 @@ const send = async (
 }
 
 /** Resolves when the bytes are written or the request has ended. */
-const written = (sent: ClientRequest, bytes: Uint8Array, over: AbortSignal): Promise<void> =>
+const writeChunk = (sent: ClientRequest, bytes: Uint8Array, over: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     const done = (): void => {
       over.removeEventListener('abort', done)

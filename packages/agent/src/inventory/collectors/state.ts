@@ -54,7 +54,7 @@ const FOLDER = 'net/ipv6/conf'
 const MAX_INTERFACES = 32
 
 /** Interfaces to skip. Each pod adds an interface, and pod interfaces get no router advertisements. */
-const IGNORED = /^(?:(?:all|default|lo)$|veth|cali|lxc|cni|flannel)/
+const IGNORED_INTERFACES = /^(?:(?:all|default|lo)$|veth|cali|lxc|cni|flannel)/
 
 /**
  * Reads `accept_ra` of the host's interfaces. The sysctl names use slashes as separators, because an
@@ -64,7 +64,7 @@ const readAcceptRa = async (): Promise<readonly (readonly [sysctl: string, value
   const interfaces = await readdir(`/proc/sys/${FOLDER}`).catch(() => [])
   return Promise.all(
     interfaces
-      .filter((name) => !IGNORED.test(name))
+      .filter((name) => !IGNORED_INTERFACES.test(name))
       .slice(0, MAX_INTERFACES)
       .map((name) => `${FOLDER}/${name}/accept_ra`)
       .map(async (sysctl) => [sysctl, await readNumber(`/proc/sys/${sysctl}`)] as const),

@@ -18,7 +18,7 @@ const StoredSchema = z.strictObject({
   endpoints: z.array(z.string().max(256)).max(16),
   epoch: z.int().min(0),
 })
-type Stored = z.infer<typeof StoredSchema>
+type StoredLink = z.infer<typeof StoredSchema>
 
 /**
  * Paths of the enrolment record and the join token, the coordinator keys that may have signed the record, and
@@ -68,7 +68,7 @@ export const openEnrolmentStore = (options: EnrolmentStoreOptions): EnrolmentSto
   }
 }
 
-const storedOf = (accepted: AcceptedEnrolment, before: Stored | null): Stored => ({
+const storedOf = (accepted: AcceptedEnrolment, before: StoredLink | null): StoredLink => ({
   nodeId: accepted.nodeId,
   enrolment: accepted.enrolment,
   endpoints: [...(accepted.endpoints.length > 0 ? accepted.endpoints : (before?.endpoints ?? []))],
@@ -79,8 +79,9 @@ const storedOf = (accepted: AcceptedEnrolment, before: Stored | null): Stored =>
  * A record signed by an unknown key belongs to another coordinator. It is ignored if there is a join token,
  * and rejected otherwise.
  */
-const readStored = (options: EnrolmentStoreOptions): Stored | null => {
-  const read = (): Stored => readJsonFile(options.record, StoredSchema, { maxBytes: 16_384, secret: false })
+const readStored = (options: EnrolmentStoreOptions): StoredLink | null => {
+  const read = (): StoredLink =>
+    readJsonFile(options.record, StoredSchema, { maxBytes: 16_384, secret: false })
   const instead = 'the coordinator will issue a new one'
   const stored = readOrQuarantine(options.record, read, { log: options.log ?? (() => undefined), instead })
   if (stored === null) return null

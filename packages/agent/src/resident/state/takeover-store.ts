@@ -12,17 +12,17 @@ const StoredSchema = z.object({
   standbys: takeoverInfoSchema.shape.standbys,
   signed: takeoverInfoSchema.shape.signed.exactOptional(),
 })
-type Stored = z.infer<typeof StoredSchema>
+type StoredTakeover = z.infer<typeof StoredSchema>
 
 type Options = { readonly epoch: () => number; readonly log: (line: string) => void }
 
-export const readTakeoverFile = (path: string, log: Options['log']): Stored =>
+export const readTakeoverFile = (path: string, log: Options['log']): StoredTakeover =>
   readOrQuarantine(path, () => readJsonFile(path, StoredSchema, { maxBytes: 131_072, secret: false }), {
     log,
     instead: 'the coordinator will send it again',
   }) ?? {}
 
-export const writeTakeoverFile = (path: string, stored: Stored): void =>
+export const writeTakeoverFile = (path: string, stored: StoredTakeover): void =>
   writeFileDurably(path, `${JSON.stringify(stored)}\n`, 0o600)
 
 /**

@@ -9,7 +9,7 @@ import type { StepCheckResult, StepContext, StepModule } from '../shared/step.ts
 type Context = StepContext<'copies.store'>
 type NewCopy = NonNullable<StepParams<'copies.store'>['add']>
 
-const PARTIAL = joinPath(COPY_PATHS.copies, '.download')
+const PARTIAL_DOWNLOAD_PATH = joinPath(COPY_PATHS.copies, '.download')
 
 const hasArchive = async (host: HostReader, { path, sha256 }: NewCopy): Promise<boolean> =>
   (await host.files.sha256(archiveFileOf(path))) === sha256
@@ -52,10 +52,10 @@ const makeRoom = async (host: HostWriter, { params }: Context, add: NewCopy): Pr
 /** The manifest marks a copy as complete, so it is written last. */
 const addCopy = async (host: HostWriter, context: Context, add: NewCopy): Promise<void> => {
   if (!(await hasArchive(host, add))) {
-    await host.files.remove(PARTIAL)
+    await host.files.remove(PARTIAL_DOWNLOAD_PATH)
     await makeRoom(host, context, add)
     await host.files.makeFolder(COPY_PATHS.copies, 0o700)
-    await fetchFile(host, context, { ...add, to: archiveFileOf(add.path), partial: PARTIAL })
+    await fetchFile(host, context, { ...add, to: archiveFileOf(add.path), partial: PARTIAL_DOWNLOAD_PATH })
   }
   await host.files.write(manifestFileOf(add.path), add.manifest, 0o600)
 }

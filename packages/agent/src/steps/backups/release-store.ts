@@ -21,7 +21,7 @@ import type { StepCheckResult, StepContext, StepModule } from '../shared/step.ts
 
 type Context = StepContext<'release.store'>
 
-const PARTIAL = joinPath(COPY_PATHS.releases, '.download')
+const PARTIAL_DOWNLOAD_PATH = joinPath(COPY_PATHS.releases, '.download')
 const MAX_COMMAND_BYTES = 65_536
 
 const idOf = (files: readonly ReleaseFile[]): string | null =>
@@ -80,7 +80,7 @@ const storeRelease = async (host: HostWriter, context: Context, id: string): Pro
   for (const file of files) {
     const to = joinPath(folder, file.name)
     if ((await host.files.sha256(to)) !== file.sha256)
-      await fetchFile(host, context, { ...file, to, partial: PARTIAL })
+      await fetchFile(host, context, { ...file, to, partial: PARTIAL_DOWNLOAD_PATH })
   }
   await host.files.write(joinPath(folder, RELEASE_CHECKSUMS_FILE), renderReleaseChecksums(files), 0o600)
   await host.files.symlink(id, COPY_PATHS.release)

@@ -74,7 +74,7 @@ export const isStoredReleaseIntact = async (host: HostReader): Promise<boolean> 
   return true
 }
 
-type Wanted = {
+type FileToDownload = {
   readonly bytes: number
   readonly sha256: string
   readonly to: AbsolutePath
@@ -86,7 +86,7 @@ type Wanted = {
 export const fetchFile = async (
   host: HostWriter,
   context: TicketContext,
-  { bytes, sha256, to, partial }: Wanted,
+  { bytes, sha256, to, partial }: FileToDownload,
 ): Promise<void> => {
   const path = `${HOST_COPY_FILES_PATH}/${sha256}`
   const got = await downloadWithTicket(host, context, { path, to: partial, maxBytes: bytes })

@@ -14,13 +14,16 @@ import { blocked, type StepCheckResult, type StepContext, type StepModule } from
 import { checkClusterClaim } from '../preconditions/claim.ts'
 
 type Context = StepContext<'k3s.merge-settings'>
-type Texts = readonly [dropIn: string, kept: string]
+type ConfigTexts = readonly [dropIn: string, kept: string]
 
 /**
  * Returns the current and the desired text of Drover's drop-in and 60-adopted.yaml. A missing file counts as
  * empty.
  */
-const readTexts = async (host: HostReader, { params }: Context): Promise<{ now: Texts; next: Texts }> => {
+const readTexts = async (
+  host: HostReader,
+  { params }: Context,
+): Promise<{ now: ConfigTexts; next: ConfigTexts }> => {
   const now = [
     (await host.files.text(HOST_PATHS.dropIn)) ?? '',
     (await host.files.text(HOST_PATHS.adopted)) ?? '',

@@ -8,7 +8,7 @@ import { absolutePath } from '../../host/path.ts'
 const MANIFEST = absolutePath(`${K3S_LAYOUT.data}/server/manifests/traefik.yaml`)
 const CRD_CHART = '/apis/helm.cattle.io/v1/namespaces/kube-system/helmcharts/traefik-crd'
 const JOB_BINDING = '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/helm-kube-system-traefik-crd'
-const UNMANAGED = 'helmcharts.helm.cattle.io/unmanaged'
+const UNMANAGED_ANNOTATION = 'helmcharts.helm.cattle.io/unmanaged'
 
 const wasDisabled = async (host: HostWriter): Promise<boolean> =>
   parseK3sConfigFile((await host.files.text(absolutePath(K3S_LAYOUT.dropIn))) ?? '').some(
@@ -20,7 +20,7 @@ const wasDisabled = async (host: HostWriter): Promise<boolean> =>
  * removes the chart's finalizer or its job's ClusterRoleBinding, so both are removed here.
  */
 const detachChart = async ({ kube }: HostWriter): Promise<void> => {
-  const metadata = { annotations: { [UNMANAGED]: 'true' }, finalizers: null }
+  const metadata = { annotations: { [UNMANAGED_ANNOTATION]: 'true' }, finalizers: null }
   const response = await kube.change({ method: 'PATCH', path: CRD_CHART, body: { metadata } })
   if (response?.status !== 200 && response?.status !== 404)
     throw new DroverError(
@@ -43,6 +43,6 @@ export const keepTraefikCrds = async (
   const isDisabled = [config['disable']].flat().includes('traefik')
   if (role !== 'server' || !hasChart || isDisabled === (await wasDisabled(host))) return
   if (isDisabled) return detachChart(host)
-  const metadata = { annotations: { [UNMANAGED]: null } }
+  const metadata = { annotations: { [UNMANAGED_ANNOTATION]: null } }
   await host.kube.change({ method: 'PATCH', path: CRD_CHART, body: { metadata } })
 }

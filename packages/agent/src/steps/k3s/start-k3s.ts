@@ -39,7 +39,10 @@ type Change = { readonly before: K3sStartRecord | null; readonly onDisk: Install
 
 type ReadyWorkloads = Pick<K3sStartRecord, 'pods' | 'deployments'>
 
-const listed = (pods: readonly string[] = [], deployments: readonly string[] = []): ReadyWorkloads => ({
+const toReadyWorkloads = (
+  pods: readonly string[] = [],
+  deployments: readonly string[] = [],
+): ReadyWorkloads => ({
   ...(pods.length === 0 ? {} : { pods: [...pods] }),
   ...(deployments.length === 0 ? {} : { deployments: [...deployments] }),
 })
@@ -56,11 +59,11 @@ const readyBeforeUpgrade = async (
   if (before === null) return {}
   // Reuse the lists saved by an earlier attempt that was interrupted before it restarted k3s.
   if (before.before === onDisk.invocation && before.binary === onDisk.binary)
-    return listed(before.pods, before.deployments)
+    return toReadyWorkloads(before.pods, before.deployments)
   if (before.binary === onDisk.binary) return {}
   const pods = (await readLocalPods(host, role)) ?? []
   const deployments = role === 'server' ? await readPackagedDeployments(host) : null
-  return listed(
+  return toReadyWorkloads(
     pods.flatMap(({ uid, isReady }) => (isReady ? [uid] : [])),
     deployments?.flatMap(({ name, problem }) => (problem === null ? [name] : [])),
   )

@@ -24,7 +24,7 @@ const ObjectSchema = z.looseObject({
 })
 type FoundObject = z.infer<typeof ObjectSchema>
 
-const APPROVED = { type: 'Approved', status: 'True', reason: 'DroverKubeconfig' }
+const APPROVED_CONDITION = { type: 'Approved', status: 'True', reason: 'DroverKubeconfig' }
 const SIGNER_POLLING = { intervalMs: 200, retries: 75 }
 
 const decode = (base64: string): string => Buffer.from(base64, 'base64').toString()
@@ -82,7 +82,7 @@ const apply: Step['apply'] = async (host, { params }) => {
     await changeObject(host, {
       method: 'PUT',
       path: `${request.path}/${request.name}/approval`,
-      body: { ...created, status: { conditions: [APPROVED] } },
+      body: { ...created, status: { conditions: [APPROVED_CONDITION] } },
     })
   const isSigned = async (): Promise<boolean> =>
     (await find(host, request))?.status?.certificate !== undefined

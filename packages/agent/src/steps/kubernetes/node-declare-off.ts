@@ -26,9 +26,9 @@ import type { StepCheckResult, StepContext, StepModule } from '../shared/step.ts
 type Context = StepContext<'node.declare-off'>
 
 /** Kubernetes garbage-collects the pods of out-of-service Nodes every 20 s, and then detaches their volumes. */
-const FREEING = { intervalMs: 2_000, retries: 45 } as const
+const FREED_PODS_POLLING = { intervalMs: 2_000, retries: 45 } as const
 
-const NOTHING: Freed = { pods: [], volumes: [], omitted: 0 }
+const NOTHING_FREED: Freed = { pods: [], volumes: [], omitted: 0 }
 
 const readContents = async (host: HostReader, node: string): Promise<NodeContents> => {
   const api = createClusterApi(host)
@@ -73,7 +73,7 @@ const awaitFreed = async (
   before: NodeContents,
 ): Promise<NodeContents> => {
   let contents = before
-  await poll(host, { ...FREEING, signal: context.signal }, async () => {
+  await poll(host, { ...FREED_PODS_POLLING, signal: context.signal }, async () => {
     contents = await readContents(host, context.params.node).catch((error: unknown) => {
       if (error instanceof ApiUnavailableError) return contents
       throw error
@@ -108,7 +108,7 @@ export const nodeDeclareOffStep: StepModule<'node.declare-off'> = {
     const node = await readServiceNode(host, params.node)
     if (node !== null && !isDeclaredOff(node))
       throw new DroverError('step.tool', `Node ${params.node} no longer has the out-of-service taint`)
-    return STEPS['node.declare-off'].result.parse(receipt ?? NOTHING)
+    return STEPS['node.declare-off'].result.parse(receipt ?? NOTHING_FREED)
   },
   undo: 'irreversible',
 }

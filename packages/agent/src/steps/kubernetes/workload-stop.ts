@@ -52,7 +52,7 @@ const isStopped = ({ pods, workloads }: ClaimUsers): boolean =>
   pods.length === 0 &&
   workloads.every((one) => !hasReplicas(one) && one.status.observedGeneration >= one.metadata.generation)
 
-const unstoppable = (code: 'volume.workload' | 'volume.owner', reason: string): DroverError =>
+const cannotStopError = (code: 'volume.workload' | 'volume.owner', reason: string): DroverError =>
   new DroverError(code, `${reason}: give the claim the mode dump or live`)
 
 const assertPodStoppable = (pod: ClaimPod): void => {
@@ -60,12 +60,15 @@ const assertPodStoppable = (pod: ClaimPod): void => {
   const { name } = pod.metadata
   // A pod that runs to completion, such as a Job's, may be gone at the next attempt.
   if (workload === null)
-    throw unstoppable(
+    throw cannotStopError(
       'volume.workload',
       `the pod ${name} belongs to no Deployment or StatefulSet, so it can't be stopped`,
     )
   if (!SCALABLE_KINDS.includes(parseWorkloadName(workload).kind))
-    throw unstoppable('volume.owner', `the pod ${name} belongs to ${workload}, which would start it again`)
+    throw cannotStopError(
+      'volume.owner',
+      `the pod ${name} belongs to ${workload}, which would start it again`,
+    )
 }
 
 /**
@@ -76,9 +79,9 @@ const assertScalable = (workload: ClaimWorkload): void => {
   const name = workloadNameOf(workload)
   const owner = controllerIn(workload.metadata)
   if (owner !== undefined)
-    throw unstoppable('volume.owner', `${name} belongs to ${owner}, which would start it again`)
+    throw cannotStopError('volume.owner', `${name} belongs to ${owner}, which would start it again`)
   if (workload.spec.persistentVolumeClaimRetentionPolicy?.whenScaled === 'Delete')
-    throw unstoppable('volume.workload', `${name} deletes its claims when it is scaled down`)
+    throw cannotStopError('volume.workload', `${name} deletes its claims when it is scaled down`)
 }
 
 const scalingUndone = (workload: ClaimWorkload): DroverError =>

@@ -25,7 +25,7 @@ type Context = StepContext<'packages.upgrade'>
 const LOCK_LIMIT_MS = 10 * 60_000
 /** Shorter than the step's timeout, so that the error can say that the package manager is still running. */
 const RUN_LIMIT_MS = 55 * 60_000
-const UNSUPPORTED = 'the host is image-based, or has neither apt nor dnf'
+const UNSUPPORTED_REASON = 'the host is image-based, or has neither apt nor dnf'
 /**
  * Stores the request's ID and the packages from before the first attempt, so that a retry reports the updates
  * of all attempts.
@@ -54,7 +54,7 @@ const markRebootRequired = async ({ files }: HostWriter, updated: readonly strin
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { request, install } = context.params
   const manager = await readUpdatingManager(host)
-  if (manager === null) throw new DroverError('packages.unsupported', UNSUPPORTED)
+  if (manager === null) throw new DroverError('packages.unsupported', UNSUPPORTED_REASON)
   const listInstalled = (): Promise<string> => runUnconfined(host, LIST_INSTALLED[manager])
   const noted = await host.files.text(PACKAGES_BEFORE)
   const before = noted?.startsWith(`${request}\n`) === true ? noted : `${request}\n${await listInstalled()}`
@@ -81,7 +81,7 @@ export const packagesUpgradeStep: StepModule<'packages.upgrade'> = {
     if ((await readLastOsUpdate(host))?.request === request)
       return { is: 'satisfied', message: 'the updates are installed' }
     return (await readUpdatingManager(host)) === null
-      ? blocked('packages.unsupported', UNSUPPORTED)
+      ? blocked('packages.unsupported', UNSUPPORTED_REASON)
       : { is: 'needed', message: "the updates aren't installed yet" }
   },
   apply,

@@ -4,7 +4,7 @@ import { DATASTORE_PATHS, K3S_SERVER_FOLDER } from '../../host/read/datastore.ts
 import { HOST_PATHS } from '../../host/read/k3s-markers.ts'
 import { blocked, type BlockedCheck } from '../shared/step.ts'
 
-const TLS = joinPath(K3S_SERVER_FOLDER, 'tls')
+const SERVER_TLS_FOLDER = joinPath(K3S_SERVER_FOLDER, 'tls')
 const DATASTORES = [DATASTORE_PATHS.sqlite, DATASTORE_PATHS.member]
 
 const hasData = async (host: HostReader): Promise<boolean> =>
@@ -19,7 +19,7 @@ export const hasK3sRun = async (host: HostReader): Promise<boolean> =>
  * instead of loading the datastore's, and no other node trusts the host any more.
  */
 const lacksCas = async (host: HostReader): Promise<boolean> =>
-  (await host.files.has(DATASTORE_PATHS.member)) && !(await host.files.has(TLS))
+  (await host.files.has(DATASTORE_PATHS.member)) && !(await host.files.has(SERVER_TLS_FOLDER))
 
 /**
  * Checks that the first server may start. If it has never run, it creates the cluster. Otherwise it needs its
@@ -32,7 +32,7 @@ export const checkFirstServerStart = async (
   if (!(await hasK3sRun(host)))
     return joins ? blocked('k3s.seed', 'its settings name a server to join through') : null
   if (!joins && (await lacksCas(host)))
-    return blocked('k3s.tls-gone', `it has the data of this cluster, but ${TLS} is missing`)
+    return blocked('k3s.tls-gone', `it has the data of this cluster, but ${SERVER_TLS_FOLDER} is missing`)
   const isSafe = joins || (await hasData(host))
   return isSafe
     ? null

@@ -16,7 +16,10 @@ import { readChangedFiles } from '../../host/read/changed-files.ts'
 type Context = StepContext<'k3s.config'>
 type Kind = 'server' | 'agent'
 
-const KINDS: Readonly<Record<Role, readonly Kind[]>> = { server: ['server', 'agent'], agent: ['agent'] }
+const TOKEN_KINDS_BY_ROLE: Readonly<Record<Role, readonly Kind[]>> = {
+  server: ['server', 'agent'],
+  agent: ['agent'],
+}
 const TOKEN_FILES = { server: HOST_PATHS.serverToken, agent: HOST_PATHS.agentToken } as const
 
 /**
@@ -62,7 +65,7 @@ export const checkTokenOverwrite = async (host: HostReader, context: Context): P
   // Allow any token if k3s hasn't run on the current data. A server whose data was moved away for a restore
   // needs the snapshot's token, which may be older.
   if (!(await host.files.has(HOST_PATHS.wasActive))) return null
-  for (const kind of KINDS[context.params.role]) {
+  for (const kind of TOKEN_KINDS_BY_ROLE[context.params.role]) {
     const reason = await checkToken(host, context, kind)
     if (reason !== null) return `${reason}, so nothing was written`
   }

@@ -16,8 +16,8 @@ type Context = StepContext<'k3s.restore'>
  * The units that run `k3s server --cluster-reset`, and outlive the agent. `reset` creates a one-member
  * cluster from a snapshot, and `replay` from an etcd log.
  */
-const KINDS = ['replay', 'reset'] as const
-type Kind = (typeof KINDS)[number]
+const RESET_KINDS = ['replay', 'reset'] as const
+type Kind = (typeof RESET_KINDS)[number]
 
 const unitName = ({ params }: Context, kind: Kind): string =>
   `drover-k3s-${kind}-${String(params.incarnation)}`
@@ -37,7 +37,7 @@ const readResetStatus = async (host: HostReader, unit: string): Promise<ResetSta
 
 /** Removes the cluster reset units from systemd. Their result is in the datastore. */
 export const removeClusterResetUnits = async (host: HostWriter, context: Context): Promise<void> => {
-  for (const unit of KINDS.map((kind) => unitName(context, kind))) {
+  for (const unit of RESET_KINDS.map((kind) => unitName(context, kind))) {
     const reset = await readResetStatus(host, unit)
     if (reset === 'failed') await host.units.resetFailed(unit)
     else if (reset !== 'none') await host.units.stop(unit)

@@ -64,7 +64,7 @@ export const hashMismatch = (where: string, spec: DownloadSpec, got: string): Dr
     evidence: `wanted ${spec.sha256}\ngot    ${got}`,
   })
 
-const unreachable = (failures: readonly DroverError[]): DroverError =>
+const downloadFailedError = (failures: readonly DroverError[]): DroverError =>
   new DroverError(
     'binary.origin',
     failures.map((failure) => failure.message).join('; ') || 'there is no known address of the coordinator',
@@ -99,7 +99,7 @@ export const downloadVerified = async (
       failures.push(error)
     }
   }
-  throw failures.find((failure) => failure.code === 'binary.hash') ?? unreachable(failures)
+  throw failures.find((failure) => failure.code === 'binary.hash') ?? downloadFailedError(failures)
 }
 
 /** The release to fetch from, and what a download needs of its step's context. */

@@ -81,7 +81,7 @@ const planSettings = async (
 const planBinary = async (
   host: HostReader,
   { params: { role, cluster, datastore } }: Context,
-  { before, failed }: Starts,
+  { before, failed }: StartRecords,
 ): Promise<NonNullable<Rollback['binary']> | Refusal> => {
   if ((await host.files.sha256(HOST_PATHS.previousBinary)) !== before.binary)
     return { why: 'it has no copy of the previous k3s binary' }
@@ -99,12 +99,12 @@ const planBinary = async (
 }
 
 /** The records of k3s's last start before the step, and of the step's own failed start. */
-type Starts = { readonly before: K3sStartRecord; readonly failed: K3sStartRecord }
+type StartRecords = { readonly before: K3sStartRecord; readonly failed: K3sStartRecord }
 
 const planRollback = async (
   host: HostReader,
   context: Context,
-  starts: Starts,
+  starts: StartRecords,
 ): Promise<Rollback | Refusal | null> => {
   const { before, failed } = starts
   const { settings: digest, earlier } = await readInstalledK3sState(host, context.params.role)
@@ -160,7 +160,7 @@ const restart = async (host: HostWriter, context: Context, before: K3sStartRecor
 const retryCommand = ({ order, params }: Context): string =>
   order.run === null ? `drover apply ${params.cluster}` : `drover retry ${order.run}`
 
-type Progress = Starts & { readonly rollback: Rollback; readonly timer: ProgressTimer }
+type Progress = StartRecords & { readonly rollback: Rollback; readonly timer: ProgressTimer }
 
 const performRollback = async (
   host: HostWriter,

@@ -34,14 +34,14 @@ const isInUse = async (host: HostReader, front: FrontEnd): Promise<boolean> => {
   return ((await host.files.text(names)) ?? '').trim() !== ''
 }
 
-type Saved = { readonly front: FrontEnd; readonly own: ToolPrefix; readonly text: string }
+type SavedRules = { readonly front: FrontEnd; readonly own: ToolPrefix; readonly text: string }
 
 /** Returns the saved rules of each iptables front end that has k3s rules. */
 const savedRules = async (
   host: HostReader,
   fronts: readonly FrontEnd[] = IPTABLES_COMMANDS,
-): Promise<readonly Saved[]> => {
-  const found: Saved[] = []
+): Promise<readonly SavedRules[]> => {
+  const found: SavedRules[] = []
   for (const front of fronts) {
     const prefix = await toolPrefixOf(host, `${front}-save`)
     if (prefix === null || !(await isInUse(host, front))) continue
@@ -80,7 +80,7 @@ const dropEmptyTables = async (host: HostWriter, tables: readonly string[]): Pro
   }
 }
 
-const removeRules = async (host: HostWriter, { front, own: prefix, text }: Saved): Promise<void> => {
+const removeRules = async (host: HostWriter, { front, own: prefix, text }: SavedRules): Promise<void> => {
   const put = await host.tools.change(`${prefix}${front}-restore`, [], withoutK3sRules(text))
   if (put.code !== 0) throw new DroverError('step.tool', `${front}-restore failed`, { evidence: put.stderr })
   const family = front.startsWith('ip6') ? 'ip6' : 'ip'

@@ -20,13 +20,13 @@ Exit codes: 0 healthy, 1 the checks couldn't run, 3 a condition isn't True.
 Example: drover doctor home --bundle drover-report.tar.gz`
 
 /** What could be found out, and the error that prevented the rest. */
-type Checked = {
+type CheckedClusters = {
   readonly clusters: readonly ClusterResponse[]
   readonly reports: readonly ClusterConditions[]
   readonly failure: CliError | null
 }
 
-const runChecks = async (io: Io, cluster: string | undefined): Promise<Checked> => {
+const runChecks = async (io: Io, cluster: string | undefined): Promise<CheckedClusters> => {
   const clusters = await fetchClusters(io, cluster).catch(asCliError)
   if (clusters instanceof CliError) return { clusters: [], reports: [], failure: clusters }
   requireFewClusters(clusters, 'doctor')
@@ -49,7 +49,7 @@ const runChecks = async (io: Io, cluster: string | undefined): Promise<Checked> 
   }
 }
 
-const printReports = (io: Io, { reports, failure }: Checked): void => {
+const printReports = (io: Io, { reports, failure }: CheckedClusters): void => {
   if (reports.length === 0 && failure !== null) return
 
   const view = { now: io.now(), columns: io.columns }
@@ -59,7 +59,7 @@ const printReports = (io: Io, { reports, failure }: Checked): void => {
   printResult(io, reports, texts.length === 0 ? `${NO_CLUSTERS_TEXT}\n` : texts.join('\n'))
 }
 
-const throwUnlessHealthy = ({ reports, failure }: Checked): void => {
+const throwUnlessHealthy = ({ reports, failure }: CheckedClusters): void => {
   if (failure !== null) throw failure
   const names = reports.filter(({ healthy }) => !healthy).map(({ cluster }) => cluster)
   const [first] = names

@@ -10,14 +10,14 @@ import { printResult } from '../../output.ts'
 type Type = Condition['type']
 type Options = { readonly host?: string }
 
-const TYPES: readonly Type[] = [...HOST_CONDITIONS, ...CLUSTER_CONDITIONS]
+const CONDITION_TYPES: readonly Type[] = [...HOST_CONDITIONS, ...CLUSTER_CONDITIONS]
 const MAX_REASON_LENGTH = 200
 
 const parseType = (text: string): Type => {
-  const type = TYPES.find((one) => one.toLowerCase() === text.toLowerCase())
+  const type = CONDITION_TYPES.find((one) => one.toLowerCase() === text.toLowerCase())
   if (type !== undefined) return type
   throw new CliError(2, `there is no condition called ${JSON.stringify(text.slice(0, 40))}`, {
-    remedy: `The conditions are ${TYPES.join(', ')}.`,
+    remedy: `The conditions are ${CONDITION_TYPES.join(', ')}.`,
   })
 }
 
@@ -27,7 +27,7 @@ const parseReason = (text: string): string => {
 }
 
 const conditionArgument = (): Argument =>
-  new Argument('<condition>', 'the name of the condition').choices(TYPES).argParser(parseType)
+  new Argument('<condition>', 'the name of the condition').choices(CONDITION_TYPES).argParser(parseType)
 
 const hostOption = (): Option =>
   new Option('--host <name>', 'only on this host (default: on all)').argParser(nameArgument)

@@ -18,7 +18,7 @@ import { runStateLabel } from '../runs/run.ts'
 import { NO_CLUSTERS_TEXT } from './live-status.ts'
 import { rebootLabel } from './os-updates.ts'
 
-const STOPPED: Readonly<Record<string, string>> = {
+const UNUSABLE_TOKEN_REASONS: Readonly<Record<string, string>> = {
   'finding.join-token-no-creator': 'creator has no API token',
   'finding.join-token-old-pin': 'TLS key has changed',
 }
@@ -27,7 +27,7 @@ const STOPPED: Readonly<Record<string, string>> = {
 const tokenExpiryText = (token: TokenResponse, now: number): string => {
   const { revokedAt, expiresAt, usableUntil = expiresAt, warning } = token
   if (revokedAt !== null) return 'revoked'
-  const stopped = STOPPED[warning?.code ?? '']
+  const stopped = UNUSABLE_TOKEN_REASONS[warning?.code ?? '']
   if (stopped !== undefined) return `unusable: ${stopped} (see drover status)`
   if (usableUntil < now) return 'expired'
   return `in ${formatDuration(usableUntil - now)}${warning === undefined ? '' : ' (expires soon; see drover status)'}`

@@ -5,19 +5,19 @@ import { type ProbedPort, contradictsFirewallRules } from '../../queries/probe-p
 import { jsonText, yamlText } from '../text/json-yaml.ts'
 import { type ResourceListing, renderList, type OutputFormat } from '../text/list-output.ts'
 
-type Opening = PortsResponse['openings'][number]
+type PortOpening = PortsResponse['openings'][number]
 
-const portsOf = ({ ports, proto }: Opening): string => `${ports.join(', ')}/${proto}`
+const portsOf = ({ ports, proto }: PortOpening): string => `${ports.join(', ')}/${proto}`
 
-const inForce = ({ inForce: some, hosts }: Opening): string =>
+const inForce = ({ inForce: some, hosts }: PortOpening): string =>
   some === null ? '-' : `on ${String(some)} of ${String(hosts)}`
 
-const measuredText = ({ measured }: Opening): string =>
+const measuredText = ({ measured }: PortOpening): string =>
   measured === undefined
     ? '-'
     : `reached on ${String(measured.reached)} of ${pluralize(measured.tried, 'path')}`
 
-const LISTING: ResourceListing<Opening> = {
+const LISTING: ResourceListing<PortOpening> = {
   name: portsOf,
   none: 'No ports.',
   columns: [

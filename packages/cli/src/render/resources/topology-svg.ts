@@ -14,7 +14,7 @@ import { clusterAddressRanges } from './topology.ts'
 type Host = Topology['hosts'][number]
 type LinkUse = Host['links'][number]['use']
 /** SVG elements and the y coordinate of their bottom edge. */
-type Drawing = { readonly parts: readonly string[]; readonly bottom: number }
+type SvgFragment = { readonly parts: readonly string[]; readonly bottom: number }
 
 /**
  * The x coordinates, from left to right: traffic sources, their ports, the hosts of a role, and the hosts'
@@ -29,7 +29,7 @@ const COLUMN_X = {
   external: 1060,
   end: 1090,
 } as const
-const GAP = 12
+const GAP_PX = 12
 /** Only this many hosts per role are drawn. */
 const MAX_DRAWN_HOSTS = 12
 const BOLD = { 'font-weight': 'bold' }
@@ -62,21 +62,21 @@ const portsFor = (
   ]
 }
 
-const drawArrows = (topology: Topology, role: Role, top: number): Drawing => {
+const drawArrows = (topology: Topology, role: Role, top: number): SvgFragment => {
   const parts: string[] = []
   let y = top
   for (const source of FIREWALL_SOURCES) {
-    const lines = wrapItems(portsFor(topology, role, source), COLUMN_X.hosts - COLUMN_X.ports - GAP)
+    const lines = wrapItems(portsFor(topology, role, source), COLUMN_X.hosts - COLUMN_X.ports - GAP_PX)
     if (lines.length === 0) continue
     const first = y + LINE_HEIGHT_PX + 6
     const colour = COLOURS[source]
-    y += lines.length * LINE_HEIGHT_PX + GAP
+    y += lines.length * LINE_HEIGHT_PX + GAP_PX
     parts.push(
       ...lines.map((words, at) => svgText([COLUMN_X.ports, first + at * LINE_HEIGHT_PX], words)),
       svgText([COLUMN_X.source, y + 4], source, { ...BOLD, fill: colour }),
       svgLine(
         [
-          [COLUMN_X.ports - 2 * GAP, y],
+          [COLUMN_X.ports - 2 * GAP_PX, y],
           [COLUMN_X.hosts, y],
           [COLUMN_X.hosts - 8, y - 4],
           [COLUMN_X.hosts - 8, y + 4],
@@ -86,7 +86,7 @@ const drawArrows = (topology: Topology, role: Role, top: number): Drawing => {
       ),
     )
   }
-  return { parts, bottom: y + 2 * GAP }
+  return { parts, bottom: y + 2 * GAP_PX }
 }
 
 const linkText = ({ ip, iface }: Host['links'][number]): string => `${ip} ${iface}`
@@ -100,20 +100,20 @@ const drawHost = ({ name, links }: Host, [x, y]: Point, size: Point): readonly s
 ]
 
 /** Draws up to three hosts per row, or fewer if their names and addresses need the room. */
-const drawHosts = (hosts: readonly Host[], top: number): Drawing => {
+const drawHosts = (hosts: readonly Host[], top: number): SvgFragment => {
   const longest = Math.max(
     ...hosts.flatMap(({ name, links }) => [name, ...links.map(linkText)]).map(({ length }) => length),
   )
-  const room = COLUMN_X.hostsEnd - COLUMN_X.hosts - GAP
-  const columns = [3, 2].find((count) => room / count >= longest * CHAR_WIDTH_PX + 2 * GAP) ?? 1
+  const room = COLUMN_X.hostsEnd - COLUMN_X.hosts - GAP_PX
+  const columns = [3, 2].find((count) => room / count >= longest * CHAR_WIDTH_PX + 2 * GAP_PX) ?? 1
   const width = room / columns
-  const height = (Math.max(...hosts.map(({ links }) => links.length)) + 1) * LINE_HEIGHT_PX + 2 * GAP
+  const height = (Math.max(...hosts.map(({ links }) => links.length)) + 1) * LINE_HEIGHT_PX + 2 * GAP_PX
   const positionOf = (at: number): Point => [
-    COLUMN_X.hosts + GAP + (at % columns) * width,
+    COLUMN_X.hosts + GAP_PX + (at % columns) * width,
     top + Math.floor(at / columns) * height,
   ]
   return {
-    parts: hosts.flatMap((host, at) => drawHost(host, positionOf(at), [width - GAP, height - GAP])),
+    parts: hosts.flatMap((host, at) => drawHost(host, positionOf(at), [width - GAP_PX, height - GAP_PX])),
     bottom: top + Math.ceil(hosts.length / columns) * height,
   }
 }
@@ -129,11 +129,11 @@ const headingOf = ({ vip }: Topology, role: Role, count: number): string =>
     ...(role === 'server' && vip !== null ? [`with the API at ${vip}`] : []),
   ].join(', ')
 
-const drawRole = (topology: Topology, role: Role, top: number): Drawing => {
+const drawRole = (topology: Topology, role: Role, top: number): SvgFragment => {
   const hosts = topology.hosts.filter((host) => host.role === role)
   if (hosts.length === 0) return { parts: [], bottom: top }
   const arrows = drawArrows(topology, role, top)
-  const cards = drawHosts(hosts.slice(0, MAX_DRAWN_HOSTS), top + 3 * GAP)
+  const cards = drawHosts(hosts.slice(0, MAX_DRAWN_HOSTS), top + 3 * GAP_PX)
   const bottom = Math.max(arrows.bottom, cards.bottom)
   const cables = usesOf(hosts).map((use, at) => {
     const y = top + (at + 3) * LINE_HEIGHT_PX
@@ -151,11 +151,11 @@ const drawRole = (topology: Topology, role: Role, top: number): Drawing => {
     stroke: '#57606a',
   })
   const heading = svgText(
-    [COLUMN_X.hosts + GAP, top + 2 * GAP],
+    [COLUMN_X.hosts + GAP_PX, top + 2 * GAP_PX],
     headingOf(topology, role, hosts.length),
     BOLD,
   )
-  return { parts: [frame, heading, ...cards.parts, ...arrows.parts, ...cables], bottom: bottom + 2 * GAP }
+  return { parts: [frame, heading, ...cards.parts, ...arrows.parts, ...cables], bottom: bottom + 2 * GAP_PX }
 }
 
 /** Draws a network as a vertical line beside all hosts, ending at its label. */
@@ -207,7 +207,7 @@ export const renderTopologySvg = (topology: Topology): string => {
   const agents = drawRole(topology, 'agent', servers.bottom)
   const uses = usesOf(topology.hosts)
   const notes = notesOf(topology)
-  const below = agents.bottom + uses.length * 2 * GAP
+  const below = agents.bottom + uses.length * 2 * GAP_PX
   return svgDocument(
     title,
     [COLUMN_X.end, below + notes.length * LINE_HEIGHT_PX],
@@ -215,7 +215,7 @@ export const renderTopologySvg = (topology: Topology): string => {
       svgText([COLUMN_X.source, 34], title, { ...BOLD, 'font-size': 18 }),
       ...servers.parts,
       ...agents.parts,
-      ...uses.flatMap((use, at) => drawNetwork(topology, use, [top, agents.bottom + at * 2 * GAP])),
+      ...uses.flatMap((use, at) => drawNetwork(topology, use, [top, agents.bottom + at * 2 * GAP_PX])),
       ...notes.map((note, at) =>
         svgText([COLUMN_X.source, below + at * LINE_HEIGHT_PX], note, { fill: '#57606a' }),
       ),

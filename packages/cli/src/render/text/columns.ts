@@ -4,19 +4,19 @@ import { NO_BREAK_MARKER, wrapText } from './wrap-line.ts'
 
 type Rows = readonly (readonly string[])[]
 
-const GAP = 2
+const COLUMN_GAP = 2
 /** The minimum share of the terminal width for the last column, which holds the message text. */
 const LAST_COLUMN_SHARE = 0.5
 
 /** Splits text into words, keeping a number with its unit and the five fields of a cron expression together. */
-const WORDS = /\(?(?:[\d*][\d*/,-]* ){4}[\d*]\S*|\d+ (?:s|ms|min|h|d|[kMG]B)\b\S*|\S+/g
+const UNBREAKABLE_WORDS = /\(?(?:[\d*][\d*/,-]* ){4}[\d*]\S*|\d+ (?:s|ms|min|h|d|[kMG]B)\b\S*|\S+/g
 
-const wordsOf = (text: string): readonly string[] => text.match(WORDS) ?? []
+const wordsOf = (text: string): readonly string[] => text.match(UNBREAKABLE_WORDS) ?? []
 
 /** Wraps text at spaces into lines of at most `width` columns. Longer words are split. */
 export const wrapWords = (text: string, width: number): readonly string[] => {
   if (stringWidth(text) <= width) return [text]
-  const glued = text.replaceAll(WORDS, (word) => word.replaceAll(' ', NO_BREAK_MARKER))
+  const glued = text.replaceAll(UNBREAKABLE_WORDS, (word) => word.replaceAll(' ', NO_BREAK_MARKER))
   return wrapText(glued, width)
 }
 
@@ -31,7 +31,7 @@ const wordWidth = (text: string): number => Math.max(0, ...wordsOf(text).map((wo
 /** Returns the width that the rows need without wrapping. */
 export const widthOfRows = (rows: Rows): number => {
   const widths = maxColumnWidths(rows, stringWidth)
-  return widths.reduce((sum, width) => sum + width, GAP * Math.max(0, widths.length - 1))
+  return widths.reduce((sum, width) => sum + width, COLUMN_GAP * Math.max(0, widths.length - 1))
 }
 
 /**
@@ -43,7 +43,7 @@ const fitColumnWidths = (rows: Rows, total: number): readonly number[] => {
   if (total === 0) return widths
   const minWidths = maxColumnWidths(rows, wordWidth)
   const last = widths.pop() ?? 0
-  const room = total - 1 - GAP * widths.length
+  const room = total - 1 - COLUMN_GAP * widths.length
   const maxUsed = room - Math.min(last, Math.floor(total * LAST_COLUMN_SHARE))
   for (let used = widths.reduce((sum, width) => sum + width, 0); used > maxUsed; used -= 1) {
     const wide = Math.max(0, ...widths.filter((width, at) => width > (minWidths[at] ?? 0)))
@@ -70,7 +70,7 @@ export const alignColumns = (rows: Rows, total: number): readonly string[] => {
           const text = lines[line] ?? ''
           return text + ' '.repeat(Math.max(0, (widths[at] ?? 0) - stringWidth(text)))
         })
-        .join(' '.repeat(GAP))
+        .join(' '.repeat(COLUMN_GAP))
         .trimEnd(),
     )
   })

@@ -6,7 +6,7 @@ import type { FrozenApiLevel, ObjectShape, ResponseShape } from './shape.ts'
  * Maps each state or kind that an older API level lacks to the nearest older values, best first. The first
  * one that the client accepts for that field is sent. A test reports any new value that needs an entry.
  */
-const NEAREST: Readonly<Record<string, readonly string[]>> = {
+const FALLBACK_ENUM_VALUES: Readonly<Record<string, readonly string[]>> = {
   // A step's state: old clients see an abandoned step as failed.
   abandoned: ['failed'],
   // A paused run is shown to old clients as `asking` (needs attention): both need the operator, and `drover
@@ -48,7 +48,9 @@ const generalError = (code: string): readonly string[] => {
 
 /** Returns the accepted value nearest to a newer one, or undefined if there is none. */
 export const nearestOlderValue = (value: string, accepted: ReadonlySet<unknown>): string | undefined =>
-  (Object.hasOwn(NEAREST, value) ? NEAREST[value] : generalError(value))?.find((older) => accepted.has(older))
+  (Object.hasOwn(FALLBACK_ENUM_VALUES, value) ? FALLBACK_ENUM_VALUES[value] : generalError(value))?.find(
+    (older) => accepted.has(older),
+  )
 
 /**
  * Converts a message whose code an old client doesn't know. Old clients format messages from their own

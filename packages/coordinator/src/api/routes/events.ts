@@ -91,7 +91,7 @@ const replayHistory = async (context: Deps, raw: ServerResponse, options: Replay
     const page = await readEvents(context.db, from, PAGE_SIZE)
     for (const event of page) {
       options.write(event)
-      if (raw.writableNeedDrain) await drained(raw)
+      if (raw.writableNeedDrain) await waitForDrain(raw)
     }
     from = page.at(-1)?.seq ?? from
     if (page.length < PAGE_SIZE || raw.destroyed) return
@@ -99,7 +99,7 @@ const replayHistory = async (context: Deps, raw: ServerResponse, options: Replay
 }
 
 /** Resolves when the client has read the buffered data or disconnected. */
-const drained = (raw: ServerResponse): Promise<void> =>
+const waitForDrain = (raw: ServerResponse): Promise<void> =>
   new Promise((resolve) => {
     const go = (): void => {
       raw.off('drain', go)

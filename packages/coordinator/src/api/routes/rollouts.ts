@@ -20,7 +20,7 @@ const MAX_LISTED = 100
 const scopeOf = ({ state }: Context, { cluster }: Principal): TokenScope | null =>
   cluster === null ? null : { name: cluster, uid: state.clusters.get(cluster)?.uid ?? '' }
 
-const forbidden = (name: string, what: string): DroverError =>
+const wrongClusterError = (name: string, what: string): DroverError =>
   new DroverError('auth.forbidden', `your token is only for cluster ${name}, and ${what}`)
 
 /**
@@ -31,9 +31,9 @@ const assertInScope = (context: Context, principal: Principal, { items }: Rollou
   const scope = scopeOf(context, principal)
   if (scope === null) return
   if (items.some(({ uid }) => uid !== scope.uid))
-    throw forbidden(scope.name, 'this rollout has other clusters too')
+    throw wrongClusterError(scope.name, 'this rollout has other clusters too')
   if (items.some(({ hosts }) => hosts.some((id) => clusterOfHost(context.state, id)?.uid !== scope.uid)))
-    throw forbidden(scope.name, 'this rollout adds hosts to it')
+    throw wrongClusterError(scope.name, 'this rollout adds hosts to it')
 }
 
 /** Resuming starts changes, and skipping may remove the canary, so both need the same role as approving. */
@@ -83,7 +83,7 @@ export const rolloutHandlers: Handlers<'rollout'> = {
     const scope = scopeOf(context, principal)
     const other = specs.find(({ cluster }) => scope !== null && cluster !== scope.name)
     if (scope !== null && other !== undefined)
-      throw forbidden(scope.name, `${other.file} is the spec of cluster ${other.cluster}`)
+      throw wrongClusterError(scope.name, `${other.file} is the spec of cluster ${other.cluster}`)
     if (draft.createdBy !== principal.name || draft.scope !== (scope?.uid ?? null))
       throw new DroverError('auth.forbidden', 'only the token that created a rollout can add specs to it')
     return summaryOf(await addSpecs(context, draft, specs))

@@ -3,7 +3,7 @@ import type { Handlers } from '../types.ts'
 import { requireCluster } from './helpers/lookups.ts'
 
 /** A check leaves an alias such as `stable` unresolved, so that it never waits for the release channels. */
-const UNRESOLVED = "isn't looked up"
+const UNRESOLVED_REASON = "isn't looked up"
 
 /** Handlers that help to edit a spec. They store nothing. */
 export const specHandlers: Handlers<'spec'> = {
@@ -13,8 +13,8 @@ export const specHandlers: Handlers<'spec'> = {
     const { faults } =
       word === undefined
         ? first
-        : await specThread.parse(spec, { word, version: null, reason: UNRESOLVED }, files)
-    return { faults: faults.filter(({ reason }) => reason !== UNRESOLVED) }
+        : await specThread.parse(spec, { word, version: null, reason: UNRESOLVED_REASON }, files)
+    return { faults: faults.filter(({ reason }) => reason !== UNRESOLVED_REASON) }
   },
 
   'spec.upgrades': (context, { params }) =>

@@ -13,7 +13,7 @@ import { storedMutesOf } from '../../health/conditions/condition-memory.ts'
 export type RestoredRecordsDeps = Pick<Context, 'db' | 'state' | 'removals'>
 type Entries = NonNullable<CoordinatorRecovery['records']>
 
-const listed = (what: string, names: readonly string[], command: string): Entries =>
+const entriesForNames = (what: string, names: readonly string[], command: string): Entries =>
   names.length === 0 ? [] : [{ what, value: names.join(', '), command }]
 
 /** Returns the keys that open the newest backup on the coordinator's disk. */
@@ -31,7 +31,7 @@ const recoveryKeys = async (context: RestoredRecordsDeps): Promise<Entries> => {
   const missing = newestRecipientsOf(context).filter((key) => !stored.includes(key) && !isRemoved(key))
   const what = 'recovery key'
   return [
-    ...listed(what, stored, 'drover backup key list'),
+    ...entriesForNames(what, stored, 'drover backup key list'),
     ...missing.map((key) => ({
       what,
       value: `${key} opens the newest backup, but is missing`,
@@ -47,9 +47,13 @@ const agentUpdates = async ({ db, removals }: RestoredRecordsDeps): Promise<Entr
   const { key, policy } = await readSettingOrDefault(db, 'agent-updates')
   const isRotated = key === null && removals.all().some((id) => id.startsWith('release-key-'))
   return [
-    ...listed('release key', isRotated ? ['rotated since the backup'] : [], 'drover release-key register'),
-    ...listed('release key', key === null ? [] : [key], 'drover release-key show'),
-    ...listed('agent updates', policy === 'auto' ? ['automatic'] : [], 'drover upgrade policy'),
+    ...entriesForNames(
+      'release key',
+      isRotated ? ['rotated since the backup'] : [],
+      'drover release-key register',
+    ),
+    ...entriesForNames('release key', key === null ? [] : [key], 'drover release-key show'),
+    ...entriesForNames('agent updates', policy === 'auto' ? ['automatic'] : [], 'drover upgrade policy'),
   ]
 }
 
@@ -60,7 +64,7 @@ const REPORTS: Readonly<Record<ListedKind, (context: RestoredRecordsDeps) => Pro
   'recovery-keys': recoveryKeys,
   'agent-updates': agentUpdates,
   'backup-targets': async ({ db }) =>
-    listed(
+    entriesForNames(
       'backup targets',
       (await readBackupTargets(db)).map(({ name }) => name),
       'drover backup target list',
@@ -69,26 +73,26 @@ const REPORTS: Readonly<Record<ListedKind, (context: RestoredRecordsDeps) => Pro
     const { only, exclude } = await readSettingOrDefault(db, 'backup-hosts')
     const names = (ids: typeof only): string => formatNameList(ids.map((id) => hostNameOf(state, id)))
     const limits = [only.length > 0 && `only ${names(only)}`, exclude.length > 0 && `not ${names(exclude)}`]
-    return listed(
+    return entriesForNames(
       'hosts that store backups',
       limits.filter((one) => one !== false),
       'drover backup hosts',
     )
   },
   receiver: async ({ db }) =>
-    listed(
+    entriesForNames(
       'notification channels',
       (await readNotificationChannels(db)).map(({ shown }) => shown.name),
       'drover notify list',
     ),
   template: async ({ state }) =>
-    listed(
+    entriesForNames(
       'templates',
       [...state.templates].map(([name, { current }]) => `${name} (revision ${String(current.revision)})`),
       'drover get templates',
     ),
   mutes: async ({ state }) =>
-    listed(
+    entriesForNames(
       'muted conditions in',
       [...state.clusters.values()].flatMap(({ name, uid }) =>
         storedMutesOf(state).get(uid)?.length ? [name] : [],

@@ -23,7 +23,7 @@ export type WebListener = {
 }
 
 type Port = { readonly server: Server; readonly close: () => void }
-type Serving = { readonly port: Port; readonly settings: WebTlsSettings; readonly cert: string }
+type ActiveListener = { readonly port: Port; readonly settings: WebTlsSettings; readonly cert: string }
 
 const TLS_OPTIONS = { minVersion: 'TLSv1.3', handshakeTimeout: 10_000, ALPNProtocols: ['http/1.1'] } as const
 
@@ -77,7 +77,7 @@ export const createWebListener = (
   target: Parameters<typeof openPort>[2],
 ): WebListener => {
   const webTls = webTlsStateOf(state)
-  let serving: Serving | null = null
+  let serving: ActiveListener | null = null
   const close = (): void => {
     serving?.port.close()
     serving = null

@@ -13,7 +13,7 @@ export const HIDDEN_FROM_SERVICE = /^\/(?:home|root|run\/user|tmp|var\/tmp)\//
 export const readableCopyFix = (path: string): string =>
   `copy it to where the service's user can read it, and use the copy: sudo install -D -o drover -m 600 -t /etc/drover-coordinator/tls ${shellQuote(path)}. In a container, mount its folder and make it readable for the container's user`
 
-const unreadable = (path: string, error: unknown): WebTlsError => {
+const unreadableFileError = (path: string, error: unknown): WebTlsError => {
   const reason = `can't read ${path}: ${fileErrorText(error)}`
   return errorCodeOf(error) === 'ENOENT'
     ? new WebTlsError(
@@ -26,7 +26,7 @@ const unreadable = (path: string, error: unknown): WebTlsError => {
 /** Reads a certificate or key. Only regular files are opened, because a FIFO would block. */
 export const readPemFile = async (path: string): Promise<string> => {
   const fail = (error: unknown): never => {
-    throw unreadable(path, error)
+    throw unreadableFileError(path, error)
   }
   const stats = await stat(path).catch(fail)
   if (!stats.isFile() || stats.size > MAX_BYTES)

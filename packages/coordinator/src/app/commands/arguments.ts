@@ -4,7 +4,7 @@ import { SettingsSchema } from '../../system/data-dir.ts'
 import { fileErrorText } from '../../system/file-error-text.ts'
 
 type Options = NonNullable<ParseArgsConfig['options']>
-type Parsed<O extends Options> = ReturnType<
+type ParsedArguments<O extends Options> = ReturnType<
   typeof parseArgs<{ readonly options: O; readonly allowPositionals: boolean; readonly tokens: true }>
 >
 
@@ -29,7 +29,7 @@ const parseCommandArguments = <const O extends Options>(
   args: readonly string[],
   options: O,
   maxPositionals = 0,
-): Parsed<O> => {
+): ParsedArguments<O> => {
   const parsed = parseArgs({ args: [...args], options, allowPositionals: maxPositionals > 0, tokens: true })
   const seen = new Map<string, string | undefined>()
   for (const token of parsed.tokens) {
@@ -84,7 +84,7 @@ const advertisedUrl = (text: string): string => {
   return isValid ? url : refuseCommand("--advertise isn't an address such as https://10.0.0.1:8443")
 }
 
-type RestoreValues = Parsed<typeof RESTORE_OPTIONS>['values']
+type RestoreValues = ParsedArguments<typeof RESTORE_OPTIONS>['values']
 
 const recoveryKeyFileOf = ({ key, 'recovery-key-file': file = key }: RestoreValues): string | undefined =>
   key === undefined || key === file

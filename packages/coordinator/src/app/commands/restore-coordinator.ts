@@ -76,7 +76,7 @@ type Recovery = RecoveryContext & {
   readonly service: ReturnType<typeof coordinatorServiceState>
 }
 
-const UNCHANGED = 'Nothing was changed.'
+const NOTHING_CHANGED = 'Nothing was changed.'
 const OTHER_SOURCES = 'Run this on another host that holds backups, or add --from with a bucket or folder.'
 
 const findBackups = async (
@@ -121,7 +121,7 @@ const stageNewestBackup = async ({ args, key, backups, dataDir, terminal }: Reco
     unpackCoordinatorBackup(dataDir, backup, key.identities)
   return (
     (await useFirstIntact(wanted, unpack, terminal.out)) ??
-    refuseCommand(`no backup of the coordinator is intact. ${UNCHANGED} ${OTHER_SOURCES}`)
+    refuseCommand(`no backup of the coordinator is intact. ${NOTHING_CHANGED} ${OTHER_SOURCES}`)
   )
 }
 
@@ -151,7 +151,7 @@ const checkOldCoordinator = async (recovery: Recovery, { old }: RecoveryPlan): P
   if (running === null) return 0
   if (!args.takeOver)
     refuseCommand(
-      `the old coordinator is still running at ${running.url}, and may have newer data. ${UNCHANGED}
+      `the old coordinator is still running at ${running.url}, and may have newer data. ${NOTHING_CHANGED}
 To move it, stop it and run there: sudo drover-coordinator export FOLDER
 To replace it with this backup anyway, add --take-over.`,
     )
@@ -173,10 +173,14 @@ const replaceData = (recovery: Recovery): void => {
 }
 
 /** `isReachable` is false if no host can find the coordinator without being given its address. */
-type Restored = { readonly login: InitOutput; readonly port: number; readonly isReachable: boolean }
+type RestoredCoordinator = {
+  readonly login: InitOutput
+  readonly port: number
+  readonly isReachable: boolean
+}
 
 /** Stages, verifies and confirms everything before it changes anything. Returns null if the user declines. */
-const restoreData = async (recovery: Recovery): Promise<Restored | null> => {
+const restoreData = async (recovery: Recovery): Promise<RestoredCoordinator | null> => {
   const { args, agent, backups, dataDir, terminal, now } = recovery
   const plan = await planRecovery(recovery)
   terminal.out(formatRecoveryPlan(plan, now))
@@ -214,7 +218,7 @@ const restoreDataAlone = async (recovery: Recovery): ReturnType<typeof restoreDa
   const staging = stagingDirOf(dataDir).root
   const unlock =
     tryLock(staging, recovery) ??
-    refuseCommand(`another restore is running, and holds ${lockFileOf(staging)}. ${UNCHANGED}`)
+    refuseCommand(`another restore is running, and holds ${lockFileOf(staging)}. ${NOTHING_CHANGED}`)
   try {
     return await restoreData(recovery)
   } finally {
@@ -230,7 +234,7 @@ const restoreDataAlone = async (recovery: Recovery): ReturnType<typeof restoreDa
 const assertNoDatabaseUrl = ({ env }: RecoveryContext): void => {
   if (databaseUrlFromEnv(env) !== undefined)
     refuseCommand(
-      `DROVER_DATABASE_URL is set, but a coordinator is recovered on SQLite. ${UNCHANGED}
+      `DROVER_DATABASE_URL is set, but a coordinator is recovered on SQLite. ${NOTHING_CHANGED}
 Unset it, also for the service, and run this again. You can move back to PostgreSQL afterwards.`,
     )
 }

@@ -87,12 +87,12 @@ const findUndonePatch = ({ spec, resolved, findings, cluster }: Plan): string | 
     ? `that would downgrade k3s: review it with drover apply ${cluster}`
     : null
 
-type Planning = Pick<AutomaticChange, 'plan' | 'precondition'>
+type PlanWithPrecondition = Pick<AutomaticChange, 'plan' | 'precondition'>
 
 /** Returns the plan if a policy may approve it, and otherwise the reason why not. */
 export const approvablePlan = async (
   state: FleetState,
-  { plan, precondition }: Planning,
+  { plan, precondition }: PlanWithPrecondition,
 ): Promise<StoredPlan | string> => {
   const result = await plan()
   if (typeof result === 'string') return result

@@ -49,7 +49,7 @@ const hasBusyRun = ({ state }: PolicyDeps, { name }: ClusterRow): boolean =>
   state.runs.get(name)?.endedAt === null && !isWaitingForUpgradeWindow(state, name)
 
 /**
- * Returns the server that neither the coordinator nor its cluster has heard from for the spec's
+ * Returns the server that neither the coordinator nor its cluster has been able to reach for the spec's
  * `repair.after`.
  */
 const findDeadServer = (context: PolicyDeps, cluster: ClusterRow): DeadServer | null => {

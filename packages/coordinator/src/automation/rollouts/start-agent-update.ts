@@ -49,7 +49,7 @@ const itemsOf = (state: FleetState, ids: readonly HostId[]): readonly ItemReques
 
 const versionOf = (signed: SignedRelease): string => manifestOf(signed)?.releases[0]?.version ?? ''
 
-type Start = {
+type StartRequest = {
   readonly hosts: readonly HostId[]
   readonly by: string
   readonly strategy?: StrategyRequest | undefined
@@ -58,7 +58,7 @@ type Start = {
 const startRollout = (
   context: Context,
   params: UpdateParams,
-  { hosts, by, strategy }: Start,
+  { hosts, by, strategy }: StartRequest,
 ): Promise<Rollout> =>
   createRollout(context, {
     kind: 'agent-update',

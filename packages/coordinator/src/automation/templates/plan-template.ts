@@ -101,7 +101,9 @@ const skippedIfInvalid = ({ now }: Context, item: RolloutItem): RolloutItem => {
   return { ...item, state: 'skipped', message, endedAt: now(), params: { ...params, outline: null } }
 }
 
-const CHANGED = [{ line: null, text: 'its labels or its cluster changed while the template was planned' }]
+const BOX_CHANGED_ERRORS = [
+  { line: null, text: 'its labels or its cluster changed while the template was planned' },
+]
 
 /** Renders and plans the next of a draft's clusters. */
 export const planNextBoxes = async (
@@ -125,7 +127,7 @@ export const planNextBoxes = async (
   const changed = batch.filter(({ cluster }) => !specs.some((spec) => spec.cluster === cluster))
   const items = [
     ...(await planSpecs(context, rollout, specs)),
-    ...changed.map(({ cluster }) => unplannedItem(context, { cluster, file }, CHANGED)),
+    ...changed.map(({ cluster }) => unplannedItem(context, { cluster, file }, BOX_CHANGED_ERRORS)),
   ].map((item) => skippedIfInvalid(context, item))
   const after = await updateRollout(context, rollout.id, (stored) => withItems(stored, items))
   return { id: rollout.id, planned: after.items.length, total: boxes.length }

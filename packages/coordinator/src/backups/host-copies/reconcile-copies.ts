@@ -44,14 +44,14 @@ const PASSES_PER_PLACEMENT = 4
 const DELETED_CLUSTER_RETENTION_MS = 30 * DAY_MS
 
 /** The inputs of a pass that rarely change, and are read only once or once a day. */
-type Surroundings = {
+type ReconcileInputs = {
   readonly at: Time
   readonly machineId: string | null
   readonly release: OwnRelease | null
   readonly expired: ReadonlySet<string>
 }
 
-const readSurroundings = async (context: Deps, before: Surroundings | null): Promise<Surroundings> => {
+const readSurroundings = async (context: Deps, before: ReconcileInputs | null): Promise<ReconcileInputs> => {
   const at = context.now()
   if (before !== null && at - before.at < DAY_MS) return before
   const release = before === null ? await readOwnRelease(context.assets) : before.release
@@ -147,7 +147,7 @@ const hasOpenOrders = (state: FleetState): boolean =>
  * their copies, and sends each its next order.
  */
 export const createCopyReconciler = (): ((context: Deps) => Promise<void>) => {
-  let surroundings: Surroundings | null = null
+  let surroundings: ReconcileInputs | null = null
   let placed: CacheEntry<ReadonlyMap<string, SeriesPlacement>> | undefined
   let restUntil = 0
   return async (context) => {

@@ -31,7 +31,7 @@ const LIST_INTERVAL_MS = 60_000
 const CHALLENGE_INTERVAL_MS = 6 * 3_600_000
 
 /** One ended order of a holder. `local` has the backups on the coordinator's disk, by path. */
-type Ended = {
+type EndedOrder = {
   readonly holder: CopyHolder
   readonly order: OrderRow
   readonly local: ReadonlyMap<string, SignedManifest>
@@ -53,7 +53,7 @@ const toHeldCopy = ({ manifest, text }: SignedManifest, now: Time): HeldCopy => 
 /** `fresh` has the manifests that came with the order or its result. */
 const recordList = (
   { now }: Deps,
-  { holder, local }: Ended,
+  { holder, local }: EndedOrder,
   { list, fresh }: { readonly list: HostCopyList; readonly fresh: readonly SignedManifest[] },
 ): void => {
   const copies = new Map<string, HeldCopy>()
@@ -85,7 +85,7 @@ const verifiedManifest = ({ keys }: Deps, path: string, text: string): SignedMan
   }
 }
 
-const recordRead = (context: Deps, ended: Ended, result: unknown): boolean => {
+const recordRead = (context: Deps, ended: EndedOrder, result: unknown): boolean => {
   const { holder, order } = ended
   const parsed = STEPS['copies.read'].result.safeParse(result)
   if (!parsed.success) return false
@@ -114,7 +114,7 @@ const recordRead = (context: Deps, ended: Ended, result: unknown): boolean => {
   return true
 }
 
-const recordStore = (context: Deps, ended: Ended, result: unknown): boolean => {
+const recordStore = (context: Deps, ended: EndedOrder, result: unknown): boolean => {
   const list = STEPS['copies.store'].result.safeParse(result)
   if (!list.success) return false
   const { add, drop } = stepParamsOf(ended.order) as StepParams<'copies.store'>
@@ -124,7 +124,7 @@ const recordStore = (context: Deps, ended: Ended, result: unknown): boolean => {
   return (add === null || copies.get(add.path)?.isDamaged === false) && !drop.some((path) => copies.has(path))
 }
 
-const recordRelease = (context: Deps, ended: Ended, result: unknown): boolean => {
+const recordRelease = (context: Deps, ended: EndedOrder, result: unknown): boolean => {
   const list = STEPS['release.store'].result.safeParse(result)
   if (!list.success) return false
   const { files } = stepParamsOf(ended.order) as StepParams<'release.store'>
@@ -142,7 +142,7 @@ const RECORDERS: Readonly<Record<string, typeof recordRead>> = {
   'release.store': recordRelease,
 }
 
-const recordFailure = ({ state, now }: Deps, { holder, order }: Ended, scope: ProblemScope): void => {
+const recordFailure = ({ state, now }: Deps, { holder, order }: EndedOrder, scope: ProblemScope): void => {
   const code = 'code' in order.state ? order.state.code : null
   const isForbidden = scope !== 'read' && (code === 'order.policy' || code === 'order.veto')
   if (scope === 'read') holder.listedAt = null
@@ -160,7 +160,7 @@ const recordFailure = ({ state, now }: Deps, { holder, order }: Ended, scope: Pr
 export const recordOrderResult = async (
   context: Deps,
   holder: CopyHolder,
-  local: Ended['local'],
+  local: EndedOrder['local'],
 ): Promise<void> => {
   if (holder.openOrder === null) return
   const { id, scope } = holder.openOrder

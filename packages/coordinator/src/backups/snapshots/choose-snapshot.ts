@@ -93,7 +93,7 @@ export type SkippedSnapshot = RestoreCandidate & { readonly flaw: SnapshotFlaw }
 /** The snapshot to restore. `passedOver` is empty if it was chosen by name. */
 export type ChosenSnapshot = RestoreCandidate & { readonly passedOver: readonly SkippedSnapshot[] }
 
-const UNCONFIRMED: SnapshotFlaw = { kind: 'unconfirmed', reason: 'was reported by only one server' }
+const UNCONFIRMED_FLAW: SnapshotFlaw = { kind: 'unconfirmed', reason: 'was reported by only one server' }
 
 /**
  * Whether more than one server has the highest restore counter (incarnation). Servers that missed a restore
@@ -135,7 +135,7 @@ export const restorePointOf = async (
   if (chosen === undefined) return null
   const passedOver = all
     .filter(({ snapshot }) => snapshot.cluster === cluster.name && snapshot.at > chosen.snapshot.at)
-    .map((one) => ({ ...one, flaw: one.flaw ?? UNCONFIRMED }))
+    .map((one) => ({ ...one, flaw: one.flaw ?? UNCONFIRMED_FLAW }))
   return { ...chosen, passedOver }
 }
 

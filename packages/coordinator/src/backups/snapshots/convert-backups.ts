@@ -18,7 +18,7 @@ import {
 } from './write-backup.ts'
 
 type Deps = InstallDeps & WriteBackupDeps & Pick<Context, 'log' | 'wallTime'>
-type Owned = { readonly uid: string; readonly backup: CachedBackup }
+type BackupWithOwner = { readonly uid: string; readonly backup: CachedBackup }
 
 /** The name of the task that runs {@link convertBackups}. */
 export const CONVERT_BACKUPS_TASK = 'convert-backups'
@@ -54,14 +54,21 @@ const needsNewArchive = async (context: Deps, backup: CachedBackup, recipients: 
  * Returns the small files that accompany the datastore in a rewritten archive. The old archive's files are
  * reused if they are complete, because the cluster may have changed since the backup.
  */
-const companionsFor = async (context: Deps, { uid, backup }: Owned): Promise<readonly ArchiveFile[]> => {
+const companionsFor = async (
+  context: Deps,
+  { uid, backup }: BackupWithOwner,
+): Promise<readonly ArchiveFile[]> => {
   const old = backup.archive === undefined ? [] : await readCompanionFiles(context, backup.archive)
   const hasToken = old.some(({ path }) => path === CLUSTER_ARCHIVE_FILES.token)
   const isKept = hasToken || (old.length > 0 && (await findSnapshotToken(context, backup.snapshot)) === null)
   return isKept ? old : companionFilesOf(context, backup.snapshot, uid)
 }
 
-const writeNewArchive = async (context: Deps, { uid, backup }: Owned, signal: AbortSignal): Promise<void> => {
+const writeNewArchive = async (
+  context: Deps,
+  { uid, backup }: BackupWithOwner,
+  signal: AbortSignal,
+): Promise<void> => {
   const { snapshot, since } = backup
   const { archive: _archive, ...legacyOnly } = backup
   const source = backup.damage === undefined ? backup : legacyOnly
@@ -98,7 +105,7 @@ const removeLegacyFile = async (context: Deps, backup: CachedBackup, signal: Abo
   })
 }
 
-const allBackups = ({ state }: Deps): readonly Owned[] =>
+const allBackups = ({ state }: Deps): readonly BackupWithOwner[] =>
   [
     ...[...state.backups.values()].map((backup) => ({
       uid: backupOwnerOf(state, backup.snapshot.cluster),
@@ -117,7 +124,7 @@ export const convertBackups = async (context: Deps, signal: AbortSignal): Promis
   const recipients = await readRecipients(context.db)
   const keepsLegacy =
     all.every(({ backup }) => backup.legacyPath === undefined) || (await isInRollbackPeriod(context))
-  const convert = async ({ uid, backup: { snapshot } }: Owned): Promise<void> => {
+  const convert = async ({ uid, backup: { snapshot } }: BackupWithOwner): Promise<void> => {
     const backup = backupOfClusterUid(context.state, uid, snapshot)
     if (backup !== undefined && (await needsNewArchive(context, backup, recipients)))
       await writeNewArchive(context, { uid, backup }, signal)

@@ -14,9 +14,9 @@ type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 export const DELETE_BACKUPS_TASK = 'delete-backups'
 
 /** A backup to delete. The checksum protects a later backup with the same name. */
-type Queued = { readonly key: string; readonly sha256: string }
+type QueuedDeletion = { readonly key: string; readonly sha256: string }
 
-const readQueue = async ({ db }: Pick<Context, 'db'>): Promise<readonly Queued[]> =>
+const readQueue = async ({ db }: Pick<Context, 'db'>): Promise<readonly QueuedDeletion[]> =>
   (await readSetting(db, 'copies-to-delete')) ?? []
 
 /**
@@ -28,7 +28,7 @@ export const queueBackupDeletions = async (
   cluster: string,
   names: readonly string[],
 ): Promise<Changes> => {
-  const added = names.flatMap((name): readonly Queued[] => {
+  const added = names.flatMap((name): readonly QueuedDeletion[] => {
     const key = backupKey(cluster, name)
     const backup = context.state.backups.get(key)
     return backup === undefined ? [] : [{ key, sha256: backup.snapshot.sha256 }]

@@ -66,7 +66,7 @@ export const restoreHostsOf = (context: Deps, cluster: ClusterRow): readonly Hos
   return capable.length === 0 ? [cluster.resolved.seed] : capable
 }
 
-const refused = (code: ErrorCode, reason: string): SnapshotFlaw => ({ kind: 'refused', code, reason })
+const refusalFlaw = (code: ErrorCode, reason: string): SnapshotFlaw => ({ kind: 'refused', code, reason })
 
 /**
  * Returns why the host would refuse to restore a snapshot, or null. This lets the coordinator reject it in
@@ -74,14 +74,15 @@ const refused = (code: ErrorCode, reason: string): SnapshotFlaw => ({ kind: 'ref
  */
 const refusalOf = (context: Deps, cluster: ClusterRow, { snapshot, seed }: Source): SnapshotFlaw | null => {
   const { cluster: of, opens, token, version, datastore } = snapshot
-  if (of !== cluster.name) return refused('snapshot.cluster', `belongs to cluster ${of}`)
+  if (of !== cluster.name) return refusalFlaw('snapshot.cluster', `belongs to cluster ${of}`)
   const current = currentDatastoreOf(context, cluster)
   if (datastore !== current)
-    return refused('snapshot.datastore', `has ${datastore} data, but the cluster is on ${current}`)
-  if (!opens) return refused('snapshot.token', `needs token ${token}, but the cluster now has another one`)
+    return refusalFlaw('snapshot.datastore', `has ${datastore} data, but the cluster is on ${current}`)
+  if (!opens)
+    return refusalFlaw('snapshot.token', `needs token ${token}, but the cluster now has another one`)
   const installed = context.state.hosts.get(seed)?.facts?.value.facts.binary?.version
   if (installed === undefined || version === '' || compareK3sVersions(version, installed) <= 0) return null
-  return refused('snapshot.version', `was taken by k3s ${version}, but the server has ${installed}`)
+  return refusalFlaw('snapshot.version', `was taken by k3s ${version}, but the server has ${installed}`)
 }
 
 const softFlawOf = ({ state, now }: Deps, { snapshot }: Source): SnapshotFlaw | null => {
@@ -145,7 +146,7 @@ export const restoreCandidatesForBackup = (
   if (seed === undefined && restoreHosts.length > 0) return []
   const opens = holder === undefined || sameNameOn(holder)?.opens === true
   const source = { snapshot: { ...snapshot, opens }, fetch: snapshot, seed: seed ?? cluster.resolved.seed }
-  const damaged = damage === undefined ? null : refused('copy.damaged', `has no intact backup: ${damage}`)
+  const damaged = damage === undefined ? null : refusalFlaw('copy.damaged', `has no intact backup: ${damage}`)
   return [{ ...source, flaw: damaged ?? refusalOf(context, cluster, source) ?? softFlawOf(context, source) }]
 }
 

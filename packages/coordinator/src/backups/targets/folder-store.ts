@@ -45,7 +45,7 @@ export const folderErrorOf = (error: unknown, root: string): DroverError => {
 
 /** The file that tells a mounted target from the empty mount point beneath it. */
 const MARKER = '.drover-target'
-const PARTIAL = '.part'
+const PARTIAL_FILE_SUFFIX = '.part'
 const CHUNK_BYTES = 1_048_576
 const STALL_MS = 120_000
 
@@ -189,7 +189,7 @@ const append = async (folder: Folder, { path, upload, throttle, signal }: Write)
 const writeVerified = async (folder: Folder, write: Write): Promise<StoredFile> => {
   const { root, run } = folder
   const { path, upload, signal } = write
-  const partial = path + PARTIAL
+  const partial = path + PARTIAL_FILE_SUFFIX
   const final = join(root, path)
   await run(() => mkdir(dirname(final), { recursive: true, mode: 0o700 }))
   const isSourceIntact = (await append(folder, { ...write, path: partial })) === upload.sha256
@@ -224,7 +224,9 @@ export const createFolderStore = ({
   return {
     list: async (prefix, _signal, onUnreadable) => {
       await (isUnmarked ? requireFolder(folder) : requireMarker(folder))
-      return (await walk(folder, prefix, onUnreadable)).filter(({ path }) => !path.endsWith(PARTIAL))
+      return (await walk(folder, prefix, onUnreadable)).filter(
+        ({ path }) => !path.endsWith(PARTIAL_FILE_SUFFIX),
+      )
     },
     read: ({ path }, signal) => readFile(folder, path, signal),
     write: async (path, upload, signal) => {
@@ -238,7 +240,8 @@ export const createFolderStore = ({
     },
     discardPartial: async (prefix, keep) => {
       for (const { path } of await walk(folder, prefix, () => undefined))
-        if (path.endsWith(PARTIAL) && !keep.has(path.slice(0, -PARTIAL.length))) await unlink(path)
+        if (path.endsWith(PARTIAL_FILE_SUFFIX) && !keep.has(path.slice(0, -PARTIAL_FILE_SUFFIX.length)))
+          await unlink(path)
     },
   }
 }

@@ -25,7 +25,7 @@ import { uploadOfBytes } from './upload.ts'
 import { withTimeLimit } from '../../system/time-limit.ts'
 import { targetLocationKey } from '../../fleet/state/backup-location.ts'
 
-const PREFIX = 'drover-test-'
+const TEST_FILE_PREFIX = 'drover-test-'
 const HOUR_MS = 3_600_000
 const MAX_LEFTOVERS = 3
 
@@ -40,18 +40,18 @@ export const testTarget = async (
 ): Promise<readonly string[]> => {
   const store = target.objectLock?.disabled() ?? target
   // Object lock makes a test leave its file behind.
-  const leftovers = (await store.list(PREFIX, signal)).filter(
+  const leftovers = (await store.list(TEST_FILE_PREFIX, signal)).filter(
     ({ path, modifiedAt }) => /^drover-test-[\da-f-]{36}$/.test(path) && modifiedAt < Date.now() - HOUR_MS,
   )
   for (const { path } of leftovers.slice(0, MAX_LEFTOVERS)) await store.remove([path], signal)
-  const path = PREFIX + randomUUID()
+  const path = TEST_FILE_PREFIX + randomUUID()
   const upload = uploadOfBytes(randomBytes(1024))
   const file = await store.write(path, upload, signal)
   if (!(await hasChecksum(store.read(file, signal), upload))) throw storedWrongly(path)
   const [inspected] = await Promise.allSettled([inspect?.(path)])
   const isDeleted = await store.remove([path], signal)
   if (inspected.status === 'rejected') throw inspected.reason
-  await target.objectLock?.check(PREFIX + randomUUID(), signal)
+  await target.objectLock?.check(TEST_FILE_PREFIX + randomUUID(), signal)
   return isDeleted ? [] : ["The bucket locks new files by default, so the test's file of 1 kB stays for now."]
 }
 
@@ -59,7 +59,7 @@ type Deps = Pick<
   Context,
   'db' | 'state' | 'keys' | 'proxies' | 'dataDir' | 'withLock' | 'wallTime' | 'now' | 'removals'
 >
-type Tested = { target: TargetResponse; notes: string[] }
+type TestedTarget = { target: TargetResponse; notes: string[] }
 
 /** A test's dozen requests take 20 s on a distant line. The web page waits 60 s for a response. */
 const TEST_LIMIT_MS = 50_000
@@ -94,7 +94,7 @@ const requireTarget = async ({ db }: Deps, name: string): Promise<BackupTarget> 
   return target
 }
 
-const invalid = (message: string): DroverError => new DroverError('request.invalid', message)
+const invalidRequestError = (message: string): DroverError => new DroverError('request.invalid', message)
 
 const applyChange = ({ state, wallTime }: Deps, before: BackupTarget, change: TargetChange): BackupTarget => {
   const { credentials: _credentials, ...settings } = change
@@ -102,12 +102,13 @@ const applyChange = ({ state, wallTime }: Deps, before: BackupTarget, change: Ta
     (field) => (change[field] ?? null) !== null && !driverOf(before).settings.includes(field),
   )
   if (misplaced !== undefined)
-    throw invalid(`a ${targetLabelOf(before.url)} has no ${misplaced}: that is for s3:// targets`)
+    throw invalidRequestError(`a ${targetLabelOf(before.url)} has no ${misplaced}: that is for s3:// targets`)
   const unknown = change.clusters?.find((name) => !state.clusters.has(name))
   if (unknown !== undefined)
     throw new DroverError('resource.unknown', `there is no cluster called ${unknown}`)
   const retention = { ...before.retention, ...change.retention }
-  if (!Object.values(retention).some(Boolean)) throw invalid('this retention would keep no backup at all')
+  if (!Object.values(retention).some(Boolean))
+    throw invalidRequestError('this retention would keep no backup at all')
   const updatedAt = Math.max(wallTime(), before.updatedAt + 1)
   return { ...before, ...settings, retention, updatedAt } as BackupTarget
 }
@@ -172,7 +173,7 @@ const testPlace = async (
 export const addTarget = async (
   context: Deps,
   { name, url, ...change }: TargetChange & Pick<BackupTarget, 'name' | 'url'>,
-): Promise<Tested> => {
+): Promise<TestedTarget> => {
   const unset = {
     endpoint: null,
     region: null,
@@ -193,7 +194,7 @@ export const addTarget = async (
   const { credentials } = change
   const driver = driverOf(target)
   if (driver.settings.includes('credentials') && credentials === undefined)
-    throw invalid(`an ${targetKindOf(url)}:// target needs credentials`)
+    throw invalidRequestError(`an ${targetKindOf(url)}:// target needs credentials`)
   await rejectDuplicate(context, target)
   const notes = await withTestLimit(target, async (signal) => [
     ...((await driver.prepare?.(target, context.dataDir)) ?? []),
@@ -210,7 +211,11 @@ export const addTarget = async (
  * Updates a target. A change to the connection settings is stored only if the target passes its test. Other
  * changes need no test, so they work while the target is down.
  */
-export const updateTarget = async (context: Deps, name: string, change: TargetChange): Promise<Tested> => {
+export const updateTarget = async (
+  context: Deps,
+  name: string,
+  change: TargetChange,
+): Promise<TestedTarget> => {
   const before = await requireTarget(context, name)
   const target = applyChange(context, before, change)
   const { credentials } = change
@@ -227,7 +232,7 @@ export const updateTarget = async (context: Deps, name: string, change: TargetCh
   return { target: targetResponseOf(context, target), notes: [...notes] }
 }
 
-export const testStoredTarget = async (context: Deps, name: string): Promise<Tested> => {
+export const testStoredTarget = async (context: Deps, name: string): Promise<TestedTarget> => {
   const target = await requireTarget(context, name)
   const notes = await withTestLimit(target, (signal) =>
     testPlace(context, target, { credentials: undefined, signal }),

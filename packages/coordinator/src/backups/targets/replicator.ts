@@ -30,7 +30,7 @@ const MAX_JOBS = 2
 /** Keys in `failures`, in addition to backup IDs. A failure stored under `TARGET` pauses all jobs. */
 const LIST = 'list'
 const TARGET = 'target'
-const SUPERSEDED = 'it holds backups of a newer coordinator, so this one uploads nothing'
+const SUPERSEDED_REASON = 'it holds backups of a newer coordinator, so this one uploads nothing'
 
 const describeFailure = (error: unknown, name: string): string => {
   const message = errorMessageOf(error)
@@ -55,7 +55,7 @@ const createReplicator = (context: ReplicatorDeps, target: BackupTarget, store: 
   const isSuperseded = (): boolean =>
     [...location.current().copies.values()].some(({ manifest }) => manifest.epoch > context.epoch)
   const publishError = (): void =>
-    location.setError(isSuperseded() ? SUPERSEDED : ([...failures.values()].at(-1)?.message ?? null))
+    location.setError(isSuperseded() ? SUPERSEDED_REASON : ([...failures.values()].at(-1)?.message ?? null))
   const run = async (key: string, signal: AbortSignal, work: (signal: AbortSignal) => Promise<void>) => {
     const either = AbortSignal.any([signal, stopped.signal])
     try {

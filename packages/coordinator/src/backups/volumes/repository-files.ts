@@ -31,7 +31,7 @@ const RESERVED_SHARE_OF_DISK = 0.1
  * This file lists the files that were deleted on purpose, oldest first, so that they are also deleted from
  * the repository's copies.
  */
-const DELETED = 'deleted'
+const DELETED_LIST_FILE = 'deleted'
 const MAX_DELETED = 50_000
 
 export const pathIn = ({ folder }: Pick<Repository, 'folder'>, file: string): string =>
@@ -63,7 +63,9 @@ export const listFiles = async (
 }
 
 export const readDeleted = async ({ folder }: Repository): Promise<readonly string[]> =>
-  (await readFile(join(folder, DELETED), 'utf8').catch(orEmpty(''))).split('\n').filter((line) => line !== '')
+  (await readFile(join(folder, DELETED_LIST_FILE), 'utf8').catch(orEmpty('')))
+    .split('\n')
+    .filter((line) => line !== '')
 
 /** Lists the repository's files. Damaged files are left out, so that the copies send them again. */
 export const listRepository = async (repository: Repository): Promise<RepositoryListing> => {
@@ -75,7 +77,7 @@ export const listRepository = async (repository: Repository): Promise<Repository
 /** Records the deletion first, so that an interruption can't bring the files back from a copy. */
 export const deleteFiles = async (repository: Repository, files: readonly string[]): Promise<void> => {
   if (files.length === 0) return
-  const path = join(repository.folder, DELETED)
+  const path = join(repository.folder, DELETED_LIST_FILE)
   const before = await readDeleted(repository)
   if (before.length > 2 * MAX_DELETED) writeFileDurably(path, before.slice(-MAX_DELETED).join('\n'))
   await appendFile(path, `\n${files.join('\n')}\n`, { mode: 0o600, flush: true })

@@ -14,7 +14,7 @@ const NONCE_BYTES = 16
 const MAC_BYTES = 16
 /** restic writes a new index after about 8 MB of JSON. */
 export const MAX_METADATA_BYTES = 32 * 1_048_576
-const COMPRESSED = 2
+const COMPRESSED_FORMAT_BYTE = 2
 
 type LowLevel = {
   readonly crypto_onetimeauth: (...args: [Buffer, number, Buffer, number, number, Buffer]) => void
@@ -46,7 +46,7 @@ const decompress = (plain: Buffer): Buffer | null => {
 
 const openAs = <T>(schema: z.ZodType<T>, key: ResticKey, sealed: Buffer): T | null => {
   const plain = decrypt(key, sealed)
-  const json = plain?.[0] === COMPRESSED ? decompress(plain) : plain
+  const json = plain?.[0] === COMPRESSED_FORMAT_BYTE ? decompress(plain) : plain
   const parsed = json === null ? null : parseJsonBytesAs(schema, json)
   return parsed?.ok === true ? parsed.value : null
 }

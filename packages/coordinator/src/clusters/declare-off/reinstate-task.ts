@@ -10,7 +10,7 @@ import { submitOrder } from '../../hosts/orders/submit-order.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { requireServers } from './servers.ts'
 
-const NAME = 'reinstate-hosts'
+const TASK_NAME = 'reinstate-hosts'
 
 const returnedNodesOf = ({ state }: Context, cluster: ClusterRow): readonly string[] =>
   isSuperseded(state)
@@ -28,7 +28,7 @@ const reinstate = async (
   let failure: string | null = null
   for (const server of servers) {
     const action = makeAction(['node.reinstate', server.id], { ...claim, node }, why)
-    const id = await context.withLock(() => submitOrder(context, action, { cluster, by: NAME }))
+    const id = await context.withLock(() => submitOrder(context, action, { cluster, by: TASK_NAME }))
     const outcome = await awaitOrder(context, id, signal)
     failure = orderFailureOf(outcome)
     if (outcome.kind !== 'done') continue
@@ -45,7 +45,7 @@ const reinstate = async (
  * restore.
  */
 export const REINSTATE_TASK: Task = {
-  name: NAME,
+  name: TASK_NAME,
   summary: 'Removes the out-of-service taint from hosts that were declared off and are back',
   everyMs: 2000,
   isDue: (context, cluster) => returnedNodesOf(context, cluster).length > 0,

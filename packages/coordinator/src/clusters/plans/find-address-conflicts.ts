@@ -22,7 +22,7 @@ import type { OperationDeps } from '../../fleet/context.ts'
 import { serverIdsIn } from '../../fleet/state/queries.ts'
 import { probePorts } from '../../hosts/queries/query-host.ts'
 
-type Results = ToCoordinatorBody<'probed'>['results']
+type ProbeResults = ToCoordinatorBody<'probed'>['results']
 /** A connected server, its address, and the subnet in which it can resolve other addresses by ARP. */
 type ProbingServer = { readonly host: HostId; readonly from: string; readonly network: AddressPool }
 
@@ -57,7 +57,7 @@ const firstAddressesOf = ({ family, first, last }: AddressPool): readonly string
 
 const findingOf = (
   { what, text, pool }: AnnouncedAddresses,
-  results: Results,
+  results: ProbeResults,
   host: string,
 ): readonly Finding[] => {
   const used = results.filter(({ ip, outcome }) => outcome !== 'unreachable' && isInPool(pool, ip))

@@ -16,7 +16,7 @@ import { probePorts } from '../../hosts/queries/query-host.ts'
 import { commit } from '../../fleet/commit.ts'
 import type { HostRow } from '../../store/hosts.ts'
 
-type Results = ToCoordinatorBody<'probed'>['results']
+type ProbeResults = ToCoordinatorBody<'probed'>['results']
 
 /**
  * Stores in a host's inventory how long its connections to other hosts took. The shortest connect time to a
@@ -25,7 +25,7 @@ type Results = ToCoordinatorBody<'probed'>['results']
 export const recordRoundTrips = async (
   context: CommitDeps,
   from: HostId,
-  results: Results,
+  results: ProbeResults,
 ): Promise<void> => {
   const row = context.state.hosts.get(from)
   const times = new Map<HostId, number>()

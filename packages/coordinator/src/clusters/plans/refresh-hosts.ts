@@ -58,7 +58,7 @@ export const refreshHostsForSpec = async (
   void (await Promise.all([
     refreshInventories(context, [
       ...previewNewMembers(context, spec, among),
-      ...fileReporters(context, spec),
+      ...membersToAskForFiles(context, spec),
       ...gpuReporters(context, spec),
     ]),
     // A warning about lost data is worth a longer wait for a busy host.
@@ -89,7 +89,7 @@ const volumeReporters = (context: Deps, spec: ClusterSpec, among?: HostScope): r
  * Returns the members to ask which files they have: all members if the spec's files or registries change, and
  * otherwise the members that need a file that the spec doesn't provide.
  */
-const fileReporters = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] => {
+const membersToAskForFiles = ({ state }: Deps, spec: ClusterSpec): readonly HostId[] => {
   const cluster = state.clusters.get(spec.cluster)
   if (cluster === undefined) return []
   const { spec: approved, resolved } = cluster

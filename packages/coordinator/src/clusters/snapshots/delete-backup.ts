@@ -12,13 +12,13 @@ import { openRequests } from '../../fleet/state/queries.ts'
 import { listRestoreCandidates } from '../../backups/snapshots/restore-candidates.ts'
 
 type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
-type Named = Pick<CachedBackup, 'snapshot'>
+type BackupRef = Pick<CachedBackup, 'snapshot'>
 
 /**
  * Throws if a server still has the backup's snapshot. The operator must delete it there through an approved
  * plan, which deletes the backup too.
  */
-const assertNotOnServer = ({ state }: Deps, row: ClusterRow, { snapshot: copy }: Named): void => {
+const assertNotOnServer = ({ state }: Deps, row: ClusterRow, { snapshot: copy }: BackupRef): void => {
   const holder = reportedSnapshotsOf(state, row).find(
     ({ snapshot }) =>
       snapshot.cluster === row.name && snapshot.name === copy.name && snapshot.sha256 === copy.sha256,
@@ -30,7 +30,11 @@ const assertNotOnServer = ({ state }: Deps, row: ClusterRow, { snapshot: copy }:
     )
 }
 
-const assertNotBeingRestored = ({ state }: Deps, row: ClusterRow, { snapshot: { name } }: Named): void => {
+const assertNotBeingRestored = (
+  { state }: Deps,
+  row: ClusterRow,
+  { snapshot: { name } }: BackupRef,
+): void => {
   const isNamed = openRequests(state, row.name).some(
     (one) => one.kind === 'restore' && one.params.snapshot === name,
   )
@@ -41,7 +45,7 @@ const assertNotBeingRestored = ({ state }: Deps, row: ClusterRow, { snapshot: { 
     )
 }
 
-const assertNotLastGood = (context: Deps, row: ClusterRow, { snapshot: copy }: Named): void => {
+const assertNotLastGood = (context: Deps, row: ClusterRow, { snapshot: copy }: BackupRef): void => {
   const { name } = copy
   const usable = listRestoreCandidates(context, row).filter(
     ({ flaw }) => flaw === null || flaw.kind === 'misdated',
@@ -52,14 +56,14 @@ const assertNotLastGood = (context: Deps, row: ClusterRow, { snapshot: copy }: N
     throw new DroverError('snapshot.last', `${name} is the last good snapshot of ${row.name}`)
 }
 
-const assertMayDelete = (context: Deps, copy: Named): void => {
+const assertMayDelete = (context: Deps, copy: BackupRef): void => {
   const row = context.state.clusters.get(copy.snapshot.cluster)
   if (row !== undefined)
     for (const check of [assertNotOnServer, assertNotBeingRestored, assertNotLastGood])
       check(context, row, copy)
 }
 
-const mayDelete = (context: Deps, copy: Named): boolean => {
+const mayDelete = (context: Deps, copy: BackupRef): boolean => {
   try {
     assertMayDelete(context, copy)
     return true

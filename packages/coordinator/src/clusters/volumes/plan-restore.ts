@@ -22,13 +22,13 @@ import { planWhenIdle, storeAndPlanRequest } from '../requests/plan-request.ts'
 import { selectVolumes } from './select-volumes.ts'
 
 type Restore = VolumeRestore & { readonly context: Context; readonly cluster: ClusterRow }
-type Chosen = VolumeStatus & { readonly backup: VolumeBackup }
+type VolumeToRestore = VolumeStatus & { readonly backup: VolumeBackup }
 type Item = RequestParams<'restore-volumes'>['volumes'][number]
 
-const unknown = (message: string, { name }: ClusterRow): DroverError =>
+const notFoundError = (message: string, { name }: ClusterRow): DroverError =>
   new DroverError('resource.unknown', `${message}: see drover get volumes ${name} -o wide`)
 
-const chooseBackups = async (restore: Restore): Promise<readonly Chosen[]> => {
+const chooseBackups = async (restore: Restore): Promise<readonly VolumeToRestore[]> => {
   const { context, cluster, claims, lost, backup: id = '' } = restore
   if ((restore.as ?? restore.backup) !== undefined && claims?.length !== 1)
     throw new DroverError('request.invalid', 'a new name or a backup can be given for one claim only')
@@ -38,11 +38,11 @@ const chooseBackups = async (restore: Restore): Promise<readonly Chosen[]> => {
       const lastFull = id === '' ? status.backups.find((one) => one === status.lastFull) : undefined
       const backup = lastFull ?? status.backups.find(({ snapshot }) => snapshot.startsWith(id))
       if (backup === undefined && claims !== undefined)
-        throw unknown(`${status.name} has no backup ${id}`.trim(), cluster)
+        throw notFoundError(`${status.name} has no backup ${id}`.trim(), cluster)
       return backup === undefined ? [] : [{ ...status, backup }]
     })
   if (chosen.length === 0)
-    throw unknown(`no ${lost === undefined ? 'such' : 'lost'} claim has a backup`, cluster)
+    throw notFoundError(`no ${lost === undefined ? 'such' : 'lost'} claim has a backup`, cluster)
   return chosen
 }
 
@@ -59,7 +59,10 @@ const takesPods = (state: FleetState, cluster: ClusterRow, host: HostRow): boole
  * Chooses the host to restore a volume onto. The default is the host that has or had the volume. If that host
  * is gone, the newest untainted member is assumed to be its replacement.
  */
-const chooseHost = ({ context: { state }, cluster, onto }: Restore, { host, backup }: Chosen): HostRow => {
+const chooseHost = (
+  { context: { state }, cluster, onto }: Restore,
+  { host, backup }: VolumeToRestore,
+): HostRow => {
   const members = memberHostsOf(state, cluster.resolved.roles).toSorted((a, b) => b.enrolledAt - a.enrolledAt)
   const found =
     onto === undefined
@@ -84,7 +87,7 @@ const chooseHost = ({ context: { state }, cluster, onto }: Restore, { host, back
  * Returns the claim to restore into. The current claim is preferred to the backed-up claim, because its
  * labels or size may have changed since the backup.
  */
-const templateOf = ({ context, cluster, as }: Restore, { claim, backup }: Chosen): Item['claim'] => {
+const templateOf = ({ context, cluster, as }: Restore, { claim, backup }: VolumeToRestore): Item['claim'] => {
   const current = claim === undefined || claim.volume?.local === null ? backup.claim : claim.template
   if (as === undefined) return current
   const renamed = { ...current, name: as, labels: {}, annotations: {} }
@@ -99,7 +102,7 @@ const templateOf = ({ context, cluster, as }: Restore, { claim, backup }: Chosen
 const approvedStorageOf = ({ spec }: ClusterRow, { path = '' }: VolumeBackup): string | undefined =>
   approvedFoldersOf(spec).find((folder) => folder === parentFolderOf(spec, path))
 
-const itemOf = (restore: Restore, chosen: Chosen): Item => {
+const itemOf = (restore: Restore, chosen: VolumeToRestore): Item => {
   const { cluster, as } = restore
   const { snapshot, load } = chosen.backup
   const claim = templateOf(restore, chosen)
@@ -119,7 +122,7 @@ const itemOf = (restore: Restore, chosen: Chosen): Item => {
   }
 }
 
-const obstacleOf = ({ claim }: Chosen): string | null => {
+const obstacleOf = ({ claim }: VolumeToRestore): string | null => {
   if (claim?.volume?.local === null) return "it isn't a folder on one host now"
   const pod = claim?.barePod ?? null
   return pod === null
@@ -129,7 +132,7 @@ const obstacleOf = ({ claim }: Chosen): string | null => {
 
 const DELETE_PATCH = '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}'
 
-const findInPlaceEffects = (cluster: string, chosen: Chosen): readonly Finding[] => {
+const findInPlaceEffects = (cluster: string, chosen: VolumeToRestore): readonly Finding[] => {
   const { name: claim, host, state } = chosen
   const reason = obstacleOf(chosen)
   const volume = chosen.claim?.volume?.name
@@ -147,7 +150,7 @@ const findInPlaceEffects = (cluster: string, chosen: Chosen): readonly Finding[]
 
 const findingsOf = (
   { context, cluster: { name: cluster }, as, backup: id }: Restore,
-  chosen: Chosen,
+  chosen: VolumeToRestore,
 ): readonly Finding[] => {
   const { name: claim, backup } = chosen
   const earlier = earlierBackupOf(chosen) ?? backup

@@ -87,7 +87,7 @@ export const recordWorkloads = async (
   if (decision.run?.state.kind === 'done') workloadWatchesOf(state).delete(cluster)
 }
 
-const UNCHECKED: InterruptedHost = {
+const UNCHECKED_HOST: InterruptedHost = {
   before: { workloads: [], volumes: [], containers: [] },
   returns: true,
   boot: '',
@@ -102,7 +102,7 @@ export const skipWorkloadWaits = async (context: CommitDeps, run: RunRow): Promi
   const all = Object.entries(watch.interrupted) as [HostId, InterruptedHost][]
   const kind = all.some(([, { before }]) => before.workloads.length > 0) ? 'workloads' : 'volumes'
   const skipped = [
-    ...[...watch.unreadable].map((id) => [id, UNCHECKED] as const),
+    ...[...watch.unreadable].map((id) => [id, UNCHECKED_HOST] as const),
     ...all
       .filter(([, { before }]) => before[kind].length > 0)
       .map(([id, host]) => [id, { ...host, before: { ...host.before, [kind]: [] } }] as const),

@@ -49,7 +49,7 @@ const fixedAddressesOf = (
   return host.existing.flags['node-ip'] ?? (isImplied ? undefined : [address.ip])
 }
 
-const unless = (values: readonly string[] | undefined, implied: readonly (string | undefined)[]) =>
+const withoutImplied = (values: readonly string[] | undefined, implied: readonly (string | undefined)[]) =>
   values?.filter((value) => !implied.includes(value))
 
 const networkFlagsOf = (
@@ -60,18 +60,18 @@ const networkFlagsOf = (
   const { flags, ip, node } = existing
   const serverIps = all.servers.flatMap((server) => nodeAddressesOf(server.existing))
   return {
-    'advertise-address': unless(flags['advertise-address'], [flags['node-external-ip']?.[0] ?? ip]),
-    'flannel-iface': unless(flags['flannel-iface'] ?? [defaultInterface ?? ''], [
+    'advertise-address': withoutImplied(flags['advertise-address'], [flags['node-external-ip']?.[0] ?? ip]),
+    'flannel-iface': withoutImplied(flags['flannel-iface'] ?? [defaultInterface ?? ''], [
       nodeAddressOf(host)?.iface,
       '',
     ]),
     'node-ip': fixedAddressesOf(host, all.network),
-    'node-name': unless([node], [name]),
-    server: unless(
+    'node-name': withoutImplied([node], [name]),
+    server: withoutImplied(
       flags['server'],
       all.servers.map((server) => apiUrl(server.existing.ip)),
     ),
-    'tls-san': unless(flags['tls-san'], [...serverIps, all.endpoint]),
+    'tls-san': withoutImplied(flags['tls-san'], [...serverIps, all.endpoint]),
   }
 }
 

@@ -67,7 +67,7 @@ const GENERATED_FLAGS: readonly string[] = [
  * Returns the flags to compare. The snapshot flags are left out unless the spec keeps k3s's own snapshots,
  * because the change to Drover's snapshots is reported separately.
  */
-const comparable = (flags: K3sFlagValues, wanted: K3sConfig): K3sFlagValues =>
+const comparableFlags = (flags: K3sFlagValues, wanted: K3sConfig): K3sFlagValues =>
   Object.fromEntries(
     Object.entries(hasK3sSnapshots(wanted) ? flags : withoutSnapshotFlags(flags))
       .filter(([flag]) => !UNCOMPARED_FLAGS.test(flag))
@@ -134,7 +134,7 @@ export const compareK3sSettings = (compared: SettingsComparisonInput): SettingsD
   // Compare using the Node's actual name, which already reflects `node-name` and `with-node-id`. The name is
   // validated elsewhere.
   const settingsOf = (flags: K3sFlagValues): K3sFlagValues =>
-    effectiveK3sSettings({ ...comparable(flags, wanted), 'node-name': [existing.node] }, host)
+    effectiveK3sSettings({ ...comparableFlags(flags, wanted), 'node-name': [existing.node] }, host)
   const running = settingsOf(flagsWithSecretReferences(existing))
   const outsideSpec = Object.entries(existing.flags).filter(([flag]) => wanted[flag] === undefined)
   // Compare twice: with only the spec's config, then with the other running flags added, because k3s derives

@@ -62,7 +62,7 @@ const joinFieldsOf = (hosts: readonly HostSettings[]): readonly SpecField[] => {
 export const hostOfUrl = (url: string): string =>
   /^https:\/\/(?:\[([^\]]+)\]|([^/:]+))(?::\d+)?\/?$/.exec(url)?.slice(1).join('') ?? ''
 
-const renamed = (
+const flagsToSpecFields = (
   flags: K3sFlagValues,
   names: Readonly<Record<string, string>>,
   path: readonly string[],
@@ -81,8 +81,8 @@ export const settingFieldsOf = (
   return [
     ...labelAndTaintFieldsOf(hosts),
     ...(quotaGb === undefined ? [] : [[['etcd', 'quotaGb'], quotaGb] as const]),
-    ...renamed(servers[0]?.flags ?? {}, NETWORK_FIELDS, ['network']),
-    ...hosts.flatMap(({ name, flags }) => renamed(flags, NODE_FIELDS, ['nodes', name])),
+    ...flagsToSpecFields(servers[0]?.flags ?? {}, NETWORK_FIELDS, ['network']),
+    ...hosts.flatMap(({ name, flags }) => flagsToSpecFields(flags, NODE_FIELDS, ['nodes', name])),
     ...joinFieldsOf(hosts),
     ...sanFieldsOf(servers),
     ...optionFieldsOf(

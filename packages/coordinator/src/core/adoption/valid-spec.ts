@@ -5,7 +5,7 @@ import { type Document, isCollection, isMap, isNode, isScalar, isSeq, LineCounte
 type Path = readonly (string | number)[]
 
 /** The smallest parts of a spec that can be left out, as patterns of their paths. `#` is an index. */
-const REMOVABLE: readonly (readonly string[])[] = [
+const REMOVABLE_PATHS: readonly (readonly string[])[] = [
   ...['options', 'serverOptions', 'agentOptions', 'nodes * options'].flatMap((at) => [
     `${at} * #`,
     `${at} *`,
@@ -55,7 +55,7 @@ const refusedPathsIn = (text: string, faults: readonly FieldError[]): readonly P
     .toSorted((a, b) => b - a)
     .flatMap((offset) => {
       const path = pathAt(contents, offset)
-      const pattern = REMOVABLE.find((one) => fits(one, path))
+      const pattern = REMOVABLE_PATHS.find((one) => fits(one, path))
       return pattern === undefined ? [] : [path.slice(0, pattern.length)]
     })
   return [...new Map(paths.map((path) => [JSON.stringify(path), path])).values()]

@@ -19,7 +19,7 @@ export type ExposureInput = {
   readonly coordinatorBackups: readonly StoredData[]
 }
 
-const NOTHING: DataLoss = { loses: 'nothing', restoresTo: null, byHand: false, lacksKey: false }
+const NO_DATA_LOSS: DataLoss = { loses: 'nothing', restoresTo: null, byHand: false, lacksKey: false }
 
 const newestOf = (all: readonly StoredData[]): Time =>
   all.reduce((newest, { at }) => Math.max(newest, at), -Infinity)
@@ -27,7 +27,7 @@ const newestOf = (all: readonly StoredData[]): Time =>
 const lossOf = (input: ExposureInput, isLost: (machine: string) => boolean): DataLoss => {
   const { servers, stored, coordinatorBackups } = input
   const running = servers.filter(({ machine, isUp }) => isUp && !isLost(machine))
-  if (running.length >= quorumOf(servers.length)) return NOTHING
+  if (running.length >= quorumOf(servers.length)) return NO_DATA_LOSS
   const survives = ({ machine }: StoredData): boolean => machine === null || !isLost(machine)
   const hasCoordinator =
     !isLost(COORDINATOR_MACHINE) ||
@@ -36,7 +36,7 @@ const lossOf = (input: ExposureInput, isLost: (machine: string) => boolean): Dat
   const usable = surviving.filter((copy) => hasCoordinator || copy.opensWithoutCoordinator)
   const lacksKey = newestOf(surviving) > newestOf(usable)
   return usable.length === 0
-    ? { ...NOTHING, loses: 'everything', lacksKey }
+    ? { ...NO_DATA_LOSS, loses: 'everything', lacksKey }
     : { loses: 'changes', restoresTo: newestOf(usable), byHand: !hasCoordinator, lacksKey }
 }
 
@@ -62,7 +62,7 @@ export const worstMachineLoss = (
     .map((machine) => ({ machine, loss: lossOf(input, (one) => one === machine) }))
     .reduce<ReturnType<typeof worstMachineLoss>>(
       (worst, one) => (isWorse(one.loss, worst.loss) ? one : worst),
-      { machine: null, loss: NOTHING },
+      { machine: null, loss: NO_DATA_LOSS },
     )
 }
 

@@ -20,10 +20,14 @@ const specLines = ({ spec, resolved: { versionWord } }: ApprovedConfig): readonl
     addons: spec.addons?.map((addon) => ({ ...addon, manifest: undefined })),
   })
 
-type Texts = { readonly before: string; readonly after: string }
+type TextsToCompare = { readonly before: string; readonly after: string }
 
 /** If a text has too many lines to compare, the diff has only a line count. */
-const diffTexts = (name: string, { before, after }: Texts, linesOf: typeof fileLines): Diff | null => {
+const diffTexts = (
+  name: string,
+  { before, after }: TextsToCompare,
+  linesOf: typeof fileLines,
+): Diff | null => {
   if (before === after) return null
   const old = linesOf(before)
   const next = linesOf(after)

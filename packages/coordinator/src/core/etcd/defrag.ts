@@ -40,9 +40,9 @@ export type Defrag = Omit<EtcdDefrag, 'members' | 'progress'> & {
   readonly step: (DefragStep & { readonly order: string }) | null
 }
 
-type Start = Pick<Defrag, 'id' | 'uid' | 'incarnation' | 'trigger' | 'requestedBy' | 'startedAt'>
+type DefragStart = Pick<Defrag, 'id' | 'uid' | 'incarnation' | 'trigger' | 'requestedBy' | 'startedAt'>
 
-export const newDefrag = ({ servers, isFull }: EtcdCluster, start: Start): Defrag => ({
+export const newDefrag = ({ servers, isFull }: EtcdCluster, start: DefragStart): Defrag => ({
   ...start,
   state: 'running',
   endedAt: null,

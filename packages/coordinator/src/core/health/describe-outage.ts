@@ -3,7 +3,7 @@ import { describeOutcomes, describeStopped } from './describe-workloads.ts'
 
 type Loss = Omit<Outage['hosts'][number], 'lines'>
 
-type Circumstances = Pick<Outage, 'error' | 'omitted'> & {
+type OutageContext = Pick<Outage, 'error' | 'omitted'> & {
   readonly cluster: string
   /** Its Drover agent is connected, so the host isn't off, and only its k3s has to come back. */
   readonly isOnline: boolean
@@ -28,7 +28,7 @@ const describeExtent = ({ host, confirmed }: Loss, stopped: string | null): stri
 /** Says which workloads have stopped because of a host, and what becomes of them. */
 export const describeDamage = (
   loss: Loss,
-  { cluster, error, omitted, isOnline }: Circumstances,
+  { cluster, error, omitted, isOnline }: OutageContext,
 ): string[] => {
   const { host, workloads } = loss
   if (error !== null) return [`Drover can't tell which workloads are affected: ${error}.`]

@@ -3,7 +3,7 @@ import { formatDuration, formatList, type LostWorkload, pluralize } from '@drove
 import { formatFirst } from '../planner/cluster-state/names.ts'
 
 /** `remedies` has what to do about an outcome. */
-type Wording = {
+type DescribeOptions = {
   readonly host: string
   readonly maxNames: number
   readonly remedies?: Partial<Readonly<Record<LossOutcome, string>>>
@@ -43,7 +43,7 @@ const nameOf = ({ name, service, readyElsewhere }: LostWorkload): string => {
 /** Returns one line for each outcome, which names its workloads. */
 export const describeOutcomes = (
   workloads: readonly LostWorkload[],
-  { host, maxNames, remedies = {} }: Wording,
+  { host, maxNames, remedies = {} }: DescribeOptions,
 ): readonly string[] =>
   Object.entries(labelsOf(host)).flatMap(([outcome, label]) => {
     const own = workloads.filter((one) => one.outcome === outcome)

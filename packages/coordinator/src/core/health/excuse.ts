@@ -21,7 +21,7 @@ const RECOVERY_MS = 60_000
  * The reasons that look the same whether a run or a fault has stopped k3s. A crash is always reported with a
  * reason that isn't listed here.
  */
-const DELIBERATE: ReadonlySet<string> = new Set([
+const DELIBERATE_REASONS: ReadonlySet<string> = new Set([
   'K3sStopped',
   'K3sNotInstalled',
   'K3sUninstalled',
@@ -42,7 +42,7 @@ const OF_THE_MACHINE: ReadonlySet<HostConditionType> = new Set([
 ])
 
 /** The conditions that depend on other hosts, and so follow any change with a delay. */
-const SHARED: ReadonlySet<string> = new Set<Condition['type']>([
+const SHARED_CONDITIONS: ReadonlySet<string> = new Set<Condition['type']>([
   'APIServerAvailable',
   'EtcdMemberHealthy',
   'EndpointReachable',
@@ -75,7 +75,7 @@ export const excuseSideEffects = <T extends string>(
 ): Readonly<Record<T, Verdict>> =>
   input.isChanging
     ? mapVerdicts(verdicts, (verdict, type) =>
-        isFalse(verdict) && SHARED.has(type) && !isStanding(history?.[type], input)
+        isFalse(verdict) && SHARED_CONDITIONS.has(type) && !isStanding(history?.[type], input)
           ? RUN_IN_PROGRESS
           : verdict,
       )
@@ -87,7 +87,7 @@ const isK3sExcused = ({ reason }: Verdict, member: MemberInput, input: Condition
     reason === 'WaitingForPeers' ||
     reason === 'ServerUnreachable' ||
     (reason === 'K3sExited' && !member.canCheck)
-  return input.isChangingAllHosts || mayBeWaiting || (member.isChanging && DELIBERATE.has(reason))
+  return input.isChangingAllHosts || mayBeWaiting || (member.isChanging && DELIBERATE_REASONS.has(reason))
 }
 
 /** Changes a fault to Unknown if a run causes it on purpose on this host. A crash of k3s is never excused. */
@@ -111,7 +111,9 @@ export const excuseRecovery = <T extends string>(
   now: number,
 ): Readonly<Record<T, Verdict>> =>
   mapVerdicts(verdicts, (verdict, type) =>
-    isRootFault(verdict) && SHARED.has(type) && now - (history?.[type]?.effectAt ?? -Infinity) < RECOVERY_MS
+    isRootFault(verdict) &&
+    SHARED_CONDITIONS.has(type) &&
+    now - (history?.[type]?.effectAt ?? -Infinity) < RECOVERY_MS
       ? unknown('Recovering', { subject: type, evidence: verdict.evidence })
       : verdict,
   )

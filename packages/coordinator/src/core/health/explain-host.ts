@@ -1,7 +1,12 @@
 import { asEffectOf, type HostVerdicts, isFalse, isTrue, mapVerdicts, type Verdict } from './verdict.ts'
 
 /** Reasons that say that k3s isn't up, but not why. */
-const UNEXPLAINED: ReadonlySet<string> = new Set(['CrashLoop', 'K3sExited', 'K3sStarting', 'StartStalled'])
+const UNEXPLAINED_REASONS: ReadonlySet<string> = new Set([
+  'CrashLoop',
+  'K3sExited',
+  'K3sStarting',
+  'StartStalled',
+])
 /** Reasons for a k3s failure that the host's disk or memory condition describes more exactly. */
 const OF_SHORTAGE: ReadonlySet<string> = new Set(['DiskFull', 'NoSpaceLeft', 'DiskReadOnly', 'OutOfMemory'])
 /** Reasons that a wrong clock can cause. */
@@ -33,7 +38,7 @@ const causeOfK3sFault = (host: HostVerdicts): Verdict | undefined => {
   if (BEYOND_APPLY.has(drift.finding?.code ?? '')) return drift
   if (ABOUT_CERTIFICATES.test(k3s.reason)) return firstFault(host.ClockSynchronized)
   if (OF_SHORTAGE.has(k3s.reason)) return shortageOf(host)
-  if (!UNEXPLAINED.has(k3s.reason)) return undefined
+  if (!UNEXPLAINED_REASONS.has(k3s.reason)) return undefined
   return shortageOf(host) ?? (VAGUE_DRIFT.has(drift.reason) ? undefined : firstFault(drift))
 }
 

@@ -20,7 +20,7 @@ export type ConditionHistories = {
 export const EMPTY_HISTORIES: ConditionHistories = { cluster: {}, hosts: new Map() }
 
 /** These causes aren't faults, so their effects need no time to recover. */
-const HARMLESS: ReadonlySet<string> = new Set([
+const HARMLESS_REASONS: ReadonlySet<string> = new Set([
   'Reconnecting',
   'Rebooting',
   'Checking',
@@ -28,7 +28,8 @@ const HARMLESS: ReadonlySet<string> = new Set([
   'AgentTooOld',
 ])
 
-const isEffectOfFault = ({ causedBy }: Verdict): boolean => causedBy !== undefined && !HARMLESS.has(causedBy)
+const isEffectOfFault = ({ causedBy }: Verdict): boolean =>
+  causedBy !== undefined && !HARMLESS_REASONS.has(causedBy)
 
 const isUnchanged = (record: ConditionRecord, { status, reason, causedBy }: Verdict): boolean =>
   record.status === status && record.reason === reason && record.isEffect === (causedBy !== undefined)

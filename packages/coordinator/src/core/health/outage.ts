@@ -10,13 +10,17 @@ const REFRESH_MS = { min: 10_000, max: 60_000 } as const
 /** Every client of the overview gets this list with each change. */
 const MAX_LISTED = 100
 
-type Situation = { readonly run: ClusterOverview['run']; readonly startedAt: number; readonly now: number }
+type OutageContext = {
+  readonly run: ClusterOverview['run']
+  readonly startedAt: number
+  readonly now: number
+}
 
 /**
  * Whether a member's pods may be gone. A Node that isn't Ready is out of all Services, even if its containers
  * still run. A disconnected host is suspected until the servers see that its k3s runs.
  */
-export const mayHaveLostPods = (host: HostOverview, { run, startedAt, now }: Situation): boolean => {
+export const mayHaveLostPods = (host: HostOverview, { run, startedAt, now }: OutageContext): boolean => {
   const { silentSince, rebooting, others } = host
   if (rebooting === true) return false
   const isChanging = run?.state === 'running' || run?.state === 'waiting'

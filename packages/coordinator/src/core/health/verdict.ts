@@ -24,14 +24,14 @@ export type Verdict = Pick<Condition, 'status' | 'reason'> & {
 export type HostVerdicts = Readonly<Record<HostConditionType, Verdict>>
 export type ClusterVerdicts = Readonly<Record<ClusterConditionType, Verdict>>
 
-type Details = Omit<Verdict, 'status' | 'reason'>
+type VerdictDetails = Omit<Verdict, 'status' | 'reason'>
 
-export const failed = (reason: string, details?: Details): Verdict => ({
+export const failed = (reason: string, details?: VerdictDetails): Verdict => ({
   status: 'False',
   reason,
   ...details,
 })
-export const unknown = (reason: string, details?: Details): Verdict => ({
+export const unknown = (reason: string, details?: VerdictDetails): Verdict => ({
   status: 'Unknown',
   reason,
   ...details,

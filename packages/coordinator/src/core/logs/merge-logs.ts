@@ -21,7 +21,7 @@ export type LogsQuery = {
   readonly now: Time
 }
 
-type Gap = ComponentLogs['gaps'][number]
+type LogGap = ComponentLogs['gaps'][number]
 type Line = ComponentLogs['lines'][number]
 
 /** Merges the log lines of all hosts by time, and marks the places where lines are missing. */
@@ -54,7 +54,7 @@ const LOG_START_CODES = {
   file: 'log.begins.file',
 } as const
 
-const gapsOf = ({ host, lines, more, begins }: ReceivedLogs, query: LogsQuery): readonly Gap[] => {
+const gapsOf = ({ host, lines, more, begins }: ReceivedLogs, query: LogsQuery): readonly LogGap[] => {
   const dropped = lines.filter(({ kind }) => kind === 'gap')
   const isShort = more && (query.since !== null || lines.length < query.lines)
   return [

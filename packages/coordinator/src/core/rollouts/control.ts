@@ -4,7 +4,7 @@ import { isWaitingForTurn, mapItems, type Rollout, type RolloutItem } from './ro
 /** Who acts on a rollout, and when. */
 export type Actor = { readonly by: string; readonly now: Time }
 
-const skipped = (item: RolloutItem, message: Message, now: Time): RolloutItem => ({
+const markSkipped = (item: RolloutItem, message: Message, now: Time): RolloutItem => ({
   ...item,
   state: 'skipped',
   message,
@@ -46,7 +46,7 @@ export const withoutItems = (rollout: Rollout, names: readonly string[], { by, n
     )
   return mapItems(rollout, (item) =>
     named.has(item.name) && !['unchanged', 'done', 'skipped'].includes(item.state)
-      ? skipped(item, createMessage('rollout.item.skipped', { who: by }), now)
+      ? markSkipped(item, createMessage('rollout.item.skipped', { who: by }), now)
       : item,
   )
 }
@@ -76,7 +76,7 @@ export const cancelled = (rollout: Rollout, { by, now }: Actor): Rollout => {
   const message = createMessage('rollout.cancelled', { id: rollout.id, who: by })
   const endedAt = rollout.state === 'planned' ? now : null
   return mapItems({ ...rollout, state: 'cancelled', message, endedAt }, (item) =>
-    isWaitingForTurn(item) ? skipped(item, createMessage('rollout.item.cancelled'), now) : item,
+    isWaitingForTurn(item) ? markSkipped(item, createMessage('rollout.item.cancelled'), now) : item,
   )
 }
 
@@ -93,7 +93,7 @@ export const replacedBy = (rollout: Rollout, newer: Rollout, now: Time): Rollout
   const isTaken = (item: RolloutItem): boolean => names.has(item.name) && mayStillStart(item)
   if (rollout.state === 'cancelled' || !rollout.items.some(isTaken)) return rollout
   const reason = createMessage('rollout.item.newer-rollout', { other: newer.id })
-  const rest = mapItems(rollout, (item) => (isTaken(item) ? skipped(item, reason, now) : item))
+  const rest = mapItems(rollout, (item) => (isTaken(item) ? markSkipped(item, reason, now) : item))
   if (rest.state === 'postponed' || rest.items.some(mayStillStart)) return rest
   const message = createMessage('rollout.replaced', { id: rollout.id, other: newer.id })
   return { ...rest, state: 'cancelled', message }

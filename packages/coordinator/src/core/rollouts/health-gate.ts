@@ -43,7 +43,7 @@ const newFaultsOf = ({ baseline }: RolloutItem, faults: readonly Fault[]): reado
   return [...causes, ...effects].filter(isNew)
 }
 
-const unhealthy = (item: RolloutItem, { text }: Fault): RolloutItem => ({
+const markUnhealthy = (item: RolloutItem, { text }: Fault): RolloutItem => ({
   ...item,
   state: 'failed',
   message: createMessage('rollout.item.unhealthy', { why: text }),
@@ -62,7 +62,7 @@ export const checkChangedItem = (
   const fresh = newFaultsOf(item, faults)
   const fault = fresh.find(isFalse)
   const unknown = fresh[0]
-  if (fault !== undefined) return unhealthy(item, fault)
+  if (fault !== undefined) return markUnhealthy(item, fault)
   if (unknown === undefined) return { ...item, state: 'watching', message: null }
   if (now - since < UNKNOWN_LIMIT_MS) {
     const message = createMessage('rollout.item.checking', { condition: conditionNameOf(unknown) })
@@ -77,5 +77,5 @@ export const checkChangedItem = (
 export const checkEarlierItem = (item: RolloutItem, faults: readonly Fault[]): RolloutItem => {
   const offline = new Set(faults.flatMap(({ type, host }) => (type === 'Reachable' ? [host] : [])))
   const fault = newFaultsOf(item, faults).find((one) => isFalse(one) && !offline.has(one.host))
-  return fault === undefined ? item : unhealthy(item, fault)
+  return fault === undefined ? item : markUnhealthy(item, fault)
 }

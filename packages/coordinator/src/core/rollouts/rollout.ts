@@ -14,7 +14,7 @@ export type RolloutItem = {
   /** The cluster's UID, or null until it exists. */
   readonly uid: string | null
   readonly hosts: readonly HostId[]
-  /** Data of the rollout's kind. */
+  /** Parameters whose shape depends on the rollout's `kind`. */
   readonly params: Json
   /** The plan that was shown for approval. */
   readonly plan: string | null
@@ -41,7 +41,7 @@ export type RolloutHeader = {
   readonly id: string
   readonly kind: RolloutKindName
   readonly title: string
-  /** Data of the rollout's kind. */
+  /** Parameters whose shape depends on the rollout's `kind`. */
   readonly params: Json
   readonly strategy: RolloutStrategy
   readonly state: RolloutState

@@ -10,8 +10,8 @@ import {
 } from '@drover/protocol'
 import { stepDefinitionOf } from '../planner/step-of.ts'
 
-type Working = 'checking' | 'applying' | 'verifying' | 'undoing'
-type Undone = Extract<OrderReport, { state: 'failed' }>['undone']
+type WorkingPhase = 'checking' | 'applying' | 'verifying' | 'undoing'
+type UndoOutcome = Extract<OrderReport, { state: 'failed' }>['undone']
 
 /** The reasons why the coordinator may stop waiting for the result of a step that it sent to a host. */
 export const ABANDON_REASONS = {
@@ -23,13 +23,13 @@ export const ABANDON_REASONS = {
 
 export type AbandonReason = keyof typeof ABANDON_REASONS
 
-type Abandoned = { readonly kind: 'abandoned'; readonly at: Time; readonly reason: AbandonReason }
+type AbandonedState = { readonly kind: 'abandoned'; readonly at: Time; readonly reason: AbandonReason }
 
 /** The state of an order (a signed step for one host). Times are on the coordinator's clock. */
 export type OrderState =
   | { readonly kind: 'queued' }
   | { readonly kind: 'sent' | 'received'; readonly at: Time }
-  | { readonly kind: Working; readonly at: Time; readonly detail: string; readonly elapsedMs: number }
+  | { readonly kind: WorkingPhase; readonly at: Time; readonly detail: string; readonly elapsedMs: number }
   | {
       readonly kind: 'done'
       readonly at: Time
@@ -43,12 +43,12 @@ export type OrderState =
       readonly code: ErrorCode
       readonly message: string
       readonly evidence: string
-      readonly undone: Undone
+      readonly undone: UndoOutcome
       readonly elapsedMs: number
     }
   | { readonly kind: 'refused'; readonly at: Time; readonly code: ErrorCode; readonly message: string }
   | { readonly kind: 'superseded'; readonly at: Time; readonly by: string }
-  | Abandoned
+  | AbandonedState
 
 /**
  * An event that changes the state of an order (a signed step for one host). Reports come from the host's
@@ -58,21 +58,21 @@ export type OrderEvent =
   | { readonly kind: 'sent'; readonly at: Time }
   | { readonly kind: 'reported'; readonly at: Time; readonly report: OrderReport }
   | { readonly kind: 'superseded'; readonly at: Time; readonly by: string }
-  | Abandoned
+  | AbandonedState
 
-const ENDED: readonly OrderState['kind'][] = ['done', 'failed', 'refused', 'superseded', 'abandoned']
+const FINAL_STATES: readonly OrderState['kind'][] = ['done', 'failed', 'refused', 'superseded', 'abandoned']
 
 /**
  * True once the coordinator has stopped waiting for a step's result. Later reports from the host are then
  * ignored, except that an abandoned step still accepts a late result.
  */
-export const isOrderEnded = (state: OrderState): boolean => ENDED.includes(state.kind)
+export const isOrderEnded = (state: OrderState): boolean => FINAL_STATES.includes(state.kind)
 
 /** True if the host may have started the order, so that only the host can say how it ended. */
 export const isOrderStarted = (state: OrderState): boolean =>
   state.kind !== 'queued' && state.kind !== 'sent' && !isOrderEnded(state)
 
-const reported = (state: OrderState, at: Time, report: OrderReport): OrderState => {
+const applyReport = (state: OrderState, at: Time, report: OrderReport): OrderState => {
   switch (report.state) {
     case 'received':
       return isOrderStarted(state) ? state : { kind: 'received', at }
@@ -95,9 +95,9 @@ const reported = (state: OrderState, at: Time, report: OrderReport): OrderState 
   }
 }
 
-const afterAbandoned = (state: Abandoned, event: OrderEvent): OrderState => {
+const afterAbandoned = (state: AbandonedState, event: OrderEvent): OrderState => {
   if (event.kind === 'abandoned') return event
-  const late = event.kind === 'reported' ? reported(state, event.at, event.report) : state
+  const late = event.kind === 'reported' ? applyReport(state, event.at, event.report) : state
   return isOrderEnded(late) ? late : state
 }
 
@@ -114,7 +114,7 @@ export const transitionOrder = (state: OrderState, event: OrderEvent): OrderStat
     case 'sent':
       return isOrderStarted(state) ? state : { kind: 'sent', at: event.at }
     case 'reported':
-      return reported(state, event.at, event.report)
+      return applyReport(state, event.at, event.report)
     case 'superseded':
       return isOrderStarted(state) ? state : { kind: 'superseded', at: event.at, by: event.by }
   }

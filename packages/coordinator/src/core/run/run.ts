@@ -79,7 +79,7 @@ const countAttempt = (run: Run, key: ActionKey, counter: keyof AttemptCounts): R
 
 const withState = (run: Run, state: RunState): Run => ({ ...run, state })
 
-const planned = (run: Run, { actions, waits, open, left = [] }: Counts): Run => {
+const onRoundPlanned = (run: Run, { actions, waits, open, left = [] }: Counts): Run => {
   if (!isRunActive(run)) return run
   if (actions + open > 0) return withState(run, { kind: 'running' })
   if (waits > 0) return withState(run, { kind: 'waiting' })
@@ -97,7 +97,7 @@ const BAD_CHANGE_CODES: ReadonlySet<ErrorCode> = new Set(['k3s.rolled-back', 'k3
  * agent that the run finished without, the finished run is marked as failed. Otherwise that agent would get
  * the same change again when it catches up.
  */
-const failed = (run: Run, event: Extract<RunEvent, { kind: 'order-failed' }>): Run => {
+const onOrderFailed = (run: Run, event: Extract<RunEvent, { kind: 'order-failed' }>): Run => {
   const next = countAttempt(run, event.key, 'failed')
   if (agentsSkippedBy(run).length > 0 && BAD_CHANGE_CODES.has(event.code))
     return withState(next, { kind: 'failed', said: event.said })
@@ -106,13 +106,13 @@ const failed = (run: Run, event: Extract<RunEvent, { kind: 'order-failed' }>): R
     : next
 }
 
-const stopped = (run: Run, state: RunState): Run => (isRunActive(run) ? withState(run, state) : run)
+const stopIfActive = (run: Run, state: RunState): Run => (isRunActive(run) ? withState(run, state) : run)
 
 /**
  * Resumes a stopped run. It resets each action's send and failure counts, but an action that succeeded still
  * counts as sent once.
  */
-const retried = (run: Run): Run => {
+const onRetry = (run: Run): Run => {
   const attempts = Object.entries(run.attempts).map(
     ([key, { done }]) => [key, { sent: Math.min(done, 1), done, failed: 0 }] as const,
   )
@@ -121,20 +121,21 @@ const retried = (run: Run): Run => {
 
 type Handlers = { readonly [K in RunEvent['kind']]: (run: Run, event: Extract<RunEvent, { kind: K }>) => Run }
 
-const ended = (run: Run, event: { readonly kind: 'cancelled' | 'superseded'; readonly by: string }): Run =>
+const endRun = (run: Run, event: { readonly kind: 'cancelled' | 'superseded'; readonly by: string }): Run =>
   isRunOver(run) ? run : withState(run, { kind: event.kind, by: event.by })
 
 const HANDLERS: Handlers = {
-  planned,
+  planned: onRoundPlanned,
   sent: (run, { key }) => countAttempt(run, key, 'sent'),
   'order-done': (run, { key }) => countAttempt(run, key, 'done'),
-  'order-failed': failed,
-  asks: (run, { said: message }) => stopped(run, { kind: 'asking', said: message }),
-  fatal: (run, { said: message }) => stopped(run, { kind: 'failed', said: message }),
-  paused: (run, { by }) => stopped(run, { kind: 'paused', said: createMessage('run.paused', { who: by }) }),
-  cancelled: ended,
-  superseded: ended,
-  retried: (run) => (canRetryRun(run) ? retried(run) : run),
+  'order-failed': onOrderFailed,
+  asks: (run, { said: message }) => stopIfActive(run, { kind: 'asking', said: message }),
+  fatal: (run, { said: message }) => stopIfActive(run, { kind: 'failed', said: message }),
+  paused: (run, { by }) =>
+    stopIfActive(run, { kind: 'paused', said: createMessage('run.paused', { who: by }) }),
+  cancelled: endRun,
+  superseded: endRun,
+  retried: (run) => (canRetryRun(run) ? onRetry(run) : run),
 }
 
 /**

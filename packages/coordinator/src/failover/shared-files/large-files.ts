@@ -8,10 +8,10 @@ import type { SharedFileRow } from '../../store/postgres/shared-file-rows.ts'
 
 export const SHARED_FOLDERS = ['artifacts', 'snapshots', 'coordinator-backups'] as const
 
-const NAME = String.raw`[a-zA-Z0-9][\w.-]*`
+const FILE_NAME_PATTERN = String.raw`[a-zA-Z0-9][\w.-]*`
 const CLUSTER_FOLDER = /^[a-z0-9][a-z0-9.-]*$/
 const SHARED_PATH = new RegExp(
-  String.raw`^(?:artifacts/[0-9a-f]{64}|snapshots/${NAME}\.owner|(?:coordinator-backups|snapshots/${NAME})/${NAME}\.(?:age|manifest|copy))$`,
+  String.raw`^(?:artifacts/[0-9a-f]{64}|snapshots/${FILE_NAME_PATTERN}\.owner|(?:coordinator-backups|snapshots/${FILE_NAME_PATTERN})/${FILE_NAME_PATTERN}\.(?:age|manifest|copy))$`,
 )
 
 /**

@@ -29,7 +29,7 @@ export type Publisher = {
   readonly cleanUp: () => Promise<void>
 }
 
-type Publishing = {
+type PublisherState = {
   readonly db: Db
   readonly root: string
   /** The files that are both here and in the database, by folder and path. */
@@ -38,14 +38,14 @@ type Publishing = {
   readonly writing: Set<string>
 }
 
-const sharedIn = ({ shared }: Publishing, folder: string): Map<string, NewSharedFile> => {
+const sharedIn = ({ shared }: PublisherState, folder: string): Map<string, NewSharedFile> => {
   const files = shared.get(folder) ?? new Map<string, NewSharedFile>()
   shared.set(folder, files)
   return files
 }
 
 const writeChunks = async (
-  { db }: Publishing,
+  { db }: PublisherState,
   { file, content }: { readonly file: FileHandle; readonly content: string },
   signal?: AbortSignal,
 ): Promise<Pick<NewSharedFile, 'size' | 'sha256'>> => {
@@ -61,7 +61,7 @@ const writeChunks = async (
   }
 }
 
-const record = async (publishing: Publishing, row: NewSharedFile): Promise<void> => {
+const record = async (publishing: PublisherState, row: NewSharedFile): Promise<void> => {
   const files = sharedIn(publishing, dirname(row.path))
   const replaced = files.get(row.path)?.content ?? null
   await writeSharedFile(publishing.db, row)
@@ -70,7 +70,7 @@ const record = async (publishing: Publishing, row: NewSharedFile): Promise<void>
   if (replaced !== null) await deleteSharedContent(publishing.db, replaced)
 }
 
-const publishFile = async (publishing: Publishing, path: string, signal?: AbortSignal): Promise<void> => {
+const publishFile = async (publishing: PublisherState, path: string, signal?: AbortSignal): Promise<void> => {
   const before = sharedIn(publishing, dirname(path)).get(path)
   const file = await orIfMissing(open(join(publishing.root, path)), null)
   if (file === null) {
@@ -109,7 +109,7 @@ const changesIn = (
  * new active coordinator that couldn't copy a file doesn't delete it everywhere.
  */
 export const createPublisher = (db: Db, root: string, held: Iterable<NewSharedFile>): Publisher => {
-  const publishing: Publishing = { db, root, shared: new Map(), writing: new Set() }
+  const publishing: PublisherState = { db, root, shared: new Map(), writing: new Set() }
   for (const row of held) sharedIn(publishing, dirname(row.path)).set(row.path, row)
   const listFolders = createFolderLister(root)
   const published = new WeakSet<readonly string[]>()

@@ -19,19 +19,19 @@ type ListedMember = { readonly listed: HostFacts['listed']; readonly owner: Host
 
 const PEER_URL_HOST = /^https?:\/\/(?:\[([^\]]+)\]|([^:/[\]]+)):[0-9]+$/
 
-const canonical = (text: string): string => {
+const canonicalAddress = (text: string): string => {
   const address = parseAddress(text)
   return address === null ? text : `${String(address.family)}/${String(address.value)}`
 }
 
 const addressOfPeer = (peer: string): string => {
   const [, ipv6, ipv4] = PEER_URL_HOST.exec(peer) ?? []
-  return canonical(ipv6 ?? ipv4 ?? '')
+  return canonicalAddress(ipv6 ?? ipv4 ?? '')
 }
 
 /** Whether an etcd member's peer URL points to this node address. */
 export const isPeerAt = (peer: string, ip: string | undefined): boolean =>
-  ip !== undefined && addressOfPeer(peer) === canonical(ip)
+  ip !== undefined && addressOfPeer(peer) === canonicalAddress(ip)
 
 type MemberListReport = { readonly seenAt: number; readonly members: NonNullable<EtcdFact['members']> }
 
@@ -61,7 +61,7 @@ const promotedSince = (
       const ip = change === null ? undefined : node[change]?.ip
       const isNewer = kind === 'etcd.promote' && state.kind === 'done' && endedAt !== null && endedAt > time
       return isNewer && ip !== undefined
-        ? [[canonical(ip), { listed: 'voter', owner: change ?? undefined }] as const]
+        ? [[canonicalAddress(ip), { listed: 'voter', owner: change ?? undefined }] as const]
         : []
     })
 
@@ -96,7 +96,7 @@ export const etcdMembershipAt = (
   host: HostId,
 ): Pick<HostView['external'], 'listed'> => {
   if (memberList === null || ip === undefined) return {}
-  const { listed = 'none', owner = host } = memberList.get(canonical(ip)) ?? {}
+  const { listed = 'none', owner = host } = memberList.get(canonicalAddress(ip)) ?? {}
   return { listed: owner === host ? listed : 'none' }
 }
 

@@ -77,7 +77,7 @@ export type FleetState = {
   readonly scheduledJobs: ReadonlyMap<HostId, readonly ScheduledJob[]>
   /** The complete snapshot backups that this coordinator stores, by cluster and snapshot name. */
   readonly backups: ReadonlyIndexedMap<string, CachedBackup, 'cluster'>
-  /** The UID of the cluster that has each name, or had it last. `backups` belong to these clusters. */
+  /** Maps a cluster name to the UID of the latest cluster with that name, which owns its `backups`. */
   readonly backupOwners: ReadonlyMap<string, string>
   /**
    * The backups of earlier clusters whose names were reused, by UID and snapshot name. They are never pruned,

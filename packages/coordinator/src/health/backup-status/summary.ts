@@ -2,7 +2,7 @@ import type { Time } from '@drover/protocol'
 import type { BackupStatus, DataLoss, HostLoss, ListedBackup, LocationStatus } from '@drover/protocol/backups'
 import { ensureFullStop, formatDuration, formatList, pluralize } from '@drover/protocol/summary'
 
-type Status = Omit<BackupStatus, 'summary'>
+type StatusWithoutSummary = Omit<BackupStatus, 'summary'>
 type Line = readonly [label: string, text: string]
 
 const ADD_TARGET =
@@ -13,7 +13,7 @@ const placeName = ({ kind, name }: ListedBackup['locations'][number]): string =>
   return kind === 'host' ? name : `target ${name}`
 }
 
-const describeNewest = ({ cluster, backups, newest }: Status, now: Time): string => {
+const describeNewest = ({ cluster, backups, newest }: StatusWithoutSummary, now: Time): string => {
   const backup = backups.find(({ name }) => name === newest)
   if (backup !== undefined)
     return `${formatDuration(now - backup.at)} old, on ${formatList(backup.locations.map(placeName))}.`
@@ -39,7 +39,7 @@ const describeLoss = (what: string, { restoresTo, byHand, lacksKey }: DataLoss, 
     .filter(Boolean)
     .join(' ')
 
-const describeHostLoss = (loss: HostLoss, { cluster }: Status, now: Time): string => {
+const describeHostLoss = (loss: HostLoss, { cluster }: StatusWithoutSummary, now: Time): string => {
   const { loses, host, isCoordinator } = loss
   if (loses === 'nothing') return 'Nothing would be lost, because enough servers keep running.'
   if (host === null) return describeLoss(isCoordinator ? "the coordinator's machine" : 'a host', loss, now)
@@ -47,7 +47,7 @@ const describeHostLoss = (loss: HostLoss, { cluster }: Status, now: Time): strin
   return describeLoss(isShared ? `${host}, which also runs the coordinator,` : host, loss, now)
 }
 
-const describeSiteLoss = (loss: DataLoss, { locations }: Status, now: Time): string => {
+const describeSiteLoss = (loss: DataLoss, { locations }: StatusWithoutSummary, now: Time): string => {
   const text = describeLoss('the site', loss, now)
   return locations.some(({ kind }) => kind !== 'coordinator' && kind !== 'host')
     ? text
@@ -56,7 +56,10 @@ const describeSiteLoss = (loss: DataLoss, { locations }: Status, now: Time): str
 
 const DRILL_OUTCOMES = { passed: 'Passed', failed: 'Failed', skipped: 'Skipped' }
 
-const describeDrills = ({ cluster, lastDrill, lastProved }: Status, now: Time): readonly Line[] => {
+const describeDrills = (
+  { cluster, lastDrill, lastProved }: StatusWithoutSummary,
+  now: Time,
+): readonly Line[] => {
   if (cluster === null) return []
   const proved: Line = [
     'Last proved restore',
@@ -70,7 +73,7 @@ const describeDrills = ({ cluster, lastDrill, lastProved }: Status, now: Time): 
   return [proved, ['Last drill', ensureFullStop(text)]]
 }
 
-const linesOf = (status: Status, now: Time): readonly Line[] => {
+const linesOf = (status: StatusWithoutSummary, now: Time): readonly Line[] => {
   const { exposure, locations } = status
   const newest: Line = ['Newest backup', describeNewest(status, now)]
   if (exposure === null) return [newest]
@@ -84,5 +87,5 @@ const linesOf = (status: Status, now: Time): readonly Line[] => {
 }
 
 /** Puts a backup status into words, for the CLI and the web page. */
-export const summarizeBackupStatus = (status: Status, now: Time): BackupStatus['summary'] =>
+export const summarizeBackupStatus = (status: StatusWithoutSummary, now: Time): BackupStatus['summary'] =>
   linesOf(status, now).map(([label, text]) => ({ label, text }))

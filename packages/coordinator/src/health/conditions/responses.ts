@@ -29,7 +29,7 @@ export type ConditionEntry = {
   readonly mute: Mute | undefined
 }
 
-const covers = (mute: Mute, type: Condition['type'], member: MemberInput | null): boolean => {
+const muteAppliesTo = (mute: Mute, type: Condition['type'], member: MemberInput | null): boolean => {
   if (member === null) return mute.type === type
   if (mute.type === type) return mute.host === null || mute.host === member.id
   return mute.type === 'HostsHealthy' || SUMMED_UP[mute.type]?.some((one) => one === type) === true
@@ -45,7 +45,7 @@ export const conditionEntriesOf = (
   const entries: ConditionEntry[] = []
   const add = (type: Condition['type'], verdict: Verdict, member: MemberInput | null): void => {
     if (include(verdict))
-      entries.push({ type, verdict, member, mute: mutes.find((mute) => covers(mute, type, member)) })
+      entries.push({ type, verdict, member, mute: mutes.find((mute) => muteAppliesTo(mute, type, member)) })
   }
   for (const type of HOST_CONDITIONS)
     for (const { member, verdicts } of hosts) add(type, verdicts[type], member)

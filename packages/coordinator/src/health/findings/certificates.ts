@@ -13,7 +13,7 @@ const DAY_MS = 86_400_000
 const URGENT_LEAF_MS = 30 * DAY_MS
 const URGENT_CA_MS = 180 * DAY_MS
 
-type Leaves = {
+type LeafCertificateExpiry = {
   readonly level: Finding['level']
   readonly hasExpired: boolean
   readonly named: Message['args']
@@ -26,7 +26,7 @@ type Leaves = {
 const leafFinding = (
   state: FleetState,
   { name, spec: { upgrade } }: ClusterRow,
-  { level, hasExpired, named }: Leaves,
+  { level, hasExpired, named }: LeafCertificateExpiry,
 ): Omit<Finding, 'on'> => {
   const why = policyFailure(state, 'renew-certificates', name)
   if (why !== undefined)

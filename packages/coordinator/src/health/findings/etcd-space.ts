@@ -10,9 +10,9 @@ import { isHostOnline, memberHostsOf } from '../../fleet/state/queries.ts'
 const NOTICE_SHARE = 0.6
 const URGENT_SHARE = 0.8
 
-type Space = { readonly usedMb: number; readonly quotaMb: number; readonly full: boolean }
+type EtcdSpaceUsage = { readonly usedMb: number; readonly quotaMb: number; readonly full: boolean }
 
-const share = ({ usedMb, quotaMb }: Space): number => usedMb / quotaMb
+const share = ({ usedMb, quotaMb }: EtcdSpaceUsage): number => usedMb / quotaMb
 
 /**
  * Returns each server's etcd space usage. While k3s restarts with a full etcd, only the size of the database
@@ -22,8 +22,8 @@ const spacesOf = (
   state: FleetState,
   { spec, resolved: { roles } }: ClusterRow,
   now: number,
-): readonly Space[] =>
-  memberHostsOf(state, roles).flatMap((host): Space[] => {
+): readonly EtcdSpaceUsage[] =>
+  memberHostsOf(state, roles).flatMap((host): EtcdSpaceUsage[] => {
     if (roles[host.id] !== 'server' || host.facts === null) return []
     if (!isHostOnline(state, host) || now - host.facts.seenAt > STALE_AFTER_MS.host) return []
     const { etcd, etcdFull } = host.facts.value.facts
@@ -35,7 +35,11 @@ const spacesOf = (
   })
 
 /** Only a defragmentation shows whether the data in use is history or live data. */
-const fullMessage = (state: FleetState, cluster: ClusterRow, { usedMb, quotaMb: quota }: Space): Message => {
+const fullMessage = (
+  state: FleetState,
+  cluster: ClusterRow,
+  { usedMb, quotaMb: quota }: EtcdSpaceUsage,
+): Message => {
   const last = defragOf(state, cluster)
   const overfull = last?.state === 'failed' ? overfullMemberOf(last) : undefined
   if (overfull?.quota !== quota)

@@ -27,7 +27,7 @@ import { VOLUME_GAUGES } from './volume-gauges.ts'
 import { networkChecksOf } from '../../hosts/queries/network-checks.ts'
 
 const MB = 1_048_576
-const scaled = (value: number | null | undefined, by: number): number | null =>
+const scaleOrNull = (value: number | null | undefined, by: number): number | null =>
   typeof value === 'number' ? value * by : null
 
 const perEntry = (measure: (entry: MeasuredCluster['entry']) => Values): Measure =>
@@ -80,7 +80,7 @@ const roundTrips = perCluster(({ row }, source) => {
     .filter(
       ({ from, to, secondFamily }) => servers.has(from) && servers.has(to) && secondFamily === undefined,
     )
-    .flatMap(({ from, to, rttUs }) => withLabels({ from, to }, scaled(rttUs, 1e-6)))
+    .flatMap(({ from, to, rttUs }) => withLabels({ from, to }, scaleOrNull(rttUs, 1e-6)))
 })
 
 const restorePointBytes = perCluster(
@@ -212,7 +212,7 @@ export const GAUGES: Gauges = {
   ],
   drover_restore_point_timestamp_seconds: [
     'When the snapshot was taken that drover restore CLUSTER --latest would choose; 0: there is none. Absent without a schedule.',
-    perEntry(({ restorePoint, snapshotDueAt }) => scaled(restorePoint ?? (snapshotDueAt && 0), 1e-3)),
+    perEntry(({ restorePoint, snapshotDueAt }) => scaleOrNull(restorePoint ?? (snapshotDueAt && 0), 1e-3)),
   ],
   drover_restore_point_size_bytes: [
     'The size of the snapshot that drover restore CLUSTER --latest would choose.',
@@ -220,7 +220,7 @@ export const GAUGES: Gauges = {
   ],
   drover_backup_timestamp_seconds: [
     'When the newest intact backup on the coordinator was taken; 0: there is none. Absent without a backup or a schedule.',
-    perEntry(({ backupAt, snapshotDueAt }) => scaled(backupAt ?? (snapshotDueAt && 0), 1e-3)),
+    perEntry(({ backupAt, snapshotDueAt }) => scaleOrNull(backupAt ?? (snapshotDueAt && 0), 1e-3)),
   ],
   ...BACKUP_GAUGES,
   ...VOLUME_GAUGES,
@@ -238,19 +238,19 @@ export const GAUGES: Gauges = {
   ],
   drover_etcd_file_size_bytes: [
     "The size of etcd's file on a server.",
-    perServer(({ facts }) => scaled(facts?.value.facts.etcd?.space?.diskMb, MB)),
+    perServer(({ facts }) => scaleOrNull(facts?.value.facts.etcd?.space?.diskMb, MB)),
   ],
   drover_etcd_quota_bytes: [
     'The size quota of etcd on a server.',
-    perServer(({ facts }) => scaled(facts?.value.facts.etcd?.space?.quotaMb, MB)),
+    perServer(({ facts }) => scaleOrNull(facts?.value.facts.etcd?.space?.quotaMb, MB)),
   ],
   drover_server_disk_free_bytes: [
     "Free space on the disk of a server's k3s data.",
-    perServer(({ inventory }) => scaled(inventory.sections.state?.data.freeMb, MB)),
+    perServer(({ inventory }) => scaleOrNull(inventory.sections.state?.data.freeMb, MB)),
   ],
   drover_server_fsync_p99_seconds: [
     "How long a write to a server's k3s data disk takes, as its Drover agent last measured.",
-    perServer(({ inventory }) => scaled(inventory.sections.state?.data.fsyncP99Us, 1e-6)),
+    perServer(({ inventory }) => scaleOrNull(inventory.sections.state?.data.fsyncP99Us, 1e-6)),
   ],
   drover_server_round_trip_seconds: [
     'The round trip between two servers at the last check of the network.',
@@ -258,15 +258,15 @@ export const GAUGES: Gauges = {
   ],
   drover_task_last_run_timestamp_seconds: [
     'When a background task last ran.',
-    perTask(({ lastRun }) => scaled(lastRun?.at, 1e-3)),
+    perTask(({ lastRun }) => scaleOrNull(lastRun?.at, 1e-3)),
   ],
   drover_task_last_run_duration_seconds: [
     "The duration of a background task's last run.",
-    perTask(({ lastRun }) => scaled(lastRun?.durationMs, 1e-3)),
+    perTask(({ lastRun }) => scaleOrNull(lastRun?.durationMs, 1e-3)),
   ],
   drover_task_last_error_timestamp_seconds: [
     "When a background task last failed; 0: not since the coordinator's start.",
-    perTask(({ lastError }) => scaled(lastError?.at ?? 0, 1e-3)),
+    perTask(({ lastError }) => scaleOrNull(lastError?.at ?? 0, 1e-3)),
   ],
   drover_task_failing: [
     "For how many clusters a background task is failing now; 1 or 0 for a task that doesn't run per cluster.",

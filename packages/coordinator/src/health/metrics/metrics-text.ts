@@ -13,10 +13,10 @@ import { recheckIntervalOf } from '../../fleet/state/recheck-interval.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { memoizeByIdentity } from '../../system/memoize.ts'
 
-const ESCAPED = /[\\"\n]/g
+const CHARACTERS_TO_ESCAPE = /[\\"\n]/g
 
 const escapeLabel = (value: string): string =>
-  value.replaceAll(ESCAPED, (character) => (character === '\n' ? '\\n' : `\\${character}`))
+  value.replaceAll(CHARACTERS_TO_ESCAPE, (character) => (character === '\n' ? '\\n' : `\\${character}`))
 
 const formatValue = (value: number): string =>
   Number.isFinite(value) ? String(value) : String(value).replace(/^I/, '+I').replace('Infinity', 'Inf')

@@ -69,7 +69,7 @@ const coordinatorAlertsOf = (
 
 const TARGET_BEHIND: MessageCode = 'finding.backup-target-behind'
 /** The findings whose grace period starts again when the coordinator restarts. */
-const DELAYED =
+const DELAYED_ALERTS =
   /^(?:finding\.(?:backup-one-location|backup-target-behind|coordinator-|drill-overdue)|target )/
 const HOLD_MS = COPY_GRACE_MS + 120_000
 
@@ -97,7 +97,7 @@ const alertsAwaitingGrace = (
   alerts
     .filter(({ isTold, goneAt, since }) => isTold && goneAt === null && since < startedAt)
     .map(({ cause }) => cause)
-    .filter(({ about }) => now - startedAt < HOLD_MS && about.some((one) => DELAYED.test(one)))
+    .filter(({ about }) => now - startedAt < HOLD_MS && about.some((one) => DELAYED_ALERTS.test(one)))
 
 /**
  * Returns an alert cause for each stopped rollout. A channel for one cluster is alerted only if the rollout

@@ -69,7 +69,7 @@ const isSameAndSet = (a: string | null, b: string | null): boolean => a !== null
 
 type Deps = ChangeDeps & Pick<Context, 'epoch' | 'startedAt' | 'log' | 'wallTime' | 'hub'>
 
-const refused = (
+const refusalDecision = (
   code: 'token-refused' | 'unknown-node' | 'revoked' | 'suspended' | 'busy',
   retryAfterMs = 60_000,
 ): AdmissionDecision => ({ ok: false, code, retryAfterMs })
@@ -88,7 +88,7 @@ export const createHostAdmission = (context: Deps): AdmissionPolicy => ({
 
 /** Refuses a removed host, even if an older database backup has no record of its removal. */
 const refuseIfRemoved = ({ removals }: Deps, { nodePub }: AuthenticatedHello): AdmissionDecision | null =>
-  removals.has(hostIdOf(nodePub)) ? refused('revoked', 3_600_000) : null
+  removals.has(hostIdOf(nodePub)) ? refusalDecision('revoked', 3_600_000) : null
 
 /**
  * Enrols a host. A host whose key is already known needs and consumes no token, because it only lost the
@@ -100,7 +100,7 @@ const enrol = async (context: Deps, greeting: EnrolHello): Promise<AdmissionDeci
   if (known !== null) return resume(context, { ...greeting, claimed: null })
   const token = await readJoinToken(context.db, greeting.tokenId)
   if (token === null || ((await readJoinRightExpiry(context.db, token.createdBy)) ?? 0) <= context.wallTime())
-    return refused('token-refused')
+    return refusalDecision('token-refused')
   const replaced = hostToReplace(context, token)
   const host = newHost(context, { greeting, token, replaced, now })
   const message = createMessage('host.enrolled', { host: host.name, address: greeting.remoteAddress })
@@ -110,10 +110,10 @@ const enrol = async (context: Deps, greeting: EnrolHello): Promise<AdmissionDeci
     fences: initialStepCounter(host),
     events: [{ at: now, host: host.name, said: message }],
   })
-  if (!isEnrolled) return refused('token-refused')
+  if (!isEnrolled) return refusalDecision('token-refused')
   if (replaced !== null) disconnectRemovedHost(context, replaced.id)
   context.log.info({ host: host.name, address: greeting.remoteAddress }, 'host enrolled')
-  return admitted(host)
+  return admissionDecision(host)
 }
 
 /** Commits an enrolment. Returns false, without changing anything, if the join token has no uses left. */
@@ -204,8 +204,8 @@ const findKnownHost = async ({ db, state }: Deps, key: Uint8Array): Promise<Host
 const resume = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDecision> => {
   const known = await findKnownHost(context, greeting.nodePub)
   if (known === null)
-    return greeting.claimed === null ? refused('unknown-node') : readmitFromRecord(context, greeting)
-  if (isRedirectedRecently(context, known.id, greeting.body)) return refused('busy', 0)
+    return greeting.claimed === null ? refusalDecision('unknown-node') : readmitFromRecord(context, greeting)
+  if (isRedirectedRecently(context, known.id, greeting.body)) return refusalDecision('busy', 0)
   await detectOlderDatabase(context, known, greeting.body)
   // Record a later term now, because a host that has seen one may disconnect before its session opens.
   if (hasSeenLaterTerm(context, greeting.body))
@@ -222,7 +222,7 @@ const resume = async (context: Deps, greeting: ResumeHello): Promise<AdmissionDe
   if (isDeepStrictEqual({ ...row, lastSeen: known.lastSeen }, known))
     applyChanges(context.state, { hosts: [row] })
   else await commitHostReport(context, { hosts: [row], events })
-  return admitted(row)
+  return admissionDecision(row)
 }
 
 /**
@@ -264,10 +264,10 @@ const readmitFromRecord = async (context: Deps, greeting: ResumeHello): Promise<
     fences: initialStepCounter(row),
     events: [{ at: row.lastSeen ?? row.enrolledAt, host: row.name, said: message }],
   })
-  return admitted(row)
+  return admissionDecision(row)
 }
 
-const admitted = (host: HostRow): AdmissionDecision => ({
+const admissionDecision = (host: HostRow): AdmissionDecision => ({
   ok: true,
   nodeId: host.id,
   state: host.state === 'pending' ? 'pending' : host.state === 'suspended' ? 'suspended' : 'active',

@@ -103,7 +103,7 @@ export const isRedirectedRecently = (context: RedirectDeps, host: HostId, hello:
  * retry the coordinator before each holder, so that they reconnect after an ordinary restart about as fast as
  * without holders.
  */
-const respelled = (url: string, zeros: number): string => {
+const withZeroPaddedPort = (url: string, zeros: number): string => {
   const { hostname = '', port = '' } = URL.parse(url) ?? {}
   return `https://${hostname}:${'0'.repeat(zeros)}${port || '443'}`
 }
@@ -113,7 +113,10 @@ const listEndpoints = ({ state, settings: { advertise } }: Deps, hello: HelloBod
   const holders = keepsTakeoverInfo(hello) ? [] : holderUrls.filter((url) => !advertise.includes(url))
   const few = holders.slice(0, MAX_HOLDER_URLS_IN_ACCEPT)
   if (superseded !== null) return [...superseded.endpoints, ...few]
-  return [...advertise, ...few.flatMap((url, index) => [respelled(advertise[0] ?? '', index + 1), url])]
+  return [
+    ...advertise,
+    ...few.flatMap((url, index) => [withZeroPaddedPort(advertise[0] ?? '', index + 1), url]),
+  ]
 }
 
 /** Returns the `endpoints` of ACCEPT. With an empty list, the host keeps the addresses that it has. */

@@ -153,17 +153,17 @@ export const STORED_ATTEMPTS: z.ZodType<Record<string, AttemptCounts>> = storedM
   storedObjectSchema<AttemptCounts>({ sent: number, done: number, failed: number }),
 )
 
-const working = { at: number, detail: text, elapsedMs: number }
+const workingStateFields = { at: number, detail: text, elapsedMs: number }
 const error = { at: number, code: text, message: text }
 
 export const STORED_ORDER_STATE: z.ZodType<OrderState> = storedUnionSchema<OrderState>({
   queued: {},
   sent: { at: number },
   received: { at: number },
-  checking: working,
-  applying: working,
-  verifying: working,
-  undoing: working,
+  checking: workingStateFields,
+  applying: workingStateFields,
+  verifying: workingStateFields,
+  undoing: workingStateFields,
   done: { at: number, result: z.unknown(), recovered: z.boolean(), elapsedMs: number },
   failed: { ...error, evidence: text, undone: text, elapsedMs: number },
   refused: error,

@@ -32,7 +32,7 @@ const SUPPORTED_PARAMETERS = [
   ...Object.keys(TLS_FILES),
 ]
 /** Hosting providers put these parameters into their URLs. Drover ignores them and uses its own settings. */
-const IGNORED = ['application_name', 'channel_binding', 'connect_timeout', 'target_session_attrs']
+const IGNORED_PARAMETERS = ['application_name', 'channel_binding', 'connect_timeout', 'target_session_attrs']
 
 const ENCODE_HINT = 'In the user name and password, write @ / ? # and % as %40 %2F %3F %23 and %25.'
 
@@ -65,7 +65,9 @@ const splitUrl = (text: string): URL => {
   if (url === null || text.includes('#') || `${url.pathname}${url.search}`.includes('@'))
     return refuse("can't be parsed", ENCODE_HINT)
   if (
-    [...url.searchParams.keys()].some((key) => !SUPPORTED_PARAMETERS.includes(key) && !IGNORED.includes(key))
+    [...url.searchParams.keys()].some(
+      (key) => !SUPPORTED_PARAMETERS.includes(key) && !IGNORED_PARAMETERS.includes(key),
+    )
   )
     refuse('has an unknown parameter', `After a ?, it can have ${SUPPORTED_PARAMETERS.join(', ')}.`)
   return url

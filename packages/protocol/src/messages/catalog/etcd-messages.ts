@@ -1,6 +1,6 @@
 import { type Catalog, NO_ACTION } from './definition.ts'
 
-const AGAIN = 'then run drover etcd defrag {cluster}'
+const RUN_DEFRAG_AGAIN = 'then run drover etcd defrag {cluster}'
 const RAISE_QUOTA = 'in the spec of {cluster}, {change} and apply it, which also clears the alarm'
 const AT_MAX_QUOTA =
   'the quota is at its maximum, so delete objects if the API still answers, or go back to a snapshot with drover restore {cluster} --latest; see docs/guides/etcd.md'
@@ -99,27 +99,27 @@ export const ETCD_MESSAGES = {
   'etcd.progress.defrag': 'defragmenting {host}',
   'etcd.progress.disarm': 'clearing the NOSPACE alarm',
   'etcd.problem.unreachable': '{host} is unreachable, and every etcd member must be up',
-  'etcd.remedy.unreachable': `bring {host} back, or if it's permanently lost, run drover replace host {host}; ${AGAIN}`,
+  'etcd.remedy.unreachable': `bring {host} back, or if it's permanently lost, run drover replace host {host}; ${RUN_DEFRAG_AGAIN}`,
   'etcd.problem.stopped': 'k3s is stopped on {host}, and every etcd member must be up',
-  'etcd.remedy.stopped': `run sudo systemctl start --no-block k3s on {host}, ${AGAIN}`,
+  'etcd.remedy.stopped': `run sudo systemctl start --no-block k3s on {host}, ${RUN_DEFRAG_AGAIN}`,
   'etcd.problem.unhealthy': "the etcd member on {host} isn't a healthy voter, and every member must be",
-  'etcd.remedy.unhealthy': `find the cause with drover doctor {cluster} and fix it, ${AGAIN}`,
+  'etcd.remedy.unhealthy': `find the cause with drover doctor {cluster} and fix it, ${RUN_DEFRAG_AGAIN}`,
   'etcd.problem.foreign':
     'etcd has more members than {cluster} has servers, and every member must be checked',
-  'etcd.remedy.foreign': `find the extra one with drover get members {cluster} and remove it, ${AGAIN}`,
+  'etcd.remedy.foreign': `find the extra one with drover get members {cluster} and remove it, ${RUN_DEFRAG_AGAIN}`,
   'etcd.problem.corrupt': 'etcd has a CORRUPT alarm',
   'etcd.remedy.corrupt':
     'restore a snapshot from before the alarm; drover get snapshots {cluster} lists them',
   'etcd.problem.not-up': "the NOSPACE alarm is cleared, but k3s on {host} isn't running steadily yet",
   'etcd.remedy.not-up': 'find the cause with drover doctor {cluster}',
   'etcd.problem.busy': 'a run is changing {cluster}',
-  'etcd.remedy.busy': `follow it with drover status {cluster} until it ends, ${AGAIN}`,
+  'etcd.remedy.busy': `follow it with drover status {cluster} until it ends, ${RUN_DEFRAG_AGAIN}`,
   'etcd.problem.superseded': 'another coordinator has taken over',
-  'etcd.remedy.superseded': `log in to that coordinator, ${AGAIN}`,
+  'etcd.remedy.superseded': `log in to that coordinator, ${RUN_DEFRAG_AGAIN}`,
   'etcd.problem.data':
     'the live data fills etcd: {host} still needs {size} MB of its {quota} MB quota, and the NOSPACE alarm is cleared only below 90 %',
   'etcd.quota.field': 'set etcd.quotaGb to {next} or more (at most 8)',
   'etcd.quota.option': 'raise or remove quota-backend-bytes in etcd-arg, which overrides etcd.quotaGb,',
-  'etcd.remedy.data': `${RAISE_QUOTA}; or if the API still answers, delete objects that you don't need, ${AGAIN}`,
+  'etcd.remedy.data': `${RAISE_QUOTA}; or if the API still answers, delete objects that you don't need, ${RUN_DEFRAG_AGAIN}`,
   'etcd.remedy.data-max': AT_MAX_QUOTA,
 } satisfies Catalog

@@ -11,7 +11,7 @@ const CA_STORES = [
 
 const UNKNOWN_CA = /^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT/
 
-const loaded = { isDone: false }
+const loadState = { isDone: false }
 
 /** False on Node before 22.19, which can't change its default CAs. The CLI also runs on those versions. */
 const canTrustSystemCas = (): boolean => 'setDefaultCACertificates' in process.getBuiltinModule('node:tls')
@@ -21,10 +21,10 @@ const canTrustSystemCas = (): boolean => 'setDefaultCACertificates' in process.g
  * NODE_USE_SYSTEM_CA, this needs no launcher, and costs nothing in the many processes that only check a pin.
  */
 export const trustSystemCas = (): void => {
-  if (loaded.isDone || !canTrustSystemCas()) return
+  if (loadState.isDone || !canTrustSystemCas()) return
   const tls = process.getBuiltinModule('node:tls')
   tls.setDefaultCACertificates([...new Set([...tls.getCACertificates(), ...tls.getCACertificates('system')])])
-  loaded.isDone = true
+  loadState.isDone = true
 }
 
 const howToAddCa = (): string => {

@@ -20,7 +20,7 @@ const NOT_HERE =
  */
 const MAX_VALUES = 4_000
 
-const plain = (tag: string, read: (word: string) => unknown): Type =>
+const plainScalarType = (tag: string, read: (word: string) => unknown): Type =>
   new Type(`tag:yaml.org,2002:${tag}`, {
     kind: 'scalar',
     resolve: (word: string | null) => read(word ?? '') !== undefined,
@@ -29,12 +29,12 @@ const plain = (tag: string, read: (word: string) => unknown): Type =>
 
 const HELM_SCHEMA = FAILSAFE_SCHEMA.extend({
   implicit: [
-    plain('null', (word) => (/^(?:~|null|Null|NULL|)$/.test(word) ? null : undefined)),
-    plain('bool', (word) =>
+    plainScalarType('null', (word) => (/^(?:~|null|Null|NULL|)$/.test(word) ? null : undefined)),
+    plainScalarType('bool', (word) =>
       /^(?:true|True|TRUE|false|False|FALSE)$/.test(word) ? /^t/i.test(word) : undefined,
     ),
-    plain('float', readAsHelm),
-    plain('merge', (word) => (word === '<<' ? word : undefined)),
+    plainScalarType('float', readAsHelm),
+    plainScalarType('merge', (word) => (word === '<<' ? word : undefined)),
   ],
 })
 

@@ -93,7 +93,7 @@ const checkHostNetworks = (spec: ClusterSpec): readonly SpecIssue[] =>
     })
   })
 
-const RESERVED: readonly (readonly [cidr: string, what: string])[] = [
+const RESERVED_NETWORKS: readonly (readonly [cidr: string, what: string])[] = [
   ['0.0.0.0/8', "isn't a network that hosts can use"],
   ['127.0.0.0/8', 'is loopback'],
   ['169.254.0.0/16', 'is link-local'],
@@ -129,7 +129,7 @@ const limitsOf = (spec: ClusterSpec, field: Field, { family }: Cidr): Limits => 
 }
 
 const reasonFor = (text: string, cidr: Cidr, [min, max]: Limits): string | null => {
-  const reserved = RESERVED.find(([range]) => cidrStringsOverlap(range, text))
+  const reserved = RESERVED_NETWORKS.find(([range]) => cidrStringsOverlap(range, text))
   if (reserved !== undefined) return reserved[1]
   if (cidr.base !== cidr.address) return "isn't the first address of its network: clear the host bits"
   if (cidr.prefix > max) return `is too small: it must be /${max} or larger`

@@ -61,7 +61,7 @@ const suggestOptionLine = (name: string, option: K3sOption, value: unknown): str
   return `: type ${name}: ${option.type === 'list' ? `[${quoteIfNeeded(word)}]` : quoteIfNeeded(word)}`
 }
 
-const TYPES: Readonly<Record<K3sOption['type'], string>> = {
+const TYPE_DESCRIPTIONS: Readonly<Record<K3sOption['type'], string>> = {
   bool: 'true or false',
   int: 'a whole number',
   string: 'one word',
@@ -119,7 +119,13 @@ const checkItem = (entry: OptionEntry, option: K3sOption, text: string): string 
 const checkValue = (entry: OptionEntry, option: K3sOption): readonly SpecIssue[] => {
   const { path, name, value } = entry
   if (!hasType(option, value))
-    return [{ path, value, reason: `must be ${TYPES[option.type]}${suggestOptionLine(name, option, value)}` }]
+    return [
+      {
+        path,
+        value,
+        reason: `must be ${TYPE_DESCRIPTIONS[option.type]}${suggestOptionLine(name, option, value)}`,
+      },
+    ]
   return [value].flat().flatMap((word, index) => {
     const reason = checkItem(entry, option, String(word))
     // The error doesn't quote a component argument, because an argument that Drover owns may hold a token.

@@ -31,7 +31,7 @@ type Lookups = {
 }
 
 const DOCKER_HUB = /^(?:registry-1\.|index\.)?docker\.io$/
-const canonical = (host: string): string => (DOCKER_HUB.test(host) ? 'docker.io' : host)
+const canonicalRegistry = (host: string): string => (DOCKER_HUB.test(host) ? 'docker.io' : host)
 
 /** Returns the host of a URL without any credentials, so that a warning never shows them. */
 const hostOf = (url: string): string =>
@@ -46,12 +46,12 @@ const lookupsIn = ({ mirrors, configs }: Registries): Lookups => ({
   mirrored: Object.keys(mirrors ?? {}),
   endpoints: Object.entries(mirrors ?? {}).flatMap(([registry, mirror]) =>
     (mirror?.endpoint ?? []).map((url) => ({
-      registry: canonical(registry),
-      host: canonical(hostOf(url)),
+      registry: canonicalRegistry(registry),
+      host: canonicalRegistry(hostOf(url)),
       usesTls: !url.startsWith('http://'),
     })),
   ),
-  configured: new Set(Object.keys(configs ?? {}).map(canonical)),
+  configured: new Set(Object.keys(configs ?? {}).map(canonicalRegistry)),
 })
 
 /**
@@ -71,7 +71,7 @@ const missedMirror = (
 const wildcardWarnings = (entry: Entry, lookups: Lookups): readonly Message[] => {
   if (entry.hasLogin) return [createMessage('finding.registry-wildcard')]
   const mirror = lookups.mirrored
-    .map((registry) => missedMirror(entry, canonical(registry), lookups))
+    .map((registry) => missedMirror(entry, canonicalRegistry(registry), lookups))
     .find((host) => host !== undefined)
   return mirror === undefined ? [] : [createMessage('finding.registry-mirror', { name: '"*"', mirror })]
 }
@@ -80,12 +80,14 @@ const entryWarnings = (entry: Entry, lookups: Lookups): readonly Message[] => {
   const { name } = entry
   if (name === '*') return wildcardWarnings(entry, lookups)
   if (name.includes('/')) return [createMessage('finding.registry-url', { host: hostOf(name) })]
-  const mirror = missedMirror(entry, canonical(name), lookups)
+  const mirror = missedMirror(entry, canonicalRegistry(name), lookups)
   if (mirror !== undefined) return [createMessage('finding.registry-mirror', { name, mirror })]
   const used = [...lookups.endpoints.map(({ host }) => host), ...lookups.mirrored]
   const endpoint = used.includes(name)
     ? undefined
-    : used.find((host) => machineOf(host) === machineOf(name) && !lookups.configured.has(canonical(host)))
+    : used.find(
+        (host) => machineOf(host) === machineOf(name) && !lookups.configured.has(canonicalRegistry(host)),
+      )
   return endpoint === undefined ? [] : [createMessage('finding.registry-port', { name, endpoint })]
 }
 

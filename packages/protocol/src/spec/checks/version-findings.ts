@@ -29,10 +29,10 @@ import {
 } from '../options/option-names.ts'
 import { findOption, k3sOptionsFor, type OptionSection, optionSectionsOf } from '../options/options.ts'
 
-type Located = readonly [SpecPath, Finding]
+type LocatedFinding = readonly [SpecPath, Finding]
 
 /** The field that contains a name, and the k3s version that has to accept the name. */
-type Place = { readonly field: string; readonly version: string }
+type FieldAndVersion = { readonly field: string; readonly version: string }
 
 type SettingUse = {
   readonly what: string
@@ -43,9 +43,9 @@ type SettingUse = {
 
 const minorName = (minor: number): string => `v1.${String(minor)}`
 
-const judge = (
+const checkSettingLifetime = (
   { what, name, lifetime = {}, isOn }: SettingUse,
-  { field, version }: Place,
+  { field, version }: FieldAndVersion,
 ): readonly Finding[] => {
   const { added = 0, locked, removed = Infinity } = lifetime
   const [, minor] = parseK3sVersion(version)
@@ -86,20 +86,20 @@ const usesInValue = ({ flag, value }: OptionSetting): readonly SettingUse[] => {
 }
 
 /** Unlike the Kubernetes components, etcd still starts if it is given a setting that has been removed. */
-const findingsInEtcdSetting = (name: string, { field, version }: Place): readonly Finding[] => {
+const findingsInEtcdSetting = (name: string, { field, version }: FieldAndVersion): readonly Finding[] => {
   const removed = COMPONENT_FLAGS['etcd-arg']?.get(name)?.removed
   if (removed === undefined || removed > parseK3sVersion(version)[1]) return []
   const said = createMessage('finding.option.etcd-removed', { name, field, since: minorName(removed) })
   return [{ level: 'asks', said, on: [] }]
 }
 
-const findingsInArgument = (setting: OptionSetting, place: Place): readonly Finding[] => {
+const findingsInArgument = (setting: OptionSetting, place: FieldAndVersion): readonly Finding[] => {
   const { option, flag } = setting
   const component = findOption(option, '')?.component
   if (flag === null || component === undefined) return []
   if (component === 'etcd') return findingsInEtcdSetting(flag, place)
   const own = { what: `${component} flag`, name: flag, lifetime: COMPONENT_FLAGS[option]?.get(flag) }
-  return [own, ...usesInValue(setting)].flatMap((use) => judge(use, place))
+  return [own, ...usesInValue(setting)].flatMap((use) => checkSettingLifetime(use, place))
 }
 
 const asWarning = (finding: Finding): Finding => ({ ...finding, level: 'asks' })
@@ -127,13 +127,17 @@ const configsOf = (spec: ClusterSpec, { role, host }: OptionSection): readonly K
     .filter((one) => (role ?? one) === one && (one === 'server' || spec.agents !== undefined))
     .map((one) => k3sOptionsFor(spec, one, host))
 
-const findingsInArguments = (spec: ClusterSpec, section: OptionSection, key: string): readonly Located[] => {
+const findingsInArguments = (
+  spec: ClusterSpec,
+  section: OptionSection,
+  key: string,
+): readonly LocatedFinding[] => {
   const option = optionNameOf(key)
   const path = [...section.path, key]
   const value = section.options[key]
   const place = { field: path.join('.'), version: spec.k3s.version }
   return itemsOf(value).flatMap((item, index) =>
-    findingsInArgument(parseSetting(option, item), place).map((finding): Located => {
+    findingsInArgument(parseSetting(option, item), place).map((finding): LocatedFinding => {
       const configs = configsOf(spec, section).filter((config) => itemsOf(config[option]).includes(item))
       const stopsK3s =
         !isDisabled(spec, option, section.host) &&
@@ -148,7 +152,11 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   'no-flannel': '; set network.flannel: none instead',
 }
 
-const findingsInOption = (spec: ClusterSpec, section: OptionSection, key: string): readonly Located[] => {
+const findingsInOption = (
+  spec: ClusterSpec,
+  section: OptionSection,
+  key: string,
+): readonly LocatedFinding[] => {
   const name = optionNameOf(key)
   const path = [...section.path, key]
   const removed = REMOVED_K3S_OPTIONS.get(name)?.removed
@@ -176,17 +184,19 @@ const isReadByKubelet = (spec: ClusterSpec, path: string): boolean =>
     .flatMap(({ options }) => settingsIn(options))
     .some(({ option, flag, value }) => option === 'kubelet-arg' && flag === 'config' && value === path)
 
-const findingsInFiles = (spec: ClusterSpec): readonly Located[] =>
+const findingsInFiles = (spec: ClusterSpec): readonly LocatedFinding[] =>
   (spec.files ?? []).flatMap(({ path, content }, index) =>
     kubeletGatesIn(content)
-      .flatMap((use) => judge(use, { field: `featureGates in ${path}`, version: spec.k3s.version }))
-      .map((one): Located => [['files', index], isReadByKubelet(spec, path) ? one : asWarning(one)]),
+      .flatMap((use) =>
+        checkSettingLifetime(use, { field: `featureGates in ${path}`, version: spec.k3s.version }),
+      )
+      .map((one): LocatedFinding => [['files', index], isReadByKubelet(spec, path) ? one : asWarning(one)]),
   )
 
-const findingsInManifests = ({ addons = [], k3s }: ClusterSpec): readonly Located[] =>
+const findingsInManifests = ({ addons = [], k3s }: ClusterSpec): readonly LocatedFinding[] =>
   addons.flatMap(({ name: addon, manifest }, index) => {
     const all = manifest === undefined ? [] : summarizeApprovedManifest(manifest).outdatedObjects
-    return findRemovedObjects(all, k3s.version).map((removed): Located => {
+    return findRemovedObjects(all, k3s.version).map((removed): LocatedFinding => {
       const said = createMessage('finding.removed-api.manifest', { addon, ...removed })
       return [['addons', index], { level: 'asks', said, on: [] }]
     })
@@ -199,7 +209,7 @@ const MAX_FINDINGS = 50
  * Returns a finding, with its place in the spec, for each thing that the spec's k3s version doesn't support.
  * A finding is fatal only if the problem would stop k3s.
  */
-export const versionFindingsIn = (spec: ClusterSpec): readonly Located[] =>
+export const versionFindingsIn = (spec: ClusterSpec): readonly LocatedFinding[] =>
   [
     ...optionSectionsOf(spec).flatMap((section) =>
       Object.keys(section.options).flatMap((key) => findingsInOption(spec, section, key)),

@@ -38,7 +38,7 @@ const LETTERS = {
   Greek: 'οoαaνvρpτtκkιiυuεeχxΑAΒBΕEΖZΗHΙIΚKΜMΝNΟOΡPΤTΥYΧX',
 } as const
 
-const TABLE: ReadonlyMap<string, readonly [latin: string, script: string]> = new Map(
+const LOOKALIKE_LETTERS: ReadonlyMap<string, readonly [latin: string, script: string]> = new Map(
   Object.entries(LETTERS).flatMap(([script, letters]) =>
     (letters.match(/../gu) ?? []).map(([other = '', latin = '']) => [other, [latin, script]] as const),
   ),
@@ -47,7 +47,7 @@ const TABLE: ReadonlyMap<string, readonly [latin: string, script: string]> = new
 const latinOf = (letter: string): readonly [latin: string, script: string] | undefined =>
   /[\uFF01-\uFF5E]/.test(letter)
     ? [String.fromCharCode(letter.charCodeAt(0) - 0xfee0), 'full-width']
-    : TABLE.get(letter)
+    : LOOKALIKE_LETTERS.get(letter)
 
 /**
  * Detects letters that only look like ASCII, and returns the corrected text with an explanation. Null if

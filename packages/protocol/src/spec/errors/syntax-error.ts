@@ -67,7 +67,7 @@ export const explainLineMistake = (line: string): string | null => {
   return null
 }
 
-const CLOSING: Readonly<Record<string, string>> = { '{': '}', '[': ']' }
+const CLOSING_BRACKETS: Readonly<Record<string, string>> = { '{': '}', '[': ']' }
 
 /** Finds a bracket or quote that is never closed, or a bracket that was never opened. */
 const findUnbalanced = (text: string): YamlProblem | null => {
@@ -82,7 +82,7 @@ const findUnbalanced = (text: string): YamlProblem | null => {
         reason: `a quote opens here and isn't closed: type another ${piece}`,
         value: null,
       }
-    const closing = CLOSING[piece]
+    const closing = CLOSING_BRACKETS[piece]
     if (closing !== undefined) open.push({ at: found.index, closing })
     else if (/^[\]}]$/.test(piece) && open.pop()?.closing !== piece)
       return { at: found.index, reason: `this ${piece} has no bracket that it closes`, value: null }

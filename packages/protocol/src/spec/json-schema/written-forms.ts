@@ -58,14 +58,14 @@ const valueSchema = (option: K3sOption): SchemaNode => {
 
 const ROLE_NOTES = { server: ' (servers only)', agent: ' (agents only)', both: '' } as const
 
-const TABLE = Object.entries(optionTable(NEWEST_KNOWN_K3S_MINOR))
+const OPTION_ENTRIES = Object.entries(optionTable(NEWEST_KNOWN_K3S_MINOR))
 
 const isFor = (role: Role | null, option: K3sOption): boolean => role === null || appliesToRole(option, role)
 
 /** Returns the schema of each k3s option that a role accepts, or that any role accepts. */
 const optionSchemas = (role: Role | null): Readonly<Record<string, SchemaNode>> =>
   Object.fromEntries(
-    TABLE.filter(([, option]) => isFor(role, option)).map(([name, option]) => {
+    OPTION_ENTRIES.filter(([, option]) => isFor(role, option)).map(([name, option]) => {
       const text = OPTION_DESCRIPTIONS[name]
       const described = text === undefined ? {} : { description: `${text}${ROLE_NOTES[option.on]}` }
       return [name, { ...described, ...valueSchema(option) }]
@@ -74,8 +74,8 @@ const optionSchemas = (role: Role | null): Readonly<Record<string, SchemaNode>> 
 
 /** Returns the options that a section can't hold with any value: Drover's own, and the other role's. */
 const refusedOptionNames = (role: Role | null): readonly string[] => [
-  ...OWNED_OPTION_NAMES.filter((name) => !TABLE.some(([known]) => known === name)),
-  ...TABLE.filter(([, option]) => !isFor(role, option)).map(([name]) => name),
+  ...OWNED_OPTION_NAMES.filter((name) => !OPTION_ENTRIES.some(([known]) => known === name)),
+  ...OPTION_ENTRIES.filter(([, option]) => !isFor(role, option)).map(([name]) => name),
 ]
 
 type SchemaTransform = (node: SchemaNode) => SchemaNode
@@ -84,7 +84,7 @@ type SchemaTransform = (node: SchemaNode) => SchemaNode
  * Returns a string pattern, with the message that editors show instead of the pattern when a value doesn't
  * match.
  */
-const matching = (pattern: string, what: string): SchemaNode => ({
+const patternSchema = (pattern: string, what: string): SchemaNode => ({
   pattern: `^(?:${pattern})$`,
   patternErrorMessage: `Must be ${what}.`,
 })
@@ -103,20 +103,20 @@ const replacedBy =
   (rules: SchemaNode): SchemaTransform =>
   (node) => ({ ...withoutKeywords(node, 'anyOf', 'type', 'pattern', 'format'), ...rules })
 
-const VERSION = matching(
+const VERSION = patternSchema(
   'stable|latest|v?\\d+\\.\\d+(?:\\.x|\\.\\d+(?:[+_-]k3s\\d+)?)?',
   'stable, latest, a minor version such as 1.36, or a release tag such as v1.36.2+k3s1',
 )
 
-const NAME = '[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?'
+const NAME_PATTERN = '[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?'
 const HOST_NAMES = {
-  ...matching(`${NAME}(?:[ ,]+${NAME})*`, 'names of hosts'),
-  items: { type: ['string', 'integer'], ...matching(NAME, 'the name of a host') },
+  ...patternSchema(`${NAME_PATTERN}(?:[ ,]+${NAME_PATTERN})*`, 'names of hosts'),
+  items: { type: ['string', 'integer'], ...patternSchema(NAME_PATTERN, 'the name of a host') },
   minItems: 1,
 }
 
 const LABEL_PAIR_PATTERN = '[^=, ]+ *==? *[^=, ]*'
-const PAIRS = matching(
+const PAIRS = patternSchema(
   `${LABEL_PAIR_PATTERN}(?: *, *${LABEL_PAIR_PATTERN})*`,
   'labels such as role=server,site=a',
 )
@@ -128,13 +128,16 @@ const labels = shortForm('role=server,site=a', ['string', 'array'], {
 const taint = shortForm(
   'key=value:NoSchedule',
   ['string'],
-  matching('[^=: ]+(?:=[^=: ]*)?:(?:NoSchedule|PreferNoSchedule|NoExecute)', 'such as key=value:NoSchedule'),
+  patternSchema(
+    '[^=: ]+(?:=[^=: ]*)?:(?:NoSchedule|PreferNoSchedule|NoExecute)',
+    'such as key=value:NoSchedule',
+  ),
 )
 
 const claimSelector = shortForm(
   'NAMESPACE, or NAMESPACE/CLAIM',
   ['string'],
-  matching('[a-z0-9.-]+(?:/[a-z0-9.-]+)?', 'such as shop or shop/data'),
+  patternSchema('[a-z0-9.-]+(?:/[a-z0-9.-]+)?', 'such as shop or shop/data'),
 )
 
 /** A section that can also be turned on or off as a whole. */
@@ -142,13 +145,13 @@ const optionalFeature: SchemaTransform = (node) => ({
   ...withoutKeywords(node, 'anyOf'),
   ...node.anyOf?.find(({ type }) => type === 'object'),
   type: ['object', 'boolean', 'string'],
-  ...matching('true|false|yes|no|on|off', 'false, or have fields of its own'),
+  ...patternSchema('true|false|yes|no|on|off', 'false, or have fields of its own'),
 })
 
 const IPV4 = '\\d{1,3}(?:\\.\\d{1,3}){3}'
 const ADDRESS = `(?:${IPV4}|[0-9A-Fa-f]*:[0-9A-Fa-f:.]+)`
 const CIDR = `${ADDRESS}[/ ](?:\\d{1,3}|${IPV4})`
-const VIP = matching(`${IPV4}(?:/\\d{1,2})?`, 'an IPv4 address such as 192.168.20.225')
+const VIP = patternSchema(`${IPV4}(?:/\\d{1,2})?`, 'an IPv4 address such as 192.168.20.225')
 const text = (rules: SchemaNode): SchemaTransform => replacedBy({ type: 'string', ...rules })
 const CIDR_OR_INTERFACE = `${CIDR}|(?!-|\\d+\\.\\d+\\.)[^ /:]{1,15}`
 const NETWORK = 'a CIDR such as 10.0.0.0/24 or the name of an interface'
@@ -157,13 +160,13 @@ const NETWORK = 'a CIDR such as 10.0.0.0/24 or the name of an interface'
 const perFamily = (one: string, what: string): SchemaTransform =>
   replacedBy({
     type: ['string', 'array'],
-    ...matching(`(?:${one})(?: *, *(?:${one}))?`, what),
-    items: { type: 'string', ...matching(one, what) },
+    ...patternSchema(`(?:${one})(?: *, *(?:${one}))?`, what),
+    items: { type: 'string', ...patternSchema(one, what) },
     minItems: 1,
     maxItems: 2,
   })
 const cidrs = perFamily(CIDR, 'a CIDR such as 10.42.0.0/16, or one of each IP family')
-const reason = text(matching('.{3,200}', 'a reason of 3 to 200 characters on one line'))
+const reason = text(patternSchema('.{3,200}', 'a reason of 3 to 200 characters on one line'))
 
 const options =
   (role: Role | null): SchemaTransform =>
@@ -203,7 +206,7 @@ export const WRITTEN_FORMS: Readonly<Record<string, SchemaTransform>> = {
   'agents.taints.*': taint,
   snapshots: optionalFeature,
   'snapshots.schedule': text(
-    matching(' *(?:[0-9*,/-]+ +){4}[0-9*,/-]+ *', 'a cron expression with five fields'),
+    patternSchema(' *(?:[0-9*,/-]+ +){4}[0-9*,/-]+ *', 'a cron expression with five fields'),
   ),
   drills: optionalFeature,
   volumeBackups: optionalFeature,
@@ -217,22 +220,22 @@ export const WRITTEN_FORMS: Readonly<Record<string, SchemaTransform>> = {
     type: ['integer', 'string'],
     minimum: 1,
     maximum: 1000,
-    ...matching('(?:100|[1-9][0-9]?)%|[1-9]\\d{0,3}', 'a number of agents, or a share such as 10%'),
+    ...patternSchema('(?:100|[1-9][0-9]?)%|[1-9]\\d{0,3}', 'a number of agents, or a share such as 10%'),
   }),
   vip: shortForm('vip: 192.168.20.225', ['string'], VIP),
   'vip.address': text(VIP),
   'network.node': perFamily(CIDR_OR_INTERFACE, NETWORK),
-  'network.external': text(matching(CIDR_OR_INTERFACE, NETWORK)),
+  'network.external': text(patternSchema(CIDR_OR_INTERFACE, NETWORK)),
   'network.pods': cidrs,
   'network.services': cidrs,
   'nodes.*.address': perFamily(`${ADDRESS}(?:/\\d{1,3})?`, 'an address such as 10.0.0.11'),
   'firewall.admins.*': text(
-    matching(`${CIDR}|${ADDRESS}`, 'a network such as 203.0.113.0/24, or an address'),
+    patternSchema(`${CIDR}|${ADDRESS}`, 'a network such as 203.0.113.0/24, or an address'),
   ),
   'addons.*': shortForm(
     'the name of a built-in add-on',
     ['string'],
-    matching(Object.keys(KNOWN_ADDONS).join('|'), `one of ${Object.keys(KNOWN_ADDONS).join(', ')}`),
+    patternSchema(Object.keys(KNOWN_ADDONS).join('|'), `one of ${Object.keys(KNOWN_ADDONS).join(', ')}`),
   ),
   'addons.*.name': (node) => ({ ...node, examples: Object.keys(KNOWN_ADDONS) }),
   'addons.*.values': shortForm('values: values.yaml, a file relative to the spec', ['string'], {}),

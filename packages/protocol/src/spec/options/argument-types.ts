@@ -12,7 +12,7 @@ const listOf = (item: string, example: string): ArgumentType => ({
   example,
 })
 
-/** The types that the names of flags suggest. The first match counts. */
+/** Infers a flag's type from its name. The first matching pattern wins. */
 const KUBERNETES_TYPES: readonly (readonly [RegExp, ArgumentType])[] = [
   [/^eviction-(?:hard|soft)$/, listOf(String.raw`[\w.]+<(?:${QUANTITY}|[\d.]+%)`, 'memory.available<100Mi')],
   [/^eviction-soft-grace-period$/, listOf(String.raw`[\w.]+=[\d.hms]*[hms]`, 'memory.available=1m')],

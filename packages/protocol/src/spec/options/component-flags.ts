@@ -6,7 +6,7 @@ const LOGGING = `
   log-text-info-buffer-size+30 log-text-split-stream+30 logging-format v vmodule
 `
 
-const SERVING = `
+const SERVING_FLAGS = `
   allow-metric-labels allow-metric-labels-manifest+29 bind-address cert-dir contention-profiling
   disable-http2-serving+31 disabled-metrics emulated-version+31 http2-max-streams-per-connection
   min-compatibility-version+35 permit-address-sharing permit-port-sharing profiling secure-port
@@ -201,13 +201,13 @@ const HELM_CONTROLLER = `
   kubeconfig master-url namespace node-name pprof-port threads
 `
 
-const CONTROL_LOOP = LOGGING + SERVING + API_CLIENT
+const CONTROL_LOOP = LOGGING + SERVING_FLAGS + API_CLIENT
 
 /** The known flags of each option that passes arguments to a component. */
 export const COMPONENT_FLAGS: Readonly<Record<string, ReadonlyMap<string, Lifetime>>> = {
   'etcd-arg': parseLifetimes(ETCD),
   'helm-controller-arg': parseLifetimes(HELM_CONTROLLER),
-  'kube-apiserver-arg': parseLifetimes(LOGGING + SERVING + API_SERVER),
+  'kube-apiserver-arg': parseLifetimes(LOGGING + SERVING_FLAGS + API_SERVER),
   'kube-cloud-controller-manager-arg': parseLifetimes(CONTROL_LOOP + CONTROLLERS + CLOUD_CONTROLLER_MANAGER),
   'kube-controller-manager-arg': parseLifetimes(CONTROL_LOOP + CONTROLLERS + CONTROLLER_MANAGER),
   'kube-proxy-arg': parseLifetimes(LOGGING + PROXY),

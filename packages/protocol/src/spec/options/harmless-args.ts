@@ -158,7 +158,7 @@ export const harmlessValuesOf = (option: string, name: string): RegExp | undefin
 }
 
 /** Maps a pattern of harmless values to the type that the component parses, where the pattern implies a type. */
-const TYPES = new Map([
+const TYPES_BY_PATTERN = new Map([
   [count, INTEGER],
   [duration, DURATION],
   [flag, BOOLEAN],
@@ -168,5 +168,5 @@ const TYPES = new Map([
 /** Returns why a component couldn't parse a flag's value, or null if it could or the type isn't known. */
 export const argTypeError = (option: string, name: string, value: string): string | null => {
   const pattern = harmlessValuesOf(option, name)
-  return typeMismatchOf(pattern && TYPES.get(pattern), name, value)
+  return typeMismatchOf(pattern && TYPES_BY_PATTERN.get(pattern), name, value)
 }

@@ -6,7 +6,7 @@ export type Lifetime = {
   readonly removed?: number
 }
 
-const ENTRY = /^(.+?)(?:\+(\d\d))?(?:([=!])(\d\d))?(?:-(\d\d))?$/
+const NAME_WITH_LIFETIME = /^(.+?)(?:\+(\d\d))?(?:([=!])(\d\d))?(?:-(\d\d))?$/
 
 /**
  * Reads a table of names, separated by spaces. After a name, `+30` means added in v1.30, `=33` locked to true
@@ -18,7 +18,7 @@ export const parseLifetimes = (table: string): ReadonlyMap<string, Lifetime> =>
       .trim()
       .split(/\s+/)
       .map((entry) => {
-        const [, name = '', added, sign, locked, removed] = ENTRY.exec(entry) ?? []
+        const [, name = '', added, sign, locked, removed] = NAME_WITH_LIFETIME.exec(entry) ?? []
         const lifetime: Lifetime = {
           ...(added === undefined ? {} : { added: Number(added) }),
           ...(locked === undefined ? {} : { locked: { since: Number(locked), to: sign === '=' } }),

@@ -9,40 +9,45 @@ type Reasons = ReadonlyMap<string, string>
 const reasons = (...groups: readonly (readonly [names: string, reason: string])[]): Reasons =>
   new Map(groups.flatMap(([names, reason]) => names.split(' ').map((name) => [name, reason] as const)))
 
-const owned = (advice: string): string => `Drover sets this itself: ${advice}`
-const unsupported = (why: string): string => `isn't supported, because ${why}: remove it`
+const ownedReason = (advice: string): string => `Drover sets this itself: ${advice}`
+const unsupportedReason = (why: string): string => `isn't supported, because ${why}: remove it`
 
-const TOKENS = owned('it creates the tokens and encrypts them for the hosts, so remove it')
-const MEMBERSHIP = owned('it manages the members of etcd, so remove it')
-const DATASTORE = owned('use datastore, which is sqlite or etcd')
-const NODE_NAME = owned('a Node is named after its host, or by nodes.NAME.nodeName')
-const ADDRESS = owned('use network.node, or nodes.NAME.address')
-const PODS = owned('use network.pods')
-const SERVICES = owned('use network.services')
-const IDENTITY = owned('k3s issues the certificates by which its components know each other, so remove it')
-const API_PORT = unsupported('Drover and all hosts reach the API on port 6443')
+const TOKENS = ownedReason('it creates the tokens and encrypts them for the hosts, so remove it')
+const MEMBERSHIP = ownedReason('it manages the members of etcd, so remove it')
+const DATASTORE = ownedReason('use datastore, which is sqlite or etcd')
+const NODE_NAME = ownedReason('a Node is named after its host, or by nodes.NAME.nodeName')
+const ADDRESS = ownedReason('use network.node, or nodes.NAME.address')
+const PODS = ownedReason('use network.pods')
+const SERVICES = ownedReason('use network.services')
+const IDENTITY = ownedReason(
+  'k3s issues the certificates by which its components know each other, so remove it',
+)
+const API_PORT = unsupportedReason('Drover and all hosts reach the API on port 6443')
 
 const OPTIONS = reasons(
   ['token token-file agent-token agent-token-file', TOKENS],
-  ['server', owned('agents and additional servers join through the first server')],
-  ['cluster-init', owned('use datastore: etcd')],
+  ['server', ownedReason('agents and additional servers join through the first server')],
+  ['cluster-init', ownedReason('use datastore: etcd')],
   [
     'cluster-reset cluster-reset-restore-path',
-    owned('to restore a snapshot, use drover restore CLUSTER --latest'),
+    ownedReason('to restore a snapshot, use drover restore CLUSTER --latest'),
   ],
-  ['disable-etcd disable-apiserver', unsupported('Drover needs the API and the datastore on every server')],
+  [
+    'disable-etcd disable-apiserver',
+    unsupportedReason('Drover needs the API and the datastore on every server'),
+  ],
   ['datastore-endpoint datastore-cafile datastore-certfile datastore-keyfile kine-tls', DATASTORE],
   ['node-name with-node-id', NODE_NAME],
   ['node-ip', ADDRESS],
-  ['flannel-iface', owned('use network.node, or nodes.NAME.interface')],
+  ['flannel-iface', ownedReason('use network.node, or nodes.NAME.interface')],
   ['cluster-cidr', PODS],
   ['service-cidr', SERVICES],
-  ['tls-san', owned('use tlsSans')],
-  ['node-label', owned('use servers.labels, agents.labels or nodes.NAME.labels')],
-  ['node-taint', owned('use servers.taints, agents.taints or nodes.NAME.taints')],
+  ['tls-san', ownedReason('use tlsSans')],
+  ['node-label', ownedReason('use servers.labels, agents.labels or nodes.NAME.labels')],
+  ['node-taint', ownedReason('use servers.taints, agents.taints or nodes.NAME.taints')],
   ['https-listen-port supervisor-port', API_PORT],
-  ['config', unsupported(`Drover writes the settings into ${K3S_LAYOUT.dropIns}`)],
-  ['rootless', unsupported('Drover runs k3s as a system service')],
+  ['config', unsupportedReason(`Drover writes the settings into ${K3S_LAYOUT.dropIns}`)],
+  ['rootless', unsupportedReason('Drover runs k3s as a system service')],
   [
     'disable-agent',
     "isn't supported, because Drover checks each server through its Node: to keep pods off servers, use servers.taints",
@@ -62,7 +67,10 @@ const ARGS: ReadonlyMap<string, Reasons> = new Map([
       ['advertise-client-urls listen-client-urls listen-client-http-urls enable-grpc-gateway', MEMBERSHIP],
       ['discovery discovery-config discovery-proxy discovery-srv discovery-srv-name config-file', MEMBERSHIP],
       ['client-transport-security peer-transport-security', IDENTITY],
-      ['data-dir wal-dir', owned("etcd's data stays in k3s's data folder, which the option data-dir moves")],
+      [
+        'data-dir wal-dir',
+        ownedReason("etcd's data stays in k3s's data folder, which the option data-dir moves"),
+      ],
     ),
   ],
   [
@@ -70,7 +78,7 @@ const ARGS: ReadonlyMap<string, Reasons> = new Map([
     reasons(
       ['etcd-servers etcd-servers-overrides etcd-prefix storage-backend', DATASTORE],
       ['etcd-cafile etcd-certfile etcd-keyfile', DATASTORE],
-      ['token-auth-file', owned('for access to the cluster, use OIDC or drover kubeconfig CLUSTER')],
+      ['token-auth-file', ownedReason('for access to the cluster, use OIDC or drover kubeconfig CLUSTER')],
       ['client-ca-file', IDENTITY],
       ['advertise-address', ADDRESS],
       ['service-cluster-ip-range', SERVICES],

@@ -4,7 +4,7 @@ type Risk = readonly [value: RegExp, effect: string]
 
 const ANY_VALUE = /^/
 const TRUE_VALUE = /^(?:true|t|1)$/i
-const OFF = /^(?:false|f|0)$/i
+const FALSE_VALUE = /^(?:false|f|0)$/i
 const NOT_LOOPBACK = /^(?!127\.|localhost|\[?::1\b)/
 
 const listens = (what: string): Risk => [NOT_LOOPBACK, `other machines can reach ${what}`]
@@ -60,7 +60,7 @@ const RISKS: ReadonlyMap<string, Risk> = new Map([
     [ANY_VALUE, 'pods can change kernel parameters that affect the host'],
   ],
   ['kubelet-arg:anonymous-auth', [TRUE_VALUE, 'the kubelet accepts requests without a login']],
-  ['kubelet-arg:authentication-token-webhook', [OFF, "the kubelet rejects ServiceAccounts' tokens"]],
+  ['kubelet-arg:authentication-token-webhook', [FALSE_VALUE, "the kubelet rejects ServiceAccounts' tokens"]],
   ['kubelet-arg:authorization-mode', ALLOWS_ALL],
   ['kubelet-arg:read-only-port', [/^[1-9]/, "other machines can read the host's pods without a login"]],
 ])

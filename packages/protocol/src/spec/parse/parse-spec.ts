@@ -33,7 +33,7 @@ const toFlowYaml = (value: unknown): string => {
 
 const MAX_LENGTH = 100
 
-const shortened = (value: unknown): string => {
+const toShortYaml = (value: unknown): string => {
   const text = toFlowYaml(value)
   return text.length > MAX_LENGTH ? `${text.slice(0, MAX_LENGTH)}…` : text
 }
@@ -45,7 +45,7 @@ const normalizationNotes = (source: YamlSource, fields: readonly NormalizedField
     const message =
       typed === null
         ? createMessage('spec.left-out', at)
-        : createMessage('spec.read-as', { ...at, typed: shortened(typed), read: shortened(read) })
+        : createMessage('spec.read-as', { ...at, typed: toShortYaml(typed), read: toShortYaml(read) })
     return { level: 'note', said: message, on: [] }
   })
 
@@ -97,7 +97,7 @@ export type ParsedSpec =
 
 type NormalizedSpec = ReturnType<typeof normalizeSpec>
 
-const refused = (faults: readonly FieldError[]): ParsedSpec => ({ spec: null, faults })
+const invalidSpec = (faults: readonly FieldError[]): ParsedSpec => ({ spec: null, faults })
 
 /** Makes an error name a manifest's file instead of quoting the content, which may have a secret. */
 const withManifestName = ({ doc }: YamlSource, error: FieldError): FieldError => {
@@ -112,10 +112,10 @@ const validate = (
   release: FoundRelease | null,
 ): ParsedSpec => {
   const parsed = ClusterSpecSchema.safeParse(value)
-  if (!parsed.success) return refused(schemaErrors(source, parsed.error.issues))
+  if (!parsed.success) return invalidSpec(schemaErrors(source, parsed.error.issues))
   const faults = checkSpec(source, parsed.data).map((error) => withManifestName(source, error))
   return faults.length > 0
-    ? refused(faults)
+    ? invalidSpec(faults)
     : {
         spec: parsed.data,
         faults: [],
@@ -156,7 +156,7 @@ const validateWithRelease = (
     { ...normalized, value: withK3sVersion(normalized.value, PLACEHOLDER_VERSION) },
     null,
   ).faults
-  return refused([...(versionError === undefined ? [] : [versionError]), ...others])
+  return invalidSpec([...(versionError === undefined ? [] : [versionError]), ...others])
 }
 
 const asWritten = ({ doc }: YamlSource): NormalizedSpec => ({
@@ -174,12 +174,12 @@ const read = (
   valueOf: (source: YamlSource) => NormalizedSpec,
   { release, files }: { readonly release: ReleaseChoice | null; readonly files: SpecFiles },
 ): ParsedSpec => {
-  if (faults.length > 0) return refused(faults.map((error) => withoutQuotedSecret(text, error)))
+  if (faults.length > 0) return invalidSpec(faults.map((error) => withoutQuotedSecret(text, error)))
   const unreadable = expandChartFields(source.doc, files)
-  if (unreadable.length > 0) return refused(locateIssues(source, unreadable))
+  if (unreadable.length > 0) return invalidSpec(locateIssues(source, unreadable))
   const normalized = withFileContents(valueOf(source), files)
   const { errors, guesses } = findSecrets(source, text, { value: normalized.value, files })
-  if (errors.length > 0) return refused(errors)
+  if (errors.length > 0) return invalidSpec(errors)
   const parsed = validateWithRelease(source, normalized, release)
   if (parsed.spec === null)
     return { ...parsed, faults: parsed.faults.map((error) => withoutGuessedSecret(guesses, error)) }
@@ -202,7 +202,9 @@ export const parseSpec = (
   files: SpecFiles = {},
 ): ParsedSpec => {
   const written = readYaml(text)
-  const parsed = written.isAmbiguous ? refused([]) : read({ ...written, text }, asWritten, { release, files })
+  const parsed = written.isAmbiguous
+    ? invalidSpec([])
+    : read({ ...written, text }, asWritten, { release, files })
   if (parsed.spec !== null) return parsed
   const plain = normalizePastedYaml(text)
   return read({ ...(plain === text ? written : readYaml(plain)), text: plain }, normalizeSpec, {

@@ -52,19 +52,20 @@ const unknownKeys = (source: YamlSource, path: SpecPath, keys: readonly string[]
   const faults = found.flatMap(({ fault }) => fault ?? [])
   if (first === undefined) return faults
   const known = schemaKeysAt(ClusterSpecSchema, path)
-  const others = more.length === 0 ? '' : `, and so ${more.length === 1 ? 'is' : 'are'} ${listed(more)}`
+  const others =
+    more.length === 0 ? '' : `, and so ${more.length === 1 ? 'is' : 'are'} ${formatFirstNames(more)}`
   const valid = known.length === 0 ? '' : `; the valid keys are ${known.join(', ')}`
   return [...faults, { path: [...path, first], reason: `is unknown here${others}${valid}` }]
 }
 
-const listed = (names: readonly string[]): string =>
+const formatFirstNames = (names: readonly string[]): string =>
   names.length > 5 ? `${names.slice(0, 5).join(', ')} and ${String(names.length - 5)} more` : names.join(', ')
 
 /**
  * Returns the issue from the union branch that matched deepest, which is probably the intended branch.
  * Undefined if all failed at the top level.
  */
-const deepest = (branches: readonly (readonly Issue[])[]): Issue | undefined =>
+const deepestIssue = (branches: readonly (readonly Issue[])[]): Issue | undefined =>
   branches
     .flat()
     .filter(({ path, code }) => path.length > 0 || code === 'unrecognized_keys')
@@ -95,7 +96,7 @@ const reasonFor = (issue: Issue, value: unknown): string => {
 
 const toSpecIssues = (source: YamlSource, issue: Issue): readonly SchemaIssue[] => {
   if (issue.code === 'unrecognized_keys') return unknownKeys(source, issue.path, issue.keys)
-  const intended = issue.code === 'invalid_union' ? deepest(issue.errors) : undefined
+  const intended = issue.code === 'invalid_union' ? deepestIssue(issue.errors) : undefined
   if (intended !== undefined)
     return toSpecIssues(source, { ...intended, path: [...issue.path, ...intended.path] })
   const { path } = issue

@@ -72,7 +72,7 @@ const pathPattern = (path: SpecPath): string =>
 export const fieldExampleOf = (path: SpecPath): string =>
   EXAMPLES[pathPattern(path)] ?? `${String(path.at(-1))}: VALUE`
 
-const KINDS: Readonly<Record<string, string>> = {
+const MESSAGES_BY_TYPE: Readonly<Record<string, string>> = {
   number: 'must be a whole number',
   int: 'must be a whole number',
   string: 'must be one word',
@@ -132,7 +132,7 @@ const isGenericMessage = (message: string): boolean => message.startsWith('Inval
 
 const defaultMessage = (issue: Issue): string => {
   if (issue.code === 'invalid_value') return `must be ${issue.values.map(String).join(' or ')}`
-  if (issue.code === 'invalid_type') return KINDS[issue.expected] ?? 'has the wrong form'
+  if (issue.code === 'invalid_type') return MESSAGES_BY_TYPE[issue.expected] ?? 'has the wrong form'
   const [inner] = issue.code === 'invalid_key' || issue.code === 'invalid_element' ? issue.issues : []
   const { message } = inner ?? issue
   return isGenericMessage(message) ? 'has the wrong form' : message

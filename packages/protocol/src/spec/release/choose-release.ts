@@ -44,7 +44,7 @@ export const needsUpstreamLookup = (
 const PINNED_ERROR =
   'must be a complete release tag such as v1.36.2+k3s1, because k3s.sha256 and k3s.images belong to one release'
 
-const chosen = (alias: string, level: Finding['level'], message: Message): ReleaseChoice => ({
+const toReleaseChoice = (alias: string, level: Finding['level'], message: Message): ReleaseChoice => ({
   word: alias,
   version: String(message.args['version']),
   note: { level, said: message, on: [] },
@@ -62,13 +62,13 @@ const releaseMessage = (alias: string, version: string): Message => {
 const matchesAlias = (alias: string, version: string): boolean =>
   lineOf(alias) === null || version.startsWith(`${alias}.`) || version.startsWith(`${alias}+`)
 
-const newest = (versions: readonly string[]): string | undefined =>
+const newestVersion = (versions: readonly string[]): string | undefined =>
   versions.toSorted(compareK3sVersions).at(-1)
 
 /** Explains why no release was found, and which ones are available. */
 const reasonFor = (alias: string, { cached, upstream }: ReleaseSources): string => {
   const line = lineOf(alias)
-  const other = newest(cached)
+  const other = newestVersion(cached)
   const has = `the coordinator's cache has no k3s${line === null ? '' : ` ${line}`}${other === undefined ? '' : ` (the newest there is ${other})`}`
   if (upstream === null || upstream.version !== null)
     return `can't be found: ${has}. Import one with drover artifacts import k3s --version TAG`
@@ -81,12 +81,13 @@ const reasonFor = (alias: string, { cached, upstream }: ReleaseSources): string 
 const find = (alias: string, sources: ReleaseSources): ReleaseChoice => {
   const { cached, upstream } = sources
   if (upstream !== null && upstream.version !== null)
-    return chosen(alias, 'note', releaseMessage(alias, upstream.version))
-  const version = newest(cached.filter((one) => matchesAlias(alias, one)))
+    return toReleaseChoice(alias, 'note', releaseMessage(alias, upstream.version))
+  const version = newestVersion(cached.filter((one) => matchesAlias(alias, one)))
   if (version === undefined) return { word: alias, version: null, reason: reasonFor(alias, sources) }
-  if (upstream === null) return chosen(alias, 'note', createMessage('spec.release.cached', { version }))
+  if (upstream === null)
+    return toReleaseChoice(alias, 'note', createMessage('spec.release.cached', { version }))
   const { url, failure } = upstream
-  return chosen(
+  return toReleaseChoice(
     alias,
     'asks',
     createMessage('spec.release.unasked', { version, word: alias, url, reason: failure }),
@@ -104,14 +105,22 @@ export const chooseRelease = (
   const { approved, upgrade, upstream } = sources
   if (isPinned) return { word: alias, version: null, reason: PINNED_ERROR }
   if (approved !== null && !upgrade)
-    return chosen(alias, 'note', createMessage('spec.release.kept', { version: approved, word: alias }))
+    return toReleaseChoice(
+      alias,
+      'note',
+      createMessage('spec.release.kept', { version: approved, word: alias }),
+    )
   const found = find(alias, sources)
   if (approved === null || (found.version !== null && compareK3sVersions(found.version, approved) >= 0))
     return found
   if (upstream === null || upstream.version !== null)
-    return chosen(alias, 'note', createMessage('spec.release.still', { version: approved, word: alias }))
+    return toReleaseChoice(
+      alias,
+      'note',
+      createMessage('spec.release.still', { version: approved, word: alias }),
+    )
   const { url, failure } = upstream
-  return chosen(
+  return toReleaseChoice(
     alias,
     'asks',
     createMessage('spec.release.unsought', { version: approved, word: alias, url, reason: failure }),

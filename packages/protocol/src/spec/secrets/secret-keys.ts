@@ -32,11 +32,13 @@ const NOT_A_VALUE: readonly RegExp[] = [
 /** Whether a text is a value itself, and not a switch, a reference, a path or a hash. */
 export const isLiteral = (value: string): boolean => !NOT_A_VALUE.some((pattern) => pattern.test(value))
 
-const NAME = /^(?:[a-z\d./_-]+|[A-Z\d]+(?:_[A-Z\d]+)+|[A-Z]+|[A-Z]?[a-z\d]+(?:[A-Z][a-z]{2,}|ID|URL)*)$/
+const IDENTIFIER_PATTERN =
+  /^(?:[a-z\d./_-]+|[A-Z\d]+(?:_[A-Z\d]+)+|[A-Z]+|[A-Z]?[a-z\d]+(?:[A-Z][a-z]{2,}|ID|URL)*)$/
 
 const isRandom = (part: string): boolean => part.length >= 16 && /\d/.test(part)
 
-const isName = (value: string): boolean => NAME.test(value) && !value.split(/[./_-]/).some(isRandom)
+const isName = (value: string): boolean =>
+  IDENTIFIER_PATTERN.test(value) && !value.split(/[./_-]/).some(isRandom)
 
 const isCredential = (value: string): boolean =>
   /^(?:Bearer|Basic) \S{8,}$/.test(value) || (!/\s/.test(value) && !isName(value))

@@ -8,7 +8,8 @@ import type { SpecFiles } from '../parse/inline-files.ts'
 
 const INTRO = "secrets don't belong in a spec"
 const IF_WRONG = `If it is none, end its line with ${NOT_A_SECRET}`
-const SUPPORTED = "k3s options, registries, a file's content, and an add-on's values, auth and manifest"
+const SUPPORTED_PLACES =
+  "k3s options, registries, a file's content, and an add-on's values, auth and manifest"
 
 const suggestedNameOf = (key: string | null): string =>
   wordsOf(key ?? '')
@@ -27,7 +28,7 @@ export const literalSecretReason = ({ what, key }: Suspect, where = ''): string 
 
 /** The error text for a literal secret in a field that doesn't accept references to named secrets. */
 export const misplacedSecretReason = ({ what }: Suspect): string =>
-  `${INTRO}, and ${what} looks like one: remove it. Drover creates k3s's tokens itself. Other secrets are stored with drover secret set NAME, for ${SUPPORTED}`
+  `${INTRO}, and ${what} looks like one: remove it. Drover creates k3s's tokens itself. Other secrets are stored with drover secret set NAME, for ${SUPPORTED_PLACES}`
 
 export const commentSecretReason = ({ what }: Suspect, where = ''): string =>
   `${INTRO}, and a comment${where} has ${what}: remove it. To use it in the spec, store it with: drover secret set NAME`
@@ -38,7 +39,7 @@ export const literalKubernetesSecretReason = (name: string): string =>
 export const MALFORMED_REFERENCE =
   'has a malformed reference to a secret: write ${secret:NAME}, with letters, digits, dashes, dots or underscores in the name. For the literal text, write $${secret:'
 
-export const UNSUPPORTED_REFERENCE = `can't refer to a secret: only ${SUPPORTED} can`
+export const UNSUPPORTED_REFERENCE = `can't refer to a secret: only ${SUPPORTED_PLACES} can`
 
 export const REFERENCE_IN_KEY = 'has a reference to a secret in a key: only values can have one'
 

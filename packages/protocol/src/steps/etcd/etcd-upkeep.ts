@@ -17,7 +17,7 @@ const commonParams = () => ({
 
 const EXAMPLE = { cluster: EXAMPLE_CLUSTER, incarnation: 1, full: false }
 
-const common = {
+const commonStepFields = {
   // Steps that free space in a full etcd must not wait behind a step that needs the Kubernetes API.
   queue: ({ full }: { readonly full: boolean }) => (full ? 'urgent' : 'main'),
   touches: () => [
@@ -29,7 +29,7 @@ const common = {
 } as const
 
 export const etcdCompactStep = defineStep({
-  ...common,
+  ...commonStepFields,
   kind: 'etcd.compact',
   summary:
     'Discards the history of all etcd members up to the current revision, and tells the API servers so.',
@@ -41,7 +41,7 @@ export const etcdCompactStep = defineStep({
 })
 
 export const etcdDefragStep = defineStep({
-  ...common,
+  ...commonStepFields,
   kind: 'etcd.defrag',
   summary:
     "Rewrites the database of the host's etcd member without its free pages, if that gains enough. The member doesn't respond meanwhile.",
@@ -66,7 +66,7 @@ export const etcdDefragStep = defineStep({
 })
 
 export const etcdDisarmStep = defineStep({
-  ...common,
+  ...commonStepFields,
   kind: 'etcd.disarm',
   summary: 'Clears the NOSPACE alarms of all etcd members, and checks that etcd accepts a write.',
   params: () =>

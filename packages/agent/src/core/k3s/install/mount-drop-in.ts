@@ -2,7 +2,7 @@ import { unescapeOctal } from '../../linux/proc.ts'
 import { isInsideFolder } from './leftovers.ts'
 import { DROVER_FILE_HEADER } from './unit.ts'
 
-const holds = (point: string, folder: string): boolean =>
+const isMountPointOf = (point: string, folder: string): boolean =>
   point !== '/' && (folder === point || isInsideFolder(folder, point))
 
 /** Returns a mount point that /etc/fstab has for a folder, and that isn't mounted. */
@@ -15,9 +15,9 @@ export const findMissingMount = (
     .split('\n')
     .filter((line) => !line.trimStart().startsWith('#'))
     .map((line) => unescapeOctal(line.trim().split(/\s+/)[1] ?? '').replace(/(?<=.)\/$/, ''))
-    .find((point) => point.startsWith('/') && holds(point, folder) && !mounts.includes(point))
+    .find((point) => point.startsWith('/') && isMountPointOf(point, folder) && !mounts.includes(point))
 
-const escaped = (path: string): string => path.replaceAll('%', '%%')
+const escapeSystemdSpecifiers = (path: string): string => path.replaceAll('%', '%%')
 
 /**
  * Renders the drop-in that makes k3s wait for the mounts of its folders, given as real paths. systemd can't
@@ -25,12 +25,12 @@ const escaped = (path: string): string => path.replaceAll('%', '%%')
  * folder when that disk is missing.
  */
 export const renderMountDropIn = (folders: readonly string[], mounts: readonly string[]): string => {
-  const points = new Set(mounts.filter((point) => folders.some((folder) => holds(point, folder))))
+  const points = new Set(mounts.filter((point) => folders.some((folder) => isMountPointOf(point, folder))))
   return [
     DROVER_FILE_HEADER,
     '[Unit]',
-    ...folders.map((folder) => `RequiresMountsFor=${escaped(folder)}`),
-    ...[...points].map((point) => `AssertPathIsMountPoint=${escaped(point)}`),
+    ...folders.map((folder) => `RequiresMountsFor=${escapeSystemdSpecifiers(folder)}`),
+    ...[...points].map((point) => `AssertPathIsMountPoint=${escapeSystemdSpecifiers(point)}`),
     '',
   ].join('\n')
 }

@@ -16,8 +16,9 @@ export const toShortToken = (token: string): string => token.replace(SECURE_TOKE
 export const toSecureToken = (token: string, user: TokenUser, ca: string | null = null): string =>
   ca === null ? toShortToken(token) : `K10${ca}::${user}:${toShortToken(token)}`
 
-const quoted = (field: string): string => (/[",\s]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field)
+const quoteCsvField = (field: string): string =>
+  /[",\s]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field
 
 /** Replaces the `server` user's token in k3s's passwd file, whose lines are `password,name,name,role`. */
 export const withServerToken = (list: string, token: string): string =>
-  list.replace(/^.*(?=,server,server,)/m, () => quoted(token))
+  list.replace(/^.*(?=,server,server,)/m, () => quoteCsvField(token))

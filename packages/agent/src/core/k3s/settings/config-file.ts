@@ -28,9 +28,12 @@ export type ConfigEntry = {
   readonly lines: readonly string[]
 }
 
-const QUOTED = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^']|'')*'`
-const SCALAR = new RegExp(String.raw`^(${QUOTED})\s*(?:#.*)?$`)
-const FLOW_TOKEN = new RegExp(String.raw`${QUOTED}|#.*|[[\],]|[^\s[\],](?:[^\s[\],]|[ \t]+(?![\s#]))*`, 'g')
+const QUOTED_STRING = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^']|'')*'`
+const SCALAR = new RegExp(String.raw`^(${QUOTED_STRING})\s*(?:#.*)?$`)
+const FLOW_TOKEN = new RegExp(
+  String.raw`${QUOTED_STRING}|#.*|[[\],]|[^\s[\],](?:[^\s[\],]|[ \t]+(?![\s#]))*`,
+  'g',
+)
 
 const unquote = (text: string): string | null => {
   if (text.startsWith("'")) return text.slice(1, -1).replaceAll("''", "'")

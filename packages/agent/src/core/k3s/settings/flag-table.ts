@@ -4,7 +4,7 @@
  */
 export type FlagKind = 'switch' | 'list' | 'value'
 
-const NAMES: Readonly<Record<FlagKind, string>> = {
+const FLAG_NAMES_BY_KIND: Readonly<Record<FlagKind, string>> = {
   switch: `alsologtostderr cluster-init cluster-reset debug disable-agent disable-apiserver
     disable-apiserver-lb disable-cloud-controller disable-controller-manager disable-default-registry-endpoint
     disable-etcd disable-helm-controller disable-kube-proxy disable-network-policy disable-scheduler docker
@@ -34,7 +34,7 @@ const NAMES: Readonly<Record<FlagKind, string>> = {
 /** The flags of `k3s server` and `k3s agent` up to v1.37. */
 export const FLAG_KINDS: ReadonlyMap<string, FlagKind> = new Map(
   (['switch', 'list', 'value'] as const).flatMap((kind) =>
-    NAMES[kind].split(/\s+/).map((name) => [name, kind] as const),
+    FLAG_NAMES_BY_KIND[kind].split(/\s+/).map((name) => [name, kind] as const),
   ),
 )
 

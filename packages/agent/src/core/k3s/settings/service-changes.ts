@@ -47,7 +47,7 @@ export const serviceOverrides = ({ role, command, env, envFiles }: K3sService): 
  * Unit directives to skip when comparing two services. They either don't affect how k3s runs, or are compared
  * separately as the resulting command and environment.
  */
-const UNCOMPARED = /^(?:Description|Documentation|Type|Environment|EnvironmentFile|ExecStart)$/
+const IGNORED_DIRECTIVES = /^(?:Description|Documentation|Type|Environment|EnvironmentFile|ExecStart)$/
 
 /**
  * Matches commands that older k3s installers put in the unit: a check for NetworkManager's cloud setup, and
@@ -59,7 +59,7 @@ const lostDirectives = (current: K3sService, next: K3sService): readonly string[
   const isKept = ({ key, value }: SourcedDirective): boolean =>
     next.directives.some((one) => one.key === key && one.value === value)
   return current.directives
-    .filter((one) => !UNCOMPARED.test(one.key) && !INSTALLER_COMMAND.test(one.value) && !isKept(one))
+    .filter((one) => !IGNORED_DIRECTIVES.test(one.key) && !INSTALLER_COMMAND.test(one.value) && !isKept(one))
     .map(({ key }) => key)
 }
 

@@ -10,7 +10,7 @@ import { runUnconfined } from '../../transient-units.ts'
 import { listDifference, type ReplaceableFrontEnd } from '../front-end.ts'
 import { isUnitRunning } from '../../units.ts'
 
-const NAMES = Object.keys(FIREWALLD_POLICIES) as readonly FirewalldPolicy[]
+const POLICY_NAMES = Object.keys(FIREWALLD_POLICIES) as readonly FirewalldPolicy[]
 /**
  * The priority of Drover's firewalld policies. They run after zone rules, so that an admin's denials and bans
  * win, but before a zone rejects the remaining traffic.
@@ -31,7 +31,7 @@ const readOurs = async (host: BaseHostReader, policy: FirewalldPolicy): Promise<
  * hasn't picked them up yet.
  */
 const createPolicies = async (host: BaseHostWriter): Promise<void> => {
-  for (const policy of NAMES) {
+  for (const policy of POLICY_NAMES) {
     if ((await readOurs(host, policy)).length > 0) continue
     if (!(await host.files.has(fileOf(policy)))) await run(host, '--permanent', `--new-policy=${policy}`)
     const own = ['--permanent', `--policy=${policy}`]
@@ -39,7 +39,7 @@ const createPolicies = async (host: BaseHostWriter): Promise<void> => {
     await run(host, ...own, '--add-ingress-zone=ANY')
     await run(host, ...own, `--add-egress-zone=${FIREWALLD_POLICIES[policy]}`)
   }
-  if (listDifference(NAMES, (await run(host, '--get-policies')).split(/\s+/)).length > 0)
+  if (listDifference(POLICY_NAMES, (await run(host, '--get-policies')).split(/\s+/)).length > 0)
     await run(host, '--reload')
 }
 
@@ -52,7 +52,7 @@ const change = async (
   action: 'add' | 'remove',
   rules: readonly string[],
 ): Promise<void> => {
-  for (const policy of NAMES) {
+  for (const policy of POLICY_NAMES) {
     const own = rules.filter((rule) => rule.startsWith(`${policy} `))
     const args = [
       `--policy=${policy}`,
@@ -73,7 +73,7 @@ export const firewalld: ReplaceableFrontEnd = {
   },
   rulePattern: /^firewalld|\bINPUT_ZONES\b/,
   compare: async (host, allowances) => {
-    const ours = (await Promise.all(NAMES.map((policy) => readOurs(host, policy)))).flat()
+    const ours = (await Promise.all(POLICY_NAMES.map((policy) => readOurs(host, policy)))).flat()
     const wanted = allowances.flatMap(firewalldRulesOf)
     return { lacking: listDifference(wanted, ours), surplus: listDifference(ours, wanted) }
   },
@@ -84,7 +84,7 @@ export const firewalld: ReplaceableFrontEnd = {
   remove: (host, rules) => change(host, 'remove', rules),
   // Deletes Drover's policy files. The empty policies stay in firewalld's memory until its next reload.
   cleanUp: async (host) => {
-    for (const policy of NAMES)
+    for (const policy of POLICY_NAMES)
       for (const suffix of ['', '.old']) await host.files.remove(fileOf(policy, suffix))
   },
   turn: async (host, to) =>

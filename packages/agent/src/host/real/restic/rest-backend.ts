@@ -12,7 +12,7 @@ type Exchange = {
 }
 
 /** The errors after which restic is left to retry, which it does for up to 15 minutes. */
-const TRANSIENT: readonly ErrorCode[] = ['copy.unreached', 'copy.cut', 'volume.busy', 'request.rate']
+const TRANSIENT_ERRORS: readonly ErrorCode[] = ['copy.unreached', 'copy.cut', 'volume.busy', 'request.rate']
 
 const sendList = (response: ServerResponse, sizes: Iterable<readonly [string, number]>): void =>
   void response
@@ -60,7 +60,7 @@ export const createRestBackend = (
     const exchange = { request, response, file: (request.url ?? '').slice(1) }
     const served = exchange.file.startsWith('locks/') ? serveLock(locks, exchange) : forward(client, exchange)
     served.catch((error: unknown) => {
-      if (error instanceof DroverError && !TRANSIENT.includes(error.code)) onFatal(error)
+      if (error instanceof DroverError && !TRANSIENT_ERRORS.includes(error.code)) onFatal(error)
       if (response.headersSent) response.destroy()
       else response.writeHead(503, { connection: 'close' }).end()
     })

@@ -35,7 +35,7 @@ const RESTIC_ENV = {
  * chroot, a symlink can reach no host files except the loader and libraries that a distribution's build of
  * restic needs.
  */
-const CONFINE = `set -e
+const SANDBOX_SCRIPT = `set -e
 root=$1 run=$2 folder=$3 mode=$4
 shift 4
 mount --bind "$run" "$root/run"
@@ -91,7 +91,7 @@ const startRestic = (
     'private',
     'sh',
     '-c',
-    CONFINE,
+    SANDBOX_SCRIPT,
     'sh',
     ...confine,
     ...args,

@@ -19,7 +19,7 @@ import { readSettingOrDefault } from '../../../store/settings.ts'
 // These patterns match curl's exit code, a comma and its message. `is_temporary` in deploy/install.sh has the
 // same ones.
 /** A proxy that refuses to connect, or a port that doesn't speak TLS. */
-const REFUSED = '*response?40[37]*|*code?40[37]*|35,*wrong*'
+const REFUSAL_PATTERNS = '*response?40[37]*|*code?40[37]*|35,*wrong*'
 /** No DNS or connection yet, a timeout, a broken connection, or a busy server. */
 const TEMPORARY = '[567],*|[12]8,*|35,*|5[256],*|22,*429*|22,*50[234]*'
 
@@ -38,7 +38,7 @@ export const buildJoinCommand = (
   const attempt = [
     `e=$(curl -fsSLk -m 30 --connect-timeout 10 --pinnedpubkey '${keys.pin}' "$u/install.sh" -o $d 2>&1) && exit`,
     's=$?',
-    `case $s,$e in ${REFUSED}) p=$s;; ${TEMPORARY}) e="Waiting for $u ($e)";; *) p=$s;; esac`,
+    `case $s,$e in ${REFUSAL_PATTERNS}) p=$s;; ${TEMPORARY}) e="Waiting for $u ($e)";; *) p=$s;; esac`,
     'echo "$e"',
   ].join('; ')
   const round = `for u in ${addresses.join(' ')}; do ${attempt}; done; [ $p ] || sleep 5`

@@ -16,7 +16,7 @@ import type { Handlers } from '../../types.ts'
 import { volumeStatesOf } from '../../../backups/volumes/volume-state.ts'
 
 /** The types of files that each step may add. No route deletes or changes a file. */
-const WRITABLE: Readonly<Partial<Record<StepKind, readonly string[]>>> = {
+const WRITABLE_FOLDERS_BY_STEP: Readonly<Partial<Record<StepKind, readonly string[]>>> = {
   'volume.backup': ['data', 'index', 'snapshots'],
   'volume.copy': ['data', 'index', 'snapshots', 'records', 'keys'],
   'volume.drill': [],
@@ -41,7 +41,7 @@ const authorize = (
   header: string | undefined,
 ): Repository & { readonly writable: readonly string[] } => {
   const order = verifyOrderTicket(context, header)
-  const writable = WRITABLE[order.kind as StepKind]
+  const writable = WRITABLE_FOLDERS_BY_STEP[order.kind as StepKind]
   const repository = repositoryOf(context, uidOf(context, order) ?? '')
   if (writable === undefined || repository === null) throw wrongTicket()
   if (repository.volumes.isPruning || repository.volumes.backups === null)

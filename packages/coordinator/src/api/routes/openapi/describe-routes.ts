@@ -25,13 +25,13 @@ export type OpenApiOperation = {
 
 const PROBLEM = { 'application/json': { schema: { $ref: '#/components/schemas/Problem' } } }
 const BINARY = { schema: { type: 'string', format: 'binary' } }
-const TEXT = { schema: { type: 'string' } }
+const TEXT_CONTENT = { schema: { type: 'string' } }
 
 const MEDIA: Readonly<Record<string, Json>> = {
   'application/json': { schema: { type: 'object' } },
-  'text/event-stream': TEXT,
-  'text/plain': TEXT,
-  'text/x-shellscript': TEXT,
+  'text/event-stream': TEXT_CONTENT,
+  'text/plain': TEXT_CONTENT,
+  'text/x-shellscript': TEXT_CONTENT,
 }
 
 /** Describes an error response, listing the cause of each of its codes. */
@@ -118,7 +118,7 @@ const headersOf = ({ method, about, returnsSecret, right, gives }: Route): reado
 const bodyOf = ({ takes, takesSpec }: Route, body: Json | undefined): Json | undefined => {
   if (takes === 'file') return { required: true, content: { 'application/octet-stream': BINARY } }
   if (body === undefined || takesSpec !== true) return body
-  return { ...body, content: { ...(body['content'] as Json), 'application/yaml': TEXT } }
+  return { ...body, content: { ...(body['content'] as Json), 'application/yaml': TEXT_CONTENT } }
 }
 
 /** Converts a route name to the operation ID that generated clients use, e.g. `host.logs` to hostLogs. */

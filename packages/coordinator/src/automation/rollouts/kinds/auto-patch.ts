@@ -8,7 +8,7 @@ import { planPatch } from '../../policies/plan-patch.ts'
 import { approveItemPlan, type ItemInRollout, progressOfRun, startItemRun } from '../item-run.ts'
 import type { RolloutKind } from './kind.ts'
 
-const DELETED = { state: 'skipped', message: createMessage('rollout.item.deleted') } as const
+const CLUSTER_DELETED = { state: 'skipped', message: createMessage('rollout.item.deleted') } as const
 
 const clusterOf = ({ state }: Context, { name, uid }: RolloutItem): ClusterRow | undefined => {
   const cluster = state.clusters.get(name)
@@ -39,7 +39,7 @@ const findRollback = (context: Context, rollout: Rollout, item: RolloutItem): Me
 const upgrade = async (context: Context, subject: ItemInRollout): Promise<ItemProgress> => {
   const { rollout, item } = subject
   const cluster = clusterOf(context, item)
-  if (cluster === undefined) return DELETED
+  if (cluster === undefined) return CLUSTER_DELETED
   // The cluster has had another run since the item's run. `progress` determines whether the upgrade is
   // complete.
   if (item.run !== null) return { state: 'running' }
@@ -68,7 +68,7 @@ const upgrade = async (context: Context, subject: ItemInRollout): Promise<ItemPr
 export const AUTO_PATCH_KIND: RolloutKind = {
   obstacle: (context, rollout, item) => {
     const cluster = clusterOf(context, item)
-    if (cluster === undefined) return DELETED
+    if (cluster === undefined) return CLUSTER_DELETED
     const blocked = hasMissedTurn(item)
       ? ({ state: 'pending', message: blockedMessageOf(item) } as const)
       : null
@@ -85,7 +85,7 @@ export const AUTO_PATCH_KIND: RolloutKind = {
   // A later run that keeps the release, such as a user's apply, also completes the upgrade.
   progress: (context, rollout, item) => {
     const run = context.state.specRuns.get(item.name)
-    if (run === undefined || clusterOf(context, item) === undefined) return DELETED
+    if (run === undefined || clusterOf(context, item) === undefined) return CLUSTER_DELETED
     const rollback = findRollback(context, rollout, item)
     return rollback === null ? progressOfRun(context, run) : { state: 'failed', message: rollback }
   },

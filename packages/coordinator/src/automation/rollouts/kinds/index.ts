@@ -9,7 +9,7 @@ import { AUTO_PATCH_KIND } from './auto-patch.ts'
 import type { RolloutKind } from './kind.ts'
 import { REBOOT_KIND } from './reboot.ts'
 
-const KINDS: Readonly<Partial<Record<RolloutKindName, RolloutKind>>> = {
+const ROLLOUT_KINDS_BY_NAME: Readonly<Partial<Record<RolloutKindName, RolloutKind>>> = {
   apply: APPLY_KIND,
   reboot: REBOOT_KIND,
   'agent-update': AGENT_UPDATE_KIND,
@@ -17,7 +17,7 @@ const KINDS: Readonly<Partial<Record<RolloutKindName, RolloutKind>>> = {
 }
 
 export const kindOf = ({ kind }: Rollout): RolloutKind => {
-  const found = KINDS[kind]
+  const found = ROLLOUT_KINDS_BY_NAME[kind]
   if (found === undefined) throw new DroverError('internal', `this version of Drover has no ${kind} rollouts`)
   return found
 }

@@ -10,7 +10,7 @@ export type S3Response = {
   readonly text: string
 }
 
-type Circumstances = {
+type RequestContext = {
   readonly host: string
   readonly bucket: string
   readonly region: string
@@ -28,7 +28,7 @@ const MAX_SKEW_MS = 600_000
 const WRONG_CREDENTIALS =
   /^(?:InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|Unauthorized)$/
 const STORAGE_FULL_PATTERN = /quota|StorageFull|InsufficientStorage|no space left|cap exceeded/i
-const TRANSIENT = /^(?:RequestTimeout|SlowDown|InternalError|BadDigest|IncompleteBody)$/
+const TRANSIENT_ERROR_CODES = /^(?:RequestTimeout|SlowDown|InternalError|BadDigest|IncompleteBody)$/
 
 export const errorCodeOf = ({ text }: S3Response): string => textOf(text, 'Code')
 
@@ -39,7 +39,7 @@ const isFull = ({ status, text }: S3Response): boolean =>
 export const isTransient = (response: S3Response): boolean => {
   const { status } = response
   if (status === 501 || isFull(response)) return false
-  return status >= 500 || status === 429 || TRANSIENT.test(errorCodeOf(response))
+  return status >= 500 || status === 429 || TRANSIENT_ERROR_CODES.test(errorCodeOf(response))
 }
 
 const quote = (response: S3Response, secrets: readonly string[]): string =>
@@ -52,7 +52,7 @@ const quote = (response: S3Response, secrets: readonly string[]): string =>
     .slice(0, 200)
     .trim()
 
-const clockFault = (response: S3Response, { host, now }: Circumstances): string | null => {
+const clockFault = (response: S3Response, { host, now }: RequestContext): string | null => {
   const skew = Math.abs(Date.parse(response.headers.date ?? '') - now)
   const isSkewed = skew > MAX_SKEW_MS && [400, 403].includes(response.status)
   if (!isSkewed && errorCodeOf(response) !== 'RequestTimeTooSkewed') return null
@@ -60,7 +60,7 @@ const clockFault = (response: S3Response, { host, now }: Circumstances): string 
   return `the clocks of ${host} and the coordinator's machine differ ${amount}: on the one that is wrong, run sudo timedatectl set-ntp true`
 }
 
-const bucketFault = (response: S3Response, { host, bucket, region }: Circumstances): string | null => {
+const bucketFault = (response: S3Response, { host, bucket, region }: RequestContext): string | null => {
   const actual = String(response.headers['x-amz-bucket-region'] ?? textOf(response.text, 'Region'))
   if (/^[\w-]{1,64}$/.test(actual) && actual !== region && response.status !== 403)
     return `the bucket ${bucket} is in the region ${actual}, not ${region}: use --region ${actual}`
@@ -79,7 +79,7 @@ const isFromPortal = (response: S3Response): boolean =>
   response.status === PORTAL_STATUS ||
   (response.headers.location !== undefined && errorCodeOf(response) === '')
 
-const transientError = (response: S3Response, { host, action, secrets }: Circumstances): DroverError => {
+const transientError = (response: S3Response, { host, action, secrets }: RequestContext): DroverError => {
   const hint = response.status === 429 ? ': it limits requests, so try again later' : ''
   return new DroverError(
     'target.unreachable',
@@ -88,14 +88,14 @@ const transientError = (response: S3Response, { host, action, secrets }: Circums
 }
 
 /** Names the cause of an S3 error response. */
-export const s3ErrorOf = (response: S3Response, about: Circumstances): DroverError =>
+export const s3ErrorOf = (response: S3Response, about: RequestContext): DroverError =>
   isFromPortal(response)
     ? new TargetDownError(
         `${about.host} answers with a web page or a redirect: check that --endpoint is the address of the S3 API. Otherwise, ${PORTAL_HINT}`,
       )
     : refusalOf(response, about)
 
-const refusalOf = (response: S3Response, about: Circumstances): DroverError => {
+const refusalOf = (response: S3Response, about: RequestContext): DroverError => {
   const { host, action, secrets } = about
   const code = errorCodeOf(response)
   const answer = quote(response, secrets)

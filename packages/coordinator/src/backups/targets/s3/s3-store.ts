@@ -36,7 +36,7 @@ export type S3Options = S3Connection &
   Pick<BackupTarget, 'bandwidth' | 'lock'> & { readonly partBytes?: number }
 
 type Version = Pick<StoredFile, 'path' | 'version'>
-type Listed = { readonly files: readonly StoredFile[]; readonly deleteMarkers: readonly Version[] }
+type BucketListing = { readonly files: readonly StoredFile[]; readonly deleteMarkers: readonly Version[] }
 
 const PART_BYTES = 16 * 1_048_576
 const DAY_MS = 86_400_000
@@ -45,7 +45,7 @@ const TEST_LOCK_MS = 120_000
 const queryOf = ({ version }: Version) => (version === null ? {} : { versionId: version })
 
 /** Lists versions, or plain objects where the server doesn't offer versions. */
-const listAll = async (client: S3Client, under: string, signal: AbortSignal): Promise<Listed> => {
+const listAll = async (client: S3Client, under: string, signal: AbortSignal): Promise<BucketListing> => {
   const prefix = client.prefix + under
   const filesIn = (pages: string, element: string): readonly StoredFile[] =>
     elementsOf(pages, element)
@@ -151,7 +151,7 @@ export const createS3Store = (options: S3Options): TargetStore => {
     },
     remove: async (paths, signal) => {
       const listed = await Promise.all(paths.map((path) => listAll(client, path, signal)))
-      const only = (key: keyof Listed) =>
+      const only = (key: keyof BucketListing) =>
         listed.flatMap((one, at) => one[key].filter(({ path }) => path === paths[at]))
       // Ask first, so that no part of a backup is deleted while another part is locked.
       for (const file of only('files')) if (await isLocked(client, file, signal)) return false
@@ -170,7 +170,7 @@ export const createS3Store = (options: S3Options): TargetStore => {
   }
 }
 
-const checked = <T extends string | null>(value: T, schema: z.ZodType, what: string): T => {
+const validateField = <T extends string | null>(value: T, schema: z.ZodType, what: string): T => {
   const issue = value === null ? undefined : schema.safeParse(value).error?.issues[0]
   if (issue !== undefined) throw new DroverError('request.invalid', `the ${what} ${issue.message}`)
   return value
@@ -194,9 +194,9 @@ export const S3_DRIVER: TargetDriver = {
   openFromArguments: async ({ url, env, addressing = null, ...given }) => {
     const { endpoint, region } = s3AddressFromEnv(env)
     return createS3Store({
-      url: checked(url, TargetUrlSchema, 'target'),
-      endpoint: checked(given.endpoint ?? endpoint, S3EndpointSchema, 'endpoint'),
-      region: checked(given.region ?? region, S3RegionSchema, 'region'),
+      url: validateField(url, TargetUrlSchema, 'target'),
+      endpoint: validateField(given.endpoint ?? endpoint, S3EndpointSchema, 'endpoint'),
+      region: validateField(given.region ?? region, S3RegionSchema, 'region'),
       addressing,
       ca: await readText(given.caFile),
       credentials: s3CredentialsFrom(await readText(given.credentialsFile), env),

@@ -117,7 +117,7 @@ const mergeValues = (defaults: Values, overrides: Values): Values => {
  * Sorts the keys. Storing a plan sorts them too, and the rendered file must be identical before and after
  * that.
  */
-const sorted = (values: Values): Values => JSON.parse(canonicalJson(values)) as Values
+const withSortedKeys = (values: Values): Values => JSON.parse(canonicalJson(values)) as Values
 
 const sourceOf = (addon: ChartAddon): Values => {
   const source = chartSourceOf(addon)
@@ -172,7 +172,7 @@ export const helmChartFile = (addon: ChartAddon, chart: ChartDefaults, values: V
     ...(isLegacy ? {} : { timeout: `${String(addonTimeoutMinutes(addon))}m` }),
     ...(addon.bootstrap === true ? { bootstrap: true } : {}),
   }
-  const layers = [(isUpgraded && chart.crdUpgradeValues) ?? {}, values, sorted(addon.values ?? {})]
+  const layers = [(isUpgraded && chart.crdUpgradeValues) ?? {}, values, withSortedKeys(addon.values ?? {})]
   return {
     name: addon.name,
     chart: cachedChartHash(addon),

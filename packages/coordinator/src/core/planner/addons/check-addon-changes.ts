@@ -68,7 +68,7 @@ const checkDataLoss = ({ approved, spec }: ResolveInput): readonly Finding[] => 
 }
 
 /** What Helm leaves of a built-in add-on besides its namespace. */
-const REMAINS: Readonly<Record<string, string>> = {
+const LEFTOVERS_BY_ADDON: Readonly<Record<string, string>> = {
   'cert-manager': ', and so do its CRDs, your Certificates and their Secrets, which are no longer renewed',
   traefik: ', and so do its CRDs and your IngressRoutes',
   monitoring: ", and so do its CRDs, their objects and the volume with Prometheus's data",
@@ -79,7 +79,10 @@ const checkRemovedChart = ({ spec }: ResolveInput, addon: AddonSpec): readonly F
   if (knownAddon(addon) === undefined) return [finding('asks', createMessage('finding.chart-removed', args))]
   const isBundledTraefikBack = addon.name === 'traefik' && !disabledComponentsOf(spec).includes('traefik')
   return [
-    finding('note', createMessage('finding.addon-remains', { ...args, rest: REMAINS[addon.name] ?? '' })),
+    finding(
+      'note',
+      createMessage('finding.addon-remains', { ...args, rest: LEFTOVERS_BY_ADDON[addon.name] ?? '' }),
+    ),
     ...(isBundledTraefikBack ? [finding('asks', createMessage('finding.traefik-returns'))] : []),
   ]
 }

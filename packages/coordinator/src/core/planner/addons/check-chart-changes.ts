@@ -11,11 +11,14 @@ import { finding } from '../finding.ts'
 import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { approvedChartAddon, resolveCharts, resolvedChartOf } from './resolve-charts.ts'
 
-type Status = HostFacts['manifests'][string]
+type ManifestStatus = HostFacts['manifests'][string]
 type VersionChange = { readonly name: string; readonly from: string; readonly to: string }
 
 /** Returns a server's report on an add-on's chart, or undefined if Helm hasn't installed it. */
-export const installedChartOf = ({ previous, view }: ResolveInput, name: string): Status | undefined => {
+export const installedChartOf = (
+  { previous, view }: ResolveInput,
+  name: string,
+): ManifestStatus | undefined => {
   const reports = (Object.keys(previous?.roles ?? {}) as HostId[]).flatMap(
     (id) => view.hosts[id]?.own.manifests[name] ?? [],
   )
@@ -57,14 +60,14 @@ const checkCrds = (addon: AddonSpec, change: VersionChange): readonly Finding[] 
   ]
 }
 
-const quoted = (word: string): string =>
+const quoteForShell = (word: string): string =>
   /^[\w./:@+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`
 
 const helmArgumentsOf = (source: ChartSource | undefined): string => {
   if (source === undefined || source.kind === 'cache') return 'CHART.tgz'
   return source.kind === 'repository'
-    ? `${quoted(source.chart)} --repo ${quoted(source.repo)}`
-    : quoted(source.url)
+    ? `${quoteForShell(source.chart)} --repo ${quoteForShell(source.repo)}`
+    : quoteForShell(source.url)
 }
 
 const checkVersionChange = (addon: AddonSpec, change: VersionChange): readonly Finding[] => {
@@ -101,8 +104,10 @@ const checkIdentity = (addon: AddonSpec, approved: AddonSpec): readonly Finding[
 }
 
 /** After a failed or rolled-back change, the version that runs isn't the approved one. */
-const runningVersionOf = ({ ready, chart }: Status, approved: string | undefined): string | undefined =>
-  ready && chart?.rolledBack === undefined ? approved : (chart?.version ?? approved)
+const runningVersionOf = (
+  { ready, chart }: ManifestStatus,
+  approved: string | undefined,
+): string | undefined => (ready && chart?.rolledBack === undefined ? approved : (chart?.version ?? approved))
 
 const checkChart = (input: ResolveInput, addon: AddonSpec, to: string | undefined): readonly Finding[] => {
   const { name } = addon

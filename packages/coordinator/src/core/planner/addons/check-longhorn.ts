@@ -77,13 +77,13 @@ export const checkLonghorn = (input: PlannerInput, member: Member): readonly Fin
   ].map((message) => finding('asks', message, [id]))
 }
 
-type Groups = NonNullable<HostTraits['longhornVolumes']>
+type LonghornVolumeGroups = NonNullable<HostTraits['longhornVolumes']>
 
 /**
  * Returns the Longhorn volumes from the newest host report. One report is enough, because all servers see the
  * same volumes.
  */
-const reportedVolumes = ({ view, previous }: ResolveInput): Groups =>
+const reportedVolumes = ({ view, previous }: ResolveInput): LonghornVolumeGroups =>
   (Object.keys(previous?.roles ?? {}) as HostId[])
     .flatMap((id) => view.hosts[id]?.measured ?? [])
     .filter(({ value }) => value.traits?.longhornVolumes !== undefined)

@@ -14,8 +14,8 @@ import type { Member } from '../cluster-state/members.ts'
 import type { AddonManifest } from './index.ts'
 import { waitForManifest } from './wait-manifest.ts'
 
-type Status = HostFacts['manifests'][string]
-type Report = { readonly server: Member; readonly status: Status }
+type ManifestStatus = HostFacts['manifests'][string]
+type Report = { readonly server: Member; readonly status: ManifestStatus }
 
 /** A manifest, the reachable servers' reports on files of its name, and the run's wait for it. */
 type FailingChart = {
@@ -47,7 +47,7 @@ const subjectOf = (
 }
 
 /** Removes the full stop that ends some of Helm's errors, because Drover's messages continue after the cause. */
-const causeOf = ({ said }: Status): string => said?.replace(/\.$/, '') ?? "k3s hasn't applied it"
+const causeOf = ({ said }: ManifestStatus): string => said?.replace(/\.$/, '') ?? "k3s hasn't applied it"
 
 /** Stops the run at once with the given reason, by returning a wait whose time limit is 0. */
 const stopRun = (wait: Wait, reason: Message): RuleResult => ruleResult([], [{ ...wait, reason, limit: 0 }])
@@ -65,7 +65,7 @@ const restart = (
   authority: { kind: 'spec' },
 })
 
-const isRolledBack = ({ manifest }: FailingChart, { chart }: Status): boolean =>
+const isRolledBack = ({ manifest }: FailingChart, { chart }: ManifestStatus): boolean =>
   chart?.rolledBack?.sha256 === manifest.sha256
 
 const hasRollbackInFlight = ({ input, manifest }: FailingChart, { server }: Report): boolean =>
@@ -127,7 +127,7 @@ export const recoverChart = (
     : giveUp(subject, report.status, since)
 }
 
-const giveUp = (subject: FailingChart, status: Status, since: number): RuleResult | null => {
+const giveUp = (subject: FailingChart, status: ManifestStatus, since: number): RuleResult | null => {
   const why = causeOf(status)
   if (canRollBack(subject, since)) return rollBack(subject, why)
   return status.chart?.failed === undefined

@@ -101,7 +101,7 @@ const unsupportedFlagsIn = ({ flags }: ExistingK3s): readonly string[] =>
     (flag) => flags[flag] !== undefined && ![ALLOWED_DEFAULTS[flag], 'false'].includes(flags[flag][0]),
   )
 
-const listed = (items: readonly string[]): string => items.join(', ')
+const joinWithCommas = (items: readonly string[]): string => items.join(', ')
 
 /** Returns the reasons why a host's k3s can't be adopted as it is. */
 const adoptionBlockers = (input: PlannerInput, member: Member, existing: ExistingK3s): readonly Message[] => {
@@ -119,7 +119,7 @@ const adoptionBlockers = (input: PlannerInput, member: Member, existing: Existin
       : createMessage('finding.adopt.version', { host, have: existing.version, want }),
     unsupported.length === 0
       ? null
-      : createMessage('finding.adopt.unfit', { host, options: listed(unsupported) }),
+      : createMessage('finding.adopt.unfit', { host, options: joinWithCommas(unsupported) }),
     ...existing.managers.map((what) => createMessage('finding.adopt.manager', { host, what })),
   ]
   return message.filter((one) => one !== null)
@@ -130,7 +130,7 @@ const checkAdoptedHost = (input: PlannerInput, member: Member): readonly Finding
   const { id, name: host } = member
   if (existing === undefined) return [finding('fatal', createMessage('finding.adopt.none', { host }), [id])]
   const { exposed = [] } = existing
-  const files = listed(exposed)
+  const files = joinWithCommas(exposed)
   return [
     ...adoptionBlockers(input, member, existing).map((message) => finding('fatal', message, [id])),
     ...(existing.role === member.role ? checkAdoptionChanges(input, member, existing) : []),
@@ -173,10 +173,10 @@ const checkClusterConsistency = (input: PlannerInput, found: readonly RunningHos
     ),
     ...(left.length === 0
       ? []
-      : [finding('fatal', createMessage('finding.adopt.left-out', { nodes: listed(left) }))]),
+      : [finding('fatal', createMessage('finding.adopt.left-out', { nodes: joinWithCommas(left) }))]),
     ...(mismatched.length === 0
       ? []
-      : [finding('fatal', createMessage('finding.adopt.unlike', { options: listed(mismatched) }))]),
+      : [finding('fatal', createMessage('finding.adopt.unlike', { options: joinWithCommas(mismatched) }))]),
   ]
 }
 

@@ -49,11 +49,11 @@ export const checkCniNeeded = (input: PlannerInput): readonly Finding[] => {
   ]
 }
 
-const UNNAMED = 'another CNI'
+const UNKNOWN_CNI_LABEL = 'another CNI'
 
 const titleOf = (spec: ClusterSpec): string => {
   const cni = otherCniOf(spec)
-  return cni === null ? 'flannel' : (cni.known?.title ?? UNNAMED)
+  return cni === null ? 'flannel' : (cni.known?.title ?? UNKNOWN_CNI_LABEL)
 }
 
 const checkCniRemoval = (approved: ClusterSpec, { addons = [] }: ClusterSpec): readonly Finding[] => {
@@ -72,7 +72,7 @@ export const checkCniChange = (input: ResolveInput): readonly Finding[] => {
   if (!approved || !previous || !hasClusterEverStarted(input, previous)) return []
   const was = titleOf(approved)
   const wanted = titleOf(spec)
-  const isNaming = [was, wanted].includes(UNNAMED) && ![was, wanted].includes('flannel')
+  const isNaming = [was, wanted].includes(UNKNOWN_CNI_LABEL) && ![was, wanted].includes('flannel')
   if (was !== wanted && !isNaming)
     return [finding('asks', createMessage('finding.cni-change', { was, wanted }))]
   return checkCniRemoval(approved, spec)

@@ -83,15 +83,15 @@ const SENSITIVE_PORTS = [
 ] as const
 type SensitivePort = (typeof SENSITIVE_PORTS)[number]
 
-const covers = (openings: ReturnType<typeof clusterPorts>, { proto, port }: SensitivePort): boolean =>
+const opensPort = (openings: ReturnType<typeof clusterPorts>, { proto, port }: SensitivePort): boolean =>
   openings.some((opening) => opening.proto === proto && includesPort(opening.ports, port))
 
 const openPortsOf = (spec: ClusterSpec, role: Role): readonly SensitivePort[] => {
-  const used = SENSITIVE_PORTS.filter((port) => covers(clusterPorts(spec, role), port))
+  const used = SENSITIVE_PORTS.filter((port) => opensPort(clusterPorts(spec, role), port))
   if (spec.firewall === undefined) return used
   if (!spec.firewall.admins.some((cidr) => cidr.endsWith('/0'))) return []
   const forAdmins = portOpeningsOf(spec, role).filter(({ from }) => from === 'admins')
-  return used.filter((port) => covers(forAdmins, port))
+  return used.filter((port) => opensPort(forAdmins, port))
 }
 
 const hasPublicAddress = ({ measured }: HostView): boolean => {

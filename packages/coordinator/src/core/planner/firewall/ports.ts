@@ -95,11 +95,11 @@ export const essentialTcpPorts = (spec: ClusterSpec, role: Role): readonly numbe
   role === 'server' ? [...etcdPorts(spec, role), API_PORT, KUBELET_PORT] : [KUBELET_PORT]
 
 type Firewall = NonNullable<ClusterSpec['firewall']>
-type Exposed = Firewall['expose'][number]
+type ExposeRule = Firewall['expose'][number]
 
-const appliesToRole = (on: Exposed['on'], role: Role): boolean => on === 'all' || on === `${role}s`
+const appliesToRole = (on: ExposeRule['on'], role: Role): boolean => on === 'all' || on === `${role}s`
 
-const exposedBy = ({ ports, proto, to }: Exposed): readonly PortOpening[] => {
+const exposedBy = ({ ports, proto, to }: ExposeRule): readonly PortOpening[] => {
   const names = ports.filter((port) => Object.hasOwn(NAMED_PORTS, port))
   const why =
     names.length === 0 ? createMessage('port.spec') : createMessage('port.named', { names: names.join(', ') })

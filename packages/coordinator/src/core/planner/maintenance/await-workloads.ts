@@ -192,14 +192,17 @@ export const awaitWorkloads = <D extends Draft>(input: PlannerInput, draft: D): 
   }
 }
 
-type Wanted = readonly [HostId, WorkloadReading['phase']]
+type WantedReading = readonly [HostId, WorkloadReading['phase']]
 
-const wantedBy = (input: PlannerInput, { kind, on }: Wait): readonly Wanted[] => {
+const wantedBy = (input: PlannerInput, { kind, on }: Wait): readonly WantedReading[] => {
   if (kind === 'workloads' || kind === 'volumes') return on.map((id) => [id, 'back'])
   if (kind !== 'workloads-before' && kind !== 'workloads-shared') return []
   // Only the pods of a drained host can be ready elsewhere before it is back.
   const drained = on.slice(1).filter((id) => input.view.hosts[id]?.external.node === 'cordoned')
-  return [...on.slice(0, 1).map((id): Wanted => [id, 'before']), ...drained.map((id): Wanted => [id, 'away'])]
+  return [
+    ...on.slice(0, 1).map((id): WantedReading => [id, 'before']),
+    ...drained.map((id): WantedReading => [id, 'away']),
+  ]
 }
 
 /** Returns the readings that a round's waits depend on, without those that were made for another phase. */

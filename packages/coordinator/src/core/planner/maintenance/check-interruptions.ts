@@ -13,11 +13,11 @@ import type { PlanCheck, PlanIntent } from '../plan-check.ts'
 import { workloadLimitsOf } from './workload-waits.ts'
 
 /** What a plan does to a host's pods. A host that leaves has its Longhorn replicas moved first. */
-type Treatment = 'drained' | 'removed' | 'stopped'
-type Affected = Interruption & { readonly id: HostId; readonly treatment: Treatment }
+type NodeDisruption = 'drained' | 'removed' | 'stopped'
+type AffectedWorkload = Interruption & { readonly id: HostId; readonly treatment: NodeDisruption }
 
-const treatmentsOf = ({ phases }: Plan): ReadonlyMap<HostId, Treatment> => {
-  const treatments = new Map<HostId, Treatment>()
+const treatmentsOf = ({ phases }: Plan): ReadonlyMap<HostId, NodeDisruption> => {
+  const treatments = new Map<HostId, NodeDisruption>()
   for (const { action } of phases.flatMap(({ lines }) => lines)) {
     if (action.kind === 'node.drain')
       treatments.set(action.params.member, action.params.returns ? 'drained' : 'removed')
@@ -31,16 +31,16 @@ const treatmentsOf = ({ phases }: Plan): ReadonlyMap<HostId, Treatment> => {
 export const treatedNodesOf = (plan: Plan, input: PlannerInput) =>
   new Map([...treatmentsOf(plan)].map(([id, treatment]) => [nodeNameOf(input, id), { id, treatment }]))
 
-const isEvicted = ({ treatment }: Affected): boolean => treatment !== 'stopped'
-const hasAllPods = ({ ready, readyHere }: Affected): boolean => ready > 0 && readyHere === ready
-const isPinned = (one: Affected): boolean => isEvicted(one) && one.obstacle !== null
+const isEvicted = ({ treatment }: AffectedWorkload): boolean => treatment !== 'stopped'
+const hasAllPods = ({ ready, readyHere }: AffectedWorkload): boolean => ready > 0 && readyHere === ready
+const isPinned = (one: AffectedWorkload): boolean => isEvicted(one) && one.obstacle !== null
 
 type Category = {
   readonly code: MessageCode
-  readonly applies: (one: Affected) => boolean
+  readonly applies: (one: AffectedWorkload) => boolean
   /** Makes the finding a warning. */
-  readonly isSerious: (one: Affected) => boolean
-  readonly detail?: (one: Affected) => string
+  readonly isSerious: (one: AffectedWorkload) => boolean
+  readonly detail?: (one: AffectedWorkload) => string
 }
 
 const CATEGORIES: readonly Category[] = [
@@ -90,7 +90,7 @@ const CATEGORIES: readonly Category[] = [
 
 export const MAX_NAMES = 10
 
-const findingsFor = (input: PlannerInput, affected: readonly Affected[]): readonly Finding[] =>
+const findingsFor = (input: PlannerInput, affected: readonly AffectedWorkload[]): readonly Finding[] =>
   CATEGORIES.flatMap(({ code, applies, isSerious, detail }) => {
     const found = affected.filter(applies)
     if (found.length === 0) return []

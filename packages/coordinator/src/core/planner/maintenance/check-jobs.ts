@@ -4,11 +4,11 @@ import { finding } from '../finding.ts'
 import type { PlanCheck } from '../plan-check.ts'
 import { INTERRUPTIONS_CHECK, MAX_NAMES, treatedNodesOf } from './check-interruptions.ts'
 
-type Interrupted = { readonly name: string; readonly id: HostId; readonly isRetried: boolean }
+type InterruptedJob = { readonly name: string; readonly id: HostId; readonly isRetried: boolean }
 
 const findingsFor = (
   input: PlannerInput,
-  jobs: readonly Interrupted[],
+  jobs: readonly InterruptedJob[],
   isRetried: boolean,
 ): readonly Finding[] => {
   const found = jobs.filter((job) => job.isRetried === isRetried)

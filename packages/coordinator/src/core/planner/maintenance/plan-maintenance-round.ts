@@ -13,9 +13,9 @@ import { shutDown } from './shut-down.ts'
 import type { MaintenanceRequest } from './request.ts'
 import { restoreVolumes } from '../restore/restore-volumes.ts'
 
-type Served = MaintenanceRequest | RequestOfKind<'restore-volumes'>
+type MaintenanceRunRequest = MaintenanceRequest | RequestOfKind<'restore-volumes'>
 
-const serve = (input: PlannerInput, request: Served): RuleResult => {
+const serve = (input: PlannerInput, request: MaintenanceRunRequest): RuleResult => {
   if (request.kind === 'restore-volumes') return restoreVolumes(input, request)
   if (request.kind === 'reboot')
     return request.params.powerOff === undefined
@@ -46,7 +46,7 @@ const missedChangeWaits = (
  */
 export const planMaintenanceRound = (
   input: PlannerInput,
-  request: Served,
+  request: MaintenanceRunRequest,
   specRules: readonly Rule[],
 ): Round => {
   const rule: Rule = { independent: true, decide: (now) => serve(now, request) }

@@ -17,16 +17,16 @@ import type { ResolveInput } from '../cluster-state/resolve-input.ts'
 import { serverIdsOf } from '../cluster-state/members.ts'
 
 /** The fastest timing that etcd recommends. */
-const FASTEST: EtcdTiming = { heartbeatMs: 100, electionMs: 1_000 }
+const FASTEST_TIMING: EtcdTiming = { heartbeatMs: 100, electionMs: 1_000 }
 
 const roundUp = (step: number, ms: number): number => Math.ceil(ms / step) * step
 
 /** Derives the timing from measured latencies, using etcd's own tuning rule. */
 const timingFor = (rttMs: number, fsyncMs: number): EtcdTiming => {
-  const heartbeatMs = Math.max(FASTEST.heartbeatMs, roundUp(10, rttMs))
+  const heartbeatMs = Math.max(FASTEST_TIMING.heartbeatMs, roundUp(10, rttMs))
   return {
     heartbeatMs,
-    electionMs: Math.max(FASTEST.electionMs, 10 * heartbeatMs, roundUp(100, 50 * fsyncMs)),
+    electionMs: Math.max(FASTEST_TIMING.electionMs, 10 * heartbeatMs, roundUp(100, 50 * fsyncMs)),
   }
 }
 

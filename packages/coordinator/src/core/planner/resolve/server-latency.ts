@@ -17,7 +17,7 @@ export const rttUsOf = ({ hosts }: View, [a, b]: ServerPair): number | null => {
 }
 
 /** Returns the largest value, or null if any is missing or there are none. */
-const slowest = (values: readonly (number | null)[]): number | null => {
+const maxKnownLatency = (values: readonly (number | null)[]): number | null => {
   const known = values.filter((value) => value !== null)
   return known.length === 0 || known.length < values.length ? null : Math.max(...known)
 }
@@ -27,8 +27,8 @@ const slowest = (values: readonly (number | null)[]): number | null => {
  * one server.
  */
 export const slowestRttUs = (view: View, servers: readonly HostId[]): number | null =>
-  slowest(serverPairsOf(servers).map((pair) => rttUsOf(view, pair)))
+  maxKnownLatency(serverPairsOf(servers).map((pair) => rttUsOf(view, pair)))
 
 /** Returns the slowest p99 fsync time of the servers' disks in µs, or null if one wasn't measured. */
 export const slowestFsyncUs = ({ hosts }: View, servers: readonly HostId[]): number | null =>
-  slowest(servers.map((id) => hosts[id]?.measured?.value.fsyncP99Us ?? null))
+  maxKnownLatency(servers.map((id) => hosts[id]?.measured?.value.fsyncP99Us ?? null))

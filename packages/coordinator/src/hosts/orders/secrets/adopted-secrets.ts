@@ -42,7 +42,7 @@ const OrderSchema = z.object({ params: z.object({ reports: z.record(z.string(), 
 const reportsOf = ({ bytes }: OrderRow): Readonly<Record<string, number>> =>
   OrderSchema.parse(JSON.parse(fromUtf8(bytes) ?? '')).params.reports
 
-type Adopted = { readonly rows: readonly SecretRow[]; readonly messages: readonly Message[] }
+type AdoptedSecrets = { readonly rows: readonly SecretRow[]; readonly messages: readonly Message[] }
 
 /**
  * Returns the named secrets in the result of a `k3s.adopt` order that aren't stored yet. A stored value is
@@ -51,7 +51,7 @@ type Adopted = { readonly rows: readonly SecretRow[]; readonly messages: readonl
 export const adoptedNamedSecrets = async (
   context: Pick<Context, 'db' | 'keys' | 'log' | 'now' | 'state'>,
   order: OrderRow,
-): Promise<Adopted> => {
+): Promise<AdoptedSecrets> => {
   const { db, keys, now, state } = context
   const values =
     order.kind === 'k3s.adopt' ? await unsealReported(context, order, ['sealedSecrets', ValuesSchema]) : null

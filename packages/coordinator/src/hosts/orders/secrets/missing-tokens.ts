@@ -22,7 +22,11 @@ type Deps = Pick<Context, 'db' | 'state' | 'keys'>
  */
 const passedFor = memoizeByIdentity((_cluster: ClusterRow) => new Set<string>())
 
-const passes = async (cluster: ClusterRow, key: string, check: () => Promise<boolean>): Promise<boolean> => {
+const passesCachedCheck = async (
+  cluster: ClusterRow,
+  key: string,
+  check: () => Promise<boolean>,
+): Promise<boolean> => {
   const passed = passedFor(cluster)
   if (!passed.has(key) && (await check())) passed.add(key)
   return passed.has(key)
@@ -35,7 +39,7 @@ const hasRevisions = async (
 ): Promise<boolean> => {
   for (const kind of role === 'server' ? ['server-token', 'agent-token'] : ['agent-token']) {
     const id = secretId(cluster.name, tokenSecretName(kind, held[kind] ?? 0))
-    if (!(await passes(cluster, id, () => hasSecret(db, id)))) return false
+    if (!(await passesCachedCheck(cluster, id, () => hasSecret(db, id)))) return false
   }
   // Check that the host has no newer rotation than the config. The server token is ignored, because a
   // snapshot restore can legitimately take the config back to an older one.
@@ -53,7 +57,7 @@ const opensSnapshot = async (context: Deps, cluster: ClusterRow, { host }: Token
   const newest = host.facts?.value.facts.snapshots.find((one) => one.cluster === cluster.name && one.opens)
   return (
     newest === undefined ||
-    passes(cluster, newest.token, () => hasServerToken(context, cluster.name, newest.token))
+    passesCachedCheck(cluster, newest.token, () => hasServerToken(context, cluster.name, newest.token))
   )
 }
 

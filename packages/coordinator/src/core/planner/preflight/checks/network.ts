@@ -12,7 +12,7 @@ const rangesOf = ({ spec }: HostCheckInput): readonly (readonly [field: string, 
  * overlaps the CIDR. A route conflicts only if it lies inside it, because k3s's more specific routes win over
  * a wider one.
  */
-const overlapping = (
+const findOverlaps = (
   { measured }: HostCheckInput,
   range: Cidr,
 ): readonly (readonly ['fatal' | 'asks', string])[] => {
@@ -37,7 +37,7 @@ export const checkCidrOverlap: HostCheck = (target) =>
     const range = parseCidr(cidr)
     return range === null
       ? []
-      : overlapping(target, range).map(([level, network]) => [level, { field, cidr, network }] as const)
+      : findOverlaps(target, range).map(([level, network]) => [level, { field, cidr, network }] as const)
   })
 
 export const checkDefaultRoute: HostCheck = ({ measured: { defaultInterface } }) =>
