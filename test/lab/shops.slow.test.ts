@@ -107,7 +107,7 @@ describe.skipIf(skipOrFail())('boxes behind NAT, from a template', { timeout: 90
     const box = shops.site.lab.host('box-2')
     await box.powerCut()
     await expectBoxes('shop-002 box-2 1 offline')
-    expect(await output('drover status')).toContain('No alert before')
+    await expect.poll(() => output('drover status'), POLL).toContain('No alert before')
     await apply(labShopTemplate().replace(':-EUR', ':-GBP').replace('number: ', 'number: no-'))
     await expectBoxes('shop-1 box-1 2 healthy current', 'shop-002 box-2 1 offline behind')
     await box.boot()
@@ -136,12 +136,17 @@ describe.skipIf(skipOrFail())('boxes behind NAT, from a template', { timeout: 90
     template.set('addons', [{ name: 'shop-settings', managed: false }])
     await apply(template.toString())
     template.delete('addons')
-    await expect(apply(template.toString())).rejects.toThrow("shop-settings hasn't reached shop-002")
+    const file = shops.site.spec('shops', template.toString())
+    expect(await shops.laptop.sh(`drover apply -f ${file} --yes`)).toMatchObject({
+      code: 3,
+      stdout: expect.stringContaining("shop-settings hasn't reached shop-002") as string,
+    })
 
     await shops.site.lab.host('box-2').boot()
     await expectBoxes('shop-002 box-2 3 [a-z]+ current')
+    await type('drover uncordon box-2 --yes --wait')
     await apply(template.toString())
-    await expectBoxes('shop-002 box-2 4 [a-z]+ current')
+    await expectBoxes('shop-002 box-2 4 healthy current')
     expect([await settingsOf('shop-1'), await settingsOf('shop-002')]).toEqual(['no-1 GBP', 'no-002 CHF'])
   })
 })
