@@ -183,7 +183,7 @@ export const ADDON_MESSAGES = {
     fix: 'manage that HelmChart with your own tool: kubectl -n kube-system get helmchart {release} -o yaml',
   },
   'finding.cached-chart-handed-over': {
-    text: 'the servers delete their copy of the chart of add-on {name}, so its next Helm job fails unless the HelmChart names a repository',
+    text: 'the servers delete their copy of the chart of add-on {name}, so its next Helm job fails unless the HelmChart {release} names a repository',
     fix: 'after this plan, set its repo, chart and version: kubectl -n kube-system edit helmchart {release}',
   },
   'finding.hand-over-unfinished': {
