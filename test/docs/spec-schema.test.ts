@@ -72,6 +72,8 @@ describe("the spec's JSON Schema", () => {
     'addons: [metallb, { name: cert-manager, email: me@drover.dev }]',
     'snapshots: false',
     'drills: off',
+    'relay: yes',
+    'addons: [{ name: apps, managed: "false" }]',
     'upgrade: { batch: 2, drain: true, window: Sat 02:00-05:00 }',
     'vip: 10.0.0.50',
     'tlsSans: k3s.example.org',

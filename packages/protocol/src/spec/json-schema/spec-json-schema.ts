@@ -1,15 +1,25 @@
 import * as z from 'zod'
 import { ClusterSpecSchema } from '../../resources/cluster-spec.ts'
-import { type SchemaNode, withoutKeywords, withTypes, WRITTEN_FORMS } from './written-forms.ts'
+import {
+  BOOLEAN_SCHEMA,
+  type SchemaNode,
+  withoutKeywords,
+  withTypes,
+  WRITTEN_FORMS,
+} from './written-forms.ts'
 
 const mapValues = <A, B>(all: Readonly<Record<string, A>>, map: (one: A, key: string) => B) =>
   Object.fromEntries(Object.entries(all).map(([key, one]) => [key, map(one, key)]))
 
 const hasType = ({ type }: SchemaNode, name: string): boolean => [type].flat().includes(name)
 
-/** Adds what `normalizeSpec` accepts for any field: a quoted number, or one item in place of a list. */
+/**
+ * Adds what `normalizeSpec` accepts for any field: a quoted number, `yes` or `no` for a boolean, or one item
+ * in place of a list.
+ */
 const withLooseTypes = (node: SchemaNode): SchemaNode => {
   if (node.type === 'integer') return { ...withTypes(node, 'string'), pattern: '^\\d+$' }
+  if (node.type === 'boolean') return { ...node, ...BOOLEAN_SCHEMA }
   if (node.type !== 'array' || node.items === undefined) return node
   const item = withoutKeywords(node.items, 'description', 'properties', 'required', 'additionalProperties')
   return { ...withTypes(node, 'string', 'integer'), if: { type: ['array', 'null'] }, else: item }

@@ -30,6 +30,11 @@ export const withTypes = (node: SchemaNode, ...types: readonly string[]): Schema
 export const withoutKeywords = (node: SchemaNode, ...keywords: readonly string[]): SchemaNode =>
   Object.fromEntries(Object.entries(node).filter(([keyword]) => !keywords.includes(keyword)))
 
+export const BOOLEAN_SCHEMA: SchemaNode = {
+  type: ['boolean', 'string'],
+  pattern: '^(?:true|false|yes|no|on|off)$',
+}
+
 const wordSchema = ({ choices, isOpen, form, example }: K3sOption): SchemaNode => ({
   type: 'string',
   ...(choices === undefined ? {} : { [isOpen === true ? 'examples' : 'enum']: choices }),
@@ -53,7 +58,7 @@ const valueSchema = (option: K3sOption): SchemaNode => {
   if (option.type === 'list') return listSchema(option)
   if (option.type === 'int') return { type: ['integer', 'string'], pattern: '^\\d+$' }
   if (option.type === 'string') return withTypes(wordSchema(option), 'integer')
-  return { type: ['boolean', 'string'], pattern: '^(?:true|false|yes|no|on|off)$' }
+  return BOOLEAN_SCHEMA
 }
 
 const ROLE_NOTES = { server: ' (servers only)', agent: ' (agents only)', both: '' } as const
