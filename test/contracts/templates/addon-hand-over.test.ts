@@ -10,6 +10,7 @@ import {
   applyTemplate,
   createShops,
   must,
+  reconnectAll,
   SHOP_TEMPLATE,
   untilCurrent,
 } from '../../kit/coordinator/template-fleet.ts'
@@ -33,10 +34,6 @@ const clustersThatDeletedObjects = (fleet: ManyClusters) =>
   fleet.sites
     .filter(({ host }) => JSON.stringify(host.ledger).includes(textDigest(EMPTY_MANIFEST)))
     .map(({ name }) => name)
-
-const reconnectAll = async (fleet: ManyClusters) => {
-  for (const { name } of fleet.sites) await fleet.connect(name)
-}
 
 describe('a template that hands an add-on over while a box is offline', () => {
   const handOver = async (addons = HANDED_OVER) => {

@@ -13,6 +13,7 @@ import {
   hostOf,
   must,
   readTemplate,
+  reconnectAll,
   runOfflineThirdStory,
   SHOP_TEMPLATE,
   untilCurrent,
@@ -32,9 +33,6 @@ const states = async (fleet: ManyClusters) =>
   )
 const pass = async (fleet: ManyClusters, steps = 4) => {
   for (let step = 0; step < steps; step += 1) await fleet.step()
-}
-const reconnectAll = async (fleet: ManyClusters) => {
-  for (const { name } of fleet.sites) await fleet.connect(name)
 }
 
 describe('creating clusters', () => {

@@ -29,6 +29,10 @@ export const enrolShops = async (count: number): Promise<ManyClusters> => {
   return fleet
 }
 
+export const reconnectAll = async (fleet: ManyClusters): Promise<void> => {
+  for (const { name } of fleet.sites) await fleet.connect(name)
+}
+
 export const applyTemplate = (
   fleet: ManyClusters,
   text: string,

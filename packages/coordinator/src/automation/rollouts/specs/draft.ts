@@ -63,8 +63,9 @@ export const findPlanErrors = (state: FleetState, rollout: Rollout): Errors => {
     length < expected
       ? `only ${String(length)} of its ${String(expected)} specs were planned: plan the folder again`
       : canaryErrorOf(rollout)
+  const template = templateDraftOf(rollout)
   return [
-    ...(templateDraftOf(rollout) === null ? specErrorsOf(rollout) : templateErrorsOf(state, rollout)),
+    ...(template === null ? specErrorsOf(rollout) : templateErrorsOf(state, rollout, template)),
     ...findSharedHosts(state, rollout),
     ...(general === null ? [] : [{ file: null, line: null, text: general }]),
   ]

@@ -1,5 +1,5 @@
-// A cluster that skips the spec with `managed: false` would take the add-on's later removal for a deletion.
-// These checks keep the entry in place until the cluster has had its turn.
+// A cluster that skips the spec with `managed: false` deletes the add-on's objects when a later spec leaves
+// the entry out. These checks refuse that later spec until the cluster has applied the hand-over.
 import type { ClusterSpec, Finding } from '@drover/protocol'
 import { createAddonReader, type Template } from '@drover/protocol/templates'
 import { findSkippedHandOvers, refuseEntryRemoval } from '../../../core/planner/addons/hand-over.ts'

@@ -25,9 +25,11 @@ const commonErrorsOf = (rollout: Rollout): RolloutPlan['errors'] => {
 }
 
 /** Returns the errors that block the approval of the template itself. */
-export const templateErrorsOf = (state: FleetState, rollout: Rollout): RolloutPlan['errors'] => {
-  const draft = templateDraftOf(rollout)
-  if (draft === null) return []
+export const templateErrorsOf = (
+  state: FleetState,
+  rollout: Rollout,
+  draft: TemplateDraft,
+): RolloutPlan['errors'] => {
   const refusals = checkTemplateHandOvers(state, draft.revision)
   if (refusals.length === 0) return commonErrorsOf(rollout)
   return refusals.map((refusal) => ({ file: draft.file, line: null, text: formatWithNextStep(refusal) }))

@@ -1,4 +1,11 @@
-import { type AddonSpec, createMessage, type Finding, type HostFacts, type HostId } from '@drover/protocol'
+import {
+  type AddonSpec,
+  createMessage,
+  type Finding,
+  type HostFacts,
+  type HostId,
+  shellQuote,
+} from '@drover/protocol'
 import {
   chartNameOf,
   chartNamespaceOf,
@@ -60,14 +67,11 @@ const checkCrds = (addon: AddonSpec, change: VersionChange): readonly Finding[] 
   ]
 }
 
-const quoteForShell = (word: string): string =>
-  /^[\w./:@+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`
-
 const helmArgumentsOf = (source: ChartSource | undefined): string => {
   if (source === undefined || source.kind === 'cache') return 'CHART.tgz'
   return source.kind === 'repository'
-    ? `${quoteForShell(source.chart)} --repo ${quoteForShell(source.repo)}`
-    : quoteForShell(source.url)
+    ? `${shellQuote(source.chart)} --repo ${shellQuote(source.repo)}`
+    : shellQuote(source.url)
 }
 
 const checkVersionChange = (addon: AddonSpec, change: VersionChange): readonly Finding[] => {
