@@ -66,7 +66,7 @@ describe('scheduled backups', () => {
     await runUntil(async () => (await volume()).backups.length === 2)
     await site.awaitCopies()
     expect(copiedSnapshots()).toContain(first)
-    await backUp()
+    await site.nextBackup(HOUR_MS)
     await runUntil(async () => !idsOf(await volume()).includes(first))
     await site.awaitCopies()
     expect(copiedSnapshots()).toEqual(idsOf(await volume()).toSorted())
@@ -127,8 +127,8 @@ describe('scheduled backups', () => {
     await untilState('saved')
     const [earlier] = idsOf(await volume())
     site.setClaim(buildClaim('data', {}, '2'))
-    await backUp()
-    await backUp()
+    await site.nextBackup()
+    await site.nextBackup()
     await runUntil(async () => (await volume()).backups.length < 3)
     expect((await volume()).backups).toMatchObject([
       { earlierClaim: false },

@@ -6,13 +6,20 @@ import { join } from 'node:path'
 import { DroverError } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { updateRepository } from '../../../packages/coordinator/src/backups/volumes/open-repository.ts'
+import { SMALL_SPEC } from '../../kit/coordinator/drive.ts'
 import { fakeConfig, fakeKeyFileFor } from '../../kit/coordinator/fake-restic.ts'
 import { restartCoordinatorWith } from '../../kit/coordinator/restore-backup.ts'
 import { disconnectHost } from '../../kit/coordinator/scripted-host.ts'
 import { passwordOfHome } from '../../kit/coordinator/volume-host.ts'
 import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
 import { findRestic } from '../../kit/restic.ts'
-import { DAY_MS, drawSequence, HOUR_MS, type VolumeEvent } from '../../kit/volume-model/events.ts'
+import {
+  type Counts,
+  DAY_MS,
+  drawSequence,
+  HOUR_MS,
+  type VolumeEvent,
+} from '../../kit/volume-model/events.ts'
 import { STORAGE } from '../step/volume-cases.ts'
 import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 
@@ -78,6 +85,9 @@ const wait = async (ms: number) => {
   await settle()
 }
 
+const settingsFor = (counts: Counts | null) =>
+  `volumeBackups: ${JSON.stringify(counts === null ? false : { ...counts, claims: [{ name: 'logs', mode: 'stop' }] })}`
+
 type Handlers = { readonly [K in VolumeEvent['kind']]: (event: VolumeEvent & { kind: K }) => unknown }
 
 const HANDLERS: Handlers = {
@@ -98,6 +108,24 @@ const HANDLERS: Handlers = {
   },
   request: ({ claim }) =>
     site.api('POST /api/v1/clusters/home/volumes/backup', { claims: [`shop/${claim}`] }),
+  burst: async ({ claim, requests }) => {
+    for (let count = 0; count < requests; count += 1) {
+      await HANDLERS.request({ kind: 'request', claim })
+      await settle()
+    }
+  },
+  shrink: async ({ claim, backups }) => {
+    for (let count = 0; count < backups; count += 1) {
+      removeFiles(claim, Math.max(1, readdirSync(folderOf(claim)).length - 1))
+      await wait(6 * HOUR_MS)
+    }
+  },
+  apply: async ({ counts, isCancelled }) => {
+    fixture.admin = await fixture.coordinator.token('admin')
+    const run = await fixture.approve(await fixture.forecast(SMALL_SPEC + settingsFor(counts)))
+    if (isCancelled) await site.api(`POST /api/v1/runs/${String(run.json.id)}/cancel`)
+  },
+  'retry-run': () => site.api(`POST /api/v1/runs/${context().state.runs.get('home').id}/retry`, {}),
   accept: ({ claim }) => site.api(`POST /api/v1/clusters/home/volumes/shop/${claim}/accept`),
   'toggle-host': ({ host }) => (faults.offline.delete(host) ? restart() : faults.offline.add(host)),
   'wipe-host': ({ host }) => copiesOn(host).forEach((folder) => rmSync(folder, { recursive: true })),
@@ -170,8 +198,7 @@ describe.skipIf(restic === null || process.getuid() !== 0)(
         await site.apply('')
         await createCheapRepository()
         await applyFaults()
-        const counts = `keep: ${String(keep)}, keepDaily: ${String(keepDaily)}`
-        await site.apply(`volumeBackups: { ${counts}, claims: [{ name: logs, mode: stop }] }`)
+        await site.apply(settingsFor({ keep, keepDaily }))
         await settle()
         for (const event of events) {
           await (HANDLERS[event.kind] as (one: VolumeEvent) => unknown)(event)
@@ -181,6 +208,8 @@ describe.skipIf(restic === null || process.getuid() !== 0)(
         Object.assign(faults, { ...initialFaults(), local: faults.local })
         await restart()
         await applyFaults()
+        fixture.admin = await fixture.coordinator.token('admin')
+        await site.apply(settingsFor({ keep, keepDaily }))
         for (const ms of [2 * HOUR_MS, DAY_MS]) await wait(ms)
         const list = await site.list()
         expect([list.copies.map(({ current }) => current), volumes().maintenanceFailure]).toEqual([

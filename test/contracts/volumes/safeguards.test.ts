@@ -34,8 +34,8 @@ it('a volume that has shrunk alerts, and keeps its full backup until an admin ac
   await untilState('saved')
   const [full] = (await volume()).backups
   writeFileSync(file, '')
-  await backUp()
-  await backUp()
+  await site.nextBackup()
+  await site.nextBackup()
   await site.restart(restartCoordinatorWith)
   await runUntil(async () => (await sizes()).length === 2)
   expect(await volume()).toMatchObject({
@@ -48,6 +48,7 @@ it('a volume that has shrunk alerts, and keeps its full backup until an admin ac
     { args: { backup: full.id } },
     { code: 'finding.volume-restore-last-full' },
   ])
+  fixture.admin = await fixture.coordinator.token('admin')
   await fixture.approve(plan)
   await runUntil(() => runStateOf(fixture.coordinator) === 'done')
   const token = await fixture.coordinator.token('operator')
@@ -121,7 +122,7 @@ it('a copy on a full disk keeps its old backup until the new one fits beside it'
     globSync(`${site.roots['node-2']}/**/snapshots/*`).map((path) => basename(path).slice(0, 8))
   const before = copied()
   site.hostFreeBytes = 50_000_000
-  await backUp()
+  await site.nextBackup()
   await runUntil(async () => (await volume()).backups.length === 1)
   fixture.coordinator.clock.advance(60_000)
   await runUntil(() => [...volumes().copies.values()].every(({ failure }) => failure?.failed > 1))

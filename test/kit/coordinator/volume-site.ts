@@ -6,6 +6,8 @@ import { type Claim, claimNameOf, type ClusterVolumesResponse, type Volume } fro
 import { afterEach, beforeEach } from 'vitest'
 import { createCopyReconciler } from '../../../packages/coordinator/src/backups/host-copies/reconcile-copies.ts'
 import { createVolumeTask } from '../../../packages/coordinator/src/backups/volumes/volume-task.ts'
+import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
+import { saveGracePeriods } from '../../../packages/coordinator/src/backups/grace-periods.ts'
 import { createFakeHostDir, removeFakeHostDir } from '../../contracts/step/step-case.ts'
 import { STORAGE } from '../../contracts/step/volume-cases.ts'
 import { runCliAgainst } from '../cli/connected-io.ts'
@@ -101,6 +103,7 @@ const runUntil = async (site: Site, condition: () => unknown): Promise<void> => 
     await reconcileCopies(context)
     await site.uploads.run(context, site.stop.signal)
     await plan()
+    if (cluster !== undefined) await saveGracePeriods(context, cluster)
     if ('perCluster' in site.task && cluster !== undefined)
       await site.task.perCluster(context, cluster, site.stop.signal)
     for (const host of site.fixture.site.hosts) await runOrders(site, host)
@@ -128,6 +131,7 @@ const actionsOf = (site: Site) => {
     drover: async (line: string) =>
       runCliAgainst({ ...fixture, token: await fixture.coordinator.token('admin') }, line.split(' ')),
     apply: async (settings: string): Promise<void> => {
+      fixture.admin = await fixture.coordinator.token('admin')
       await fixture.approve(await fixture.forecast(`${SMALL_SPEC}${settings}`))
       await fixture.until('done')
     },
@@ -141,6 +145,23 @@ const actionsOf = (site: Site) => {
       await api('POST /api/v1/clusters/home/volumes/backup', {})
       await runUntil(site, async () => (await list()).volumes.every(({ progress }) => progress === null))
       return volume()
+    },
+    /** Lets time pass, and returns the claim `data` once it has its next scheduled backup. */
+    nextBackup: async (afterMs = 6 * 3_600_000): Promise<Volume> => {
+      const newest = (await volume()).backups[0]?.id
+      fixture.coordinator.clock.advance(afterMs)
+      await runUntil(site, async () => (await volume()).backups[0]?.id !== newest)
+      return volume()
+    },
+    /** Waits until the coordinator has no work left for the volumes. */
+    awaitIdle: () => {
+      let idleRounds = 0
+      return runUntil(site, () => {
+        const [{ work, copies }] = volumeStatesOf(fixture.coordinator.context.state).values()
+        const isIdle = work === null && [...copies.values()].every(({ isSyncing }) => !isSyncing)
+        idleRounds = isIdle ? idleRounds + 1 : 0
+        return idleRounds > 4
+      })
     },
     awaitCopies: () =>
       runUntil(site, async () => {

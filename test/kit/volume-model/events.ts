@@ -3,6 +3,9 @@ import { seededRandom } from '../builders/random.ts'
 export const HOUR_MS = 3_600_000
 export const DAY_MS = 24 * HOUR_MS
 
+export const FULL_BYTES = 100_000_000_000
+
+export type Counts = { readonly keep: number; readonly keepDaily: number }
 export type ClaimName = 'data' | 'logs'
 export type HostName = 'node-1' | 'node-2'
 
@@ -11,21 +14,24 @@ export type VolumeEvent =
   | { readonly kind: 'wait'; readonly backups: number; readonly gapMs: number }
   | { readonly kind: 'jump'; readonly ms: number }
   | { readonly kind: 'write' | 'empty' | 'recreate' | 'request' | 'accept'; readonly claim: ClaimName }
+  | { readonly kind: 'burst'; readonly claim: ClaimName; readonly requests: number }
+  /** The volume is left with `share` of its data before each of some backups. */
+  | { readonly kind: 'shrink'; readonly claim: ClaimName; readonly share: number; readonly backups: number }
+  /** Null turns backups off. A cancelled run stays unfinished until `retry-run` or the next spec. */
+  | { readonly kind: 'apply'; readonly counts: Counts | null; readonly isCancelled: boolean }
   | { readonly kind: 'toggle-host' | 'wipe-host'; readonly host: HostName }
   | { readonly kind: 'interrupt-copy' | 'fill-disk'; readonly files: number }
   | { readonly kind: 'recover'; readonly host: HostName; readonly files: number | null }
   | { readonly kind: 'lose-pack'; readonly pick: number }
-  | { readonly kind: 'free-disk' | 'junk' | 'restart' }
+  | { readonly kind: 'free-disk' | 'junk' | 'restart' | 'retry-run' }
 
-export type VolumeSequence = {
+export type VolumeSequence = Counts & {
   readonly seed: number
-  readonly keep: number
-  readonly keepDaily: number
   readonly events: readonly VolumeEvent[]
 }
 
 /** Draws a sequence. It doesn't depend on any state, so a real coordinator can replay it. */
-export const drawSequence = (seed: number, length = 14): VolumeSequence => {
+export const drawSequence = (seed: number, length = 16): VolumeSequence => {
   const random = seededRandom(seed)
   const pick = <T>(...all: readonly T[]): T => all[Math.floor(random() * all.length)] as T
   const claim = (): ClaimName => pick('data', 'data', 'logs')
@@ -40,6 +46,15 @@ export const drawSequence = (seed: number, length = 14): VolumeSequence => {
     kind: pick('write', 'write', 'empty', 'recreate', 'recreate', 'request', 'accept'),
     claim: claim(),
   })
+  const counts = (): Counts => ({ keep: pick(1, 2, 3), keepDaily: pick(0, 0, 2) })
+  const use = (): VolumeEvent =>
+    pick<VolumeEvent>(
+      { kind: 'apply', counts: pick(counts(), counts(), counts(), null), isCancelled: pick(false, true) },
+      { kind: 'apply', counts: counts(), isCancelled: false },
+      { kind: 'retry-run' },
+      { kind: 'burst', claim: claim(), requests: pick(2, 4) },
+      { kind: 'shrink', claim: claim(), share: pick(0.6, 0.85), backups: pick(2, 5) },
+    )
   const fault = (): VolumeEvent =>
     pick<VolumeEvent>(
       { kind: 'jump', ms: pick(HOUR_MS, -HOUR_MS, 40 * DAY_MS, -40 * DAY_MS) },
@@ -51,8 +66,7 @@ export const drawSequence = (seed: number, length = 14): VolumeSequence => {
     )
   return {
     seed,
-    keep: pick(1, 2, 3),
-    keepDaily: pick(0, 0, 2),
-    events: Array.from({ length }, () => pick(wait, change, fault)()),
+    ...counts(),
+    events: Array.from({ length }, () => pick(wait, wait, change, change, fault, fault, use)()),
   }
 }

@@ -1,5 +1,5 @@
 // A restic repository as a set of file names. A chunk stands for a piece of a volume's data.
-import type { BackupRecord } from '../../../packages/coordinator/src/core/volumes/history.ts'
+import type { BackupRecord } from '../../../packages/coordinator/src/core/volumes/backup-record.ts'
 import type { ClaimName } from './events.ts'
 
 /** Beside the record, what the promises need to know: when it was really made, and from what. */

@@ -7,13 +7,15 @@ import {
 } from '../../../packages/coordinator/src/core/volumes/decide-work.ts'
 import {
   dueTimeOf,
+  isAheadOfSchedule,
   stampFor,
-  withSizeAccepted,
 } from '../../../packages/coordinator/src/core/volumes/history.ts'
+import { withSizeAccepted } from '../../../packages/coordinator/src/core/volumes/shrinking.ts'
 import { seededRandom } from '../builders/random.ts'
 import {
   type ClaimName,
   DAY_MS,
+  FULL_BYTES,
   type HostName,
   HOUR_MS,
   type VolumeEvent,
@@ -21,47 +23,59 @@ import {
 } from './events.ts'
 import { type Disk, type Limits, ModelCoordinator } from './model-coordinator.ts'
 import { Catalog, type ModelBackup, type Store } from './model-repository.ts'
-import { type MadeBackup, promisedBackupsOf } from './promises.ts'
+import { ModelSpec } from './model-spec.ts'
+import { BrokenPromise } from './promises.ts'
+import { Witness } from './witness.ts'
 
 const CLAIMS: readonly ClaimName[] = ['data', 'logs']
 const HOSTS: readonly HostName[] = ['node-1', 'node-2']
 const MODES = { data: 'live', logs: 'stop' } as const
 const MAX_STEPS = 200
 
-class BrokenPromise extends Error {}
-
 class ModelSite {
   readonly counts = new Map<string, number>()
   private readonly catalog = new Catalog()
   private readonly stores: Record<HostName, Store> = { 'node-1': new Set(), 'node-2': new Set() }
-  private readonly volumes = { data: { name: 'a', chunks: [1] }, logs: { name: 'b', chunks: [2] } }
+  private readonly volumes = {
+    data: { name: 'a', chunks: [1], bytes: FULL_BYTES },
+    logs: { name: 'b', chunks: [2], bytes: FULL_BYTES },
+  }
   private readonly offline = new Set<HostName>()
   private readonly limits: Limits = { copy: Infinity, disk: Infinity }
-  private readonly made: MadeBackup[] = []
-  private readonly sequence: VolumeSequence
+  private readonly witness: Witness
+  private readonly spec: ModelSpec
   private readonly random: () => number
   private coordinator: ModelCoordinator
   /** The coordinator's host, which isn't chosen for a copy. */
   private local: HostName = 'node-1'
-  private realNow = 1000 * DAY_MS
   private clockError = 0
-  private jumps = 0
   private epoch = 1
   private lastChunk = 2
-  /** The coordinator's disk may have lost a file that no check has missed yet. */
-  private hasUnseenLoss = false
   /** The backups of each claim since something last called for one. */
   private readonly unasked = { data: 0, logs: 0 }
 
   constructor(sequence: VolumeSequence) {
-    this.sequence = sequence
+    const { keep, keepDaily } = sequence
+    this.spec = new ModelSpec({ keep, keepDaily })
+    this.witness = new Witness(this.catalog, this.stores, { keep, keepDaily })
     this.random = seededRandom(sequence.seed + 1)
     const disk = { store: new Set<string>(), deleted: [], holders: new Set<HostName>(), prunedAt: this.now }
     this.coordinator = new ModelCoordinator(this.catalog, disk)
   }
 
   private get now(): number {
-    return this.realNow + this.clockError
+    return this.witness.realNow + this.clockError
+  }
+
+  private dueTimeOf(claim: ClaimName): number | null {
+    if (this.spec.isOff) return null
+    return dueTimeOf(this.coordinator.historyOf(claim), {
+      mode: MODES[claim],
+      volume: this.volumes[claim].name,
+      now: this.now,
+      nextTimeAfter: ({ at }) => at + 6 * HOUR_MS,
+      incomplete: this.coordinator.repository.incomplete,
+    })
   }
 
   private decide() {
@@ -75,26 +89,16 @@ class ModelSite {
       isReserved: false,
       isSyncing: coordinator.copies[host].running !== null,
     }))
-    const nextTimeAfter = ({ at }: ModelBackup): number => at + 6 * HOUR_MS
-    const claims = CLAIMS.map((name) => {
-      const history = coordinator.historyOf(name)
-      const mode = MODES[name]
-      return {
-        name,
-        history,
-        mode,
-        dueAt: dueTimeOf(history, {
-          mode,
-          volume: this.volumes[name].name,
-          now,
-          nextTimeAfter,
-          incomplete: repository.incomplete,
-        }),
-        isRequested: coordinator.requested.has(name),
-        failure: coordinator.failures.get(name),
-        host: { id: 'node-2', isBusy: coordinator.copies['node-2'].running !== null },
-      }
-    })
+    const claims = CLAIMS.map((name) => ({
+      name,
+      history: coordinator.historyOf(name),
+      mode: MODES[name],
+      retention: this.spec.retention,
+      dueAt: this.dueTimeOf(name),
+      isRequested: coordinator.requested.has(name) && !this.spec.isOff,
+      failure: coordinator.failures.get(name),
+      host: { id: 'node-2', isBusy: coordinator.copies['node-2'].running !== null },
+    }))
     const isRecovering =
       coordinator.backups.length === 0 &&
       copies.some(({ isReachable, returned, failure }) => isReachable && returned === null && !failure)
@@ -104,7 +108,7 @@ class ModelSite {
       copies,
       claims,
       mayDelete: true,
-      retention: { last: this.sequence.keep, daily: this.sequence.keepDaily },
+      grace: this.spec.grace({ now, epoch: this.epoch }),
       needed: new Set(),
       may: { backUp: !isRecovering, followSchedule: true, stopWorkloads: true, maintain: true },
       maintenance: {
@@ -130,37 +134,18 @@ class ModelSite {
     this.unasked[claim] += 1
     if (this.unasked[claim] > 2) throw new BrokenPromise(`${claim} is backed up again and again`)
     const { store } = coordinator.disk
-    const { name: volume, chunks } = this.volumes[claim]
+    const { name: volume, chunks, bytes } = this.volumes[claim]
     const known = catalog.chunksIn(catalog.indexedPacks(store))
     const added = chunks.filter((chunk) => !known.has(chunk))
     if (added.length > 0) catalog.addIndex(store, [catalog.addPack(store, added)])
     const snapshot = catalog.name('snapshots')
     store.add(snapshot)
-    const isEmpty = chunks.length === 0
-    const backup = {
-      snapshot,
-      claim,
-      chunks,
-      volume,
-      claimUid: volume,
-      at: now,
-      mode: MODES[claim],
-      bytes: isEmpty ? 0 : 100,
-    }
+    const dueAt = this.dueTimeOf(claim)
+    const isRequested = isAheadOfSchedule(dueAt, now)
+    const subject = { snapshot, claim, volume, bytes }
+    const backup = { ...subject, chunks, claimUid: volume, at: now, mode: MODES[claim], isRequested }
     coordinator.record({ ...backup, ...stampFor(backup, coordinator.historyOf(claim), this.epoch) })
-    const { realNow: realAt, jumps } = this
-    this.made.unshift({
-      snapshot,
-      claim,
-      volume,
-      isEmpty,
-      realAt,
-      jumps,
-      isAccepted: false,
-      isDestroyed: false,
-    })
-    // It can refer to data that a lost disk has taken, which only the next check finds.
-    if (this.hasUnseenLoss) this.markDestroyed([snapshot])
+    this.witness.seeBackup(coordinator, { ...subject, isRequested: dueAt > now })
   }
 
   private carryOut(work: VolumeWork<ModelBackup>): void {
@@ -169,54 +154,8 @@ class ModelSite {
     else if (work.kind === 'expire') this.coordinator.forget(work.backups)
     else {
       this.coordinator[work.kind](this.now)
-      this.hasUnseenLoss &&= this.coordinator.repository.needsRepair
+      this.witness.hasUnseenLoss &&= this.coordinator.repository.needsRepair
     }
-  }
-
-  /** Returns the snapshots whose record and data are all on some disk. */
-  private existing(): ReadonlySet<string> {
-    const files = new Set([
-      ...this.coordinator.disk.store,
-      ...this.stores['node-1'],
-      ...this.stores['node-2'],
-    ])
-    // The copies will follow the coordinator's deletions.
-    for (const file of this.coordinator.disk.deleted) files.delete(file)
-    const chunks = this.catalog.chunksIn(files)
-    const backups = [...files].flatMap((file) => this.catalog.records.get(file) ?? [])
-    const complete = backups.filter(
-      (one) => files.has(one.snapshot) && one.chunks.every((chunk) => chunks.has(chunk)),
-    )
-    return new Set(complete.map(({ snapshot }) => snapshot))
-  }
-
-  private markDestroyed(among?: readonly string[]): void {
-    const existing = this.existing()
-    for (const one of this.made)
-      if (among?.includes(one.snapshot) ?? true) one.isDestroyed ||= !existing.has(one.snapshot)
-  }
-
-  private checkListed(existing: ReadonlySet<string>): void {
-    const { repository, backups } = this.coordinator
-    const isChecked = repository.checked?.additions === repository.additions && !this.hasUnseenLoss
-    for (const { snapshot } of backups) {
-      const isExcused = !isChecked && this.made.some((one) => one.snapshot === snapshot && one.isDestroyed)
-      if (!repository.incomplete.has(snapshot) && !existing.has(snapshot) && !isExcused)
-        throw new BrokenPromise(`${snapshot} is listed, but complete nowhere`)
-    }
-  }
-
-  private checkPromises(): void {
-    const existing = this.existing()
-    this.checkListed(existing)
-    const moment = { keep: this.sequence.keep, realNow: this.realNow, jumps: this.jumps }
-    for (const claim of CLAIMS)
-      for (const [{ snapshot }, promise] of promisedBackupsOf(
-        this.made.filter((one) => one.claim === claim),
-        moment,
-      ))
-        if (!existing.has(snapshot))
-          throw new BrokenPromise(`${snapshot} of ${claim} is gone, although ${promise}`)
   }
 
   /** Makes one decision, and may end a running sync. Returns false once nothing is left to do. */
@@ -236,7 +175,7 @@ class ModelSite {
         at: this.now,
       })
     if (work === null && running.length === 0) return false
-    this.checkPromises()
+    this.witness.checkPromises(coordinator)
     return true
   }
 
@@ -249,7 +188,7 @@ class ModelSite {
   }
 
   private advance(ms: number): void {
-    this.realNow += ms
+    this.witness.realNow += ms
     Object.assign(this.unasked, { data: 0, logs: 0 })
   }
 
@@ -264,18 +203,47 @@ class ModelSite {
     const volume = this.volumes[claim]
     this.lastChunk += 1
     this.unasked[claim] = 0
-    if (kind === 'write') volume.chunks = [...volume.chunks.slice(-1), this.lastChunk]
-    if (kind === 'empty') volume.chunks = []
-    if (kind === 'recreate')
-      this.volumes[claim] = {
-        name: `v${String(this.lastChunk)}`,
-        chunks: this.random() < 0.5 ? [] : [this.lastChunk],
-      }
+    if (kind === 'write')
+      Object.assign(volume, { chunks: [...volume.chunks.slice(-1), this.lastChunk], bytes: FULL_BYTES })
+    if (kind === 'empty') Object.assign(volume, { chunks: [], bytes: 0 })
+    if (kind === 'recreate') {
+      const data =
+        this.random() < 0.5 ? { chunks: [], bytes: 0 } : { chunks: [this.lastChunk], bytes: FULL_BYTES }
+      this.volumes[claim] = { name: `v${String(this.lastChunk)}`, ...data }
+    }
     if (kind === 'request') coordinator.requested.add(claim)
     const accepted = kind === 'accept' ? withSizeAccepted(coordinator.historyOf(claim)) : null
     if (accepted === null) return
     coordinator.record(accepted)
-    for (const one of this.made) one.isAccepted ||= one.snapshot === accepted.snapshot
+    this.witness.seeAcceptance(accepted.snapshot)
+  }
+
+  private repeat(times: number, step: () => void): void {
+    for (let count = 0; count < times; count += 1) {
+      step()
+      this.run(true)
+    }
+  }
+
+  private shrink(claim: ClaimName, share: number): void {
+    const volume = this.volumes[claim]
+    volume.bytes = Math.round(volume.bytes * share)
+    this.advance(6 * HOUR_MS)
+  }
+
+  private changeSpec(event: Extract<VolumeEvent, { kind: 'apply' }> | null): void {
+    const { now, epoch, coordinator } = this
+    if (event !== null) {
+      this.spec.approve(
+        event.counts,
+        { now, epoch },
+        coordinator.backups.map(({ at }) => at),
+      )
+      this.witness.seeApproval(coordinator, event.counts)
+    }
+    if (event?.isCancelled === true) return
+    this.spec.finishRun(now)
+    this.witness.seeFinishedRun()
   }
 
   private loseData(event: VolumeEvent): void {
@@ -291,14 +259,13 @@ class ModelSite {
       this.limits.disk = event.files ?? Infinity
       this.restart({ ...disk, store: new Set(), deleted: [] })
     }
-    this.hasUnseenLoss = true
-    this.markDestroyed()
+    this.witness.seeLoss(this.coordinator)
   }
 
   private disturb(event: VolumeEvent): void {
     if (event.kind === 'jump') {
       this.clockError += event.ms
-      this.jumps += 1
+      this.witness.jumps += 1
     }
     if (['jump', 'restart'].includes(event.kind)) this.restart()
     if (event.kind === 'toggle-host' && !this.offline.delete(event.host)) this.offline.add(event.host)
@@ -310,11 +277,12 @@ class ModelSite {
   }
 
   apply(event: VolumeEvent): void {
-    if (event.kind === 'wait')
-      for (let count = 0; count < event.backups; count += 1) {
-        this.advance(event.gapMs)
-        this.run(true)
-      }
+    if (event.kind === 'wait') this.repeat(event.backups, () => this.advance(event.gapMs))
+    else if (event.kind === 'burst')
+      this.repeat(event.requests, () => this.changeClaim('request', event.claim))
+    else if (event.kind === 'shrink') this.repeat(event.backups, () => this.shrink(event.claim, event.share))
+    else if (event.kind === 'apply') this.changeSpec(event)
+    else if (event.kind === 'retry-run') this.changeSpec(null)
     else if ('claim' in event) this.changeClaim(event.kind, event.claim)
     else if (['wipe-host', 'lose-pack', 'recover'].includes(event.kind)) this.loseData(event)
     else this.disturb(event)
@@ -355,7 +323,13 @@ export const runSequence = (sequence: VolumeSequence): Outcome => {
     return { broken: null, counts: site.counts }
   } catch (error) {
     if (!(error instanceof BrokenPromise)) throw error
-    const events = done.map((event) => Object.values(event).join(' ')).join(', ')
+    const events = done
+      .map((event) =>
+        Object.values(event)
+          .map((value) => JSON.stringify(value))
+          .join(' '),
+      )
+      .join(', ')
     return {
       broken: `seed ${String(sequence.seed)}: ${error.message}, after: ${events}`,
       counts: site.counts,

@@ -1,3 +1,4 @@
+import { DroverError } from '@drover/protocol'
 import type { BackupManifest, RetentionEntry } from '@drover/protocol/backups'
 import { pruneCoordinatorBackups } from './archives/coordinator-backups.ts'
 import { PRUNE_TARGETS_TASK } from './snapshots/deleted-backups.ts'
@@ -6,10 +7,12 @@ import type { Context } from '../fleet/context.ts'
 import { wakeTask } from '../fleet/state/tasks.ts'
 import { supersedeOnNewerBackup } from '../fleet/leadership/supersede.ts'
 import { assertMayPrune, pruneTarget, type PruneTargetDeps } from './targets/prune-targets.ts'
+import { endGracePeriods } from './grace-periods.ts'
+import { VOLUMES_TASK } from './volumes/volume-state.ts'
 import { clustersIn, type RetentionScope, retentionView, targetsIn } from './retention-view.ts'
 import { withTimeLimit } from '../system/time-limit.ts'
 
-type Deps = PruneTargetDeps & Pick<Context, 'backups' | 'uploads' | 'dataDir'>
+type Deps = PruneTargetDeps & Pick<Context, 'backups' | 'uploads' | 'dataDir' | 'epoch'>
 
 /** Less than the 30 s that clients wait for a response. */
 const TIME_LIMIT_MS = 20_000
@@ -47,9 +50,18 @@ const pruneLocations = async (
 }
 
 /** Prunes as the background tasks would, and returns what happened to each backup. */
-export const pruneNow = async (context: Deps, scope: RetentionScope): Promise<RetentionEntry[]> => {
+export const pruneNow = async (
+  context: Deps,
+  scope: RetentionScope & { readonly endGracePeriod?: true | undefined },
+): Promise<RetentionEntry[]> => {
   await supersedeOnNewerBackup(context)
   assertMayPrune(context)
+  if (scope.endGracePeriod === true) {
+    if (scope.target !== undefined)
+      throw new DroverError('request.invalid', 'a target has no grace period: leave the target out')
+    for (const cluster of clustersIn(context, scope)) await endGracePeriods(context, cluster)
+    wakeTask(context.state, VOLUMES_TASK)
+  }
   const before = await retentionView(context, scope)
   const errors = await pruneLocations(context, scope)
   const after = new Map((await retentionView(context, scope)).map((entry) => [keyOf(entry), entry]))

@@ -8,7 +8,7 @@ import { judgeTarget } from './targets/select-copies.ts'
 import { listTargets, type TargetLocation } from './backup-index.ts'
 import { unknownTarget } from './targets/manage-targets.ts'
 
-type Deps = Pick<Context, 'db' | 'state' | 'now'>
+type Deps = Pick<Context, 'db' | 'state' | 'now' | 'epoch'>
 
 /** Without `target`, the scope covers all targets and the coordinator's disk. */
 export type RetentionScope = { readonly cluster?: string | undefined; readonly target?: string | undefined }

@@ -23,6 +23,7 @@ import { type RunRow, writeRun } from './runs.ts'
 import { replaceSecret, type SecretRow, writeSecret } from './secrets.ts'
 import { type Fence, type Setting, writeFence, writeSetting } from './settings.ts'
 import { type TemplateChange, writeTemplate } from './templates.ts'
+import { type GraceChange, writeGracePeriods } from './backups/grace-periods.ts'
 import { type ClusterWaits, writeWaits } from './waits.ts'
 import { transact } from './transact.ts'
 
@@ -49,6 +50,7 @@ export type ChangeRows = {
   readonly rollouts: RolloutChange
   readonly templates: TemplateChange
   readonly waits: ClusterWaits
+  readonly gracePeriods: GraceChange
   /** Complete snapshot backups. */
   readonly backups: CachedBackup
   readonly deletedCopies: BackupName
@@ -81,6 +83,7 @@ const WRITERS: { readonly [N in keyof ChangeRows]: (trx: Db, row: ChangeRows[N])
   rollouts: writeRollout,
   templates: writeTemplate,
   waits: writeWaits,
+  gracePeriods: writeGracePeriods,
   backups: writeBackupRow,
   deletedCopies: deleteBackupRow,
   deletedEarlierCopies: deleteEarlierBackupRow,

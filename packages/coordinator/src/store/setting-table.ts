@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { HostIdSchema, type InterruptedHost } from '@drover/protocol'
 import { keyRotationsSchema, signedReleaseSchema } from '@drover/protocol/agent-update'
 import { BackupTargetSchema, DrillResultSchema, type RecoveryKeyResponse } from '@drover/protocol/backups'
+import type { GracePeriod } from '../core/backups/grace-period.ts'
 import type { Defrag } from '../core/etcd/defrag.ts'
 import { lenientSchemaOf } from './json/lenient-schema.ts'
 import { storedMapSchema, storedObjectSchema, StringListSchema } from './json/schema-helpers.ts'
@@ -44,6 +45,13 @@ const recordWith = <T>(fields: { readonly [K in keyof T]?: z.ZodType }): z.ZodTy
 const text = z.string()
 const number = z.number()
 const hostIds = z.array(HostIdSchema).readonly()
+const gracePeriod = recordWith<GracePeriod>({
+  storedUntil: number,
+  earlierCounts: z.looseObject({}).nullable(),
+  remainingMs: number,
+  countedAt: number,
+  epoch: number,
+}).nullable()
 const drillResult = lenientSchemaOf(DrillResultSchema, 'required')
 
 /**
@@ -147,6 +155,12 @@ export const SETTINGS = {
       }),
     ),
   ),
+
+  /**
+   * For each cluster UID: how long its backups from before a change of the spec stay. The confirmation of a
+   * database restore starts these again, because the restored spec may keep fewer backups than the lost one.
+   */
+  'grace-periods': defineSetting('keep', z.object({ snapshots: gracePeriod, volumes: gracePeriod })),
 
   /** The hashes of the k3s binaries in the cache that an admin has imported. */
   'approved-binaries': defineSetting('keep', listOf(text)),

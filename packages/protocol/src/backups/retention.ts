@@ -24,6 +24,7 @@ export const RETENTION_RULES = RetentionPolicySchema.keyof().options
 const RetentionReasonSchema = z.enum([
   ...RETENTION_RULES,
   'recent',
+  'grace-period',
   'other-server',
   'requested',
   'misdated',

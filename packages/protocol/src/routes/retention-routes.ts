@@ -16,7 +16,15 @@ const PRUNING = {
   method: 'POST',
   right: 'admin',
   rate: 'plan',
-  body: z.strictObject({ target }),
+  body: z.strictObject({
+    target,
+    endGracePeriod: z
+      .literal(true)
+      .optional()
+      .describe(
+        'also delete the snapshot and volume backups that stay only because the spec has changed lately',
+      ),
+  }),
   response: z.array(RetentionEntrySchema),
   returns: 'The backups, and what happened to each; what takes too long is removed in the background',
   errors: ['resource.unknown', 'resource.conflict'],

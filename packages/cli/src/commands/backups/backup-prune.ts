@@ -12,6 +12,7 @@ import { alwaysWaitsOption } from '../../input/shared-options.ts'
 
 type Options = Readonly<Partial<Record<'target' | `keep${string}`, string>>> & {
   readonly dryRun?: true
+  readonly endGracePeriod?: true
 }
 
 const EXAMPLES = `
@@ -23,6 +24,7 @@ Examples:
 
 const REASONS: Readonly<Partial<Record<RetentionReason, string>>> = {
   recent: 'stored in the last 7 days',
+  'grace-period': 'the spec has changed lately',
   'other-server': 'only one other server has newer ones',
   requested: 'requested by a user',
   misdated: 'wrong date',
@@ -80,7 +82,7 @@ const summarize = (entries: readonly RetentionEntry[], isDryRun: boolean): strin
   ].join(' ')
 }
 
-const pruneNow = (io: Io, cluster: string | undefined, body: { readonly target?: string }) => {
+const pruneNow = (io: Io, cluster: string | undefined, body: Pick<Options, 'target' | 'endGracePeriod'>) => {
   io.err('Pruning …\n')
   return cluster === undefined
     ? io.client().call('retention.prune', { body })
@@ -91,15 +93,24 @@ const run = async (io: Io, cluster: string | undefined, options: Options): Promi
   const preview = previewOf(options)
   const where = options.target === undefined ? {} : { target: options.target }
   const isDryRun = options.dryRun === true || Object.keys(preview).length > 0
+  const ending = options.endGracePeriod === true ? { endGracePeriod: true as const } : {}
+  if (options.endGracePeriod === true && (isDryRun || cluster === undefined))
+    throw new CliError(2, "--end-grace-period needs a cluster, and can't be previewed", {
+      remedy: 'To see how many backups it would delete: drover status',
+    })
   const query = { ...preview, ...where, ...(cluster === undefined ? {} : { cluster }) }
   const entries = await (isDryRun
     ? io.client().call('retention.list', { query })
-    : pruneNow(io, cluster, where))
+    : pruneNow(io, cluster, { ...where, ...ending }))
   printResult(
     io,
     entries,
     sanitizeText(`${renderList(entries, LISTING, 'table')}\n${summarize(entries, isDryRun)}\n`),
   )
+  if (options.endGracePeriod === true)
+    io.err(
+      `Volume backups are pruned in the background. To see them: drover get volumes ${cluster ?? ''} -o wide\n`,
+    )
   const errors = new Set(
     entries.flatMap(({ target, error }) =>
       error === undefined ? [] : `${target ?? 'coordinator'}: ${error}`,
@@ -122,6 +133,10 @@ export const backupPrune: CliCommand = (command, io) => {
     )
     .option('--target <name>', "only this target (default: all, and the coordinator's disk)", nameArgument)
     .option('--dry-run', 'remove nothing')
+    .option(
+      '--end-grace-period',
+      "also remove the snapshot and volume backups that the cluster's changed spec no longer keeps",
+    )
     .addOption(alwaysWaitsOption())
   for (const rule of RETENTION_RULES)
     command.option(

@@ -84,7 +84,7 @@ const backup: CliCommand = (command, io) => {
         })
       const shrunk = volumes.find(({ state }) => state === 'shrunk')
       if (shrunk !== undefined)
-        throw new CliError(1, `${shrunk.name} has suddenly shrunk, so its full backups are kept`, {
+        throw new CliError(1, `${shrunk.name} has shrunk, so its full backups are kept`, {
           remedy: `Check that its disk is mounted. If the change is intended: drover volume accept ${name} ${shrunk.name}`,
         })
     })

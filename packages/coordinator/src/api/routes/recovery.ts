@@ -4,6 +4,7 @@ import { epochStatementOf } from '../../hosts/sessions/coordinator-addresses.ts'
 import { declareServersLost } from '../../failover/takeover/await-servers.ts'
 import { receiveEpochStatement } from '../../fleet/leadership/supersede.ts'
 import { recoveryView } from '../views/recovery.ts'
+import { startGracePeriods } from '../../backups/grace-periods.ts'
 import type { Handlers } from '../types.ts'
 
 /**
@@ -38,7 +39,12 @@ export const recoveryHandlers: Handlers<'recovery'> = {
       const at = context.now()
       const by = principal.name
       const events = [{ at, said: createMessage('recovery.confirmed', { who: by }) }]
-      await saveDatabaseRestoreRecord(context, { ...restore, hosts: {}, confirmed: { by, at } }, { events })
+      // The restored specs may keep fewer backups than the lost ones did.
+      const gracePeriods = [...context.state.clusters.values()].flatMap((cluster) =>
+        startGracePeriods(context, cluster, () => true),
+      )
+      const confirmed = { ...restore, hosts: {}, confirmed: { by, at } }
+      await saveDatabaseRestoreRecord(context, confirmed, { events, gracePeriods })
       context.wake(null)
       return recoveryView(context)
     }),

@@ -112,6 +112,9 @@ const loadClusterSettings = async (db: Db, state: MutableFleetState): Promise<vo
   fill(drillStateOf(state).records, await readSettingOrDefault(db, 'drills'))
   for (const [uid, repository] of Object.entries(await readSettingOrDefault(db, 'volume-repositories')))
     volumesOf(state, { uid }).repository = repository
+  const uids = [...state.clusters.values()].map(({ uid }) => uid)
+  for (const [uid, periods] of await readSettingsById(db, 'grace-periods', uids))
+    state.gracePeriods.set(uid, periods)
   for (const [name, defrag] of await readSettingsById(db, 'etcd-defrag', [...state.clusters.keys()]))
     etcdDefragsOf(state).set(name, defrag)
 }

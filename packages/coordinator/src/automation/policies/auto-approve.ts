@@ -36,7 +36,7 @@ export const findUndoneManualChange = ({ hosts }: FleetState, { cluster, phases 
   return null
 }
 
-export type PolicyDeps = OperationDeps & Pick<Context, 'emitEvent'>
+export type PolicyDeps = OperationDeps & Pick<Context, 'emitEvent' | 'epoch'>
 
 /** A change that a policy plans and approves without the operator. */
 export type AutomaticChange = {

@@ -1,59 +1,56 @@
+import type { ClusterSpec } from '@drover/protocol'
 import type { RetentionPolicy, RetentionReason } from '@drover/protocol/backups'
 import type { CommitDeps, Context } from '../../fleet/context.ts'
 import {
-  DEFAULT_BACKUPS_KEPT,
   type CachedBackup,
   type BackupRetention,
   retainedBackups,
 } from '../../core/backups/choose-backups.ts'
 import { mayDeleteCopy } from '../../core/backups/deletion-rule.ts'
 import { RECENT_DAYS } from '../../core/backups/retention.ts'
+import { snapshotCountsOf } from '../../core/backups/snapshot-policy.ts'
+import { type GraceDeps, gracePeriodOf } from '../grace-periods.ts'
 import { fetchKeyOf, backupFetchesOf } from '../archives/local-archives.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { backupsOfCluster } from './cluster-backups.ts'
 import { openRequests } from '../../fleet/state/queries.ts'
 import { removeBackup } from './remove-backup.ts'
 
-type Deps = CommitDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
+type Deps = CommitDeps & GraceDeps & Pick<Context, 'backups' | 'uploads' | 'withLock'>
 
 /** The name of the task that runs {@link pruneBackups}. */
 export const PRUNE_BACKUPS_TASK = 'prune-backups'
 
-const policyOf = ({ spec: { snapshots } }: ClusterRow): RetentionPolicy =>
-  snapshots === false
-    ? { last: DEFAULT_BACKUPS_KEPT }
-    : {
-        last: snapshots.keep,
-        hourly: snapshots.keepHourly,
-        daily: snapshots.keepDaily,
-        weekly: snapshots.keepWeekly,
-        monthly: snapshots.keepMonthly,
-      }
-
 /**
- * Returns a cluster's backups and the retention rules of its spec. If the spec sets only `keep`, recent
- * backups get no extra protection, because users rely on that count to limit disk use.
+ * Returns the retention rules of a spec. If it sets only `keep`, recent backups get no extra protection,
+ * because users rely on that count to limit disk use.
  */
-export const backupRetentionOf = (
-  { state, now }: Pick<Deps, 'state' | 'now'>,
-  cluster: ClusterRow,
+export const snapshotRetentionOf = (
+  spec: ClusterSpec,
   preview: RetentionPolicy = {},
-): BackupRetention => {
-  const { last, ...periods } = { ...policyOf(cluster), ...preview }
-  return {
-    now: now(),
-    policy: { last, ...periods },
-    recentDays: Object.values(periods).some(Boolean) ? RECENT_DAYS : 0,
-    backups: backupsOfCluster(state, cluster),
-  }
+): Pick<BackupRetention, 'policy' | 'recentDays'> => {
+  const { last, ...periods } = { ...snapshotCountsOf(spec), ...preview }
+  return { policy: { last, ...periods }, recentDays: Object.values(periods).some(Boolean) ? RECENT_DAYS : 0 }
 }
+
+/** Returns a cluster's backups, and what decides which of them are kept. */
+export const backupRetentionOf = (
+  context: GraceDeps,
+  cluster: ClusterRow,
+  preview?: RetentionPolicy,
+): BackupRetention => ({
+  ...snapshotRetentionOf(cluster.spec, preview),
+  now: context.now(),
+  grace: gracePeriodOf(context, cluster, 'snapshots'),
+  backups: backupsOfCluster(context.state, cluster),
+})
 
 /**
  * Returns each of a cluster's backups with the reasons to keep it, if any. Backups that haven't been verified
  * since startup aren't counted, so that a damaged one can't cause an intact one to be pruned.
  */
 export const judgeBackups = (
-  context: Pick<Deps, 'state' | 'now'>,
+  context: GraceDeps,
   cluster: ClusterRow,
   preview?: RetentionPolicy,
 ): readonly { readonly backup: CachedBackup; readonly reasons: readonly RetentionReason[] }[] => {

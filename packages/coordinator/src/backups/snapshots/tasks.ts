@@ -3,11 +3,21 @@ import { CONVERT_BACKUPS_TASK, convertBackups } from './convert-backups.ts'
 import { DELETE_BACKUPS_TASK, deleteQueuedBackups } from './deletion-queue.ts'
 import { prunableBackups, PRUNE_BACKUPS_TASK, pruneBackups } from './prune-backups.ts'
 import { PRUNE_TARGETS } from '../targets/prune-targets.ts'
+import { isGraceSaveDue, saveGracePeriods } from '../grace-periods.ts'
 import type { Task } from '../../fleet/task.ts'
 
 const TEN_MINUTES_MS = 600_000
 
 export const BACKUP_TASKS: readonly Task[] = [
+  {
+    name: 'count-grace-periods',
+    summary: 'Records how long the backups from before a change of the spec still stay',
+    everyMs: 10_000,
+    atStart: true,
+    heldAfterRestore: true,
+    isDue: isGraceSaveDue,
+    perCluster: saveGracePeriods,
+  },
   {
     name: 'check-backups',
     summary: 'Checks that each snapshot backup is there, and verifies its contents once a day',

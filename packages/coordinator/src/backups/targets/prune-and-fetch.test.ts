@@ -253,6 +253,29 @@ describe('pruning', () => {
     for (const query of ['target=typo', 'cluster=typo'])
       expect((await api(`GET /api/v1/retention?${query}`)).status).toBe(404)
   })
+
+  it('a lower count keeps the backups on the disk for seven days, and turning snapshots off for good', async () => {
+    const apply = async (spec: string) => {
+      fixture.admin = await fixture.coordinator.token('admin')
+      const plan = await fixture.forecast(spec)
+      await fixture.approve(plan)
+      await fixture.until('done')
+      return planFindingsOf(plan).flatMap(({ code, args }) =>
+        code.endsWith('would-expire') ? args.count : [],
+      )
+    }
+    const countAfter = async (days: number) => {
+      fixture.coordinator.clock.advance(days * DAY_MS)
+      await pruneDisk()
+      return onDisk().length
+    }
+    await apply(specWith('keep: 12'))
+    await backUp(['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j'])
+    expect([await apply(SMALL_SPEC), await countAfter(60)]).toEqual([[], 10])
+    expect([await apply(specWith('keep: 2')), await countAfter(6)]).toEqual([['8 snapshot backups'], 10])
+    expect(rows(await api('GET /api/v1/retention?cluster=home'))).toContain('disk a keep grace-period')
+    expect(await countAfter(1)).toBe(2)
+  })
 })
 
 describe('fetching', () => {

@@ -1,7 +1,7 @@
 import { DroverError, errorMessageOf, type StepParams, STEPS } from '@drover/protocol'
 import { type Claim, claimNameOf, type PodCommand } from '@drover/protocol/volumes'
 import { countFailure } from '../../core/backups/backoff.ts'
-import { stampFor } from '../../core/volumes/history.ts'
+import { isAheadOfSchedule, stampFor } from '../../core/volumes/history.ts'
 import { type ClaimRule, claimRuleOf, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
 import type { VolumeStatus } from './volume-status.ts'
 import { volumesOf } from './volume-state.ts'
@@ -70,14 +70,15 @@ const requireNewSnapshot = async (repository: Repository, snapshot: string): Pro
     throw new DroverError('volume.failed', "the host reported a snapshot that it hasn't stored")
 }
 
-type ClaimOnHost = { readonly claim: Claim; readonly host: HostRow }
+type ClaimOnHost = { readonly claim: Claim; readonly host: HostRow; readonly isRequested: boolean }
 
 const folderOf = ({ cluster }: VolumeJob, { volume }: Claim): StepParams<'volume.backup'>['source'] => {
   const path = volume?.local?.path ?? ''
   return { storage: parentFolderOf(cluster.spec, path) ?? storageFolderOf(cluster.spec), path }
 }
 
-const describeSubject = ({ claim: { template, uid, volume }, host }: ClaimOnHost) => ({
+const describeSubject = ({ claim: { template, uid, volume }, host, isRequested }: ClaimOnHost) => ({
+  isRequested,
   claim: template,
   claimUid: uid,
   volume: volume?.name ?? '',
@@ -131,15 +132,19 @@ const recordFailure = ({ context, cluster }: VolumeJob, claim: string, error: un
 }
 
 /** Backs up one claim, and records a failure in the state instead of throwing it. */
-export const backUpClaim = async (job: VolumeJob, { name, claim, host }: VolumeStatus): Promise<void> => {
+export const backUpClaim = async (
+  job: VolumeJob,
+  { name, claim, host, dueAt }: VolumeStatus,
+): Promise<void> => {
   const { context, cluster, signal } = job
   const volumes = volumesOf(context.state, cluster)
   const isStopped = claim !== undefined && claimRuleOf(cluster.spec, claim.template)?.mode === 'stop'
   volumes.active = { claim: name, reserved: isStopped ? host?.id : undefined, order: null }
   // A request that arrives during this backup wants a later one.
   volumes.requested.delete(name)
+  const isRequested = isAheadOfSchedule(dueAt, context.now())
   try {
-    if (claim !== undefined && host !== undefined) await backUp(job, { claim, host })
+    if (claim !== undefined && host !== undefined) await backUp(job, { claim, host, isRequested })
     volumes.failures.delete(name)
   } catch (error) {
     if (!signal.aborted) recordFailure(job, name, error)

@@ -1,6 +1,6 @@
 // What an admin can do to the backups of one claim.
 import { createMessage, DroverError } from '@drover/protocol'
-import { withSizeAccepted } from '../../core/volumes/history.ts'
+import { withSizeAccepted } from '../../core/volumes/shrinking.ts'
 import type { Context } from '../../fleet/context.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import { VOLUMES_TASK } from './volume-state.ts'

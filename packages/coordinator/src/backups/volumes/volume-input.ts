@@ -1,7 +1,7 @@
 // Reads the input of `decideVolumeWork` from the fleet's state.
 import { type HostId, NO_CLUSTER, type StepParams } from '@drover/protocol'
 import type { ClaimState, HostedCopy, VolumeInput } from '../../core/volumes/decide-work.ts'
-import { claimRuleOf, volumePolicyOf } from '../../core/volumes/policy.ts'
+import { claimRetentionOf, claimRuleOf } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
@@ -14,9 +14,10 @@ import { type ClusterVolumes, type VolumeBackup, volumesOf, volumeStatesOf } fro
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { OrderRow } from '../../store/orders.ts'
+import { gracePeriodOf } from '../grace-periods.ts'
 import { hostCopyStateOf } from '../host-copies/host-copy-state.ts'
 
-type Deps = Pick<Context, 'state' | 'now'>
+type Deps = Pick<Context, 'state' | 'now' | 'epoch'>
 
 /** Below this share of free disk space, the status warns, and pruning is more frequent. */
 export const LOW_DISK_SHARE = 0.15
@@ -91,6 +92,7 @@ const claimStateOf = (
     name,
     history,
     mode,
+    retention: claimRetentionOf(cluster.spec, claim, history[0]?.claim),
     dueAt,
     isRequested: requested.has(name),
     failure: failures.get(name),
@@ -117,7 +119,7 @@ export const volumeInputOf = (
     copies: hostCopyStateOf(state).placements === null ? null : copiesOf(state, cluster),
     mayDelete: isConfirmed && workingRunOf(state, cluster.name) === null,
     claims: statuses.map((status) => claimStateOf(state, cluster, status)),
-    retention: volumePolicyOf(cluster.spec).retention,
+    grace: gracePeriodOf(context, cluster, 'volumes'),
     needed: snapshotsBeingRestored(state, cluster),
     may: {
       backUp: work === null && read?.error === null && backupHoldOf(context, cluster) === null,

@@ -1,7 +1,7 @@
 import type { HostId, Time } from '@drover/protocol'
 import type { Claim, ClaimTemplate, PodCommand } from '@drover/protocol/volumes'
 import type { BackupFailure } from '../../core/backups/backoff.ts'
-import type { BackupRecord } from '../../core/volumes/history.ts'
+import type { BackupRecord } from '../../core/volumes/backup-record.ts'
 import type { VolumeWork } from '../../core/volumes/decide-work.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'

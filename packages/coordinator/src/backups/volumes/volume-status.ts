@@ -1,7 +1,8 @@
 import { type ClusterSpec, nextCronTime, parseCron, type Time, wallClockOf } from '@drover/protocol'
 import { formatSize } from '@drover/protocol/summary'
 import type { Claim, Volume } from '@drover/protocol/volumes'
-import { dueTimeOf, fullBackupsOf } from '../../core/volumes/history.ts'
+import { dueTimeOf } from '../../core/volumes/history.ts'
+import { backupBeforeLoss } from '../../core/volumes/shrinking.ts'
 import { claimRuleOf, exclusionOf, volumePolicyOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -18,7 +19,7 @@ export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & 
   /** The complete backups, newest first. `history` also has the incomplete ones. */
   readonly backups: readonly VolumeBackup[]
   readonly history: readonly VolumeBackup[]
-  /** The last full backup, while the newer ones are far smaller and nobody has accepted that. */
+  /** The full backup that a restore takes, while the newer ones are far smaller and nobody has accepted that. */
   readonly lastFull: VolumeBackup | undefined
   /** When its next backup is due, or null if it gets none. */
   readonly dueAt: Time | null
@@ -96,9 +97,7 @@ export const isSaved = ({
 const backupsOf = ({ backups: all, incomplete }: ClusterVolumes, name: string) => {
   const history = all?.get(name) ?? []
   const isComplete = ({ snapshot }: VolumeBackup): boolean => !incomplete.has(snapshot)
-  const full = fullBackupsOf(history)
-  const lastFull = full[0] === history[0] ? undefined : (full.find(isComplete) ?? full[0])
-  return { history, backups: history.filter(isComplete), lastFull }
+  return { history, backups: history.filter(isComplete), lastFull: backupBeforeLoss(history, incomplete) }
 }
 
 export const describeShrinking = ({

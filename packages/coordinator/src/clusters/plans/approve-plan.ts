@@ -7,7 +7,10 @@ import { buildPlan } from '../../core/reconciler/build-plan.ts'
 import { needsApproval } from '../../core/planner/requests.ts'
 import { becomesSpecRun, type RunKind, type RunOrigin } from '../../core/run/purpose.ts'
 import { compactRun } from '../../core/run/run.ts'
+import { mayDisplaceBackups } from '../../core/volumes/spec-changes.ts'
+import { startGracePeriods } from '../../backups/grace-periods.ts'
 import { newClusterUid, newId } from '../../system/ids.ts'
+import type { GraceChange } from '../../store/backups/grace-periods.ts'
 import type { Changes } from '../../store/changes.ts'
 import { type ClusterRow, planBaseVersionOf } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
@@ -43,7 +46,7 @@ export const isPlanOutOfDate = ({ clusters, runs }: FleetState, plan: PlanRow): 
   )
 }
 
-type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log'>
+type Deps = ChangeDeps & PlanningDeps & Pick<Context, 'log' | 'epoch'>
 
 type Approval = {
   readonly row: PlanRow
@@ -144,6 +147,13 @@ const withoutAdmissions = ({ hosts }: FleetState, plan: Plan): readonly HostRow[
     return host?.admittedBy === undefined ? [] : [{ ...host, admittedBy: undefined }]
   })
 
+const gracePeriodsFor = (context: Deps, { cluster, spec }: Plan): readonly GraceChange[] => {
+  const before = context.state.clusters.get(cluster)
+  return before === undefined
+    ? []
+    : startGracePeriods(context, before, (kind) => mayDisplaceBackups(kind, before.spec, spec))
+}
+
 const changesOf = async (context: Deps, options: ApprovedPlan): Promise<ApprovalResult> => {
   const { row, content: plan, by, kind, origin } = options
   const { cluster } = plan
@@ -174,6 +184,7 @@ const changesOf = async (context: Deps, options: ApprovedPlan): Promise<Approval
     secrets: await Promise.all(secrets),
     hosts: withoutAdmissions(context.state, plan),
     clusters: [{ ...approvedCluster(context, plan), ...specRun }],
+    gracePeriods: gracePeriodsFor(context, plan),
     runs: [...(replaced === null ? [] : [replaced]), run],
     orders: open === undefined ? [] : supersedeQueuedOrders(context, open, run.id),
     requests: withdrawOtherRequests(context, plan),

@@ -23,7 +23,7 @@ import { buildPlannerInput } from '../planner-input.ts'
 import { forgetPendingPlans } from '../../fleet/state/pending-plans.ts'
 import { secretsRolledBackBy } from '../../fleet/state/secret-revisions.ts'
 import { findRenderingChanges } from '../../core/planner/addons/changed-values.ts'
-import { noteBackupAges, noteEndingBackups } from '../volumes/backup-notes.ts'
+import { noteBackupAges, noteEndingBackups, noteExpiringBackups } from '../volumes/backup-notes.ts'
 import { type PlanRequest, resolveSpec, candidateViewOf } from './resolve-spec.ts'
 
 /** A plan's database row and its parsed content. */
@@ -48,6 +48,7 @@ export const createPlan = async (
     ...findRenderingChanges(config, base),
     ...noteBackupAges(context, base, resolved),
     ...noteEndingBackups(context, base, input.spec),
+    ...noteExpiringBackups(context, base, input.spec),
   ]
   const adminOnly = (await hasUnapprovedBinary(context, unlisted)) ? [IMPORTED_BINARY] : []
   const plan = planWithDiffs(context, config, { runnersUp, findings: [...findings, ...added], adminOnly })

@@ -1,5 +1,8 @@
 import { type ClusterSpec, createMessage, type Finding, type ResolvedConfig } from '@drover/protocol'
-import { formatDuration, formatNameList } from '@drover/protocol/summary'
+import { formatDuration, formatNameList, pluralize } from '@drover/protocol/summary'
+import { BACKUP_NOUNS, countExpiringBackups, formatDay } from '../../backups/expiring-backups.ts'
+import { GRACE_DAYS, GRACE_MS } from '../../core/backups/grace-period.ts'
+import { BACKUP_KINDS, mayDisplaceBackups } from '../../core/volumes/spec-changes.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
@@ -71,3 +74,20 @@ export const noteEndingBackups = (
       : [finding('note', createMessage('finding.volume-backups-end', { claims, reason }))]
   })
 }
+
+/** Says how many existing backups another spec wouldn't keep, and when they would go. */
+export const noteExpiringBackups = (
+  { state, now }: Pick<Context, 'state' | 'now'>,
+  cluster: ClusterRow | undefined,
+  spec: ClusterSpec,
+): readonly Finding[] =>
+  BACKUP_KINDS.flatMap((kind) => {
+    if (cluster === undefined || !mayDisplaceBackups(kind, cluster.spec, spec)) return []
+    const count = countExpiringBackups(state, cluster, { kind, spec, now: now() })
+    const args = {
+      count: pluralize(count, BACKUP_NOUNS[kind]),
+      days: GRACE_DAYS,
+      day: formatDay(now() + GRACE_MS),
+    }
+    return count === 0 ? [] : [finding('asks', createMessage('finding.backups-would-expire', args))]
+  })

@@ -8,9 +8,6 @@ import {
 import type { RetentionReason, SignedManifest } from '@drover/protocol/backups'
 import { applyRetention, isSnapshotFutureDated, type RetentionInput } from './retention.ts'
 
-/** How many automatic backups are kept when the spec has no snapshot schedule. */
-export const DEFAULT_BACKUPS_KEPT = 8
-
 /** A snapshot on a reachable host. */
 export type HostSnapshot = { readonly host: HostId; readonly snapshot: SnapshotFact }
 
@@ -150,6 +147,6 @@ export const snapshotsToBackUp = (input: BackupSelectionInput): readonly HostSna
     .filter(({ snapshot }) => !names.has(snapshot.name))
     .map((backup) => ({ ...backup, held: null }))
   // `recentDays` is 0 because every new upload counts as recent. That rule alone must not justify an upload.
-  const retained = retainedBackups([...staying, ...incoming], { ...input, recentDays: 0 })
+  const retained = retainedBackups([...staying, ...incoming], { ...input, recentDays: 0, grace: null })
   return newestFirst([...retained.keys()]).flatMap(({ held }) => (held === null ? [] : [held]))
 }

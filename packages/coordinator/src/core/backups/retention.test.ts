@@ -116,7 +116,7 @@ describe('for random backups and policies', () => {
     ).toEqual([])
   })
 
-  it("one more server's junk displaces no backup that the counts keep in its grace period", () => {
+  it("one more server's junk displaces no backup that the counts keep for 30 days", () => {
     const junk = Array.from({ length: 30 }, (_, n) => ({ at: NOW - n * n * HOUR, since: NOW, from: 'evil' }))
     expect(
       failing(({ items, rules }) => {

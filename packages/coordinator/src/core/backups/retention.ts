@@ -1,5 +1,6 @@
 import type { Ms, Snapshot, Time } from '@drover/protocol'
 import type { RetentionPolicy, RetentionReason } from '@drover/protocol/backups'
+import { countsDuring, type GracePeriod, isInGracePeriod } from './grace-period.ts'
 
 /** A server's clock may be this far ahead before the dates of its snapshots are distrusted. */
 const MAX_CLOCK_SKEW_MS: Ms = 3_600_000
@@ -14,7 +15,7 @@ export const isSnapshotFutureDated = (snapshot: Pick<Snapshot, 'at'>, existedAt:
 const HOUR_MS = 3_600_000
 const DAY_MS = 86_400_000
 /** For this long after a backup is stored, uploads from one other host alone can't cause it to be pruned. */
-const SINGLE_SOURCE_GRACE_MS: Ms = 30 * DAY_MS
+const SINGLE_SOURCE_PROTECTION_MS: Ms = 30 * DAY_MS
 /** A backup that is stored this much later than its date may have been backdated. */
 const LATE_ARRIVAL_MS: Ms = DAY_MS
 const MAX_CLOCK_STEP_MS: Ms = 60_000
@@ -37,9 +38,10 @@ export type RetentionInput = {
   readonly policy: RetentionPolicy
   /** Also keep one backup for each of this many days on which any was stored, up to the newest good one. */
   readonly recentDays: number
+  readonly grace?: GracePeriod | null
   /**
-   * No retention rule counts back from this time. It is only used to end the grace period, and to detect a
-   * clock that was set back.
+   * No retention rule counts back from this time. It is only used to end the protection from a single host's
+   * uploads, and to detect a clock that was set back.
    */
   readonly now: Time
 }
@@ -123,7 +125,7 @@ const selectRecent = <T extends RetentionItem>(all: readonly T[], days: number):
   return [...Map.groupBy(recent, ({ since }) => dayOf(since)).values()].flatMap((day) => day.slice(0, 1))
 }
 
-/** Returns the backups in their grace period that would be kept without the uploads of some other host. */
+/** Returns the recently stored backups that would be kept without the uploads of some other host. */
 const selectDisplaced = <T extends RetentionItem>(all: readonly T[], input: RetentionInput): readonly T[] =>
   [...new Set(all.map(({ from }) => from))]
     .flatMap((host) =>
@@ -133,7 +135,19 @@ const selectDisplaced = <T extends RetentionItem>(all: readonly T[], input: Rete
       ),
     )
     .map(([item]) => item)
-    .filter(({ since }) => input.now - since < SINGLE_SOURCE_GRACE_MS)
+    .filter(({ since }) => input.now - since < SINGLE_SOURCE_PROTECTION_MS)
+
+const selectInGracePeriod = <T extends RetentionItem>(
+  all: readonly T[],
+  policy: RetentionPolicy,
+  grace: GracePeriod | null,
+): readonly T[] =>
+  grace === null
+    ? []
+    : [
+        ...all.filter(({ since }) => isInGracePeriod(grace, since)),
+        ...selectAmong(all, countsDuring(grace, policy)).map(([item]) => item),
+      ]
 
 /**
  * Decides which backups of one series are kept, and returns the reasons for each. The others may be deleted.
@@ -143,6 +157,7 @@ export const applyRetention = <T extends RetentionItem>(
   items: readonly T[],
   input: RetentionInput,
 ): ReadonlyMap<T, readonly RetentionReason[]> => {
+  const { grace = null } = input
   const automatic = items.filter(({ isRequested }) => isRequested !== true)
   // After the coordinator's clock was set back, backups with a future `since` would displace every new
   // backup.
@@ -159,6 +174,7 @@ export const applyRetention = <T extends RetentionItem>(
     ...retainWithReason(automatic.filter(isAhead), 'misdated'),
     ...retainWithReason(selectDisplaced(counted, input), 'other-server'),
     ...retainWithReason(selectRecent(counted, input.recentDays), 'recent'),
+    ...retainWithReason(selectInGracePeriod(counted, input.policy, grace), 'grace-period'),
   ]
   for (const [item, reason] of safeguards) if (!reasons.has(item)) reasons.set(item, [reason])
   return reasons

@@ -3,6 +3,7 @@ import type { RetentionPolicy } from '@drover/protocol/backups'
 import type { BackupMode } from '@drover/protocol/volumes'
 import { type BackupAttempts, isRetryDue } from '../backups/backoff.ts'
 import { mayDeleteCopy } from '../backups/deletion-rule.ts'
+import type { GracePeriod } from '../backups/grace-period.ts'
 import {
   type CopiesInput,
   type CopyAction,
@@ -14,7 +15,7 @@ import {
   ownStandingOf,
 } from './copies.ts'
 import { expiredBackupsOf } from './expiry.ts'
-import type { BackupRecord } from './history.ts'
+import type { BackupRecord } from './backup-record.ts'
 
 /** A claim that exists or has backups. */
 export type ClaimState<B extends BackupRecord = BackupRecord> = {
@@ -22,6 +23,8 @@ export type ClaimState<B extends BackupRecord = BackupRecord> = {
   /** All its backups, newest first. */
   readonly history: readonly B[]
   readonly mode: BackupMode
+  /** Null if the spec doesn't back it up. */
+  readonly retention: RetentionPolicy | null
   /** Null if it gets no scheduled backups. */
   readonly dueAt: Time | null
   readonly isRequested: boolean
@@ -37,7 +40,7 @@ export type ClaimState<B extends BackupRecord = BackupRecord> = {
 /** The state of one cluster's volumes. */
 export type VolumeInput<B extends BackupRecord, C extends HostedCopy> = CopiesInput<C> & {
   readonly claims: readonly ClaimState<B>[]
-  readonly retention: RetentionPolicy
+  readonly grace: GracePeriod | null
   /** The snapshots that an open restore needs. */
   readonly needed: ReadonlySet<string>
   /** Which work may begin. A cluster does one piece at a time, and some are limited for the whole fleet. */
@@ -137,10 +140,10 @@ const maintenanceOf = <B>(input: Input, expired: readonly B[]): VolumeWork<B> | 
 }
 
 const expiredOf = <B extends BackupRecord>(input: VolumeInput<B, HostedCopy>): readonly B[] => {
-  const { claims, retention, now, repository, needed, mayDelete } = input
+  const { claims, grace, now, repository, needed, mayDelete } = input
   return (mayDelete ? claims : [])
-    .flatMap(({ history }) =>
-      expiredBackupsOf(history, { retention, now, incomplete: repository.incomplete }),
+    .flatMap(({ history, retention }) =>
+      expiredBackupsOf(history, { retention, grace, now, incomplete: repository.incomplete }),
     )
     .filter(({ snapshot }) => !needed.has(snapshot))
 }

@@ -1,28 +1,56 @@
 import type { Time } from '@drover/protocol'
 import type { RetentionPolicy } from '@drover/protocol/backups'
+import { countsDuring, type GracePeriod, isInGracePeriod } from '../backups/grace-period.ts'
 import { selectByCounts } from '../backups/retention.ts'
-import { type BackupRecord, fullBackupsOf } from './history.ts'
+import type { BackupRecord } from './backup-record.ts'
+import { judgeSizes, referencesToKeep } from './shrinking.ts'
 
+const DAY_MS = 86_400_000
 /**
  * How long a replaced volume's backups are kept: the promised 30 days, plus the day that can pass between the
  * volume's last backup and its replacement.
  */
-const EARLIER_VOLUME_MS = 31 * 86_400_000
+const EARLIER_VOLUME_MS = 31 * DAY_MS
+/** How long a requested backup stays at least, so that a burst of requests deletes none at once. */
+const REQUESTED_MS = DAY_MS
 
 export type ExpiryInput = {
-  readonly retention: RetentionPolicy
+  /** Null if the spec doesn't back the claim up. Nothing expires then. */
+  readonly retention: RetentionPolicy | null
+  readonly grace: GracePeriod | null
   readonly now: Time
   /** The snapshots that lack data. */
   readonly incomplete: ReadonlySet<string>
 }
 
+/** A backup's age. Time counts only as far as both the clock and the newer backups show it. */
+const ageOf = (backup: BackupRecord, [newest]: readonly BackupRecord[], now: Time): number =>
+  Math.min(now - backup.at, (newest?.elapsedMs ?? 0) - (backup.elapsedMs ?? 0))
+
 /** Returns the history of each volume that the claim has had lately. */
 const recentVolumesOf = <B extends BackupRecord>(history: readonly B[], now: Time): readonly B[][] => {
-  const elapsedMs = history[0]?.elapsedMs ?? 0
-  const isRecent = (last: B): boolean =>
-    Math.min(now - last.at, elapsedMs - (last.elapsedMs ?? 0)) < EARLIER_VOLUME_MS
   const volumes = Map.groupBy(history, ({ claimUid, volume }) => `${claimUid} ${volume}`)
-  return [...volumes.values()].filter(([last]) => last !== undefined && isRecent(last))
+  return [...volumes.values()].filter(
+    ([last]) => last !== undefined && ageOf(last, history, now) < EARLIER_VOLUME_MS,
+  )
+}
+
+const alsoOnly =
+  <B>(isIncluded: (backup: B) => boolean) =>
+  (backups: readonly B[]): readonly (readonly B[])[] =>
+    backups.every(isIncluded) ? [backups] : [backups, backups.filter(isIncluded)]
+
+/** Counts the scheduled and the requested backups separately. The rules for periods select only the former. */
+const selectBackups = <B extends BackupRecord>(
+  backups: readonly B[],
+  counts: RetentionPolicy,
+): readonly B[] => {
+  const items = backups.map((backup) => ({ at: backup.at, since: backup.at, backup }))
+  const requested = items.filter(({ backup }) => backup.isRequested === true)
+  const scheduled = items.filter(({ backup }) => backup.isRequested !== true)
+  return [...selectByCounts(scheduled, counts), ...selectByCounts(requested, { last: counts.last })].map(
+    ([{ backup }]) => backup,
+  )
 }
 
 /**
@@ -32,21 +60,18 @@ const recentVolumesOf = <B extends BackupRecord>(history: readonly B[], now: Tim
  */
 export const expiredBackupsOf = <B extends BackupRecord>(
   history: readonly B[],
-  { retention, now, incomplete }: ExpiryInput,
+  { retention, grace, now, incomplete }: ExpiryInput,
 ): readonly B[] => {
-  if (history.length <= (retention.last ?? 0)) return []
-  const full = new Set(fullBackupsOf(history))
-  const alsoOnly =
-    (isIncluded: (backup: B) => boolean) =>
-    (backups: readonly B[]): readonly (readonly B[])[] =>
-      backups.every(isIncluded) ? [backups] : [backups, backups.filter(isIncluded)]
-  const kept = new Set(
-    [history, ...recentVolumesOf(history, now)]
-      .flatMap(alsoOnly((backup) => full.has(backup)))
-      .flatMap(alsoOnly(({ snapshot }) => !incomplete.has(snapshot)))
-      .map((backups) => backups.map((backup) => ({ at: backup.at, since: backup.at, backup })))
-      .flatMap((items) => selectByCounts(items, retention))
-      .map(([{ backup }]) => backup),
-  )
-  return history.filter((backup) => !kept.has(backup))
+  if (retention === null || history.length <= (retention.last ?? 0)) return []
+  const { full, references } = judgeSizes(history)
+  const isFull = new Set(full)
+  const selected = [history, ...recentVolumesOf(history, now)]
+    .flatMap(alsoOnly((backup) => isFull.has(backup)))
+    .flatMap(alsoOnly(({ snapshot }) => !incomplete.has(snapshot)))
+    .flatMap((backups) => selectBackups(backups, countsDuring(grace, retention)))
+  const kept = new Set([...selected, ...referencesToKeep(references)])
+  const isTooYoung = (backup: B): boolean =>
+    isInGracePeriod(grace, backup.at) ||
+    (backup.isRequested === true && ageOf(backup, history, now) < REQUESTED_MS)
+  return history.filter((backup) => !kept.has(backup) && !isTooYoung(backup))
 }

@@ -1,13 +1,8 @@
 import { expect, it } from 'vitest'
+import type { BackupRecord } from './backup-record.ts'
 import { expiredBackupsOf } from './expiry.ts'
-import {
-  type BackupRecord,
-  dueTimeOf,
-  fullBackupsOf,
-  newestFirst,
-  stampFor,
-  withSizeAccepted,
-} from './history.ts'
+import { dueTimeOf, newestFirst, stampFor } from './history.ts'
+import { backupBeforeLoss, judgeSizes, withSizeAccepted } from './shrinking.ts'
 
 const DAY_MS = 86_400_000
 const MB = 1_000_000
@@ -28,8 +23,9 @@ const append = (history: readonly BackupRecord[], backup: BackupRecord, epoch = 
 const historyOf = (...backups: readonly Partial<BackupRecord>[]) =>
   backups.reduce<readonly BackupRecord[]>((all, one, index) => append(all, record(String(index), one)), [])
 const ids = (backups: readonly BackupRecord[]) => backups.map(({ snapshot }) => snapshot).join(' ')
+const fullBackupsOf = (history: readonly BackupRecord[]) => judgeSizes(history).full
 const expiredAt = (history: readonly BackupRecord[], now: number) =>
-  ids(expiredBackupsOf(history, { retention: { last: 1 }, now, incomplete: new Set() }))
+  ids(expiredBackupsOf(history, { retention: { last: 1 }, grace: null, now, incomplete: new Set() }))
 
 it('backups are ordered by epoch and counter, after the released ones, which are ordered by time', () => {
   const released = [record('late', { at: 900 }), record('early', { at: 800 })]
@@ -52,9 +48,47 @@ it.each([
   expect(ids(fullBackupsOf(historyOf(...backups)))).toBe(isFull ? '1 0' : '0')
 })
 
-it('a volume that shrinks gradually stays full after the backups in between have expired', () => {
-  const history = historyOf({}, { bytes: 60 * MB }, { bytes: 35 * MB }, { bytes: 20 * MB })
-  expect(ids(fullBackupsOf([history[0], history[3]]))).toBe('3 0')
+/** Adds a backup every six hours, each with `share` of the data before, and applies `keep: 1` after each. */
+const shrink = (start: readonly BackupRecord[], share: number, count: number) =>
+  Array.from({ length: count }).reduce<readonly BackupRecord[]>((history) => {
+    const [{ at, bytes, counter }] = history
+    const all = append(history, record(String(counter), { at: at + DAY_MS / 4, bytes: bytes * share }))
+    const expired = expiredAt(all, all[0].at).split(' ')
+    return all.filter(({ snapshot }) => !expired.includes(snapshot))
+  }, start)
+const restoredFrom = (history: readonly BackupRecord[]) => backupBeforeLoss(history, new Set())?.snapshot
+
+it.each([
+  ['40% between two backups', 0.6, 2],
+  ['a tenth between two backups', 0.9, 7],
+  ['half within a week', 0.974, 27],
+])(
+  'a volume that loses %s becomes suspicious below half, and its largest backup stays',
+  (_what, share, count) => {
+    const after = (backups: number) => restoredFrom(shrink(historyOf({}), share, backups))
+    expect([after(count - 1), after(count), after(count + 60)]).toEqual([undefined, '0', '0'])
+  },
+)
+
+it('a volume that takes a month to halve stays full, and keeps at most one extra backup for each recent day', () => {
+  const history = shrink(historyOf({ bytes: 9000 * MB }), 0.994, 200)
+  expect([restoredFrom(history), history.length]).toEqual([undefined, 8])
+})
+
+it('a sudden loss after a smaller one restores the last full backup, and not the largest', () => {
+  expect(restoredFrom(historyOf({}, { bytes: 60 * MB }, { bytes: 0 }))).toBe('1')
+})
+
+it('once a gradual loss is accepted, later backups are compared only with the accepted one', () => {
+  const [newest, ...older] = historyOf({}, { bytes: 90 * MB }, { bytes: 60 * MB }, { bytes: 48 * MB })
+  const accepted = [withSizeAccepted([newest, ...older]), ...older.slice(0, -1)]
+  expect(restoredFrom(append(accepted, record('next', { bytes: 40 * MB })))).toBeUndefined()
+})
+
+it('requested backups displace no scheduled one, and their own count applies once they are a day old', () => {
+  const requests = [1, 2, 3].map((at) => ({ at, isRequested: true }))
+  expect(expiredAt(historyOf({}, ...requests), 3)).toBe('')
+  expect(expiredAt(historyOf({}, ...requests, { at: DAY_MS + 3 }), DAY_MS + 3)).toBe('2 1 0')
 })
 
 it('empty backups that were made before a copy returned the full ones become suspicious', () => {

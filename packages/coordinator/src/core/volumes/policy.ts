@@ -2,7 +2,7 @@ import { type ClusterSpec, K3S_LAYOUT } from '@drover/protocol'
 import type { RetentionPolicy } from '@drover/protocol/backups'
 import { k3sOptionsFor } from '@drover/protocol/spec'
 import type { Claim, ClaimTemplate } from '@drover/protocol/volumes'
-import { DEFAULT_BACKUPS_KEPT } from '../backups/choose-backups.ts'
+import { DEFAULT_BACKUPS_KEPT } from '../backups/snapshot-policy.ts'
 
 type Settings = Exclude<ClusterSpec['volumeBackups'], false | undefined>
 export type ClaimRule = NonNullable<Settings['claims']>[number]
@@ -85,4 +85,19 @@ export const whyNotCovered = (spec: ClusterSpec, { template, volume }: Claim): s
   return claimRuleOf(spec, template)?.mode === 'dump' || parentFolderOf(spec, path) !== null
     ? null
     : `its folder ${path} isn't below one in volumeBackups.folders`
+}
+
+/**
+ * Returns the counts for a claim's backups, or null if the spec doesn't back it up, so that none of them
+ * expires. `backedUp` is the claim as its newest backup has it, which stands in for a deleted claim.
+ */
+export const claimRetentionOf = (
+  spec: ClusterSpec,
+  claim: Claim | undefined,
+  backedUp: ClaimTemplate | undefined,
+): RetentionPolicy | null => {
+  const template = claim?.template ?? backedUp
+  const isSelected = template !== undefined && exclusionOf(spec, template) === null
+  const isCovered = claim === undefined || whyNotCovered(spec, claim) === null
+  return isSelected && isCovered ? volumePolicyOf(spec).retention : null
 }

@@ -86,6 +86,7 @@ const APPLIERS: { readonly [N in keyof ChangeRows]: (state: MutableFleetState, r
       else templates.set(name, record)
     },
     waits: ({ waiting }, { cluster, since }) => void waiting.set(cluster, since),
+    gracePeriods: ({ gracePeriods }, { uid, periods }) => void gracePeriods.set(uid, periods),
     backups: ({ backups }, backup) =>
       void backups.set(backupKey(backup.snapshot.cluster, backup.snapshot.name), backup),
     deletedCopies: ({ backups }, { cluster, name }) => void backups.delete(backupKey(cluster, name)),

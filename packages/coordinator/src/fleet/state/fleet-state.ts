@@ -15,6 +15,7 @@ import type { CachedBackup } from '../../core/backups/choose-backups.ts'
 import type { PlanChange } from '../../core/planner/outline.ts'
 import type { Rollout } from '../../core/rollouts/rollout.ts'
 import type { TemplateRecord } from '../../core/templates/template.ts'
+import type { GracePeriods } from '../../store/backups/grace-periods.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { EarlierClusterBackup } from '../../store/backups/backups.ts'
 import type { HostRow, StoredInventory } from '../../store/hosts.ts'
@@ -64,6 +65,8 @@ export type FleetState = {
   readonly runs: ReadonlyMap<string, RunRow>
   /** The run that each cluster names as its `specRun`. */
   readonly specRuns: ReadonlyMap<string, RunRow>
+  /** By cluster UID, as they were last stored. */
+  readonly gracePeriods: ReadonlyMap<string, GracePeriods>
   /** Open step orders. An ended one stays until its host has reported newer facts. */
   readonly orders: ReadonlyIndexedMap<string, OrderRow, 'host' | 'cluster'>
   /** Open requests. Closed ones are only in the database. */
@@ -157,6 +160,7 @@ export const emptyFleetState = (): MutableFleetState => ({
   }),
   runs: new Map(),
   specRuns: new Map(),
+  gracePeriods: new Map(),
   orders: new IndexedMap<string, OrderRow, 'host' | 'cluster'>({
     host: ({ host }) => [host],
     cluster: ({ cluster }) => [cluster],

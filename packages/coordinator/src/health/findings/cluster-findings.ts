@@ -26,6 +26,7 @@ import {
 } from './upgrades.ts'
 import { findAutoPatchNews } from '../status/auto-patch.ts'
 import { findDeclaredOffHosts } from './declared-off.ts'
+import { findExpiringBackups } from './grace-periods.ts'
 import { findLowEtcdSpace } from './etcd-space.ts'
 import { findFillingDisks, findLowRunTmpfsSpace } from './disk-space.ts'
 import { findVolumeProblems } from './volumes.ts'
@@ -64,6 +65,7 @@ export const findClusterProblems = (
     ...findBackupProblems(state, cluster, now),
     ...checkBackupProtection(state, cluster, now).findings,
     ...findVolumeProblems(state, cluster, now),
+    ...findExpiringBackups(state, cluster, now),
     ...(blocked.length === 0 ? findMissingServers(state, cluster, etcd) : []),
     ...findDeclaredOffHosts(state, cluster),
     ...findDeadNodes(state, cluster),

@@ -106,6 +106,8 @@ const sourcesOf = (
     outageReadingsOf(state).get(cluster.name)?.outage,
     uploadErrorsOf(state).get(cluster.name),
     backupsOfCluster(state, cluster),
+    state.gracePeriods.get(cluster.uid),
+    volumeStatesOf(state).get(cluster.uid)?.backups,
     drillStateOf(state).records.get(cluster.uid),
     etcdDefragsOf(state).get(cluster.name),
     patchReleasesOf(state).checkedAt.has(offerKey) && patchReleasesOf(state).offers.get(offerKey),

@@ -15,6 +15,18 @@ export const BACKUP_MESSAGES = {
   'why.snapshot.fetch': '{host} no longer has it',
   'why.schedule': "the schedules on {host} don't match the spec",
   'why.schedule.none': '{host} has a schedule that is no longer in the spec',
+  'finding.backups-would-expire': {
+    text: "the new spec doesn't keep {count}, which would be deleted {days} days after it is applied, on {day} at the earliest",
+    fix: 'if that is a mistake, raise keep or the other counts in the spec',
+  },
+  'finding.backups-expiring': {
+    text: "{count} of {cluster} will be deleted on {day}, because its spec has changed and doesn't keep them",
+    fix: 'to keep them, raise the counts in the spec. To delete them now: drover backup prune {cluster} --end-grace-period',
+  },
+  'finding.backups-expiring.unapplied': {
+    text: "the spec of {cluster} doesn't keep {count}, but no backup is deleted for that until a week after it is fully applied",
+    fix: 'to keep them, raise the counts in the spec. To delete them now: drover backup prune {cluster} --end-grace-period',
+  },
   'finding.no-snapshot': {
     text: "{host} didn't take the snapshot of {cluster} planned for {planned} (tries: {tries}): {message}",
     fix: 'fix that on {host}; Drover retries automatically, or take one now with drover snapshot now {cluster}',

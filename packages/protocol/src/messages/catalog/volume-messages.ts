@@ -50,7 +50,7 @@ export const VOLUME_MESSAGES = {
     },
   },
   'finding.volume-shrunk': {
-    text: '{claim} in {cluster} has suddenly shrunk: {change}. Its full backups are kept',
+    text: '{claim} in {cluster} has shrunk: {change}. Its full backups are kept',
     fix: 'if its disk is missing, mount it and run drover volume backup {cluster} {claim}. To get the data back: drover volume restore {cluster} {claim}. If the change is intended: drover volume accept {cluster} {claim}',
     condition: { type: 'BackupRecent', reason: 'VolumeShrunk' },
   },
@@ -86,7 +86,7 @@ export const VOLUME_MESSAGES = {
   },
   'finding.volume-disk': {
     text: "the coordinator's disk has {free}% free, and the volume backups of {cluster} stop at 10%",
-    fix: 'free space there, lower volumeBackups.keep, or exclude large claims; drover get volumes {cluster} shows their sizes',
+    fix: 'free space there. Or lower volumeBackups.keep, apply that, and run drover backup prune {cluster} --end-grace-period; drover get volumes {cluster} -o wide shows the sizes',
     condition: { type: 'BackupRecent', reason: 'BackupDiskLow' },
   },
   'finding.volume-copy-behind': {

@@ -1,0 +1,38 @@
+import type { Ms, Time } from '@drover/protocol'
+import type { BackupMode } from '@drover/protocol/volumes'
+
+/** What a backup's record says about its size. */
+export type SizeStamp = {
+  /**
+   * Shared by backups whose size was compared with the earlier backups', and found plausible or accepted.
+   * Backups without a shared lineage are compared when the history is read, because a copy can send back
+   * older backups at any time.
+   */
+  readonly lineage?: string
+  /** It is suspicious because of several smaller losses, so the last full backup has lost data too. */
+  readonly isGradualLoss?: true
+  /** An admin has accepted its size, so later backups aren't compared with earlier ones. */
+  readonly isAccepted?: true
+}
+
+/** What a backup's record says about its place in the history. Records from before 0.17.0 have none of it. */
+export type HistoryStamp = SizeStamp & {
+  /** The coordinator's epoch, which rises with each start, takeover and restore. */
+  readonly epoch?: number
+  readonly counter?: number
+  /** The age of the history. A jump of the clock adds at most a day. */
+  readonly elapsedMs?: Ms
+}
+
+/** One backup of a claim. */
+export type BackupRecord = HistoryStamp & {
+  readonly snapshot: string
+  /** When it began, by the coordinator's clock. */
+  readonly at: Time
+  readonly claimUid: string
+  readonly volume: string
+  readonly mode: BackupMode
+  readonly bytes: number
+  /** It was made on request, while none was due. Records from before 0.24.0 count as scheduled. */
+  readonly isRequested?: boolean
+}

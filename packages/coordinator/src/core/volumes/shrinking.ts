@@ -1,0 +1,94 @@
+// Notices that a volume has lost most of its data, at once or over some days. A backup is `full` unless it is
+// far smaller than one of the references: the last full backup, and the largest of each of the days before.
+import type { BackupRecord, SizeStamp } from './backup-record.ts'
+
+const DAY_MS = 86_400_000
+const REFERENCE_DAYS = 7
+/** Small volumes often halve, as when a log is rotated. */
+const MIN_LOSS_BYTES = 1_048_576
+const UNSTAMPED_LINEAGE = 'unstamped'
+
+/** A dump's size says nothing about the size of the files. */
+const isComparable = (a: BackupRecord, b: BackupRecord): boolean =>
+  (a.mode === 'dump') === (b.mode === 'dump')
+
+const isFarSmaller = (backup: BackupRecord, before: BackupRecord): boolean => {
+  const { bytes } = backup
+  if (!isComparable(backup, before)) return bytes === 0 && before.bytes > 0
+  return bytes < before.bytes / 10 || (bytes < before.bytes / 2 && before.bytes - bytes >= MIN_LOSS_BYTES)
+}
+
+const lineageOf = ({ lineage = UNSTAMPED_LINEAGE }: BackupRecord): string => lineage
+
+const dayOf = ({ elapsedMs = 0 }: BackupRecord): number => Math.floor(elapsedMs / DAY_MS)
+
+/** Returns the references after another full backup. They are in the order of their age, and of their size. */
+const referencesAfter = <B extends BackupRecord>(references: readonly B[], backup: B): readonly B[] => {
+  if (backup.isAccepted === true || references.some((one) => isFarSmaller(backup, one))) return [backup]
+  const larger = references.filter(
+    (one) =>
+      isComparable(backup, one) && one.bytes > backup.bytes && dayOf(backup) - dayOf(one) <= REFERENCE_DAYS,
+  )
+  return [...larger.filter((one, at) => at === 0 || dayOf(one) !== dayOf(larger[at - 1] ?? one)), backup]
+}
+
+export type JudgedSizes<B> = {
+  /** Without the suspicious backups, which are far smaller than a reference and not accepted. Newest first. */
+  readonly full: readonly B[]
+  /** What the next backup is compared with, largest first. The last one is the last full backup. */
+  readonly references: readonly B[]
+}
+
+export const judgeSizes = <B extends BackupRecord>(history: readonly B[]): JudgedSizes<B> => {
+  const full: B[] = []
+  let references: readonly B[] = []
+  for (const backup of history.toReversed()) {
+    const before = full.at(-1)
+    const isVouchedFor = before === undefined || backup.lineage === lineageOf(before)
+    if (!isVouchedFor && references.some((one) => isFarSmaller(backup, one))) continue
+    full.push(backup)
+    references = referencesAfter(references, backup)
+  }
+  return { full: full.toReversed(), references }
+}
+
+/**
+ * Returns the references that retention must keep for the loss to be noticed. The small changes of a volume
+ * that is in use aren't worth an extra backup.
+ */
+export const referencesToKeep = <B extends BackupRecord>(references: readonly B[]): readonly B[] => {
+  const bytes = references.at(-1)?.bytes ?? 0
+  return references.filter((one) => bytes < 0.9 * one.bytes || one.bytes - bytes >= MIN_LOSS_BYTES)
+}
+
+/** Compares a new backup with its history. */
+export const sizeStampFor = (backup: BackupRecord, history: readonly BackupRecord[]): SizeStamp => {
+  const { full, references } = judgeSizes(history)
+  const [lastFull] = full
+  if (lastFull === undefined) return { lineage: backup.snapshot }
+  if (!references.some((one) => isFarSmaller(backup, one))) return { lineage: lineageOf(lastFull) }
+  const isGradual = history[0] === lastFull ? !isFarSmaller(backup, lastFull) : history[0]?.isGradualLoss
+  return isGradual === true ? { isGradualLoss: true } : {}
+}
+
+/**
+ * Returns the backup from before a volume shrank, or undefined if its newest backup is full. After a sudden
+ * loss that is the last full backup, and after a gradual loss the largest recent one.
+ */
+export const backupBeforeLoss = <B extends BackupRecord>(
+  history: readonly B[],
+  incomplete: ReadonlySet<string>,
+): B | undefined => {
+  const { full, references } = judgeSizes(history)
+  if (full[0] === history[0]) return undefined
+  const candidates = history[0]?.isGradualLoss === true ? [...references, ...full] : full
+  return candidates.find(({ snapshot }) => !incomplete.has(snapshot)) ?? full[0]
+}
+
+/** Returns the newest backup as it is recorded once its size is accepted, or null if it isn't suspicious. */
+export const withSizeAccepted = <B extends BackupRecord>(history: readonly B[]): B | null => {
+  const [newest] = history
+  const [lastFull] = judgeSizes(history).full
+  if (newest === undefined || lastFull === undefined || newest === lastFull) return null
+  return { ...newest, lineage: lineageOf(lastFull), isAccepted: true }
+}
