@@ -13,6 +13,7 @@ import {
 import { basename, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { drillVolumes } from '../../../packages/coordinator/src/backups/drills/drill-volumes.ts'
+import { abandonOrder } from '../../../packages/coordinator/src/hosts/orders/expire-orders.ts'
 import { runStateOf } from '../../kit/coordinator/drive.ts'
 import { restartCoordinatorWith } from '../../kit/coordinator/restore-backup.ts'
 import { passwordOfHome } from '../../kit/coordinator/volume-host.ts'
@@ -66,6 +67,15 @@ describe.skipIf(restic === null || process.getuid() !== 0)('volume backups with 
     await runUntil(() => verdict)
     return verdict
   }
+
+  it('a host ends a restic that hangs, once the coordinator has ended its order', async () => {
+    await turnOn()
+    site.before = ({ kind, id }) => kind === 'volume.backup' && abandonOrder(fixture.coordinator.context, id)
+    await apply(`volumeBackups: ${dumpWith('sleep 600')}`)
+    // The host's steps run within this call, so it returns only once restic has ended.
+    await runUntil(async () => (await volume()).state === 'failed')
+    expect((await volume()).backups).toHaveLength(1)
+  })
 
   it('a dump is restored byte for byte, and one that fails, is cut off or is empty stores no snapshot', async () => {
     await turnOn(dumpWith('seq 100000'))

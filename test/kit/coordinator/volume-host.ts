@@ -120,7 +120,10 @@ const hostFor = ({
       run: (command) =>
         restic === null
           ? runFakeRestic(root, served(command))
-          : runRestic({ root, kubectl: kubectlWith(kubectlFilter), signal }, served(command)),
+          : runRestic(
+              { root, kubectl: kubectlWith(kubectlFilter), signal, orderCheckMs: 500 },
+              served(command),
+            ),
       copy: (copy) =>
         copyRepository(root, { ...served(copy), onProgress: beforeCopiedFile ?? copy.onProgress }, signal),
     },

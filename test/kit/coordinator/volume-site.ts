@@ -49,6 +49,8 @@ const initialState = () => ({
   kubectlFilter: '',
   hostFreeBytes: undefined as number | undefined,
   beforeCopiedFile: undefined as (() => void) | undefined,
+  /** Steps of this kind report their progress, and never end. */
+  hanging: null as { readonly kind: string; readonly detail: () => string } | null,
   /** Called before a host runs a step. */
   before: (_order: Order): unknown => undefined,
   /** The hosts' folders, by name. */
@@ -78,8 +80,20 @@ const listen = async (site: Site): Promise<void> => {
     })
 }
 
+const reportHanging = ({ hanging, fixture }: Site, host: ScriptedHost): void => {
+  const isHanging = ({ kind }: Order): boolean => kind === hanging?.kind
+  const started = unstartedOrdersOf(fixture.coordinator, host).filter(isHanging)
+  host.ledger.push(...started)
+  for (const { id, attempt } of host.ledger.filter(isHanging))
+    if (fixture.coordinator.context.state.orders.get(id)?.endedAt === null) {
+      const detail = hanging?.detail() ?? ''
+      host.outbox.set(id, { order: id, attempt, state: 'progress', phase: 'applying', detail, elapsedMs: 5 })
+    }
+}
+
 const runOrders = async (site: Site, host: ScriptedHost): Promise<void> => {
   const { coordinator } = site.fixture
+  reportHanging(site, host)
   for (const order of unstartedOrdersOf(coordinator, host)) {
     await site.before(order)
     if (!REAL_STEPS.test(order.kind) || host.script(order) !== null) continue

@@ -22,6 +22,8 @@ export type VolumeEvent =
   | { readonly kind: 'toggle-host' | 'wipe-host'; readonly host: HostName }
   | { readonly kind: 'interrupt-copy' | 'fill-disk'; readonly files: number }
   | { readonly kind: 'recover'; readonly host: HostName; readonly files: number | null }
+  /** The next work or copy makes no progress. */
+  | { readonly kind: 'hang'; readonly what: 'work' | 'copy' }
   | { readonly kind: 'lose-pack'; readonly pick: number }
   | { readonly kind: 'free-disk' | 'junk' | 'restart' | 'retry-run' }
 
@@ -61,6 +63,7 @@ export const drawSequence = (seed: number, length = 16): VolumeSequence => {
       { kind: pick('toggle-host', 'toggle-host', 'wipe-host'), host: host() },
       { kind: pick('interrupt-copy', 'fill-disk'), files: files() },
       { kind: 'recover', host: host(), files: pick(null, files(), files()) },
+      { kind: 'hang', what: pick('work', 'work', 'copy') },
       { kind: 'lose-pack', pick: random() },
       { kind: pick('free-disk', 'free-disk', 'junk', 'restart') },
     )

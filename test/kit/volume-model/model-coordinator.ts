@@ -34,7 +34,8 @@ export class ModelCoordinator {
   }
   readonly copies: Record<HostName, ModelCopy> = { 'node-1': newCopy(), 'node-2': newCopy() }
   readonly requested = new Set<ClaimName>()
-  readonly failures = new Map<ClaimName, BackupAttempts & { isOwned: boolean }>()
+  readonly failures = new Map<ClaimName, BackupAttempts & { notBefore: number }>()
+  maintenanceFailure: BackupAttempts | undefined
   backups: readonly ModelBackup[] = []
   readonly disk: Disk
   private readonly catalog: Catalog

@@ -22,6 +22,7 @@ import {
   type VolumeSequence,
 } from './events.ts'
 import { type Disk, type Limits, ModelCoordinator } from './model-coordinator.ts'
+import { hangUntilEnded } from './model-hang.ts'
 import { Catalog, type ModelBackup, type Store } from './model-repository.ts'
 import { ModelSpec } from './model-spec.ts'
 import { BrokenPromise } from './promises.ts'
@@ -42,6 +43,7 @@ class ModelSite {
   }
   private readonly offline = new Set<HostName>()
   private readonly limits: Limits = { copy: Infinity, disk: Infinity }
+  private readonly hanging = new Set<'work' | 'copy'>()
   private readonly witness: Witness
   private readonly spec: ModelSpec
   private readonly random: () => number
@@ -114,10 +116,31 @@ class ModelSite {
       maintenance: {
         prunedAt: disk.prunedAt,
         isDiskLow: this.limits.disk <= 0,
-        failure: undefined,
+        failure: coordinator.maintenanceFailure,
         isInUse: false,
       },
     })
+  }
+
+  private failBackup(claim: ClaimName, notBefore: number): void {
+    const { failures, requested } = this.coordinator
+    requested.delete(claim)
+    failures.set(claim, { ...countFailure(failures.get(claim), this.now), notBefore })
+  }
+
+  private hang(work: VolumeWork<ModelBackup>): void {
+    const { coordinator } = this
+    const claim = work.kind === 'backup' ? (work.claim as ClaimName) : null
+    const isStopped = claim !== null && MODES[claim] === 'stop'
+    this.advance(hangUntilEnded(this.now, isStopped))
+    this.count('hang')
+    if (claim === null)
+      coordinator.maintenanceFailure = countFailure(coordinator.maintenanceFailure, this.now)
+    else this.failBackup(claim, isStopped ? this.now + 6 * HOUR_MS : 0)
+  }
+
+  private count(kind: string): void {
+    this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1)
   }
 
   private backUp(claim: ClaimName): void {
@@ -125,11 +148,7 @@ class ModelSite {
     if (MODES[claim] === 'stop' && coordinator.copies['node-2'].running !== null)
       throw new BrokenPromise('a stopped workload waits behind a copy')
     coordinator.requested.delete(claim)
-    if (this.limits.disk <= 0 || this.offline.has('node-2'))
-      return void coordinator.failures.set(claim, {
-        ...countFailure(coordinator.failures.get(claim), now),
-        isOwned: false,
-      })
+    if (this.limits.disk <= 0 || this.offline.has('node-2')) return this.failBackup(claim, 0)
     coordinator.failures.delete(claim)
     this.unasked[claim] += 1
     if (this.unasked[claim] > 2) throw new BrokenPromise(`${claim} is backed up again and again`)
@@ -149,13 +168,22 @@ class ModelSite {
   }
 
   private carryOut(work: VolumeWork<ModelBackup>): void {
-    this.counts.set(work.kind, (this.counts.get(work.kind) ?? 0) + 1)
+    if (work.kind !== 'expire' && this.hanging.delete('work')) return this.hang(work)
+    this.count(work.kind)
     if (work.kind === 'backup') this.backUp(work.claim as ClaimName)
     else if (work.kind === 'expire') this.coordinator.forget(work.backups)
     else {
       this.coordinator[work.kind](this.now)
+      this.coordinator.maintenanceFailure = undefined
       this.witness.hasUnseenLoss &&= this.coordinator.repository.needsRepair
     }
+  }
+
+  private finishSync(host: HostName): void {
+    const hangs = this.hanging.delete('copy')
+    if (hangs) this.advance(hangUntilEnded(this.now, false))
+    const store = hangs || this.offline.has(host) ? null : this.stores[host]
+    this.coordinator.finishSync(host, store, { limits: this.limits, at: this.now })
   }
 
   /** Makes one decision, and may end a running sync. Returns false once nothing is left to do. */
@@ -166,14 +194,10 @@ class ModelSite {
     for (const { copy, action } of syncs) {
       coordinator.copies[copy.host].running = { action, revision: coordinator.repository.revision }
       coordinator.disk.holders.add(copy.host)
-      this.counts.set(action, (this.counts.get(action) ?? 0) + 1)
+      this.count(action)
     }
     const running = HOSTS.filter((host) => coordinator.copies[host].running !== null)
-    for (const host of running.filter(() => work === null || this.random() < 0.4))
-      coordinator.finishSync(host, this.offline.has(host) ? null : this.stores[host], {
-        limits: this.limits,
-        at: this.now,
-      })
+    for (const host of running.filter(() => work === null || this.random() < 0.4)) this.finishSync(host)
     if (work === null && running.length === 0) return false
     this.witness.checkPromises(coordinator)
     return true
@@ -271,6 +295,7 @@ class ModelSite {
     if (event.kind === 'toggle-host' && !this.offline.delete(event.host)) this.offline.add(event.host)
     if (event.kind === 'interrupt-copy') this.limits.copy = event.files
     if (event.kind === 'fill-disk') this.limits.disk = event.files
+    if (event.kind === 'hang') this.hanging.add(event.what)
     if (event.kind === 'free-disk') this.limits.disk = Infinity
     if (event.kind === 'junk')
       for (const type of ['data', 'index']) this.stores['node-2'].add(`${this.catalog.name(type)}-junk`)
@@ -292,6 +317,7 @@ class ModelSite {
   /** Once every fault is over, everything that is listed restores from the coordinator and from its copy. */
   heal(): void {
     this.offline.clear()
+    this.hanging.clear()
     Object.assign(this.limits, { copy: Infinity, disk: Infinity })
     for (const ms of [2 * HOUR_MS, DAY_MS]) {
       this.advance(ms)

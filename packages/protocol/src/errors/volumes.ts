@@ -35,6 +35,14 @@ export const VOLUME_ERRORS = {
     remedy:
       'For a backup, give the claim the mode dump or live in volumeBackups.claims. For a restore, choose a new name with --as.',
   },
+  'volume.stalled': {
+    status: 500,
+    retryable: true,
+    cause:
+      'A backup, copy, check or prune made no progress, or a backup kept a workload stopped for too long.',
+    remedy:
+      'Check the disk and the network of the machine that the message names. Drover tries again by itself.',
+  },
   'volume.busy': {
     status: 503,
     retryable: true,

@@ -162,6 +162,14 @@ const VolumeBackupsSchema = z.strictObject({
         container: objectNameSchema()
           .optional()
           .describe('where they run; default: the first that mounts the claim'),
+        maxStopMinutes: z
+          .int()
+          .min(1)
+          .max(720)
+          .optional()
+          .describe(
+            'for the mode stop: when the backup fails and the workload is started again; default: 30',
+          ),
       }),
     )
     .max(64)

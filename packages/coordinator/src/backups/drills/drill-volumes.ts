@@ -6,7 +6,7 @@ import { checkRepository } from '../volumes/check-repository.ts'
 import { repositoryOf } from '../volumes/open-repository.ts'
 import { requireServers } from '../volumes/read-claims.ts'
 import { type Repository, scrubRepository } from '../volumes/repository-files.ts'
-import { requireRestic, runStep, type VolumeJob } from '../volumes/run-step.ts'
+import { requireRestic, runStep, type VolumeJob, watchJob } from '../volumes/run-step.ts'
 import { queueWork, type VolumeBackup } from '../volumes/volume-state.ts'
 
 export type VolumeVerdict = {
@@ -24,9 +24,11 @@ const chooseBackup = ({ volumes }: Repository): VolumeBackup | undefined => {
 
 /** Returns what is wrong with the repository's files or its structure, or null. */
 const findDamage = async (job: VolumeJob, repository: Repository): Promise<string | null> => {
-  const damaged = await scrubRepository(repository, job.signal)
+  const damaged = await scrubRepository(repository, job)
   if (damaged > 0) return `have ${pluralize(damaged, 'damaged file')}`
-  const isIntact = await queueWork(repository.volumes, 'check', () => checkRepository(job, repository))
+  const isIntact = await queueWork(repository.volumes, 'check', () =>
+    watchJob(job, 'restic check on the coordinator', (watched) => checkRepository(watched, repository)),
+  )
   return isIntact ? null : 'lack files'
 }
 
@@ -59,7 +61,9 @@ const restoreSample = async (job: VolumeJob, repository: Repository): Promise<Vo
       snapshot: backup.snapshot,
       restic: await requireRestic(job, host),
     }
-    await runStep(job, ['volume.drill', host], params)
+    await watchJob(job, `its restore on ${host.name}`, (watched) =>
+      runStep(watched, ['volume.drill', host], params),
+    )
     return { volume: claimNameOf(backup.claim) }
   } catch (error) {
     if (!(error instanceof DroverError)) throw error

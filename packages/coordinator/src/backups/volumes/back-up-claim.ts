@@ -1,16 +1,18 @@
-import { DroverError, errorMessageOf, type StepParams, STEPS } from '@drover/protocol'
+import { DroverError, errorMessageOf, type StepParams, STEPS, type Time } from '@drover/protocol'
 import { type Claim, claimNameOf, type PodCommand } from '@drover/protocol/volumes'
 import { countFailure } from '../../core/backups/backoff.ts'
 import { isAheadOfSchedule, stampFor } from '../../core/volumes/history.ts'
 import { type ClaimRule, claimRuleOf, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
-import type { VolumeStatus } from './volume-status.ts'
+import { DEFAULT_MAX_STOP_MINUTES } from '../../core/volumes/work-age.ts'
+import { nextBackupTimeOf, type VolumeStatus } from './volume-status.ts'
 import { volumesOf } from './volume-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { createRepository, openRepository, repositoryOf } from './open-repository.ts'
 import { inspectClaims, requireServers } from './read-claims.ts'
 import { addRecord, allBackupsIn } from './records.ts'
 import { deleteFiles, listFiles, type Repository, requireSpace } from './repository-files.ts'
-import { requireRestic, runStep, type VolumeJob } from './run-step.ts'
+import { requireRestic, runStep, type VolumeJob, watchJob } from './run-step.ts'
+import { isStall } from './watch-work.ts'
 
 export const podCommandOf = (rule: ClaimRule | undefined, field: 'dump' | 'restore'): PodCommand | null => {
   const command = rule?.[field]
@@ -31,10 +33,9 @@ export const startWorkloads = async (job: VolumeJob): Promise<void> => {
 }
 
 const requireRepository = async (job: VolumeJob): Promise<Repository> => {
-  const { context, cluster, signal } = job
+  const { context, cluster } = job
   const repository = repositoryOf(context, cluster.uid)
-  if (repository === null)
-    return createRepository(context, cluster.uid, signal).then(() => requireRepository(job))
+  if (repository === null) return createRepository(job, cluster.uid).then(() => requireRepository(job))
   if (repository.volumes.backups === null) await openRepository(context, repository)
   return repository
 }
@@ -103,7 +104,10 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost): Promise<void> => {
   const repository = await requireRepository(job)
   await requireSpace(context, repository, 0)
   const at = context.now()
-  if (mode === 'stop') await runStep(job, ['workload.stop', server], { claim: ref })
+  if (mode === 'stop') {
+    job.progress?.limitStop((rule?.maxStopMinutes ?? DEFAULT_MAX_STOP_MINUTES) * 60_000)
+    await runStep(job, ['workload.stop', server], { claim: ref })
+  }
   const source = dump ?? folderOf(job, claim)
   const result = STEPS['volume.backup'].result.parse(
     await runStep(job, ['volume.backup', runner], { claim: ref, restic, source }),
@@ -118,15 +122,31 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost): Promise<void> => {
   await addRecord(context, repository, { ...backup, ...stampFor(backup, history, context.epoch) })
 }
 
-const recordFailure = ({ context, cluster }: VolumeJob, claim: string, error: unknown): void => {
+const URGENT_ERRORS: readonly unknown[] = ['copy.space', 'volume.owner', 'volume.stalled']
+
+/**
+ * Returns the earliest time for a retry. Quick retries would keep a workload down for most of the time, and
+ * stopping one that its owner keeps running never helps.
+ */
+const retryTimeOf = ({ context, cluster }: VolumeJob, error: unknown, isStopped: boolean): Time => {
+  if (!isStopped) return 0
+  if (error instanceof DroverError && error.code === 'volume.owner') return Infinity
+  return isStall(error) ? (nextBackupTimeOf(cluster.spec, context.now()) ?? Infinity) : 0
+}
+
+const recordFailure = (
+  { context, cluster }: VolumeJob,
+  claim: string,
+  { error, notBefore }: { readonly error: unknown; readonly notBefore: Time },
+): void => {
   const { failures } = volumesOf(context.state, cluster)
   const message = errorMessageOf(error)
-  const code = error instanceof DroverError ? error.code : null
   failures.set(claim, {
     ...countFailure(failures.get(claim), context.now()),
     message,
-    isDiskFull: code === 'copy.space',
-    isOwned: code === 'volume.owner',
+    isUrgent: error instanceof DroverError && URGENT_ERRORS.includes(error.code),
+    notBefore,
+    revision: cluster.revision,
   })
   context.log.warn({ cluster: cluster.name }, `the backup of ${claim} failed: ${message}`)
 }
@@ -144,10 +164,13 @@ export const backUpClaim = async (
   volumes.requested.delete(name)
   const isRequested = isAheadOfSchedule(dueAt, context.now())
   try {
-    if (claim !== undefined && host !== undefined) await backUp(job, { claim, host, isRequested })
+    if (claim !== undefined && host !== undefined)
+      await watchJob(job, `its backup on ${host.name}`, (watched) =>
+        backUp(watched, { claim, host, isRequested }),
+      )
     volumes.failures.delete(name)
   } catch (error) {
-    if (!signal.aborted) recordFailure(job, name, error)
+    if (!signal.aborted) recordFailure(job, name, { error, notBefore: retryTimeOf(job, error, isStopped) })
   } finally {
     if (isStopped) await startWorkloads(job)
     volumes.active = null

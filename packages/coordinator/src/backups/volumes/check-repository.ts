@@ -30,13 +30,13 @@ const hasIntactStructure = async (job: VolumeJob, repository: Repository): Promi
   const summaries: string[] = []
   const onLine = (line: string): void => void summaries.push(line)
   try {
-    await runOwnRestic(context, repository, { args: ['check', '--no-lock', '--json'], signal, onLine })
+    await runOwnRestic(job, repository, { args: ['check', '--no-lock', '--json'], onLine })
   } catch (error) {
     signal.throwIfAborted()
     if ((await quarantineForeignFiles(context, repository, ['index', 'snapshots'])).length > 0)
       return hasIntactStructure(job, repository)
     if (summaries.some((line) => /"num_errors":[1-9]/.test(line))) return false
-    if ((await scrubRepository(repository, signal, ['index', 'snapshots'])) > 0) return false
+    if ((await scrubRepository(repository, job, ['index', 'snapshots'])) > 0) return false
     throw error
   }
   return (await findMissingSnapshots(repository)).length === 0
@@ -52,20 +52,20 @@ export const checkRepository = async (job: VolumeJob, repository: Repository): P
     return true
   }
   // Known damage fails every check, and isn't worth reading all the data again.
-  if (volumes.incomplete.size === 0) await scrubRepository(repository, job.signal)
+  if (volumes.incomplete.size === 0) await scrubRepository(repository, job)
   markDamaged(volumes)
   return false
 }
 
 /** Asks restic which snapshots it would have to change, because they refer to data that no index lists. */
-const findIncomplete = async ({ context, signal }: VolumeJob, repository: Repository) => {
+const findIncomplete = async (job: VolumeJob, repository: Repository) => {
   const shortIds = new Set<string>()
   let current = ''
   const onLine = (line: string): void => {
     current = /^snapshot ([0-9a-f]{8}) of /.exec(line)?.[1] ?? current
     if (/^would (?:save|delete) /.test(line)) shortIds.add(current)
   }
-  await runOwnRestic(context, repository, { args: ['repair', 'snapshots', '--dry-run'], signal, onLine })
+  await runOwnRestic(job, repository, { args: ['repair', 'snapshots', '--dry-run'], onLine })
   const lacking = allBackupsIn(repository).filter(({ snapshot }) => shortIds.has(snapshot.slice(0, 8)))
   return new Set([...lacking.map(({ snapshot }) => snapshot), ...(await findMissingSnapshots(repository))])
 }
@@ -74,16 +74,16 @@ const findIncomplete = async ({ context, signal }: VolumeJob, repository: Reposi
  * Removes the damaged files and has restic repair the repository. Only indexes are recorded as permanently
  * deleted, because they can be rebuilt. Any other file can still be recovered from a copy.
  */
-const salvage = async ({ context, signal }: VolumeJob, repository: Repository): Promise<void> => {
+const salvage = async (job: VolumeJob, repository: Repository): Promise<void> => {
   const damaged = [...repository.volumes.damaged]
   const ofType = (type: string): readonly string[] => damaged.filter((file) => file.startsWith(type))
   const packs = ofType('data/')
   const drop = (file: string): Promise<void> => rm(pathIn(repository, file), { force: true })
   await deleteFiles(repository, ofType('index/'))
   await Promise.all([...ofType('snapshots/'), ...ofType('records/')].map(drop))
-  await runOwnRestic(context, repository, { args: ['repair', 'index'], signal })
+  await runOwnRestic(job, repository, { args: ['repair', 'index'] })
   const ids = packs.flatMap((file) => repositoryHashOf(file) ?? [])
-  if (ids.length > 0) await runOwnRestic(context, repository, { args: ['repair', 'packs', ...ids], signal })
+  if (ids.length > 0) await runOwnRestic(job, repository, { args: ['repair', 'packs', ...ids] })
   await Promise.all(packs.map(drop))
   for (const file of damaged) repository.volumes.damaged.delete(file)
 }

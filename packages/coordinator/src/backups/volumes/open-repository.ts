@@ -10,6 +10,7 @@ import type { StoredRepository } from '../../store/setting-values.ts'
 import { runOwnRestic } from './own-restic.ts'
 import { loadRecords } from './records.ts'
 import type { Repository } from './repository-files.ts'
+import type { Watched } from './watch-work.ts'
 
 type Deps = ChangeDeps & ResticDeps & Pick<Context, 'keys'>
 
@@ -69,10 +70,14 @@ export const openRepository = async (
  * keep using the repository. The repository's name includes the key file's hash, so that a coordinator
  * without those keys can't mix a second repository into the existing copies.
  */
-export const createRepository = async (context: Deps, uid: string, signal: AbortSignal): Promise<void> => {
+export const createRepository = async (
+  job: Watched & { readonly context: Deps },
+  uid: string,
+): Promise<void> => {
+  const { context } = job
   const folder = join(context.dataDir.volumes, `${uid}.new`)
   await rm(folder, { recursive: true, force: true })
-  await runOwnRestic(context, { uid, folder }, { args: ['init'], signal })
+  await runOwnRestic(job, { uid, folder }, { args: ['init'] })
   const [keyName = ''] = await readdir(join(folder, 'keys'))
   const config = await readFile(join(folder, 'config'), 'base64')
   const key = await readFile(join(folder, 'keys', keyName), 'base64')

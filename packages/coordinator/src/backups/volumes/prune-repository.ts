@@ -7,10 +7,8 @@ import { deleteFiles, listFiles, type Repository, rewriteRepository } from './re
 import type { VolumeJob } from './run-step.ts'
 
 /** Frees the data that no backup needs, including what failed backups have left. */
-export const pruneRepository = async (
-  { context, signal }: VolumeJob,
-  repository: Repository,
-): Promise<void> => {
+export const pruneRepository = async (job: VolumeJob, repository: Repository): Promise<void> => {
+  const { context } = job
   await rewriteRepository(repository, REPOSITORY_FILE_TYPES, async () => {
     const recorded = new Set(allBackupsIn(repository).map(({ snapshot }) => `snapshots/${snapshot}`))
     const snapshots = Object.keys(await listFiles(repository, ['snapshots']))
@@ -21,7 +19,7 @@ export const pruneRepository = async (
     const spareBytes = (await context.freeBytes(repository.folder)) - RESERVED_DISK_BYTES
     const room = Math.max(0, Math.floor(spareBytes / 4))
     repository.volumes.additions += 1
-    await runOwnRestic(context, repository, { args: ['prune', '--max-repack-size', String(room)], signal })
+    await runOwnRestic(job, repository, { args: ['prune', '--max-repack-size', String(room)] })
   })
   await updateRepository(
     context,

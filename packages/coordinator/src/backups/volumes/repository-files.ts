@@ -17,6 +17,7 @@ import { type ClusterVolumes, markDamaged } from './volume-state.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
 import { describeSpaceShortage, RESERVED_DISK_BYTES } from '../../system/free-space.ts'
 import { uploadOfFile } from '../targets/upload.ts'
+import type { Watched } from './watch-work.ts'
 
 /** A cluster's restic repository on the coordinator's disk. */
 export type Repository = StoredRepository & {
@@ -152,6 +153,7 @@ export const addFile = async (
   const hashed = async function* (): AsyncGenerator<Uint8Array> {
     for await (const chunk of content) {
       hash.update(chunk)
+      repository.volumes.receivedBytes += chunk.length
       yield chunk
     }
   }
@@ -174,12 +176,13 @@ export const addFile = async (
 /** Reads every file, and marks those that don't have their checksum. Returns their number. */
 export const scrubRepository = async (
   repository: Repository,
-  signal: AbortSignal,
+  { signal, progress }: Watched,
   types?: readonly string[],
 ): Promise<number> => {
   const { volumes } = repository
   for (const [file, bytes] of Object.entries(await listFiles(repository, types))) {
     signal.throwIfAborted()
+    progress?.advance()
     const hash = createHash('sha256')
     try {
       for await (const chunk of uploadOfFile(pathIn(repository, file), { bytes, sha256: '' }).read(0, bytes))

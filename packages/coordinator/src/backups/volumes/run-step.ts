@@ -11,17 +11,26 @@ import type { Context } from '../../fleet/context.ts'
 import { volumesOf } from './volume-state.ts'
 import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 import { awaitOrder, orderFailureOf } from '../../hosts/orders/await-order.ts'
+import { abandonOrder } from '../../hosts/orders/expire-orders.ts'
 import { submitOrder } from '../../hosts/orders/submit-order.ts'
 import { findRestic } from '../../hosts/releases/restic-artifact.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { HostRow } from '../../store/hosts.ts'
 import { oldAgentError, supportsVolumes } from './read-claims.ts'
+import { isStall, type Watched, watchWork } from './watch-work.ts'
 
 /** Background work for one cluster's volumes. */
-export type VolumeJob = {
-  readonly context: Context
-  readonly cluster: ClusterRow
-  readonly signal: AbortSignal
+export type VolumeJob = Watched & { readonly context: Context; readonly cluster: ClusterRow }
+
+/** Runs part of a job under the limits for its age. `name` is the subject of the message if one ends it. */
+export const watchJob = <T>(
+  job: VolumeJob,
+  name: string,
+  work: (job: VolumeJob) => Promise<T>,
+): Promise<T> => {
+  const { context, cluster, signal } = job
+  const { watches } = volumesOf(context.state, cluster)
+  return watchWork({ watches, name, now: context.now, signal }, (watched) => work({ ...job, ...watched }))
 }
 
 export const archOf = ({ inventory }: HostRow): 'amd64' | 'arm64' =>
@@ -35,12 +44,26 @@ export const requireRestic = ({ context }: VolumeJob, host: HostRow): Promise<st
   return findRestic(context, archOf(host))
 }
 
+/**
+ * Returns a text that changes while an order makes progress. Waiting for another step in its host's queue
+ * counts as progress, because that step has its own limit.
+ */
+const progressOf = ({ context: { state, now }, cluster }: VolumeJob, host: HostRow, id: string): string => {
+  const running = state.orders
+    .where('host', host.id)
+    .filter((order) => order.kind.startsWith('volume.') && 'detail' in order.state)
+  const own = state.orders.get(id)?.state
+  if (own === undefined || !('detail' in own)) return running.length > 0 ? String(now()) : ''
+  return `${own.kind} ${own.detail} ${String(volumesOf(state, cluster).receivedBytes)}`
+}
+
 /** Sends a step, and returns its result or throws its error. */
 export const runStep = async <K extends StepKind>(
-  { context, cluster, signal }: VolumeJob,
+  job: VolumeJob,
   [kind, host]: readonly [K, HostRow],
   params: StepParams<K>,
 ): Promise<Json> => {
+  const { context, cluster, signal } = job
   const { state } = context
   const action = makeAction([kind, host.id], params, createMessage('why.volume.backup')) as Action
   const id = await context.withLock(async () => {
@@ -57,7 +80,12 @@ export const runStep = async <K extends StepKind>(
   })
   const { active } = volumesOf(state, cluster)
   if (active !== null && kind === 'volume.backup') active.order = id
-  const outcome = await awaitOrder(context, id, signal)
+  job.progress?.follow(() => progressOf(job, host, id))
+  const outcome = await awaitOrder(context, id, signal).catch(async (error: unknown) => {
+    // The order's ticket ends with it, which makes the host end restic.
+    if (isStall(error) && kind.startsWith('volume.')) await abandonOrder(context, id)
+    throw error
+  })
   if (outcome.kind === 'done') return outcome.result
   const code = 'code' in outcome ? outcome.code : 'volume.failed'
   throw new DroverError(code, `on ${host.name}, ${orderFailureOf(outcome) ?? 'the step was withdrawn'}`)

@@ -15,21 +15,22 @@ import { markDamaged, type RepositoryCopy, VOLUMES_TASK } from './volume-state.t
 import { readSettingOrDefault } from '../../store/settings.ts'
 import { isDamage } from '../archives/archive-files.ts'
 import type { StoredFile, TargetStore } from '../targets/target-store.ts'
-import { uploadOfBytes, uploadOfFile } from '../targets/upload.ts'
+import { type Upload, uploadOfBytes, uploadOfFile } from '../targets/upload.ts'
 import { receiveFile } from './authenticate-files.ts'
 import { repositoryOf, updateRepository } from './open-repository.ts'
 import { loadRecords } from './records.ts'
 import { listRepository, pathIn, type Repository } from './repository-files.ts'
 import { runStep, type VolumeJob } from './run-step.ts'
+import { isStall, type Watched, watchWork } from './watch-work.ts'
 
 export type SyncDeps = Pick<Context, 'db' | 'state' | 'now' | 'keys' | 'dataDir' | 'freeBytes' | 'epoch'>
-type Sync = { readonly repository: Repository; readonly copy: RepositoryCopy }
+type Sync = Pick<CopyLocation, 'copy'> & { readonly repository: Repository; readonly signal: AbortSignal }
 
 /** `sync` calls `onReturned` once the copy has returned every file that the coordinator lacks. */
 const track = async (
   context: SyncDeps,
-  { repository, copy }: Sync,
-  sync: (onReturned: () => Promise<void>) => Promise<unknown>,
+  { repository, copy, signal }: Sync,
+  sync: (onReturned: () => Promise<void>, watched: Watched) => Promise<unknown>,
 ): Promise<void> => {
   const { volumes } = repository
   const { revision, storedFiles } = volumes
@@ -40,14 +41,21 @@ const track = async (
   copy.isSyncing = true
   try {
     try {
-      await sync(onReturned)
+      const subject = {
+        watches: volumes.watches,
+        name: 'the copy',
+        isCopy: true,
+        now: context.now,
+        signal,
+      } as const
+      await watchWork(subject, (watched) => sync(onReturned, watched))
     } finally {
       await loadRecords(context, repository)
     }
     Object.assign(copy, { returned: revision, synced: { revision, at: context.now() }, failure: undefined })
   } catch (error) {
     const message = errorMessageOf(error)
-    copy.failure = { ...countFailure(copy.failure, context.now()), message }
+    copy.failure = { ...countFailure(copy.failure, context.now()), message, isUrgent: isStall(error) }
     throw error
   } finally {
     // Files recovered from the copy may make an incomplete backup complete again.
@@ -57,10 +65,9 @@ const track = async (
   }
 }
 
-type TargetSync = {
+type TargetSync = Watched & {
   readonly repository: Repository
   readonly store: TargetStore
-  readonly signal: AbortSignal
   readonly onReturned: () => Promise<void>
 }
 
@@ -85,8 +92,19 @@ const recoverFile = async (
     }
 }
 
+const withProgress = (upload: Upload, { progress }: Watched): Upload => ({
+  ...upload,
+  read: async function* (start, end) {
+    for await (const chunk of upload.read(start, end)) {
+      progress?.advance()
+      yield chunk
+    }
+  },
+})
+
 const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<void> => {
-  const { repository, store, signal } = sync
+  const { repository, store, signal, progress } = sync
+  progress?.follow(() => String(repository.volumes.receivedBytes))
   const prefix = `volumes/${repository.name}/`
   const pathOf = (file: string): string => prefix + repositoryPathOf(file)
   const listing = await listRepository(repository)
@@ -110,7 +128,7 @@ const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<void> =>
       sha256 === null
         ? uploadOfBytes(Buffer.from(repository.config, 'base64'))
         : uploadOfFile(pathIn(repository, file), { bytes, sha256 })
-    await store.write(pathOf(file), upload, signal).catch(async (error: unknown) => {
+    await store.write(pathOf(file), withProgress(upload, sync), signal).catch(async (error: unknown) => {
       if (isDamage(error) && file in (await listRepository(repository)).files)
         markDamaged(repository.volumes, file)
       throw error
@@ -119,7 +137,10 @@ const syncTarget = async (context: SyncDeps, sync: TargetSync): Promise<void> =>
   await confirmActive(context)
   // Stop at the first refusal, because object lock may protect an index for longer than the data that it
   // lists.
-  for (const file of remove) if (!(await store.remove([pathOf(file)], signal))) break
+  for (const file of remove) {
+    if (!(await store.remove([pathOf(file)], signal))) break
+    progress?.advance()
+  }
   await store.discardPartial(prefix, new Set(), signal)
 }
 
@@ -141,8 +162,8 @@ export const dueTargetSyncs = (context: SyncDeps, target: string, store: TargetS
       isUpdateDue({ repository: repository.volumes, now: context.now() }, one)
     if (copy === undefined || !(copy.isSyncing || isDue(copy))) return []
     const run = (signal: AbortSignal) =>
-      track(context, { repository, copy }, (onReturned) =>
-        syncTarget(context, { repository, store, signal, onReturned }),
+      track(context, { repository, copy, signal }, (onReturned, watched) =>
+        syncTarget(context, { ...watched, repository, store, onReturned }),
       )
     return [{ key: `volumes/${cluster.uid}`, slot: 'volumes', run }]
   })
@@ -159,11 +180,15 @@ export const startHostSync = (job: VolumeJob, { host: id, copy }: CopyLocation, 
   const host = id === null ? undefined : context.state.hosts.get(id)
   const repository = repositoryOf(context, cluster.uid)
   if (host === undefined || repository === null) return
-  track(context, { repository, copy }, async (onReturned) => {
+  track(context, { repository, copy, signal: job.signal }, async (onReturned, watched) => {
     const { budgetBytes } = await readSettingOrDefault(context.db, 'backup-hosts')
     if (!repository.holders.includes(host.id)) await setHolder(job, host.id, true)
     try {
-      await runStep(job, ['volume.copy', host], { repository: repository.name, copy: action, budgetBytes })
+      await runStep({ ...job, ...watched }, ['volume.copy', host], {
+        repository: repository.name,
+        copy: action,
+        budgetBytes,
+      })
     } catch (error) {
       // A host reports a lack of space only after it has sent every file that the coordinator lacks. Record
       // that progress, because a prune may free the space.

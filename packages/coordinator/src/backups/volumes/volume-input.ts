@@ -1,5 +1,5 @@
 // Reads the input of `decideVolumeWork` from the fleet's state.
-import { type HostId, NO_CLUSTER, type StepParams } from '@drover/protocol'
+import { type HostId, NO_CLUSTER, type StepParams, type Time } from '@drover/protocol'
 import type { ClaimState, HostedCopy, VolumeInput } from '../../core/volumes/decide-work.ts'
 import { claimRetentionOf, claimRuleOf } from '../../core/volumes/policy.ts'
 import type { Context } from '../../fleet/context.ts'
@@ -15,6 +15,7 @@ import { canTakeOrders } from '../../hosts/agent-updates/host-states.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import type { OrderRow } from '../../store/orders.ts'
 import { gracePeriodOf } from '../grace-periods.ts'
+import { isWorkAdvancing } from './watch-work.ts'
 import { hostCopyStateOf } from '../host-copies/host-copy-state.ts'
 
 type Deps = Pick<Context, 'state' | 'now' | 'epoch'>
@@ -62,7 +63,9 @@ export const backupHoldOf = ({ state, now }: Deps, cluster: ClusterRow): string 
   if (isRecoveringVolumes(state, cluster, now())) return 'the earlier backups are fetched from their copies'
   if (volumesOf(state, cluster).needsRepair) return 'the damaged backups are repaired'
   if (hasOpenBackup(state, cluster)) return 'an earlier backup has ended'
-  const running = [...volumeStatesOf(state).values()].filter(({ active }) => active !== null).length
+  const running = [...volumeStatesOf(state).values()].filter(
+    ({ active, watches }) => active !== null && isWorkAdvancing(watches, now()),
+  ).length
   return running >= MAX_BACKUPS ? 'a backup of another cluster has ended' : null
 }
 
@@ -88,6 +91,7 @@ const claimStateOf = (
     copyLocationsOf(state, cluster).some((location) => location.host === id && location.copy.isSyncing)
   const mode = (claim && claimRuleOf(cluster.spec, claim.template)?.mode) ?? 'live'
   const isBusy = (id: HostId): boolean => mode === 'stop' && (isQueueBusy(state, id) || isCopying(id))
+  const failure = failures.get(name)
   return {
     name,
     history,
@@ -95,14 +99,18 @@ const claimStateOf = (
     retention: claimRetentionOf(cluster.spec, claim, history[0]?.claim),
     dueAt,
     isRequested: requested.has(name),
-    failure: failures.get(name),
+    failure: failure && {
+      ...failure,
+      notBefore: failure.revision === cluster.revision ? failure.notBefore : 0,
+    },
     host: host === undefined ? null : { id: host.id, isBusy: isBusy(host.id) },
   }
 }
 
 /** Checks, repairs and prunes run restic on the coordinator, so only one cluster is maintained at a time. */
-const isMaintaining = ({ work }: ClusterVolumes): boolean =>
-  work?.kind === 'check' || work?.kind === 'repair' || work?.kind === 'prune'
+const isMaintaining = ({ work, watches }: ClusterVolumes, now: Time): boolean =>
+  (work?.kind === 'check' || work?.kind === 'repair' || work?.kind === 'prune') &&
+  isWorkAdvancing(watches, now)
 
 export const volumeInputOf = (
   context: Deps,
@@ -125,7 +133,9 @@ export const volumeInputOf = (
       backUp: work === null && read?.error === null && backupHoldOf(context, cluster) === null,
       followSchedule: isConfirmed,
       stopWorkloads: volumes.startFailure === undefined,
-      maintain: work === null && ![...volumeStatesOf(state).values()].some(isMaintaining),
+      maintain:
+        work === null &&
+        ![...volumeStatesOf(state).values()].some((one) => isMaintaining(one, context.now())),
     },
     maintenance: repository && {
       prunedAt: repository.prunedAt,

@@ -3,6 +3,7 @@ import type { Claim, ClaimTemplate, PodCommand } from '@drover/protocol/volumes'
 import type { BackupFailure } from '../../core/backups/backoff.ts'
 import type { BackupRecord } from '../../core/volumes/backup-record.ts'
 import type { VolumeWork } from '../../core/volumes/decide-work.ts'
+import type { Watch } from './watch-work.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { defineFeatureState } from '../../fleet/state/feature-state.ts'
@@ -26,11 +27,17 @@ export type VolumeBackup = BackupRecord & {
   readonly database: string | null
 }
 
+/** An urgent failure alerts at once, and any other only when it recurs. */
+export type WorkFailure = BackupFailure & { readonly isUrgent: boolean }
+
+/** `notBefore` delays the retry, unless the spec changes from `revision`. */
+export type ClaimFailure = WorkFailure & { readonly notBefore: Time; readonly revision: number }
+
 /** A host's or a target's copy of a repository. `CopyState` explains the fields. */
 export type RepositoryCopy = {
   returned: number | null
   synced: { readonly revision: number; readonly at: Time } | null
-  failure: BackupFailure | undefined
+  failure: WorkFailure | undefined
   isSyncing: boolean
 }
 
@@ -55,13 +62,17 @@ export type ClusterVolumes = {
   readonly damaged: Set<string>
   /** Counts the files that were added since the start. */
   storedFiles: number
+  /** Counts the bytes that have arrived since the start, also of unfinished files. */
+  receivedBytes: number
   scrubbedAt: Time
   /** restic's key, once a file had to be authenticated. */
   masterKey: Promise<Readonly<Record<'encrypt' | 'k' | 'r', Buffer>>> | null
   /** Set from a failed check, repair, expiry or prune until the same kind of work succeeds. */
-  maintenanceFailure: (BackupFailure & { readonly kind: WorkKind }) | undefined
+  maintenanceFailure: (WorkFailure & { readonly kind: WorkKind }) | undefined
   /** The cluster's one piece of work. `ended` never rejects. */
   work: { readonly kind: WorkKind; readonly ended: Promise<unknown> } | null
+  /** The running work and copies, with their ages. */
+  readonly watches: Set<Watch>
   /** The share of the coordinator's disk that is free. */
   freeShare: number
 
@@ -77,7 +88,7 @@ export type ClusterVolumes = {
 
   /** The claims whose backup a user has asked for, until an attempt has ended. */
   readonly requested: Set<string>
-  readonly failures: Map<string, BackupFailure & { readonly isDiskFull: boolean; readonly isOwned: boolean }>
+  readonly failures: Map<string, ClaimFailure>
   /** The claim that is being backed up, and its current order. For the mode `stop`, `reserved` is its host. */
   active: { readonly claim: string; readonly reserved: HostId | undefined; order: string | null } | null
 }
@@ -99,11 +110,13 @@ export const volumesOf = (state: FleetState, { uid }: { readonly uid: string }):
     copies: new Map(),
     damaged: new Set(),
     storedFiles: 0,
+    receivedBytes: 0,
     scrubbedAt: 0,
     masterKey: null,
     isPruning: false,
     maintenanceFailure: undefined,
     work: null,
+    watches: new Set(),
     freeShare: 1,
     claims: null,
     missingFolders: new Set(),

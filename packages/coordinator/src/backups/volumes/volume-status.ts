@@ -31,13 +31,20 @@ export type VolumeStatus = Pick<Volume, 'name' | 'state' | 'reason' | 'mode'> & 
  */
 export const OVERDUE_MS = 2 * 3_600_000
 
-/** The conversion of time zones is slow, and the status is computed often. */
-const nextTimeAfter = memoizeByIdentity((spec: ClusterSpec) => {
+const scheduleOf = memoizeByIdentity((spec: ClusterSpec) => {
   const { schedule, timeZone } = volumePolicyOf(spec)
-  const cron = parseCron(schedule)
-  const clock = wallClockOf(timeZone)
-  return memoizeByIdentity(({ at }: VolumeBackup) => cron && clock && nextCronTime(cron, clock, at))
+  return { cron: parseCron(schedule), clock: wallClockOf(timeZone) }
 })
+
+export const nextBackupTimeOf = (spec: ClusterSpec, after: Time): Time | null => {
+  const { cron, clock } = scheduleOf(spec)
+  return cron && clock && nextCronTime(cron, clock, after)
+}
+
+/** The conversion of time zones is slow, and the status is computed often. */
+const nextTimeAfter = memoizeByIdentity((spec: ClusterSpec) =>
+  memoizeByIdentity(({ at }: VolumeBackup) => nextBackupTimeOf(spec, at)),
+)
 
 export const hostOfClaim = (
   state: FleetState,

@@ -15,6 +15,7 @@ import {
 } from './volume-state.ts'
 import { wakeTask } from '../../fleet/state/tasks.ts'
 import type { Task } from '../../fleet/task.ts'
+import { abandonOrder } from '../../hosts/orders/expire-orders.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { backUpClaim, startWorkloads } from './back-up-claim.ts'
 import { checkRepository, repairRepository } from './check-repository.ts'
@@ -23,9 +24,10 @@ import { pruneRepository } from './prune-repository.ts'
 import { readClaims } from './read-claims.ts'
 import { forgetBackups } from './records.ts'
 import { type Repository, requireSpace, scrubRepository } from './repository-files.ts'
-import type { VolumeJob } from './run-step.ts'
+import { type VolumeJob, watchJob } from './run-step.ts'
 import { startHostSync } from './sync-copies.ts'
 import { hasOpenBackup, repositoryOrdersOf, volumeInputOf } from './volume-input.ts'
+import { enforceLimits, isStall } from './watch-work.ts'
 
 const MINUTE_MS = 60_000
 /** How often claims are read. Each read starts a process on a server and on every host with a volume. */
@@ -64,7 +66,8 @@ const claimWork = (job: VolumeJob): Work => {
 }
 
 /** Reads all files after a step has met damage. */
-const scrubWork = ({ context, cluster, signal }: VolumeJob, repository: Repository): Work => {
+const scrubWork = (job: VolumeJob, repository: Repository): Work => {
+  const { context, cluster } = job
   const { volumes } = repository
   const hasMetDamage = repositoryOrdersOf(context.state, cluster, repository.name).some(
     ({ state }) =>
@@ -73,15 +76,26 @@ const scrubWork = ({ context, cluster, signal }: VolumeJob, repository: Reposito
   if (!hasMetDamage) return null
   return async () => {
     volumes.scrubbedAt = context.now()
-    await scrubRepository(repository, signal)
+    await watchJob(job, 'the search for damaged files', (watched) => scrubRepository(repository, watched))
     volumes.additions += 1
   }
+}
+
+/**
+ * Ends a backup that the coordinator began before its restart. Nothing would record that backup or limit it,
+ * and its workload would stay stopped.
+ */
+const orphanWork = ({ context, cluster }: VolumeJob): Work => {
+  const orphan = context.state.orders
+    .where('cluster', cluster.name)
+    .find(({ kind, endedAt }) => kind === 'volume.backup' && endedAt === null)
+  return orphan === undefined ? null : () => abandonOrder(context, orphan.id)
 }
 
 /** Returns the work that brings the state up to date, which comes before any decision. */
 const nextReadJob = (job: VolumeJob, repository: Repository | null): Work => {
   if (repository?.volumes.backups === null) return () => openRepository(job.context, repository)
-  return claimWork(job) ?? (repository && scrubWork(job, repository))
+  return orphanWork(job) ?? claimWork(job) ?? (repository && scrubWork(job, repository))
 }
 
 type Maintenance = Exclude<VolumeWork<VolumeBackup>, { readonly kind: 'backup' }>
@@ -95,11 +109,19 @@ const maintain = async (job: VolumeJob, repository: Repository, work: Maintenanc
   try {
     await confirmActive(job.context)
     if (work.kind === 'expire') await forgetBackups(repository, work.backups)
-    else await MAINTENANCE[work.kind](job, repository)
+    else
+      await watchJob<unknown>(job, `restic ${work.kind} on the coordinator`, (watched) =>
+        MAINTENANCE[work.kind](watched, repository),
+      )
     if (volumes.maintenanceFailure?.kind === work.kind) volumes.maintenanceFailure = undefined
   } catch (error) {
     const attempts = countFailure(volumes.maintenanceFailure, job.context.now())
-    volumes.maintenanceFailure = { ...attempts, message: errorMessageOf(error), kind: work.kind }
+    volumes.maintenanceFailure = {
+      ...attempts,
+      message: errorMessageOf(error),
+      kind: work.kind,
+      isUrgent: isStall(error),
+    }
   } finally {
     volumes.isPruning = false
   }
@@ -139,6 +161,7 @@ export const createVolumeTask = (): Task => {
   const perCluster = async (context: Context, cluster: ClusterRow, signal: AbortSignal): Promise<void> => {
     const job = { context, cluster, signal }
     const volumes = volumesOf(context.state, cluster)
+    enforceLimits(volumes.watches, context.now())
     const error = errors.get(cluster.uid)
     if (errors.delete(cluster.uid)) throw error
     const start = (kind: WorkKind, work: Work): void => {

@@ -28,11 +28,8 @@ export type ClaimState<B extends BackupRecord = BackupRecord> = {
   /** Null if it gets no scheduled backups. */
   readonly dueAt: Time | null
   readonly isRequested: boolean
-  /**
-   * The claim's failed attempts. `isOwned` means that a controller keeps the workload running, so stopping
-   * the workload again wouldn't help.
-   */
-  readonly failure: (BackupAttempts & { readonly isOwned: boolean }) | undefined
+  /** The claim's failed attempts. Only a request starts another one before `notBefore`. */
+  readonly failure: (BackupAttempts & { readonly notBefore: Time }) | undefined
   /** The host that has the claim's folder, and whether a copy or a drill occupies that host's queue. */
   readonly host: { readonly id: string; readonly isBusy: boolean } | null
 }
@@ -77,7 +74,8 @@ const waitingClaimsOf = ({ claims, may, now, repository }: Input): readonly Clai
   if (!may.backUp || repository.needsRepair) return []
   const isDue = ({ mode, dueAt, failure }: ClaimState): boolean =>
     dueAt !== null &&
-    (mode !== 'stop' || (may.stopWorkloads && failure?.isOwned !== true)) &&
+    (mode !== 'stop' || may.stopWorkloads) &&
+    (failure?.notBefore ?? 0) <= now &&
     (dueAt <= now || failure !== undefined) &&
     isRetryDue('coordinator', failure, now)
   const due = may.followSchedule ? claims.filter(isDue) : []

@@ -7,7 +7,7 @@ import { volumeSettingsOf } from '../../core/volumes/policy.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { type CopyLocation, copyLocationsOf } from '../../backups/volumes/volume-copies.ts'
 import type { VolumeStatus } from '../../backups/volumes/volume-status.ts'
-import type { ClusterVolumes } from '../../backups/volumes/volume-state.ts'
+import type { ClusterVolumes, WorkFailure } from '../../backups/volumes/volume-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { FOREIGN_HOST } from '../foreign-hosts.ts'
 import { COPY_GRACE_MS } from './missing-copies.ts'
@@ -23,7 +23,12 @@ type Input = VolumeFindingInput
 
 /** The third attempt comes six minutes after the first, so a reboot raises no alert. */
 export const FAILURES_BEFORE_ALERT = 3
+/** How long work may take to end after it has exceeded a limit. */
+const ENDING_MS = 60_000
 const PRUNE_OVERDUE_MS = 2 * 86_400_000
+
+export const needsAlert = (failure: WorkFailure | undefined): failure is WorkFailure =>
+  failure !== undefined && (failure.isUrgent || failure.failed >= FAILURES_BEFORE_ALERT)
 
 const isMember = ({ resolved }: ClusterRow, { host }: CopyLocation): boolean =>
   host !== null && Object.hasOwn(resolved.roles, host)
@@ -38,15 +43,16 @@ const visibleNameOf = (cluster: ClusterRow, location: CopyLocation): string =>
 const isBehind = ({ volumes, all, now }: Input, { isChosen, copy }: CopyLocation): boolean =>
   isChosen &&
   !isCopyCurrent(volumes, copy) &&
-  (copy.failure?.failed ?? 0) >= FAILURES_BEFORE_ALERT &&
+  needsAlert(copy.failure) &&
   all.some(({ backups }) => backups.some(({ at }) => at > (copy.synced?.at ?? 0) && now - at > COPY_GRACE_MS))
 
 const findMissingCopies = (input: Input): readonly Finding[] =>
   copyLocationsOf(input.state, input.cluster)
-    .filter((location) => isBehind(input, location))
+    .filter((location) => location.copy.failure?.isUrgent === true || isBehind(input, location))
     .map((location) => {
       const { cluster } = input
-      const reason = isMember(cluster, location) ? (location.copy.failure?.message ?? '') : 'it fails'
+      const { message = '', isUrgent = false } = location.copy.failure ?? {}
+      const reason = isMember(cluster, location) || isUrgent ? message : 'it fails'
       const args = { cluster: cluster.name, location: visibleNameOf(cluster, location), reason }
       return finding('asks', createMessage('finding.volume-copy-behind', args))
     })
@@ -58,10 +64,18 @@ const findLowDisk = ({ cluster, volumes: { freeShare } }: Input): readonly Findi
 }
 
 const findFailedMaintenance = ({ cluster, volumes: { maintenanceFailure } }: Input): readonly Finding[] => {
-  if (maintenanceFailure === undefined || maintenanceFailure.failed < FAILURES_BEFORE_ALERT) return []
+  if (!needsAlert(maintenanceFailure)) return []
   const args = { cluster: cluster.name, reason: maintenanceFailure.message }
   return [finding('asks', createMessage('finding.volume-prune-failed', args))]
 }
+
+/** A call on a dead disk or mount can't be ended, so such work never records its failure. */
+const findStuckWork = ({ cluster, volumes, now }: Input): readonly Finding[] =>
+  [...volumes.watches]
+    .filter(({ abort, age }) => abort.signal.aborted && now - (age.exceededAt ?? now) > ENDING_MS)
+    .map(({ name }) =>
+      finding('asks', createMessage('finding.volume-work-stuck', { cluster: cluster.name, work: name })),
+    )
 
 const findHeldPrune = ({ state, cluster, volumes, now }: Input): readonly Finding[] => {
   const isOverdue = now - (volumes.repository?.prunedAt ?? now) > PRUNE_OVERDUE_MS
@@ -85,6 +99,11 @@ const findIncomplete = ({ cluster, all }: Input): readonly Finding[] =>
     })
 
 export const findRepositoryProblems = (input: Input): readonly Finding[] =>
-  [findIncomplete, findLowDisk, findFailedMaintenance, findMissingCopies, findHeldPrune].flatMap((check) =>
-    check(input),
-  )
+  [
+    findIncomplete,
+    findLowDisk,
+    findFailedMaintenance,
+    findStuckWork,
+    findMissingCopies,
+    findHeldPrune,
+  ].flatMap((check) => check(input))

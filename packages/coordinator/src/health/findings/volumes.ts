@@ -18,6 +18,7 @@ import { COPY_GRACE_MS } from './missing-copies.ts'
 import {
   FAILURES_BEFORE_ALERT,
   findRepositoryProblems,
+  needsAlert,
   type VolumeFindingInput as Input,
 } from './volume-repository.ts'
 import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
@@ -48,15 +49,9 @@ const findUnprotected = (state: FleetState, { spec, resolved }: ClusterRow): rea
 
 const findFailures = ({ cluster, volumes, all, now }: Input): readonly Finding[] => {
   const failed = all.filter(({ state }) => state === 'failed')
-  const isUrgent = ({ name, dueAt }: VolumeStatus): boolean => {
-    const failure = volumes.failures.get(name)
-    if (
-      failure !== undefined &&
-      (failure.isDiskFull || failure.isOwned || failure.failed >= FAILURES_BEFORE_ALERT)
-    )
-      return true
-    return now - (dueAt ?? now) > OVERDUE_MS && volumes.active?.claim !== name
-  }
+  const isUrgent = ({ name, dueAt }: VolumeStatus): boolean =>
+    needsAlert(volumes.failures.get(name)) ||
+    (now - (dueAt ?? now) > OVERDUE_MS && volumes.active?.claim !== name)
   const first = failed.find(isUrgent) ?? failed[0]
   if (first === undefined) return []
   const [newest] = first.backups

@@ -101,3 +101,13 @@ export const expireOrders = async (context: Deps): Promise<void> => {
       if (orders.includes(order) || order.state.kind === 'queued') await sendOrder(context, order)
   })
 }
+
+/** Stops waiting for the result of an order that disrupts nothing. */
+export const abandonOrder = (context: ChangeDeps, id: string): Promise<void> =>
+  context.withLock(async () => {
+    const order = context.state.orders.get(id)
+    if (order?.endedAt !== null) return
+    const at = context.now()
+    const state = transitionOrder(order.state, { kind: 'abandoned', at, reason: 'deadline' })
+    await commit(context, { orders: [{ ...order, state, endedAt: at }] })
+  })

@@ -99,6 +99,11 @@ export const VOLUME_MESSAGES = {
     fix: 'fix that cause, then run drover backup verify {cluster}',
     condition: { type: 'BackupRestorable', reason: 'VolumePruneFailed' },
   },
+  'finding.volume-work-stuck': {
+    text: "the volume backups of {cluster} are stuck: {work} makes no progress, and can't be ended",
+    fix: "check the coordinator's disk and the mounts of folder targets, then run systemctl restart drover-coordinator there",
+    condition: { type: 'BackupRecent', reason: 'VolumeBackupFailed' },
+  },
   'finding.volume-backup-ages': {
     text: 'backups of the volumes on {host}: {ages}. To get them onto another host after this run: drover volume restore {cluster} --lost',
     fix: NO_ACTION,

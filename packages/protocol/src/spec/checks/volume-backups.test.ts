@@ -17,6 +17,8 @@ it.each([
 it.each([
   ['{ claims: [{ name: db, mode: dump, dump: pg_dumpall }] }', 'such as restore: psql'],
   ['{ claims: [{ name: db, mode: stop, dump: pg_dumpall }] }', 'only for mode: dump'],
+  ['{ claims: [{ name: db, mode: live, maxStopMinutes: 5 }] }', 'only for mode: stop'],
+  ['{ claims: [{ name: db, mode: stop, maxStopMinutes: 0 }] }', 'maxStopMinutes'],
   ['{ claims: [{ name: db, mode: snapshot }] }', 'live'],
   ['{ exclude: [Shop] }', 'Kubernetes name'],
   ['{ schedule: nightly }', 'cron'],

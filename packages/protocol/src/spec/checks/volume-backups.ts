@@ -5,20 +5,28 @@ import type { SpecIssue } from '../errors/spec-error.ts'
 
 const EXAMPLES = { dump: 'pg_dumpall -U postgres', restore: 'psql -U postgres' } as const
 
-/** The mode `dump` needs both of its commands, and the other modes would ignore them. */
+const MODE_OF_FIELD = [
+  ['dump', 'dump'],
+  ['restore', 'dump'],
+  ['container', 'dump'],
+  ['maxStopMinutes', 'stop'],
+] as const
+
+/** The mode `dump` needs both of its commands, and a mode would ignore the fields of another. */
 export const checkVolumeBackups = ({ volumeBackups = false }: ClusterSpec): readonly SpecIssue[] =>
   (volumeBackups === false ? [] : (volumeBackups.claims ?? [])).flatMap((rule, at): SpecIssue[] => {
     const path = ['volumeBackups', 'claims', at]
-    if (rule.mode !== 'dump')
-      return (['dump', 'restore', 'container'] as const)
-        .filter((field) => rule[field] !== undefined)
-        .map((field) => ({ path: [...path, field], reason: 'is only for mode: dump' }))
-    return (['dump', 'restore'] as const)
-      .filter((field) => rule[field] === undefined)
-      .map((field) => ({
+    const ignored = MODE_OF_FIELD.filter(([field, mode]) => rule[field] !== undefined && rule.mode !== mode)
+    const missing = (['dump', 'restore'] as const).filter(
+      (field) => rule.mode === 'dump' && rule[field] === undefined,
+    )
+    return [
+      ...ignored.map(([field, mode]) => ({ path: [...path, field], reason: `is only for mode: ${mode}` })),
+      ...missing.map((field) => ({
         path,
         reason: `needs a command for the mode dump, such as ${field}: ${EXAMPLES[field]}`,
-      }))
+      })),
+    ]
   })
 
 const EMPTY_SELECTOR = {

@@ -8,11 +8,13 @@ import { MIB } from '../../../core/disk-space.ts'
 import { classifyBackupLine, resticErrorOf } from '../../../core/volumes/restic-output.ts'
 import { RESTIC_ROOT, type ResticCommand, VOLUME_MOUNT } from '../../restic.ts'
 import { TOOL_FOLDERS } from '../../tools.ts'
-import { createRepositoryClient } from './repository-client.ts'
+import { createRepositoryClient, type RepositoryClient } from './repository-client.ts'
 import { createRestBackend } from './rest-backend.ts'
 
 /** `root` is prefixed to the host's paths. `kubectl` is the command that runs kubectl as the cluster admin. */
 export type ResticHost = {
+  /** How often to ask whether the order is still open. */
+  readonly orderCheckMs?: number
   readonly root: string
   readonly kubectl: readonly [string, ...string[]]
   readonly signal: AbortSignal
@@ -180,6 +182,14 @@ const checkSpace = async (folder: string, reserveBytes: number): Promise<void> =
   )
 }
 
+const ORDER_CHECK_MS = 60_000
+
+/** Throws if the coordinator has ended the order. A restic that hangs sends no request that would show it. */
+const checkOrder = (client: RepositoryClient): Promise<unknown> =>
+  client.list('keys').catch((error: unknown) => {
+    if (error instanceof DroverError && error.code === 'copy.ticket') throw error
+  })
+
 /** Implements `restic.run`. A host runs one command at a time, because its steps share a queue. */
 export const runRestic = async (host: ResticHost, command: ResticCommand): Promise<void> => {
   const jail = host.root + RESTIC_ROOT
@@ -194,13 +204,16 @@ export const runRestic = async (host: ResticHost, command: ResticCommand): Promi
   const fail = (error: unknown): void => stop.abort(error)
   const client = createRepositoryClient(command.access, host.root)
   const server = createRestBackend(client, fail).listen(`${run}/socket`)
-  const timer = setInterval(() => void checkSpace(written, command.reserveBytes).catch(fail), 500)
+  const timers = [
+    setInterval(() => void checkSpace(written, command.reserveBytes).catch(fail), 500),
+    setInterval(() => void checkOrder(client).catch(fail), host.orderCheckMs ?? ORDER_CHECK_MS),
+  ]
   try {
     await once(server, 'listening')
     await runProcesses({ ...host, signal: AbortSignal.any([host.signal, stop.signal]) }, command, fail)
     stop.signal.throwIfAborted()
   } finally {
-    clearInterval(timer)
+    for (const timer of timers) clearInterval(timer)
     stop.abort()
     client.close()
     server.close().closeAllConnections()
