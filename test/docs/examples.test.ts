@@ -55,6 +55,15 @@ describe.each(globRepoFiles('deploy/examples/*.yaml'))('example spec %s', (path)
     expect(parsed.faults).toEqual([])
   })
 
+  it('the example spec has the protections of the spec that `drover up` writes', () => {
+    expect(parsed.spec).toMatchObject({
+      workloadFailover: true,
+      volumeBackups: {},
+      shutdownGraceSeconds: 60,
+      network: { followAddresses: true },
+    })
+  })
+
   it('the example spec produces a plan that starts k3s, with no warnings or errors', () => {
     if (parsed.spec === null) throw new Error('it does not parse')
     const { input, ...chosen } = buildPlannerInput({ hosts: hostsFor(parsed.spec), spec: parsed.spec })

@@ -8,7 +8,7 @@ import type { TestCoordinator } from './coordinator.ts'
 export const enableInspections = (
   { hub, handlers }: TestCoordinator,
   id: HostId,
-  answer: (topic: string, params: Json) => Json | Error | undefined,
+  answer: (topic: string, params: Json) => Json | Error | undefined | Promise<Json>,
 ): void => {
   const session = hub.session(id)
   if (session === undefined) throw new Error(`${id} isn't connected`)
@@ -16,7 +16,7 @@ export const enableInspections = (
   const send: typeof originalSend = async (t, body) => {
     if (t !== 'cluster.inspect') return originalSend(t, body)
     const { id: re, topic, params } = TO_AGENT_SCHEMAS[t].parse(body)
-    const found = answer(topic, params)
+    const found = await answer(topic, params)
     if (found === undefined) return
     const result =
       found instanceof Error ? { report: null, error: found.message } : { report: found, error: null }

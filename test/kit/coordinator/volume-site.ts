@@ -4,11 +4,12 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Order } from '@drover/protocol'
 import { type Claim, claimNameOf, type ClusterVolumesResponse, type Volume } from '@drover/protocol/volumes'
 import { afterEach, beforeEach } from 'vitest'
+import { inspectCluster } from '../../../packages/agent/src/inventory/inspections/index.ts'
 import { createCopyReconciler } from '../../../packages/coordinator/src/backups/host-copies/reconcile-copies.ts'
 import { createVolumeTask } from '../../../packages/coordinator/src/backups/volumes/volume-task.ts'
 import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
 import { saveGracePeriods } from '../../../packages/coordinator/src/backups/grace-periods.ts'
-import { createFakeHostDir, removeFakeHostDir } from '../../contracts/step/step-case.ts'
+import { createFakeHostDir, fakeHostAt, removeFakeHostDir } from '../../contracts/step/step-case.ts'
 import { STORAGE } from '../../contracts/step/volume-cases.ts'
 import { runCliAgainst } from '../cli/connected-io.ts'
 import { connectAllHosts, SMALL_SPEC } from './drive.ts'
@@ -69,8 +70,9 @@ const listen = async (site: Site): Promise<void> => {
   Object.assign(site, { task: createVolumeTask(), uploads: createUploadTask(), stop: new AbortController() })
   Object.assign(coordinator.context, { freeBytes: async () => 10 ** 15 })
   await coordinator.app.listen({ host: '127.0.0.1', port: 0 })
-  for (const { id } of site.fixture.site.hosts)
+  for (const { id, name } of site.fixture.site.hosts)
     enableInspections(coordinator, id, (topic, params) => {
+      if (topic === 'volume-size') return inspectCluster(fakeHostAt(site.roots[name]), topic, params)
       const only = (params as { only?: Claim['template'] | null }).only ?? null
       const claims = [...site.claims.values()].filter(
         ({ template }) => (only ?? template).name === template.name,

@@ -15,6 +15,8 @@ export type FileStat = {
 export type FoundFile = {
   readonly name: string
   readonly bytes: number
+  /** Without its holes, and divided among its hard links. */
+  readonly storedBytes: number
   /** Reads the first bytes as Latin-1. Returns '' once the search has read its maximum of files. */
   readonly readStart: (bytes: number) => string
 }

@@ -58,6 +58,12 @@ const clusterLine = ({ target: { name, file, written, approved }, options }: Ove
     : `create cluster ${name} from ${file}`
 }
 
+const writesNewSpec = ({ target, options }: Overview): boolean =>
+  (target.written ?? target.approved) === null && options.adopt !== true
+
+const BACKUP_LINE =
+  "back up the cluster and the data in its volumes every six hours, to the coordinator's disk"
+
 /** What `drover up` is going to do. The detailed plan can only be made once the hosts are enrolled. */
 export const renderOverview = (overview: Overview, columns: number): string => {
   const { hosts, known, coordinator } = overview
@@ -68,6 +74,7 @@ export const renderOverview = (overview: Overview, columns: number): string => {
     ...coordinatorLines(coordinator),
     ...(fresh.length === 0 ? [] : [`install the Drover agent on ${formatNameList(fresh)}`]),
     clusterLine(overview),
+    ...(writesNewSpec(overview) ? [BACKUP_LINE] : []),
     ...protectionLines(overview.protection, port),
     "add the cluster to your kubeconfig, as kubectl's current context",
     ...(overview.options.alertUrl === undefined

@@ -28,6 +28,7 @@ describe('the spec of drover up', () => {
       servers: { names: ['true'] },
       agents: { names: ['1e3', 'null'] },
       workloadFailover: true,
+      volumeBackups: true,
     })
   })
 

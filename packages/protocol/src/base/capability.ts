@@ -156,6 +156,9 @@ export const Capability = {
 
   /** From level 18 (0.22.0), the Drover agent relays connections to its host's Kubernetes API and sshd. */
   relay: 18,
+
+  /** From level 19 (0.24.0), the Drover agent measures a volume before its backup. */
+  volumeSizes: 19,
 } as const
 
 /** The capability level of this build's Drover agent. */

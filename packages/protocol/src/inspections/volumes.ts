@@ -20,3 +20,9 @@ export const VOLUME_FOLDERS = {
   params: z.strictObject({ paths: z.array(z.string().max(4096)) }),
   report: z.strictObject({ missing: z.array(z.int().min(0)).describe('indexes of paths') }),
 } as const
+
+/** Adds up the files in a volume's folder below `storage`. For a huge tree, the result is only a lower bound. */
+export const VOLUME_SIZE = {
+  params: z.strictObject({ storage: z.string().max(1024), path: z.string().max(4096) }),
+  report: z.strictObject({ bytes: z.int().min(0) }),
+} as const

@@ -21,6 +21,12 @@ const VolumeBackupSchema = z.strictObject({
   addedBytes: z.int().min(0).describe('what it added to the repository'),
   host: z.string().describe('where the volume was'),
   earlierClaim: z.boolean().describe('it is of a claim that had this name before'),
+  requested: z.boolean().optional().describe('it was made on request, and not by the schedule'),
+  liveDatabase: z
+    .string()
+    .nullable()
+    .optional()
+    .describe('the database whose files were copied while it ran; such a copy may not restore'),
 })
 
 const VolumeSchema = z

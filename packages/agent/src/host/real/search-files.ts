@@ -42,9 +42,11 @@ const readStart = (path: Buffer, bytes: number): string => {
 const identifyFile = ({ identify, left }: Search, folder: number, name: string): string | null => {
   const path = pathIn(folder, name)
   try {
+    const { size, blocks, nlink } = lstatSync(path)
     return identify({
       name,
-      bytes: lstatSync(path).size,
+      bytes: size,
+      storedBytes: Math.min(size, blocks * 512) / Math.max(1, nlink),
       readStart: (bytes) => ((left.reads -= 1) < 0 ? '' : readStart(path, bytes)),
     })
   } catch {

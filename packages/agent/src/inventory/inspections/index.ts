@@ -14,7 +14,7 @@ import { inspectInterruptions } from './interruptions.ts'
 import { inspectRunningJobs } from './jobs.ts'
 import { inspectLateWorkloads, inspectNodeWorkloads } from './node-workloads.ts'
 import { inspectDeprecatedRequests, inspectHelmObjects } from './api-use.ts'
-import { inspectClaims, inspectVolumeFolders } from './volumes.ts'
+import { inspectClaims, inspectVolumeFolders, inspectVolumeSize } from './volumes.ts'
 
 /** An inspector throws if it can't read what it needs. The error's message is shown to the user. */
 const INSPECTORS: {
@@ -33,6 +33,7 @@ const INSPECTORS: {
   'etcd-log': (host) => readLogPosition(host, DATASTORE_PATHS.wal),
   claims: inspectClaims,
   'volume-folders': inspectVolumeFolders,
+  'volume-size': inspectVolumeSize,
 }
 
 const isTopic = (name: string): name is InspectionTopic => Object.hasOwn(INSPECTIONS, name)

@@ -12,6 +12,7 @@ import {
 import type { HostReader } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 import { createClusterApi } from '../../host/read/addons/cluster-api.ts'
+import { resolveVolumeFolder } from '../../host/read/volume-folder.ts'
 
 export const inspectClaims = async (
   host: HostReader,
@@ -53,4 +54,20 @@ export const inspectVolumeFolders = async (
     host.files.has(absolutePath(posix.resolve('/', path)))
   const found = await Promise.all(paths.map((path) => exists(path).catch(() => true)))
   return { missing: found.flatMap((isThere, at) => (isThere ? [] : [at])) }
+}
+
+/** The coordinator waits only so long for an inspection. */
+const MEASURE_LIMIT_MS = 15_000
+
+export const inspectVolumeSize = async (
+  host: HostReader,
+  folder: InspectionParams<'volume-size'>,
+): Promise<InspectionReport<'volume-size'>> => {
+  const deadline = performance.now() + MEASURE_LIMIT_MS
+  let bytes = 0
+  await host.files.search(await resolveVolumeFolder(host, folder), ({ storedBytes }) => {
+    bytes += storedBytes
+    return performance.now() < deadline ? null : 'out of time'
+  })
+  return { bytes: Math.floor(bytes) }
 }

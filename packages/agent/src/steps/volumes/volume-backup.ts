@@ -1,41 +1,23 @@
 import { randomUUID } from 'node:crypto'
-import { posix } from 'node:path'
 import { DroverError, STEPS } from '@drover/protocol'
 import { claimNameOf } from '@drover/protocol/volumes'
 import type { HostReader } from '../../host/host.ts'
-import { type AbsolutePath, absolutePath, joinPath } from '../../host/path.ts'
+import { resolveVolumeFolder } from '../../host/read/volume-folder.ts'
 import { DUMP_FILE, type ResticCommand, VOLUME_MOUNT } from '../../host/restic.ts'
 import type { StepContext, StepModule } from '../shared/step.ts'
 import { execArguments, findReadyPod, noReadyPod } from './claim-pods.ts'
 import { databaseOf } from './database-files.ts'
 import { readOutput, runRestic } from './restic.ts'
 
-type Folder = { readonly storage: string; readonly path: string }
-
-/**
- * Resolves a volume's path, and throws unless it is a real folder below `storage`. The path is untrusted,
- * because anyone who can create a PersistentVolume chooses it.
- */
-const resolveFolder = async (host: HostReader, { storage, path }: Folder): Promise<AbsolutePath> => {
-  const below = posix.relative(storage, posix.resolve('/', path))
-  const refused = new DroverError(
-    'volume.path',
-    `its path ${JSON.stringify(path)} isn't a folder below ${storage}`,
-  )
-  if (below === '' || below.split('/')[0] === '..') throw refused
-  const root = await host.files.realPath(absolutePath(storage))
-  const real = root === null ? null : await host.files.realPath(joinPath(root, below))
-  if (root === null || real === null) throw new DroverError('volume.path', `its folder ${path} doesn't exist`)
-  if (real !== joinPath(root, below) || (await host.files.stat(real))?.kind !== 'folder') throw refused
-  return real
-}
-
 const sourceOf = async (
   host: HostReader,
   { params: { claim, source } }: StepContext<'volume.backup'>,
 ): Promise<Pick<ResticCommand, 'args' | 'folder' | 'from'>> => {
   if ('path' in source)
-    return { args: [VOLUME_MOUNT], folder: { path: await resolveFolder(host, source), isReadOnly: true } }
+    return {
+      args: [VOLUME_MOUNT],
+      folder: { path: await resolveVolumeFolder(host, source), isReadOnly: true },
+    }
   const pod = await findReadyPod(host, claim)
   if (pod === undefined) throw noReadyPod(claim)
   // kubectl exec can lose the end of the output and still succeed.

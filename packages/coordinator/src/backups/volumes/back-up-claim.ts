@@ -5,12 +5,13 @@ import { isAheadOfSchedule, stampFor } from '../../core/volumes/history.ts'
 import { type ClaimRule, claimRuleOf, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
 import { DEFAULT_MAX_STOP_MINUTES } from '../../core/volumes/work-age.ts'
 import { nextBackupTimeOf, type VolumeStatus } from './volume-status.ts'
-import { volumesOf } from './volume-state.ts'
+import { type ActiveBackup, volumesOf } from './volume-state.ts'
 import type { HostRow } from '../../store/hosts.ts'
-import { createRepository, openRepository, repositoryOf } from './open-repository.ts'
+import { createRepository, openRepository, repositoryOf, requestPrune } from './open-repository.ts'
 import { inspectClaims, requireServers } from './read-claims.ts'
 import { addRecord, allBackupsIn } from './records.ts'
-import { deleteFiles, listFiles, type Repository, requireSpace } from './repository-files.ts'
+import { deleteFiles, listFiles, type Repository } from './repository-files.ts'
+import { requireRoom } from './require-room.ts'
 import { requireRestic, runStep, type VolumeJob, watchJob } from './run-step.ts'
 import { isStall } from './watch-work.ts'
 
@@ -89,7 +90,7 @@ const describeSubject = ({ claim: { template, uid, volume }, host, isRequested }
   path: volume?.local?.path,
 })
 
-const backUp = async (job: VolumeJob, subject: ClaimOnHost): Promise<void> => {
+const backUp = async (job: VolumeJob, subject: ClaimOnHost, active: ActiveBackup): Promise<void> => {
   const { context, cluster } = job
   const { claim, host } = subject
   const { template } = claim
@@ -102,13 +103,13 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost): Promise<void> => {
   // Whatever can fail early comes before the workload is stopped.
   const restic = await requireRestic(job, runner)
   const repository = await requireRepository(job)
-  await requireSpace(context, repository, 0)
+  const source = dump ?? folderOf(job, claim)
+  active.roomBytes = await requireRoom(job, repository, { name: active.claim, host, source })
   const at = context.now()
   if (mode === 'stop') {
     job.progress?.limitStop((rule?.maxStopMinutes ?? DEFAULT_MAX_STOP_MINUTES) * 60_000)
     await runStep(job, ['workload.stop', server], { claim: ref })
   }
-  const source = dump ?? folderOf(job, claim)
   const result = STEPS['volume.backup'].result.parse(
     await runStep(job, ['volume.backup', runner], { claim: ref, restic, source }),
   )
@@ -125,13 +126,14 @@ const backUp = async (job: VolumeJob, subject: ClaimOnHost): Promise<void> => {
 const URGENT_ERRORS: readonly unknown[] = ['copy.space', 'volume.owner', 'volume.stalled']
 
 /**
- * Returns the earliest time for a retry. Quick retries would keep a workload down for most of the time, and
- * stopping one that its owner keeps running never helps.
+ * Returns the earliest time for a retry. Quick retries would keep a workload down for most of the time, or
+ * fill the disk with useless uploads. Stopping a workload that its owner keeps running never helps.
  */
-const retryTimeOf = ({ context, cluster }: VolumeJob, error: unknown, isStopped: boolean): Time => {
-  if (!isStopped) return 0
-  if (error instanceof DroverError && error.code === 'volume.owner') return Infinity
-  return isStall(error) ? (nextBackupTimeOf(cluster.spec, context.now()) ?? Infinity) : 0
+const retryTimeOf = ({ context, cluster }: VolumeJob, error: unknown, active: ActiveBackup): Time => {
+  const isStopped = active.reserved !== undefined
+  if (isStopped && error instanceof DroverError && error.code === 'volume.owner') return Infinity
+  const isCostly = active.roomBytes < 0 || (isStopped && isStall(error))
+  return isCostly ? (nextBackupTimeOf(cluster.spec, context.now()) ?? Infinity) : 0
 }
 
 const recordFailure = (
@@ -159,20 +161,22 @@ export const backUpClaim = async (
   const { context, cluster, signal } = job
   const volumes = volumesOf(context.state, cluster)
   const isStopped = claim !== undefined && claimRuleOf(cluster.spec, claim.template)?.mode === 'stop'
-  volumes.active = { claim: name, reserved: isStopped ? host?.id : undefined, order: null }
+  const active = { claim: name, reserved: isStopped ? host?.id : undefined, order: null, roomBytes: 0 }
+  volumes.active = active
   // A request that arrives during this backup wants a later one.
   volumes.requested.delete(name)
   const isRequested = isAheadOfSchedule(dueAt, context.now())
   try {
     if (claim !== undefined && host !== undefined)
       await watchJob(job, `its backup on ${host.name}`, (watched) =>
-        backUp(watched, { claim, host, isRequested }),
+        backUp(watched, { claim, host, isRequested }, active),
       )
     volumes.failures.delete(name)
   } catch (error) {
-    if (!signal.aborted) recordFailure(job, name, { error, notBefore: retryTimeOf(job, error, isStopped) })
+    if (!signal.aborted) recordFailure(job, name, { error, notBefore: retryTimeOf(job, error, active) })
   } finally {
     if (isStopped) await startWorkloads(job)
     volumes.active = null
   }
+  if (active.roomBytes < 0) await requestPrune(context, cluster.uid)
 }

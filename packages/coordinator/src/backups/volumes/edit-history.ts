@@ -6,7 +6,7 @@ import { wakeTask } from '../../fleet/state/tasks.ts'
 import { VOLUMES_TASK } from './volume-state.ts'
 import type { ClusterRow } from '../../store/clusters.ts'
 import { assertMayPrune } from '../targets/prune-targets.ts'
-import { repositoryOf, updateRepository } from './open-repository.ts'
+import { repositoryOf, requestPrune } from './open-repository.ts'
 import { addRecord, forgetBackups } from './records.ts'
 import { snapshotsBeingRestored } from './volume-input.ts'
 
@@ -39,7 +39,7 @@ export const deleteClaimBackups = async (
 ): Promise<number> => {
   const { repository, history } = requireHistory(context, cluster, claim)
   await forgetBackups(repository, history)
-  await updateRepository(context, cluster.uid, (stored) => stored && { ...stored, prunedAt: 0 })
+  await requestPrune(context, cluster.uid)
   const said = createMessage('volumes.deleted', { who: by, claim })
   await context.emitEvent({ at: context.now(), cluster: cluster.name, said })
   return history.length

@@ -42,6 +42,10 @@ export const updateRepository = (
     volumes.repository = changed
   })
 
+/** Makes a prune due, to free the data that no backup needs. */
+export const requestPrune = (context: ChangeDeps, uid: string): Promise<void> =>
+  updateRepository(context, uid, (stored) => stored && { ...stored, prunedAt: 0 })
+
 /**
  * Creates the repository's folders, and writes restic's config and key files from the database if they are
  * missing or differ.

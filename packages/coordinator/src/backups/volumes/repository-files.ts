@@ -12,6 +12,7 @@ import {
   type RepositoryListing,
   repositoryPathOf,
 } from '@drover/protocol/volumes'
+import { type DiskSpace, RESERVED_SHARE } from '../../core/volumes/room.ts'
 import type { Context } from '../../fleet/context.ts'
 import { type ClusterVolumes, markDamaged } from './volume-state.ts'
 import type { StoredRepository } from '../../store/setting-values.ts'
@@ -26,8 +27,6 @@ export type Repository = StoredRepository & {
   readonly volumes: ClusterVolumes
 }
 
-/** k3s may share the disk, and evicts pods when it is nearly full. */
-const RESERVED_SHARE_OF_DISK = 0.1
 /**
  * This file lists the files that were deleted on purpose, oldest first, so that they are also deleted from
  * the repository's copies.
@@ -119,14 +118,15 @@ export const requireSpace = async (
   { freeBytes }: Pick<Context, 'freeBytes'>,
   { folder, volumes }: Repository,
   bytes: number,
-): Promise<void> => {
+): Promise<DiskSpace> => {
   const free = await freeBytes(folder)
   const { blocks, bsize } = await statfs(folder)
   volumes.freeShare = free / (blocks * bsize)
-  const reserve = Math.max(RESERVED_DISK_BYTES, RESERVED_SHARE_OF_DISK * blocks * bsize)
+  const reserve = Math.max(RESERVED_DISK_BYTES, RESERVED_SHARE * blocks * bsize)
   const shortage = describeSpaceShortage(free, bytes + reserve, 'volume backups')
   if (shortage !== null)
     throw new DroverError('copy.space', `${shortage}, because 10% of its disk must stay free`)
+  return { freeBytes: free, diskBytes: blocks * bsize }
 }
 
 export type NewFile = {

@@ -2,6 +2,7 @@
 import { type HostId, NO_CLUSTER, type StepParams, type Time } from '@drover/protocol'
 import type { ClaimState, HostedCopy, VolumeInput } from '../../core/volumes/decide-work.ts'
 import { claimRetentionOf, claimRuleOf } from '../../core/volumes/policy.ts'
+import { LOW_DISK_SHARE } from '../../core/volumes/room.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
 import { stepParamsOf } from '../../fleet/state/orders.ts'
@@ -20,8 +21,6 @@ import { hostCopyStateOf } from '../host-copies/host-copy-state.ts'
 
 type Deps = Pick<Context, 'state' | 'now' | 'epoch'>
 
-/** Below this share of free disk space, the status warns, and pruning is more frequent. */
-export const LOW_DISK_SHARE = 0.15
 /** Limits the load on the coordinator. */
 const MAX_BACKUPS = 4
 

@@ -24,7 +24,6 @@ export type VolumeBackup = BackupRecord & {
   /** The command that reads a dump. */
   readonly load: PodCommand | null
   readonly addedBytes: number
-  readonly database: string | null
 }
 
 /** An urgent failure alerts at once, and any other only when it recurs. */
@@ -32,6 +31,16 @@ export type WorkFailure = BackupFailure & { readonly isUrgent: boolean }
 
 /** `notBefore` delays the retry, unless the spec changes from `revision`. */
 export type ClaimFailure = WorkFailure & { readonly notBefore: Time; readonly revision: number }
+
+/** The backup that is running, and its current order. */
+export type ActiveBackup = {
+  readonly claim: string
+  /** For the mode `stop`, its host. */
+  readonly reserved: HostId | undefined
+  order: string | null
+  /** How much more it may upload. Negative once it has tried to exceed that. */
+  roomBytes: number
+}
 
 /** A host's or a target's copy of a repository. `CopyState` explains the fields. */
 export type RepositoryCopy = {
@@ -89,8 +98,7 @@ export type ClusterVolumes = {
   /** The claims whose backup a user has asked for, until an attempt has ended. */
   readonly requested: Set<string>
   readonly failures: Map<string, ClaimFailure>
-  /** The claim that is being backed up, and its current order. For the mode `stop`, `reserved` is its host. */
-  active: { readonly claim: string; readonly reserved: HostId | undefined; order: string | null } | null
+  active: ActiveBackup | null
 }
 
 /** By cluster UID. */

@@ -5,6 +5,7 @@ import { claimNameOf, type VolumeRestore } from '@drover/protocol/volumes'
 import { podCommandOf } from '../../backups/volumes/back-up-claim.ts'
 import { archOf } from '../../backups/volumes/run-step.ts'
 import { approvedFoldersOf, claimRuleOf, parentFolderOf, storageFolderOf } from '../../core/volumes/policy.ts'
+import { liveDatabaseOf } from '../../core/volumes/databases.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { Context } from '../../fleet/context.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -155,11 +156,15 @@ const findingsOf = (
   const { name: claim, backup } = chosen
   const earlier = earlierBackupOf(chosen) ?? backup
   const age = formatDuration(context.now() - backup.at)
+  const database = liveDatabaseOf(backup)
   return [
     finding(
       'note',
       createMessage('finding.volume-restore', { claim, age, backup: backup.snapshot.slice(0, 8) }),
     ),
+    ...(database === null
+      ? []
+      : [finding('note', createMessage('finding.volume-restore-database', { claim, database }))]),
     ...(id === undefined && backup === chosen.lastFull
       ? [finding('note', createMessage('finding.volume-restore-last-full', { claim }))]
       : []),

@@ -33,6 +33,8 @@ export type BackupRecord = HistoryStamp & {
   readonly volume: string
   readonly mode: BackupMode
   readonly bytes: number
+  /** The database whose files the volume seemed to hold. */
+  readonly database?: string | null
   /** It was made on request, while none was due. Records from before 0.24.0 count as scheduled. */
   readonly isRequested?: boolean
 }

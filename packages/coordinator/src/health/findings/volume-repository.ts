@@ -1,6 +1,6 @@
 import { createMessage, type Finding, type Time } from '@drover/protocol'
 import { formatNameList, pluralize } from '@drover/protocol/summary'
-import { LOW_DISK_SHARE } from '../../backups/volumes/volume-input.ts'
+import { LOW_DISK_SHARE } from '../../core/volumes/room.ts'
 import { finding } from '../../core/planner/finding.ts'
 import { hasReturnedAll, isCopyCurrent } from '../../core/volumes/copies.ts'
 import { volumeSettingsOf } from '../../core/volumes/policy.ts'

@@ -1,5 +1,6 @@
-import { createMessage, type Finding, type Time } from '@drover/protocol'
+import { createMessage, type Finding, type Message, type Time } from '@drover/protocol'
 import { formatDuration, formatNameList, pluralize } from '@drover/protocol/summary'
+import { dumpEntriesFor, liveDatabaseOf } from '../../core/volumes/databases.ts'
 import { claimRuleOf, exclusionOf, volumeSettingsOf } from '../../core/volumes/policy.ts'
 import { finding } from '../../core/planner/finding.ts'
 import type { FleetState } from '../../fleet/state/fleet-state.ts'
@@ -24,6 +25,7 @@ import {
 import { volumeStatesOf } from '../../backups/volumes/volume-state.ts'
 
 const MAX_NAMED_CLAIMS = 50
+const MAX_DUMP_ENTRIES = 5
 const RECREATED_NOTICE_MS = 7 * 86_400_000
 
 const namesOf = (volumes: readonly VolumeStatus[]): string =>
@@ -103,21 +105,28 @@ const findLostData = ({ state: fleet, cluster: { name: cluster }, all, now }: In
   ]
 }
 
-/**
- * Returns the database that a claim's newest backup found, or null. A claim that has a rule in the spec
- * returns null, because its mode, even `live`, was chosen on purpose.
- */
-export const databaseIn = ({ spec }: ClusterRow, { claim, mode, backups }: VolumeStatus): string | null =>
-  claim === undefined || mode === null || claimRuleOf(spec, claim.template) !== undefined
-    ? null
-    : (backups[0]?.database ?? null)
+const describeDatabases = ({ spec }: ClusterRow, database: string, own: readonly VolumeStatus[]): Message => {
+  const args = { claims: namesOf(own), database }
+  const templates = own.slice(0, MAX_DUMP_ENTRIES).flatMap(({ claim }) => claim?.template ?? [])
+  const dump = dumpEntriesFor(database, templates)
+  if (dump === null) return createMessage('finding.volume-database', args)
+  const change =
+    volumeSettingsOf(spec)?.claims === undefined
+      ? `set this in the spec, beside any other settings of volumeBackups: \`volumeBackups: { claims: [${dump.entries}] }\``
+      : `add this to volumeBackups.claims: \`${dump.entries}\``
+  return createMessage('finding.volume-database.official', { ...args, image: dump.image, change })
+}
 
-const findDatabases = ({ cluster, all }: Input): readonly Finding[] =>
-  [...Map.groupBy(all, (one) => databaseIn(cluster, one))].flatMap(([database, own]) =>
-    database === null
-      ? []
-      : [finding('note', createMessage('finding.volume-database', { claims: namesOf(own), database }))],
+/** A claim that has a rule in the spec gets no notice, because its mode, even `live`, was chosen on purpose. */
+const findDatabases = ({ cluster, all }: Input): readonly Finding[] => {
+  const byDefault = all.filter(
+    ({ claim, mode }) =>
+      claim !== undefined && mode !== null && claimRuleOf(cluster.spec, claim.template) === undefined,
   )
+  return [...Map.groupBy(byDefault, ({ backups }) => liveDatabaseOf(backups[0]))].flatMap(([database, own]) =>
+    database === null ? [] : [finding('note', describeDatabases(cluster, database, own))],
+  )
+}
 
 /**
  * Reports every claim without a current backup, whatever the reason, unless the claim is excluded or has its

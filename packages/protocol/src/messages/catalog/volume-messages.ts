@@ -73,7 +73,7 @@ export const VOLUME_MESSAGES = {
     fix: 'bring that host or target back, or remove it from Drover if it is permanently lost; drover get hosts shows the hosts',
   },
   'finding.volume-restore-last-full': {
-    text: '{claim} has shrunk since its last full backup, so that one is restored. --backup chooses another',
+    text: '{claim} has shrunk, so a backup from before that is restored. --backup chooses another',
     fix: NO_ACTION,
   },
   'finding.volume-recreated': {
@@ -83,6 +83,14 @@ export const VOLUME_MESSAGES = {
   'finding.volume-database': {
     text: '{claims} seems to hold a database ({database}), and a copy of its files while it runs may not restore',
     fix: 'give the claim the mode dump or stop in volumeBackups.claims, or the mode live to hide this notice',
+  },
+  'finding.volume-database.official': {
+    text: '{claims} seems to hold a database ({database}), and a copy of its files while it runs may not restore',
+    fix: 'back up a dump instead. For the official {image} image, {change}',
+  },
+  'finding.volume-restore-database': {
+    text: 'the backup of {claim} has the files of a running database ({database}), which may not start from them',
+    fix: 'check the database afterwards. If it is damaged, choose another backup with --backup',
   },
   'finding.volume-disk': {
     text: "the coordinator's disk has {free}% free, and the volume backups of {cluster} stop at 10%",

@@ -8,6 +8,7 @@ import {
   pathIn,
   type Repository,
 } from '../../../backups/volumes/repository-files.ts'
+import { spendRoom } from '../../../backups/volumes/require-room.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { stepParamsOf } from '../../../fleet/state/orders.ts'
 import { verifyOrderTicket } from '../../../hosts/orders/secrets/transfer-ticket.ts'
@@ -39,14 +40,14 @@ const uidOf = ({ state }: Context, order: OrderRow): string | undefined => {
 const authorize = (
   context: Context,
   header: string | undefined,
-): Repository & { readonly writable: readonly string[] } => {
+): Repository & { readonly kind: string; readonly writable: readonly string[] } => {
   const order = verifyOrderTicket(context, header)
   const writable = WRITABLE_FOLDERS_BY_STEP[order.kind as StepKind]
   const repository = repositoryOf(context, uidOf(context, order) ?? '')
   if (writable === undefined || repository === null) throw wrongTicket()
   if (repository.volumes.isPruning || repository.volumes.backups === null)
     throw new DroverError('volume.busy', 'the coordinator is pruning the volume backups')
-  return { ...repository, writable }
+  return { ...repository, kind: order.kind, writable }
 }
 
 const RANGE = /^bytes=(\d{1,15})-(\d{0,15})$/
@@ -89,6 +90,7 @@ export const repositoryHandlers: Handlers<'repository'> = {
     const repository = authorize(context, headers.authorization)
     if (!repository.writable.includes(file.split('/')[0] ?? '')) throw wrongTicket()
     const bytes = Number(headers['content-length'] ?? Infinity)
+    if (repository.kind === 'volume.backup') spendRoom(repository, bytes, context.dataDir.volumes)
     await receiveFile(context, repository, { file, bytes, content: body }).catch((error: unknown) => {
       throw error instanceof DroverError || raw.complete
         ? error

@@ -6,6 +6,7 @@ import { backupHoldOf, isQueueBusy } from '../../../backups/volumes/volume-input
 import { planVolumeRestore } from '../../../clusters/volumes/plan-restore.ts'
 import { requestVolumeBackups } from '../../../clusters/volumes/select-volumes.ts'
 import { isCopyCurrent } from '../../../core/volumes/copies.ts'
+import { describeLiveCopy, liveDatabaseOf } from '../../../core/volumes/databases.ts'
 import type { Context } from '../../../fleet/context.ts'
 import { copyLocationsOf, isRecoveringVolumes } from '../../../backups/volumes/volume-copies.ts'
 import {
@@ -14,7 +15,6 @@ import {
   volumeStatusesOf,
 } from '../../../backups/volumes/volume-status.ts'
 import { volumesOf } from '../../../backups/volumes/volume-state.ts'
-import { databaseIn } from '../../../health/findings/volumes.ts'
 import { FOREIGN_HOST } from '../../../health/foreign-hosts.ts'
 import type { ClusterRow } from '../../../store/clusters.ts'
 import type { Handlers } from '../../types.ts'
@@ -39,8 +39,8 @@ const progressOf = (context: Context, cluster: ClusterRow, status: VolumeStatus)
   return order !== undefined && 'detail' in order && order.detail !== '' ? order.detail : 'working'
 }
 
-const noteOf = (cluster: ClusterRow, status: VolumeStatus): string | null => {
-  const database = databaseIn(cluster, status)
+const noteOf = (status: VolumeStatus): string | null => {
+  const database = liveDatabaseOf(status.backups[0])
   if (
     status.claim !== undefined &&
     earlierBackupOf(status) === status.backups[0] &&
@@ -48,24 +48,26 @@ const noteOf = (cluster: ClusterRow, status: VolumeStatus): string | null => {
     status.state === 'pending'
   )
     return 'the claim was created again, and its backups are of the earlier one'
-  return status.reason ?? (database === null ? null : `a live copy of ${database} may not restore`)
+  return status.reason ?? (database === null ? null : describeLiveCopy(database))
 }
 
 const volumeView = (context: Context, cluster: ClusterRow, status: VolumeStatus): Volume => ({
   name: status.name,
   state: status.state,
-  reason: noteOf(cluster, status),
+  reason: noteOf(status),
   host: status.host?.name ?? null,
   mode: status.mode,
   progress: progressOf(context, cluster, status),
-  backups: status.backups.map(({ snapshot, at, mode, bytes, addedBytes, hostName: host, claimUid }) => ({
-    id: snapshot.slice(0, 8),
-    at,
-    mode,
-    bytes,
-    addedBytes,
-    host,
-    earlierClaim: claimUid !== (status.claim?.uid ?? status.backups[0]?.claimUid),
+  backups: status.backups.map((backup) => ({
+    id: backup.snapshot.slice(0, 8),
+    at: backup.at,
+    mode: backup.mode,
+    bytes: backup.bytes,
+    addedBytes: backup.addedBytes,
+    host: backup.hostName,
+    earlierClaim: backup.claimUid !== (status.claim?.uid ?? status.backups[0]?.claimUid),
+    requested: backup.isRequested === true,
+    liveDatabase: liveDatabaseOf(backup),
   })),
 })
 

@@ -1,0 +1,81 @@
+// Keeps one large volume from filling a disk: by its size before its backup, and by its uploads during it.
+import { Capability, DroverError, type StepParams } from '@drover/protocol'
+import { formatSize } from '@drover/protocol/summary'
+import { exclusionOf, whyNotCovered } from '../../core/volumes/policy.ts'
+import { type DiskSpace, findShortage, roomForBackup, type Shortage } from '../../core/volumes/room.ts'
+import { inspectServer } from '../../hosts/queries/inspect-cluster.ts'
+import { readUsage } from '../../hosts/queries/read-usage.ts'
+import type { HostRow } from '../../store/hosts.ts'
+import { type Repository, requireSpace } from './repository-files.ts'
+import type { VolumeJob } from './run-step.ts'
+import { copyLocationsOf } from './volume-copies.ts'
+
+const MIB = 1_048_576
+
+type Subject = {
+  readonly name: string
+  readonly host: HostRow
+  readonly source: StepParams<'volume.backup'>['source']
+}
+
+/** Returns null if the size isn't known, as for a dump. */
+const measure = async ({ context }: VolumeJob, { host, source }: Subject): Promise<number | null> => {
+  if (!('path' in source) || host.capability < Capability.volumeSizes) return null
+  return (await inspectServer(context, host, { topic: 'volume-size', params: source })).report?.bytes ?? null
+}
+
+const readSharedCopies = async (
+  { context, cluster }: VolumeJob,
+  { volumes }: Repository,
+  claim: string,
+): Promise<readonly (DiskSpace | null)[]> => {
+  const { state } = context
+  const isShared = [...(volumes.claims ?? [])].some(
+    ([name, one]) =>
+      name !== claim &&
+      (exclusionOf(cluster.spec, one.template) ?? whyNotCovered(cluster.spec, one)) === null,
+  )
+  const working = copyLocationsOf(state, cluster).filter(
+    ({ isChosen, copy }) => isChosen && copy.failure === undefined,
+  )
+  if (!isShared || working.some(({ host }) => host === null)) return []
+  const hosts = working.flatMap(({ host }) => (host === null ? [] : (state.hosts.get(host) ?? [])))
+  return (await readUsage(context, hosts)).map(
+    (usage) => usage && { diskBytes: usage.diskMb * MIB, freeBytes: (usage.diskMb - usage.diskUsedMb) * MIB },
+  )
+}
+
+const waysOutOf = (claim: string, folder: string): string =>
+  `Free space there, move ${folder} to a larger disk, or add ${claim} to volumeBackups.exclude`
+
+const describeShortage = ({ where, needed, room }: Shortage, claim: string, folder: string): string =>
+  where === 'coordinator'
+    ? `it needs ${formatSize(needed)}, and the coordinator's disk has room for ${formatSize(room)}. ${waysOutOf(claim, folder)}`
+    : `it needs ${formatSize(needed)}, and the hosts that store copies have room for ${formatSize(room)}, so the other claims' backups would get no copy. Free space there, add an off-site target, or add ${claim} to volumeBackups.exclude`
+
+/** Throws `copy.space` if a claim's backup doesn't fit. Otherwise it returns how much the backup may upload. */
+export const requireRoom = async (
+  job: VolumeJob,
+  repository: Repository,
+  subject: Subject,
+): Promise<number> => {
+  const coordinator = await requireSpace(job.context, repository, 0)
+  const bytes = await measure(job, subject)
+  const history = repository.volumes.backups?.get(subject.name) ?? []
+  const earlierBytes = history.filter(({ mode }) => mode !== 'dump').map((backup) => backup.bytes)
+  const copies = bytes === null ? [] : await readSharedCopies(job, repository, subject.name)
+  const shortage = findShortage({ bytes: bytes ?? 0, earlierBytes, coordinator, copies })
+  if (shortage === null) return roomForBackup(coordinator)
+  throw new DroverError('copy.space', describeShortage(shortage, subject.name, job.context.dataDir.volumes))
+}
+
+/** Counts an upload of the running backup, and throws `copy.space` once that has used its room. */
+export const spendRoom = ({ volumes: { active } }: Repository, bytes: number, folder: string): void => {
+  if (active === null) return
+  active.roomBytes -= bytes
+  if (active.roomBytes < 0)
+    throw new DroverError(
+      'copy.space',
+      `it needs more room than the coordinator's disk has. ${waysOutOf(active.claim, folder)}`,
+    )
+}

@@ -1,0 +1,47 @@
+// A database whose files are copied while it runs may not restore. A dump does.
+import type { ClaimRef } from '@drover/protocol/volumes'
+import type { BackupRecord } from './backup-record.ts'
+
+/** Returns the database that a backup has copied while it ran, or null. */
+export const liveDatabaseOf = (backup: BackupRecord | undefined): string | null =>
+  backup?.mode === 'live' ? (backup.database ?? null) : null
+
+export const describeLiveCopy = (database: string): string => `a live copy of ${database} may not restore`
+
+const POSTGRES_USER = '-U "${POSTGRES_USER:-postgres}"'
+const MARIADB_PASSWORD = 'MYSQL_PWD="${MARIADB_ROOT_PASSWORD:-$MYSQL_ROOT_PASSWORD}"'
+
+/**
+ * The commands for the official images, by the name that hosts report for the database's files. An image
+ * creates its first database on an empty volume, so the dumps drop what they create.
+ */
+const OFFICIAL_IMAGES: Readonly<Record<string, { image: string; dump: string; restore: string }>> = {
+  PostgreSQL: {
+    image: 'postgres',
+    dump: `pg_dumpall --clean --if-exists ${POSTGRES_USER}`,
+    restore: `psql -q -d postgres ${POSTGRES_USER}`,
+  },
+  'MySQL or MariaDB': {
+    image: 'mariadb',
+    dump: `${MARIADB_PASSWORD} mariadb-dump -u root --all-databases --single-transaction --routines --events --flush-privileges`,
+    restore: `${MARIADB_PASSWORD} mariadb -u root`,
+  },
+}
+
+/**
+ * Returns the entries of `volumeBackups.claims` that dump these claims, as YAML, or null for another
+ * database.
+ */
+export const dumpEntriesFor = (
+  database: string,
+  claims: readonly ClaimRef[],
+): { readonly image: string; readonly entries: string } | null => {
+  const commands = Object.hasOwn(OFFICIAL_IMAGES, database) ? OFFICIAL_IMAGES[database] : undefined
+  if (commands === undefined) return null
+  const { image, dump, restore } = commands
+  const entries = claims.map(
+    ({ namespace, name }) =>
+      `{ namespace: '${namespace}', name: '${name}', mode: dump, dump: '${dump}', restore: '${restore}' }`,
+  )
+  return { image, entries: entries.join(', ') }
+}

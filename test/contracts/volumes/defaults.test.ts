@@ -1,0 +1,88 @@
+import { existsSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { volumeStatesOf } from '../../../packages/coordinator/src/backups/volumes/volume-state.ts'
+import { planFindingsOf } from '../../kit/coordinator/use-backups.ts'
+import { buildClaim, useVolumeSite } from '../../kit/coordinator/volume-site.ts'
+import { STORAGE } from '../step/volume-cases.ts'
+
+const site = useVolumeSite()
+const { fixture, api, apply, runUntil, volume, findings } = site
+
+const context = () => fixture.coordinator.context
+const volumes = () => [...volumeStatesOf(context().state).values()][0]
+const fileIn = (claim: string, name: string) => `${site.roots['node-2']}${STORAGE}/${claim}/${name}`
+const untilState = (state: string, name = 'data') =>
+  runUntil(async () => (await volume(name)).state === state)
+const steps = (kind: string) => fixture.ledger().filter((line) => line.endsWith(kind)).length
+/** Leaves the coordinator's disk this much room above its reserve. */
+const leaveRoom = (bytes: number) => {
+  const { blocks, bsize } = statfsSync(context().dataDir.root)
+  Object.assign(context(), { freeBytes: async () => Math.max(2 ** 28, 0.1 * blocks * bsize) + bytes })
+}
+
+it('a cluster without claims needs no restic, and has no finding about volumes', async () => {
+  site.claims.clear()
+  rmSync(context().dataDir.artifacts, { recursive: true })
+  await apply('volumeBackups: true')
+  await runUntil(() => volumes()?.read?.error === null)
+  await site.awaitIdle()
+  expect([await findings(), volumes().repository, existsSync(context().dataDir.artifacts)]).toEqual([
+    [],
+    null,
+    false,
+  ])
+})
+
+it("a volume that doesn't fit is named before it is stopped or copied, and the other claims are backed up", async () => {
+  site.setClaim(buildClaim('a-large'))
+  writeFileSync(fileIn('a-large', 'video'), Buffer.alloc(3_000_000, 1))
+  leaveRoom(1_000_000)
+  await apply('volumeBackups: { claims: [{ name: a-large, mode: stop }] }')
+  await untilState('saved')
+  expect((await volume('a-large')).reason).toMatch(
+    /^it needs 3.0 MB, and the coordinator's disk has room for 1.0 MB\. Free .* add shop\/a-large to volumeBackups.exclude$/,
+  )
+  expect([steps('workload.stop'), steps('volume.backup')]).toEqual([0, 1])
+  expect(await findings()).toContain('asks finding.volume-backup-failed')
+  leaveRoom(5_000_000)
+  fixture.coordinator.clock.advance(60_000)
+  await untilState('saved', 'a-large')
+})
+
+it('a backup of unknown size is ended when it has used its room, and its uploads are pruned', async () => {
+  await apply(
+    'volumeBackups: { schedule: "0 0 1 1 *", claims: [{ name: data, mode: dump, dump: a, restore: b }] }',
+  )
+  await untilState('saved')
+  await site.awaitIdle()
+  const { prunedAt } = volumes().repository
+  leaveRoom(200)
+  expect((await site.backUp()).reason).toContain("it needs more room than the coordinator's disk has")
+  await runUntil(() => volumes().repository.prunedAt > prunedAt)
+  fixture.coordinator.clock.advance(7_200_000)
+  await site.awaitIdle()
+  expect(steps('volume.backup')).toBe(2)
+})
+
+it.each([
+  ['PG_VERSION', 'PostgreSQL'],
+  ['aria_log_control', 'MySQL or MariaDB'],
+])(
+  'a live copy with the file %s is reported, and the printed line makes it a dump',
+  async (file, database) => {
+    writeFileSync(fileIn('data', file), '17')
+    await apply('volumeBackups: true')
+    await untilState('saved')
+    expect(await volume()).toMatchObject({
+      reason: `a live copy of ${database} may not restore`,
+      backups: [{ liveDatabase: database }],
+    })
+    expect((await api('GET /metrics')).text).toMatch(/^drover_volume_backup_live_database\{.*\} 1$/m)
+    const plan = await api('POST /api/v1/clusters/home/volumes/restore', { claims: ['shop/data'] })
+    expect(planFindingsOf(plan).map(({ code }) => code)).toContain('finding.volume-restore-database')
+    const [, line] = /`(volumeBackups: .*)`/.exec((await site.drover('status home')).out)
+    await apply(line)
+    await runUntil(async () => (await volume()).backups[0].mode === 'dump')
+    expect([(await volume()).reason, await findings()]).toEqual([null, []])
+  },
+)
